@@ -22,34 +22,23 @@ std::string why_not_now(const Json& election) {
     return "";
 }
 
-std::string in_words(const std::string& name) { return name + " outranks it and may take over"; }
-
-// In an election with sessions, a higher-ranked node takes over only if one of its sessions stands, and it is then the
-// challenger. In other elections, any connected node with a higher priority may take over at any time.
-std::string expected_preemption(const Json& status, const Json& election, std::uint64_t span_ms) {
+// Rank alone is no reason: a node that is drained, has stepped down or fails its check is no challenger.
+std::string expected_preemption(const Json& election, std::uint64_t span_ms) {
     if (!flag_of(election, "preempt") || number_of(election, "hold_left_ms") >= span_ms) return "";
-    if (number_of(election, "sessions") > 0) {
-        const std::string challenger = text_of(election, "challenger");
-        return challenger.empty() ? "" : in_words(challenger);
-    }
-    for (const Json& peer : list_of(status, "peers")) {
-        const bool outranks = number_of(peer, "priority") > number_of(status, "priority");
-        if (outranks && flag_of(peer, "voter") && flag_of(peer, "link_up") && !flag_of(peer, "leaving")) {
-            return in_words(text_of(peer, "name"));
-        }
-    }
-    return "";
+    const std::string challenger = text_of(election, "challenger");
+    return challenger.empty() ? "" : challenger + " outranks it and may take over";
 }
 
 std::string why_not_for(const Json& status, const Json& election, std::uint64_t span_ms) {
     if (flag_of(status, "leaving")) return "it is shutting down";
-    if (flag_of(status, "draining")) return "it is being drained";
+    // A drained node leads on until another one can.
+    if (flag_of(status, "draining") && !list_of(election, "candidates").empty()) return "it is being drained";
     if (number_of(election, "heir_id") != 0) return "it hands over to " + text_of(election, "heir");
     if (flag_of(election, "revoking")) return "its session is asked to stop";
     if (!flag_of(status, "quorum_linked")) return "it has lost its quorum";
     // A lease that is renewed with each heartbeat never gets below half of its length.
     if (number_of(election, "lease_left_ms") < number_of(status, "lease_ms") / 2) return "its lease is not renewed";
-    return expected_preemption(status, election, span_ms);
+    return expected_preemption(election, span_ms);
 }
 
 }  // namespace

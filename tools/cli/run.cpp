@@ -259,8 +259,8 @@ void add_run(CLI::App& app, std::vector<std::string> command, int& exit_status) 
                  "Allow the command this long from SIGTERM to SIGKILL when leadership is revoked");
     add_duration(*run, "--wait", options->wait, "Give up if this host does not lead within this time");
     run->add_flag("--restart", options->restart,
-                  "Try to lead again after the command has ended or leadership was lost, and wait for a daemon that "
-                  "does not run");
+                  "For a service that does not end: start it again whenever it has ended, with any status, or "
+                  "leadership was lost, and wait for a daemon that does not run");
     run->add_option("--check", options->check,
                     "Lead only while this shell command succeeds, which runs on each host again and again; another "
                     "host takes over if it fails three times in a row")
@@ -279,7 +279,7 @@ void add_run(CLI::App& app, std::vector<std::string> command, int& exit_status) 
         "executed, 127 there is no such command. After Ctrl-C or SIGTERM, run ends by that signal as well, so a loop "
         "in\n"
         "a shell script ends, too.\n"
-        "Example: bellwether run --election backups --restart -- /usr/local/bin/backup --all");
+        "Example: bellwether run --election scheduler --restart -- /usr/local/bin/scheduler --foreground");
     run->callback([options, &exit_status] { exit_status = run_run(*options); });
 }
 

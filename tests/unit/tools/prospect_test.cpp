@@ -62,6 +62,7 @@ TEST_F(AskingIfItLeads, NotForLongIfItIsAboutToLetGo) {
     status_["leaving"] = true;
     expect("it is shutting down");
     status_["draining"] = true;
+    election()["candidates"] = {"bravo"};
     expect("it is being drained");
     election()["heir"] = "bravo";
     election()["heir_id"] = 2U;
@@ -74,8 +75,18 @@ TEST_F(AskingIfItLeads, NotForLongIfItIsAboutToLetGo) {
     expect("its lease is not renewed");
 }
 
-TEST_F(AskingIfItLeads, NotForLongIfABetterRankedNodeMayTakeOver) {
+TEST_F(AskingIfItLeads, YesWhileABetterRankedNodeMayNotLead) {
     status_["peers"][1]["link_up"] = true;
+    EXPECT_EQ(why(30s), "");
+}
+
+TEST_F(AskingIfItLeads, YesIfItIsDrainedAndNoOtherNodeMayLead) {
+    status_["draining"] = true;
+    EXPECT_EQ(why(30s), "");
+}
+
+TEST_F(AskingIfItLeads, NotForLongIfABetterRankedNodeMayTakeOver) {
+    election()["challenger"] = "charlie";
     EXPECT_EQ(why(30s), "charlie outranks it and may take over");
     election()["hold_left_ms"] = 30'000U;
     EXPECT_EQ(why(30s), "");
