@@ -29,7 +29,7 @@
 #include "tests/support/listener.hpp"
 #include "tests/support/mesh_keys.hpp"
 #include "tests/support/temporary_directory.hpp"
-#include "tools/cli/status_reply.hpp"
+#include "tools/cli/status/status_reply.hpp"
 
 namespace bellwether::testing {
 

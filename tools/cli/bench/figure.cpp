@@ -7,8 +7,8 @@
 #include <cstdio>
 
 #include "protocol/wording.hpp"
-#include "tools/cli/table.hpp"
-#include "tools/cli/words.hpp"
+#include "tools/cli/text/table.hpp"
+#include "tools/cli/text/words.hpp"
 
 namespace bellwether::bench {
 

@@ -8,7 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "protocol/time.hpp"
-#include "tools/cli/screen.hpp"
+#include "tools/cli/text/screen.hpp"
 
 namespace bellwether::bench {
 

@@ -15,9 +15,9 @@
 #include "client/clock.hpp"
 #include "protocol/run_directory.hpp"
 #include "tools/cli/bench/pause.hpp"
-#include "tools/cli/daemon_options.hpp"
 #include "tools/cli/exit_status.hpp"
-#include "tools/cli/status_reply.hpp"
+#include "tools/cli/options/daemon_options.hpp"
+#include "tools/cli/status/status_reply.hpp"
 
 namespace bellwether::bench {
 

@@ -6,7 +6,7 @@
 #include <csignal>
 
 #include "client/clock.hpp"
-#include "tools/cli/terminal.hpp"
+#include "tools/cli/text/terminal.hpp"
 
 namespace bellwether::bench {
 

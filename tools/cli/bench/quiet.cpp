@@ -12,7 +12,7 @@
 #include "protocol/params.hpp"
 #include "tools/cli/bench/follower.hpp"
 #include "tools/cli/bench/pause.hpp"
-#include "tools/cli/status_reply.hpp"
+#include "tools/cli/status/status_reply.hpp"
 
 namespace bellwether::bench {
 

@@ -1,0 +1,96 @@
+#include "tools/cli/status/status_tables.hpp"
+
+#include <gtest/gtest.h>
+
+#include <optional>
+
+#include "tests/unit/tools/status/seen_mesh.hpp"
+
+namespace bellwether::cli {
+namespace {
+
+using namespace std::chrono_literals;
+using protocol::Status;
+
+std::string elections_of(const Status& status) {
+    const Json json = json_of(status);
+    const auto outlook = outlook_of(json);
+    return election_table(json, &*outlook, {}, false);
+}
+
+TEST(StatusTables, SayWhichNodeLeadsAndWhichOneWouldNext) {
+    EXPECT_EQ(elections_of(seen_mesh()),
+              "ELECTION  LEADER  IF IT FAILS  TOKEN  REASON\n"
+              "default   alpha   bravo        12000  elected\n");
+}
+
+TEST(StatusTables, SayThatAnElectionHasNoLeaderOrNoCandidate) {
+    Status status = seen_mesh();
+    status.elections[0] = {};
+    protocol::ElectionStatus jobs;
+    jobs.name = *protocol::ElectionName::parse("jobs");
+    jobs.candidate = protocol::Candidacy::session;
+    status.elections.push_back(jobs);
+    EXPECT_EQ(elections_of(status),
+              "ELECTION  LEADER  IF IT FAILS  TOKEN  REASON\n"
+              "default   none    -            -      unknown\n"
+              "jobs      -       -            -      no process stands\n");
+}
+
+TEST(StatusTables, SayHowLongTheLeaderIsHeldAndToWhichNodeItHandsOver) {
+    Status status = seen_mesh();
+    status.elections[0].hold_left = 59min;
+    EXPECT_NE(elections_of(status).find("elected, held for 59 min"), std::string::npos);
+    status.elections[0].heir = {3};
+    EXPECT_NE(elections_of(status).find("hands over to charlie"), std::string::npos);
+}
+
+TEST(StatusTables, AreShortWhereManyElectionsAreAsUsual) {
+    Status status = seen_mesh();
+    status.elections.assign(30, status.elections[0]);
+    EXPECT_EQ(elections_of(status), "30 elections are as usual; --verbose shows all\n");
+    status.elections.emplace_back();
+    EXPECT_NE(elections_of(status).find("default   none"), std::string::npos);
+}
+
+TEST(StatusTables, SayWhichNodesHearEachOther) {
+    Status status = seen_mesh();
+    status.peers[0].hears = {{1}};
+    EXPECT_EQ(link_table(json_of(status), {}),
+              "HEARS      1    2    3\n"
+              "1 alpha    .    yes  yes\n"
+              "2 bravo    yes  .    NO\n"
+              "3 charlie  yes  yes  .\n");
+}
+
+TEST(StatusTables, ShowTheSameMatrixOnEveryNode) {
+    Status status = seen_mesh();
+    status.name = "zulu";
+    status.self = {9};
+    EXPECT_TRUE(link_table(json_of(status), {}).starts_with("HEARS      2    3    9\n"));
+}
+
+TEST(StatusTables, DoNotKnowWhatASilentPeerHears) {
+    Status status = seen_mesh();
+    status.peers[0].heard_ago = 400ms;
+    status.peers[1].heard_ago = std::nullopt;
+    EXPECT_EQ(link_table(json_of(status), {}),
+              "HEARS      1  2   3\n"
+              "1 alpha    .  NO  NO\n"
+              "2 bravo    ?  .   ?\n"
+              "3 charlie  ?  ?   .\n");
+}
+
+TEST(StatusTables, LeaveOutCountersThatAreZeroUnlessAsked) {
+    const Json json = json_of(seen_mesh(), {{"reconnects", 3}, {"sends_dropped", 0}});
+    EXPECT_EQ(counter_table(json, {}, false), "reconnects  3\n");
+    EXPECT_EQ(counter_table(json, {}, true), "reconnects        3\nsends_dropped     0\nrefused_messages  0\n");
+}
+
+TEST(StatusTables, BearAMapWithNothingInIt) {
+    EXPECT_NO_THROW((void)details(Json::object(), {}, true));
+    EXPECT_NO_THROW((void)election_table(Json::object(), nullptr, {}, true));
+}
+
+}  // namespace
+}  // namespace bellwether::cli

@@ -1,0 +1,250 @@
+// A mesh that is well, and each thing that can be wrong in it.
+#include "tools/cli/status/summary.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/unit/tools/status/seen_mesh.hpp"
+
+namespace bellwether::cli {
+namespace {
+
+using namespace std::chrono_literals;
+using protocol::Status;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+Summary summary_of_one(const Status& status, const std::vector<protocol::Counter>& counters = {}) {
+    const Json json = json_of(status, counters);
+    const auto outlook = outlook_of(json);
+    return summary_of({{status.name, json}}, &*outlook);
+}
+
+std::string shown(const Status& status) { return headline(status.cluster, summary_of_one(status), {}, false); }
+
+TEST(ASummary, OfAMeshThatIsWellIsOneLine) {
+    EXPECT_EQ(shown(seen_mesh()), "demo is well: alpha leads, 3 of 3 voters are up, any 1 may fail\n");
+    const Verdict found = verdict("demo", summary_of_one(seen_mesh()));
+    EXPECT_EQ(found.exit_status, 0);
+    EXPECT_EQ(
+        found.line,
+        "OK - demo: alpha leads, 3 of 3 voters are up, any 1 may fail | voters_up=3 voters=3 survivable_failures=1");
+}
+
+TEST(ASummary, NamesASilentPeerWithTheReason) {
+    Status status = seen_mesh();
+    status.linked = 2;
+    status.peers[1].heard_ago = 90s;
+    status.peers[1].link_up = false;
+    status.peers[1].hindrance = "cannot reach tcp://c:7101 (heartbeats): connection refused";
+    status.peers[0].hears = {{1}};
+    EXPECT_EQ(shown(status),
+              "demo is degraded: alpha leads, 2 of 3 voters are up, none may fail\n"
+              "- charlie has been silent for 1.5 min: cannot reach tcp://c:7101 (heartbeats): connection refused\n");
+    const Verdict found = verdict("demo", summary_of_one(status));
+    EXPECT_EQ(found.exit_status, 1);
+    EXPECT_THAT(found.line, HasSubstr("WARNING - demo: charlie has been silent for 1.5 min"));
+    status.peers[0].hears = {{1}, {3}};
+    EXPECT_THAT(shown(status), HasSubstr("silent for 1.5 min, though bravo hears it: cannot"));
+    status.peers[1].leaving = true;
+    EXPECT_THAT(shown(status), HasSubstr("charlie was shut down 1.5 min ago"));
+}
+
+TEST(ASummary, SaysHowFarAChangeOfTheVotersIs) {
+    Status status = seen_mesh();
+    status.voter_list = {{1}, {2}, {3}};
+    status.change = "adds delta";
+    status.peers.push_back(seen_peer(4, "delta", {}));
+    status.peers.back().voter = status.peers.back().votes = status.peers.back().same_membership = false;
+    EXPECT_EQ(shown(status),
+              "demo is well: alpha leads, 3 of 3 voters are up, any 1 may fail\n"
+              "- the voters change: adds delta\n");
+    status.peers[1].name = "node 3";
+    EXPECT_THAT(shown(status),
+                HasSubstr("\n- the configuration of alpha lacks voters of the mesh: write node 3 into it "
+                          "with role = \"observer\", until the change is done\n"));
+}
+
+TEST(ASummary, LacksALeaderWithoutAMajority) {
+    Status status = seen_mesh();
+    status.linked = 1;
+    status.quorum_linked = false;
+    status.elections[0] = {};
+    for (protocol::PeerStatus& peer : status.peers) peer.heard_ago = 2s;
+    EXPECT_THAT(shown(status), HasSubstr("demo lacks a leader: no node leads, 1 of 3 voters is up, none may fail\n"
+                                         "- alpha is linked to no majority: 1 voter of 3, and 2 are needed\n"));
+    EXPECT_EQ(verdict("demo", summary_of_one(status)).exit_status, 2);
+}
+
+TEST(ASummary, LacksNoLeaderIfOnlyThisNodeIsNotHeard) {
+    Status status = seen_mesh();
+    status.elections[0].leader = {2};
+    status.linked = 1;
+    status.quorum_linked = false;
+    EXPECT_THAT(shown(status), HasSubstr("demo is degraded: bravo leads, 3 of 3 voters are up"));
+    EXPECT_THAT(shown(status), HasSubstr("- alpha is linked to no majority: 1 voter of 3, and 2 are needed\n"));
+}
+
+TEST(ASummary, SaysWhyAnElectionHasNoLeader) {
+    Status status = seen_mesh();
+    status.elections[0] = {};
+    status.elections[0].hindrance = "it is drained";
+    EXPECT_THAT(shown(status), HasSubstr("- default has no leader; alpha says: it is drained\n"));
+}
+
+TEST(ASummary, RemarksThatThisNodeStaysOut) {
+    Status status = seen_mesh();
+    status.elections[0].stays_out = 10min;
+    EXPECT_THAT(shown(status), Not(HasSubstr("stays out"))) << "it leads, as no other node could";
+    status.elections[0].leader = {2};
+    EXPECT_EQ(summary_of_one(status).severity, Severity::remark);
+    EXPECT_THAT(shown(status), HasSubstr("- alpha stepped down from default, and stays out for 10 min more\n"));
+}
+
+TEST(ASummary, DoesNotMissALeaderWhereNoProcessStands) {
+    Status status = seen_mesh();
+    status.elections.emplace_back();
+    status.elections[1].candidate = protocol::Candidacy::session;
+    EXPECT_EQ(summary_of_one(status).severity, Severity::remark);
+}
+
+// A node without a majority does not know the candidates, but it knows its own processes.
+TEST(ASummary, MissesALeaderWhereAProcessOfThisHostStands) {
+    Status status = seen_mesh();
+    status.elections.emplace_back();
+    status.elections[1].candidate = protocol::Candidacy::session;
+    status.elections[1].sessions = 1;
+    EXPECT_EQ(summary_of_one(status).severity, Severity::failed);
+}
+
+TEST(ASummary, CountsTheElectionsOfOneLeader) {
+    Status status = seen_mesh();
+    status.elections.push_back(status.elections[0]);
+    EXPECT_THAT(shown(status), HasSubstr("alpha leads both elections, 3"));
+    status.elections.push_back(status.elections[0]);
+    EXPECT_THAT(shown(status), HasSubstr("alpha leads all 3 elections, 3"));
+}
+
+// No other node answers the second daemon of a node, so it also finds much that follows from that.
+TEST(ASummary, NamesTheSecondDaemonOfANodeFirst) {
+    Status status = seen_mesh();
+    status.linked = 0;
+    status.quorum_linked = false;
+    status.namesakes = {"10.0.0.1", "10.0.0.9"};
+    EXPECT_THAT(shown(status), HasSubstr("any 1 may fail\n- two daemons run as alpha, on 10.0.0.1 and 10.0.0.9: stop"));
+}
+
+TEST(ASummary, NamesTheOnlyNodeThatMayLead) {
+    Status status = seen_mesh();
+    status.elections[0].candidates = {{1}};
+    EXPECT_THAT(shown(status), HasSubstr("none may fail\n- only alpha may lead default\n"));
+}
+
+TEST(ASummary, NamesNodesThatDoNotHearEachOther) {
+    Status status = seen_mesh();
+    status.peers[0].hears = {};
+    status.peers[0].link_up = false;
+    EXPECT_THAT(shown(status), HasSubstr("- bravo does not hear alpha and charlie\n"));
+}
+
+TEST(ASummary, NamesWhatDiffersAndWhatDoesNotVote) {
+    Status status = seen_mesh();
+    status.peers[0].same_config = false;
+    status.peers[1].same_membership = false;
+    EXPECT_THAT(shown(status), HasSubstr("- bravo has other settings than alpha\n"
+                                         "- charlie has another list of voters than alpha\n"));
+    status = seen_mesh();
+    status.peers[0].new_state = true;
+    status.peers[0].votes = false;
+    EXPECT_THAT(shown(status),
+                HasSubstr("bravo does not vote: its disk is new, so it must first hear 2 voters that kept theirs"));
+}
+
+TEST(ASummary, SaysWhatTheFirstNodeOfANewMeshWaitsFor) {
+    Status status = seen_mesh();
+    status.votes = status.quorum_linked = false;
+    status.new_state = true;
+    status.linked = 0;
+    status.elections[0] = {};
+    for (protocol::PeerStatus& peer : status.peers) peer.heard_ago.reset();
+    EXPECT_THAT(shown(status), HasSubstr("- alpha does not vote: its disk is new, so it must first hear 2 voters that "
+                                         "kept theirs, or any 1 if this is the first start of the mesh\n"));
+    status.peers[0].heard_ago = 12ms;
+    EXPECT_THAT(shown(status), HasSubstr("must first hear 2 voters that kept theirs\n"));
+}
+
+TEST(ASummary, HasWhatANodeSaysOfItself) {
+    Status status = seen_mesh();
+    status.draining = true;
+    status.clock_alarms = 2;
+    EXPECT_THAT(shown(status), HasSubstr("- alpha is drained\n- a clock is wrong: alpha has lost its lease 2 times"));
+    status = seen_mesh();
+    status.quarantine_left = 200ms;
+    EXPECT_THAT(shown(status), HasSubstr("demo is well"));
+    EXPECT_THAT(shown(status), HasSubstr("- alpha has just started, and votes in 200 ms\n"));
+}
+
+TEST(ASummary, RemarksThatAHeartbeatTakesSeveralPackets) {
+    EXPECT_TRUE(summary_of_one(seen_mesh(), {{"heartbeat_bytes", 1166}}).findings.empty());
+    const Summary summary = summary_of_one(seen_mesh(), {{"heartbeat_bytes", 2375}});
+    ASSERT_EQ(summary.findings.size(), 1U);
+    EXPECT_THAT(summary.findings[0].text, HasSubstr("takes 3 packets of up to 1,280 bytes"));
+    EXPECT_EQ(verdict("demo", summary).exit_status, 0);
+}
+
+TEST(ASummary, NamesTheSettingsThatWaitForARestart) {
+    Status status = seen_mesh();
+    status.waiting_for_restart = {"timing.lease", "http.listen"};
+    EXPECT_THAT(shown(status), HasSubstr("demo is degraded"));
+    EXPECT_THAT(shown(status), HasSubstr("- alpha must be restarted for new settings: timing.lease and http.listen; "));
+}
+
+TEST(ASummary, OfAnObserverThatIsWellIsWell) {
+    Status status = seen_mesh();
+    status.self = {9};
+    status.name = "watcher";
+    status.voter = status.votes = status.quorum_linked = false;
+    status.linked = 0;
+    status.elections[0].hindrance = "it is an observer";
+    status.peers.push_back(seen_peer(1, "alpha", {{2}, {3}}));
+    for (protocol::PeerStatus& peer : status.peers) peer.link_up = false;  // No node hears an observer.
+    EXPECT_EQ(shown(status), "demo is well: alpha leads, 3 of 3 voters are up, any 1 may fail\n");
+}
+
+TEST(ASummary, ShowsTheWorstFirstAndNotTooMany) {
+    Status status = seen_mesh();
+    for (std::uint16_t id = 4; id < 20; ++id) {
+        status.peers.push_back(seen_peer(id, "n" + std::to_string(id), {{1}, {2}, {3}}));
+        status.peers.back().heard_ago = 2s;
+    }
+    status.elections.emplace_back();
+    const std::string text = shown(status);
+    EXPECT_THAT(text, HasSubstr("1 of 2 elections has no leader, 3 of 3 voters are up, any 1 may fail\n"
+                                "- default has no leader\n- n4 has been silent"));
+    EXPECT_THAT(text, HasSubstr("\n- and 9 more; --verbose shows all\n"));
+    EXPECT_THAT(headline("demo", summary_of_one(status), {}, true), Not(HasSubstr("--verbose")));
+    EXPECT_THAT(verdict("demo", summary_of_one(status)).line, HasSubstr("; 9 more; 1 of 2 elections has no leader"));
+}
+
+TEST(ASummary, ComparesWhatSeveralNodesSay) {
+    Status other = seen_mesh();
+    other.name = "bravo";
+    other.elections[0].leader = {3};
+    const auto found = summary_of({{"alpha", json_of(seen_mesh())}, {"bravo", json_of(other)}}, nullptr);
+    ASSERT_EQ(found.findings.size(), 1U);
+    EXPECT_EQ(found.findings[0].text, "bravo says that charlie leads default");
+}
+
+TEST(ASummary, FitsTheScreenAndHasItsColours) {
+    const Screen narrow{.width = 40, .is_terminal = true, .has_colours = true};
+    EXPECT_EQ(headline("demo", summary_of_one(seen_mesh()), narrow, false),
+              "\x1b[32mdemo is well\x1b[0m: alpha leads, 3 of 3\n  voters are up, any 1 may fail\n");
+}
+
+TEST(ASummary, OfNoAnswerIsCriticalUnlessItIsForbidden) {
+    EXPECT_EQ(verdict(client::NoReply{client::NoReply::Why::no_daemon, "no daemon"}).line, "CRITICAL - no daemon");
+    EXPECT_EQ(verdict(client::NoReply{client::NoReply::Why::forbidden, "no"}).exit_status, 3);
+}
+
+}  // namespace
+}  // namespace bellwether::cli

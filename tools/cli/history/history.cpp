@@ -1,0 +1,108 @@
+// bellwether history: lists the changes of leader that the nodes remember.
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <variant>
+
+#include "node/config/values.hpp"
+#include "tools/cli/exit_status.hpp"
+#include "tools/cli/history/history_reply.hpp"
+#include "tools/cli/history/history_tables.hpp"
+#include "tools/cli/options/daemon_options.hpp"
+#include "tools/cli/subcommands.hpp"
+#include "tools/cli/text/json_line.hpp"
+#include "tools/cli/text/terminal.hpp"
+#include "tools/run/say.hpp"
+
+namespace bellwether::cli {
+
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr std::size_t usual_lines = 20;
+constexpr protocol::Duration longest = std::chrono::hours{24 * 3650};
+
+struct HistoryOptions : ElectionOptions {
+    bool of_one_election{};
+    std::optional<protocol::Duration> since;
+    bool json{};
+};
+
+// As all durations, and days: "1d".
+protocol::Duration parse_since(const std::string& text) {
+    const bool is_in_days = text.ends_with('d');
+    auto parsed = node::parse_duration(is_in_days ? text.substr(0, text.size() - 1) + "h" : text);
+    const auto* duration = std::get_if<protocol::Duration>(&parsed);
+    if (duration == nullptr) {
+        throw CLI::ValidationError{"--since", "\"" + text +
+                                                  "\" is no time span: write a whole number and a unit, as in "
+                                                  "\"12h\" or \"7d\" (ms, s, m, h, d)"};
+    }
+    return std::min(*duration, is_in_days ? longest / 24 : longest) * (is_in_days ? 24 : 1);
+}
+
+void drop_older_than(protocol::Duration since, std::vector<Json>& changes) {
+    const auto now = std::chrono::duration_cast<milliseconds>(std::chrono::system_clock::now().time_since_epoch());
+    const milliseconds first = now - std::chrono::duration_cast<milliseconds>(since);
+    std::erase_if(changes, [&](const Json& change) {
+        return static_cast<std::int64_t>(number_of(change, "unix_ms")) < first.count();
+    });
+}
+
+std::optional<protocol::ElectionName> chosen_election(const HistoryOptions& options) {
+    return options.of_one_election ? std::optional{options.election} : std::nullopt;
+}
+
+void print_for_people(const HistoryReply& reply, const HistoryOptions& options) {
+    std::vector<Json> changes = reply.changes;
+    const std::size_t left_out = options.since || changes.size() <= usual_lines ? 0 : changes.size() - usual_lines;
+    changes.erase(changes.begin(), changes.begin() + static_cast<std::ptrdiff_t>(left_out));
+    if (changes.empty()) {
+        const bool are_all_older = options.since && !reply.elections.empty();
+        return run::say(are_all_older ? "no change of leader in that time"
+                                      : why_empty(reply, chosen_election(options)));
+    }
+    (void)print_shown(history_table(changes, Screen::of_output()));
+    if (left_out > 0) run::say(std::to_string(left_out) + " earlier changes are left out; see them with --since 365d");
+}
+
+int show_history(const HistoryOptions& options) {
+    HistoryReply reply = ask_history(locate_any_daemon(options.daemon), chosen_election(options));
+    if (options.since) drop_older_than(*options.since, reply.changes);
+    if (options.json) {
+        for (const Json& change : reply.changes) {
+            if (!print_line(json_line(change))) return exit_done;
+        }
+    } else {
+        print_for_people(reply, options);
+    }
+    if (const std::string silence = about_silence(reply); !silence.empty()) run::say(silence);
+    return exit_done;
+}
+
+}  // namespace
+
+void add_history(CLI::App& app, int& exit_status) {
+    auto options = std::make_shared<HistoryOptions>();
+    CLI::App* history = app.add_subcommand("history", "List the changes of leader, as all nodes that answer know them");
+    history
+        ->add_option_function<std::string>(
+            "--since", [options](const std::string& text) { options->since = parse_since(text); },
+            "List all changes of this time, such as 12h or 7d (default: the last 20)")
+        ->type_name("DURATION");
+    add_election_options(*history, *options);
+    CLI::Option* election = history->get_option("--election");
+    election->default_str("")->description("Only the changes of this election (default: of all)");
+    history->add_flag("--json", options->json, "Print each change as one JSON object and line, the oldest first");
+    history->footer("`bellwether why TERM` explains one of them.\nExample: bellwether history --since 1d");
+    history->callback([options, election, &exit_status] {
+        options->of_one_election = election->count() > 0;
+        exit_status = show_history(*options);
+    });
+}
+
+}  // namespace bellwether::cli

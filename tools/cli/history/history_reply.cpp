@@ -1,0 +1,64 @@
+#include "tools/cli/history/history_reply.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+#include <variant>
+
+#include "client/control.hpp"
+#include "protocol/local_codec.hpp"
+#include "tools/cli/exit_status.hpp"
+#include "tools/cli/text/words.hpp"
+
+namespace bellwether::cli {
+
+namespace {
+
+// The daemon waits up to a second for the other nodes.
+constexpr std::chrono::milliseconds patience{5000};
+
+Json reply_of(const std::filesystem::path& run_dir) {
+    const auto answer =
+        client::ask(run_dir, {.id = 1, .type = "history", .election = {}, .target = {}, .hold = {}}, patience);
+    if (const auto* none = std::get_if<client::NoReply>(&answer)) throw Failure{exit_no_daemon, none->text};
+    const auto text = protocol::to_json(std::get<protocol::Frame>(answer));
+    Json reply = Json::parse(text.value_or(""), nullptr, /*allow_exceptions=*/false);
+    if (reply.is_object() && reply.contains("changes")) return reply;
+    const std::string said = reply.is_object() ? text_of(reply, "text") : "";
+    throw Failure{exit_no, "the daemon at " + run_dir.string() + " tells no history; is it an older version?" +
+                               (said.empty() ? "" : " It said: " + said)};
+}
+
+void add_once(std::vector<std::string>& names, std::string name) {
+    if (std::find(names.begin(), names.end(), name) == names.end()) names.push_back(std::move(name));
+}
+
+}  // namespace
+
+HistoryReply ask_history(const std::filesystem::path& run_dir, const std::optional<protocol::ElectionName>& election) {
+    const Json reply = reply_of(run_dir);
+    HistoryReply history;
+    for (const Json& change : list_of(reply, "changes")) {
+        const std::string name = text_of(change, "election");
+        add_once(history.elections, name);
+        if (!election || election->view() == name) history.changes.push_back(change);
+    }
+    std::reverse(history.changes.begin(), history.changes.end());
+    for (const Json& node : list_of(reply, "silent")) {
+        if (node.is_string()) history.silent.push_back(node.get<std::string>());
+    }
+    return history;
+}
+
+std::string why_empty(const HistoryReply& reply, const std::optional<protocol::ElectionName>& election) {
+    const std::string none = "no change of leader is on record";
+    if (!election || reply.elections.empty()) return none;
+    return none + " for election " + election->str() + "; there are some for " + joined(reply.elections);
+}
+
+std::string about_silence(const HistoryReply& reply) {
+    const std::string names = joined(reply.silent);
+    return names.empty() ? "" : "without an answer from " + names + ", which may know more";
+}
+
+}  // namespace bellwether::cli

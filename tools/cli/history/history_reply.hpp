@@ -1,0 +1,30 @@
+// A daemon's answer to `history`, as its JSON: docs/control.md lists the fields.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "protocol/types.hpp"
+#include "tools/cli/status/status_reply.hpp"
+
+namespace bellwether::cli {
+
+struct HistoryReply {
+    std::vector<Json> changes;  // Of one election or all, oldest first.
+    std::vector<std::string> elections;  // All that have changes.
+    std::vector<std::string> silent;     // Voters that have not answered.
+};
+
+// Throws Failure if the daemon cannot be asked.
+[[nodiscard]] HistoryReply ask_history(const std::filesystem::path& run_dir,
+                                       const std::optional<protocol::ElectionName>& election);
+
+// Why there are no changes.
+[[nodiscard]] std::string why_empty(const HistoryReply& reply, const std::optional<protocol::ElectionName>& election);
+
+// The sentence about the nodes that have not answered; "" if all have.
+[[nodiscard]] std::string about_silence(const HistoryReply& reply);
+
+}  // namespace bellwether::cli

@@ -1,0 +1,115 @@
+#include "tools/cli/history/history_tables.hpp"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <ctime>
+#include <set>
+#include <utility>
+
+#include "protocol/wording.hpp"
+#include "tools/cli/text/table.hpp"
+
+namespace bellwether::cli {
+
+namespace {
+
+std::string or_dash(std::string text) { return text.empty() ? "-" : std::move(text); }
+
+std::string in_words(std::string word) {
+    std::replace(word.begin(), word.end(), '_', ' ');
+    return word;
+}
+
+// "" if it was not measured, or took no time.
+std::string span(const Json& map, std::string_view key) {
+    const auto found = map.find(key);
+    if (found == map.end() || !found->is_number_unsigned() || *found == 0) return "";
+    return protocol::text(protocol::Duration{std::chrono::microseconds{found->get<std::uint64_t>()}});
+}
+
+std::string how_long(const Json& change) {
+    const std::string gap = span(change, "gap_us");
+    const std::string detection = span(change, "detection_us");
+    const std::string vote = span(change, "vote_us");
+    const std::string announce = span(change, "announce_us");
+    std::string text =
+        gap.empty() ? "" : gap + " without a leader" + (text_of(change, "leader").empty() ? " so far" : "");
+    const auto add = [&](const std::string& part, const std::string& words) {
+        if (!part.empty()) text += (text.empty() ? "" : ", ") + part + " " + words;
+    };
+    add(detection, "until a node campaigned");
+    add(vote, "until it had won");
+    add(announce, "until all others knew");
+    return text;
+}
+
+std::string votes(const Json& change, const Screen& screen) {
+    const Json& votes = list_of(change, "votes");
+    if (votes.empty()) return "";
+    std::vector<Row> rows{heading({"VOTER", "CANDIDATE", "TERM", "ANSWER", "AFTER"})};
+    for (const Json& vote : votes) {
+        const std::string verdict = text_of(vote, "verdict");
+        rows.push_back({text_of(vote, "voter"),
+                        text_of(vote, "candidate"),
+                        std::to_string(number_of(vote, "term")),
+                        {in_words(verdict), verdict == "granted" ? Colour::good : Colour::doubtful},
+                        or_dash(span(vote, "after_us"))});
+    }
+    return "\n" + table(rows, screen);
+}
+
+// As in the log, only what no node and no person wanted stands out.
+Colour colour_of(const Json& change) {
+    static const std::set<std::string> wanted{"first",    "stepdown",  "transfer",     "drain",
+                                              "shutdown", "preempted", "session_ended"};
+    return wanted.contains(text_of(change, "cause")) ? Colour::none : Colour::doubtful;
+}
+
+std::string sentence_of(const Json& change, const Screen& screen) {
+    return screen.show(wrapped(text_of(change, "sentence"), screen.width, 0), colour_of(change)) + "\n";
+}
+
+}  // namespace
+
+std::string local_time(std::uint64_t unix_ms) {
+    const auto seconds = static_cast<std::time_t>(unix_ms / 1000);
+    std::tm local{};
+    localtime_r(&seconds, &local);
+    std::array<char, 32> text{};
+    const std::size_t size = std::strftime(text.data(), text.size(), "%Y-%m-%d %H:%M:%S", &local);
+    return {text.data(), size};
+}
+
+std::string history_table(const std::vector<Json>& changes, const Screen& screen) {
+    const bool are_several = std::any_of(changes.begin(), changes.end(), [&](const Json& change) {
+        return text_of(change, "election") != text_of(changes.front(), "election");
+    });
+    std::vector<Row> rows{heading({"TIME", "TERM", "LEADER", "BEFORE", "GAP", "CAUSE"})};
+    rows.front().front().is_whole = true;
+    if (are_several) rows.front().insert(rows.front().begin() + 1, heading({"ELECTION"}).front());
+    for (const Json& change : changes) {
+        const auto term = number_of(change, "term");
+        Row& row = rows.emplace_back(Row{local_time(number_of(change, "unix_ms")),
+                                         term == 0 ? "-" : std::to_string(term),
+                                         or_dash(text_of(change, "leader")),
+                                         or_dash(text_of(change, "previous")),
+                                         or_dash(span(change, "gap_us")),
+                                         {in_words(text_of(change, "cause")), colour_of(change)}});
+        if (are_several) row.insert(row.begin() + 1, text_of(change, "election"));
+    }
+    return sentence_of(changes.back(), screen) + "\n" + table(rows, screen);
+}
+
+std::string explanation(const Json& change, const Screen& screen) {
+    std::string facts = local_time(number_of(change, "unix_ms")) + ", election " + text_of(change, "election");
+    if (number_of(change, "term") != 0) {
+        facts += ", term " + std::to_string(number_of(change, "term")) + ", token " +
+                 std::to_string(number_of(change, "token"));
+    }
+    std::string text = sentence_of(change, screen) + "\n" + screen.show(facts) + "\n";
+    if (const std::string spans = how_long(change); !spans.empty()) text += wrapped(spans, screen.width, 0) + "\n";
+    return text + votes(change, screen);
+}
+
+}  // namespace bellwether::cli

@@ -1,0 +1,22 @@
+// Changes of leader as people read them.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "tools/cli/status/status_reply.hpp"
+#include "tools/cli/text/screen.hpp"
+
+namespace bellwether::cli {
+
+// The newest change as a sentence, then one line for each, with the election if there are several. There must be one.
+[[nodiscard]] std::string history_table(const std::vector<Json>& changes, const Screen& screen);
+
+// The sentence, how long each part took, and the votes.
+[[nodiscard]] std::string explanation(const Json& change, const Screen& screen);
+
+// "2026-03-01 12:00:00", in the time zone of the user.
+[[nodiscard]] std::string local_time(std::uint64_t unix_ms);
+
+}  // namespace bellwether::cli

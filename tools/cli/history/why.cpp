@@ -1,0 +1,75 @@
+// bellwether why: explains a change of leader.
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <string>
+
+#include "protocol/types.hpp"
+#include "tools/cli/exit_status.hpp"
+#include "tools/cli/history/history_reply.hpp"
+#include "tools/cli/history/history_tables.hpp"
+#include "tools/cli/options/daemon_options.hpp"
+#include "tools/cli/subcommands.hpp"
+#include "tools/cli/text/json_line.hpp"
+#include "tools/cli/text/terminal.hpp"
+#include "tools/run/say.hpp"
+
+namespace bellwether::cli {
+
+namespace {
+
+struct WhyOptions : ElectionOptions {
+    std::uint64_t term{};
+    bool json{};
+};
+
+const Json* change_to(const std::vector<Json>& changes, std::uint64_t term) {
+    const auto found = std::find_if(changes.begin(), changes.end(),
+                                    [&](const Json& change) { return number_of(change, "term") == term; });
+    return found == changes.end() ? nullptr : &*found;
+}
+
+std::string why_not_found(const HistoryReply& reply, const WhyOptions& options) {
+    if (reply.changes.empty()) return why_empty(reply, options.election);
+    const std::string missing =
+        "no change to term " + std::to_string(options.term) + " is on record for election " + options.election.str();
+    const std::uint64_t term = options.term / 1000;  // Of a token.
+    if (change_to(reply.changes, term) != nullptr) {
+        return missing + "; for the token " + std::to_string(options.term) + ", ask for term " + std::to_string(term);
+    }
+    return missing + "; `bellwether history` lists them";
+}
+
+int explain(const WhyOptions& options) {
+    const HistoryReply reply = ask_history(locate_any_daemon(options.daemon), options.election);
+    const Json* change = options.term != 0       ? change_to(reply.changes, options.term)
+                         : reply.changes.empty() ? nullptr
+                                                 : &reply.changes.back();
+    if (change == nullptr) throw Failure{exit_no, why_not_found(reply, options)};
+    if (options.json) {
+        (void)print_line(json_line(*change));
+    } else {
+        (void)print_shown(explanation(*change, Screen::of_output()));
+    }
+    if (const std::string silence = about_silence(reply); !silence.empty()) run::say(silence);
+    return exit_done;
+}
+
+}  // namespace
+
+void add_why(CLI::App& app, int& exit_status) {
+    auto options = std::make_shared<WhyOptions>();
+    CLI::App* why = app.add_subcommand("why", "Explain why the leader changed, as all nodes that answer know it");
+    why->add_option("TERM", options->term, "The term that began with the change (default: the last one)")
+        ->check(CLI::Range(std::uint64_t{1}, protocol::max_term.value));
+    add_election_options(*why, *options);
+    why->add_flag("--json", options->json, "Print the change as one JSON object");
+    why->footer(
+        "What happened to a host that is gone is known when its daemon runs again.\n"
+        "Exit status: 1 if there is no such change, 4 if no daemon runs or this user may not ask it.\n"
+        "Example: bellwether why\n"
+        "         bellwether why 17 --election backups");
+    why->callback([options, &exit_status] { exit_status = explain(*options); });
+}
+
+}  // namespace bellwether::cli

@@ -1,0 +1,97 @@
+#include "tools/cli/options/daemon_options.hpp"
+
+#include <cstdio>
+#include <utility>
+#include <variant>
+
+#include "client/locate.hpp"
+#include "tools/cli/exit_status.hpp"
+
+namespace bellwether::cli {
+
+void add_daemon_options(CLI::App& app, DaemonOptions& options) {
+    const std::string group = "Choosing the daemon (not needed if only one runs on this host)";
+    app.add_option("--run-dir", options.run_dir,
+                   "Run directory of the node, which contains control.sock, or a parent directory; if several nodes "
+                   "are below it, --node chooses one")
+        ->envname("BELLWETHER_RUN_DIR")
+        ->type_name("DIR")
+        ->group(group);
+    app.add_option("--config", options.config, "Configuration file of the mesh; use it with --node")
+        ->type_name("FILE")
+        ->group(group);
+    app.add_option("--node", options.node, "Name of the node")->type_name("NAME")->group(group);
+}
+
+void add_election_option(CLI::App& app, protocol::ElectionName& election) {
+    app.add_option_function<std::string>(
+           "--election",
+           [&election](const std::string& text) {
+               const auto name = protocol::ElectionName::parse(text);
+               if (!name) {
+                   throw CLI::ValidationError{
+                       "--election",
+                       "\"" + text + "\" is no valid name: use 1 to 64 of the characters a-z A-Z 0-9 _ -"};
+               }
+               election = *name;
+           },
+           "Name of the election")
+        ->type_name("NAME")
+        ->default_str("default");
+}
+
+void add_election_options(CLI::App& app, ElectionOptions& options) {
+    add_daemon_options(app, options.daemon);
+    add_election_option(app, options.election);
+}
+
+node::Config load_config(const std::string& file) {
+    auto loaded = node::load(file);
+    if (const auto* mistakes = std::get_if<node::Mistakes>(&loaded)) {
+        for (const auto& mistake : *mistakes) std::fprintf(stderr, "%s\n", node::to_line(file, mistake).c_str());
+        throw Failure{exit_bad_call, ""};
+    }
+    return std::get<node::Config>(std::move(loaded));
+}
+
+std::string has_no_node(const node::Config& config, const std::string& name) {
+    std::string names;
+    for (const node::NodeConfig& each : config.nodes) names += (names.empty() ? "" : ", ") + each.name;
+    return "has no node " + node::quote(name) + "; it has " + names;
+}
+
+namespace {
+
+void check_node(const node::Config& config, const std::string& name, bool any) {
+    if (name.empty() && any) return;
+    if (name.empty()) throw Failure{exit_bad_call, "--config needs --node here: name the node whose daemon you mean"};
+    if (config.find(name) == nullptr) {
+        throw Failure{exit_bad_call, config.file.string() + " " + has_no_node(config, name)};
+    }
+}
+
+std::filesystem::path locate(const DaemonOptions& options, bool any) {
+    client::Wanted wanted{.run_dir = {}, .cluster = {}, .node = {}, .any = any};
+    if (!options.run_dir.empty()) wanted.run_dir = options.run_dir;
+    if (!options.node.empty()) wanted.node = options.node;
+    if (!options.config.empty()) {
+        const node::Config config = load_config(options.config);
+        check_node(config, options.node, any);
+        wanted.cluster = config.cluster;
+    }
+    auto located = client::locate(wanted);
+    if (const auto* missing = std::get_if<client::NotFound>(&located)) {
+        using Why = client::NotFound::Why;
+        if (missing->why == Why::forbidden) throw NoAccess{missing->text};
+        throw Failure{missing->why == Why::ambiguous ? exit_bad_call : exit_no_daemon, missing->text};
+    }
+    return std::get<std::filesystem::path>(std::move(located));
+}
+
+}  // namespace
+
+std::filesystem::path locate_daemon(const DaemonOptions& options) { return locate(options, false); }
+
+std::filesystem::path locate_any_daemon(const DaemonOptions& options) { return locate(options, true); }
+
+}  // namespace bellwether::cli

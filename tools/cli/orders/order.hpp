@@ -1,0 +1,31 @@
+// Shared by all subcommands that change something: sends the request, waits for its outcome and prints it.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+
+#include <CLI/CLI.hpp>
+
+#include "protocol/local_messages.hpp"
+#include "tools/cli/options/daemon_options.hpp"
+
+namespace bellwether::cli {
+
+struct OrderOptions : ElectionOptions {
+    std::string target;
+    std::optional<protocol::Duration> hold;
+    bool keep{};
+    bool any_node{};  // The daemon of any node of the mesh takes it.
+    // A bit more than the default handover_timeout, because the daemon answers when the hand-over is over.
+    std::chrono::milliseconds timeout{12'000};
+    bool json{};
+};
+
+// Adds the options that choose a daemon, --timeout and --json.
+void add_order_options(CLI::App& app, OrderOptions& options);
+
+// Returns exit status 0 if it was done, 1 if it was refused or not answered in time, and 4 if no daemon was reached.
+[[nodiscard]] int give_order(const std::string& type, const OrderOptions& options);
+
+}  // namespace bellwether::cli

@@ -1,0 +1,31 @@
+// bellwether stepdown: hands the leadership of this node over to another one.
+#include <memory>
+
+#include "node/config/values.hpp"
+#include "protocol/params.hpp"
+#include "tools/cli/options/duration_option.hpp"
+#include "tools/cli/orders/order.hpp"
+#include "tools/cli/subcommands.hpp"
+
+namespace bellwether::cli {
+
+void add_stepdown(CLI::App& app, int& exit_status) {
+    auto options = std::make_shared<OrderOptions>();
+    CLI::App* stepdown = app.add_subcommand(
+        "stepdown", "Hand leadership over to another node, and keep this node from leading for a while");
+    stepdown
+        ->add_option("--to", options->target, "Node that should lead next (default: the highest-ranked one that can)")
+        ->type_name("NAME");
+    add_hold(*stepdown, options->hold,
+             "Keep this node from leading for this long (default " + node::to_text(protocol::default_hold) + ")");
+    add_election_option(*stepdown, options->election);
+    add_order_options(*stepdown, *options);
+    stepdown->footer(
+        "The next leader starts only after this one has stopped, so there are never two. The request is refused if no "
+        "other\n"
+        "node can lead. This node may lead again after --for, or when its daemon has restarted.\n"
+        "Example: bellwether stepdown --for 10m");
+    stepdown->callback([options, &exit_status] { exit_status = give_order("stepdown", *options); });
+}
+
+}  // namespace bellwether::cli

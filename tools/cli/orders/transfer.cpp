@@ -1,0 +1,33 @@
+// bellwether transfer: makes a given node the leader.
+#include <memory>
+
+#include "node/config/values.hpp"
+#include "protocol/params.hpp"
+#include "tools/cli/options/duration_option.hpp"
+#include "tools/cli/orders/order.hpp"
+#include "tools/cli/subcommands.hpp"
+
+namespace bellwether::cli {
+
+void add_transfer(CLI::App& app, int& exit_status) {
+    auto options = std::make_shared<OrderOptions>();
+    options->any_node = true;
+    CLI::App* transfer =
+        app.add_subcommand("transfer", "Make the node TARGET the leader; the daemon of any node accepts this");
+    transfer->add_option("target", options->target, "Node that should lead")->required()->type_name("NAME");
+    add_hold(
+        *transfer, options->hold,
+        "Keep nodes of a higher priority from taking over for this long, also from the next leader if TARGET fails "
+        "(default " +
+            node::to_text(protocol::default_hold) + ")");
+    add_election_option(*transfer, options->election);
+    add_order_options(*transfer, *options);
+    transfer->footer(
+        "If TARGET leads already, it goes on leading: that freezes the mesh for the time given, and a failure still "
+        "moves "
+        "the\nleadership.\n"
+        "Example: bellwether transfer bravo --for 1h");
+    transfer->callback([options, &exit_status] { exit_status = give_order("transfer", *options); });
+}
+
+}  // namespace bellwether::cli

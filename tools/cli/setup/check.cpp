@@ -1,0 +1,281 @@
+// bellwether check: lists the errors of a configuration before a daemon is started with it.
+#include <sys/stat.h>
+#include <sys/types.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <filesystem>
+#include <iostream>
+#include <memory>
+#include <optional>
+#include <string>
+#include <system_error>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include <nlohmann/json.hpp>
+
+#include "client/access.hpp"
+#include "node/config/config.hpp"
+#include "node/config/secret.hpp"
+#include "node/config/setup.hpp"
+#include "tools/cli/exit_status.hpp"
+#include "tools/cli/keys/new_secrets.hpp"
+#include "tools/cli/options/daemon_options.hpp"
+#include "tools/cli/setup/running_mesh.hpp"
+#include "tools/cli/setup/write_time.hpp"
+#include "tools/cli/status/heartbeat_size.hpp"
+#include "tools/cli/subcommands.hpp"
+#include "tools/cli/text/json_line.hpp"
+#include "tools/cli/text/terminal.hpp"
+
+namespace bellwether::cli {
+
+namespace {
+
+using nlohmann::ordered_json;
+
+struct CheckOptions {
+    std::string file;
+    // Its secret key must be on this host. If empty, all secret keys that are on this host are checked.
+    std::string node;
+    std::string state_dir = "/var/lib/bellwether";
+    std::string run_dir;
+    bool json = false;
+};
+
+std::string counted(std::size_t count, const std::string& what) {
+    return std::to_string(count) + " " + what + (count == 1 ? "" : "s");
+}
+
+// A closed output does not change the result of the check.
+void print(std::string_view line) { static_cast<void>(print_line(line)); }
+
+// The secret keys on this host.
+struct Secrets {
+    std::vector<std::string> good;  // Names of the nodes whose secret key is correct.
+    // The user that must start the chosen node, because the secret key belongs to that user.
+    std::optional<uid_t> user;
+    node::Mistakes mistakes;
+};
+
+void print_json(const ordered_json& object) { print(json_line(object)); }
+
+ordered_json to_json(const node::Mistakes& mistakes) {
+    ordered_json list = ordered_json::array();
+    for (const node::Mistake& mistake : mistakes) {
+        list.push_back({{"line", mistake.line}, {"column", mistake.column}, {"text", mistake.text}});
+    }
+    return list;
+}
+
+ordered_json to_json(const node::NodeConfig& node) {
+    ordered_json object{{"name", node.name},   {"id", node.id.value},  {"role", to_string(node.role)},
+                        {"priority", nullptr}, {"heartbeat", nullptr}, {"vote", nullptr}};
+    // Observers have no priority and no endpoints.
+    if (node.is_voter()) {
+        object["priority"] = node.priority.value;
+        object["heartbeat"] = node.heartbeat.str();
+        object["vote"] = node.vote.str();
+    }
+    return object;
+}
+
+ordered_json to_json(const node::Config& config, const Secrets& secrets) {
+    ordered_json nodes = ordered_json::array();
+    for (const node::NodeConfig& node : config.nodes) {
+        nodes.push_back(to_json(node));
+    }
+    return {{"cluster", config.cluster},
+            {"voters", config.voters().size()},
+            {"quorum", config.quorum()},
+            {"nodes", std::move(nodes)},
+            {"security", to_string(config.security.mode)},
+            {"secrets", secrets.good},
+            {"user", secrets.user ? ordered_json(*secrets.user) : ordered_json(nullptr)},
+            {"warnings", to_json(config.warnings)}};
+}
+
+std::string summary_of_security(const node::Config& config, const Secrets& secrets) {
+    if (config.security.mode == node::SecurityMode::off) return "";
+    std::string names;
+    for (const std::string& name : secrets.good) names += (names.empty() ? "" : ", ") + name;
+    return ", security " + std::string{to_string(config.security.mode)} +
+           (names.empty() ? ", no secret key here" : ", secret key here of " + names) +
+           (secrets.user ? ", to be started by user " + client::user_name(*secrets.user) : "");
+}
+
+std::string summary(const node::Config& config, const Secrets& secrets) {
+    const auto voters = config.voters();
+    const auto witnesses =
+        std::count_if(voters.begin(), voters.end(), [](const auto* v) { return v->priority.value == 0; });
+    std::string text = config.cluster + ": " + counted(voters.size(), "voter");
+    if (witnesses > 0) {
+        text += " (" + std::to_string(witnesses) + " of them never to lead)";
+    }
+    if (const std::size_t observers = config.nodes.size() - voters.size(); observers > 0) {
+        text += ", " + counted(observers, "observer");
+    }
+    return text + ", quorum " + std::to_string(config.quorum()) + ", survives " +
+           counted(config.survivable_failures(), "failure") + summary_of_security(config, secrets);
+}
+
+// A secret key that this user cannot see counts as missing.
+bool is_here(const std::filesystem::path& secret) {
+    std::error_code error;
+    return std::filesystem::exists(std::filesystem::symlink_status(secret, error));
+}
+
+// Checks the secret keys that are on this host; each key should be on one host only. The key of `node` must be here.
+Secrets look_at_secrets(const node::Config& config, const std::string& node) {
+    Secrets secrets;
+    for (const node::NodeConfig& each : config.nodes) {
+        const std::filesystem::path file = node::secret_file(config, each);
+        if (each.public_keys.empty() || (each.name != node && !is_here(file))) continue;
+        const uid_t owner = expected_owner(file);
+        const auto pair = node::read_key_pair_of(config, each, owner);
+        const auto* wrong = std::get_if<std::string>(&pair);
+        wrong == nullptr ? secrets.good.push_back(each.name) : node::report(secrets.mistakes, {}, *wrong);
+        if (each.name == node) secrets.user = owner;
+    }
+    return secrets;
+}
+
+// A user with write access to the directory could remove a secret key, though not replace it by one with the right
+// owner.
+void warn_of_open_directory(node::Config& config) {
+    const std::filesystem::path& directory = config.security.secret_key_dir;
+    struct stat status {};
+    if (config.security.mode == node::SecurityMode::off || ::stat(directory.c_str(), &status) != 0) return;
+    if (!S_ISDIR(status.st_mode) || (status.st_mode & 0022U) == 0) return;
+    node::report(config.warnings, {},
+                 "security.secret_key_dir: " + directory.string() +
+                     " is writable by other users, who could replace or remove a secret key: set its mode to 0700");
+}
+
+// Does nothing if there is no state directory on this host, or if this user may not write to it.
+void warn_of_disk(node::Config& config, const std::string& directory) {
+    using std::chrono::milliseconds;
+    const auto written = time_of_write(directory);
+    const auto* time = std::get_if<std::chrono::microseconds>(&written);
+    if (time == nullptr) {
+        const auto why = std::get<std::error_code>(written);
+        if (why != std::errc::no_space_on_device && why != std::errc::read_only_file_system) return;
+        return node::report(config.warnings, {},
+                            "cannot write to the state directory " + directory + ": " + why.message() +
+                                ": a daemon with its state there does not start");
+    }
+    const auto lease = std::chrono::duration_cast<milliseconds>(config.params.lease);
+    if (*time < lease) return;
+    const auto ms = [](auto span) {
+        return std::to_string(std::chrono::duration_cast<milliseconds>(span).count()) + " ms";
+    };
+    node::report(config.warnings, {},
+                 "timing.lease: a write in " + directory + " takes " + ms(*time) +
+                     ", which is not shorter than the lease of " + ms(lease) +
+                     ", so votes of this host come too late; use a faster disk, or a lease of " + ms(3 * *time));
+}
+
+void warn_of_large_heartbeats(node::Config& config) {
+    if (const std::string sentence = about_packets(heartbeat_size(config)); !sentence.empty()) {
+        node::report(config.warnings, {}, sentence);
+    }
+}
+
+void print_each(const std::string& file, const node::Mistakes& mistakes, const char* kind) {
+    for (const node::Mistake& mistake : mistakes) {
+        std::cerr << node::to_line(file, {mistake.line, mistake.column, kind + mistake.text}) << '\n';
+    }
+}
+
+int refuse(const CheckOptions& options, const node::Mistakes& mistakes) {
+    if (options.json) {
+        print_json({{"mistakes", to_json(mistakes)}});
+    } else {
+        print_each(options.file, mistakes, "");
+    }
+    return exit_bad_call;
+}
+
+// These messages already contain the name of their file.
+int refuse(const CheckOptions& options, const Secrets& secrets) {
+    if (options.json) {
+        print_json({{"mistakes", to_json(secrets.mistakes)}});
+    } else {
+        for (const node::Mistake& mistake : secrets.mistakes) std::cerr << mistake.text << '\n';
+    }
+    return exit_bad_call;
+}
+
+int accept(const CheckOptions& options, const node::Config& config, const Secrets& secrets) {
+    if (options.json) {
+        print_json(to_json(config, secrets));
+    } else {
+        print_each(options.file, config.warnings, "warning: ");
+        print(summary(config, secrets));
+    }
+    return exit_done;
+}
+
+// What a daemon of this mesh would refuse the file for, if one runs on this host.
+node::Mistakes dangers_here(const node::Config& config, const std::string& run_dir) {
+    node::Mistakes mistakes;
+    const auto mesh = running_mesh(config, run_dir);
+    for (const std::string& danger : mesh ? node::dangers_of(config, *mesh) : std::vector<std::string>{}) {
+        node::report(mistakes, {}, danger);
+    }
+    return mistakes;
+}
+
+int run_check(const CheckOptions& options) {
+    auto loaded = node::load(options.file);
+    if (const auto* mistakes = std::get_if<node::Mistakes>(&loaded)) return refuse(options, *mistakes);
+    auto& config = std::get<node::Config>(loaded);
+    // Problems of this host are only warnings, because the file may be meant for other hosts.
+    const node::Mistakes here = node::mistakes_on_this_host(config);
+    config.warnings.insert(config.warnings.end(), here.begin(), here.end());
+    warn_of_open_directory(config);
+    warn_of_disk(config, options.state_dir);
+    warn_of_large_heartbeats(config);
+    node::sort_by_place(config.warnings);
+    if (!options.node.empty() && config.find(options.node) == nullptr) {
+        return refuse(options, node::Mistakes{{0, 0, has_no_node(config, options.node)}});
+    }
+    if (const node::Mistakes dangers = dangers_here(config, options.run_dir); !dangers.empty()) {
+        return refuse(options, dangers);
+    }
+    const Secrets secrets = look_at_secrets(config, options.node);
+    return secrets.mistakes.empty() ? accept(options, config, secrets) : refuse(options, secrets);
+}
+
+}  // namespace
+
+void add_check(CLI::App& app, int& exit_status) {
+    const auto options = std::make_shared<CheckOptions>();
+    CLI::App* check = app.add_subcommand("check", "Check a configuration file and list its errors");
+    check->add_option("CONFIG", options->file, "Configuration file of the mesh")->required();
+    check->add_option("--node", options->node, "Node that will run on this host: its secret key must be here")
+        ->type_name("NAME");
+    check
+        ->add_option("--state-dir", options->state_dir,
+                     "State directory of the daemon: warn if a disk write there fails, or takes as long as a lease")
+        ->type_name("DIR");
+    check
+        ->add_option("--run-dir", options->run_dir,
+                     "Run directory of a daemon of this mesh: refuse a file that would cut the mesh from itself; "
+                     "default: any daemon on this host")
+        ->type_name("DIR");
+    check->add_flag("--json", options->json, "Print one JSON object instead of text");
+    check->footer(
+        "Also checks the secret keys on this host: whether only their owner may read them, and whether each fits the "
+        "public\n"
+        "key of its node.\n"
+        "Exit status: 0 if there are no errors, 2 if there are. Warnings do not count as errors.\n\n"
+        "Example:\n"
+        "  bellwether check mesh.toml && scp mesh.toml host2:/etc/bellwether/");
+    check->callback([options, &exit_status] { exit_status = run_check(*options); });
+}
+
+}  // namespace bellwether::cli

@@ -1,0 +1,32 @@
+// The nodes of a mesh side by side, each by its own word or, if it was not asked, by that of another one.
+#pragma once
+
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "protocol/types.hpp"
+#include "tools/cli/status/status_reply.hpp"
+#include "tools/cli/text/screen.hpp"
+
+namespace bellwether::cli {
+
+struct Account {
+    std::string node;
+    std::variant<Json, client::NoReply> answer;
+
+    [[nodiscard]] const Json* status() const { return std::get_if<Json>(&answer); }
+};
+
+// The status that says most about the mesh: of a node that is linked to a majority, if there is one. Null if no node
+// answered.
+[[nodiscard]] const Json* best_status(const std::vector<Account>& accounts);
+
+// A large mesh is shortened to the nodes that are not as usual, unless `all`.
+[[nodiscard]] std::string mesh_table(const std::vector<Account>& accounts, const Screen& screen, bool all);
+
+// Returns 0 if all nodes that answered and know a leader name the same one, 3 if no node knows a leader or they name
+// different ones, and 4 if no node answered.
+[[nodiscard]] int mesh_status(const std::vector<Account>& accounts, const protocol::ElectionName& election);
+
+}  // namespace bellwether::cli

@@ -1,0 +1,200 @@
+// bellwether status: shows a mesh as one or several of its nodes know it.
+#include <algorithm>
+#include <chrono>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "client/locate.hpp"
+#include "tools/cli/exit_status.hpp"
+#include "tools/cli/options/daemon_options.hpp"
+#include "tools/cli/options/duration_option.hpp"
+#include "tools/cli/status/mesh_table.hpp"
+#include "tools/cli/status/status_reply.hpp"
+#include "tools/cli/status/status_tables.hpp"
+#include "tools/cli/status/summary.hpp"
+#include "tools/cli/subcommands.hpp"
+#include "tools/cli/text/json_line.hpp"
+#include "tools/cli/text/terminal.hpp"
+#include "tools/run/say.hpp"
+
+namespace bellwether::cli {
+
+namespace {
+
+struct StatusOptions : ElectionOptions {
+    std::chrono::milliseconds timeout{2000};
+    bool verbose{};
+    bool all{};
+    bool json{};
+    bool check{};
+};
+
+// Prints the sentence on stderr, unless it is empty.
+void say(const std::string& sentence) {
+    if (!sentence.empty()) run::say(sentence);
+}
+
+Account account_of(const std::string& cluster, const std::string& node, const StatusOptions& options) {
+    client::Wanted wanted{.run_dir = {}, .cluster = cluster, .node = node};
+    if (!options.daemon.run_dir.empty()) wanted.run_dir = options.daemon.run_dir;
+    const auto located = client::locate(wanted);
+    if (const auto* missing = std::get_if<client::NotFound>(&located)) {
+        const bool forbidden = missing->why == client::NotFound::Why::forbidden;
+        return {node, client::NoReply{forbidden ? client::NoReply::Why::forbidden : client::NoReply::Why::no_daemon,
+                                      missing->text}};
+    }
+    return {node, ask_status(std::get<std::filesystem::path>(located), options.timeout)};
+}
+
+void print_as_json(const std::vector<Account>& accounts) {
+    for (const Account& account : accounts) {
+        const Json* status = account.status();
+        const Json line = status != nullptr
+                              ? *status
+                              : Json{{"node", account.node}, {"error", std::get<client::NoReply>(account.answer).text}};
+        if (!print_line(json_line(line))) return;
+    }
+}
+
+// Printed once, because the reason is the same for all nodes and the table has no room for it.
+void explain_no_access(const std::vector<Account>& accounts) {
+    for (const Account& account : accounts) {
+        const auto* none = std::get_if<client::NoReply>(&account.answer);
+        if (none == nullptr || none->why != client::NoReply::Why::forbidden) continue;
+        say(none->text);
+        return;
+    }
+}
+
+void explain_unknown_election(const std::vector<Account>& accounts, const protocol::ElectionName& election) {
+    std::vector<const Json*> statuses;
+    for (const Account& account : accounts) {
+        if (const Json* status = account.status()) statuses.push_back(status);
+    }
+    say(why_unknown(statuses, election));
+}
+
+std::string report(const std::vector<Account>& accounts, const StatusOptions& options) {
+    const Screen screen = Screen::of_output();
+    const bool verbose = options.verbose || options.all;
+    const Json* best = best_status(accounts);
+    if (best == nullptr) return mesh_table(accounts, screen, verbose);
+    const auto outlook = outlook_of(*best);
+    const Outlook* next = outlook ? &*outlook : nullptr;
+    std::string text = headline(text_of(*best, "cluster"), summary_of(accounts, next), screen, verbose) + "\n" +
+                       mesh_table(accounts, screen, verbose);
+    if (const std::string elections = election_table(*best, next, screen, verbose); !elections.empty()) {
+        text += "\n" + elections;
+    }
+    for (const Account& account : accounts) {
+        if (const Json* status = account.status(); status != nullptr && verbose) {
+            text += "\n" + details(*status, screen, options.all);
+        }
+    }
+    return text;
+}
+
+int show(const std::vector<Account>& accounts, const StatusOptions& options) {
+    const auto* none = std::get_if<client::NoReply>(&accounts.front().answer);
+    if (none != nullptr && accounts.size() == 1) throw Failure{exit_no_daemon, none->text};
+    if (options.json) {
+        print_as_json(accounts);
+    } else {
+        (void)print_shown(report(accounts, options));
+    }
+    explain_unknown_election(accounts, options.election);
+    explain_no_access(accounts);
+    return mesh_status(accounts, options.election);
+}
+
+Verdict check(const std::vector<Account>& accounts) {
+    const Json* best = best_status(accounts);
+    if (best == nullptr) return verdict(std::get<client::NoReply>(accounts.front().answer));
+    const auto outlook = outlook_of(*best);
+    return verdict(text_of(*best, "cluster"), summary_of(accounts, outlook ? &*outlook : nullptr));
+}
+
+std::vector<Account> accounts_of_file(const StatusOptions& options) {
+    const node::Config config = load_config(options.daemon.config);
+    std::vector<Account> accounts;
+    accounts.reserve(config.nodes.size());
+    for (const node::NodeConfig& node : config.nodes) {
+        accounts.push_back(account_of(config.cluster, node.name, options));
+    }
+    return accounts;
+}
+
+std::vector<Account> account_of_one(const StatusOptions& options) {
+    return {{.node = {}, .answer = ask_status(locate_any_daemon(options.daemon), options.timeout)}};
+}
+
+// If no node is chosen: the node of this host or below --run-dir or, if several nodes of one mesh run there, all of
+// them.
+std::vector<Account> accounts_of_host(const StatusOptions& options) {
+    const std::string& base = options.daemon.run_dir;
+    const std::vector<std::filesystem::path> nodes =
+        client::nodes_here(base.empty() ? std::nullopt : std::optional<std::filesystem::path>{base});
+    const auto cluster_of = [](const std::filesystem::path& run_dir) { return run_dir.parent_path().filename(); };
+    const auto is_of_first = [&](const auto& node) { return cluster_of(node) == cluster_of(nodes.front()); };
+    if (nodes.size() < 2 || !std::all_of(nodes.begin(), nodes.end(), is_of_first)) return account_of_one(options);
+    std::vector<Account> accounts;
+    accounts.reserve(nodes.size());
+    for (const std::filesystem::path& run_dir : nodes) {
+        accounts.push_back({run_dir.filename().string(), ask_status(run_dir, options.timeout)});
+    }
+    return accounts;
+}
+
+std::vector<Account> accounts_of(const StatusOptions& options) {
+    const DaemonOptions& daemon = options.daemon;
+    if (!daemon.node.empty()) return account_of_one(options);
+    return daemon.config.empty() ? accounts_of_host(options) : accounts_of_file(options);
+}
+
+// Monitoring systems read one line, and know four statuses.
+int run_check(const StatusOptions& options) {
+    Verdict found;
+    try {
+        found = check(accounts_of(options));
+    } catch (const Failure& failure) {
+        const auto why = failure.status == exit_no_daemon && dynamic_cast<const NoAccess*>(&failure) == nullptr
+                             ? client::NoReply::Why::no_daemon
+                             : client::NoReply::Why::forbidden;
+        found = verdict(client::NoReply{why, failure.what()});
+    }
+    (void)print_line(found.line);
+    return found.exit_status;
+}
+
+}  // namespace
+
+void add_status(CLI::App& app, int& exit_status) {
+    auto options = std::make_shared<StatusOptions>();
+    CLI::App* status = app.add_subcommand("status", "Show the mesh: what is wrong, the nodes and the elections");
+    add_election_options(*status, *options);
+    add_duration(*status, "--timeout", options->timeout, "Wait up to this long for the answer");
+    status->add_flag("--verbose", options->verbose, "Also show which nodes hear each other, times and counters");
+    status->add_flag("--all", options->all, "The same, with counters that are zero");
+    CLI::Option* json =
+        status->add_flag("--json", options->json, "Print the status as JSON, one object and one line per node");
+    status->add_flag("--check", options->check, "Print one line for a monitoring system, and exit as its plugins do")
+        ->excludes(json);
+    status->footer(
+        "Asks the node of this host, or all nodes of one mesh that run here, below --run-dir or as --config names "
+        "them.\n"
+        "Exit status: 0 if a leader is known, 3 if none is known or the nodes name different ones,\n"
+        "4 if no daemon answered or this user may not ask it.\n"
+        "With --check: 0 if all is well, 1 if the mesh is degraded, 2 if an election has no leader or no daemon\n"
+        "answers, 3 if this user may not ask.\n"
+        "Example: bellwether status --run-dir /run/bellwether/demo/alpha\n"
+        "         bellwether status --config configs/five-nodes.toml");
+    status->callback([options, &exit_status] {
+        exit_status = options->check ? run_check(*options) : show(accounts_of(*options), *options);
+    });
+}
+
+}  // namespace bellwether::cli

@@ -1,0 +1,33 @@
+// A mesh in one line, and what is wrong in it.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "tools/cli/status/findings.hpp"
+#include "tools/cli/status/mesh_table.hpp"
+
+namespace bellwether::cli {
+
+struct Summary {
+    Severity severity{};  // Of the worst finding.
+    std::string facts;    // "alpha leads, 3 of 3 voters are up, any 1 may fail"
+    std::vector<Finding> findings;  // The worst first.
+    std::string numbers;  // "voters_up=3 voters=3 survivable_failures=1", as monitoring plugins append them.
+};
+
+// At least one node answered.
+[[nodiscard]] Summary summary_of(const std::vector<Account>& accounts, const Outlook* outlook);
+
+// "demo is degraded: alpha leads, ...", and a line for each finding, for the worst ones only unless `all`.
+[[nodiscard]] std::string headline(const std::string& cluster, const Summary& summary, const Screen& screen, bool all);
+
+// For --check, which monitoring systems call: "WARNING - demo: charlie has been silent for 3 s; alpha leads, ..."
+struct Verdict {
+    int exit_status{};
+    std::string line;
+};
+[[nodiscard]] Verdict verdict(const std::string& cluster, const Summary& summary);
+[[nodiscard]] Verdict verdict(const client::NoReply& none);
+
+}  // namespace bellwether::cli

@@ -1,0 +1,30 @@
+// Formats rows of text as aligned columns.
+#pragma once
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "tools/cli/text/screen.hpp"
+
+namespace bellwether::cli {
+
+struct Cell {
+    Cell(std::string content, Colour paint = Colour::none) : text{std::move(content)}, colour{paint} {}
+    Cell(const char* content) : text{content} {}
+
+    std::string text;
+    Colour colour = Colour::none;
+    bool is_whole = false;  // In the first row: the column is not made narrower.
+};
+
+using Row = std::vector<Cell>;
+
+// Returns one line per row, with two blanks between columns and none at the end of a line. If the table is wider than
+// the screen, its widest columns are made narrower: the last one has several lines then, the others are shortened.
+[[nodiscard]] std::string table(const std::vector<Row>& rows, const Screen& screen = {});
+
+// The first row of a table.
+[[nodiscard]] Row heading(const std::vector<std::string>& names);
+
+}  // namespace bellwether::cli
