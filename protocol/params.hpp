@@ -51,6 +51,7 @@ struct ElectionSettings {
     Duration preempt_delay = 2s;
     Duration handover_timeout = 10s;
     std::optional<Priority> priority{};  // Of this node in this election, if it is not that of the node.
+    bool required = false;  // It is a fault if this election has no leader, even while no process asks to lead it.
 };
 
 inline constexpr std::uint16_t max_priority = 1000;

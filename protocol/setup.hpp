@@ -23,6 +23,9 @@ struct Member {
 // Names one state of a metadata map: 0 is the empty one.
 [[nodiscard]] std::uint32_t metadata_version(const std::vector<std::uint8_t>& metadata);
 
+// How many voters of the file a mesh needs for its very first election.
+enum class FirstBoot : std::uint8_t { majority, all };
+
 struct Setup {
     std::string cluster{};
     NodeId self{};
@@ -35,6 +38,7 @@ struct Setup {
     bool is_checked{};  // A check says whether this host is fit to lead.
     std::uint64_t config_hash{};  // Shown in status, compared by people.
     std::string version{};  // Of the program, told to the other nodes for their status.
+    FirstBoot first_boot = FirstBoot::majority;
 
     [[nodiscard]] const Member& member(NodeId id) const;  // Must exist.
     [[nodiscard]] const Member* find(NodeId id) const;

@@ -16,6 +16,7 @@
 #include "node/config/mistake.hpp"
 #include "node/config/values.hpp"
 #include "protocol/params.hpp"
+#include "protocol/setup.hpp"
 #include "protocol/types.hpp"
 
 namespace bellwether::node {
@@ -82,12 +83,14 @@ struct Config {
     std::filesystem::path file;
     std::string cluster;
     bool established = false;  // The mesh has run before, so a node without state is a new host or has a new disk.
+    protocol::FirstBoot first_boot = protocol::FirstBoot::majority;
     protocol::Params params;
     protocol::ElectionSettings election;  // The settings of the election "default".
     std::map<protocol::ElectionName, protocol::ElectionSettings> elections;  // The other elections in the file.
     Security security;
     Local local;
     std::optional<Endpoint> http;  // Where each node answers over HTTP, besides http.sock.
+    std::vector<std::string> http_names;  // More host names that requests may use, in lower case; "*" is any.
     HealthCheck health;
     std::vector<NodeConfig> nodes;  // In the order of the file. At least one voter has a priority above 0.
     // Nodes that still vote, though the file names them no more: as in the last file that did. Empty in a file.

@@ -66,7 +66,8 @@ Setup setup_of(const Config& config, const NodeConfig& self, std::string_view ve
                 .established = config.established,
                 .is_checked = check_of(config, self).is_set(),
                 .config_hash = config.safety_hash(),
-                .version = std::string{version}};
+                .version = std::string{version},
+                .first_boot = config.first_boot};
     setup.elections.emplace_back(protocol::ElectionName{}, config.election);
     for (const auto& [name, settings] : config.elections) {
         setup.elections.emplace_back(name, settings);
