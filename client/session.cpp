@@ -253,11 +253,15 @@ void Session::revoked() {
     if (const auto held = std::exchange(holding_, std::nullopt)) send(Revoked{held->token});
 }
 
-void Session::resign() {
+void Session::resign() { end_with({}); }
+
+void Session::resign_late() { end_with({.late = true}); }
+
+void Session::end_with(const protocol::session::Resign& last_message) {
     mandate_.withdraw();
     holding_.reset();
     if (stage_ == Stage::over) return;
-    send(protocol::session::Resign{});
+    send(last_message);
     // The connection is closed only when the session is destroyed: closing it keeps the daemon busy, and the next
     // leader would have to wait for that.
     ignore_connection();

@@ -86,6 +86,8 @@ public:
 
     // Ends the session: the process neither acts nor stands any more, and another one may lead at once.
     void resign();
+    // The same after the work was killed, because its lease was not extended in time. `bellwether why` then says so.
+    void resign_late();
 
     // Makes the node wait for the end of process `pid`, too, before it releases leadership, unless the session says
     // that it has stopped acting. The process must be a descendant with the same uid. Call this after each Joined; a
@@ -131,6 +133,7 @@ private:
     std::optional<SessionEvent> on_late(const Granted& granted);
     std::optional<SessionEvent> refuse_the_clock();
 
+    void end_with(const protocol::session::Resign& last_message);
     void all_is_well();
     void send(const protocol::session::FromProcess& message);
     void ignore_connection() const;

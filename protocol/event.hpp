@@ -88,8 +88,13 @@ struct SessionAlive {
 struct SessionRevoked {  // It acts with this token no more.
     Token token{};
 };
-struct SessionResign {};
-struct SessionLost {};  // Its process is dead or out of sight; those that it named may act on.
+struct SessionResign {
+    bool late{};  // For the history: its work was killed, because the lease was not extended in time.
+};
+struct SessionLost {  // Its process is dead or out of sight; those that it named may act on.
+    enum class Why : std::uint8_t { died, closed, dismissed };
+    Why why{};  // For the history.
+};
 struct SessionGone {};  // It and every process that it named are dead.
 
 struct SessionEvent {

@@ -102,8 +102,12 @@ std::string read(const ReceivedMap& map, Revoked& revoked) {
 }
 
 constexpr std::string_view word_of(const Resign& /*message*/) { return "resign"; }
-void write(MapWriter& /*map*/, const Resign& /*resign*/) {}
-std::string read(const ReceivedMap& /*map*/, Resign& /*resign*/) { return {}; }
+void write(MapWriter& map, const Resign& resign) {
+    if (resign.late) map.field("late", true);
+}
+std::string read(const ReceivedMap& map, Resign& resign) {
+    return map.read("late", resign.late) ? "" : "late must be true or false";
+}
 
 // --- From the node: the word, its fields, and whether those of a frame are all there and good ---
 

@@ -57,6 +57,7 @@ struct Revoked {
 
 // The session ends by its own wish: it acts no more, and stands no more.
 struct Resign {
+    bool late{};  // Its work was killed, because the lease was not extended in time.
     friend bool operator==(const Resign&, const Resign&) = default;
 };
 
@@ -106,7 +107,7 @@ struct Revoke {
 };
 
 // There is no such session (any more). Reasons: node_stands, observer, limit, leaving, unknown, exists, forbidden,
-// silent, bad_request.
+// silent, stopped, bad_request.
 struct Refused {
     std::string reason{};
     std::string text{};

@@ -19,10 +19,11 @@ void field_us(MapWriter& map, std::string_view key, const std::optional<Duration
 
 std::string_view to_string(Cause cause) {
     constexpr std::array<std::string_view, cause_count> names{
-        "unknown",     "first",         "stepdown", "transfer",    "drain",   "shutdown",      "preempted",
-        "health",      "session_ended", "ended",    "silent",      "crashed", "out_of_memory", "host_restarted",
-        "disk_failed", "disk_slow",     "stopped",  "paused",      "busy",    "swapped",       "suspended",
-        "cut_off",     "unheard",       "clock",    "no_majority", "removed"};
+        "unknown",       "first",          "stepdown",      "transfer",       "drain",          "shutdown",
+        "preempted",     "health",         "session_ended", "ended",          "silent",         "crashed",
+        "out_of_memory", "host_restarted", "disk_failed",   "disk_slow",      "stopped",        "paused",
+        "busy",          "swapped",        "suspended",     "cut_off",        "unheard",        "clock",
+        "no_majority",   "removed",        "lease_late",    "session_silent", "session_closed", "session_dismissed"};
     return names.at(static_cast<std::size_t>(cause));
 }
 

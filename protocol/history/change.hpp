@@ -43,8 +43,13 @@ enum class Cause : std::uint8_t {
     clock,      // A clock is out of bounds.
     no_majority,  // It ran on, and too many other voters were down. Never in an Account, which cannot know that.
     removed,  // By the configuration, it is no voter any more.
+    // The node ran on, and its session ended for another reason than the end of the process.
+    lease_late,  // The work was killed, because its lease was not extended in time.
+    session_silent,  // The process froze.
+    session_closed,  // Its connection closed.
+    session_dismissed,  // The daemon ended the session.
 };
-inline constexpr std::uint8_t cause_count = 26;
+inline constexpr std::uint8_t cause_count = 30;
 [[nodiscard]] std::string_view to_string(Cause cause);
 
 struct Vote {
@@ -73,6 +78,8 @@ struct Change {
     std::optional<Duration> vote{};  // From then on until it had won.
     std::optional<Duration> announce{};  // From then on until all nodes knew.
     std::vector<Vote> votes{};  // Refusals included.
+    // As `gap`, but from the last sign of the process that led, if its session has ended.
+    std::optional<Duration> process_gap{};
     friend bool operator==(const Change&, const Change&) = default;
 };
 
