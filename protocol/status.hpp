@@ -45,6 +45,9 @@ struct ElectionStatus {
     std::uint64_t campaigns{};  // Begun since the start.
     std::uint64_t wins{};
     std::uint64_t leader_changes{};  // Seen since the start.
+    bool required{};  // By its settings, it must have a leader even if no process is a candidate.
+    Condition job_condition{};  // The check of a process of this host, if one has failed.
+    Duration challenger_wait{};  // So long the challenger may not take over yet.
 };
 
 // A leadership of this node, as cheap to ask for as can be: what a checker looks at after every step.
@@ -79,6 +82,9 @@ struct PeerStatus {
     std::string hindrance{};  // What keeps the connection to it from coming about, as a sentence; "" if nothing does.
     std::vector<std::string> differences{};  // Settings that are others there, with both values.
     std::vector<std::string> namesakes{};  // The addresses of the daemons that run as this node, if there are several.
+    bool knows_later_life{};  // It ignores this node, of which it has heard a higher incarnation.
+    std::vector<ElectionName> failing_jobs{};  // A process there is a candidate for these, and fails its check.
+    std::vector<ElectionName> hindered_jobs{};  // A process there is a candidate for these, and its node may not lead.
 };
 
 struct Status {
