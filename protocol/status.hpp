@@ -47,7 +47,9 @@ struct ElectionStatus {
     std::uint64_t leader_changes{};  // Seen since the start.
     bool required{};  // By its settings, it must have a leader even if no process is a candidate.
     Condition job_condition{};  // The check of a process of this host, if one has failed.
-    Duration challenger_wait{};  // So long the challenger may not take over yet.
+    Token fallen_from{};  // A voter knew this token before, and that of the leader is lower; 0: it is not.
+    NodeId waiting_node{};  // A better-ranked node that has failed before, and may not preempt yet.
+    Duration preemption_wait{};  // For so long.
 };
 
 // A leadership of this node, as cheap to ask for as can be: what a checker looks at after every step.
@@ -85,6 +87,9 @@ struct PeerStatus {
     bool knows_later_life{};  // It ignores this node, of which it has heard a higher incarnation.
     std::vector<ElectionName> failing_jobs{};  // A process there is a candidate for these, and fails its check.
     std::vector<ElectionName> hindered_jobs{};  // A process there is a candidate for these, and its node may not lead.
+    bool other_mesh{};  // Its state is of another mesh with the same name, so it is ignored.
+    bool rival_list{};  // It votes by another list of voters, and neither side takes the list of the other.
+    std::vector<NodeId> voter_list{};  // By which it goes; empty if it does not say.
 };
 
 struct Status {
@@ -120,6 +125,7 @@ struct Status {
     std::vector<NodeId> wanted_voters{};  // Those of its file.
     std::string change{};  // What is done or waited for to make the list that of the file; "" if they are the same.
     std::vector<std::string> waiting_for_restart{};  // Settings of its file that are not in effect yet.
+    std::vector<NodeId> first_boot_waits_for{};  // Without these voters it founds no mesh.
 };
 
 }  // namespace bellwether::protocol
