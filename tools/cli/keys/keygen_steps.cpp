@@ -148,7 +148,7 @@ NodeReport drop_old_key(const KeyedMesh& mesh, const NodeConfig& node, ConfigEdi
 
 const std::string bring = "copy it to every host and run `bellwether reload` there; ";
 
-std::string joined(const std::vector<std::string>& names) {
+std::string with_commas(const std::vector<std::string>& names) {
     std::string all;
     for (const std::string& name : names) all += (all.empty() ? "" : ",") + name;
     return all;
@@ -190,7 +190,7 @@ KeygenReport add_new_keys(KeyedMesh& mesh, const std::vector<std::string>& names
     report.next =
         bring +
         "then, on the host that has the old secret (move the new one there if it is another host), run --use-new-key " +
-        joined(names);
+        with_commas(names);
     return report;
 }
 
@@ -205,7 +205,7 @@ KeygenReport use_new_keys(const KeyedMesh& mesh, const std::vector<std::string>&
     }
     report.next =
         "run `bellwether reload` on that host; when `bellwether status` shows all links up again, run --drop-old-key " +
-        joined(names);
+        with_commas(names);
     return report;
 }
 
