@@ -25,6 +25,8 @@ void read_fields(MsgpackReader& in, wire::Type type, Message& message) {
         case wire::Type::response: return read_into<Response>(in, message);
         case wire::Type::history_request: return read_into<HistoryRequest>(in, message);
         case wire::Type::history_reply: return read_into<HistoryReply>(in, message);
+        case wire::Type::jobs_request: return read_into<JobsRequest>(in, message);
+        case wire::Type::jobs_reply: return read_into<JobsReply>(in, message);
     }
     in.fail(DecodeError::type);
 }

@@ -37,7 +37,8 @@ void Inbox::deliver(const EventSink& sink) {
 bool is_answer(const protocol::Message& message) {
     return std::holds_alternative<protocol::VoteReply>(message) ||
            std::holds_alternative<protocol::Response>(message) ||
-           std::holds_alternative<protocol::HistoryReply>(message);
+           std::holds_alternative<protocol::HistoryReply>(message) ||
+           std::holds_alternative<protocol::JobsReply>(message);
 }
 
 bool Decoder::decode(const zmq::message_t& frame, protocol::Message& message, std::string_view from) const {

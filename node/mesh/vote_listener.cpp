@@ -16,7 +16,8 @@ constexpr std::int64_t unaccounted_vote_bytes = std::int64_t{1} << 20U;
 bool is_question(const protocol::Message& message) {
     return std::holds_alternative<protocol::VoteRequest>(message) ||
            std::holds_alternative<protocol::Transfer>(message) || std::holds_alternative<protocol::Request>(message) ||
-           std::holds_alternative<protocol::HistoryRequest>(message);
+           std::holds_alternative<protocol::HistoryRequest>(message) ||
+           std::holds_alternative<protocol::JobsRequest>(message);
 }
 
 std::string address_of_sender(const zmq::message_t& payload) {

@@ -16,6 +16,17 @@ std::uint64_t MsgpackReader::number(std::uint64_t max) {
     return ok() ? next.value : 0;
 }
 
+std::int64_t MsgpackReader::signed_number(std::int64_t max) {
+    const Head next = head();
+    const auto value = static_cast<std::int64_t>(next.value);
+    if (next.kind != Kind::number && next.kind != Kind::negative) {
+        fail(DecodeError::kind);
+    } else if (next.kind == Kind::negative ? value < -max : next.value > static_cast<std::uint64_t>(max)) {
+        fail(DecodeError::out_of_range);
+    }
+    return ok() ? value : 0;
+}
+
 bool MsgpackReader::boolean() { return expect(Kind::boolean) != 0; }
 
 std::string_view MsgpackReader::text(std::size_t max) {

@@ -40,6 +40,7 @@ public:
 
     // One value each, of this kind or `kind`; a number above `max` is `out_of_range`, bytes beyond it are `limit`.
     [[nodiscard]] std::uint64_t number(std::uint64_t max);
+    [[nodiscard]] std::int64_t signed_number(std::int64_t max);  // From -max to max.
     [[nodiscard]] bool boolean();
     [[nodiscard]] std::string_view text(std::size_t max);
     [[nodiscard]] std::span<const std::byte> binary(std::size_t max);

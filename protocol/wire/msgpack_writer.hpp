@@ -39,6 +39,11 @@ void put(Packer& out, Number value) {
     out.pack_uint64(value);
 }
 
+template <std::same_as<std::int64_t> Signed>
+void put(Packer& out, Signed value) {
+    out.pack_int64(value);
+}
+
 template <class Tag, class Rep>
 void put(Packer& out, Strong<Tag, Rep> strong) {
     out.pack_uint64(strong.value);

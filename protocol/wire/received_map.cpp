@@ -78,6 +78,15 @@ bool ReceivedMap::read(std::string_view key, std::uint64_t& value, std::uint64_t
     return true;
 }
 
+bool ReceivedMap::read(std::string_view key, std::int64_t& value, std::int64_t max) const {
+    const auto found = find(key);
+    if (found.empty()) return true;
+    MsgpackReader in = reader_of(found);
+    const std::int64_t number = in.signed_number(max);
+    if (in.ok()) value = number;
+    return in.ok();
+}
+
 bool ReceivedMap::read(std::string_view key, ElectionName& value) const {
     std::string text = value.str();
     const auto name = read(key, text) ? ElectionName::parse(text) : std::nullopt;

@@ -27,6 +27,7 @@ public:
     [[nodiscard]] bool read(std::string_view key, bool& value) const;
     [[nodiscard]] bool read(std::string_view key, std::uint64_t& value,
                             std::uint64_t max = std::numeric_limits<std::uint64_t>::max()) const;
+    [[nodiscard]] bool read(std::string_view key, std::int64_t& value, std::int64_t max) const;  // From -max to max.
     [[nodiscard]] bool read(std::string_view key, ElectionName& value) const;
 
     // An embedded map as bytes. An empty one is no bytes.

@@ -19,7 +19,9 @@ enum class Type : std::uint8_t {
     request,
     response,
     history_request,
-    history_reply
+    history_reply,
+    jobs_request,
+    jobs_reply
 };
 
 // The bits of a heartbeat's flags.
@@ -29,6 +31,7 @@ inline constexpr std::uint8_t new_state_bit = 4;
 inline constexpr std::uint8_t leaving_bit = 8;
 inline constexpr std::uint8_t draining_bit = 16;
 inline constexpr std::uint8_t unfit_bit = 32;
+inline constexpr std::uint8_t keeps_jobs_bit = 64;
 
 // The whole message, envelope included.
 void write(Packer& out, std::uint64_t cluster, const Heartbeat& message);
@@ -39,6 +42,8 @@ void write(Packer& out, std::uint64_t cluster, const Request& message);
 void write(Packer& out, std::uint64_t cluster, const Response& message);
 void write(Packer& out, std::uint64_t cluster, const HistoryRequest& message);
 void write(Packer& out, std::uint64_t cluster, const HistoryReply& message);
+void write(Packer& out, std::uint64_t cluster, const JobsRequest& message);
+void write(Packer& out, std::uint64_t cluster, const JobsReply& message);
 
 // The fields behind version, type and cluster, sender first. The reader knows what went wrong.
 void read(MsgpackReader& in, Heartbeat& message);
@@ -49,5 +54,7 @@ void read(MsgpackReader& in, Request& message);
 void read(MsgpackReader& in, Response& message);
 void read(MsgpackReader& in, HistoryRequest& message);
 void read(MsgpackReader& in, HistoryReply& message);
+void read(MsgpackReader& in, JobsRequest& message);
+void read(MsgpackReader& in, JobsReply& message);
 
 }  // namespace bellwether::protocol::wire

@@ -116,6 +116,13 @@ void read_flags(MsgpackReader& in, Heartbeat& heartbeat) {
     heartbeat.leaving = (flags & leaving_bit) != 0;
     heartbeat.draining = (flags & draining_bit) != 0;
     heartbeat.unfit = (flags & unfit_bit) != 0;
+    heartbeat.keeps_jobs = (flags & keeps_jobs_bit) != 0;
+}
+
+void read_bytes(MsgpackReader& in, std::size_t max, std::vector<std::uint8_t>& into) {
+    const auto bytes = in.binary(max);
+    const auto* first = reinterpret_cast<const std::uint8_t*>(bytes.data());
+    into.assign(first, first + bytes.size());
 }
 
 // It is handed on to local processes as it is, so it must be a map that they can read.
@@ -216,9 +223,29 @@ void read(MsgpackReader& in, HistoryReply& m) {
     m.unix_ms = in.number(any);
     m.upto = in.number(any);
     m.has_more = in.boolean();
-    const auto bytes = in.binary(max_history);
-    const auto* first = reinterpret_cast<const std::uint8_t*>(bytes.data());
-    m.accounts.assign(first, first + bytes.size());
+    read_bytes(in, max_history, m.accounts);
+}
+
+void read(MsgpackReader& in, JobsRequest& m) {
+    m.sender = node(in);
+    m.incarnation = incarnation(in);
+    m.receiver = incarnation(in);
+    m.sent = sent(in);
+    m.upto = in.number(any);
+    m.after = in.number(any);
+    read_bytes(in, max_job_records, m.records);
+}
+
+void read(MsgpackReader& in, JobsReply& m) {
+    m.sender = node(in);
+    m.incarnation = incarnation(in);
+    m.receiver = incarnation(in);
+    m.asked = sent(in);
+    m.stored = in.number(any);
+    m.unix_s = in.number(any);
+    m.upto = in.number(any);
+    m.has_more = in.boolean();
+    read_bytes(in, max_job_records, m.records);
 }
 
 }  // namespace bellwether::protocol::wire

@@ -68,7 +68,8 @@ void put(Packer& out, const ElectionView& view) {
 std::uint8_t flags_of(const Heartbeat& heartbeat) {
     return static_cast<std::uint8_t>((heartbeat.votes ? votes_bit : 0) | (heartbeat.quarantine ? quarantine_bit : 0) |
                                      (heartbeat.new_state ? new_state_bit : 0) | (heartbeat.leaving ? leaving_bit : 0) |
-                                     (heartbeat.draining ? draining_bit : 0) | (heartbeat.unfit ? unfit_bit : 0));
+                                     (heartbeat.draining ? draining_bit : 0) | (heartbeat.unfit ? unfit_bit : 0) |
+                                     (heartbeat.keeps_jobs ? keeps_jobs_bit : 0));
 }
 
 }  // namespace
@@ -114,6 +115,18 @@ void write(Packer& out, std::uint64_t cluster, const HistoryReply& m) {
     assert(m.accounts.size() <= max_history);
     pack_fields(out, wire_version, Type::history_reply, cluster, m.sender, m.request, m.incarnation, m.unix_ms, m.upto,
                 m.has_more, std::span{m.accounts});
+}
+
+void write(Packer& out, std::uint64_t cluster, const JobsRequest& m) {
+    assert(m.records.size() <= max_job_records);
+    pack_fields(out, wire_version, Type::jobs_request, cluster, m.sender, m.incarnation, m.receiver, m.sent, m.upto,
+                m.after, std::span{m.records});
+}
+
+void write(Packer& out, std::uint64_t cluster, const JobsReply& m) {
+    assert(m.records.size() <= max_job_records);
+    pack_fields(out, wire_version, Type::jobs_reply, cluster, m.sender, m.incarnation, m.receiver, m.asked, m.stored,
+                m.unix_s, m.upto, m.has_more, std::span{m.records});
 }
 
 }  // namespace bellwether::protocol::wire

@@ -114,7 +114,7 @@ TEST(Codec, AnotherVersionIsRefusedWhateverFollows) {
 
 TEST(Codec, AnUnknownTypeIsRefused) {
     Bytes frame = encoded(tests::one_of_each().back());
-    for (const unsigned type : {0U, 9U, 127U}) {
+    for (const unsigned type : {0U, 11U, 127U}) {
         frame[2] = static_cast<std::byte>(type);
         EXPECT_EQ(verdict_on(frame), DecodeError::type);
     }
@@ -147,7 +147,7 @@ TEST(Codec, TheTextOfAResponseIsCutToFitWithoutHalfACharacter) {
 TEST(Codec, EveryMessageNamesItsSender) {
     std::vector<NodeId> senders;
     for (const Message& message : tests::one_of_each()) senders.push_back(sender_of(message));
-    EXPECT_EQ(senders, (std::vector<NodeId>{{1}, {2}, {3}, {1}, {2}, {1}, {2}, {1}}));
+    EXPECT_EQ(senders, (std::vector<NodeId>{{1}, {2}, {3}, {1}, {2}, {1}, {2}, {1}, {2}, {1}}));
 }
 
 }  // namespace

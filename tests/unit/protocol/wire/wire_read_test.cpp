@@ -191,7 +191,7 @@ TEST(WireRead, ASendTimeLeavesRoomForTheLeaseThatIsAddedToIt) {
 
 TEST(WireRead, FlagsThatNobodyKnowsYetAreIgnored) {
     Tree heartbeat{1};
-    EXPECT_EQ(heartbeat.with({9}, 0xd5), none);
+    EXPECT_EQ(heartbeat.with({9}, 0x95), none);
     EXPECT_EQ(heartbeat.message, tests::one_of_each().front());
     EXPECT_EQ(heartbeat.with({9}, 256), out_of_range);
 }

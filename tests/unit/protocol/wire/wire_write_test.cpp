@@ -67,5 +67,17 @@ TEST(WireWrite, AHistoryReplyIsTheseBytes) {
               "01 08 16 ce 00 01 11 70 cd 03 e9 c3 c4 01 90");
 }
 
+TEST(WireWrite, AJobsRequestIsTheseBytes) {
+    EXPECT_EQ(frame_of(9),
+              "9a 01 09 cf 43 24 08 a2 e3 31 16 bc "
+              "02 16 0b cd 03 e9 03 04 c4 01 90");
+}
+
+TEST(WireWrite, AJobsReplyIsTheseBytes) {
+    EXPECT_EQ(frame_of(10),
+              "9c 01 0a cf 43 24 08 a2 e3 31 16 bc "
+              "01 0b 16 cd 03 e9 03 46 05 c3 c4 01 90");
+}
+
 }  // namespace
 }  // namespace bellwether::protocol
