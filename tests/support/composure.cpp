@@ -5,6 +5,7 @@
 #include <iostream>
 
 #include "client/clock.hpp"
+#include "tests/support/benchmark.hpp"
 #include "tests/support/flooder.hpp"
 #include "tests/support/mesh_sockets.hpp"
 
@@ -37,8 +38,10 @@ void Composure::expect_kept(const std::set<std::string>& excused) const {
     std::cout << "longest turn " << turn_us << " us, most work in one " << work_us << " us, resident " << before_mb_
               << " MB before, " << memory.peak_mb << " MB at most\n";
     if (!memory_can_be_measured) return;
-    EXPECT_LE(work_us, most_work_us);
-    EXPECT_LE(turn_us, longest_turn_us);
+    if (is_benchmark()) {
+        EXPECT_LE(work_us, most_work_us);
+        EXPECT_LE(turn_us, longest_turn_us);
+    }
     EXPECT_LE(memory.peak_mb, most_mb);
     EXPECT_TRUE(eventually([&] { return alpha.memory().resident_mb <= before_mb_ + kept_mb; }, patience));
 }

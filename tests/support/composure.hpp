@@ -22,8 +22,8 @@ public:
     // Waits until alpha leads, and every node is linked to every other and votes.
     explicit Composure(RealMesh& mesh);
 
-    // Those in `excused` were restarted. No turn of the loop may have had more than 10 ms of a processor; how long it
-    // lasted is another matter, as others run beside it.
+    // Those in `excused` were restarted. In a benchmark, no turn of the loop may have had more than 10 ms of a
+// processor.
     void expect_kept(const std::set<std::string>& excused = {}) const;
 
     // Of alpha.

@@ -47,7 +47,12 @@ std::string port_of(std::size_t host) { return "port" + std::to_string(host); }
 
 }  // namespace
 
-bool Lan::can_be_made() { return ::geteuid() == 0 && std::filesystem::exists(ip); }
+// In a container even root may lack the right.
+bool Lan::can_be_made() {
+    bool may = false;
+    std::thread{[&] { may = ::unshare(CLONE_NEWNET) == 0; }}.join();
+    return may && std::filesystem::exists(ip);
+}
 
 Lan::Lan(std::size_t hosts) : switch_{new_network()} {
     order(switch_, "link add switch type bridge forward_delay 0");

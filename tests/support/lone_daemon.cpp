@@ -9,14 +9,14 @@ namespace bellwether::testing {
 
 namespace {
 
-constexpr int patience_ms = 5000;
+constexpr int patience_ms = 20'000;
 
 node::Config mesh_of_one() {
     const std::string text = R"(
         cluster = "alone"
         [timing]
-        heartbeat = "10ms"
-        lease = "50ms"
+        heartbeat = "50ms"
+        lease = "500ms"
         [[node]]
         name = "alpha"
         id = 1

@@ -5,39 +5,56 @@
 #include <fstream>
 #include <iterator>
 #include <random>
+#include <stdexcept>
 #include <string>
+#include <utility>
 
 #include <arpa/inet.h>
 #include <poll.h>
 #include <sys/socket.h>
+#include <sys/un.h>
 #include <unistd.h>
+
+#include "node/config/descriptor.hpp"
+#include "tests/support/loopback.hpp"
 
 namespace bellwether::testing {
 
 namespace {
 
 bool is_free(std::uint16_t port) {
-    const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_port = htons(port);
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    const bool bound = bind(fd, reinterpret_cast<sockaddr*>(&address), sizeof(address)) == 0;
-    close(fd);
-    return bound;
+    const node::Descriptor probe{socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+    const sockaddr_in address = loopback(port);
+    return bind(probe.get(), reinterpret_cast<const sockaddr*>(&address), sizeof(address)) == 0;
+}
+
+// A test owns a port while it holds this abstract name, which the kernel frees when the test ends. tests/harness/ uses
+// the same names.
+bool reserve(std::uint16_t port) {
+    static std::vector<node::Descriptor> reserved;
+    const std::string name = '\0' + ("bellwether-test-port-" + std::to_string(port));
+    sockaddr_un address{};
+    address.sun_family = AF_UNIX;
+    name.copy(address.sun_path, name.size());
+    const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + name.size());
+    node::Descriptor holder{socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+    if (bind(holder.get(), reinterpret_cast<const sockaddr*>(&address), size) != 0) return false;
+    reserved.push_back(std::move(holder));
+    return true;
 }
 
 }  // namespace
 
 std::uint16_t free_port() {
-    // Below the ports that connections are made from, and from a place of our own, as tests run side by side.
+    // Below the ports that connections are made from, and below those that `bellwether bench` takes.
     constexpr int first = 10'000;
     constexpr int count = 20'000;
     static int next = static_cast<int>(std::random_device{}() % count);
-    for (;;) {
+    for (int tries = 0; tries < count; ++tries) {
         const auto port = static_cast<std::uint16_t>(first + next++ % count);
-        if (is_free(port)) return port;
+        if (reserve(port) && is_free(port)) return port;
     }
+    throw std::runtime_error{"no port is free"};
 }
 
 node::Config mesh_of(int voters) {

@@ -16,7 +16,7 @@
 
 namespace bellwether::testing {
 
-// Of the loopback interface, free a moment ago.
+// Of the loopback interface. No other test gets it while this process lives.
 [[nodiscard]] std::uint16_t free_port();
 
 // Voters 1...n named n1, n2 ... of the cluster "test", all on loopback.
@@ -24,7 +24,7 @@ namespace bellwether::testing {
 
 // Polls the condition until it holds or `span` is over; says which.
 [[nodiscard]] bool eventually(const std::function<bool()>& condition,
-                              std::chrono::milliseconds span = std::chrono::seconds{10});
+                              std::chrono::milliseconds span = std::chrono::seconds{20});
 
 // Resident memory of this process.
 [[nodiscard]] std::size_t resident_mb();

@@ -33,7 +33,7 @@ namespace {
 
 constexpr const char* cluster = "test";
 constexpr std::array<const char*, 7> call_signs{"alpha", "bravo", "charlie", "delta", "echo", "foxtrot", "golf"};
-constexpr std::chrono::milliseconds status_timeout = 2s;
+constexpr std::chrono::milliseconds status_timeout = 5s;
 constexpr std::size_t shown_log_lines = 40;
 
 std::string quoted_ms(std::chrono::milliseconds span) { return "\"" + std::to_string(span.count()) + "ms\""; }
@@ -64,6 +64,7 @@ RealMesh::RealMesh(MeshPlan plan) : plan_{std::move(plan)}, listener_{plan_.topi
 }
 
 RealMesh::~RealMesh() {
+    for (const std::string& name : names_) expect_no_crash(name);
     const Record record = listener_.record();
     const chaos::Report report = chaos::make_report(record.history);
     EXPECT_TRUE(report.is_safe()) << chaos::summary(record.history, report);
@@ -75,12 +76,19 @@ RealMesh::~RealMesh() {
     }
 }
 
+void RealMesh::expect_no_crash(const std::string& name) {
+    const auto& daemon = nodes_.at(name).process;
+    const int signal = daemon == nullptr ? 0 : daemon->await_end(0ms).value_or(0) - 128;
+    for (const int crash : {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV}) EXPECT_NE(signal, crash) << name << " crashed";
+}
+
 void RealMesh::write_config() const {
     // At once, as somebody may be told to read it at any time.
     const std::filesystem::path draft = directory() / "mesh.toml.new";
     std::ofstream file{draft};
     file << "cluster = \"" << cluster << "\"\n[timing]\nheartbeat = " << quoted_ms(plan_.heartbeat)
-         << "\nlease = " << quoted_ms(plan_.lease) << "\n[election]\npreempt = " << (plan_.preempt ? "true" : "false")
+         << "\nlease = " << quoted_ms(plan_.lease) << "\ncampaign_timeout = " << quoted_ms(plan_.lease / 2)
+         << "\n[election]\npreempt = " << (plan_.preempt ? "true" : "false")
          << "\npreempt_delay = " << quoted_ms(plan_.preempt_delay) << '\n';
     if (!plan_.security.empty()) file << "[security]\nmode = \"" << plan_.security << "\"\n";
     if (plan_.security.empty() && plan_.lan != nullptr) file << "[security]\nallow_plaintext = true\n";
@@ -170,6 +178,7 @@ void RealMesh::give_old_state(const std::string& node) const {
 void RealMesh::start(const std::string& name, const Launch& launch) {
     if (!plan_.first_boot && !launch.user) give_old_state(name);
     listen();
+    expect_no_crash(name);
     listener_.mark("restart " + name);
     Node& node = nodes_.at(name);
     node.since = client::now();
@@ -184,8 +193,9 @@ void RealMesh::start_all() {
 
 Leadership RealMesh::start_all_behind(const std::string& leader) {
     start_all();
-    if (Leadership first = await_any_leader(); first.leader == leader) return first;
     await_whole();
+    if (Leadership first = await_any_leader(); first.leader == leader) return first;
+    if (plan_.preempt && leader == names_.front()) return await_leader(leader);
     const Finished transfer = order(leader, {"transfer", leader});
     if (transfer.status != 0) throw std::runtime_error(leader + " does not get the lead: " + transfer.errors);
     return await_leader(leader);
@@ -193,6 +203,7 @@ Leadership RealMesh::start_all_behind(const std::string& leader) {
 
 void RealMesh::kill(const std::string& name) {
     listener_.mark("kill " + name);
+    expect_no_crash(name);
     nodes_.at(name) = {};
 }
 
@@ -202,6 +213,7 @@ int RealMesh::terminate(const std::string& name) {
     ending.send(SIGTERM);
     const auto status = ending.await_end();
     if (!status) throw std::runtime_error(name + " does not end after SIGTERM");
+    expect_no_crash(name);
     nodes_.at(name) = {};
     return *status;
 }
@@ -259,14 +271,14 @@ bool RealMesh::agree(const Record& record, Leadership& found) const {
 Leadership RealMesh::await_leader(const std::string& node) {
     Leadership found;
     const auto all_follow = [&](const Record& record) { return agree(record, found) && found.leader == node; };
-    if (!listener_.await(all_follow, patience)) throw std::runtime_error(node + " does not come to lead\n" + account());
+    if (!listener_.await(all_follow, patience)) throw MissedTimeLimit(node + " does not come to lead\n" + account());
     return found;
 }
 
 Leadership RealMesh::await_any_leader() {
     Leadership found;
     const auto all_agree = [&](const Record& record) { return agree(record, found) && !found.leader.empty(); };
-    if (!listener_.await(all_agree, patience)) throw std::runtime_error("nobody comes to lead\n" + account());
+    if (!listener_.await(all_agree, patience)) throw MissedTimeLimit("no node comes to lead\n" + account());
     return found;
 }
 
@@ -283,7 +295,7 @@ void RealMesh::await_status(const std::string& node, const std::string& what,
             std::string text = node;
             text.append(" does not come to be as it should: ").append(what).append("\n");
             text += status != nullptr ? status->dump() : "it does not answer";
-            throw std::runtime_error(text);
+            throw MissedTimeLimit(text);
         }
         listener_.await_next(50ms);
     }

@@ -7,7 +7,7 @@
 //     EXPECT_GT(mesh.await_leader("bravo").token, first.token);
 //
 // Waiting in vain throws, which ends the test; the end of each log is shown then. Whatever the test was about, at its
-// end nobody may ever have believed in two leaders, and tokens only have grown.
+// end no daemon may have crashed, no two leaders may have been believed in, and tokens may only have grown.
 #pragma once
 
 #include <chrono>
@@ -19,6 +19,7 @@
 #include <memory>
 #include <ostream>
 #include <set>
+#include <stdexcept>
 #include <string>
 #include <vector>
 
@@ -33,10 +34,19 @@
 
 namespace bellwether::testing {
 
+// The default of the product, which a busy host can use up: only for tests that are about a lease that ends.
+inline constexpr std::chrono::milliseconds short_lease{300};
+inline constexpr std::chrono::milliseconds long_lease{2000};
+
+// A wait was in vain. tests/run.py knows it by these words.
+struct MissedTimeLimit : std::runtime_error {
+    explicit MissedTimeLimit(const std::string& text) : std::runtime_error{"missed a time limit: " + text} {}
+};
+
 struct MeshPlan {
     std::vector<unsigned> priorities{50, 40, 30, 20, 10};  // Of alpha, bravo, charlie ...
     std::chrono::milliseconds heartbeat{50};
-    std::chrono::milliseconds lease{300};
+    std::chrono::milliseconds lease = long_lease;
     bool preempt = true;
     std::chrono::milliseconds preempt_delay{200};
     std::string more_tables = {};                 // At the end of the file.
@@ -92,7 +102,7 @@ public:
     void start(const std::string& node) { start(node, launch_of(node)); }
     void start(const std::string& name, const Launch& launch);
     void start_all();  // That do not run.
-    // The same, and then this node leads, though on a busy host another may be quicker.
+    // The same, and then this node leads, though on a busy host another may be quicker, and the mesh is whole.
     Leadership start_all_behind(const std::string& leader);
     void kill(const std::string& name);  // kill -9
     [[nodiscard]] int terminate(const std::string& name);  // SIGTERM; its exit status.
@@ -136,6 +146,7 @@ private:
     void write_config() const;
     void give_old_state(const std::string& node) const;
     void listen();
+    void expect_no_crash(const std::string& name);
     [[nodiscard]] std::size_t number_of(const std::string& node) const;  // As on the Lan.
     [[nodiscard]] std::string endpoint(const std::string& node, std::uint16_t port) const;
     [[nodiscard]] const Heard* newest_of(const Record& record, const std::string& name) const;

@@ -38,7 +38,7 @@ void raise_own_limit() {
 
 TEST(LocalProcessesInRealTime, ThatConnectMoreOftenThanThereAreDescriptorsEndNoDaemon) {
     raise_own_limit();
-    RealMesh mesh{{.priorities = {30, 20, 10}, .heartbeat = 100ms, .lease = 1000ms, .security = "enforce"}};
+    RealMesh mesh{{.priorities = {30, 20, 10}, .heartbeat = 100ms, .security = "enforce"}};
     Launch few = mesh.launch_of("alpha");
     few.arguments.insert(few.arguments.begin(), {"--nofile=512:512", few.program});
     few.program = "/usr/bin/prlimit";
@@ -76,14 +76,13 @@ protected:
     void start(const std::string& watch) {
         mesh.emplace(MeshPlan{.priorities = {30, 20, 10},
                               .heartbeat = 100ms,
-                              .lease = 1000ms,
                               .preempt = false,
                               .more_tables = "[local]\ngroup = \"daemon\"\nwatch = \"" + watch + "\"\n",
                               .security = "enforce"});
         fs::permissions(mesh->directory(), fs::perms{0755});
         fs::copy_file(bellwether(), mesh->directory() / "bellwether");
         fs::permissions(mesh->directory() / "bellwether", fs::perms{0755});
-        mesh->start_all();
+        (void)mesh->start_all_behind("alpha");
         composure.emplace(*mesh);
     }
 

@@ -62,7 +62,7 @@ protected:
         });
     }
 
-    RealMesh mesh{{.priorities = {30, 20, 10}, .heartbeat = 100ms, .lease = 1000ms}};
+    RealMesh mesh{{.priorities = {30, 20, 10}, .heartbeat = 100ms}};
     std::vector<RawPeer> thieves;
     zmq::context_t context;
     std::optional<Composure> composure;

@@ -41,8 +41,7 @@ TEST(FullDiskInRealTime, AFileThatMayNotGrowEndsTheDaemonAndTheOthersGoOn) {
     Launch launch = mesh.launch_of("bravo");
     launch.ignores_file_size_signal = true;
     mesh.start("bravo", launch);
-    mesh.start_all();
-    const Leadership before = mesh.await_leader("alpha");
+    const Leadership before = mesh.start_all_behind("alpha");
 
     // Beyond this nothing may be written, as its write-ahead log will; what it tells people is shorter, and goes on.
     constexpr rlim_t size = 12'000;
@@ -58,9 +57,7 @@ TEST(FullDiskInRealTime, ALeaderHandsOverBeforeItEnds) {
     Launch launch = mesh.launch_of("alpha");
     launch.ignores_file_size_signal = true;
     mesh.start("alpha", launch);
-    mesh.start_all();
-    const Leadership before = mesh.await_leader("alpha");
-    mesh.await_whole();
+    const Leadership before = mesh.start_all_behind("alpha");
 
     constexpr rlim_t size = 12'000;
     const rlimit no_more{.rlim_cur = size, .rlim_max = size};
@@ -108,8 +105,7 @@ TEST(FullDiskInRealTime, ADiskWithoutRoomEndsTheDaemonAndTheOthersGoOn) {
     RealMesh mesh;
     const SmallDisk disk{mesh.state_dir("bravo")};
     if (!disk.is_there()) GTEST_SKIP() << "cannot mount a small disk here: " << std::strerror(errno);
-    mesh.start_all();
-    const Leadership before = mesh.await_leader("alpha");
+    const Leadership before = mesh.start_all_behind("alpha");
     disk.fill();
     expect_that_bravo_ends_and_the_others_go_on(mesh, before);
 }

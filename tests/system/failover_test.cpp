@@ -19,8 +19,7 @@ using ::testing::AnyOf;
 
 TEST(FailoverInRealTime, AColdStartOfFiveElectsTheBestRankedAndAllAgree) {
     RealMesh mesh;
-    mesh.start_all();
-    const Leadership first = mesh.await_leader("alpha");
+    const Leadership first = mesh.start_all_behind("alpha");
     EXPECT_GT(first.token.value, 0U);
     for (const std::string& node : mesh.names()) {
         const cli::Json status = mesh.status(node);
@@ -32,8 +31,7 @@ TEST(FailoverInRealTime, AColdStartOfFiveElectsTheBestRankedAndAllAgree) {
 
 TEST(FailoverInRealTime, ALeaderThatIsKilledIsFollowedByTheNextBestAndLeadsAgainWhenItIsBack) {
     RealMesh mesh{{.preempt_delay = 500ms}};
-    mesh.start_all();
-    const Leadership first = mesh.await_leader("alpha");
+    const Leadership first = mesh.start_all_behind("alpha");
 
     mesh.kill("alpha");
     const Leadership second = mesh.await_leader("bravo");
@@ -47,9 +45,7 @@ TEST(FailoverInRealTime, ALeaderThatIsKilledIsFollowedByTheNextBestAndLeadsAgain
 
 TEST(FailoverInRealTime, KillingAnyOtherNodeThanTheLeaderChangesNothing) {
     RealMesh mesh;
-    mesh.start_all();
-    const Leadership leadership = mesh.await_leader("alpha");
-    mesh.await_links("alpha", 5);
+    const Leadership leadership = mesh.start_all_behind("alpha");
     const Time begin = client::now();
 
     for (int round = 1; round <= 2; ++round) {
@@ -75,9 +71,7 @@ Time last_deadline(const Record& record) {
 
 TEST(FailoverInRealTime, LosingAMinorityChangesNothingAndLosingTheMajorityEndsLeadershipByItsDeadline) {
     RealMesh mesh;
-    mesh.start_all();
-    const Leadership leadership = mesh.await_leader("alpha");
-    mesh.await_links("alpha", 5);
+    const Leadership leadership = mesh.start_all_behind("alpha");
     const Time begin = client::now();
     mesh.kill("delta");
     mesh.kill("echo");
@@ -90,7 +84,7 @@ TEST(FailoverInRealTime, LosingAMinorityChangesNothingAndLosingTheMajorityEndsLe
     mesh.await_nobody();
     const Record record = mesh.listener().record();
     // Nobody acked what was sent later, and an ack of charlie's counts from the time of what it acks.
-    EXPECT_LE(last_deadline(record), majority_lost + 300ms);
+    EXPECT_LE(last_deadline(record), majority_lost + long_lease);
     for (const std::string node : {"alpha", "bravo"}) {
         EXPECT_THAT(record.newest_of(node)->said.reason, AnyOf(Reason::lease_lost, Reason::no_quorum)) << node;
         EXPECT_FALSE(record.newest_of(node)->is_believable()) << node;

@@ -100,7 +100,7 @@ protected:
         stranger.connect(mesh.vote_endpoint("alpha"));
     }
 
-    RealMesh mesh{{.priorities = {30, 20, 10}, .heartbeat = 100ms, .lease = 1000ms, .security = GetParam()}};
+    RealMesh mesh{{.priorities = {30, 20, 10}, .heartbeat = 100ms, .security = GetParam()}};
     Leadership leadership;
     Time begin;
 };

@@ -46,7 +46,7 @@ TEST(HandOverInRealTime, ALeaderThatIsAskedToEndHandsOverAndLeavesWithStatusZero
 
 // Its subscriber keeps it from letting go before the second signal comes.
 TEST(HandOverInRealTime, ASecondSignalDoesNotMakeTheOthersWaitForTheLease) {
-    RealMesh mesh{three()};
+    RealMesh mesh{{.priorities = {30, 20, 10}, .heartbeat = 250ms}};
     mesh.start_all();
     const Leadership first = settled(mesh, "alpha");
     mesh.process("alpha").send(SIGINT);
@@ -136,6 +136,7 @@ std::string words_of_handover(const RealMesh& mesh, const std::string& node) {
 TEST(HandOverInRealTime, ASubscriberOfTheLeaderTopicDelaysItUntilItsLastDeadlineHasPassed) {
     RealMesh mesh{slow_pulse(client::Topic::leader)};
     mesh.start_all();
+    mesh.await_whole();
     const Leadership first = mesh.await_any_leader();
     ASSERT_EQ(mesh.order(first.leader, {"stepdown"}).status, 0);
     const Leadership second = mesh.await_any_leader();
@@ -156,6 +157,7 @@ TEST(HandOverInRealTime, ASubscriberOfTheLeaderTopicDelaysItUntilItsLastDeadline
 TEST(HandOverInRealTime, ASubscriberOfTheViewDelaysNothing) {
     RealMesh mesh{slow_pulse(client::Topic::view)};
     mesh.start_all();
+    mesh.await_whole();
     const Leadership first = mesh.await_any_leader();
     ASSERT_EQ(mesh.order(first.leader, {"stepdown"}).status, 0);
     EXPECT_NE(mesh.await_any_leader().leader, first.leader);

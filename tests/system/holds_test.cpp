@@ -24,8 +24,7 @@ MeshPlan of_three(const std::string& more_tables = {}) {
 
 TEST(HoldsInRealTime, ADrainLastsOverKillsOfTheDaemonUntilItIsEnded) {
     RealMesh mesh{of_three()};
-    mesh.start_all();
-    (void)mesh.await_leader("alpha");
+    (void)mesh.start_all_behind("alpha");
     EXPECT_EQ(mesh.order("alpha", {"drain", "--keep"}).status, 0);
     mesh.kill("alpha");  // Right after the answer.
     mesh.start("alpha");
@@ -41,8 +40,7 @@ TEST(HoldsInRealTime, ADrainLastsOverKillsOfTheDaemonUntilItIsEnded) {
 
 TEST(HoldsInRealTime, AHoldOutlivesItsLeader) {
     RealMesh mesh{of_three()};
-    mesh.start_all();
-    (void)mesh.await_leader("alpha");
+    (void)mesh.start_all_behind("alpha");
     EXPECT_EQ(mesh.order("charlie", {"transfer", "alpha", "--for", "2h"}).output,
               "alpha leads already; for 2 h no node preempts it, nor the one that follows if it fails\n");
     EXPECT_EQ(mesh.order("charlie", {"transfer", "alpha", "--for", "1h"}).output,
@@ -57,8 +55,7 @@ TEST(HoldsInRealTime, AHoldOutlivesItsLeader) {
 
 TEST(HoldsInRealTime, AReloadMovesTheLeadershipWhereTheNewPrioritiesSay) {
     RealMesh mesh{of_three()};
-    mesh.start_all();
-    (void)mesh.await_leader("alpha");
+    (void)mesh.start_all_behind("alpha");
     std::string text = content_of(mesh.config());
     text.replace(text.find("priority = 10"), 13, "priority = 99");
     std::ofstream{mesh.config()} << text;
@@ -70,8 +67,7 @@ TEST(HoldsInRealTime, AReloadMovesTheLeadershipWhereTheNewPrioritiesSay) {
 
 TEST(HoldsInRealTime, AJobMovesToAHostWhoseOwnCheckPasses) {
     RealMesh mesh{of_three()};
-    mesh.start_all();
-    (void)mesh.await_leader("alpha");
+    (void)mesh.start_all_behind("alpha");
     const std::filesystem::path mark = mesh.directory() / "mark";  // Of the host that fails.
     std::map<std::string, ChildProcess> jobs;
     for (const std::string& node : mesh.names()) {
@@ -79,7 +75,7 @@ TEST(HoldsInRealTime, AJobMovesToAHostWhoseOwnCheckPasses) {
                                       .arguments = {"run", "--run-dir", mesh.run_dir(node).string(), "--election",
                                                     "jobs", "--restart", "--check",
                                                     "! grep -q " + node + " " + mark.string(), "--check-interval",
-                                                    "200ms", "--check-timeout", "150ms", "--", "sleep", "1000"}});
+                                                    "500ms", "--check-timeout", "450ms", "--", "sleep", "1000"}});
     }
     const auto leads = [&](const std::string& node) {
         return eventually([&] { return mesh.order("alpha", {"leader", "--election", "jobs"}).output == node + "\n"; });
@@ -113,8 +109,8 @@ protected:
     RealMesh mesh{of_three(R"(
 [health]
 command = '''test ! -e "$BAD" || . "$BAD"'''
-interval = "200ms"
-timeout = "150ms"
+interval = "500ms"
+timeout = "450ms"
 )")};
 };
 

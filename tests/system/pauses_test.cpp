@@ -45,16 +45,14 @@ TEST(PausesInRealTime, ALeaderPausedForLongerThanItsLeaseIsReplacedAndSaysNothin
 
 TEST(PausesInRealTime, APausedMinorityChangesNothing) {
     RealMesh mesh;
-    mesh.start_all();
-    const Leadership leadership = mesh.await_leader("alpha");
-    mesh.await_links("alpha", 5);
+    const Leadership leadership = mesh.start_all_behind("alpha");
     const Time begin = client::now();
     const std::set<std::string> minority{"bravo", "echo"};
 
     for (const std::string& node : minority) mesh.pause(node);
-    // Ten leases long there is nothing to wait for but the time.
+    // For two leases there is nothing to wait for but the time.
     const bool somebody_spoke_of_another = mesh.listener().await(
-        [&](const Record& record) { return record.heard.back().said.token != leadership.token; }, 3s);
+        [&](const Record& record) { return record.heard.back().said.token != leadership.token; }, 2 * long_lease);
     EXPECT_FALSE(somebody_spoke_of_another);
     for (const std::string& node : minority) mesh.resume(node);
 
@@ -65,14 +63,13 @@ TEST(PausesInRealTime, APausedMinorityChangesNothing) {
 
 TEST(PausesInRealTime, WhileTheMajorityIsPausedTheRestLeadsNothing) {
     RealMesh mesh;
-    mesh.start_all();
-    const Leadership leadership = mesh.await_leader("alpha");
+    const Leadership leadership = mesh.start_all_behind("alpha");
     const std::set<std::string> majority{"charlie", "delta", "echo"};
 
     for (const std::string& node : majority) mesh.pause(node);
     mesh.await_nobody();
-    const bool somebody_leads =
-        mesh.listener().await([&](const Record& record) { return record.heard.back().is_believable(); }, 1s);
+    const bool somebody_leads = mesh.listener().await(
+        [&](const Record& record) { return record.heard.back().is_believable(); }, 2 * long_lease);
     EXPECT_FALSE(somebody_leads);
     EXPECT_FALSE(cli::flag_of(mesh.status("alpha"), "quorum_linked"));
 

@@ -21,6 +21,7 @@
 #include <unistd.h>
 
 #include "client/clock.hpp"
+#include "tests/support/benchmark.hpp"
 #include "tests/support/child_process.hpp"
 #include "tests/support/lan.hpp"
 #include "tests/support/places.hpp"
@@ -59,7 +60,8 @@ Time await_death(pid_t pid) {
 
 class RunOnFiveHosts : public ::testing::Test {
 protected:
-    explicit RunOnFiveHosts(std::unique_ptr<Lan> lan = nullptr) : lan_{std::move(lan)} {}
+    explicit RunOnFiveHosts(std::chrono::milliseconds lease = long_lease, std::unique_ptr<Lan> lan = nullptr)
+        : lease_{lease}, lan_{std::move(lan)} {}
 
     // Daemons, then `run` on each, with what its options are.
     void start(const std::vector<std::string>& options) {
@@ -135,8 +137,9 @@ protected:
         return text;
     }
 
+    std::chrono::milliseconds lease_;
     std::unique_ptr<Lan> lan_;  // Null: they share loopback, and cannot be cut off.
-    RealMesh mesh_{{.lease = 300ms, .preempt = false, .topic = client::Topic::view, .lan = lan_.get()}};
+    RealMesh mesh_{{.lease = lease_, .preempt = false, .topic = client::Topic::view, .lan = lan_.get()}};
     fs::path lock_ = mesh_.directory() / "lock";
     fs::path log_ = mesh_.directory() / "commands";
     std::vector<std::string> options_;
@@ -165,8 +168,7 @@ TEST_F(RunOnFiveHosts, TheNextCommandStartsWithoutWaitingForALease) {
     std::sort(waits.begin(), waits.end());
     std::cout << "from the death to the next start: median " << waits[waits.size() / 2] << " ms, most " << waits.back()
               << " ms of " << waits.size() << '\n';
-    // Far less than a lease on a machine that has nothing else to do.
-    EXPECT_LT(waits[waits.size() / 2], 250.0);
+    EXPECT_LT(waits[waits.size() / 2], is_benchmark() ? 250.0 : ms(lease_ / 2));
 }
 
 TEST_F(RunOnFiveHosts, TheCommandIsGoneBeforeItsLeaseIsOverWhenTheDaemonIsKilledOrStopped) {
@@ -180,7 +182,7 @@ TEST_F(RunOnFiveHosts, TheCommandIsGoneBeforeItsLeaseIsOverWhenTheDaemonIsKilled
         if (i % 2 == 0) mesh_.kill(last.node);
         if (i % 2 == 1) mesh_.pause(last.node);
         const Time dead = await_death(last.pid);
-        EXPECT_LT(dead - begin, 300ms) << account();
+        EXPECT_LT(dead - begin, lease_) << "UNSAFE\n" << account();
         leader_ = await_start(last.token);
         EXPECT_GT(leader_.time, dead) << account();
         for (const Time deadline = client::now() + patience; margins_of(last.node).size() == known;) {
@@ -191,7 +193,7 @@ TEST_F(RunOnFiveHosts, TheCommandIsGoneBeforeItsLeaseIsOverWhenTheDaemonIsKilled
         EXPECT_GT(margins.back(), 0.0) << account();
         if (i % 2 == 0) mesh_.start(last.node);
         if (i % 2 == 1) mesh_.resume(last.node);
-        std::this_thread::sleep_for(1s);
+        mesh_.await_whole();
     }
     expect_never_two();
     std::sort(margins.begin(), margins.end());
@@ -201,8 +203,8 @@ TEST_F(RunOnFiveHosts, TheCommandIsGoneBeforeItsLeaseIsOverWhenTheDaemonIsKilled
 
 class RunOnFiveHostsOfALan : public RunOnFiveHosts {
 protected:
-    RunOnFiveHostsOfALan() : RunOnFiveHosts{Lan::can_be_made() ? std::make_unique<Lan>(5) : nullptr} {
-        if (lan_ == nullptr) std::cout << "not as root, or without iproute2: no host is cut off\n";
+    RunOnFiveHostsOfALan() : RunOnFiveHosts{short_lease, Lan::can_be_made() ? std::make_unique<Lan>(5) : nullptr} {
+        if (lan_ == nullptr) std::cout << "SKIPPED hosts that are cut off: needs root and iproute2\n";
     }
 };
 

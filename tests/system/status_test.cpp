@@ -68,12 +68,10 @@ TEST_F(StatusOfHostsInRealTime, NamesTheAddressThatDoesNotAnswerAndWhy) {
 TEST_F(StatusOfHostsInRealTime, NamesTheSettingsThatDiffer) {
     (void)mesh->terminate("charlie");
     Launch launch = mesh->launch_of("charlie");
-    launch.arguments.front() = changed_config("lease = \"300ms\"", "lease = \"400ms\"");
+    launch.arguments.front() = changed_config("lease = \"2000ms\"", "lease = \"3s\"");
     mesh->start("charlie", launch);
-    await_words(mesh->run_dir("alpha"),
-                "charlie has other settings than alpha: lease (300ms on alpha, 400ms on charlie)");
-    await_words(mesh->run_dir("charlie"),
-                "alpha has other settings than charlie: lease (400ms on charlie, 300ms on alpha)");
+    await_words(mesh->run_dir("alpha"), "charlie has other settings than alpha: lease (2s on alpha, 3s on charlie)");
+    await_words(mesh->run_dir("charlie"), "alpha has other settings than charlie: lease (3s on charlie, 2s on alpha)");
 }
 
 TEST_F(StatusOfHostsInRealTime, SaysOnAllNodesThatTwoDaemonsRunAsOne) {

@@ -80,7 +80,7 @@ private:
 TEST(TormentInRealTime, NeverAreTwoLeadersBelievedInAndTokensOnlyGrow) {
     const unsigned faults = number_of_environment("BELLWETHER_FAULTS", 30);
     const unsigned seed = number_of_environment("BELLWETHER_SEED", 1);
-    RealMesh mesh;
+    RealMesh mesh{{.lease = short_lease}};
     mesh.start_all();
     (void)mesh.await_leader("alpha");
     const protocol::Time begin = client::now();

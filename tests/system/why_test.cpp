@@ -41,10 +41,7 @@ protected:
         plan.lan = lan;
         mesh_ = std::make_unique<RealMesh>(std::move(plan));
     }
-    void start_rest() {
-        (void)mesh_->start_all_behind("alpha");
-        mesh_->await_whole();
-    }
+    void start_rest() { (void)mesh_->start_all_behind("alpha"); }
 
     // What `why` says first, as soon as that contains these words: the word of a host may still be on its way.
     [[nodiscard]] std::string why(const std::string& words, std::vector<std::string> arguments = {},
@@ -74,7 +71,7 @@ TEST_F(WhyTheLeaderChanged, ItsDaemonWasKilled) {
     (void)mesh_->await_leader("bravo");
     const std::string seen = why("ended");
     EXPECT_THAT(seen, StartsWith("bravo took over from alpha after "));
-    EXPECT_THAT(seen, HasSubstr(" ms without a leader: the daemon of alpha ended without handing over"));
+    EXPECT_THAT(seen, HasSubstr("s without a leader: the daemon of alpha ended without handing over"));
     mesh_->start("alpha");
     const std::string known = "the daemon of alpha was killed or crashed, while its host ran on";
     EXPECT_THAT(why(known), HasSubstr(known));
@@ -159,7 +156,9 @@ private:
 
 TEST_F(WhyTheLeaderChanged, ItsDaemonGotNoProcessor) {
     if (std::thread::hardware_concurrency() < 2) GTEST_SKIP() << "needs a processor for the other nodes";
-    prepare();
+    MeshPlan plan = three_nodes;
+    plan.lease = short_lease;  // The kernel lets an urgent process keep a processor for less than a second.
+    prepare(nullptr, plan);
     Launch launch = mesh_->launch_of("alpha");
     launch.arguments.insert(launch.arguments.begin(), {"-c", "0", launch.program});
     launch.program = "/usr/bin/taskset";

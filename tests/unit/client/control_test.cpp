@@ -38,10 +38,8 @@ TEST(ControlInRealTime, BringsTheReplyOfTheDaemon) {
 
 TEST(ControlInRealTime, SaysAtOnceThatThereIsNoDaemon) {
     const TemporaryDirectory directory;
-    const auto begin = now();
-    const auto answer = ask(directory.path(), stepdown, 10s);
+    const auto answer = ask(directory.path(), stepdown, 1h);  // If it waited, the test would not end in time.
     EXPECT_EQ(why(answer), Why::no_daemon);
-    EXPECT_LT(now() - begin, 1s);
     EXPECT_NE(std::get<NoReply>(answer).text.find("there is no"), std::string::npos);
 }
 

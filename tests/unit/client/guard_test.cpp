@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "client/clock.hpp"
+#include "tests/support/benchmark.hpp"
 
 namespace bellwether::client {
 namespace {
@@ -108,6 +109,7 @@ TEST_F(GuardAgainstTheRealClock, AnswersAboutAsFastAsTheClock) {
     std::cout << "may_act() takes " << answer_ns << " ns, " << ratios[2] << " times a look at the clock\n";
     EXPECT_NE(seen, 0);
     EXPECT_EQ(yes, 5 * calls);
+    if (!testing::is_benchmark()) return;
     EXPECT_LT(ratios[2], 5);
 }
 

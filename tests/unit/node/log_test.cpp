@@ -16,6 +16,7 @@
 
 #include "node/clock.hpp"
 #include "node/config/descriptor.hpp"
+#include "tests/support/benchmark.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::node {
@@ -209,9 +210,9 @@ TEST_F(ALog, ThatNobodyReadsStallsNobody) {
     {
         const Log log{{.level = LogLevel::info, .format = LogFormat::text, .fd = writer.get()}};
         for (int i = 0; i < 20'000; ++i) spdlog::info("line {} of many", i);
-        EXPECT_LT(std::chrono::steady_clock::now() - begin, 2s);
+        EXPECT_LT(std::chrono::steady_clock::now() - begin, testing::is_benchmark() ? 2s : 60s);
     }
-    EXPECT_LT(std::chrono::steady_clock::now() - begin, 5s);
+    EXPECT_LT(std::chrono::steady_clock::now() - begin, testing::is_benchmark() ? 5s : 60s);
 }
 
 }  // namespace

@@ -82,9 +82,10 @@ TEST_F(ServiceManager, GetsASignOfLifeTwiceAsOftenAsItAsks) {
     EXPECT_FALSE(Supervisor{}.watchdog_interval().has_value());
 }
 
-TEST(WithoutAServiceManager, NothingIsSent) {
+TEST_F(ServiceManager, IsToldNothingUnlessItNamesItsSocket) {
     ::unsetenv("NOTIFY_SOCKET");
     Supervisor{}.tell("READY=1");
+    EXPECT_EQ(heard(), "");
 }
 
 TEST(AProcess, HasItsStandardDescriptorsWhateverItWasStartedWith) {

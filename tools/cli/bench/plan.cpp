@@ -46,8 +46,8 @@ std::string configuration_of(const Plan& plan, const std::vector<std::uint16_t>&
 
 std::vector<std::uint16_t> free_ports(std::size_t count) {
     // Below the ports from which connections are made, and from a random one on, as several benches may start at once.
-    constexpr int first = 10'000;
-    constexpr int last = 30'000;
+    constexpr int first = 30'000;
+    constexpr int last = 32'768;
     const int offset = static_cast<int>(std::random_device{}() % (last - first));
     std::vector<std::uint16_t> ports;
     for (int i = 0; i < last - first && ports.size() < count; ++i) {

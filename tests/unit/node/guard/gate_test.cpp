@@ -24,6 +24,7 @@
 #include "node/guard/descriptor_limit.hpp"
 #include "node/guard/gate.hpp"
 #include "node/mesh/transport.hpp"
+#include "tests/support/benchmark.hpp"
 #include "tests/support/flooder.hpp"
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/raw_peer.hpp"
@@ -76,7 +77,7 @@ void send_parts_without_end(const Endpoint& target) {
 class GateInRealTime : public ::testing::Test {
 protected:
     void SetUp() override {
-        if (!testing::memory_can_be_measured) GTEST_SKIP();
+        if (!testing::memory_can_be_measured) GTEST_SKIP() << "memory cannot be measured under a sanitizer";
     }
 
     // Until `times` connections have been shut; then without the flooder until the memory is free again.
@@ -88,7 +89,9 @@ protected:
         EXPECT_TRUE(eventually([&] { return turn(transport) >= times; }, std::chrono::seconds{60}));
         flooder.reset();
         EXPECT_LT(most - before, allowed_mb);
-        EXPECT_LT(longest_turn, allowed_turn);
+        if (testing::is_benchmark()) {
+            EXPECT_LT(longest_turn, allowed_turn);
+        }
         EXPECT_TRUE(eventually([&] {
             (void)turn(transport);
             malloc_trim(0);

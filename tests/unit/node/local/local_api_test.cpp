@@ -57,7 +57,7 @@ TEST_F(LocalApiInRealTime, TheLeaderTopicIsOfferedOnLoopbackAsWell) {
 class LocalFloodInRealTime : public LocalApiInRealTime {
 protected:
     void SetUp() override {
-        if (!testing::memory_can_be_measured) GTEST_SKIP();
+        if (!testing::memory_can_be_measured) GTEST_SKIP() << "memory cannot be measured under a sanitizer";
     }
 
     // Until `counter` moves; then without the flooder until the memory is free again.
