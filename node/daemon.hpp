@@ -12,7 +12,7 @@
 #include "node/exit_status.hpp"
 #include "node/health/health_watch.hpp"
 #include "node/history/history.hpp"
-#include "node/local/local_api.hpp"
+#include "node/local_api.hpp"
 #include "node/loop.hpp"
 #include "node/mesh/transport.hpp"
 #include "node/reload.hpp"

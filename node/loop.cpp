@@ -246,7 +246,7 @@ void Loop::perform(const protocol::Left& left) {
 
 void Loop::perform(const protocol::VotersChanged& changed) { new_voters_ = changed.voters; }
 
-void Loop::serve(const StatusAsked& /*asked*/) { parts_.local_api.reply(status(), counters()); }
+void Loop::serve(const StatusAsked& asked) { parts_.local_api.reply(asked, status(), counters()); }
 
 void Loop::serve(const Asking& asking) {
     if (parts_.reload.ask(asking)) return;

@@ -11,7 +11,7 @@
 #include "node/health/health_watch.hpp"
 #include "node/heap.hpp"
 #include "node/history/history.hpp"
-#include "node/local/local_api.hpp"
+#include "node/local_api.hpp"
 #include "node/log.hpp"
 #include "node/loop_times.hpp"
 #include "node/mesh/transport.hpp"

@@ -19,7 +19,7 @@
 #include "node/http/http_sessions.hpp"
 #include "node/http/overview.hpp"
 #include "node/http/server.hpp"
-#include "node/local/commanders.hpp"
+#include "node/sessions/commanders.hpp"
 #include "protocol/local_codec.hpp"
 #include "protocol/local_messages.hpp"
 #include "protocol/status.hpp"
@@ -41,7 +41,7 @@ public:
     void announce(const protocol::Announcement& announcement);
     // Later, no announcement that this node leads is repeated as true.
     void vouch_until(protocol::Time until) { vouched_until_ = until; }
-    void tell(std::uint64_t caller, const protocol::Frame& frame) { sessions_.tell(caller, frame); }
+    void tell(std::uint64_t caller, const protocol::session::FromNode& message) { sessions_.tell(caller, message); }
     void show(protocol::Status status, std::vector<protocol::Counter> counters);
 
 private:

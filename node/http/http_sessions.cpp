@@ -8,7 +8,6 @@
 
 #include "node/clock.hpp"
 #include "node/http/lines.hpp"
-#include "protocol/session_codec.hpp"
 
 namespace bellwether::node {
 
@@ -69,30 +68,29 @@ HttpServer::Answer HttpSessions::stop(const HttpRequest& request, const Election
     return HttpReply{.text = stopped_line(std::exchange(lead.token, {}))};
 }
 
-void HttpSessions::tell(std::uint64_t caller, const protocol::Frame& frame) {
-    const auto heard = session::decode_from_node(frame);
+void HttpSessions::tell(std::uint64_t caller, const session::FromNode& message) {
     const std::lock_guard lock{mutex_};
     const auto found = leads_.find(caller);
-    if (!heard || found == leads_.end()) return;
+    if (found == leads_.end()) return;
     Lead& lead = found->second;
-    if (const auto* challenge = std::get_if<session::Challenge>(&heard->message)) {
+    if (const auto* challenge = std::get_if<session::Challenge>(&message)) {
         // The node has opened a pidfd. If that process is older than the connection, its pid was not reused since.
         if (const auto start = start_of_process(lead.process.pid); start && *start <= lead.connected_at) {
             desk_.hear(caller, lead.process, session::Answer{challenge->nonce});
         }
         return;
     }
-    if (const auto* granted = std::get_if<session::Granted>(&heard->message)) {
+    if (const auto* granted = std::get_if<session::Granted>(&message)) {
         lead.token = granted->token;
         lead.is_revoked = false;
     }
-    if (std::holds_alternative<session::Revoke>(heard->message)) lead.is_revoked = true;
+    if (std::holds_alternative<session::Revoke>(message)) lead.is_revoked = true;
     // A process that is slower than the heartbeat is told the newest deadline only.
-    const bool may_wait = std::holds_alternative<session::Extended>(heard->message);
+    const bool may_wait = std::holds_alternative<session::Extended>(message);
     if (may_wait && !look_whether_it_reads(*found, clock_now())) return;
-    if (const auto line = line_of(heard->message)) lead.stream->write(*line);
+    if (const auto line = line_of(message)) lead.stream->write(*line);
     lead.wrote_at = clock_now();
-    if (std::holds_alternative<session::Refused>(heard->message)) lead.stream->end();
+    if (std::holds_alternative<session::Refused>(message)) lead.stream->end();
 }
 
 // A process that has read all its lines is alive.

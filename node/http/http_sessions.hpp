@@ -9,9 +9,8 @@
 #include <utility>
 
 #include "node/http/server.hpp"
-#include "node/local/commanders.hpp"
-#include "node/local/process_status.hpp"
-#include "protocol/local_codec.hpp"
+#include "node/sessions/commanders.hpp"
+#include "node/sessions/process_status.hpp"
 #include "protocol/session_messages.hpp"
 #include "protocol/time.hpp"
 #include "protocol/types.hpp"
@@ -20,9 +19,6 @@ namespace bellwether::node {
 
 class HttpSessions {
 public:
-    // The numbers of these sessions begin here, above those of control.sock.
-    static constexpr std::uint64_t first_caller = std::uint64_t{1} << 40U;
-
     // Where the messages of sessions go. Called from several threads.
     struct Desk {
         std::function<void(std::uint64_t caller, const PeerProcess&, const protocol::session::FromProcess&)> hear;
@@ -35,7 +31,7 @@ public:
     HttpServer::Answer lead(const HttpRequest& request, const protocol::ElectionName& election);
     HttpServer::Answer stop(const HttpRequest& request, const protocol::ElectionName& election);
 
-    void tell(std::uint64_t caller, const protocol::Frame& frame);
+    void tell(std::uint64_t caller, const protocol::session::FromNode& message);
     // Writes a line to each stream that had none for a while. Call it often.
     void keep_awake(protocol::Time now);
 
@@ -57,7 +53,7 @@ private:
     const Desk desk_;
     std::mutex mutex_;
     std::map<std::uint64_t, Lead> leads_;
-    std::uint64_t last_caller_ = first_caller;
+    std::uint64_t last_caller_ = 0;
 };
 
 }  // namespace bellwether::node

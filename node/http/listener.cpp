@@ -12,7 +12,7 @@
 #include <sys/un.h>
 
 #include "node/guard/intake.hpp"
-#include "node/local/run_directory.hpp"
+#include "node/narrow_umask.hpp"
 #include "node/socket_address.hpp"
 
 namespace bellwether::node {

@@ -1,11 +1,14 @@
 #include "node/local/control_door.hpp"
 
+#include <cstddef>
 #include <utility>
+#include <variant>
 
 #include <poll.h>
 
 #include "build_version.hpp"
 #include "node/clock.hpp"
+#include "protocol/session_codec.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -23,34 +26,21 @@ constexpr std::size_t most_want_status = 1024;
 
 ControlDoor::ControlDoor(zmq::context_t& context, Refusals& refusals, Commanders commanders,
                          const protocol::Setup& setup, protocol::Incarnation incarnation, Mailbox<LocalNews>& loop,
-                         TellOther tell_other)
-    : loop_{loop},
-      tell_other_{std::move(tell_other)},
+                         SessionDesk& sessions)
+    : incarnation_{incarnation},
+      loop_{loop},
+      sessions_{sessions},
       socket_{context, refusals, std::move(commanders)},
-      desk_{setup},
-      sessions_{incarnation, [this](std::uint64_t caller, const protocol::Frame& frame) {
-                    if (!tell_other_(caller, frame)) socket_.reply(caller, frame);
-                }} {}
+      desk_{setup} {}
 
-void ControlDoor::start() {
-    worker_.poller().watch(socket_.doorbell());
-    worker_.poller().watch(sessions_.fd());
-    worker_.start([this] { return turn(); });
-}
-
-Worker::Rest ControlDoor::turn() {
-    bool has_more = true;
+bool ControlDoor::receive() {
     if (loop_.size() >= most_for_loop) {
-        (void)::poll(nullptr, 0, time_for_loop_ms);  // What waits in the socket would wake the worker at once.
-    } else {
-        has_more = socket_.receive();
-        socket_.deliver([this](auto&& heard) { std::visit([this](const auto& each) { this->serve(each); }, heard); });
+        (void)::poll(nullptr, 0, time_for_loop_ms);  // What waits in the socket would wake the thread at once.
+        return true;
     }
-    std::vector<protocol::Event> events;
-    sessions_.take_dead(events);  // After the last messages of these processes.
-    tell_loop(std::move(events));
-    sessions_.expire(clock_now());
-    return {.has_more = has_more, .until = sessions_.next_deadline()};
+    const bool has_more = socket_.receive();
+    socket_.deliver([this](auto&& heard) { std::visit([this](const auto& each) { this->serve(each); }, heard); });
+    return has_more;
 }
 
 void ControlDoor::serve(const ControlSocket::Asked& asked) {
@@ -75,86 +65,31 @@ void ControlDoor::serve(const ControlSocket::Asked& asked) {
 }
 
 void ControlDoor::serve(const ControlSocket::Spoken& spoken) {
-    std::vector<protocol::Event> events;
-    sessions_.hear(clock_now(), spoken.caller, spoken.process, spoken.words, events);
-    tell_loop(std::move(events));
+    sessions_.hear(clock_now(), {Interface::control, spoken.caller}, spoken.process, spoken.words);
 }
 
-void ControlDoor::hear(std::uint64_t caller, const PeerProcess& process,
-                       const protocol::session::FromProcess& message) {
-    post([this, caller, process, message] {
-        std::vector<protocol::Event> events;
-        sessions_.hear(clock_now(), caller, process, message, events);
-        tell_loop(std::move(events));
-    });
+void ControlDoor::tell(std::uint64_t caller, const protocol::session::FromNode& message) {
+    socket_.reply(caller, protocol::session::encode(message, incarnation_));
 }
 
-void ControlDoor::lose(std::uint64_t caller) {
-    post([this, caller] {
-        std::vector<protocol::Event> events;
-        sessions_.lose(caller, events);
-        tell_loop(std::move(events));
-    });
+void ControlDoor::perform(const protocol::Answer& answer) {
+    if (const auto delivery = desk_.answer(answer)) {
+        socket_.reply(delivery->caller, protocol::encode_reply(delivery->reply));
+    }
 }
 
 // One answer of the loop serves all clients that asked before it was asked.
 void ControlDoor::ask_for_status() {
-    if (is_loop_asked_ || (want_status_.empty() && !other_wants_status_)) return;
-    is_loop_asked_ = true;
-    other_wants_status_ = false;
+    if (!get_status_.empty() || want_status_.empty()) return;
     get_status_ = std::exchange(want_status_, {});
-    loop_.post(StatusAsked{});
+    loop_.post(StatusAsked{Interface::control});
 }
 
-void ControlDoor::tell_loop(std::vector<protocol::Event>&& events) {
-    for (protocol::Event& event : events) loop_.post(std::move(event));
-}
-
-void ControlDoor::change(const protocol::Setup& setup) {
-    post([this, members = setup.members] { desk_.change(members); });
-}
-
-void ControlDoor::perform(const protocol::Answer& answer) {
-    post([this, answer] {
-        if (const auto delivery = desk_.answer(answer)) {
-            socket_.reply(delivery->caller, protocol::encode_reply(delivery->reply));
-        }
-    });
-}
-
-void ControlDoor::perform(const protocol::TellSession& tell) {
-    post([this, tell] { sessions_.perform(tell); });
-}
-
-void ControlDoor::perform(const protocol::KillHeld& kill) {
-    post([this, kill] { sessions_.perform(kill); });
-}
-
-void ControlDoor::perform(const protocol::SessionOver& over) {
-    post([this, over] { sessions_.perform(over); });
-}
-
-void ControlDoor::reply(std::uint64_t caller, const ControlReply& reply) {
-    post([this, caller, reply] { socket_.reply(caller, protocol::encode_reply(reply)); });
-}
-
-void ControlDoor::reply(std::uint64_t caller, const protocol::Frame& frame) {
-    post([this, caller, frame] { socket_.reply(caller, frame); });
-}
-
-void ControlDoor::want_status() {
-    post([this] {
-        other_wants_status_ = true;
-        ask_for_status();
-    });
-}
-
-void ControlDoor::answer(const protocol::Status& status, std::vector<protocol::Counter> counters) {
+void ControlDoor::show(const protocol::Status& status, std::vector<protocol::Counter> counters) {
     for (const protocol::Counter& counter : sessions_.counters()) counters.push_back(counter);
     for (const Asking& asking : std::exchange(get_status_, {})) {
         socket_.reply(asking.caller, protocol::encode_status(asking.request, status, counters, version));
     }
-    is_loop_asked_ = false;
     ask_for_status();
 }
 

@@ -141,7 +141,4 @@ bool RunDirectory::is_whole() const {
 
 gid_t RunDirectory::group() const { return group_ == unchanged ? getegid() : group_; }
 
-NarrowUmask::NarrowUmask() : before_{umask(0177)} {}
-NarrowUmask::~NarrowUmask() { umask(before_); }
-
 }  // namespace bellwether::node

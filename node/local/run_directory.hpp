@@ -41,17 +41,4 @@ private:
 // creating anything.
 void refuse_long_paths(const std::filesystem::path& run_dir);
 
-// While this object exists, new files give no access to others. It affects the whole process, so use it only for a
-// moment.
-class NarrowUmask {
-public:
-    NarrowUmask();
-    ~NarrowUmask();
-    NarrowUmask(const NarrowUmask&) = delete;
-    NarrowUmask& operator=(const NarrowUmask&) = delete;
-
-private:
-    mode_t before_;
-};
-
 }  // namespace bellwether::node

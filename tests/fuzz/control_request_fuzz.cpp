@@ -3,10 +3,12 @@
 // heard.
 #include <optional>
 #include <set>
+#include <utility>
 #include <variant>
+#include <vector>
 
 #include "node/local/control_desk.hpp"
-#include "node/local/session_desk.hpp"
+#include "node/sessions/session_desk.hpp"
 #include "protocol/core/state_machine.hpp"
 #include "protocol/local_codec.hpp"
 #include "protocol/session_codec.hpp"
@@ -74,13 +76,12 @@ private:
     }
 
     void hear(const node::SessionDesk::Said& words) {
-        node::SessionDesk::Events events;
-        sessions_.hear(now_, caller, unseen, words, events);
-        for (const protocol::Event& event : events) step(event);
+        sessions_.hear(now_, {node::Interface::control, caller}, unseen, words);
+        for (const protocol::Event& event : std::exchange(reported_, {})) step(event);
     }
 
-    void post(const protocol::Frame& frame) {
-        const auto heard = protocol::session::decode_from_node(frame);
+    void post(const protocol::session::FromNode& message) {
+        const auto heard = protocol::session::decode_from_node(protocol::session::encode(message, {1}));
         fuzz::require(heard.has_value(), "words of the node that cannot be read");
         const auto* granted = std::get_if<protocol::session::Granted>(&heard->message);
         if (granted == nullptr) return;
@@ -145,7 +146,9 @@ private:
 
     protocol::Time now_{std::chrono::seconds{1}};
     node::ControlDesk desk_;
-    node::SessionDesk sessions_{{1}, [this](std::uint64_t, const protocol::Frame& frame) { post(frame); }};
+    std::vector<protocol::Event> reported_;
+    node::SessionDesk sessions_{[this](node::Caller, const auto& message) { post(message); },
+                                [this](const protocol::SessionEvent& event) { reported_.emplace_back(event); }};
     protocol::StateMachine machine_;
     protocol::Token token_;  // Granted last.
     std::optional<std::uint64_t> written_;

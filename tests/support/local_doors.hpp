@@ -13,7 +13,7 @@
 #include <zmq.hpp>
 
 #include "node/config/setup.hpp"
-#include "node/local/local_api.hpp"
+#include "node/local_api.hpp"
 #include "protocol/run_directory.hpp"
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/temporary_directory.hpp"

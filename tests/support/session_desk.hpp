@@ -13,8 +13,7 @@
 
 #include <gtest/gtest.h>
 
-#include "node/local/session_desk.hpp"
-#include "protocol/session_codec.hpp"
+#include "node/sessions/session_desk.hpp"
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/sleeper.hpp"
 
@@ -23,18 +22,18 @@ namespace bellwether::testing {
 class ASessionDesk : public ::testing::Test {
 protected:
     static constexpr protocol::Incarnation life{77};
-    static constexpr std::uint64_t alice = 1;  // Connections.
-    static constexpr std::uint64_t bob = 2;
+    static constexpr node::Caller alice{node::Interface::control, 1};
+    static constexpr node::Caller bob{node::Interface::http, 1};
     static constexpr node::PeerProcess out_of_sight{};
 
-    void say(std::uint64_t caller, const node::PeerProcess& who, const protocol::session::FromProcess& message) {
-        desk.hear(now, caller, who, message, events);
+    void say(node::Caller caller, const node::PeerProcess& who, const protocol::session::FromProcess& message) {
+        desk.hear(now, caller, who, message);
     }
 
     // What the connection was told since it was last asked; empty if nothing.
-    std::vector<protocol::session::FromNode> told(std::uint64_t caller) { return std::exchange(told_[caller], {}); }
+    std::vector<protocol::session::FromNode> told(node::Caller caller) { return std::exchange(told_[caller], {}); }
     template <class Message>
-    Message last_told(std::uint64_t caller) {
+    Message last_told(node::Caller caller) {
         const auto messages = told(caller);
         if (messages.empty() || !std::holds_alternative<Message>(messages.back())) {
             ADD_FAILURE() << "not told so";
@@ -42,10 +41,10 @@ protected:
         }
         return std::get<Message>(messages.back());
     }
-    std::string refusal(std::uint64_t caller) { return last_told<protocol::session::Refused>(caller).reason; }
+    std::string refusal(node::Caller caller) { return last_told<protocol::session::Refused>(caller).reason; }
 
     // Through the challenge, and joined by the state machine.
-    protocol::SessionId join(std::uint64_t caller, const node::PeerProcess& who,
+    protocol::SessionId join(node::Caller caller, const node::PeerProcess& who,
                              const protocol::session::Campaign& campaign = {}) {
         say(caller, who, campaign);
         if (who.pid != 0)
@@ -65,7 +64,7 @@ protected:
     template <class News>
     bool is_told(protocol::SessionId id) {
         if (!eventually([&] {
-                desk.take_dead(events);
+                desk.take_dead();
                 return !events.empty();
             })) {
             return false;
@@ -80,14 +79,10 @@ protected:
     [[nodiscard]] std::uint64_t counter(const std::string& name) const { return value_of(desk.counters(), name); }
 
     protocol::Time now{std::chrono::seconds{1}};
-    node::SessionDesk::Events events;
-    std::map<std::uint64_t, std::vector<protocol::session::FromNode>> told_;
-    node::SessionDesk desk{life, [this](std::uint64_t caller, const protocol::Frame& frame) {
-                               const auto heard = protocol::session::decode_from_node(frame);
-                               ASSERT_TRUE(heard);
-                               EXPECT_EQ(heard->incarnation, life);
-                               told_[caller].push_back(heard->message);
-                           }};
+    std::vector<protocol::Event> events;
+    std::map<node::Caller, std::vector<protocol::session::FromNode>> told_;
+    node::SessionDesk desk{[this](node::Caller caller, const auto& message) { told_[caller].push_back(message); },
+                           [this](const protocol::SessionEvent& event) { events.emplace_back(event); }};
 };
 
 }  // namespace bellwether::testing

@@ -9,7 +9,6 @@
 
 #include "node/clock.hpp"
 #include "node/http/listener.hpp"
-#include "protocol/session_codec.hpp"
 #include "tests/support/http_client.hpp"
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/temporary_directory.hpp"
@@ -59,9 +58,7 @@ protected:
         });
         return caller;
     }
-    void tell(std::uint64_t caller, const session::FromNode& message) {
-        door.tell(caller, session::encode(message, protocol::Incarnation{7}));
-    }
+    void tell(std::uint64_t caller, const session::FromNode& message) { door.tell(caller, message); }
     void grant(std::uint64_t caller) {
         tell(caller, session::Granted{.token = {1001}, .valid_until = clock_now() + 1s, .clock = clock_now()});
     }

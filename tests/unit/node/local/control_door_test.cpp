@@ -36,10 +36,10 @@ TEST_F(AControlDoor, AsksTheLoopForTheStatusOnceForAllThatWait) {
     for (std::uint64_t id = 2; id <= 20; ++id) ask(id, "status");
     ask(21, "reload");
     EXPECT_TRUE(told<Asking>()) << "the first thing that the loop hears after that";
-    api->reply(protocol::Status{}, {});
+    api->reply({Interface::control}, protocol::Status{}, {});
     EXPECT_TRUE(is_answered(0));
     ASSERT_TRUE(told<StatusAsked>());
-    api->reply(protocol::Status{}, {});
+    api->reply({Interface::control}, protocol::Status{}, {});
     EXPECT_TRUE(is_answered(1));
 }
 

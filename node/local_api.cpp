@@ -1,4 +1,4 @@
-#include "node/local/local_api.hpp"
+#include "node/local_api.hpp"
 
 #include <algorithm>
 #include <array>
@@ -13,7 +13,9 @@
 
 #include <spdlog/spdlog.h>
 
+#include "node/clock.hpp"
 #include "node/http/listener.hpp"
+#include "node/narrow_umask.hpp"
 #include "protocol/run_directory.hpp"
 
 namespace bellwether::node {
@@ -40,14 +42,14 @@ void bind_loopback(LeaderDoor& door, const Endpoint& endpoint) {
 
 // Keeps the old listener, because closing it would close all its connections. After a failure the directory is still
 // not whole, so stay_reachable() tries again.
-void bind_again(auto& door, const RunDirectory& directory, std::string_view name) {
-    door.post([&door, directory, name] {
+Worker::Job binding_again(auto& door, const RunDirectory& directory, std::string_view name) {
+    return [&door, directory, name] {
         try {
             bind_ipc(door, directory, name);
         } catch (const std::runtime_error& error) {
             spdlog::error("{}", error.what());
         }
-    });
+    };
 }
 
 // The host names in requests that are meant for this node.
@@ -72,26 +74,17 @@ LocalApi::LocalApi(const Config& config, const NodeConfig& self, const protocol:
       run_dir_{run_dir},
       local_{config.local},
       directory_{run_dir, config.local},
+      commanders_{::geteuid(), directory_.group(), config.local.group},
       leader_{context_, refusals_, [this](const protocol::Event& event) { news_.post(event); }},
-      control_{context_,
-               refusals_,
-               {::geteuid(), directory_.group(), config.local.group},
-               setup,
-               incarnation,
-               news_,
-               [this](std::uint64_t caller, const protocol::Frame& frame) {
-                   if (caller < HttpSessions::first_caller) return false;
-                   http_.tell(caller, frame);
-                   return true;
-               }},
+      sessions_{[this](Caller caller, const auto& message) { tell_process(caller, message); },
+                [this](protocol::SessionEvent event) { news_.post(protocol::Event{std::move(event)}); }},
+      control_{context_, refusals_, commanders_, setup, incarnation, news_, sessions_},
       http_{protocol::Announcement{.cluster = config.cluster, .node = self.name},
-            {::geteuid(), directory_.group(), config.local.group},
+            commanders_,
             names_of(self),
-            {.hear = [this](std::uint64_t caller, const PeerProcess& process,
-                            const auto& message) { control_.hear(caller, process, message); },
-             .lose = [this](std::uint64_t caller) { control_.lose(caller); }},
+            desk_for_http(),
             changes_,
-            [this] { control_.want_status(); }},
+            [this] { news_.post(StatusAsked{Interface::http}); }},
       http_port_{self.http ? self.http : config.http},
       gate_{context_, refusals_, Strangers::processes} {
     leader_.guard_with(gate_);
@@ -104,29 +97,71 @@ LocalApi::LocalApi(const Config& config, const NodeConfig& self, const protocol:
     // Last, because their threads use the members above, and what fails before must not find them running.
     gate_.start();
     leader_.start();
-    control_.start();
+    worker_.poller().watch(control_.doorbell());
+    worker_.poller().watch(sessions_.fd());
+    worker_.start([this] { return turn(); });
 }
 
 LocalApi::~LocalApi() {
     leader_.stop();
-    control_.stop();
+    worker_.stop();
+}
+
+Worker::Rest LocalApi::turn() {
+    const bool has_more = control_.receive();
+    sessions_.take_dead();  // After the last messages of these processes.
+    sessions_.expire(clock_now());
+    return {.has_more = has_more, .until = sessions_.next_deadline()};
+}
+
+HttpSessions::Desk LocalApi::desk_for_http() {
+    const auto hear = [this](std::uint64_t caller, const PeerProcess& process, const SessionDesk::Said& said) {
+        worker_.post([=, this] { sessions_.hear(clock_now(), {Interface::http, caller}, process, said); });
+    };
+    const auto lose = [this](std::uint64_t caller) {
+        worker_.post([=, this] { sessions_.lose({Interface::http, caller}); });
+    };
+    return {.hear = hear, .lose = lose};
+}
+
+void LocalApi::tell_process(Caller caller, const protocol::session::FromNode& message) {
+    switch (caller.via) {
+        case Interface::control: return control_.tell(caller.connection, message);
+        case Interface::http: return http_.tell(caller.connection, message);
+    }
+}
+
+void LocalApi::change(const protocol::Setup& setup) {
+    worker_.post([this, members = setup.members] { control_.change(members); });
+}
+
+void LocalApi::perform(const protocol::Answer& answer) {
+    worker_.post([this, answer] { control_.perform(answer); });
 }
 
 void LocalApi::perform(const protocol::Announce& announce) {
     leader_.announce(announce.announcement);
     // Not on this thread, which is the loop's: a lock of the HTTP door may have to be waited for.
-    control_.post([this, announcement = announce.announcement] {
-        control_.announce(announcement);
+    worker_.post([this, announcement = announce.announcement] {
+        sessions_.announce(announcement);
         http_.announce(announcement);
     });
 }
 
-void LocalApi::reply(protocol::Status status, std::vector<protocol::Counter> counters) {
+void LocalApi::reply(std::uint64_t caller, const protocol::ControlReply& answer) {
+    reply(caller, protocol::encode_reply(answer));
+}
+
+void LocalApi::reply(std::uint64_t caller, const protocol::Frame& frame) {
+    worker_.post([this, caller, frame] { control_.reply(caller, frame); });
+}
+
+void LocalApi::reply(StatusAsked asked, protocol::Status status, std::vector<protocol::Counter> counters) {
     const std::vector<protocol::Counter> own = this->counters();
     counters.insert(counters.end(), own.begin(), own.end());
-    control_.post([this, status = std::move(status), counters = std::move(counters)] {
+    worker_.post([this, asked, status = std::move(status), counters = std::move(counters)] {
         http_.show(status, counters);
-        control_.answer(status, counters);
+        if (asked.via == Interface::control) control_.show(status, counters);
     });
 }
 
@@ -154,8 +189,8 @@ void LocalApi::stay_reachable() {
     directory_ = RunDirectory{run_dir_, local_};
     // If only the sockets were removed, the lock file still exists and we hold it.
     if (!std::filesystem::exists(run_dir_ / "lock")) lock_.emplace(run_dir_, "run directory");
-    bind_again(leader_, directory_, protocol::leader_socket);
-    bind_again(control_, directory_, protocol::control_socket);
+    leader_.post(binding_again(leader_, directory_, protocol::leader_socket));
+    worker_.post(binding_again(control_, directory_, protocol::control_socket));
     serve_http();
 }
 

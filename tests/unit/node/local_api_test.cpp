@@ -1,5 +1,5 @@
 // With real sockets in a directory of their own.
-#include "node/local/local_api.hpp"
+#include "node/local_api.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,4 +1,4 @@
-#include "node/local/process_watch.hpp"
+#include "node/sessions/process_watch.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "node/local/process_status.hpp"
+#include "node/sessions/process_status.hpp"
 
 #include <algorithm>
 #include <cerrno>

@@ -1,5 +1,6 @@
-// The doors of the daemon: leader.sock (announcements), control.sock (people, scripts and sessions) and HTTP. Each has
-// a thread of its own, so none can keep another one or the loop waiting.
+// The local interfaces of the daemon: leader.sock (announcements), control.sock (people, scripts and sessions) and
+// HTTP, and the session desk behind the last two. Each has a thread of its own, so none can keep another one or the
+// loop waiting. The desk shares the thread of control.sock.
 #pragma once
 
 #include <cstdint>
@@ -17,8 +18,11 @@
 #include "node/local/control_door.hpp"
 #include "node/local/leader_door.hpp"
 #include "node/local/run_directory.hpp"
+#include "node/local_news.hpp"
 #include "node/mailbox.hpp"
+#include "node/sessions/session_desk.hpp"
 #include "node/state/directory_lock.hpp"
+#include "node/worker.hpp"
 #include "protocol/action.hpp"
 #include "protocol/local_codec.hpp"
 #include "protocol/local_messages.hpp"
@@ -42,19 +46,19 @@ public:
     [[nodiscard]] std::vector<LocalNews> take() { return news_.take(); }
 
     // None of these waits for a client or for a door.
-    void change(const protocol::Setup& setup) { control_.change(setup); }
+    void change(const protocol::Setup& setup);
     void perform(const protocol::Announce& announce);
     void perform(const protocol::HideDeadline& hide) { leader_.hide(hide); }
-    void perform(const protocol::Answer& answer) { control_.perform(answer); }
-    void perform(const protocol::TellSession& tell) { control_.perform(tell); }
-    void perform(const protocol::KillHeld& kill) { control_.perform(kill); }
-    void perform(const protocol::SessionOver& over) { control_.perform(over); }
-    void reply(std::uint64_t caller, const protocol::ControlReply& reply) { control_.reply(caller, reply); }
-    void reply(std::uint64_t caller, const protocol::Frame& frame) { control_.reply(caller, frame); }
+    void perform(const protocol::Answer& answer);
+    void perform(const protocol::TellSession& tell) { pass_to_sessions(tell); }
+    void perform(const protocol::KillHeld& kill) { pass_to_sessions(kill); }
+    void perform(const protocol::SessionOver& over) { pass_to_sessions(over); }
+    void reply(std::uint64_t caller, const protocol::ControlReply& answer);
+    void reply(std::uint64_t caller, const protocol::Frame& frame);
     // Until then, what was announced last still holds: the loop of the node runs, and would have announced a change.
     void vouch_until(protocol::Time until) { http_.vouch_until(until); }
-    // The answer to StatusAsked. Adds its own counters.
-    void reply(protocol::Status status, std::vector<protocol::Counter> counters);
+    // Adds its own counters.
+    void reply(StatusAsked asked, protocol::Status status, std::vector<protocol::Counter> counters);
 
     // Creates the directory and the sockets again if they were removed, for example by a job that cleans /tmp. Without
     // them no client could connect. Throws std::runtime_error with a sentence if it fails.
@@ -66,6 +70,12 @@ public:
     [[nodiscard]] RecentChanges& changes() { return changes_; }
 
 private:
+    [[nodiscard]] Worker::Rest turn();
+    [[nodiscard]] HttpSessions::Desk desk_for_http();
+    void tell_process(Caller caller, const protocol::session::FromNode& message);
+    void pass_to_sessions(const auto& action) {
+        worker_.post([this, action] { sessions_.perform(action); });
+    }
     void serve_http();
     void serve_http_port();
 
@@ -73,12 +83,15 @@ private:
     const std::filesystem::path run_dir_;
     const Local local_;
     RunDirectory directory_;
+    const Commanders commanders_;
     // The lock of a directory that was created again. The daemon holds the lock of the first one.
     std::optional<DirectoryLock> lock_;
     zmq::context_t context_{2};  // Two I/O threads, as there are two doors.
     Mailbox<LocalNews> news_;
     RecentChanges changes_;
     LeaderDoor leader_;
+    Worker worker_;  // The thread of the next two. HTTP posts to it for as long as it has connections.
+    SessionDesk sessions_;
     ControlDoor control_;
     HttpDoor http_;
     std::optional<Endpoint> http_port_;  // Not served yet.

@@ -1,4 +1,4 @@
-#include "node/local/session_desk.hpp"
+#include "node/sessions/session_desk.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -8,14 +8,10 @@
 #include <fmt/format.h>
 #include <sys/random.h>
 
-#include "protocol/session_codec.hpp"
-
 namespace bellwether::node {
 
 namespace session = protocol::session;
 
-using protocol::Event;
-using protocol::SessionEvent;
 using protocol::SessionId;
 using protocol::Time;
 
@@ -40,23 +36,22 @@ std::uint64_t nonce() {
 
 }  // namespace
 
-SessionDesk::SessionDesk(protocol::Incarnation incarnation, Post post)
-    : incarnation_{incarnation}, post_{std::move(post)} {}
+SessionDesk::SessionDesk(Tell tell, Report report) : tell_{std::move(tell)}, report_{std::move(report)} {}
 
-void SessionDesk::hear(Time now, Caller caller, const PeerProcess& process, const Said& said, Events& events) {
+void SessionDesk::hear(Time now, Caller caller, const PeerProcess& process, const Said& said) {
     if (const auto* bad = std::get_if<protocol::BadRequest>(&said)) {
-        expel(caller, "bad_request", bad->text, events);
+        expel(caller, "bad_request", bad->text);
         return;
     }
     if (const auto* forbidden = std::get_if<Forbidden>(&said)) return refuse(caller, "forbidden", forbidden->text);
     const auto& message = std::get<session::FromProcess>(said);
     const auto known = of_caller_.find(caller);
     if (const auto* campaign = std::get_if<session::Campaign>(&message)) {
-        on(caller, process, *campaign, now, events);
+        on(caller, process, *campaign, now);
     } else if (newcomers_.contains(caller)) {
-        on_newcomer(caller, message, events);
+        on_newcomer(caller, message);
     } else if (known != of_caller_.end()) {
-        on(known->second, message, events);
+        on(known->second, message);
     } else {
         refuse(caller, "unknown", unknown_text);
     }
@@ -66,10 +61,9 @@ void SessionDesk::hear(Time now, Caller caller, const PeerProcess& process, cons
 
 // Opens the pidfd before sending the challenge. The process that answers was alive after that, so the pidfd belongs to
 // the process that connected and not to one that reused its pid.
-void SessionDesk::on(Caller caller, const PeerProcess& process, const session::Campaign& campaign, Time now,
-                     Events& events) {
+void SessionDesk::on(Caller caller, const PeerProcess& process, const session::Campaign& campaign, Time now) {
     if (of_caller_.contains(caller) || newcomers_.contains(caller)) {
-        expel(caller, "exists", "this connection has a session; another one takes another connection", events);
+        expel(caller, "exists", "this connection has a session; another one takes another connection");
         return;
     }
     if (sessions_.size() + newcomers_.size() >= max_sessions) {
@@ -78,7 +72,7 @@ void SessionDesk::on(Caller caller, const PeerProcess& process, const session::C
     }
     Newcomer newcomer{.campaign = campaign, .who = process};
     if (process.pid == 0) {  // The process is not visible to us, so only its messages show that it is alive.
-        join(caller, newcomer, events);
+        join(caller, newcomer);
         return;
     }
     const auto watched = watch_.watch(process.pid);
@@ -92,24 +86,24 @@ void SessionDesk::on(Caller caller, const PeerProcess& process, const session::C
     newcomer.process = *watched;
     newcomer.nonce = nonce();
     newcomer.deadline = now + time_to_answer;
-    post(caller, session::Challenge{newcomer.nonce});
+    tell_(caller, session::Challenge{newcomer.nonce});
     newcomers_.emplace(caller, std::move(newcomer));
 }
 
-void SessionDesk::on_newcomer(Caller caller, const session::FromProcess& message, Events& events) {
+void SessionDesk::on_newcomer(Caller caller, const session::FromProcess& message) {
     const Newcomer& newcomer = newcomers_.at(caller);
     const auto* answer = std::get_if<session::Answer>(&message);
     if (std::holds_alternative<session::Alive>(message)) return;
     if (answer != nullptr && answer->nonce == newcomer.nonce && !watch_.is_dead(newcomer.process)) {
-        join(caller, newcomer, events);
+        join(caller, newcomer);
         newcomers_.erase(caller);
     } else {
-        expel(caller, "unknown", "the first answer must be the nonce of the challenge, from the process that connected",
-              events);
+        expel(caller, "unknown",
+              "the first answer must be the nonce of the challenge, from the process that connected");
     }
 }
 
-void SessionDesk::join(Caller caller, const Newcomer& newcomer, Events& events) {
+void SessionDesk::join(Caller caller, const Newcomer& newcomer) {
     const SessionId id{++last_id_.value};
     Session& joined = sessions_[id];
     joined = {.election = newcomer.campaign.election,
@@ -124,7 +118,7 @@ void SessionDesk::join(Caller caller, const Newcomer& newcomer, Events& events) 
     Room& room = rooms_[joined.election];
     room.sessions.insert(id);
     const auto& [election, metadata, priority, forks, news, condition] = newcomer.campaign;
-    events.emplace_back(SessionEvent{id, protocol::SessionJoin{election, metadata, priority, forks, condition}});
+    report_({id, protocol::SessionJoin{election, metadata, priority, forks, condition}});
 }
 
 void SessionDesk::forget_newcomer(Caller caller) {
@@ -151,45 +145,44 @@ void SessionDesk::expire(Time now) {
 
 // --- What a session says ---
 
-void SessionDesk::on(SessionId id, const session::FromProcess& message, Events& events) {
+void SessionDesk::on(SessionId id, const session::FromProcess& message) {
     if (const auto* holds = std::get_if<session::Holds>(&message)) {
-        hold(id, *holds, events);
+        hold(id, *holds);
     } else if (const auto* revoked = std::get_if<session::Revoked>(&message)) {
-        events.emplace_back(SessionEvent{id, protocol::SessionRevoked{revoked->token}});
+        report_({id, protocol::SessionRevoked{revoked->token}});
     } else if (std::holds_alternative<session::Resign>(message)) {
         // It receives no more messages and may campaign again.
         Session& resigned = sessions_.at(id);
         of_caller_.erase(*resigned.caller);
         resigned.caller.reset();
-        events.emplace_back(SessionEvent{id, protocol::SessionResign{}});
+        report_({id, protocol::SessionResign{}});
     } else {
         const auto* alive = std::get_if<session::Alive>(&message);
-        events.emplace_back(
-            SessionEvent{id, protocol::SessionAlive{alive == nullptr ? std::nullopt : alive->condition}});
+        report_({id, protocol::SessionAlive{alive == nullptr ? std::nullopt : alive->condition}});
     }
 }
 
 // Processes in another pid namespace cannot be looked up, so it is never known that the session's work has ended, and
 // its time must expire. The same holds for a process that we may not kill.
-void SessionDesk::hold(SessionId id, const session::Holds& holds, Events& events) {
+void SessionDesk::hold(SessionId id, const session::Holds& holds) {
     Session& holder = sessions_.at(id);
     const std::uint32_t pid = holds.pid;
     const Caller caller = *holder.caller;
     const auto status = status_of_process(holder.who.pid);
     if (!holder.process || !status || status->is_nested) {
         holder.works_unseen = true;
-        post(caller, session::HeldProcess{pid, false});
+        tell_(caller, session::HeldProcess{pid, false});
         return;
     }
     if (holder.named.size() >= max_named) {
-        expel(caller, "limit", fmt::format("a session may name {} processes", max_named), events);
+        expel(caller, "limit", fmt::format("a session may name {} processes", max_named));
         return;
     }
     const auto watched = watch_.watch(pid);
     const int why = errno;
     if (!watched) {
         expel(caller, why == ESRCH ? "forbidden" : "limit",
-              fmt::format("cannot watch process {}: {}", pid, std::generic_category().message(why)), events);
+              fmt::format("cannot watch process {}: {}", pid, std::generic_category().message(why)));
         return;
     }
     // Both processes are still alive after the check, so neither pid was reused in the meantime.
@@ -199,19 +192,18 @@ void SessionDesk::hold(SessionId id, const session::Holds& holds, Events& events
         watch_.forget(*watched);
         expel(caller, "forbidden",
               fmt::format("process {} is no running descendant of process {} under its uid {}", pid, holder.who.pid,
-                          holder.who.uid),
-              events);
+                          holder.who.uid));
         return;
     }
     holder.named.emplace(*watched, holds.kill ? Named::to_be_killed : Named::to_be_waited_for);
     of_process_[*watched] = id;
-    events.emplace_back(SessionEvent{id, protocol::SessionAlive{}});
-    post(caller, session::HeldProcess{pid, holds.kill && watch_.may_kill(*watched)});
+    report_({id, protocol::SessionAlive{}});
+    tell_(caller, session::HeldProcess{pid, holds.kill && watch_.may_kill(*watched)});
 }
 
 // --- Death ---
 
-void SessionDesk::take_dead(Events& events) {
+void SessionDesk::take_dead() {
     for (const Process dead : watch_.take_dead()) {
         const auto owner = of_process_.find(dead);
         if (owner == of_process_.end()) continue;  // A process that has not answered its challenge.
@@ -227,9 +219,9 @@ void SessionDesk::take_dead(Events& events) {
             if (bereaved.process) continue;
         }
         if (bereaved.named.empty() && !bereaved.works_unseen) {
-            events.emplace_back(SessionEvent{id, protocol::SessionGone{}});
+            report_({id, protocol::SessionGone{}});
         } else if (was_the_process) {
-            events.emplace_back(SessionEvent{id, protocol::SessionLost{}});
+            report_({id, protocol::SessionLost{}});
         }
     }
 }
@@ -246,14 +238,14 @@ void SessionDesk::perform(const protocol::TellSession& tell) {
     const auto found = sessions_.find(tell.session);
     if (found == sessions_.end() || !found->second.caller) return;
     const Caller caller = *found->second.caller;
-    post(caller, tell.message);
+    tell_(caller, tell.message);
     if (std::holds_alternative<session::Refused>(tell.message)) {
         of_caller_.erase(caller);
         found->second.caller.reset();
     }
     if (!std::holds_alternative<session::Joined>(tell.message) || !found->second.wants_news) return;
     const auto& last = rooms_.at(found->second.election).last;
-    if (last) post(caller, *last);
+    if (last) tell_(caller, *last);
 }
 
 void SessionDesk::perform(const protocol::KillHeld& kill) {
@@ -285,35 +277,31 @@ void SessionDesk::announce(const protocol::Announcement& announcement) {
     const bool is_news = !room.last || !says_the_same(*room.last, announcement);
     room.last = announcement;
     if (!is_news) return;
-    const protocol::Frame frame = session::encode(announcement, incarnation_);
+    const session::FromNode message = announcement;
     for (const SessionId id : room.sessions) {
         const Session& session = sessions_.at(id);
-        if (session.wants_news && session.caller) post_(*session.caller, frame);
+        if (session.wants_news && session.caller) tell_(*session.caller, message);
     }
 }
 
 // --- Words ---
 
-void SessionDesk::expel(Caller caller, std::string reason, std::string text, Events& events) {
+void SessionDesk::expel(Caller caller, std::string reason, std::string text) {
     refuse(caller, std::move(reason), std::move(text));
-    lose(caller, events);
+    lose(caller);
 }
 
-void SessionDesk::lose(Caller caller, Events& events) {
+void SessionDesk::lose(Caller caller) {
     forget_newcomer(caller);
     const auto known = of_caller_.find(caller);
     if (known == of_caller_.end()) return;
     sessions_.at(known->second).caller.reset();
-    events.emplace_back(SessionEvent{known->second, protocol::SessionLost{}});
+    report_({known->second, protocol::SessionLost{}});
     of_caller_.erase(known);
 }
 
 void SessionDesk::refuse(Caller caller, std::string reason, std::string text) {
-    post(caller, session::Refused{std::move(reason), std::move(text)});
-}
-
-void SessionDesk::post(Caller caller, const session::FromNode& message) {
-    post_(caller, session::encode(message, incarnation_));
+    tell_(caller, session::Refused{std::move(reason), std::move(text)});
 }
 
 std::vector<protocol::Counter> SessionDesk::counters() const {

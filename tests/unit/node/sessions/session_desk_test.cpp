@@ -1,4 +1,4 @@
-#include "node/local/session_desk.hpp"
+#include "node/sessions/session_desk.hpp"
 
 #include <gtest/gtest.h>
 
@@ -138,14 +138,14 @@ TEST_F(ASessionDesk, WhoHasResignedMayCampaignAgainAtOnce) {
 }
 
 TEST_F(ASessionDesk, WhoMayNotHaveASessionIsToldSo) {
-    desk.hear(now, alice, ourselves(), Forbidden{"user 1000 may only watch"}, events);
+    desk.hear(now, alice, ourselves(), Forbidden{"user 1000 may only watch"});
     EXPECT_EQ(refusal(alice), "forbidden");
     EXPECT_TRUE(events.empty());
 }
 
 TEST_F(ASessionDesk, WhoSpeaksNonsenseIsASessionNoMore) {
     const SessionId id = join(alice, ourselves());
-    desk.hear(now, alice, ourselves(), protocol::BadRequest{0, "pid must be a number"}, events);
+    desk.hear(now, alice, ourselves(), protocol::BadRequest{0, "pid must be a number"});
     EXPECT_EQ(last_told<session::Refused>(alice).text, "pid must be a number");
     EXPECT_TRUE(is_told<protocol::SessionLost>(id));
     say(alice, ourselves(), session::Alive{});
@@ -179,10 +179,10 @@ TEST_F(ASessionDesk, NothingIsLeftOfASessionThatIsOver) {
 }
 
 TEST_F(ASessionDesk, MoreSessionsThanThereMayBeAreRefused) {
-    for (std::uint64_t caller = 1; caller <= max_sessions; ++caller) say(caller, out_of_sight, session::Campaign{});
+    for (std::uint64_t i = 0; i < max_sessions; ++i) say({Interface::control, i}, out_of_sight, session::Campaign{});
     EXPECT_EQ(events.size(), max_sessions);
-    say(max_sessions + 1, out_of_sight, session::Campaign{});
-    EXPECT_EQ(refusal(max_sessions + 1), "limit");
+    say(bob, out_of_sight, session::Campaign{});
+    EXPECT_EQ(refusal(bob), "limit");
 }
 
 // --- Announcements ---

@@ -79,7 +79,7 @@ TEST_F(ASessionDesk, WhoIsOnlyToBeWaitedForIsNotKilled) {
     ::kill(static_cast<pid_t>(family.parent()), SIGKILL);
     EXPECT_TRUE(is_told<protocol::SessionLost>(id));
     desk.perform(protocol::KillHeld{id});
-    desk.take_dead(events);
+    desk.take_dead();
     EXPECT_TRUE(events.empty()) << "it lives";
     EXPECT_EQ(counter("watched_processes"), 1U);
     ::kill(static_cast<pid_t>(family.child()), SIGKILL);
@@ -96,7 +96,7 @@ TEST_F(ASessionDesk, WhatASessionNamedIsKilledWhenItsTimeIsOver) {
     events.clear();
     desk.perform(protocol::KillHeld{ours});
     EXPECT_TRUE(eventually([&] { return !sleeper.is_running(); }));
-    desk.take_dead(events);
+    desk.take_dead();
     EXPECT_TRUE(events.empty()) << "its process lives on";
     EXPECT_EQ(counter("watched_processes"), 1U);
 }

@@ -1,4 +1,4 @@
-#include "node/local/commanders.hpp"
+#include "node/sessions/commanders.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -7,7 +7,7 @@
 
 #include <sys/types.h>
 
-#include "node/local/process_status.hpp"
+#include "node/sessions/process_status.hpp"
 
 namespace bellwether::node {
 

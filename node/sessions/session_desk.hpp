@@ -1,5 +1,6 @@
 // Knows the local processes that campaign for leadership: their connection, whether they are alive and which processes
-// work for them. The state machine decides what their sessions may do.
+// work for them. The state machine decides what their sessions may do. The desk serves control.sock and HTTP alike,
+// and knows the encoding of neither.
 #pragma once
 
 #include <cstddef>
@@ -13,9 +14,10 @@
 #include <variant>
 #include <vector>
 
-#include "node/local/commanders.hpp"
-#include "node/local/process_status.hpp"
-#include "node/local/process_watch.hpp"
+#include "node/sessions/caller.hpp"
+#include "node/sessions/commanders.hpp"
+#include "node/sessions/process_status.hpp"
+#include "node/sessions/process_watch.hpp"
 #include "protocol/action.hpp"
 #include "protocol/event.hpp"
 #include "protocol/local_codec.hpp"
@@ -29,24 +31,22 @@ inline constexpr protocol::Duration time_to_answer = std::chrono::seconds{2};  /
 
 class SessionDesk {
 public:
-    // A connection, which has at most one session.
-    using Caller = std::uint64_t;
-    using Post = std::function<void(Caller, const protocol::Frame&)>;
-    using Events = std::vector<protocol::Event>;
+    using Tell = std::function<void(Caller, const protocol::session::FromNode&)>;  // To a process.
+    using Report = std::function<void(protocol::SessionEvent)>;  // To the state machine.
     using Said = std::variant<protocol::session::FromProcess, protocol::BadRequest, Forbidden>;
 
-    SessionDesk(protocol::Incarnation incarnation, Post post);
+    SessionDesk(Tell tell, Report report);
 
-    // Handles a message of a connection. `events` receives what the state machine must know.
-    void hear(protocol::Time now, Caller caller, const PeerProcess& process, const Said& said, Events& events);
+    // Handles a message of a connection. Each has at most one session.
+    void hear(protocol::Time now, Caller caller, const PeerProcess& process, const Said& said);
 
     // The connection has ended.
-    void lose(Caller caller, Events& events);
+    void lose(Caller caller);
 
     // When the descriptor is readable, call take_dead(). It reports processes that have ended and kills those that
     // worked for them.
     [[nodiscard]] int fd() const { return watch_.fd(); }
-    void take_dead(Events& events);
+    void take_dead();
 
     // Drops connections that have not answered their challenge in time.
     [[nodiscard]] protocol::Time next_deadline() const;
@@ -91,26 +91,24 @@ private:
         std::optional<protocol::Announcement> last;
     };
 
-    void on(Caller caller, const PeerProcess& process, const protocol::session::Campaign& campaign, protocol::Time now,
-            Events& events);
-    void on_newcomer(Caller caller, const protocol::session::FromProcess& message, Events& events);
-    void on(protocol::SessionId id, const protocol::session::FromProcess& message, Events& events);
-    void hold(protocol::SessionId id, const protocol::session::Holds& holds, Events& events);
+    void on(Caller caller, const PeerProcess& process, const protocol::session::Campaign& campaign, protocol::Time now);
+    void on_newcomer(Caller caller, const protocol::session::FromProcess& message);
+    void on(protocol::SessionId id, const protocol::session::FromProcess& message);
+    void hold(protocol::SessionId id, const protocol::session::Holds& holds);
 
-    void join(Caller caller, const Newcomer& newcomer, Events& events);
+    void join(Caller caller, const Newcomer& newcomer);
     void kill_named(const Session& session) const;
     void forget_newcomer(Caller caller);
     // Ends the session or the challenge of this connection.
-    void expel(Caller caller, std::string reason, std::string text, Events& events);
+    void expel(Caller caller, std::string reason, std::string text);
     void refuse(Caller caller, std::string reason, std::string text);
-    void post(Caller caller, const protocol::session::FromNode& message);
 
-    protocol::Incarnation incarnation_;
-    Post post_;
+    Tell tell_;
+    Report report_;
     ProcessWatch watch_;
     std::map<Caller, Newcomer> newcomers_;
     std::map<protocol::SessionId, Session> sessions_;
-    std::unordered_map<Caller, protocol::SessionId> of_caller_;
+    std::map<Caller, protocol::SessionId> of_caller_;
     std::unordered_map<Process, protocol::SessionId> of_process_;
     std::map<protocol::ElectionName, Room> rooms_;
     protocol::SessionId last_id_{};

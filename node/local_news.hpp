@@ -1,0 +1,24 @@
+// What the local interfaces tell the loop.
+#pragma once
+
+#include <variant>
+
+#include "node/reload.hpp"
+#include "node/sessions/caller.hpp"
+#include "protocol/event.hpp"
+
+namespace bellwether::node {
+
+// Clients wait for the status. An interface does not ask again before the loop has answered it.
+struct StatusAsked {
+    Interface via{};
+};
+
+// A client waits for the history.
+struct HistoryAsked {
+    Asking asking;
+};
+
+using LocalNews = std::variant<protocol::Event, StatusAsked, HistoryAsked, Asking>;
+
+}  // namespace bellwether::node
