@@ -93,6 +93,9 @@ HttpServer::Answer HttpDoor::answer(const HttpRequest& request) {
     if (word == "lead" && !request.is_local) {
         return error(403, "only a process of this host can lead: use http.sock in the run directory");
     }
+    if (word == "lead" && request.has_origin) {  // http.sock may be forwarded to a browser.
+        return error(403, "a web page may neither lead nor stop a leader: send this request without an Origin header");
+    }
     if (is_stop) return sessions_.stop(request, *election);
     if (word == "lead") return sessions_.lead(request, *election);
     if (word == "events") return follow(*election);

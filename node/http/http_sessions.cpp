@@ -1,10 +1,19 @@
 #include "node/http/http_sessions.hpp"
 
 #include <algorithm>
+#include <array>
+#include <cerrno>
 #include <chrono>
+#include <numeric>
 #include <string>
+#include <string_view>
+#include <system_error>
 #include <utility>
 #include <variant>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <unistd.h>
 
 #include "node/clock.hpp"
 #include "node/http/lines.hpp"
@@ -15,8 +24,38 @@ using namespace std::chrono_literals;
 using protocol::ElectionName;
 namespace session = protocol::session;
 
+namespace {
+
+std::string new_session_secret() {
+    std::array<unsigned char, 16> bytes{};
+    if (::getentropy(bytes.data(), bytes.size()) != 0) {
+        throw std::system_error{errno, std::generic_category(), "no random number"};
+    }
+    return fmt::format("{:02x}", fmt::join(bytes, ""));
+}
+
+// Takes the same time wherever the first difference is.
+bool is_same_secret(std::string_view a, std::string_view b) {
+    return a.size() == b.size() &&
+           std::inner_product(a.begin(), a.end(), b.begin(), 0, std::bit_or{}, std::bit_xor{}) == 0;
+}
+
+std::string_view parameter_of(const HttpRequest& request, std::string_view name) {
+    const auto found = request.query.find(name);
+    return found == request.query.end() ? std::string_view{} : found->second;
+}
+
+}  // namespace
+
+// Pid 0 stands for all processes that the daemon cannot see. One that is younger than the connection has a reused pid.
+bool HttpSessions::Lead::is_of_process(std::uint32_t pid) const {
+    if (pid == 0 || pid != process.pid) return false;
+    const auto start = start_of_process(pid);
+    return start && *start <= connected_at;
+}
+
 HttpServer::Answer HttpSessions::lead(const HttpRequest& request, const ElectionName& election) {
-    const PeerProcess process = process_at(request.connection);
+    PeerProcess process = process_at(request.connection);
     if (!commanders_.include(process, [&] { return groups_at(request.connection); })) {
         return error(403, commanders_.objection_to(process).text);
     }
@@ -24,6 +63,7 @@ HttpServer::Answer HttpSessions::lead(const HttpRequest& request, const Election
     if (const auto* mistake = std::get_if<std::string>(&wish)) return error(400, *mistake);
     auto& campaign = std::get<session::Campaign>(wish);
     campaign.election = election;
+    if (!start_of_process(process.pid)) process.pid = 0;  // /proc hides it, as with `hidepid`.
 
     const std::lock_guard lock{mutex_};
     const std::uint64_t caller = ++last_caller_;
@@ -38,27 +78,35 @@ HttpServer::Answer HttpSessions::lead(const HttpRequest& request, const Election
     leads_.emplace(caller, Lead{.stream = stream,
                                 .election = election,
                                 .process = process,
+                                .secret = new_session_secret(),
                                 .connected_at = request.connected_at,
                                 .wrote_at = now});
     desk_.hear(caller, process, campaign);
     return stream;
 }
 
-// The process acts with this token no more. If it was not asked to stop, it stands no more, either.
+// The process acts with this token no more. If it was not asked to stop, it stands no more, either. Tokens are
+// public, so this is believed only from the process itself, or with the secret of its session.
 HttpServer::Answer HttpSessions::stop(const HttpRequest& request, const ElectionName& election) {
-    const auto token = request.query.find("token");
-    const PeerProcess process = process_at(request.connection);
+    const std::string_view token = parameter_of(request, "token");
+    const PeerProcess sender = process_at(request.connection);
     const std::lock_guard lock{mutex_};
     const auto found = std::find_if(leads_.begin(), leads_.end(), [&](const auto& entry) {
-        const Lead& lead = entry.second;
-        return lead.election == election && lead.token != protocol::Token{} && lead.process.uid == process.uid &&
-               token != request.query.end() && std::to_string(lead.token.value) == token->second;
+        const Lead& each = entry.second;
+        return each.election == election && each.token != protocol::Token{} &&
+               std::to_string(each.token.value) == token;
     });
-    if (found == leads_.end()) {
+    const bool has_secret =
+        found != leads_.end() && is_same_secret(parameter_of(request, "secret"), found->second.secret);
+    if (found == leads_.end() || (!has_secret && found->second.process.uid != sender.uid)) {
         return error(404,
                      "no process of this user leads here with this token: write ?token= and the one that was granted");
     }
     auto& [caller, lead] = *found;
+    if (!has_secret && !lead.is_of_process(sender.pid)) {
+        desk_.hear(caller, lead.process, Hearsay{lead.token});
+        return HttpReply{.text = hearsay_line(lead.token)};
+    }
     if (std::exchange(lead.is_revoked, false)) {
         desk_.hear(caller, lead.process, session::Revoked{lead.token});
     } else {
@@ -74,10 +122,8 @@ void HttpSessions::tell(std::uint64_t caller, const session::FromNode& message) 
     if (found == leads_.end()) return;
     Lead& lead = found->second;
     if (const auto* challenge = std::get_if<session::Challenge>(&message)) {
-        // The node has opened a pidfd. If that process is older than the connection, its pid was not reused since.
-        if (const auto start = start_of_process(lead.process.pid); start && *start <= lead.connected_at) {
-            desk_.hear(caller, lead.process, session::Answer{challenge->nonce});
-        }
+        // The desk has opened a pidfd, and asks whether it is that of the process that connected.
+        if (lead.is_of_process(lead.process.pid)) desk_.hear(caller, lead.process, session::Answer{challenge->nonce});
         return;
     }
     if (const auto* granted = std::get_if<session::Granted>(&message)) {
@@ -88,7 +134,7 @@ void HttpSessions::tell(std::uint64_t caller, const session::FromNode& message) 
     // A process that is slower than the heartbeat is told the newest deadline only.
     const bool may_wait = std::holds_alternative<session::Extended>(message);
     if (may_wait && !look_whether_it_reads(*found, clock_now())) return;
-    if (const auto line = line_of(message)) lead.stream->write(*line);
+    if (const auto line = line_of(message, lead.secret)) lead.stream->write(*line);
     lead.wrote_at = clock_now();
     if (std::holds_alternative<session::Refused>(message)) lead.stream->end();
 }

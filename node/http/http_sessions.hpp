@@ -6,11 +6,13 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <string>
 #include <utility>
 
 #include "node/http/server.hpp"
 #include "node/sessions/commanders.hpp"
 #include "node/sessions/process_status.hpp"
+#include "node/sessions/session_desk.hpp"
 #include "protocol/session_messages.hpp"
 #include "protocol/time.hpp"
 #include "protocol/types.hpp"
@@ -21,7 +23,7 @@ class HttpSessions {
 public:
     // Where the messages of sessions go. Called from several threads.
     struct Desk {
-        std::function<void(std::uint64_t caller, const PeerProcess&, const protocol::session::FromProcess&)> hear;
+        std::function<void(std::uint64_t caller, const PeerProcess&, const SessionDesk::Said&)> hear;
         std::function<void(std::uint64_t caller)> lose;  // The connection has ended.
     };
 
@@ -40,11 +42,14 @@ private:
         std::shared_ptr<HttpStream> stream;
         protocol::ElectionName election;
         PeerProcess process;
+        std::string secret;  // Only its stream tells it.
         protocol::Time connected_at{};
         protocol::Time wrote_at{};
         protocol::Time alive_at{};  // The node was told that the process reads its stream.
         protocol::Token token{};  // Granted last.
         bool is_revoked = false;
+
+        [[nodiscard]] bool is_of_process(std::uint32_t pid) const;
     };
 
     bool look_whether_it_reads(std::pair<const std::uint64_t, Lead>& entry, protocol::Time now);

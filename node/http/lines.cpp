@@ -43,8 +43,10 @@ ordered_json lease(const char* event, protocol::Token token, Time valid_until, T
 }
 
 struct Line {
+    std::string_view secret;
+
     ordered_json operator()(const session::Joined& joined) const {
-        return {{"event", "joined"}, {"session", joined.session}};
+        return {{"event", "joined"}, {"session", joined.session}, {"secret", secret}};
     }
     ordered_json operator()(const session::Granted& granted) const {
         return lease("granted", granted.token, granted.valid_until, granted.clock);
@@ -99,6 +101,13 @@ HttpReply error(unsigned status, std::string_view text) {
     return {.status = status, .text = text_of({{"error", text}})};
 }
 
+std::string hearsay_line(protocol::Token token) {
+    return text_of({{"stopped", token.value},
+                    {"warning",
+                     "the next leader waits for the last deadline: to hand over at once, add &secret= and the secret "
+                     "of the line `joined`"}});
+}
+
 std::string list_line(const std::vector<std::string>& elections) { return text_of({{"elections", elections}}); }
 std::string stopped_line(protocol::Token token) { return text_of({{"stopped", token.value}}); }
 
@@ -116,8 +125,8 @@ std::string mesh_line(const protocol::Status& status, const std::vector<protocol
     return line + "]}\n";
 }
 
-std::optional<std::string> line_of(const session::FromNode& message) {
-    const ordered_json line = std::visit(Line{}, message);
+std::optional<std::string> line_of(const session::FromNode& message, std::string_view secret) {
+    const ordered_json line = std::visit(Line{secret}, message);
     return line.is_null() ? std::nullopt : std::optional{text_of(line)};
 }
 

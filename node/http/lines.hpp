@@ -21,6 +21,7 @@ inline constexpr std::string_view alive_line = "{\"event\":\"alive\"}\n";
 [[nodiscard]] HttpReply error(unsigned status, std::string_view text);
 [[nodiscard]] std::string list_line(const std::vector<std::string>& elections);
 [[nodiscard]] std::string stopped_line(protocol::Token token);
+[[nodiscard]] std::string hearsay_line(protocol::Token token);
 
 // The answer of control.sock to `status`, and beside it the forecast and the newest changes of leader.
 [[nodiscard]] std::string mesh_line(const protocol::Status& status, const std::vector<protocol::Counter>& counters,
@@ -28,7 +29,7 @@ inline constexpr std::string_view alive_line = "{\"event\":\"alive\"}\n";
 
 // The line of a stream for what the node tells a session; nothing if the process need not know it. Each time stands
 // there twice: for CLOCK_BOOTTIME and for CLOCK_MONOTONIC, which is the only one that some languages can read.
-[[nodiscard]] std::optional<std::string> line_of(const protocol::session::FromNode& message);
+[[nodiscard]] std::optional<std::string> line_of(const protocol::session::FromNode& message, std::string_view secret);
 
 // Reads `?priority=5&forks=1` and the metadata, a JSON object or nothing. Or a sentence that says what is wrong.
 using Query = std::map<std::string, std::string, std::less<>>;

@@ -24,6 +24,11 @@ std::string in_lower_case(const char* text) {
     return lower;
 }
 
+// nullptr if the request does not have it.
+const char* http_header(MHD_Connection* connection, const char* name) {
+    return MHD_lookup_connection_value(connection, MHD_HEADER_KIND, name);
+}
+
 int descriptor_of(MHD_Connection* connection) {
     const auto* info = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD);
     return info == nullptr ? -1 : info->connect_fd;
@@ -100,14 +105,14 @@ struct HttpServer::Callbacks {
                                      .text = "{\"error\":\"the body is longer than 4096 bytes\"}\n"});
         }
         const auto& listener = *static_cast<Listener*>(self);
-        HttpRequest request{
-            .method = method,
-            .path = path,
-            .host = in_lower_case(MHD_lookup_connection_value(connection, MHD_HEADER_KIND, MHD_HTTP_HEADER_HOST)),
-            .body = exchange.body,
-            .connection = descriptor_of(connection),
-            .connected_at = beginning_of(connection),
-            .is_local = listener.is_local};
+        HttpRequest request{.method = method,
+                            .path = path,
+                            .host = in_lower_case(http_header(connection, MHD_HTTP_HEADER_HOST)),
+                            .has_origin = http_header(connection, MHD_HTTP_HEADER_ORIGIN) != nullptr,
+                            .body = exchange.body,
+                            .connection = descriptor_of(connection),
+                            .connected_at = beginning_of(connection),
+                            .is_local = listener.is_local};
         MHD_get_connection_values(connection, MHD_GET_ARGUMENT_KIND, add_to_query, &request.query);
         HttpServer& server = *listener.server;
         if (exchange.pause != nullptr && !end_pause(server, exchange)) {

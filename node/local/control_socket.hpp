@@ -19,6 +19,7 @@
 #include "node/guard/refusals.hpp"
 #include "node/sessions/commanders.hpp"
 #include "node/sessions/process_status.hpp"
+#include "node/sessions/session_desk.hpp"
 #include "protocol/local_codec.hpp"
 #include "protocol/local_messages.hpp"
 #include "protocol/session_messages.hpp"
@@ -46,7 +47,7 @@ public:
         protocol::ControlRequest request;
     };
     // A message of a session, or what is wrong with it, or that the process may not have a session.
-    using Words = std::variant<protocol::session::FromProcess, protocol::BadRequest, Forbidden>;
+    using Words = SessionDesk::Said;
     struct Spoken {
         std::uint64_t caller{};
         PeerProcess process;

@@ -25,6 +25,10 @@ constexpr auto no_pidfd_text =
     "no process can stand for leadership here, as the daemon may not watch it: its kernel is older than Linux 5.3, or "
     "its container forbids pidfd_open, as Docker before 20.10 does";
 
+constexpr auto hearsay_text =
+    "another process has said that this one has stopped, without the secret of the session: the next leader waits for "
+    "the last deadline";
+
 // Less than 2^53, because some languages cannot represent larger integers exactly.
 std::uint64_t nonce() {
     std::uint64_t number = 0;
@@ -44,6 +48,7 @@ void SessionDesk::hear(Time now, Caller caller, const PeerProcess& process, cons
         return;
     }
     if (const auto* forbidden = std::get_if<Forbidden>(&said)) return refuse(caller, "forbidden", forbidden->text);
+    if (const auto* hearsay = std::get_if<Hearsay>(&said)) return on(caller, *hearsay, now);
     const auto& message = std::get<session::FromProcess>(said);
     const auto known = of_caller_.find(caller);
     if (const auto* campaign = std::get_if<session::Campaign>(&message)) {
@@ -131,6 +136,7 @@ void SessionDesk::forget_newcomer(Caller caller) {
 Time SessionDesk::next_deadline() const {
     Time next = protocol::never;
     for (const auto& [caller, newcomer] : newcomers_) next = std::min(next, newcomer.deadline);
+    for (const SessionId id : running_out_) next = std::min(next, sessions_.at(id).lease.valid_until);
     return next;
 }
 
@@ -141,6 +147,13 @@ void SessionDesk::expire(Time now) {
         refuse(caller, "unknown", "the challenge was not answered in time");
         forget_newcomer(caller);
     }
+    for (auto each = running_out_.begin(); each != running_out_.end();) {
+        const SessionId id = *each++;
+        const Lease& lease = sessions_.at(id).lease;
+        if (now < lease.valid_until) continue;
+        report_({id, protocol::SessionRevoked{lease.token}});
+        running_out_.erase(id);
+    }
 }
 
 // --- What a session says ---
@@ -150,15 +163,31 @@ void SessionDesk::on(SessionId id, const session::FromProcess& message) {
         hold(id, *holds);
     } else if (const auto* revoked = std::get_if<session::Revoked>(&message)) {
         report_({id, protocol::SessionRevoked{revoked->token}});
-    } else if (std::holds_alternative<session::Resign>(message)) {
+    } else if (const auto* resign = std::get_if<session::Resign>(&message)) {
         // It receives no more messages and may campaign again.
         Session& resigned = sessions_.at(id);
         of_caller_.erase(*resigned.caller);
         resigned.caller.reset();
-        report_({id, protocol::SessionResign{}});
+        report_({id, protocol::SessionResign{resign->late}});
     } else {
         const auto* alive = std::get_if<session::Alive>(&message);
         report_({id, protocol::SessionAlive{alive == nullptr ? std::nullopt : alive->condition}});
+    }
+}
+
+// The process may act on until the last deadline that it was told, so it is told no later one. If it was asked to stop,
+// that deadline is its answer, and it remains a candidate. Otherwise, or if the hand-over would not wait so long, its
+// session ends.
+void SessionDesk::on(Caller caller, Hearsay hearsay, Time now) {
+    const auto known = of_caller_.find(caller);
+    if (known == of_caller_.end()) return;
+    Lease& lease = sessions_.at(known->second).lease;
+    if (lease.token != hearsay.token) return;
+    if (lease.stop_by && lease.valid_until <= std::max(*lease.stop_by, now)) {
+        lease.is_final = true;
+        running_out_.insert(known->second);
+    } else {
+        expel(caller, "stopped", hearsay_text);
     }
 }
 
@@ -238,6 +267,8 @@ void SessionDesk::perform(const protocol::TellSession& tell) {
     const auto found = sessions_.find(tell.session);
     if (found == sessions_.end() || !found->second.caller) return;
     const Caller caller = *found->second.caller;
+    if (found->second.lease.is_final && std::holds_alternative<session::Extended>(tell.message)) return;
+    note_lease(tell.session, tell.message);
     tell_(caller, tell.message);
     if (std::holds_alternative<session::Refused>(tell.message)) {
         of_caller_.erase(caller);
@@ -246,6 +277,18 @@ void SessionDesk::perform(const protocol::TellSession& tell) {
     if (!std::holds_alternative<session::Joined>(tell.message) || !found->second.wants_news) return;
     const auto& last = rooms_.at(found->second.election).last;
     if (last) tell_(caller, *last);
+}
+
+void SessionDesk::note_lease(SessionId id, const session::FromNode& message) {
+    Lease& lease = sessions_.at(id).lease;
+    if (const auto* granted = std::get_if<session::Granted>(&message)) {
+        lease = {.token = granted->token, .valid_until = granted->valid_until};
+        running_out_.erase(id);
+    } else if (const auto* extended = std::get_if<session::Extended>(&message)) {
+        lease.valid_until = extended->valid_until;
+    } else if (const auto* revoke = std::get_if<session::Revoke>(&message)) {
+        lease.stop_by = revoke->deadline;
+    }
 }
 
 void SessionDesk::perform(const protocol::KillHeld& kill) {
@@ -267,6 +310,7 @@ void SessionDesk::perform(const protocol::SessionOver& over) {
     const auto room = rooms_.find(ended.election);
     room->second.sessions.erase(over.session);
     if (room->second.sessions.empty()) rooms_.erase(room);
+    running_out_.erase(over.session);
     sessions_.erase(found);
 }
 
@@ -288,15 +332,15 @@ void SessionDesk::announce(const protocol::Announcement& announcement) {
 
 void SessionDesk::expel(Caller caller, std::string reason, std::string text) {
     refuse(caller, std::move(reason), std::move(text));
-    lose(caller);
+    part_from(caller, protocol::SessionLost::Why::dismissed);
 }
 
-void SessionDesk::lose(Caller caller) {
+void SessionDesk::part_from(Caller caller, protocol::SessionLost::Why why) {
     forget_newcomer(caller);
     const auto known = of_caller_.find(caller);
     if (known == of_caller_.end()) return;
     sessions_.at(known->second).caller.reset();
-    report_({known->second, protocol::SessionLost{}});
+    report_({known->second, protocol::SessionLost{why}});
     of_caller_.erase(known);
 }
 

@@ -29,11 +29,16 @@ inline constexpr std::size_t max_sessions = 4096;  // Includes those that have n
 inline constexpr std::size_t max_named = 64;  // Processes that work for one session.
 inline constexpr protocol::Duration time_to_answer = std::chrono::seconds{2};  // The time to answer a challenge.
 
+// Another process says that a session has stopped acting with this token, and has no proof of it.
+struct Hearsay {
+    protocol::Token token{};
+};
+
 class SessionDesk {
 public:
     using Tell = std::function<void(Caller, const protocol::session::FromNode&)>;  // To a process.
     using Report = std::function<void(protocol::SessionEvent)>;  // To the state machine.
-    using Said = std::variant<protocol::session::FromProcess, protocol::BadRequest, Forbidden>;
+    using Said = std::variant<protocol::session::FromProcess, protocol::BadRequest, Forbidden, Hearsay>;
 
     SessionDesk(Tell tell, Report report);
 
@@ -41,14 +46,14 @@ public:
     void hear(protocol::Time now, Caller caller, const PeerProcess& process, const Said& said);
 
     // The connection has ended.
-    void lose(Caller caller);
+    void lose(Caller caller) { part_from(caller, protocol::SessionLost::Why::closed); }
 
     // When the descriptor is readable, call take_dead(). It reports processes that have ended and kills those that
     // worked for them.
     [[nodiscard]] int fd() const { return watch_.fd(); }
     void take_dead();
 
-    // Drops connections that have not answered their challenge in time.
+    // Drops connections that have not answered their challenge in time, and gives back tokens that have run out.
     [[nodiscard]] protocol::Time next_deadline() const;
     void expire(protocol::Time now);
 
@@ -76,6 +81,13 @@ private:
         to_be_killed,  // Killed when the session expires.
         to_be_waited_for,
     };
+    // What a session was told last.
+    struct Lease {
+        protocol::Token token{};
+        protocol::Time valid_until{};
+        std::optional<protocol::Time> stop_by{};
+        bool is_final{};  // It is told no later deadline for this token.
+    };
     struct Session {
         protocol::ElectionName election;
         bool wants_news{};
@@ -85,6 +97,7 @@ private:
         std::map<Process, Named> named;  // Processes that work for the session and are alive.
         // The session has processes that this node cannot see, so it never knows that they have ended.
         bool works_unseen = false;
+        Lease lease{};
     };
     struct Room {
         std::set<protocol::SessionId> sessions;
@@ -94,13 +107,16 @@ private:
     void on(Caller caller, const PeerProcess& process, const protocol::session::Campaign& campaign, protocol::Time now);
     void on_newcomer(Caller caller, const protocol::session::FromProcess& message);
     void on(protocol::SessionId id, const protocol::session::FromProcess& message);
+    void on(Caller caller, Hearsay hearsay, protocol::Time now);
     void hold(protocol::SessionId id, const protocol::session::Holds& holds);
 
     void join(Caller caller, const Newcomer& newcomer);
+    void note_lease(protocol::SessionId id, const protocol::session::FromNode& message);
     void kill_named(const Session& session) const;
     void forget_newcomer(Caller caller);
     // Ends the session or the challenge of this connection.
     void expel(Caller caller, std::string reason, std::string text);
+    void part_from(Caller caller, protocol::SessionLost::Why why);
     void refuse(Caller caller, std::string reason, std::string text);
 
     Tell tell_;
@@ -108,6 +124,7 @@ private:
     ProcessWatch watch_;
     std::map<Caller, Newcomer> newcomers_;
     std::map<protocol::SessionId, Session> sessions_;
+    std::set<protocol::SessionId> running_out_;  // Their final deadline has not passed yet.
     std::map<Caller, protocol::SessionId> of_caller_;
     std::unordered_map<Process, protocol::SessionId> of_process_;
     std::map<protocol::ElectionName, Room> rooms_;

@@ -80,9 +80,9 @@ protected:
                   {::geteuid(), ::getegid(), ""},
                   {"n1"},
                   {.hear =
-                       [this](std::uint64_t caller, const PeerProcess&, const session::FromProcess& message) {
+                       [this](std::uint64_t caller, const PeerProcess&, const SessionDesk::Said& message) {
                            const std::lock_guard lock{mutex};
-                           said.push_back({caller, message});
+                           said.push_back({caller, std::get<session::FromProcess>(message)});
                        },
                    .lose =
                        [this](std::uint64_t caller) {

@@ -36,7 +36,7 @@ TEST(ACampaignOverHttp, WithAMistakeIsAnsweredByWhatIsRight) {
 
 TEST(TheLinesOfALead, TellTheDeadlineByBothClocks) {
     const protocol::Time now = clock_now();
-    const auto line = line_of(session::Granted{.token = {2001}, .valid_until = now, .clock = now});
+    const auto line = line_of(session::Granted{.token = {2001}, .valid_until = now, .clock = now}, "5ec7e7");
     ASSERT_TRUE(line);
     EXPECT_EQ(line->find(R"({"event":"granted","token":2001,"valid_until_ns":)"), 0U) << *line;
     EXPECT_NE(line->find("\"monotonic_valid_until_ns\":"), std::string::npos);
@@ -44,8 +44,8 @@ TEST(TheLinesOfALead, TellTheDeadlineByBothClocks) {
 }
 
 TEST(TheLinesOfALead, LeaveOutWhatOnlyTheDoorNeedsToKnow) {
-    EXPECT_FALSE(line_of(session::Challenge{1}));
-    EXPECT_FALSE(line_of(session::HeldProcess{}));
+    EXPECT_FALSE(line_of(session::Challenge{1}, "5ec7e7"));
+    EXPECT_FALSE(line_of(session::HeldProcess{}, "5ec7e7"));
 }
 
 TEST(TheLinesOfALead, KeepTextText) {

@@ -185,6 +185,59 @@ TEST_F(ASessionDesk, MoreSessionsThanThereMayBeAreRefused) {
     EXPECT_EQ(refusal(bob), "limit");
 }
 
+// --- What others say of it ---
+
+class ASessionThatLeads : public ASessionDesk {
+protected:
+    ASessionThatLeads() {
+        tell(session::Granted{token, now + 1s, now});
+        tell(session::Extended{token, last_deadline, now});
+    }
+    void tell(const session::FromNode& message) { desk.perform(protocol::TellSession{id, message}); }
+    void say_that_it_has_stopped() { desk.hear(now, alice, out_of_sight, Hearsay{token}); }
+
+    const protocol::Token token{1001};
+    const protocol::Time last_deadline = now + 2s;
+    const SessionId id = join(alice, out_of_sight);
+};
+
+TEST_F(ASessionThatLeads, IsToldAndWaitedForIfAnotherProcessSaysThatItHasStopped) {
+    say_that_it_has_stopped();
+    EXPECT_EQ(refusal(alice), "stopped");
+    EXPECT_TRUE(is_told<protocol::SessionLost>(id));
+}
+
+TEST_F(ASessionThatLeads, HasStoppedAtItsLastDeadlineIfAnotherProcessAnswersTheRevoke) {
+    tell(session::Revoke{.token = token, .deadline = now + 10s});
+    say_that_it_has_stopped();
+    tell(session::Extended{token, now + 3s, now});
+    EXPECT_EQ(desk.next_deadline(), last_deadline);
+    desk.expire(last_deadline - 1ns);
+    EXPECT_TRUE(events.empty());
+    desk.expire(last_deadline);
+    EXPECT_TRUE(is_told<protocol::SessionRevoked>(id));
+    tell(session::Extended{token, now + 4s, now});  // It was on its way from the loop.
+    EXPECT_EQ(last_told<session::Revoke>(alice).token, token) << "no later deadline";
+    EXPECT_EQ(desk.next_deadline(), protocol::never);
+}
+
+TEST_F(ASessionThatLeads, EndsIfTheHandOverWouldNotWaitForItsLastDeadline) {
+    tell(session::Revoke{.token = token, .deadline = now + 1s});
+    say_that_it_has_stopped();
+    EXPECT_EQ(refusal(alice), "stopped");
+}
+
+TEST_F(ASessionThatLeads, KeepsItsNextTokenWhateverIsSaidOfTheLastOne) {
+    tell(session::Revoke{.token = token, .deadline = now + 10s});
+    say_that_it_has_stopped();
+    tell(session::Granted{{1002}, now + 3s, now});
+    say_that_it_has_stopped();
+    tell(session::Extended{{1002}, now + 4s, now});
+    EXPECT_EQ(last_told<session::Extended>(alice).valid_until, now + 4s);
+    desk.expire(now + 1h);
+    EXPECT_TRUE(events.empty());
+}
+
 // --- Announcements ---
 
 TEST_F(ASessionDesk, AnnouncesOnlyWhatIsNewToTheSessionsOfItsElection) {
