@@ -50,6 +50,7 @@ public:
 private:
     void serve(const ControlSocket::Asked& asked);
     void serve(const ControlSocket::Spoken& spoken);
+    void serve(const ControlSocket::Closed& closed) { sessions_.lose({Interface::control, closed.caller}); }
     void ask_for_status();
 
     const protocol::Incarnation incarnation_;

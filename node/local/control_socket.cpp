@@ -1,5 +1,6 @@
 #include "node/local/control_socket.hpp"
 
+#include <cerrno>
 #include <utility>
 
 #include "node/guard/routing_id.hpp"
@@ -46,7 +47,10 @@ bool ControlSocket::receive() {
     std::size_t count = 0;
     for (int i = 0; i < requests_per_turn; ++i) {
         const Read read = reader_.read(parts_, count);
-        if (read == Read::nothing) return false;
+        if (read == Read::nothing) {
+            for (const std::uint64_t caller : std::exchange(closed_, {})) heard_.emplace_back(Closed{caller});
+            return false;
+        }
         if (read == Read::message) take(count);
         if (read == Read::too_many) {
             refusals_.report("local_parts_refused", who, "a request of many parts is refused: connection shut");
@@ -146,7 +150,9 @@ bool ControlSocket::send(std::uint64_t caller, const protocol::Frame& frame) {
         if (!socket_.send(zmq::buffer(id), zmq::send_flags::sndmore | now)) return false;
         if ((caller & asked_as_req) != 0) (void)socket_.send(zmq::message_t{}, zmq::send_flags::sndmore | now);
         return socket_.send(zmq::buffer(frame), now).has_value();
-    } catch (const zmq::error_t&) {
+    } catch (const zmq::error_t& failure) {
+        // A ROUTER has no other way to tell of the end of a connection.
+        if (failure.num() == EHOSTUNREACH && closed_.size() < max_local_connections) closed_.insert(caller);
         return false;
     }
 }

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -53,11 +54,15 @@ public:
         PeerProcess process;
         Words words;
     };
-    using Heard = std::variant<Asked, Spoken>;
+    // A reply has found the connection closed. This comes after its last message.
+    struct Closed {
+        std::uint64_t caller{};
+    };
+    using Heard = std::variant<Asked, Spoken, Closed>;
     using Sink = std::function<void(Heard&&)>;
     void deliver(const Sink& sink);
 
-    // Uses the form in which the client has asked. Does nothing if the client has disconnected.
+    // Uses the form in which the client has asked.
     void reply(std::uint64_t caller, const protocol::Frame& frame);
 
 private:
@@ -77,6 +82,7 @@ private:
     Commanders commanders_;
     std::array<zmq::message_t, 3> parts_;
     std::vector<Heard> heard_;
+    std::set<std::uint64_t> closed_;  // Their last messages may still wait in the socket.
 };
 
 }  // namespace bellwether::node
