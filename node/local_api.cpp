@@ -53,10 +53,10 @@ Worker::Job binding_again(auto& door, const RunDirectory& directory, std::string
 }
 
 // The host names in requests that are meant for this node.
-std::set<std::string> names_of(const NodeConfig& self) {
+std::set<std::string> names_of(const Config& config, const NodeConfig& self) {
     std::array<char, 256> host{};
     ::gethostname(host.data(), host.size() - 1);
-    std::set<std::string> names;
+    std::set<std::string> names(config.http_names.begin(), config.http_names.end());
     for (std::string name : {self.name, self.heartbeat.host, self.vote.host, std::string{host.data()}}) {
         std::transform(name.begin(), name.end(), name.begin(), [](unsigned char c) { return std::tolower(c); });
         names.insert(name.substr(0, name.find('.')));
@@ -81,7 +81,7 @@ LocalApi::LocalApi(const Config& config, const NodeConfig& self, const protocol:
       control_{context_, refusals_, commanders_, setup, incarnation, news_, sessions_},
       http_{protocol::Announcement{.cluster = config.cluster, .node = self.name},
             commanders_,
-            names_of(self),
+            names_of(config, self),
             desk_for_http(),
             changes_,
             [this] { news_.post(StatusAsked{Interface::http}); }},

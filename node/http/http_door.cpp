@@ -41,10 +41,12 @@ HttpReply live_page() {
             .policy = std::string{page::policy} + "; frame-ancestors 'none'"};
 }
 
-// The text without its port, and an IPv6 address without brackets.
+// The text without its port and a final dot, and an IPv6 address without brackets.
 std::string host_in(const std::string& header) {
     if (header.starts_with('[')) return header.substr(1, header.find(']') - 1);
-    return header.substr(0, header.find(':'));
+    std::string host = header.substr(0, header.find(':'));
+    if (host.ends_with('.')) host.pop_back();
+    return host;
 }
 
 }  // namespace
@@ -60,7 +62,10 @@ HttpDoor::HttpDoor(Announcement blank, Commanders commanders, std::set<std::stri
 // /WORD/ELECTION, where the election may be left out.
 HttpServer::Answer HttpDoor::answer(const HttpRequest& request) {
     if (!is_meant_for_us(request)) {
-        return error(421, "the Host header names another host: ask by an address, or by the name of this node");
+        return error(
+            421,
+            "this node does not answer to the name '" + host_in(request.host) +
+                "': ask by an address, or add the name to [http] names in the configuration and restart the daemon");
     }
     std::string_view path{request.path};
     path.remove_prefix(std::min<std::size_t>(1, path.size()));
@@ -78,10 +83,11 @@ HttpServer::Answer HttpDoor::answer(const HttpRequest& request) {
                      "there are /elections, /leader, /events and /lead, each with /NAME for one election, and /, /mesh "
                      "and /metrics");
     }
-    const bool is_get = request.method == "GET" || request.method == "HEAD";
+    // HAProxy checks with OPTIONS unless it is told otherwise.
+    const bool is_get = request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS";
     if (is_read ? !is_get : request.method != "POST") {
         HttpReply refusal = error(405, "this is not a method of this path");
-        refusal.allow = is_read ? "GET, HEAD" : "POST";
+        refusal.allow = is_read ? "GET, HEAD, OPTIONS" : "POST";
         return refusal;
     }
     if (word.empty()) return live_page();
@@ -98,6 +104,7 @@ HttpServer::Answer HttpDoor::answer(const HttpRequest& request) {
     }
     if (is_stop) return sessions_.stop(request, *election);
     if (word == "lead") return sessions_.lead(request, *election);
+    if (word == "events" && request.method != "GET") return HttpReply{.type = "text/event-stream"};
     if (word == "events") return follow(*election);
     return tell_leader(*election, word == "leader");
 }
@@ -105,7 +112,7 @@ HttpServer::Answer HttpDoor::answer(const HttpRequest& request) {
 bool HttpDoor::is_meant_for_us(const HttpRequest& request) const {
     if (request.is_local || request.host.empty()) return true;
     const std::string host = host_in(request.host);
-    return is_address(host) || host == "localhost" || names_.contains(host);
+    return is_address(host) || host == "localhost" || names_.contains(host) || names_.contains("*");
 }
 
 // A deadline may have passed, or the node may have stood still, since it announced this.

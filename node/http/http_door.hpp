@@ -29,8 +29,8 @@ namespace bellwether::node {
 class HttpDoor {
 public:
     // `blank` has the names of the cluster and of this node, and no leader. `names` are the host names by which this
-    // host may be asked, beside addresses and "localhost". `ask_for_status` makes the node call show() soon. `changes`
-    // must outlive this object.
+    // host may be asked, beside addresses and "localhost"; "*" is any. `ask_for_status` makes the node call show()
+    // soon. `changes` must outlive this object.
     HttpDoor(protocol::Announcement blank, Commanders commanders, std::set<std::string> names, HttpSessions::Desk desk,
              const RecentChanges& changes, std::function<void()> ask_for_status);
 

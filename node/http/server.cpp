@@ -40,6 +40,21 @@ MHD_Result add_to_query(void* query, MHD_ValueKind /*kind*/, const char* key, co
     return MHD_YES;
 }
 
+// A NUL would cut the text short, and so make it the name of something else.
+std::size_t unescape_unless_nul(void* /*self*/, MHD_Connection* /*connection*/, char* text) {
+    const std::string_view escaped{text};
+    return escaped.find("%00") == std::string_view::npos ? MHD_http_unescape(text) : escaped.size();
+}
+
+// Proxies may ask for "http://HOST/PATH". This host counts instead of the header.
+void split_absolute_target(HttpRequest& request) {
+    constexpr std::string_view scheme = "http://";
+    if (!request.path.starts_with(scheme)) return;
+    const std::size_t slash = request.path.find('/', scheme.size());
+    request.host = in_lower_case(request.path.substr(0, slash).substr(scheme.size()).c_str());
+    request.path = slash == std::string::npos ? "/" : request.path.substr(slash);
+}
+
 using SharedText = std::shared_ptr<const std::string>;
 
 MHD_Result send(MHD_Connection* connection, const HttpReply& reply) {
@@ -114,6 +129,7 @@ struct HttpServer::Callbacks {
                             .connected_at = beginning_of(connection),
                             .is_local = listener.is_local};
         MHD_get_connection_values(connection, MHD_GET_ARGUMENT_KIND, add_to_query, &request.query);
+        split_absolute_target(request);
         HttpServer& server = *listener.server;
         if (exchange.pause != nullptr && !end_pause(server, exchange)) {
             return send(connection,
@@ -184,6 +200,7 @@ struct HttpServer::Callbacks {
         if (response == nullptr) return MHD_NO;
         MHD_add_response_header(response, MHD_HTTP_HEADER_CONTENT_TYPE, stream->type_.c_str());
         MHD_add_response_header(response, MHD_HTTP_HEADER_CACHE_CONTROL, "no-store");
+        MHD_add_response_header(response, "X-Accel-Buffering", "no");  // Else nginx holds the lines back.
         const MHD_Result result = MHD_queue_response(connection, MHD_HTTP_OK, response);
         MHD_destroy_response(response);
         return result;
@@ -210,12 +227,14 @@ void HttpServer::serve(Descriptor listener, bool is_local) {
     auto& added = *listeners_.emplace_back(std::make_unique<Listener>());
     added.server = this;
     added.is_local = is_local;
+    // Not epoll: after a batch of exactly 128 events, libmicrohttpd waits for another one before it serves any.
     added.daemon = MHD_start_daemon(
-        MHD_USE_EPOLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME, 0, nullptr, nullptr, &Callbacks::on_request, &added,
+        MHD_USE_POLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME, 0, nullptr, nullptr, &Callbacks::on_request, &added,
         MHD_OPTION_LISTEN_SOCKET, listener.get(), MHD_OPTION_NOTIFY_CONNECTION, &Callbacks::on_connection, &added,
         MHD_OPTION_NOTIFY_COMPLETED, &Callbacks::on_end, &added, MHD_OPTION_CONNECTION_TIMEOUT, seconds_of_silence,
         MHD_OPTION_CONNECTION_LIMIT, static_cast<unsigned>(2 * max_http_connections),
-        MHD_OPTION_CONNECTION_MEMORY_LIMIT, connection_memory, MHD_OPTION_END);
+        MHD_OPTION_CONNECTION_MEMORY_LIMIT, connection_memory, MHD_OPTION_UNESCAPE_CALLBACK, &unescape_unless_nul,
+        nullptr, MHD_OPTION_END);
     if (added.daemon == nullptr) {
         listeners_.pop_back();
         throw std::runtime_error{"libmicrohttpd does not start"};
