@@ -37,6 +37,11 @@ constexpr const char* tables = R"(
     PRAGMA user_version = 1;
 )";
 
+// The column `previous_term`. A term has one end, but may have many replacements: theirs is the token, negated.
+std::uint64_t key_of(const Account& account) {
+    return account.is_replacement() ? -account.token.value : account.previous_term.value;
+}
+
 }  // namespace
 
 AccountFile::AccountFile(const std::filesystem::path& file) {
@@ -76,7 +81,7 @@ void AccountFile::add(const std::vector<Account>& accounts, std::uint64_t positi
             const protocol::AccountBytes bytes = protocol::encode({&account, 1});
             insert.bind(account.node.value)
                 .bind(account.election.view())
-                .bind(account.previous_term.value)
+                .bind(key_of(account))
                 .bind(position - std::min(position, --left))
                 .bind(bytes)
                 .run();

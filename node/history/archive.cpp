@@ -203,7 +203,7 @@ void Archive::show() {
     if (changes.size() > RecentChanges::most) changes.resize(RecentChanges::most);
     for (const Change& before : shown_.newest()) {
         const auto now = std::find_if(changes.begin(), changes.end(), [&](const Change& change) {
-            return change.term == before.term && change.election == before.election && !change.leader.empty();
+            return change.token == before.token && change.election == before.election && !change.leader.empty();
         });
         if (now != changes.end() && now->cause != before.cause && is_final(now->cause))
             log(*now, "more is known now: ");

@@ -38,7 +38,7 @@ Cause read_cause(MsgpackReader& in) { return read_word(in, cause_count, Cause::u
 void put(Packer& out, const Account& account) {
     using protocol::put;
     const auto code = [&](auto word) { put(out, static_cast<std::uint8_t>(word)); };
-    out.pack_array(17);
+    out.pack_array(19);
     put(out, account.election);
     put(out, account.previous);
     put(out, account.previous_term);
@@ -67,6 +67,8 @@ void put(Packer& out, const Account& account) {
         put(out, number_of(ballot.after));
     }
     put(out, account.lost_ms);
+    code(account.session_end);
+    put(out, number_of(account.session_silence));
 }
 
 void read(MsgpackReader& in, Account& account) {
@@ -103,6 +105,8 @@ void read(MsgpackReader& in, Account& account) {
             });
         });
         if (in.has_more()) account.lost_ms = in.number(max_span);
+        if (in.has_more()) account.session_end = read_cause(in);
+        if (in.has_more()) account.session_silence = read_span(in);
     });
 }
 

@@ -58,9 +58,17 @@ struct Account {
     // any; 0: this life has seen for itself. For the case that all nodes were down.
     std::uint64_t lost_ms{};
 
+    // How the session ended that led through this node, and for how long its process had not been heard when the
+    // leadership ended. `cause` stays session_ended, which all versions know.
+    Cause session_end{};
+    std::optional<Duration> session_silence{};
+
     [[nodiscard]] Term term() const { return term_of(token); }
     // The leadership went on; this node did not hear of it for a while.
     [[nodiscard]] bool is_interruption() const { return leader != nobody && term() == previous_term; }
+    // The node led on, and gave `token` to another process in the place of one that failed. Versions that do not know
+    // `session_end` take this for an interruption, and leave it out.
+    [[nodiscard]] bool is_replacement() const { return is_interruption() && session_end != Cause::unknown; }
     friend bool operator==(const Account&, const Account&) = default;
 };
 

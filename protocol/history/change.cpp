@@ -4,6 +4,7 @@
 #include <array>
 #include <chrono>
 
+#include "protocol/history/sentence.hpp"
 #include "protocol/local_codec.hpp"
 
 namespace bellwether::protocol {
@@ -37,8 +38,10 @@ void write_fields(MapWriter& map, const Change& change) {
     map.field("unix_ms", change.unix_ms);
     map.field("reason", to_string(change.reason));
     map.field("cause", to_string(change.cause));
+    map.field("planned", is_planned(change.cause));
     map.field("sentence", change.sentence);
     field_us(map, "gap_us", change.gap);
+    field_us(map, "process_gap_us", change.process_gap);
     field_us(map, "detection_us", change.detection);
     field_us(map, "vote_us", change.vote);
     field_us(map, "announce_us", change.announce);

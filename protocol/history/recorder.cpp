@@ -4,6 +4,8 @@
 #include <utility>
 #include <variant>
 
+#include "protocol/history/sentence.hpp"
+
 namespace bellwether::protocol {
 
 namespace {
@@ -28,7 +30,7 @@ std::optional<Cause> wish_of(Reason reason) {
 
 }  // namespace
 
-Recorder::Recorder(const Setup& setup, Past past) : past_{std::move(past)} {
+Recorder::Recorder(const Setup& setup, Past past) : past_{std::move(past)}, sessions_{setup.params.lease} {
     go_by(setup);
     for (Account& account : std::exchange(past_.accounts, {})) {
         Track& track = tracks_[account.election];
@@ -65,6 +67,8 @@ void Recorder::see(Time now, const Event& event) {
     } else if (const auto* down = std::get_if<LinkDown>(&event)) {
         const auto voter = voters_.find(down->peer);
         if (voter != voters_.end() && !down->is_refused) voter->second.broke = now;
+    } else if (const auto* of_session = std::get_if<SessionEvent>(&event)) {
+        sessions_.see(now, *of_session);
     } else if (const auto* checked = std::get_if<Checked>(&event)) {
         condition_ = checked->condition;
     } else if (const auto* changed = std::get_if<Changed>(&event)) {
@@ -73,7 +77,9 @@ void Recorder::see(Time now, const Event& event) {
 }
 
 void Recorder::see(Time now, const Decision& d) {
+    if (const auto end = sessions_.see(now, d)) tracks_[d.election].session_end = end;
     switch (d.rule) {
+        case Rule::session_granted: return note_grant(now, d, tracks_[d.election]);
         case Rule::campaign:
         case Rule::campaign_as_heir: return note_campaign(tracks_[d.election], {setup_.self, d.term, now});
         case Rule::own_vote_written:
@@ -108,6 +114,9 @@ void Recorder::see(Time now, const Announce& announce) {
     if (said.leader_id == nobody) {
         if (!track.loss) {
             lose(now, said, track);
+            // The others cannot see that a process has failed, and ask only once.
+            const Cause session_end = track.loss->account.session_end;
+            if (session_end != Cause::unknown && !is_planned(session_end)) tell_absence(*track.loss);
         } else if (track.leader != nobody && !track.loss->is_told) {
             look_around(now, track);
             if (now >= track.loss->noticed + long_absence) tell_absence(*track.loss);
@@ -121,6 +130,7 @@ void Recorder::see(Time now, const Announce& announce) {
             track.loss->account.token = said.token;
             tell_absence(*track.loss);
         }
+        has_returned_ |= std::exchange(track.token, said.token) != said.token;
         is_lost_new_ |= track.loss.has_value();
         track.loss.reset();
         track.is_of_last_life = false;
@@ -153,6 +163,10 @@ void Recorder::lose(Time now, const Announcement& said, Track& track) {
     account.reason = said.reason;
     add_own_part(now, track, account);
     const auto wish = this->wish(said.reason, track);
+    if (wish == Cause::session_ended && track.leader == setup_.self && track.session_end) {
+        account.session_end = track.session_end->cause;
+        account.session_silence = now - track.session_end->last_sign;
+    }
     if (track.leader == nobody) {
         account.cause = Cause::first;
     } else if (wish == Cause::session_ended && track.leader == setup_.self && !has_just_paused(now) &&
@@ -199,7 +213,25 @@ void Recorder::find(Time now, const Announcement& said, Track& track) {
         if (ballot.term > account.previous_term && ballot.term <= account.term()) account.ballots.push_back(ballot);
     }
     is_lost_new_ = true;
-    track = Track{.leader = account.leader, .term = account.term()};
+    track = Track{.leader = account.leader, .term = account.term(), .token = account.token};
+    told_.push_back(std::move(account));
+}
+
+// The next process of the same host leads without an election. That is worth an account if the one before has failed.
+void Recorder::note_grant(Time now, const Decision& grant, Track& track) {
+    const auto end = std::exchange(track.session_end, std::nullopt);
+    if (!end || is_planned(end->cause) || term_of(grant.token) != track.term) return;
+    Account account{.election = grant.election,
+                    .previous = setup_.self,
+                    .previous_term = track.term,
+                    .leader = setup_.self,
+                    .token = grant.token,
+                    .reason = Reason::session_ended,
+                    .cause = Cause::session_ended,
+                    .gap = Duration{},
+                    .session_end = end->cause,
+                    .session_silence = now - end->last_sign};
+    add_own_part(now, track, account);
     told_.push_back(std::move(account));
 }
 
@@ -245,7 +277,8 @@ void Recorder::note_campaign(Track& track, const Campaign& campaign) const {
 }
 
 // A candidate that repeats its question is judged again: the last verdict counts.
-void Recorder::note_ballot(Time now, Track& track, Account::Ballot ballot) const {
+void Recorder::note_ballot(Time now, Track& track, Account::Ballot ballot) {
+    is_lost_new_ = true;
     if (ballot.candidate == setup_.self && !track.campaigns.empty() && track.campaigns.back().term == ballot.term) {
         ballot.after = now - track.campaigns.back().begun;
     }
@@ -294,6 +327,7 @@ std::optional<std::vector<Recorder::Lost>> Recorder::take_lost() {
     for (const auto& [election, track] : tracks_) {
         if (track.leader == nobody || !track.loss || !track.loss->last_sign) continue;
         lost.push_back({.account = track.loss->account, .last_sign = *track.loss->last_sign});
+        lost.back().account.ballots = track.ballots;
     }
     return lost;
 }

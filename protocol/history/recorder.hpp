@@ -14,6 +14,7 @@
 #include "protocol/event.hpp"
 #include "protocol/health.hpp"
 #include "protocol/history/account.hpp"
+#include "protocol/history/session_witness.hpp"
 #include "protocol/setup.hpp"
 
 namespace bellwether::protocol {
@@ -51,7 +52,7 @@ public:
 
     // The voters that can be asked for their history now.
     [[nodiscard]] std::vector<NodeId> heard(Time now) const;
-    // Whether a voter is heard again, since the last call.
+    // Whether a voter may have more to tell since the last call: it is heard again, or leads through another process.
     [[nodiscard]] bool take_return() { return std::exchange(has_returned_, false); }
 
 private:
@@ -87,17 +88,20 @@ private:
         Duration slow_disk{};  // So long it waited for its vote to be written, in vain.
         std::vector<Campaign> campaigns{};
         std::vector<Account::Ballot> ballots{};
+        Token token{};  // The newest one of this term.
+        std::optional<SessionWitness::End> session_end{};  // No other session was granted a token since.
     };
 
     [[nodiscard]] std::optional<Cause> wish(Reason reason, const Track& track) const;
     void lose(Time now, const Announcement& said, Track& track);
     void find(Time now, const Announcement& said, Track& track);
+    void note_grant(Time now, const Decision& grant, Track& track);
     void tell_absence(Loss& loss);
     void look_around(Time now, Track& track);
     void end_own(Time now, Duration ago, Track& track) const;
     void add_own_part(Time now, const Track& track, Account& account) const;
     void note_campaign(Track& track, const Campaign& campaign) const;
-    void note_ballot(Time now, Track& track, Account::Ballot ballot) const;
+    void note_ballot(Time now, Track& track, Account::Ballot ballot);
 
     [[nodiscard]] bool has_just_paused(Time now) const { return now < pause_.end + setup_.params.lease; }
     [[nodiscard]] std::optional<Cause> absence_of(Time now, NodeId voter) const;
@@ -111,6 +115,7 @@ private:
     std::map<NodeId, Sight> voters_;  // The others.
     bool has_returned_ = false;
     Pause pause_;
+    SessionWitness sessions_;
     std::map<ElectionName, Track> tracks_;
     std::vector<Account> told_;
     bool is_lost_new_ = false;  // What take_lost() returns.

@@ -60,6 +60,7 @@ std::string no_majority(const std::string& node, const std::vector<Fate>& lost) 
 std::string cause(const Change& change, const Circumstances& circumstances) {
     const std::string& node = change.previous;
     const std::string later = ", and can say more when it is back";
+    const std::string process = "the process that led through " + node;
     switch (change.cause) {
         case Cause::unknown: return node + " leads no more, and no node knows why";
         case Cause::first: return "no leader before it is on record";
@@ -67,12 +68,22 @@ std::string cause(const Change& change, const Circumstances& circumstances) {
         case Cause::transfer: return "a person or a script asked for this transfer";
         case Cause::drain: return node + " was drained";
         case Cause::removed: return node + " was removed from the voters";
-        case Cause::preempted: return change.leader + " has the higher priority";
+        case Cause::preempted:
+            return (change.leader.empty() ? "another node" : change.leader) + " has the higher priority";
         case Cause::health: {
             const std::string& failure = circumstances.previous.text;
             return node + " found itself unfit to lead" + (failure.empty() ? "" : ": " + failure);
         }
-        case Cause::session_ended: return "the process that led through " + node + " has ended";
+        case Cause::session_ended:
+            return (circumstances.is_process_known ? "" : "the session of ") + process + " has ended";
+        case Cause::lease_late:
+            return "the job on " + node + " was killed, because its lease was not extended in time" +
+                   (circumstances.daemon.cause == Cause::unknown ? "" : "; " + fate(circumstances.daemon));
+        case Cause::session_silent: return process + " froze: it was silent for longer than session_timeout";
+        case Cause::session_closed: return "the connection of " + process + " closed";
+        case Cause::session_dismissed:
+            return "the daemon ended the session of " + process +
+                   ": another process reported it as stopped, or it sent a bad request";
         case Cause::cut_off: return cut_off(node, circumstances.lost);
         case Cause::no_majority: return no_majority(node, circumstances.lost);
         case Cause::unheard: return node + " ran on and heard the others, but too few of them heard it";
@@ -83,11 +94,14 @@ std::string cause(const Change& change, const Circumstances& circumstances) {
     }
 }
 
+bool is_within_a_term(const Change& change) { return change.term != Term{} && change.term == change.previous_term; }
+
 std::string opening(const Change& change, const std::string& self) {
     if (change.leader.empty()) {
         return self + (change.gap ? " has known no leader for " + text(*change.gap) : " knows no leader");
     }
     if (change.previous.empty()) return change.leader + " leads";
+    if (is_within_a_term(change)) return "another process on " + change.leader + " took over";
     if (change.leader == change.previous) return change.leader + " leads again";
     return change.leader + " took over from " + change.previous;
 }
@@ -96,8 +110,11 @@ std::string opening(const Change& change, const std::string& self) {
 
 std::string sentence(const Change& change, const Circumstances& circumstances) {
     std::string said = opening(change, circumstances.self);
-    if (change.gap && !change.leader.empty())
+    if (change.gap && !change.leader.empty() && !is_within_a_term(change))
         said += " after " + text(*change.gap) + (is_planned(change.cause) ? "" : " without a leader");
+    if (change.process_gap && !is_planned(change.cause)) {
+        said += ", " + text(*change.process_gap) + " after the old process was last heard";
+    }
     said += ": " + cause(change, circumstances);
     if (!circumstances.missing.empty() && change.cause != Cause::cut_off && change.cause != Cause::no_majority) {
         said += "; without " + list(circumstances.missing) + " there is no majority";

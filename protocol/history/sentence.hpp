@@ -26,6 +26,8 @@ struct Circumstances {
     std::vector<std::string> missing{};  // The voters without which no node can lead.
     std::vector<std::string> unfit{};    // Candidates whose checks did not pass, if that held up the election.
     bool is_being_elected{};             // The next leader, at this moment.
+    bool is_process_known{};  // The leader before has told what became of its process.
+    Fate daemon{};  // What held up its daemon meanwhile.
 };
 
 [[nodiscard]] std::string sentence(const Change& change, const Circumstances& circumstances);

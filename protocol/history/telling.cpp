@@ -54,6 +54,8 @@ public:
         const bool have_others_ended =
             std::any_of(all.lost.begin(), all.lost.end(), [](const Fate& f) { return f.cause != Cause::unknown; });
         change.cause = witness.cause == Cause::cut_off && have_others_ended ? Cause::no_majority : witness.cause;
+        if (change.cause == Cause::session_ended && all.is_process_known) change.cause = witness.session_end;
+        if (change.gap && witness.session_silence) change.process_gap = *change.gap + *witness.session_silence;
         change.sentence = sentence(change, all);
         return change;
     }
@@ -103,12 +105,21 @@ private:
         return names;
     }
 
+    // Only that shows that there is a candidate: all other nodes may be drained, or have no process for this election.
+    [[nodiscard]] bool has_a_vote_been_cast() const {
+        return std::any_of(best_.ballots.begin(), best_.ballots.end(), [&](const Account::Ballot& ballot) {
+            return ballot.term > best_.previous_term && ballot.verdict == Verdict::granted;
+        });
+    }
+
     [[nodiscard]] Circumstances circumstances(const Account& witness) const {
         Circumstances all{.self = name_of(setup_.self),
                           .previous = {.node = name_of(best_.previous), .cause = witness.cause}};
         if (witness.node == best_.previous) {
             all.previous.span = witness.own_span;
             all.previous.text = witness.own_text;
+            all.is_process_known = witness.session_end != Cause::unknown;
+            all.daemon = fate_of(witness, all.previous.node);
         }
         for (const Account::Absence& absence : witness.absent) {
             const Account* account = of_node(ends_, absence.node);
@@ -120,7 +131,7 @@ private:
             for (const Account::Absence& absence : best_.absent) all.missing.push_back(name_of(absence.node));
         }
         all.unfit = unfit();
-        all.is_being_elected = best_.leader == nobody && all.missing.empty() && witness.cause != Cause::session_ended &&
+        all.is_being_elected = best_.leader == nobody && all.missing.empty() && has_a_vote_been_cast() &&
                                best_.gap.value_or(Duration::max()) < leases_of_an_election * setup_.params.lease;
         for (const Account* account : begins_) {
             if (account->own != Cause::disk_slow || account->node == best_.leader) continue;
@@ -198,19 +209,21 @@ std::vector<Change> tell_election(const Setup& setup, const Accounts& accounts) 
     std::map<Term, Accounts> by_term;  // That began.
     std::map<Term, Accounts> by_previous_term;
     const Account* absence = nullptr;
+    std::vector<Change> changes;
     for (const Account* account : accounts) {
+        if (account->is_replacement()) changes.push_back(Teller{setup, *account, {account}, {}}.tell());
         if (account->is_interruption()) continue;
         if (account->leader != nobody) by_term[account->term()].push_back(account);
         if (account->previous != nobody) by_previous_term[account->previous_term].push_back(account);
         if (account->leader == nobody && account->node == setup.self) absence = account;
     }
-    std::vector<Change> changes;
     for (const auto& [term, begins] : by_term) {
         const Account& best = **std::max_element(begins.begin(), begins.end(), [](const auto* a, const auto* b) {
             return std::pair{a->previous_term, a->vote.has_value()} < std::pair{b->previous_term, b->vote.has_value()};
         });
         changes.push_back(Teller{setup, best, by_previous_term[best.previous_term], begins}.tell());
     }
+    std::sort(changes.begin(), changes.end(), [](const Change& a, const Change& b) { return a.token < b.token; });
     if (absence != nullptr && (by_term.empty() || by_term.rbegin()->first <= absence->previous_term)) {
         changes.push_back(Teller{setup, *absence, by_previous_term[absence->previous_term], {}}.tell());
     }

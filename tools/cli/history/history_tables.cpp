@@ -61,8 +61,8 @@ std::string votes(const Json& change, const Screen& screen) {
 
 // As in the log, only what no node and no person wanted stands out.
 Colour colour_of(const Json& change) {
-    static const std::set<std::string> wanted{"first",    "stepdown",  "transfer",     "drain",
-                                              "shutdown", "preempted", "session_ended"};
+    static const std::set<std::string> wanted{"first",    "stepdown",  "transfer", "drain",
+                                              "shutdown", "preempted", "removed",  "session_ended"};
     return wanted.contains(text_of(change, "cause")) ? Colour::none : Colour::doubtful;
 }
 
@@ -87,6 +87,9 @@ std::string history_table(const std::vector<Json>& changes, const Screen& screen
     });
     std::vector<Row> rows{heading({"TIME", "TERM", "LEADER", "BEFORE", "GAP", "CAUSE"})};
     rows.front().front().is_whole = true;
+    const bool has_processes = std::any_of(changes.begin(), changes.end(),
+                                           [](const Json& change) { return !span(change, "process_gap_us").empty(); });
+    if (has_processes) rows.front().insert(rows.front().end() - 1, heading({"UNHEARD"}).front());
     if (are_several) rows.front().insert(rows.front().begin() + 1, heading({"ELECTION"}).front());
     for (const Json& change : changes) {
         const auto term = number_of(change, "term");
@@ -96,6 +99,7 @@ std::string history_table(const std::vector<Json>& changes, const Screen& screen
                                          or_dash(text_of(change, "previous")),
                                          or_dash(span(change, "gap_us")),
                                          {in_words(text_of(change, "cause")), colour_of(change)}});
+        if (has_processes) row.insert(row.end() - 1, or_dash(span(change, "process_gap_us")));
         if (are_several) row.insert(row.begin() + 1, text_of(change, "election"));
     }
     return sentence_of(changes.back(), screen) + "\n" + table(rows, screen);
@@ -109,6 +113,9 @@ std::string explanation(const Json& change, const Screen& screen) {
     }
     std::string text = sentence_of(change, screen) + "\n" + screen.show(facts) + "\n";
     if (const std::string spans = how_long(change); !spans.empty()) text += wrapped(spans, screen.width, 0) + "\n";
+    if (const std::string unheard = span(change, "process_gap_us"); !unheard.empty()) {
+        text += unheard + " since the old process was last heard\n";
+    }
     return text + votes(change, screen);
 }
 

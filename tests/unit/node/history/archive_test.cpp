@@ -109,7 +109,9 @@ TEST_F(AnArchive, AnswersAClientWithinASecondWithoutTheOthers) {
 
 TEST_F(AnArchive, TellsClientsOfALeaderThatWasLostAMomentAgo) {
     alpha.archive.add({account(Cause::ended)});  // Since then bravo has led.
-    alpha.archive.note_lost({{{.previous = second, .previous_term = {5}, .cause = Cause::ended}, now - 40ms}});
+    Account lost{.previous = second, .previous_term = {5}, .cause = Cause::ended};
+    lost.ballots.push_back({first, first, {6}, protocol::Verdict::granted});
+    alpha.archive.note_lost({{lost, now - 40ms}});
     alpha.archive.ask_for_client(now, {}, {});
     (void)alpha.archive.keep_deadlines(now);
     const auto& newest = alpha.answers.at(0).at("changes").at(0);

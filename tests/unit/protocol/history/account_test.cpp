@@ -25,7 +25,9 @@ Account full() {
             .gap = 281ms,
             .vote = 0ns,
             .ballots = {{{3}, {2}, {5}, Verdict::granted, 900us}, {{4}, {2}, {5}, Verdict::bound}},
-            .lost_ms = 1'789'999'000'000};
+            .lost_ms = 1'789'999'000'000,
+            .session_end = Cause::session_silent,
+            .session_silence = 11s};
 }
 
 TEST(AccountBytes, AreReadAsTheyWereWritten) {
@@ -42,6 +44,14 @@ TEST(AccountBytes, ThatAreCutOffOrLongerAreRefused) {
     }
     bytes.push_back(0);
     EXPECT_FALSE(decode_accounts(bytes));
+}
+
+TEST(AccountBytes, OfAnOlderVersionSayNothingOfSessions) {
+    const std::vector<Account> accounts{{.cause = Cause::session_ended}};
+    AccountBytes bytes = encode(accounts);
+    bytes.at(3) = 17;  // The number of fields.
+    bytes.resize(bytes.size() - 2);
+    EXPECT_EQ(decode_accounts(bytes), accounts);
 }
 
 TEST(AccountBytes, OfANewerVersionMayNameACauseThatThisOneDoesNotKnow) {

@@ -1,0 +1,56 @@
+#include "protocol/history/session_witness.hpp"
+
+#include <variant>
+
+namespace bellwether::protocol {
+
+void SessionWitness::see(Time now, const SessionEvent& event) {
+    const auto found = sessions_.find(event.session);
+    if (found == sessions_.end()) return;
+    Seen& seen = found->second;
+    const auto* lost = std::get_if<SessionLost>(&event.news);
+    const auto* resign = std::get_if<SessionResign>(&event.news);
+    if (lost != nullptr && lost->why != SessionLost::Why::died) {
+        if (seen.cause != Cause::unknown) return;
+        seen.cause = lost->why == SessionLost::Why::closed ? Cause::session_closed : Cause::session_dismissed;
+    } else if (lost != nullptr || resign != nullptr || std::holds_alternative<SessionGone>(event.news)) {
+        note_end(now, seen, resign != nullptr && resign->late);
+    } else if (std::holds_alternative<SessionAlive>(event.news) && seen.cause == Cause::unknown) {
+        seen.last_sign = now;
+    }
+}
+
+// The first cause counts, except that the connection of a process that ends may close before its end is seen.
+void SessionWitness::note_end(Time now, Seen& seen, bool was_late) const {
+    if (seen.cause != Cause::unknown && seen.cause != Cause::session_closed) return;
+    if (was_late || now < seen.killed_at + lease_) {
+        seen.cause = Cause::lease_late;
+    } else {
+        seen = {.cause = Cause::session_ended, .last_sign = now};
+    }
+}
+
+std::optional<SessionWitness::End> SessionWitness::see(Time now, const Decision& decision) {
+    if (decision.rule == Rule::session_joined) sessions_[decision.session].last_sign = now;
+    const auto found = sessions_.find(decision.session);
+    if (found == sessions_.end()) return std::nullopt;
+    Seen& seen = found->second;
+    if (decision.rule == Rule::session_granted) {
+        leaders_[decision.election] = decision.session;
+        seen.killed_at = long_ago;
+    } else if (decision.rule == Rule::session_killed && seen.cause == Cause::unknown) {
+        seen.killed_at = now;
+    } else if (decision.rule == Rule::session_silent) {
+        seen.cause = Cause::session_silent;
+    } else if (decision.rule == Rule::session_left) {
+        const End end{seen.cause == Cause::unknown ? Cause::session_ended : seen.cause, seen.last_sign};
+        sessions_.erase(found);
+        const auto leader = leaders_.find(decision.election);
+        if (leader == leaders_.end() || leader->second != decision.session) return std::nullopt;
+        leaders_.erase(leader);
+        return end;
+    }
+    return std::nullopt;
+}
+
+}  // namespace bellwether::protocol

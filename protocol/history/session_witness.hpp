@@ -1,0 +1,42 @@
+// Follows the sessions of this host, and knows how the one that led an election has ended.
+#pragma once
+
+#include <map>
+#include <optional>
+
+#include "protocol/event.hpp"
+#include "protocol/history/change.hpp"
+#include "protocol/time.hpp"
+#include "protocol/trace.hpp"
+#include "protocol/types.hpp"
+
+namespace bellwether::protocol {
+
+class SessionWitness {
+public:
+    struct End {
+        Cause cause{};
+        Time last_sign{};  // Of the process.
+    };
+
+    explicit SessionWitness(Duration lease) : lease_{lease} {}
+
+    void see(Time now, const SessionEvent& event);
+    // Returns the end of a session, if that is the decision and the session was the last one to lead its election.
+    [[nodiscard]] std::optional<End> see(Time now, const Decision& decision);
+
+private:
+    struct Seen {
+        Cause cause{};  // unknown: the session goes on.
+        Time last_sign{};
+        Time killed_at = long_ago;  // Its time was nearly over then.
+    };
+
+    void note_end(Time now, Seen& seen, bool was_late) const;
+
+    Duration lease_;
+    std::map<SessionId, Seen> sessions_;
+    std::map<ElectionName, SessionId> leaders_;
+};
+
+}  // namespace bellwether::protocol
