@@ -1,6 +1,7 @@
 // What the local interfaces tell the loop.
 #pragma once
 
+#include <optional>
 #include <variant>
 
 #include "node/reload.hpp"
@@ -16,7 +17,9 @@ struct StatusAsked {
 
 // A client waits for the history.
 struct HistoryAsked {
-    Asking asking;
+    Asking asking{};
+    protocol::ElectionName election{};
+    std::optional<protocol::Term> term{};  // As in ControlRequest.
 };
 
 using LocalNews = std::variant<protocol::Event, StatusAsked, HistoryAsked, Asking>;

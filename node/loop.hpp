@@ -86,7 +86,7 @@ private:
     void serve(const protocol::Event& event) { step(event); }
     void serve(const StatusAsked& asked);
     void serve(const Asking& asking);
-    void serve(const HistoryAsked& asked) { parts_.history.ask(now_, asked.asking); }
+    void serve(const HistoryAsked& asked) { parts_.history.ask(now_, asked); }
     [[nodiscard]] protocol::Status status() const;
     [[nodiscard]] std::vector<protocol::Counter> counters() const;
 

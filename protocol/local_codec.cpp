@@ -48,6 +48,10 @@ std::string read_fields(const ReceivedMap& map, ControlRequest& request) {
     }
     if (map.has("for_ms")) request.hold = std::chrono::milliseconds{for_ms};
     if (!map.read("keep", request.keep)) return "keep must be true or false";
+    if (request.type == "history" && map.has("term") &&
+        !map.read("term", request.term.emplace().value, max_term.value)) {
+        return "term must be the number of a term, or 0 for the newest change";
+    }
     return {};
 }
 
@@ -79,6 +83,7 @@ Frame encode_request(const ControlRequest& request) {
     if (!request.target.empty()) map.field("target", request.target);
     if (request.hold) map.field("for_ms", ms_of(*request.hold));
     if (request.keep) map.field("keep", true);
+    if (request.term) map.field("term", *request.term);
     return frame;
 }
 

@@ -46,6 +46,7 @@ struct ControlRequest {
     std::string target{};            // transfer: a node's name. stepdown: optional.
     std::optional<Duration> hold{};  // `for_ms` on the wire.
     bool keep{};                     // drain: until undrain, also over restarts.
+    std::optional<Term> term{};  // history: only the change that began this term of `election`; 0: its newest change.
     friend bool operator==(const ControlRequest&, const ControlRequest&) = default;
 };
 
@@ -54,7 +55,7 @@ struct ControlReply {
     std::uint64_t id{};
     bool done{};
     std::string reason{};  // A word for programs; "" when done.
-    std::string text{};    // A sentence for people.
+    std::string text{};  // A sentence for people.
     friend bool operator==(const ControlReply&, const ControlReply&) = default;
 };
 

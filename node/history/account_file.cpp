@@ -6,6 +6,8 @@
 #include <array>
 #include <utility>
 
+#include <spdlog/spdlog.h>
+
 #include "protocol/codec.hpp"
 
 namespace bellwether::node {
@@ -15,8 +17,8 @@ using protocol::NodeId;
 
 namespace {
 
-// Without a sync, no write can delay those of the votes, which are on the same disk. In this mode, a crash of the
-// daemon loses nothing. The log is only moved into the file by tidy().
+// Only the first write after tidy() syncs, so the history hardly delays the votes, which are on the same disk. A crash
+// of the daemon loses nothing. The log is only moved into the file by tidy().
 constexpr const char* settings = R"(
     PRAGMA busy_timeout = 100;
     PRAGMA locking_mode = EXCLUSIVE;
@@ -44,27 +46,34 @@ std::uint64_t key_of(const Account& account) {
 
 }  // namespace
 
-AccountFile::AccountFile(const std::filesystem::path& file) {
+AccountFile::AccountFile(std::filesystem::path file) : file_{std::move(file)} {
+    despite_damage([this] { open(); });
+}
+
+void AccountFile::despite_damage(const std::function<void()>& job) {
     try {
-        open(file);
+        job();
     } catch (const DatabaseError& error) {
         if (!error.is_damage()) throw;
+        spdlog::warn("{}: it is set aside as {}.damaged, and the history of leaders goes on in a new file",
+                     error.what(), file_.filename().string());
         database_.reset();
         for (const char* part : std::array{"", "-wal", "-shm"}) {
             std::error_code ignored;
-            std::filesystem::rename(file.string() + part, file.string() + ".damaged" + part, ignored);
+            std::filesystem::rename(file_.string() + part, file_.string() + ".damaged" + part, ignored);
         }
-        open(file);
+        open();
+        job();
     }
 }
 
-void AccountFile::open(const std::filesystem::path& file) {
-    database_.emplace(file);
+void AccountFile::open() {
+    database_.emplace(file_);
     // Else the end of the daemon would wait for the disk.
     (void)sqlite3_db_config(database_->get(), SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, nullptr);
     database_->execute(settings);
     if (database_->number("PRAGMA user_version") > version) {
-        throw DatabaseError{file.string() + " was written by a newer version of bellwether", false};
+        throw DatabaseError{file_.string() + " was written by a newer version of bellwether", false};
     }
     database_->execute(tables);
     (void)newest(1);
@@ -123,7 +132,8 @@ AccountFile::Page AccountFile::page(NodeId node, std::uint64_t after) {
             page.has_more = true;
             break;
         }
-        if (auto accounts = protocol::decode_accounts(bytes)) page.accounts.push_back(std::move(accounts->front()));
+        auto accounts = protocol::decode_accounts(bytes);
+        if (accounts && accounts->size() == 1) page.accounts.push_back(std::move(accounts->front()));
         page.upto = rows.number(1);
     }
     return page;
@@ -143,6 +153,20 @@ std::vector<Account> AccountFile::newest(std::size_t count, const std::optional<
     const std::string name = election ? election->str() : "";
     if (election) rows.bind(name);
     rows.bind(std::uint64_t{count});
+    return read(rows);
+}
+
+std::vector<Account> AccountFile::last_before(const protocol::ElectionName& election, protocol::Term term) {
+    Statement rows{*database_, R"(
+        SELECT found.node, found.account FROM (SELECT DISTINCT node FROM account) AS teller CROSS JOIN account AS found
+        WHERE found.number IN (
+            SELECT * FROM (SELECT number FROM account WHERE node = teller.node AND election = ?1
+                           AND previous_term >= 0 AND previous_term < ?2 ORDER BY previous_term DESC LIMIT 2)
+            UNION ALL
+            SELECT * FROM (SELECT number FROM account WHERE node = teller.node AND election = ?1
+                           AND previous_term < 0 ORDER BY previous_term LIMIT 1))
+        ORDER BY found.number DESC)"};
+    rows.bind(election.view()).bind(term.value);
     return read(rows);
 }
 

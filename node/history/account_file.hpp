@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,9 +22,13 @@ public:
     static constexpr std::size_t max_accounts = 5000;
 
     // ":memory:" is forgotten with this object. Replaces a damaged file. Throws DatabaseError.
-    explicit AccountFile(const std::filesystem::path& file);
+    explicit AccountFile(std::filesystem::path file);
 
     // All functions below throw DatabaseError.
+
+    // SQLite finds damage only in the pages that it reads, so any job may. Then the file is renamed to FILE.damaged,
+    // and the job is done again with a new one.
+    void despite_damage(const std::function<void()>& job);
 
     // A node has one account of the end of each leadership: a new one replaces it. `position` is that of the last one,
     // and each takes one; it must increase with each call for one node.
@@ -47,13 +52,18 @@ public:
     [[nodiscard]] std::vector<protocol::Account> newest(std::size_t count,
                                                         const std::optional<protocol::ElectionName>& election = {});
 
+    // Of each node, the accounts of the last two leaderships that ended before this term, and of its last replacement.
+    [[nodiscard]] std::vector<protocol::Account> last_before(const protocol::ElectionName& election,
+                                                             protocol::Term term);
+
     // Call this when nothing has happened for a while: moves what was written into the main file.
     void tidy();
 
 private:
-    void open(const std::filesystem::path& file);
+    void open();
     [[nodiscard]] static std::vector<protocol::Account> read(Statement& rows);
 
+    std::filesystem::path file_;
     std::optional<Database> database_;
 };
 

@@ -63,7 +63,7 @@ void Archive::lose_file(const DatabaseError& error) {
 
 void Archive::use(const std::function<void(AccountFile&)>& job) {
     try {
-        job(*file_);
+        file_->despite_damage([&] { job(*file_); });
     } catch (const DatabaseError& error) {
         lose_file(error);
         job(*file_);
@@ -109,11 +109,11 @@ void Archive::ask_soon(Time now, std::vector<NodeId> reachable) {
     ask_at_ = std::min(ask_at_, now + patience);
 }
 
-void Archive::ask_for_client(Time now, const Asking& client, const std::vector<NodeId>& reachable) {
+void Archive::ask_for_client(Time now, const HistoryAsked& client, const std::vector<NodeId>& reachable) {
     if (clients_.size() >= max_clients) {
         const protocol::ControlReply refusal{
-            .id = client.request, .reason = "limit", .text = "too many clients wait for the history: ask later"};
-        return doors_.answer(client.caller, protocol::encode_reply(refusal));
+            .id = client.asking.request, .reason = "limit", .text = "too many clients wait for the history: ask later"};
+        return doors_.answer(client.asking.caller, protocol::encode_reply(refusal));
     }
     clients_.push_back(client);
     if (questions_.empty()) ask(now, reachable);
@@ -174,22 +174,45 @@ void Archive::hear(const protocol::HistoryReply& reply) {
 
 // --- People ---
 
-void Archive::answer_clients(Time now) {
-    if (clients_.empty()) return;
-    Accounts accounts;
-    use([&](AccountFile& file) { accounts = file.newest(AccountFile::max_accounts); });
+std::vector<Change> Archive::tell_with_lost(Time now, Accounts accounts) const {
     for (const auto& [account, last_sign] : lost_) {
         accounts.push_back(account);
         accounts.back().node = setup_.self;
         accounts.back().gap = now - last_sign;
     }
+    return protocol::tell(setup_, accounts);
+}
+
+std::vector<Change> Archive::all_changes(Time now) {
+    Accounts accounts;
+    use([&](AccountFile& file) { accounts = file.newest(AccountFile::max_accounts); });
+    return tell_with_lost(now, std::move(accounts));
+}
+
+// Reads a few accounts of each node, however long the history is.
+std::vector<Change> Archive::one_change(Time now, const protocol::ElectionName& election, protocol::Term term) {
+    const bool wants_newest = term == protocol::Term{};
+    Accounts accounts;
+    use([&](AccountFile& file) { accounts = file.last_before(election, wants_newest ? protocol::max_term : term); });
+    for (const Change& change : tell_with_lost(now, std::move(accounts))) {
+        const bool began_it = change.term == term && change.previous_term != term;
+        if (change.election == election && (wants_newest || began_it)) return {change};
+    }
+    return {};
+}
+
+void Archive::answer_clients(Time now) {
+    if (clients_.empty()) return;
     std::vector<std::string> silent;
     for (const protocol::Member& member : setup_.members) {
         const bool is_other_voter = member.voter && member.id != setup_.self;
         if (is_other_voter && !answered_.contains(member.id)) silent.push_back(member.name);
     }
-    const std::vector<Change> changes = protocol::tell(setup_, accounts);
-    for (const Asking& client : std::exchange(clients_, {})) {
+    const bool is_all_wanted =
+        std::any_of(clients_.begin(), clients_.end(), [](const auto& each) { return !each.term; });
+    const std::vector<Change> all = is_all_wanted ? all_changes(now) : std::vector<Change>{};
+    for (const auto& [client, election, term] : std::exchange(clients_, {})) {
+        const std::vector<Change> changes = term ? one_change(now, election, *term) : all;
         doors_.answer(client.caller, protocol::encode_history(client.request, changes, silent));
     }
 }

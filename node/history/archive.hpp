@@ -14,7 +14,7 @@
 
 #include "node/history/account_file.hpp"
 #include "node/history/recent_changes.hpp"
-#include "node/reload.hpp"
+#include "node/local_news.hpp"
 #include "protocol/action.hpp"
 #include "protocol/event.hpp"
 #include "protocol/history/account.hpp"
@@ -53,7 +53,7 @@ public:
     // Other nodes may know more: they are asked a moment later, those that can be reached.
     void ask_soon(protocol::Time now, std::vector<protocol::NodeId> reachable);
     // A client is answered when they have answered, or after a second without those that have not.
-    void ask_for_client(protocol::Time now, const Asking& client, const std::vector<protocol::NodeId>& reachable);
+    void ask_for_client(protocol::Time now, const HistoryAsked& client, const std::vector<protocol::NodeId>& reachable);
 
     void serve(const protocol::HistoryRequest& request, protocol::Route route);
     void hear(const protocol::HistoryReply& reply);
@@ -69,12 +69,16 @@ private:
     };
 
     void lose_file(const DatabaseError& error);
-    // Calls it again with an empty history in memory if the disk fails.
+    // Calls it again with an empty history: in a new file if the old one is damaged, in memory if the disk fails.
     void use(const std::function<void(AccountFile&)>& job);
     void write(const Accounts& accounts, std::uint64_t position);
     void ask(protocol::Time now, const std::vector<protocol::NodeId>& nodes);
     void ask(protocol::NodeId node);
     void answer_clients(protocol::Time now);
+    [[nodiscard]] std::vector<protocol::Change> tell_with_lost(protocol::Time now, Accounts accounts) const;
+    [[nodiscard]] std::vector<protocol::Change> all_changes(protocol::Time now);
+    [[nodiscard]] std::vector<protocol::Change> one_change(protocol::Time now, const protocol::ElectionName& election,
+                                                           protocol::Term term);
     void show();
 
     protocol::Setup setup_;
@@ -88,7 +92,7 @@ private:
     std::uint64_t last_question_ = 0;
     std::map<protocol::NodeId, Question> questions_;  // Without an answer.
     std::set<protocol::NodeId> answered_;  // Since the last questions.
-    std::vector<Asking> clients_;
+    std::vector<HistoryAsked> clients_;
     std::vector<protocol::Recorder::Lost> lost_;
     std::vector<protocol::NodeId> reachable_;
 

@@ -112,7 +112,7 @@ void History::tell_lost() {
     post([this, lost = std::move(*lost)] { archive_.note_lost(lost); });
 }
 
-void History::ask(Time now, const Asking& client) {
+void History::ask(Time now, const HistoryAsked& client) {
     tell_lost();
     post([this, now, client, reachable = recorder_.heard(now)] { archive_.ask_for_client(now, client, reachable); });
 }

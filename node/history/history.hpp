@@ -12,8 +12,8 @@
 #include "node/history/life_note.hpp"
 #include "node/history/pause_witness.hpp"
 #include "node/history/recent_changes.hpp"
+#include "node/local_news.hpp"
 #include "node/mailbox.hpp"
-#include "node/reload.hpp"
 #include "node/worker.hpp"
 #include "protocol/action.hpp"
 #include "protocol/event.hpp"
@@ -46,7 +46,7 @@ public:
     void end_step(protocol::Time now);
 
     // Answers a client that wants to know the history.
-    void ask(protocol::Time now, const Asking& client);
+    void ask(protocol::Time now, const HistoryAsked& client);
 
     // Messages to other nodes. The descriptor is readable while there are some.
     [[nodiscard]] int event_fd() const { return to_send_.fd(); }

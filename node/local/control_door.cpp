@@ -55,7 +55,8 @@ void ControlDoor::serve(const ControlSocket::Asked& asked) {
         return ask_for_status();
     }
     if (asked.request.type == "reload") return loop_.post(asking);
-    if (asked.request.type == "history") return loop_.post(HistoryAsked{asking});
+    if (asked.request.type == "history")
+        return loop_.post(HistoryAsked{asking, asked.request.election, asked.request.term});
     const auto outcome = desk_.accept(asked.caller, asked.request);
     if (const auto* refusal = std::get_if<ControlReply>(&outcome)) {
         socket_.reply(asked.caller, protocol::encode_reply(*refusal));

@@ -17,9 +17,8 @@ namespace {
 // The daemon waits up to a second for the other nodes.
 constexpr std::chrono::milliseconds patience{5000};
 
-Json reply_of(const std::filesystem::path& run_dir) {
-    const auto answer =
-        client::ask(run_dir, {.id = 1, .type = "history", .election = {}, .target = {}, .hold = {}}, patience);
+Json reply_of(const std::filesystem::path& run_dir, const protocol::ControlRequest& request) {
+    const auto answer = client::ask(run_dir, request, patience);
     if (const auto* none = std::get_if<client::NoReply>(&answer)) throw Failure{exit_no_daemon, none->text};
     const auto text = protocol::to_json(std::get<protocol::Frame>(answer));
     Json reply = Json::parse(text.value_or(""), nullptr, /*allow_exceptions=*/false);
@@ -35,8 +34,10 @@ void add_once(std::vector<std::string>& names, std::string name) {
 
 }  // namespace
 
-HistoryReply ask_history(const std::filesystem::path& run_dir, const std::optional<protocol::ElectionName>& election) {
-    const Json reply = reply_of(run_dir);
+HistoryReply ask_history(const std::filesystem::path& run_dir, const std::optional<protocol::ElectionName>& election,
+                         std::optional<protocol::Term> term) {
+    const Json reply = reply_of(
+        run_dir, {.id = 1, .type = "history", .election = election.value_or(protocol::ElectionName{}), .term = term});
     HistoryReply history;
     for (const Json& change : list_of(reply, "changes")) {
         const std::string name = text_of(change, "election");

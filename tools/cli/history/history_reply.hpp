@@ -17,9 +17,11 @@ struct HistoryReply {
     std::vector<std::string> silent;     // Voters that have not answered.
 };
 
-// Throws Failure if the daemon cannot be asked.
+// With a term, a daemon may tell only the change that began it, or for 0 the newest one. Throws Failure if the daemon
+// cannot be asked.
 [[nodiscard]] HistoryReply ask_history(const std::filesystem::path& run_dir,
-                                       const std::optional<protocol::ElectionName>& election);
+                                       const std::optional<protocol::ElectionName>& election,
+                                       std::optional<protocol::Term> term = {});
 
 // Why there are no changes.
 [[nodiscard]] std::string why_empty(const HistoryReply& reply, const std::optional<protocol::ElectionName>& election);

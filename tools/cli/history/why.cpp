@@ -41,7 +41,9 @@ std::string why_not_found(const HistoryReply& reply, const WhyOptions& options) 
 }
 
 int explain(const WhyOptions& options) {
-    const HistoryReply reply = ask_history(locate_any_daemon(options.daemon), options.election);
+    const auto run_dir = locate_any_daemon(options.daemon);
+    HistoryReply reply = ask_history(run_dir, options.election, protocol::Term{options.term});
+    if (reply.changes.empty()) reply = ask_history(run_dir, options.election);  // To say what there is instead.
     const Json* change = options.term != 0       ? change_to(reply.changes, options.term)
                          : reply.changes.empty() ? nullptr
                                                  : &reply.changes.back();

@@ -88,7 +88,7 @@ TEST_F(AnArchive, IsCompletedByWhatTheOthersKnow) {
 
 TEST_F(AnArchive, AnswersAClientWhenAllHaveAnsweredWhoCouldBeAsked) {
     bravo.archive.add({account(Cause::ended)});
-    alpha.archive.ask_for_client(now, {.caller = 7, .request = 9}, {second});
+    alpha.archive.ask_for_client(now, {{.caller = 7, .request = 9}}, {second});
     (void)alpha.archive.keep_deadlines(now);
     EXPECT_TRUE(alpha.answers.empty());
     exchange();
