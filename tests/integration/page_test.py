@@ -1,26 +1,18 @@
-#!/usr/bin/env python3
 """Looks at the pages of bellwether in a headless Chromium: they say what happened, ask no other server, and show names
-as text.
-
-Usage: tests/system/page_test.py BIN
-"""
+as text."""
 
 import socket
-import subprocess
-import sys
 import tempfile
 import time
-import unittest
 from pathlib import Path
 
 import msgpack
 import zmq
 
-sys.path.insert(0, str(Path(__file__).parent))
-from browser import Browser  # noqa: E402
-from doors_test import NODES, Mesh, free_ports  # noqa: E402
+import harness
+from browser import Browser
+from harness import now
 
-BIN = Path()
 MARKUP = "<img src=x onerror=document.title='owned'>"  # A name that would do something if it became markup.
 CHANGES = 40
 
@@ -33,10 +25,6 @@ COLLISIONS = """
     texts.slice(index + 1).filter(([, q]) => touch(p, q)).map(([b]) => `${a} and ${b}`));
 })
 """
-
-
-def clock():
-    return time.clock_gettime_ns(time.CLOCK_BOOTTIME)
 
 
 class Announcer:
@@ -52,13 +40,13 @@ class Announcer:
         self.control = socket.socket(socket.AF_UNIX)  # By which the directory is known as that of a node.
         self.control.bind(f"{place}/control.sock")
 
-    def say(self, leader, token):
+    def say(self, leader, token, valid_until):
         self.seq += 1
         news = {"v": 1, "cluster": "demo", "election": "default", "node": self.name, "leader": leader, "leader_id": 1,
-                "is_leader": leader == self.name, "token": token, "clock_ns": clock(), "reason": "elected",
+                "is_leader": leader == self.name, "token": token, "clock_ns": now(), "reason": "elected",
                 "metadata": {}, "incarnation": 1, "seq": self.seq}
         if leader == self.name:
-            news["valid_until_ns"] = clock() + 15_000_000
+            news["valid_until_ns"] = valid_until
         self.socket.send_multipart([b"leader/default/", msgpack.packb(news)])
 
 
@@ -67,30 +55,30 @@ def observed(folder):
     nodes = [Announcer(folder / "run", name) for name in (MARKUP, "bravo")]
     report, marks = folder / "report.html", folder / "marks"
     marks.touch()
-    command = [BIN / "bellwether-observe", "--run-dir", folder / "run", "--marks", marks, "--report", report]
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL) as observer, marks.open("a") as file:
+    command = [harness.BIN / "bellwether-observe", "--run-dir", folder / "run", "--marks", marks, "--report", report]
+    with harness.Process(command, folder / "log") as observer, marks.open("a") as file:
         try:
             for node in nodes:
-                assert node.socket.poll(5000), "the observer has not subscribed"
+                assert node.socket.poll(1000 * harness.PATIENCE), "the observer has not subscribed"
             file.write("kill </script><script>document.title='owned'</script>\n")
             for change in range(CHANGES + 1):
                 for node in nodes:
-                    node.say(nodes[change % 2].name, 1000 * (change + 1))
-                time.sleep(0.02)
+                    node.say(nodes[change % 2].name, 1000 * (change + 1), now() + 100_000_000)
+                time.sleep(0.11)
                 print("kill bravo" if change % 2 else "restart bravo", file=file, flush=True)
         finally:
             observer.terminate()
-    assert observer.returncode == 0, "it saw two leaders"
+    assert observer.returncode == 0, observer.output()
     for node in nodes:
         node.socket.close()
         node.control.close()
     return report
 
 
-class Page(unittest.TestCase):
+class _Page(harness.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="bellwether-page-")))
+        harness.need("chromium")
         cls.browser = cls.enterClassContext(Browser())
 
     def expect_quiet(self, origin):
@@ -101,11 +89,11 @@ class Page(unittest.TestCase):
             self.assertNotIn(event["method"], ("Runtime.exceptionThrown", "Log.entryAdded"), event)
 
 
-class Report(Page):
+class Report(_Page):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        cls.report = observed(cls.folder).as_uri()
+        cls.report = observed(Path(tempfile.mkdtemp())).as_uri()
 
     def test_a_report_shows_each_change_and_names_as_text(self):
         self.browser.open(self.report)
@@ -144,51 +132,31 @@ class Report(Page):
             self.assertRaises(TimeoutError, elsewhere.accept)
 
 
-class Live(Page):
-    @classmethod
-    def setUpClass(cls):
-        super().setUpClass()
-        cls.mesh = Mesh(BIN, cls.folder)
-        cls.addClassCleanup(cls.mesh.end)
-        cls.port = free_ports()
-        address = f"127.0.0.1:{cls.port}"
-        config = cls.folder / "mesh.toml"
-        config.write_text(config.read_text().replace('name = "bravo"\n', f'name = "bravo"\nhttp = "{address}"\n'))
-        for node in NODES:
-            cls.mesh.start("daemon", node, None)
-
-    def await_page(self):
-        deadline = time.monotonic() + 10
-        while socket.socket().connect_ex(("127.0.0.1", self.port)) != 0:
-            self.assertLess(time.monotonic(), deadline, "the daemon does not listen")
-            time.sleep(0.05)
-        self.browser.open(f"http://127.0.0.1:{self.port}/")
-
+class Live(_Page):
     def test_the_page_follows_the_mesh(self):
-        self.await_page()
+        alpha, bravo, charlie = self.mesh("alpha bravo charlie", http=True)
+        origin = f"http://127.0.0.1:{bravo.http_port}/"
+        self.browser.open(origin)
         self.browser.wait_for("document.title === 'alpha leads'")
         self.browser.wait_for("document.body.innerText.includes('survives the failure of any host')")
         rows = self.browser.run("[...document.querySelectorAll('.hosts tbody tr')].map((row) => row.innerText)")
         self.assertEqual(rows, ["alpha\tleads\tall others\tbravo leads", "bravo\tfollows\tall others\tno change",
                                 "charlie\tfollows\tall others\tno change"])
-        self.expect_quiet(f"http://127.0.0.1:{self.port}/")
-        self.mesh.call("run", "--run-dir", self.mesh.run_dir("bravo"), "--election", "backups", "--", "true")
+        self.expect_quiet(origin)
+        bravo.cli("run", "--election", "backups", "--", "true")
         self.browser.wait_for("document.title === 'alpha leads default'")  # No process wants to lead the other.
         self.browser.run("document.querySelector('select').focus()")
-        self.mesh.processes["daemon", "alpha"].kill()
+        alpha.kill()
         self.browser.wait_for("document.title === 'bravo leads default'")
         self.browser.wait_for("document.querySelector('.close h2').innerText.startsWith('bravo took over from alpha')")
         self.assertEqual(self.browser.run("document.activeElement.tagName"), "SELECT", "the keyboard stays there")
-        self.mesh.processes["daemon", "charlie"].kill()
+        charlie.kill()
         self.browser.wait_for("document.title === 'No node leads default'")
         self.browser.wait_for("document.body.innerText.includes('bravo lost its majority: the daemon of ')")
         self.assertIn("needs 2 of its 3 voters", self.browser.run("document.body.innerText"))
-        self.mesh.processes["daemon", "bravo"].kill()
+        bravo.kill()
         self.browser.wait_for("document.querySelector('[role=alert]')?.innerText.startsWith('No answer for ')")
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 2:
-        sys.exit(__doc__.strip())
-    BIN = Path(sys.argv.pop()).resolve()
-    unittest.main()
+    harness.main()

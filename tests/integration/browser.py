@@ -4,7 +4,6 @@ import base64
 import fcntl
 import json
 import os
-import shutil
 import subprocess
 import tempfile
 import time
@@ -14,10 +13,7 @@ QUIET = ["--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--d
 
 
 class Browser:
-    def __init__(self, program=None):
-        program = program or shutil.which("chromium")
-        if program is None:
-            raise FileNotFoundError("chromium is missing: tools/install-dependencies.sh --test installs it")
+    def __init__(self, program="chromium"):
         self.home = tempfile.TemporaryDirectory(prefix="bellwether-browser-", ignore_cleanup_errors=True)
         ours_in, theirs_out = os.pipe()
         theirs_in, ours_out = os.pipe()
@@ -31,8 +27,7 @@ class Browser:
             os.close(each)
         self.reader, self.writer = os.fdopen(ours_in, "rb"), os.fdopen(ours_out, "wb", buffering=0)
         self.unread, self.last, self.session, self.events = b"", 0, None, []
-        pages = self.call("Target.getTargets")["targetInfos"]
-        page = next(each["targetId"] for each in pages if each["type"] == "page")
+        page = self.call("Target.createTarget", url="about:blank")["targetId"]
         self.session = self.call("Target.attachToTarget", targetId=page, flatten=True)["sessionId"]
         for domain in ("Page", "Network", "Runtime", "Log"):
             self.call(f"{domain}.enable")
@@ -87,7 +82,7 @@ class Browser:
             raise RuntimeError(result["exceptionDetails"]["exception"].get("description", "thrown"))
         return result["result"].get("value")
 
-    def wait_for(self, script, seconds=30):
+    def wait_for(self, script, seconds=60):
         deadline = time.monotonic() + seconds
         while not (value := self.run(script)):
             if time.monotonic() > deadline:

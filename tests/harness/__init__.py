@@ -1,0 +1,35 @@
+"""Real meshes for tests: daemons in processes of their own, with real sockets and disks.
+
+    import harness
+
+    class Failover(harness.TestCase):
+        def test_the_job_moves_when_its_daemon_is_killed(self):
+            mesh = self.mesh("a b c")
+            job = mesh.job("backup").run_on(*mesh)
+            first = job.working()
+            mesh[first.node].kill()
+            self.assertNotEqual(job.working(after=first).node, first.node)
+
+    if __name__ == "__main__":
+        harness.main()
+
+Run it with `PYTHONPATH=tests BELLWETHER_BIN=build/dev/bin /usr/bin/python3 FILE [CLASS[.TEST]]`.
+
+Besides what it asserts, each test fails if two nodes or two jobs led at once, if a token fell, or if a daemon ended by
+itself. A test that fails prints the logs. BELLWETHER_KEEP=1 keeps all files.
+"""
+
+from .case import TestCase, main
+from .job import Job
+from .judge import Act, assert_never_two
+from .mesh import Leader, Mesh
+from .node import Node
+from .places import BIN, PYTHON, RELEASES, ROOT, need, need_root, release
+from .ports import free_port
+from .process import Process, Result, run
+from .waiting import PATIENCE, holds, now, until
+from .web import Response, Stream, request
+
+__all__ = ["Act", "BIN", "Job", "Leader", "Mesh", "Node", "PATIENCE", "PYTHON", "Process", "RELEASES", "ROOT",
+           "Response", "Result", "Stream", "TestCase", "assert_never_two", "free_port", "holds", "main", "need",
+           "need_root", "now", "release", "request", "run", "until"]

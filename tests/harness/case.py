@@ -1,0 +1,81 @@
+"""What ties the harness to unittest and ctest."""
+
+import sys
+import tempfile
+import unittest
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any, NoReturn
+
+from .mesh import Mesh, open_meshes
+from .places import BIN
+from .supervisor import supervise
+
+ALL_SKIPPED = 77
+
+
+class TestCase(unittest.TestCase):
+    maxDiff = None
+
+    def mesh(self, nodes: str = "a b c", config: str = "", *, start: bool = True, **options: Any) -> Mesh:
+        """A mesh that has settled on a leader, unless `start` is False. It is judged when the test ends."""
+        mesh = Mesh(nodes, config, **options)
+        self.addCleanup(mesh.close)
+        if start:
+            mesh.start()
+            mesh.settle()
+        return mesh
+
+    def folder(self) -> Path:
+        return Path(tempfile.mkdtemp(prefix=""))
+
+
+class _Loader(unittest.TestLoader):
+    def getTestCaseNames(self, testCaseClass: type[unittest.TestCase]) -> Sequence[str]:
+        """A class whose name begins with _ is only a base of others."""
+        return [] if testCaseClass.__name__.startswith("_") else super().getTestCaseNames(testCaseClass)
+
+
+class _Result(unittest.TextTestResult):
+    any_passed = False
+
+    def addSuccess(self, test: unittest.TestCase) -> None:
+        super().addSuccess(test)
+        self.any_passed = True
+
+    def addFailure(self, test: unittest.TestCase, err: Any) -> None:
+        super().addFailure(test, err)
+        _print_logs()
+
+    def addError(self, test: unittest.TestCase, err: Any) -> None:
+        super().addError(test, err)
+        _print_logs()
+
+    def addSubTest(self, test: unittest.TestCase, subtest: unittest.TestCase, err: Any) -> None:
+        super().addSubTest(test, subtest, err)
+        if err:
+            _print_logs()
+        else:
+            self.any_passed = True
+
+
+def _print_logs() -> None:
+    for mesh in open_meshes:
+        print(mesh.logs(), file=sys.stderr)
+
+
+def main() -> NoReturn:
+    """Runs the tests that the command line names, or all of the file, and names each one that was skipped."""
+    if not __debug__:
+        sys.exit("the tests need `assert`: unset PYTHONOPTIMIZE")
+    if not (BIN / "bellwetherd").exists():
+        sys.exit(f"{BIN} has no bellwetherd: set BELLWETHER_BIN to the folder of the programs")
+    supervise()
+    runner = unittest.TextTestRunner(verbosity=2, resultclass=_Result)
+    result = unittest.main(testLoader=_Loader(), testRunner=runner, exit=False).result
+    assert isinstance(result, _Result)
+    for test, reason in result.skipped:
+        print(f"SKIPPED {test.id().replace('__main__.', '')}: {reason}")
+    if not result.wasSuccessful():
+        sys.exit(1)
+    sys.exit(0 if result.any_passed else ALL_SKIPPED if result.skipped else "no test has run")

@@ -1,0 +1,212 @@
+"""The hosts of one mesh, the files that describe it, and what its nodes agree on."""
+
+import json
+import tempfile
+from collections.abc import Iterable, Iterator
+from contextlib import ExitStack
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from .job import Job
+from .judge import assert_never_two
+from .lan import Lan
+from .listener import Listener
+from .node import CLUSTER, Node
+from .process import Word
+from .waiting import until
+
+Nodes = str | Iterable[Node]  # "a b c", or the nodes themselves.
+open_meshes: list["Mesh"] = []
+
+
+class Leader(NamedTuple):
+    node: Node
+    token: int
+
+
+def _toml(value: Any) -> str:
+    if isinstance(value, dict):
+        return "{ " + ", ".join(f"{json.dumps(key)} = {_toml(each)}" for key, each in value.items()) + " }"
+    return json.dumps(value, ensure_ascii=False)
+
+
+def _table(header: str, keys: dict[str, Any]) -> str:
+    return header + "\n" + "".join(f"{key} = {_toml(value)}\n" for key, value in keys.items() if value is not None)
+
+
+class Mesh:
+    """Hosts with a file each. Ids rise and priorities fall in the order in which the test first names the hosts.
+
+    config:  lines for each file: top-level keys, then tables other than [timing] and [security]
+    lease:   in seconds; the default outlasts the pauses of a busy host
+    keys:    the mesh is encrypted
+    http:    each node also listens on its `http_port`
+    lan:     each host is a network namespace; skips the test without root
+    judged:  False for a test that makes two leaders on purpose, or that needs daemons without a subscriber
+    """
+
+    def __init__(self, nodes: str = "a b c", config: str = "", *, lease: float = 3, keys: bool = False,
+                 http: bool = False, lan: bool = False, judged: bool = True) -> None:
+        self.folder = Path(tempfile.mkdtemp(prefix=""))
+        self.folder.chmod(0o755)
+        self.config, self.lease = config, lease
+        self.timing = {"lease": f"{1000 * lease:.0f}ms", "heartbeat": f"{min(1000 * lease / 6, 200):.0f}ms",
+                       "campaign_timeout": f"{1000 * lease / 3:.0f}ms"}
+        self._keys, self._http = keys, http
+        self._lan = Lan(self.folder) if lan else None
+        self._listener = Listener(self.folder / "run") if judged else None
+        self._hosts: dict[str, Node] = {}
+        self._jobs: dict[str, Job] = {}
+        self._founders = self.nodes(nodes)
+        self.give(self.file())
+        open_meshes.append(self)
+
+    def __getitem__(self, name: str) -> Node:
+        """A new name makes a new host, which has no file yet."""
+        if name not in self._hosts:
+            node = self._hosts[name] = Node(name, len(self._hosts) + 1, self.folder, self._lan)
+            if self._keys:
+                node.new_key()
+            if self._http:
+                node.settings["http"] = f"{node.address}:{node.http_port}"
+        return self._hosts[name]
+
+    def __iter__(self) -> Iterator[Node]:
+        """The nodes with which the mesh was made."""
+        return iter(self._founders)
+
+    def nodes(self, nodes: Nodes, default: Iterable[Node] = ()) -> list[Node]:
+        if nodes == "":
+            return list(default)
+        return [self[name] for name in nodes.split()] if isinstance(nodes, str) else list(nodes)
+
+    def running(self) -> list[Node]:
+        return [node for node in self._hosts.values() if node.daemon and not node.paused]
+
+    def job(self, election: str = "jobs") -> Job:
+        return self._jobs.setdefault(election, Job(election, self.folder / f"{election}.journal"))
+
+    # --- What an operator does ---
+
+    def file(self, voters: Nodes = "", observers: Nodes = "", top: str = "", **changes: dict[str, Any]) -> str:
+        """The text of a file. `b={"id": 7}` changes keys of the node b in this text; None leaves a key out."""
+        security = {"mode": "enforce"} if self._keys else {"allow_plaintext": True} if self._lan else {}
+        nodes = [node.settings for node in self.nodes(voters, self)]
+        nodes += [node.settings | {"role": "observer"} for node in self.nodes(observers)]
+        parts = [f'cluster = "{CLUSTER}"', top, self.config, _table("[timing]", self.timing),
+                 _table("[security]", security) if security else "",
+                 *(_table("[[node]]", node | changes.get(node["name"], {})) for node in nodes)]
+        return "\n".join(filter(None, parts))
+
+    def give(self, file: str, nodes: Nodes = "") -> None:
+        for node in self.nodes(nodes, self):
+            node.file.write_text(file)
+
+    def start(self, nodes: Nodes = "", *flags: Word, file: str | None = None) -> None:
+        """Starts the daemons together, and waits until they answer."""
+        chosen = self.nodes(nodes, self)
+        for node in chosen:
+            node.start(*flags, file=file, wait=False)
+        for node in chosen:
+            node.status()
+
+    def stop(self, nodes: Nodes = "") -> None:
+        for node in self.nodes(nodes, self.running()):
+            node.stop()
+
+    def kill(self, nodes: Nodes = "") -> None:
+        for node in self.nodes(nodes, self.running()):
+            node.kill()
+
+    def reload(self, file: str, nodes: Nodes = "") -> str:
+        """Returns what the last of the nodes says."""
+        return [node.reload(file) for node in self.nodes(nodes, self.running())][-1]
+
+    # --- What the nodes say. Without `among`, all that run are asked ---
+
+    def leaders(self, election: str = "default") -> list[Node]:
+        """The nodes that say now that they lead."""
+        return [node for node in self.running() if node.leads(election)]
+
+    def leader(self, election: str = "default", among: Nodes = "", above: int = 0) -> Leader:
+        """Waits until the nodes agree on a leader that runs, with a token above that one."""
+        def agreed() -> Leader | None:
+            views = [node.election(election) for node in self.nodes(among, self.running())]
+            (name, token), *others = {(view.get("leader", ""), view.get("token", 0)) for view in views}
+            if others or token <= above or self._hosts.get(name) not in self.running():
+                return None
+            return Leader(self[name], token)
+
+        return until(agreed, f"the nodes agree on a leader of {election} with a token above {above}")
+
+    def until_leads(self, node: Node | str, election: str = "default", among: Nodes = "") -> Leader:
+        def wanted() -> Leader | None:
+            leader = self.leader(election, among)
+            return leader if leader.node.name == str(node) else None
+
+        return until(wanted, f"{node} leads {election}")
+
+    def until_voters(self, voters: Nodes, among: Nodes = "") -> None:
+        """Waits until the nodes go by this list, and want no other."""
+        names = sorted(node.name for node in self.nodes(voters))
+        for node in self.nodes(among, self.running()):
+            until(lambda: sorted((status := node.status())["voter_list"]) == names and not status["change"],
+                  f"{node} has the voters {names}")
+
+    def until_linked(self) -> None:
+        """Waits until all voters that run vote and hear each other."""
+        def linked() -> bool:
+            voters = [status for node in self.running() if (status := node.status())["voter"]]
+            return all(status["votes"] and status["linked"] == len(voters) for status in voters)
+
+        until(linked, "all voters are linked")
+
+    def settle(self) -> Leader:
+        """Waits until the voters are linked, and the default election has a leader that no node is going to preempt."""
+        def rank(node: Node) -> int:
+            status, view = node.status(), node.election()
+            stays_out = status["draining"] or status.get("health") == "fails" or view.get("stays_out_ms")
+            return int(view.get("priority", status["priority"])) if status["voter"] and not stays_out else 0
+
+        def lasting() -> Leader | None:
+            leader = self.leader()
+            view = leader.node.election()
+            is_best = rank(leader.node) == max(map(rank, self.running()))
+            return leader if is_best or view["hold_left_ms"] or not view.get("preempt", True) else None
+
+        self.until_linked()
+        return until(lasting, "the best node leads")
+
+    # --- The end ---
+
+    def logs(self) -> str:
+        """The last lines of the newest processes of each host."""
+        return "\n".join(f"--- {node}: {process.log.name}\n" + "\n".join(lines[-25:])
+                         for node in self._hosts.values() for process in node.processes[-6:]
+                         if (lines := process.output().splitlines()))
+
+    def close(self) -> None:
+        """Ends all processes. Fails if a daemon has ended by itself, or if there were two leaders."""
+        if self not in open_meshes:
+            return
+        open_meshes.remove(self)
+        with ExitStack() as cleanup:
+            if self._lan:
+                cleanup.callback(self._lan.close)
+            for node in self._hosts.values():
+                cleanup.callback(node.close)
+            try:
+                self._judge()
+            except AssertionError as failure:
+                failure.add_note(self.logs())
+                raise
+
+    def _judge(self) -> None:
+        if self._listener:
+            for election, acts in self._listener.close().items():
+                assert_never_two(acts, f"the announcements of {election}")
+            for job in self._jobs.values():
+                job.judge()
+        for node in self._hosts.values():
+            if node.daemon:
+                node.living_daemon()

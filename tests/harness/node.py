@@ -1,0 +1,189 @@
+"""One host of a mesh: its file, its state, its daemon, and the commands that run on it."""
+
+import shutil
+import signal
+from pathlib import Path
+from typing import Any
+
+import msgpack
+import zmq
+
+from .lan import NETWORKS, Lan
+from .places import BIN, environment
+from .ports import free_port
+from .process import Process, Result, Word, run
+from .waiting import PATIENCE, until
+from .web import Headers, Response, Stream, request
+
+CLUSTER = "demo"
+Variables = dict[str, str] | None
+
+
+class Node:
+    def __init__(self, name: str, number: int, folder: Path, lan: Lan | None) -> None:
+        self.name, self.number = name, number
+        self.bin = BIN  # The version that this host has installed.
+        self.home = folder / name  # The working directory of its daemon and commands.
+        self.file = self.home / "mesh.toml"
+        self.state_dir = folder / "state" / CLUSTER / name
+        self.run_dir = folder / "run" / CLUSTER / name
+        self.address = f"{NETWORKS['eth0']}.{number}" if lan else "127.0.0.1"
+        self.http_port = free_port()  # In use if the mesh was made with `http=True`.
+        self.settings: dict[str, Any] = {"name": name, "id": number, "priority": max(100 - 5 * number, 1)}
+        self.daemon: Process | None = None  # While the test expects it to run.
+        self.paused = False
+        self.processes: list[Process] = []
+        self._streams: list[Stream] = []
+        self._lan = lan
+        self._enter = lan.add_host(number).enter if lan else []
+        self.home.mkdir()
+        self.new_endpoints()
+
+    def __repr__(self) -> str:
+        return self.name
+
+    # --- Its files ---
+
+    def new_endpoints(self) -> None:
+        """Like all changes of `settings`, this shows in the next Mesh.file()."""
+        port = free_port(2)
+        self.settings |= {"heartbeat": f"tcp://{self.address}:{port}", "vote": f"tcp://{self.address}:{port + 1}"}
+
+    def new_key(self) -> None:
+        public, secret = zmq.curve_keypair()
+        file = self.home / "keys" / f"{self.name}.secret"
+        file.parent.mkdir(mode=0o700, exist_ok=True)
+        file.touch(mode=0o600)
+        file.write_bytes(secret + b"\n")
+        self.settings["public_key"] = public.decode()
+
+    def wipe(self) -> None:
+        """The host gets a new disk."""
+        shutil.rmtree(self.state_dir)
+
+    # --- Its daemon ---
+
+    def start(self, *flags: Word, file: str | None = None, env: Variables = None, wait: bool = True) -> None:
+        assert self.daemon is None, f"{self} runs already"
+        self.daemon = self.spawn(*self._daemon_command(file), *flags, env=env)
+        if wait:
+            self.status()
+
+    def refused_start(self, *flags: Word, file: str | None = None, status: int = 2) -> str:
+        """Returns what the daemon says when it refuses to start."""
+        return self.run(*self._daemon_command(file), *flags, status=status).text
+
+    def stop(self) -> None:
+        self.signal(signal.SIGTERM)
+        self.until_exit(0)
+
+    def kill(self) -> None:
+        self.signal(signal.SIGKILL)
+        self.until_exit(-signal.SIGKILL)
+
+    def restart(self, *flags: Word, file: str | None = None) -> None:
+        self.stop()
+        self.start(*flags, file=file)
+
+    def until_exit(self, status: int) -> None:
+        """The daemon ends with this status. Any other end fails the test."""
+        assert self.daemon, f"{self} was not started"
+        assert self.daemon.wait() == status, f"the daemon of {self} ended with status {self.daemon.returncode}"
+        self.daemon, self.paused = None, False
+
+    def pause(self) -> None:
+        self.signal(signal.SIGSTOP)
+        self.paused = True
+
+    def resume(self) -> None:
+        self.signal(signal.SIGCONT)
+        self.paused = False
+
+    def signal(self, number: int) -> None:
+        self.living_daemon().send_signal(number)
+
+    def living_daemon(self) -> Process:
+        assert self.daemon, f"{self} was not started"
+        assert self.daemon.poll() is None, (f"the daemon of {self} ended by itself, with status "
+                                            f"{self.daemon.returncode}:\n{self.daemon.output()[-2000:]}")
+        return self.daemon
+
+    def reload(self, file: str, status: int | None = 0) -> str:
+        self.file.write_text(file)
+        return self.cli("reload", status=status).text
+
+    def log(self) -> str:
+        """What its daemons have printed, through all restarts."""
+        return "".join(each.output() for each in self.processes if each.log.name.endswith("-bellwetherd.log"))
+
+    def _daemon_command(self, file: str | None) -> list[Word]:
+        if file is not None:
+            self.file.write_text(file)
+        return [self.bin / "bellwetherd", self.file, "--node", self.name,
+                "--state-dir", self.state_dir.parents[1], "--run-dir", self.run_dir.parents[1]]
+
+    # --- Its cables, in a mesh with `lan=True` ---
+
+    def unplug(self, interface: str = "eth0") -> None:
+        assert self._lan
+        self._lan.set_cable(self.number, interface, plugged=False)
+
+    def plug(self, interface: str = "eth0") -> None:
+        assert self._lan
+        self._lan.set_cable(self.number, interface, plugged=True)
+
+    # --- Commands on this host. They find its programs in PATH, its daemon, and its name in $HOST ---
+
+    def run(self, *command: Word, env: Variables = None, **options: Any) -> Result:
+        return run(*self._enter, *command, **(self._surroundings(env) | options))
+
+    def cli(self, *words: Word, **options: Any) -> Result:
+        return self.run(self.bin / "bellwether", *words, **options)
+
+    def spawn(self, *command: Word, env: Variables = None, **options: Any) -> Process:
+        log = self.home / f"{len(self.processes)}-{Path(str(command[0])).name}.log"
+        self.processes.append(Process([*self._enter, *command], log, **(self._surroundings(env) | options)))
+        return self.processes[-1]
+
+    def _surroundings(self, env: Variables) -> dict[str, Any]:
+        own = {"BELLWETHER_RUN_DIR": str(self.run_dir), "HOST": self.name}
+        return {"cwd": self.home, "env": environment(self.bin) | own | (env or {})}
+
+    # --- Questions to its daemon ---
+
+    def control(self, kind: str, seconds: float = PATIENCE, **fields: Any) -> Any:
+        """The reply to a request on control.sock, or None if there is none in time."""
+        with zmq.Context.instance().socket(zmq.REQ) as socket:
+            socket.linger = 0
+            socket.reconnect_ivl = 20
+            socket.connect(f"ipc://{self.run_dir}/control.sock")
+            socket.send(msgpack.packb({"v": 1, "type": kind, **fields}))
+            return msgpack.unpackb(socket.recv()) if socket.poll(int(1000 * seconds)) else None
+
+    def status(self) -> dict[str, Any]:
+        """The map of `status --json`. Cheap enough to poll, as it starts no process."""
+        def answer() -> Any:
+            self.living_daemon()
+            return (self.control("status", seconds=1) or {}).get("status")
+
+        return until(answer, f"{self} answers")
+
+    def election(self, name: str = "default") -> dict[str, Any]:
+        """That part of the status; empty if this node does not know the election."""
+        return next((each for each in self.status()["elections"] if each["name"] == name), {})
+
+    def leads(self, election: str = "default") -> bool:
+        return self.election(election).get("leader") == self.name
+
+    def http(self, path: str, method: str = "GET", body: str | None = None, headers: Headers = None) -> Response:
+        return request(self.run_dir / "http.sock", path, method, body, headers)
+
+    def stream(self, path: str, method: str = "POST", body: str | None = None, headers: Headers = None) -> Stream:
+        self._streams.append(Stream(self.run_dir / "http.sock", path, method, body, headers))
+        return self._streams[-1]
+
+    def close(self) -> None:
+        for stream in self._streams:
+            stream.close()
+        for process in reversed(self.processes):
+            process.close()

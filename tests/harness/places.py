@@ -1,0 +1,40 @@
+"""Where the programs are. A test that lacks one is skipped, with the reason."""
+
+import os
+import shutil
+import sys
+from pathlib import Path
+from unittest import SkipTest
+
+ROOT = Path(__file__).resolve().parents[2]
+BIN = Path(os.environ.get("BELLWETHER_BIN", ROOT / "build/dev/bin")).resolve()
+PYTHON = sys.executable
+RELEASES = ("70c10ed", "2b569dc")  # The oldest is first.
+
+
+def environment(programs: Path = BIN) -> dict[str, str]:
+    """Finds these programs and the Python package, but no daemon or proxy of the user who runs the tests."""
+    kept = {name: value for name, value in os.environ.items()
+            if not name.startswith(("BELLWETHER", "NOTIFY_SOCKET")) and not name.lower().endswith("_proxy")}
+    return kept | {"PATH": f"{programs}:{os.environ['PATH']}:/usr/sbin:/sbin",
+                   "PYTHONPATH": str(ROOT / "client/python"), "PYTHONDONTWRITEBYTECODE": "1"}
+
+
+def release(name: str) -> Path:
+    """The folder with the programs of an earlier release."""
+    if not os.environ.get("BELLWETHER_RELEASES"):
+        raise SkipTest(f"BELLWETHER_RELEASES is not set; it names a folder with {name}/bin")
+    programs = Path(os.environ["BELLWETHER_RELEASES"], name, "bin").resolve()
+    assert (programs / "bellwetherd").exists(), f"{programs} has no bellwetherd"
+    return programs
+
+
+def need(*programs: str) -> None:
+    for program in programs:
+        if shutil.which(program, path=environment()["PATH"]) is None:
+            raise SkipTest(f"{program} is not installed")
+
+
+def need_root(purpose: str) -> None:
+    if os.geteuid() != 0:
+        raise SkipTest(f"it needs root {purpose}")

@@ -1,0 +1,59 @@
+"""Leaves no process and no file behind, however the tests end."""
+
+import ctypes
+import os
+import shutil
+import signal
+import sys
+import tempfile
+import time
+from contextlib import suppress
+
+from .process import living_processes
+
+_PR_SET_CHILD_SUBREAPER = 36
+_ENDINGS = {signal.SIGTERM, signal.SIGINT, signal.SIGHUP}
+
+
+def supervise() -> None:
+    """Returns in a child process. The parent adopts all orphans, cleans up after the child, and exits as it did."""
+    unblocked = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGCHLD, *_ENDINGS})
+    folder = tempfile.mkdtemp(prefix="bellwether-")
+    os.chmod(folder, 0o755)  # Some tests run commands as another user.
+    ctypes.CDLL(None).prctl(_PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
+    if (child := os.fork()) == 0:
+        tempfile.tempdir = os.environ["TMPDIR"] = folder
+        signal.pthread_sigmask(signal.SIG_SETMASK, unblocked)
+        return
+    status = _wait_for(child)
+    _kill_descendants()
+    if os.environ.get("BELLWETHER_KEEP"):
+        print(f"the files are in {folder}")
+    else:
+        shutil.rmtree(folder)
+    sys.exit(status if status >= 0 else 128 - status)
+
+
+def _reap() -> dict[int, int]:
+    """The exit status of each child that has ended."""
+    ended = {}
+    with suppress(ChildProcessError):
+        while (found := os.waitpid(-1, os.WNOHANG))[0]:
+            ended[found[0]] = os.waitstatus_to_exitcode(found[1])
+    return ended
+
+
+def _wait_for(child: int) -> int:
+    while (received := signal.sigwait({signal.SIGCHLD, *_ENDINGS})) == signal.SIGCHLD:
+        if child in (ended := _reap()):
+            return ended[child]
+    return -received
+
+
+def _kill_descendants() -> None:
+    """One generation at a time: the children of a killed process become ours."""
+    while children := [each.pid for each in living_processes() if each.parent == os.getpid()]:
+        for pid in children:
+            os.kill(pid, signal.SIGKILL)
+        time.sleep(0.2)  # For the guardian of `bellwether run`, which removes its cgroup.
+    _reap()

@@ -1,0 +1,42 @@
+"""Lets Prometheus's own promtool judge what three daemons answer to /metrics, and the alerts that are shipped."""
+
+import re
+
+import harness
+from harness import ROOT, until
+
+ALERTS = ROOT / "configs/alerts.yml"
+
+
+def until_sample(node, sample):
+    """Returns the first answer that has this line."""
+    return until(lambda: f"\n{sample}\n" in (text := node.http("/metrics").text) and text, f"{node} says {sample}")
+
+
+class Metrics(harness.TestCase):
+    def setUp(self):
+        harness.need("promtool")
+
+    def test_all_that_a_mesh_says_is_good_style(self):
+        mesh = self.mesh("a b c")
+        a, b, c = mesh
+        until_sample(a, 'bellwether_is_leader{election="default"} 1')
+        until_sample(b, "bellwether_survivable_failures 1")
+        a.kill()
+        until_sample(c, 'bellwether_leader_changes_total{election="default",reason="elected"} 1')
+        text = until_sample(c, 'bellwether_leader_info{election="default",leader="b"} 1')
+        self.assertEqual(harness.run("promtool", "check", "metrics", input=text).text, "")
+
+        said = set(re.findall(r"^# TYPE (\w+)", text, re.MULTILINE))
+        watched = set(re.findall(r"bellwether_\w+", ALERTS.read_text()))
+        self.assertLessEqual({re.sub("_(sum|count)$", "", name) for name in watched}, said)
+        explained = set(re.findall(r"`(bellwether_\w+)", (ROOT / "docs/http.md").read_text()))
+        self.assertEqual(said, explained, "docs/http.md lists them")
+
+    def test_each_alert_fires_when_it_should(self):
+        harness.run("promtool", "check", "rules", ALERTS)
+        harness.run("promtool", "test", "rules", ROOT / "tests/integration/alerts_test.yml")
+
+
+if __name__ == "__main__":
+    harness.main()
