@@ -1,0 +1,104 @@
+"""Runs the programs in client/examples/http/ on a real mesh."""
+
+import re
+
+import harness
+from harness import PYTHON, ROOT, Act, until
+
+EXAMPLES = ROOT / "client/examples/http"
+
+# With this timeout, a hand-over succeeds only if the process says that it has stopped.
+CONFIG = '[election]\npreempt = false\nhandover_timeout = "1h"'
+
+
+def until_candidates(mesh, election, count):
+    until(lambda: all(len(node.election(election).get("candidates", [])) == count for node in mesh),
+          f"{election} has {count} candidates")
+
+
+def assert_in_turn(tokens):
+    """If two processes had led at once, an older token would follow a newer one."""
+    harness.assert_never_two(Act(place, place, token, "") for place, token in enumerate(tokens))
+
+
+class Docs(harness.TestCase):
+    def test_the_page_shows_the_examples_as_they_are(self):
+        page = (ROOT / "docs/http.md").read_text()
+        for file in (*EXAMPLES.glob("[lL]ead.*"), EXAMPLES / "haproxy.cfg", EXAMPLES / "nginx.conf"):
+            self.assertTrue(file.read_text() in page, f"docs/http.md does not show {file.name} as it is")
+
+
+class Leading(harness.TestCase):
+    def play(self, *command):
+        mesh = self.mesh("a b c", CONFIG)
+        steps = mesh.folder / "steps"
+        with steps.open("a") as file:
+            processes = {node: node.spawn(*command, node.run_dir / "http.sock", stdout=file)
+                         for node in mesh.nodes("a b")}
+
+        def tokens():
+            return [int(token) for token in re.findall(r"token (\d+)\n", steps.read_text())]
+
+        def working(above=0):
+            leader = mesh.leader("jobs", above=above)
+            until(lambda: leader.token in tokens(), f"{leader} does a step")
+            return leader
+
+        until_candidates(mesh, "jobs", 2)
+        first = working()
+        first.node.cli("stepdown", "--election", "jobs", "--for", "1s")
+        second = working(above=first.token)
+        self.assertNotEqual(second.node, first.node)
+        processes[second.node].close()
+        self.assertEqual(working(above=second.token).node, first.node)
+        assert_in_turn(tokens())
+
+    def test_shell(self):
+        harness.need("curl", "jq")
+        self.play(EXAMPLES / "lead.sh")
+
+    def test_python(self):
+        self.play(PYTHON, EXAMPLES / "lead.py")
+
+    def test_node(self):
+        harness.need("node")
+        self.play("node", EXAMPLES / "lead.js")
+
+    def test_java(self):
+        harness.need("java", "javac")
+        self.play("java", "-XX:-UsePerfData", EXAMPLES / "Lead.java")
+
+    def test_go(self):
+        harness.need("go")
+        program = self.folder() / "lead"
+        harness.run("go", "build", "-o", program, EXAMPLES / "lead.go", timeout=None)
+        self.play(program)
+
+
+class Replicas(harness.TestCase):
+    def test_each_replica_leads_to_a_ticket_and_none_comes_twice(self):
+        harness.need("curl")
+        mesh = self.mesh("a b c", CONFIG)
+        places = {node: f"127.0.0.1:{harness.free_port()}" for node in mesh}
+        replicas = {node: node.spawn(PYTHON, EXAMPLES / "replicas/tickets.py", node.run_dir / "http.sock", place,
+                                     f"http://{place}") for node, place in places.items()}
+        tickets = []
+
+        def draw_from_all():
+            for node in [*replicas] * 2:
+                ask = ["curl", "--silent", "--fail", "--location", places[node]]
+                ticket = until(lambda: harness.run(*ask, status=None).text, f"{node} gives a ticket")
+                tickets.append(tuple(map(int, ticket.split("-"))))
+
+        until_candidates(mesh, "tickets", 3)
+        draw_from_all()
+        mesh.leader("tickets").node.cli("stepdown", "--election", "tickets", "--for", "1s")
+        draw_from_all()
+        replicas.pop(mesh.leader("tickets").node).close()
+        draw_from_all()
+        self.assertEqual(tickets, sorted(set(tickets)), "UNSAFE: a ticket came twice, or out of order")
+        self.assertEqual(len({token for token, _ in tickets}), 3)
+
+
+if __name__ == "__main__":
+    harness.main()

@@ -1,0 +1,118 @@
+"""This version beside each earlier release: they form one mesh, and open each other's state."""
+
+import itertools
+import os
+import signal
+
+import harness
+from harness import until
+
+CONFIG = '[election]\npreempt_delay = "200ms"'
+
+
+class _Mixed(harness.TestCase):
+    def until_all_could_lead(self, mesh):
+        mesh.until_linked()
+        until(lambda: all(node.election("jobs").get("eligible") == "yes" for node in mesh), "all are candidates")
+
+    def play(self, mesh):
+        """The job leaves the best node in each way there is, and begins again with a higher token."""
+        a, b, _ = mesh
+        job = mesh.job("jobs").run_on(*mesh)
+        order = ["--election", "jobs", "--for", "1s"]
+        for step in (lambda: os.kill(act.pid, signal.SIGKILL), lambda: a.cli("stepdown", *order),
+                     lambda: a.cli("transfer", b.name, *order), a.stop, a.kill):
+            self.until_all_could_lead(mesh)
+            # A node that has failed several times waits for long before it preempts.
+            until(lambda: a.leads("jobs") or a.cli("transfer", "a", *order, status=None).status == 0, "a leads")
+            act = job.working(on=a)
+            step()
+            job.working(after=act)
+            if not a.daemon:
+                a.start()
+
+    def test_each_version_plays_each_role(self):
+        versions = {"old": harness.release(self.RELEASE), "new": harness.BIN}
+        for roles in itertools.product(versions, repeat=3):
+            if len(set(roles)) == 2:
+                with self.subTest(roles):
+                    mesh = self.mesh("a b c", CONFIG, lease=1.5, start=False)
+                    for node, role in zip(mesh, roles):
+                        node.bin = versions[role]
+                    mesh.start()
+                    self.play(mesh)
+                    mesh.close()
+
+
+class _State(harness.TestCase):
+    def setUp(self):
+        self.old = harness.release(self.RELEASE)
+
+    def test_all_hosts_change_their_version_at_once(self):
+        """No node can learn a token from another one, so tokens rise only if the state was read."""
+        for first, second in itertools.permutations([self.old, harness.BIN]):
+            mesh = self.mesh("a b c", lease=1.5, start=False)
+            job, token = mesh.job(), 48000
+            for programs, end in (first, mesh.kill), (second, mesh.stop), (first, mesh.stop):
+                is_first_boot = not job.lines()
+                for node in mesh:
+                    node.bin = programs
+                mesh.start(mesh, *(["--tokens-above", token] if is_first_boot else []))
+                self.assertTrue(is_first_boot or not any(node.status()["new_state"] for node in mesh))
+                token = mesh.leader(above=token).token
+                job.run_on(mesh["b"]).working(after=max(job.acts(), default=None))
+                job.runs["b"].stop()
+                mesh.until_linked()
+                end()
+
+    def test_an_encrypted_mesh_is_upgraded_and_rolled_back_host_by_host(self):
+        mesh = self.mesh("a b c", lease=1.5, keys=True, start=False)
+        for node in mesh:
+            node.bin = self.old
+        mesh.start()
+        job = mesh.job().run_on(*mesh)  # These stay old, and meet the new daemons.
+        for programs, node in itertools.product([harness.BIN, self.old], mesh.nodes("c b a")):
+            mesh.until_linked()
+            node.bin = programs
+            node.restart()
+            self.assertFalse(node.status()["new_state"])
+            job.working()
+        mesh.leader()
+
+
+class MixedWith70c10ed(_Mixed):
+    RELEASE = "70c10ed"
+
+
+class MixedWith2b569dc(_Mixed):
+    RELEASE = "2b569dc"
+
+
+class StateOf70c10ed(_State):
+    RELEASE = "70c10ed"
+
+
+class StateOf2b569dc(_State):
+    RELEASE = "2b569dc"
+
+    def test_changed_voters_a_drain_and_the_history_are_kept(self):
+        for first, second in itertools.permutations([self.old, harness.BIN]):
+            a, b, c = mesh = self.mesh("a b c", lease=1.5, start=False)
+            a.bin = b.bin = c.bin = first
+            mesh.start()
+            mesh.settle()
+            a.cli("drain", "--keep")
+            mesh.reload(mesh.file("a b", observers="c"))
+            mesh.until_voters("a b")
+            leader, generation = mesh.until_leads(b), b.status()["membership"]["generation"]
+            mesh.stop()
+            a.bin = b.bin = second
+            mesh.start("a b")
+            self.assertEqual(mesh.leader(above=leader.token).node, b)
+            self.assertTrue(a.status()["stays_drained"])
+            self.assertGreaterEqual(b.status()["membership"]["generation"], generation)
+            self.assertIn(leader.token, [change["token"] for change in b.control("history")["changes"]])
+
+
+if __name__ == "__main__":
+    harness.main()
