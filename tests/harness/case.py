@@ -22,8 +22,7 @@ class TestCase(unittest.TestCase):
         mesh = Mesh(nodes, config, **options)
         self.addCleanup(mesh.close)
         if start:
-            mesh.start()
-            mesh.settle()
+            mesh.boot()
         return mesh
 
     def folder(self) -> Path:

@@ -1,5 +1,6 @@
 """The hosts of one mesh, the files that describe it, and what its nodes agree on."""
 
+import copy
 import json
 import tempfile
 from collections.abc import Iterable, Iterator
@@ -17,6 +18,9 @@ from .waiting import until
 
 Nodes = str | Iterable[Node]  # "a b c", or the nodes themselves.
 open_meshes: list["Mesh"] = []
+
+_ENCRYPTED = '[security]\nmode = "enforce"\n'
+_PLAIN_TEXT = "[security]\nallow_plaintext = true\n"
 
 
 class Leader(NamedTuple):
@@ -53,6 +57,7 @@ class Mesh:
         self.timing = {"lease": f"{1000 * lease:.0f}ms", "heartbeat": f"{min(1000 * lease / 6, 200):.0f}ms",
                        "campaign_timeout": f"{1000 * lease / 3:.0f}ms"}
         self._keys, self._http = keys, http
+        self._security = _ENCRYPTED if keys else _PLAIN_TEXT if lan else ""
         self._lan = Lan(self.folder) if lan else None
         self._listener = Listener(self.folder / "run") if judged else None
         self._hosts: dict[str, Node] = {}
@@ -90,11 +95,10 @@ class Mesh:
 
     def file(self, voters: Nodes = "", observers: Nodes = "", top: str = "", **changes: dict[str, Any]) -> str:
         """The text of a file. `b={"id": 7}` changes keys of the node b in this text; None leaves a key out."""
-        security = {"mode": "enforce"} if self._keys else {"allow_plaintext": True} if self._lan else {}
         nodes = [node.settings for node in self.nodes(voters, self)]
         nodes += [node.settings | {"role": "observer"} for node in self.nodes(observers)]
         parts = [f'cluster = "{CLUSTER}"', top, self.config, _table("[timing]", self.timing),
-                 _table("[security]", security) if security else "",
+                 self._security,
                  *(_table("[[node]]", node | changes.get(node["name"], {})) for node in nodes)]
         return "\n".join(filter(None, parts))
 
@@ -109,6 +113,23 @@ class Mesh:
             node.start(*flags, file=file, wait=False)
         for node in chosen:
             node.status()
+
+    def boot(self) -> Leader:
+        """Starts a new mesh with the files that its nodes have, and lets it settle.
+
+        A first boot takes four leases. So the nodes go through it with a short lease and without a candidate.
+        """
+        files = {node: node.file.read_text() for node in self}
+        quick = copy.copy(self)
+        quick.config, quick.timing = '[election]\ncandidate = "session"', {"lease": "200ms"}
+        self.start(file=quick.file())
+        until(lambda: all((status := node.status())["votes"] or not status["voter"] for node in self), "all vote")
+        self.stop(self)
+        for node, file in files.items():
+            node.processes.pop().log.unlink()
+            node.file.write_text(file)
+        self.start()
+        return self.settle()
 
     def stop(self, nodes: Nodes = "") -> None:
         for node in self.nodes(nodes, self.running()):

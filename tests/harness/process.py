@@ -34,7 +34,7 @@ class Result(NamedTuple):
 def run(*command: Word, status: int | None = 0, **options: Any) -> Result:
     """Runs a command, which must end with `status`; None accepts all but a crash. Options as in subprocess.run."""
     words = [str(word) for word in command]
-    options = {"env": environment(), "input": "", "timeout": PATIENCE} | options
+    options = {"env": environment(), "input": "", "timeout": PATIENCE, **options}
     done = subprocess.run(words, capture_output=True, errors="replace", check=False, **options)
     result = Result(done.returncode, done.stdout, done.stderr)
     expected = result.status >= 0 if status is None else result.status == status
@@ -62,7 +62,7 @@ class Process(subprocess.Popen[str]):
     def __init__(self, command: Sequence[Word], log: Path, **options: Any) -> None:
         self.log = log
         with log.open("a") as file:
-            options = {"env": environment(), "stdin": subprocess.DEVNULL, "stdout": file, "stderr": file} | options
+            options = {"env": environment(), "stdin": subprocess.DEVNULL, "stdout": file, "stderr": file, **options}
             super().__init__([str(word) for word in command], text=True, start_new_session=True, **options)
 
     def output(self) -> str:

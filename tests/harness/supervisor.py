@@ -8,8 +8,10 @@ import sys
 import tempfile
 import time
 from contextlib import suppress
+from pathlib import Path
 
 from .process import living_processes
+from .systemd import remove_cgroups
 
 _PR_SET_CHILD_SUBREAPER = 36
 _ENDINGS = {signal.SIGTERM, signal.SIGINT, signal.SIGHUP}
@@ -27,6 +29,7 @@ def supervise() -> None:
         return
     status = _wait_for(child)
     _kill_descendants()
+    remove_cgroups(Path(folder))
     if os.environ.get("BELLWETHER_KEEP"):
         print(f"the files are in {folder}")
     else:

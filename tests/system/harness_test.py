@@ -32,15 +32,15 @@ class Judge(harness.TestCase):
 
 class PlantedFaults(harness.TestCase):
     def test_two_daemons_that_lead_fail_the_test(self):
-        mesh = self.mesh("a b", start=False)
+        mesh = self.mesh("a b", lease=1, start=False)
         for node in mesh:
             node.start(file=mesh.file([node]))
         until(lambda: len(mesh.leaders()) == 2)
-        harness.holds(mesh.leaders, "the listener can hear them", mesh.lease)
+        harness.holds(mesh.leaders, "the listener can hear them", 3)
         self.assertRaisesRegex(AssertionError, "UNSAFE: in the announcements of default", mesh.close)
 
     def test_two_copies_of_a_job_fail_the_test(self):
-        mesh = self.mesh("a b", start=False)
+        mesh = self.mesh("a b", lease=1, start=False)
         job = mesh.job()
         for node, token in zip(mesh, ("1001", "2001")):
             node.spawn(*job.command, env={"BELLWETHER_TOKEN": token, "BELLWETHER_NODE": node.name})
@@ -49,7 +49,7 @@ class PlantedFaults(harness.TestCase):
         self.assertRaisesRegex(AssertionError, "UNSAFE: in the journal of jobs, two leaders act at once", mesh.close)
 
     def test_a_token_that_falls_with_a_lost_disk_fails_the_test(self):
-        mesh = self.mesh("a", start=False)
+        mesh = self.mesh("a", lease=1, start=False)
         job = mesh.job()
         for flags in (["--tokens-above", 48000], []):
             mesh.start("a", *flags)

@@ -85,7 +85,7 @@ class Files(_Hosts):
         for file, advice in ((mesh.file("a d"), "keep b and c in the file"),
                              (mesh.file("c d e", observers="a b"), "established = true")):
             self.assertIn(advice, a.reload(file, status=1))
-            self.assertIn(advice, checked := a.cli("check", a.file, status=None).text)
+            self.assertIn(advice, checked := a.cli("check", a.file, "--run-dir", a.run_dir, status=None).text)
             self.assertIn(checked, a.reload(file, status=1))
         self.assertIn("d has the id 3, which is that of c", a.reload(mesh.file("a b d", d={"id": 3}), status=1))
         self.assertEqual(mesh.leader(), leader)
