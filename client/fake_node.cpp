@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "client/clock.hpp"
+#include "protocol/jobs/slot.hpp"
 #include "protocol/params.hpp"
 #include "protocol/run_directory.hpp"
 #include "protocol/session_codec.hpp"
@@ -215,7 +216,13 @@ void FakeNode::answer(const FromProcess& message) {
     }
     if (const auto* answer = std::get_if<Answer>(&message)) {
         if (answer->nonce != nonce || !joining_) return reply(Refused{.reason = "forbidden", .text = "wrong answer"});
-        reply(Joined{++sessions_});
+        Joined joined{++sessions_};
+        if (const auto& once = joining_->once; once && once->time) {
+            joined.slot =
+                protocol::jobs::Slot::at(*once->time, once->per, once->utc_offset.value_or(std::chrono::seconds{}))
+                    .begin;
+        }
+        reply(joined);
         stands_in_ = joining_->election;
         granted_.reset();
         heard_.emplace_back(*std::exchange(joining_, std::nullopt));

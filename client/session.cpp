@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <ctime>
 #include <exception>
 #include <string>
 #include <string_view>
@@ -35,8 +36,8 @@ constexpr Duration shortest_back_off = 50ms;
 constexpr Duration longest_back_off = 2s;
 
 // Refusals with these reasons are final, because another attempt would not help.
-constexpr std::array<std::string_view, 5> final_reasons{"node_stands", "observer", "forbidden", "exists",
-                                                        "bad_request"};
+constexpr std::array<std::string_view, 9> final_reasons{
+    "node_stands", "observer", "forbidden", "exists", "bad_request", "done", "overlap", "clock", "interrupted"};
 
 int made(int fd, const char* what) {
     if (fd < 0) throw std::system_error(errno, std::generic_category(), what);
@@ -54,6 +55,13 @@ void attach(int poller, int fd) {
 
 }  // namespace
 
+protocol::session::Once once_per(std::chrono::seconds per, std::chrono::system_clock::time_point time) {
+    const std::time_t seconds = std::chrono::system_clock::to_time_t(time);
+    std::tm local{};
+    ::localtime_r(&seconds, &local);
+    return {per, std::chrono::floor<std::chrono::seconds>(time), std::chrono::seconds{local.tm_gmtoff}};
+}
+
 Session::Session(zmq::context_t& context, std::filesystem::path run_dir, protocol::session::Campaign campaign)
     : context_{&context},
       run_dir_{std::move(run_dir)},
@@ -62,6 +70,8 @@ Session::Session(zmq::context_t& context, std::filesystem::path run_dir, protoco
       timer_{::timerfd_create(CLOCK_BOOTTIME, TFD_NONBLOCK | TFD_CLOEXEC)},
       due_{now()},
       back_off_{shortest_back_off} {
+    // After a restart of the daemon the session must ask for the same slot.
+    if (campaign_.once && !campaign_.once->time) campaign_.once->time = once_per(campaign_.once->per).time;
     try {
         attach(poller_, made(timer_, "no timer for a session"));
     } catch (...) {
@@ -168,6 +178,12 @@ std::optional<SessionEvent> Session::on(const Challenge& challenge) {
 }
 
 std::optional<SessionEvent> Session::on(const Joined& joined) {
+    if (campaign_.once && !joined.slot) {  // It has ignored the field, and would grant a token on each host in turn.
+        resign();
+        return Refused{
+            .reason = "old_daemon",
+            .text = "the daemon is an older version that cannot run a job once per slot: upgrade and restart it"};
+    }
     stage_ = Stage::joined;
     due_ = now() + alive_interval;
     if (reported_) send(protocol::session::Alive{reported_});  // It may have changed since the campaign.
@@ -256,6 +272,12 @@ void Session::revoked() {
 void Session::resign() { end_with({}); }
 
 void Session::resign_late() { end_with({.late = true}); }
+
+void Session::started() {
+    if (stage_ == Stage::joined) send(protocol::session::Alive{.has_started = true});
+}
+
+void Session::ended(std::uint8_t exit_status) { end_with({.exit_status = exit_status}); }
 
 void Session::end_with(const protocol::session::Resign& last_message) {
     mandate_.withdraw();

@@ -44,8 +44,8 @@ struct Lost {
     friend bool operator==(const Lost&, const Lost&) = default;
 };
 
-// The session does not stand at present; `text` says why. It tries again by itself. A token that it holds is valid
-// until its deadline.
+// The session does not stand at present, or its scheduled job cannot start yet; `text` says why. It tries again by
+// itself. A token that it holds is valid until its deadline.
 struct Waiting {
     std::string text{};
     friend bool operator==(const Waiting&, const Waiting&) = default;
@@ -53,6 +53,11 @@ struct Waiting {
 
 using SessionEvent =
     std::variant<Joined, Granted, Extended, Revoke, Lost, HeldProcess, Refused, Waiting, protocol::Announcement>;
+
+// For Campaign::once: the slot of this length in which `time` lies, in the time zone of this process. Such a session is
+// granted a token only if no other one was in this slot, on any host. Otherwise it is refused with the reason "done".
+[[nodiscard]] protocol::session::Once once_per(
+    std::chrono::seconds per, std::chrono::system_clock::time_point time = std::chrono::system_clock::now());
 
 class Session {
 public:
@@ -88,6 +93,11 @@ public:
     void resign();
     // The same after the work was killed, because its lease was not extended in time. `bellwether why` then says so.
     void resign_late();
+
+    // With Campaign::once, call started() when the job has begun: the calls on other hosts wait for that. Call ended()
+    // in place of resign() if the job has run to its end; 0 is success.
+    void started();
+    void ended(std::uint8_t exit_status);
 
     // Makes the node wait for the end of process `pid`, too, before it releases leadership, unless the session says
     // that it has stopped acting. The process must be a descendant with the same uid. Call this after each Joined; a
@@ -130,6 +140,7 @@ private:
     std::optional<SessionEvent> on(const Revoke& revoke);
     std::optional<SessionEvent> on(const Refused& refused);
     std::optional<SessionEvent> on(const protocol::Announcement& announcement) { return announcement; }
+    std::optional<SessionEvent> on(const protocol::session::Pending& pending) { return Waiting{pending.text}; }
     std::optional<SessionEvent> on_late(const Granted& granted);
     std::optional<SessionEvent> refuse_the_clock();
 

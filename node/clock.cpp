@@ -37,6 +37,17 @@ std::uint64_t time_of_day_ms() {
     return static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::milliseconds>(now).count());
 }
 
+std::chrono::sys_seconds time_of_day() {
+    return std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
+}
+
+std::chrono::seconds utc_offset_at(std::chrono::sys_seconds time) {
+    const std::time_t seconds = time.time_since_epoch().count();
+    std::tm local{};
+    ::localtime_r(&seconds, &local);
+    return std::chrono::seconds{local.tm_gmtoff};
+}
+
 Duration time_worked() {
     timespec worked{};
     [[maybe_unused]] const int result = ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &worked);

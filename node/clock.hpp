@@ -1,6 +1,7 @@
 // The time of the protocol: CLOCK_BOOTTIME, which includes suspends and is never set.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 
 #include "node/config/descriptor.hpp"
@@ -12,6 +13,10 @@ namespace bellwether::node {
 
 // Milliseconds since 1970. For people only, because any program may set it.
 [[nodiscard]] std::uint64_t time_of_day_ms();
+
+// For the slots of scheduled jobs: the time of day, and by how much the local time of this host is ahead of UTC.
+[[nodiscard]] std::chrono::sys_seconds time_of_day();
+[[nodiscard]] std::chrono::seconds utc_offset_at(std::chrono::sys_seconds time);
 
 // The processor time that the calling thread has used.
 [[nodiscard]] protocol::Duration time_worked();

@@ -8,6 +8,7 @@
 
 #include "protocol/health.hpp"
 #include "protocol/messages.hpp"
+#include "protocol/session_messages.hpp"
 #include "protocol/setup.hpp"
 #include "protocol/time.hpp"
 #include "protocol/types.hpp"
@@ -81,15 +82,19 @@ struct SessionJoin {
     std::optional<Priority> priority{};
     bool forks{};
     Condition condition{};
+    std::optional<session::Once> once{};  // The election only asks whether it is there: jobs/jobs.hpp has the slots.
 };
 struct SessionAlive {
     std::optional<Condition> condition{};  // Nothing: as before.
+    std::optional<Priority> priority{};  // Nothing: as before.
+    bool has_started{};  // Its scheduled job.
 };
 struct SessionRevoked {  // It acts with this token no more.
     Token token{};
 };
 struct SessionResign {
     bool late{};  // For the history: its work was killed, because the lease was not extended in time.
+    std::optional<std::uint8_t> exit_status{};  // Of its scheduled job.
 };
 struct SessionLost {  // Its process is dead or out of sight; those that it named may act on.
     enum class Why : std::uint8_t { died, closed, dismissed };

@@ -18,10 +18,12 @@ void Sessions::join(Session session) {
     queue_.push_back(std::move(session));
 }
 
-void Sessions::hear(SessionId id, Time now, const std::optional<Condition>& condition) {
+void Sessions::hear(SessionId id, Time now, const std::optional<Condition>& condition,
+                    std::optional<Priority> priority) {
     const auto note = [&](Session& session) {
         session.heard_at = now;
         session.condition = condition.value_or(session.condition);
+        session.priority = priority.value_or(session.priority);
     };
     if (holder_ && holder_->session.id == id) {
         return note(holder_->session);

@@ -23,6 +23,7 @@ struct Session {
     std::uint32_t metadata_version{};
     Time heard_at{};  // Its last word.
     Condition condition{};  // By its own word.
+    bool is_job{};  // A scheduled job: it ends by itself, and would not be repeated on another host.
 };
 
 // Why a session that may still act stands no more.
@@ -53,7 +54,8 @@ public:
     // The last in the queue.
     void join(Session session);
     // A word of it at this time, if it stands.
-    void hear(SessionId id, Time now, const std::optional<Condition>& condition = {});
+    void hear(SessionId id, Time now, const std::optional<Condition>& condition = {},
+              std::optional<Priority> priority = {});
     // One that waits leaves. Whether it was there.
     bool leave(SessionId id);
     // Those that wait and have said nothing since this moment leave.
@@ -69,6 +71,9 @@ public:
 
     [[nodiscard]] Holder* holder() { return holder_ ? &*holder_ : nullptr; }
     [[nodiscard]] const Holder* holder() const { return holder_ ? &*holder_ : nullptr; }
+    [[nodiscard]] bool runs_job() const {
+        return holder_ && holder_->session.is_job && holder_->end == SessionEnd::none;
+    }
     // To the front; a holder that is there gets the new token in the place of its old one.
     Holder& grant(Token token, Time valid_until, Time now);
     // It acts no more: it waits again, in front, or if it stands no more it has left.

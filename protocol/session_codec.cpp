@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "protocol/jobs/slot.hpp"
 #include "protocol/local_fields.hpp"
 #include "protocol/metadata.hpp"
 #include "protocol/params.hpp"
@@ -37,6 +38,26 @@ std::string read(const ReceivedMap& map, std::optional<Condition>& condition) {
     return good ? "" : "check must be a text, at most " + std::to_string(max_check_text) + " bytes long";
 }
 
+void write(MapWriter& map, const Once& once) {
+    map.field("once_per", once.per.count());
+    if (once.time) map.field("time", once.time->time_since_epoch().count());
+    if (once.utc_offset) map.field("utc_offset", once.utc_offset->count());
+}
+std::string read(const ReceivedMap& map, Once& once) {
+    std::int64_t number = 0;
+    if (!map.read("once_per", number, jobs::max_period.count()) || !jobs::is_period(jobs::Seconds{number})) {
+        return "once_per is a number of seconds, and " + std::string{jobs::period_rule};
+    }
+    once.per = jobs::Seconds{number};
+    if (!map.read("time", number, jobs::max_unix_time.count())) return "time must be whole seconds since 1970";
+    if (map.has("time")) once.time = jobs::TimeOfDay{jobs::Seconds{number}};
+    if (!map.read("utc_offset", number, jobs::max_utc_offset.count())) {
+        return "utc_offset must be whole seconds east of UTC, at most 18 hours";
+    }
+    if (map.has("utc_offset")) once.utc_offset = jobs::Seconds{number};
+    return "";
+}
+
 constexpr std::string_view word_of(const Campaign& /*message*/) { return "campaign"; }
 void write(MapWriter& map, const Campaign& campaign) {
     map.field("election", campaign.election);
@@ -45,6 +66,7 @@ void write(MapWriter& map, const Campaign& campaign) {
     if (campaign.forks) map.field("forks", true);
     if (!campaign.news) map.field("news", false);
     if (campaign.condition != Condition{}) write(map, campaign.condition);
+    if (campaign.once) write(map, *campaign.once);
 }
 std::string read(const ReceivedMap& map, Campaign& campaign) {
     if (!map.read("election", campaign.election)) {
@@ -64,7 +86,7 @@ std::string read(const ReceivedMap& map, Campaign& campaign) {
     std::optional<Condition> condition;
     std::string wrong = read(map, condition);
     campaign.condition = condition.value_or(Condition{});
-    return wrong;
+    return wrong.empty() && map.has("once_per") ? read(map, campaign.once.emplace()) : wrong;
 }
 
 constexpr std::string_view word_of(const Holds& /*message*/) { return "holds"; }
@@ -91,8 +113,11 @@ std::string read(const ReceivedMap& map, Answer& answer) {
 constexpr std::string_view word_of(const Alive& /*message*/) { return "alive"; }
 void write(MapWriter& map, const Alive& alive) {
     if (alive.condition) write(map, *alive.condition);
+    if (alive.has_started) map.field("started", true);
 }
-std::string read(const ReceivedMap& map, Alive& alive) { return read(map, alive.condition); }
+std::string read(const ReceivedMap& map, Alive& alive) {
+    return map.read("started", alive.has_started) ? read(map, alive.condition) : "started must be true or false";
+}
 
 constexpr std::string_view word_of(const Revoked& /*message*/) { return "revoked"; }
 void write(MapWriter& map, const Revoked& revoked) { map.field("token", revoked.token); }
@@ -104,8 +129,12 @@ std::string read(const ReceivedMap& map, Revoked& revoked) {
 constexpr std::string_view word_of(const Resign& /*message*/) { return "resign"; }
 void write(MapWriter& map, const Resign& resign) {
     if (resign.late) map.field("late", true);
+    if (resign.exit_status) map.field("status", *resign.exit_status);
 }
 std::string read(const ReceivedMap& map, Resign& resign) {
+    std::uint64_t status = 0;
+    if (!map.read("status", status, UINT8_MAX)) return "status must be an exit status from 0 to 255";
+    if (map.has("status")) resign.exit_status = static_cast<std::uint8_t>(status);
     return map.read("late", resign.late) ? "" : "late must be true or false";
 }
 
@@ -122,8 +151,14 @@ bool read_all(const ReceivedMap& map, Challenge& challenge) {
 }
 
 constexpr std::string_view word_of(const Joined& /*message*/) { return "joined"; }
-void write(MapWriter& map, const Joined& joined) { map.field("session", joined.session); }
+void write(MapWriter& map, const Joined& joined) {
+    map.field("session", joined.session);
+    if (joined.slot) map.field("slot", joined.slot->time_since_epoch().count());
+}
 bool read_all(const ReceivedMap& map, Joined& joined) {
+    std::int64_t slot = 0;
+    if (!map.read("slot", slot, jobs::max_unix_time.count())) return false;
+    if (map.has("slot")) joined.slot = jobs::TimeOfDay{jobs::Seconds{slot}};
     return has_all(map, {"session"}) && map.read("session", joined.session);
 }
 
@@ -177,6 +212,15 @@ void write(MapWriter& map, const Refused& refused) {
 }
 bool read_all(const ReceivedMap& map, Refused& refused) {
     return map.read("reason", refused.reason) && map.read("text", refused.text);
+}
+
+constexpr std::string_view word_of(const Pending& /*message*/) { return "pending"; }
+void write(MapWriter& map, const Pending& pending) {
+    map.field("reason", pending.reason);
+    map.field("text", pending.text);
+}
+bool read_all(const ReceivedMap& map, Pending& pending) {
+    return map.read("reason", pending.reason) && map.read("text", pending.text);
 }
 
 constexpr std::string_view word_of(const Announcement& /*message*/) { return "announcement"; }

@@ -2,6 +2,7 @@
 // names are a contract. On control.sock, one msgpack map {v, type, id?, fields...} a frame; one session a connection.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -17,6 +18,14 @@ namespace bellwether::protocol::session {
 
 // From the process.
 
+// The session is a call of a scheduled job. Of all calls that name the same slot, at most one is ever granted a token.
+struct Once {
+    std::chrono::seconds per{};  // The length of a slot.
+    std::optional<std::chrono::sys_seconds> time{};  // Any moment in the slot. Nothing: now.
+    std::optional<std::chrono::seconds> utc_offset{};  // Of local time at that moment. Nothing: that of this host.
+    friend bool operator==(const Once&, const Once&) = default;
+};
+
 // It stands for this election, which is created on first use; answered by a challenge where the kernel names the
 // process, then by joined or refused.
 struct Campaign {
@@ -27,6 +36,7 @@ struct Campaign {
     bool forks{};  // It has children that it does not name: its last valid_until is waited for even when it is dead.
     bool news = true;  // It is told of each change of leader.
     Condition condition{};
+    std::optional<Once> once{};
     friend bool operator==(const Campaign&, const Campaign&) = default;
 };
 
@@ -46,6 +56,7 @@ struct Answer {
 // Once a second, unless it says something else: silence for session_timeout ends the session.
 struct Alive {
     std::optional<Condition> condition{};  // Nothing: as before.
+    bool has_started{};  // The scheduled job for which it was granted a token.
     friend bool operator==(const Alive&, const Alive&) = default;
 };
 
@@ -58,6 +69,7 @@ struct Revoked {
 // The session ends by its own wish: it acts no more, and stands no more.
 struct Resign {
     bool late{};  // Its work was killed, because the lease was not extended in time.
+    std::optional<std::uint8_t> exit_status{};  // Of its scheduled job, if that has ended by itself.
     friend bool operator==(const Resign&, const Resign&) = default;
 };
 
@@ -72,6 +84,7 @@ struct Challenge {
 
 struct Joined {
     std::uint64_t session{};
+    std::optional<std::chrono::sys_seconds> slot{};  // Its beginning, if the campaign has `once`.
     friend bool operator==(const Joined&, const Joined&) = default;
 };
 
@@ -107,14 +120,22 @@ struct Revoke {
 };
 
 // There is no such session (any more). Reasons: node_stands, observer, limit, leaving, unknown, exists, forbidden,
-// silent, stopped, bad_request.
+// silent, stopped, bad_request; with `once` also done, overlap, clock, interrupted.
 struct Refused {
     std::string reason{};
     std::string text{};
     friend bool operator==(const Refused&, const Refused&) = default;
 };
 
+// Why the job of a session with `once` has not started yet.
+struct Pending {
+    std::string reason{};
+    std::string text{};
+    friend bool operator==(const Pending&, const Pending&) = default;
+};
+
 // `type` is "announcement": the leader of the session's election, without a deadline.
-using FromNode = std::variant<Challenge, Joined, HeldProcess, Granted, Extended, Revoke, Refused, Announcement>;
+using FromNode =
+    std::variant<Challenge, Joined, HeldProcess, Granted, Extended, Revoke, Refused, Announcement, Pending>;
 
 }  // namespace bellwether::protocol::session

@@ -8,6 +8,8 @@
 #include <fmt/format.h>
 #include <sys/random.h>
 
+#include "node/clock.hpp"
+
 namespace bellwether::node {
 
 namespace session = protocol::session;
@@ -36,6 +38,13 @@ std::uint64_t nonce() {
         throw std::system_error{errno, std::generic_category(), "no random number"};
     }
     return number >> 11U;
+}
+
+// Fills in what the process has left out.
+std::optional<session::Once> in_time_of_this_host(std::optional<session::Once> once) {
+    if (once && !once->time) once->time = time_of_day();
+    if (once && !once->utc_offset) once->utc_offset = utc_offset_at(*once->time);
+    return once;
 }
 
 }  // namespace
@@ -122,8 +131,8 @@ void SessionDesk::join(Caller caller, const Newcomer& newcomer) {
     of_caller_[caller] = id;
     Room& room = rooms_[joined.election];
     room.sessions.insert(id);
-    const auto& [election, metadata, priority, forks, news, condition] = newcomer.campaign;
-    report_({id, protocol::SessionJoin{election, metadata, priority, forks, condition}});
+    const auto& [election, metadata, priority, forks, news, condition, once] = newcomer.campaign;
+    report_({id, protocol::SessionJoin{election, metadata, priority, forks, condition, in_time_of_this_host(once)}});
 }
 
 void SessionDesk::forget_newcomer(Caller caller) {
@@ -168,10 +177,11 @@ void SessionDesk::on(SessionId id, const session::FromProcess& message) {
         Session& resigned = sessions_.at(id);
         of_caller_.erase(*resigned.caller);
         resigned.caller.reset();
-        report_({id, protocol::SessionResign{resign->late}});
+        report_({id, protocol::SessionResign{resign->late, resign->exit_status}});
+    } else if (const auto* alive = std::get_if<session::Alive>(&message)) {
+        report_({id, protocol::SessionAlive{.condition = alive->condition, .has_started = alive->has_started}});
     } else {
-        const auto* alive = std::get_if<session::Alive>(&message);
-        report_({id, protocol::SessionAlive{alive == nullptr ? std::nullopt : alive->condition}});
+        report_({id, protocol::SessionAlive{}});
     }
 }
 

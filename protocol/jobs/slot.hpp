@@ -1,0 +1,58 @@
+// The span of time in which a scheduled job starts at most once. docs/protocol.md 18.1.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "protocol/time.hpp"
+
+namespace bellwether::protocol::jobs {
+
+using Seconds = std::chrono::seconds;
+using TimeOfDay = std::chrono::sys_seconds;
+
+// What the two clocks of a node show.
+struct Moment {
+    Time steady{};
+    TimeOfDay time_of_day{};
+};
+
+inline constexpr Seconds clock_tolerance = std::chrono::minutes{5};
+inline constexpr Seconds max_period = std::chrono::days{7};
+inline constexpr Seconds max_utc_offset = std::chrono::hours{18};
+inline constexpr Seconds max_unix_time{253'402'300'799};  // The end of the year 9999.
+
+// Completes a sentence that begins with the name of an option.
+inline constexpr std::string_view period_rule =
+    "must divide an hour (1s, 90s, 15m, 1h), divide a day (2h, 12h), or be 1 to 7 whole days (1d, 7d)";
+
+[[nodiscard]] bool is_period(Seconds period);
+// "90s", "15m", "2h", "1d", or seconds without a unit. Nothing if that is no period.
+[[nodiscard]] std::optional<Seconds> parse_period(std::string_view text);
+[[nodiscard]] std::string period_text(Seconds period);
+// "UTC", "UTC+05:30"
+[[nodiscard]] std::string zone_text(Seconds utc_offset);
+// "2026-03-29 02:00:00 UTC+01:00"
+[[nodiscard]] std::string time_text(TimeOfDay time, Seconds utc_offset = {});
+
+struct Slot {
+    TimeOfDay begin{};
+    Seconds period{};
+    Seconds utc_offset{};  // That of the caller at the time of its call; 0 unless is_local().
+
+    [[nodiscard]] static Slot at(TimeOfDay time, Seconds period, Seconds utc_offset);
+
+    [[nodiscard]] TimeOfDay end() const { return begin + period; }
+    [[nodiscard]] bool is_local() const { return period > std::chrono::hours{1}; }
+    // Whether a run in one of the two rules out a run in the other.
+    [[nodiscard]] bool collides_with(const Slot& other) const;
+    // Whether a voter with this time of day accepts the slot.
+    [[nodiscard]] bool is_near(TimeOfDay time) const;
+    [[nodiscard]] std::string text() const { return time_text(begin, utc_offset); }
+
+    friend bool operator==(const Slot&, const Slot&) = default;
+};
+
+}  // namespace bellwether::protocol::jobs
