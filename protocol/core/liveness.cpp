@@ -55,10 +55,10 @@ void begin_incarnation(Peer& peer, Time now) {
 // What a node says of itself, whatever the election. It names every member, so that no later one is overlooked.
 auto self_of(const Heartbeat& heartbeat) {
     const auto& [sender, incarnation, sent, lease, membership, config_hash, votes, quarantine, new_state, leaving,
-                 draining, unfit, floor, ceiling, largest_promise, acks, elections, version, voters, wanted] =
-        heartbeat;
+                 draining, unfit, floor, ceiling, largest_promise, acks, elections, version, voters, wanted,
+                 keeps_jobs] = heartbeat;
     return std::tie(incarnation, lease, membership, config_hash, votes, quarantine, new_state, leaving, draining, unfit,
-                    floor, ceiling, largest_promise, version, voters, wanted);
+                    floor, ceiling, largest_promise, version, voters, wanted, keeps_jobs);
 }
 
 }  // namespace
