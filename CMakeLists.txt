@@ -15,7 +15,7 @@ include(CTest)
 include(GNUInstallDirs)
 
 option(BELLWETHER_CRASH_POINTS "Let tests kill the daemon at named places of a write; never for use" OFF)
-option(BELLWETHER_PLANTED_BUGS "Let tests break rules of the protocol, to see that they notice; never for use" OFF)
+option(BELLWETHER_PLANTED_BUGS "Build `mutants`, which breaks rules in a copy of protocol/ to see that tests notice" OFF)
 option(BELLWETHER_UNITY "Compile the sources of our libraries many at a time, which takes half the time" ON)
 set(BELLWETHER_SANITIZE "" CACHE STRING "What -fsanitize= is given; see CMakePresets.json")
 
@@ -140,10 +140,6 @@ add_library(bellwether_version INTERFACE)
 target_include_directories(bellwether_version INTERFACE ${PROJECT_BINARY_DIR}/generated)
 
 include(page/embed.cmake)
-
-if(BELLWETHER_PLANTED_BUGS)
-    target_compile_definitions(bellwether_protocol PUBLIC BELLWETHER_PLANTED_BUGS)
-endif()
 
 bellwether_sources(sources node/config/*.cpp)
 bellwether_library(bellwether_config SOURCES ${sources} LINK bellwether_protocol cppzmq tomlplusplus::tomlplusplus)

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "protocol/planted.hpp"
-
 namespace bellwether::protocol {
 
 Duration Params::counted(Duration span) const {
@@ -11,7 +9,7 @@ Duration Params::counted(Duration span) const {
     // Split so that 60 s in nanoseconds times a million does not overflow.
     const std::int64_t lost = span.count() / million * 2 * clock_drift_ppm +
                               (span.count() % million * 2 * clock_drift_ppm + million - 1) / million;
-    return planted(Bug::counts_the_whole_promise) ? span : span - Duration{lost};
+    return span - Duration{lost};
 }
 
 std::vector<std::string> Params::validate() const {

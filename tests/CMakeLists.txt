@@ -72,18 +72,14 @@ bellwether_test_program(scenario_tests SOURCES ${sources})
 bellwether_sources(sources tests/*_test.cpp)
 bellwether_test_program(rule_tests SOURCES ${sources})
 
-# The simulator, the explorer, and the bugs that the checker must notice: a library each, its tests, its programs
-# (tests/sim/simulate_main.cpp is bin/simulate). A build without bugs to plant has nothing to hunt.
+# The simulator and the explorer: a library each, its tests, its programs
+# (tests/sim/simulate_main.cpp is bin/simulate).
 set_source_files_properties(
     ${PROJECT_SOURCE_DIR}/tests/sim/story_files.cpp
     PROPERTIES COMPILE_DEFINITIONS "BELLWETHER_STORIES=\"${PROJECT_SOURCE_DIR}/tests/sim/stories\"")
 set(folders sim explore)
 # What is labelled long is for .ci/run and `tools/test.sh --full`.
 set(labels_of_explore LABELS long)
-set(labels_of_mutants LABELS long)
-if(BELLWETHER_PLANTED_BUGS)
-    list(APPEND folders mutants)
-endif()
 foreach(folder IN LISTS folders)
     bellwether_sources(sources tests/${folder}/*.cpp EXCEPT "_(main|test)\\.cpp$")
     bellwether_library(bellwether_${folder} SOURCES ${sources} LINK bellwether_checker)
@@ -94,13 +90,8 @@ foreach(folder IN LISTS folders)
         ${folder}_tests SOURCES ${sources} LINK bellwether_${folder} PROPERTIES TIMEOUT 600 ${labels_of_${folder}})
 endforeach()
 target_link_libraries(bellwether_sim PUBLIC bellwether_explore)  # For its inspector.
-if(TARGET bellwether_mutants)
-    target_link_libraries(bellwether_mutants PUBLIC bellwether_sim)
-    # Every bug is caught where it was caught before; runs the directed tests next to it, too.
-    add_test(NAME mutants COMMAND mutants)
-    set_tests_properties(mutants PROPERTIES TIMEOUT 900 LABELS long)
-endif()
 
+add_subdirectory(mutants)
 add_subdirectory(fuzz)
 
 # Real daemons in real time. They mostly wait, so tools/test.sh runs several tests at a time on each processor.

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "protocol/planted.hpp"
-
 namespace bellwether::protocol {
 
 void Attendance::hear(Instance peer, Sent echoed, Sent last_sent) {
@@ -20,7 +18,7 @@ bool Attendance::has(NodeId peer, Sent moment) const {
         return false;
     }
     const Stay& stay = place->second;
-    return planted(Bug::moments_are_mixed) || (stay.from <= moment && moment < stay.until);
+    return stay.from <= moment && moment < stay.until;
 }
 
 bool Attendance::has(Instance peer, Sent moment) const {

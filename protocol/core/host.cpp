@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <cassert>
 
-#include "protocol/planted.hpp"
-
 namespace bellwether::protocol {
 
 Host::Host(Setup given, const Durable& stored, Time start)
@@ -18,10 +16,7 @@ Host::Host(Setup given, const Durable& stored, Time start)
       quorum(membership),
       now(start),
       liveness(self, is_voter, setup.params),
-      recovery(start,
-               planted(Bug::quarantine_of_own_lease) ? setup.params.lease
-                                                     : std::max(stored.largest_promise, setup.params.lease),
-               stored.new_state),
+      recovery(start, std::max(stored.largest_promise, setup.params.lease), stored.new_state),
       floor(stored.floor),
       largest_promise(stored.largest_promise),
       drained_until(stored.drained ? never : long_ago),

@@ -2,12 +2,10 @@
 
 #include <algorithm>
 
-#include "protocol/planted.hpp"
-
 namespace bellwether::protocol {
 
 void Lease::count(NodeId voter, Sent echo, Duration worth) {
-    if (echo >= since_ || planted(Bug::acks_of_earlier_standing)) {
+    if (echo >= since_) {
         Time& until = until_.try_emplace(voter, long_ago).first->second;
         until = std::max(until, at_ns(echo.value) + worth);
     }

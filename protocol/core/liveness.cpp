@@ -4,8 +4,6 @@
 #include <cassert>
 #include <tuple>
 
-#include "protocol/planted.hpp"
-
 namespace bellwether::protocol {
 
 const Ack* ack_for(Instance self, const Heartbeat& heartbeat) {
@@ -44,7 +42,7 @@ namespace {
 // What was promised to an earlier incarnation holds to its end.
 void begin_incarnation(Peer& peer, Time now) {
     std::erase_if(peer.earlier_promises, [&](const auto& promise) { return promise.until <= now; });
-    if (peer.heard_until > now && !planted(Bug::promise_dies_with_its_life)) {
+    if (peer.heard_until > now) {
         peer.earlier_promises.push_back({peer.last.incarnation, peer.heard_until});
     }
     peer.heard_until = long_ago;
@@ -92,11 +90,10 @@ void Liveness::hear_of_old(Time now, NodeId sender) {
     peer.old_until = now + promise_to(peer);
 }
 
-void Liveness::hear_request(Time now, Instance candidate, Sent sent) {
+void Liveness::hear_request(Time now, Instance candidate) {
     Peer& peer = peers_.at(candidate.node);
     assert(peer.instance() == candidate);
     peer.heard_until = std::max(peer.heard_until, now + promise_to(peer));
-    if (planted(Bug::heartbeats_ack_requests)) peer.heard = std::max(peer.heard, sent);
 }
 
 void Liveness::disconnect(NodeId node, Sent last_sent) {
@@ -122,10 +119,11 @@ Time Liveness::promised_until(Instance instance) const {
     return long_ago;
 }
 
+Duration Liveness::worth(Duration lease) const { return params_.counted(std::min(params_.lease, lease)); }
+
 Time Liveness::link_until(const Peer& peer) const {
     const bool fresh = peer.echoed > peer.broken_at;
-    const Duration lasts = planted(Bug::links_outlast_leases) ? params_.lease : worth(peer.last.lease);
-    return fresh ? at_ns(peer.echoed.value) + lasts : long_ago;
+    return fresh ? at_ns(peer.echoed.value) + worth(peer.last.lease) : long_ago;
 }
 
 bool Liveness::is_linked(NodeId node, Time now) const {

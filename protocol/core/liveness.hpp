@@ -11,7 +11,6 @@
 
 #include "protocol/messages.hpp"
 #include "protocol/params.hpp"
-#include "protocol/planted.hpp"
 #include "protocol/time.hpp"
 #include "protocol/types.hpp"
 
@@ -65,7 +64,7 @@ public:
 
     // To grant a vote promises as much as to hear a heartbeat. Only the grant acks the request, which may have
     // overtaken the heartbeat by which the candidate lets go in another election.
-    void hear_request(Time now, Instance candidate, Sent sent);
+    void hear_request(Time now, Instance candidate);
 
     // A monitor saw the connection break: no link until an echo of something sent after that.
     void disconnect(NodeId node, Sent last_sent);
@@ -85,9 +84,7 @@ public:
     [[nodiscard]] std::vector<Ack> acks(Time now) const;
 
     // How long this node counts on a promise of a voter with this D.
-    [[nodiscard]] Duration worth(Duration lease) const {
-        return params_.counted(planted(Bug::counts_the_longer_lease) ? params_.lease : std::min(params_.lease, lease));
-    }
+    [[nodiscard]] Duration worth(Duration lease) const;
 
     // What hearing this peer promises it: the shorter of its D and the own one.
     [[nodiscard]] Duration promise_to(const Peer& peer) const { return std::min(longest_promise_, peer.last.lease); }

@@ -6,7 +6,6 @@
 
 #include "protocol/core/voter_steps.hpp"
 #include "protocol/metadata.hpp"
-#include "protocol/planted.hpp"
 
 namespace bellwether::protocol {
 
@@ -240,7 +239,7 @@ void Node::recover() {
         }
         host_.publish_within({});
     }
-    const bool knows_no_term = recovery.is_new() && (ceiling() == Term{} || planted(Bug::copies_boot));
+    const bool knows_no_term = recovery.is_new() && ceiling() == Term{};
     const Recovery::Mesh mesh{.voters = host_.membership,
                               .wanted = host_.wanted_voters,
                               .self = host_.self.node,
@@ -254,7 +253,6 @@ void Node::recover() {
             election.raise_floor();
         }
         new_state_write_ = floor_write_ = host_.write();
-        if (planted(Bug::new_state_ends_undurably)) recovery.end_new(host_.now, host_.shortest_lease());
     }
 }
 
@@ -299,7 +297,7 @@ void Node::forget() {
         }
         // Floor first: one commit raises it and drops the record. An observer has neither.
         if (host_.is_voter) {
-            if (!planted(Bug::floor_forgets)) host_.floor = std::max(host_.floor, place->second.record().term);
+            host_.floor = std::max(host_.floor, place->second.record().term);
             floor_write_ = host_.write();
         }
         host_.last_forgotten_seq = std::max(host_.last_forgotten_seq, place->second.last_seq());

@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "protocol/core/node.hpp"
-#include "protocol/planted.hpp"
 
 namespace bellwether::protocol {
 
@@ -67,7 +66,7 @@ void Node::undrain(const Command& command) {
 // What is to outlast a restart is answered when it is on disk. A drain is answered when nothing is led any more; a
 // leader without an able heir keeps leading, and says so.
 void Node::finish_drain() {
-    if (!host_.is_stored(drain_write_) && !planted(Bug::drain_answered_before_disk)) {
+    if (!host_.is_stored(drain_write_)) {
         return;
     }
     for (const std::uint64_t undrain : std::exchange(undrain_commands_, {})) {

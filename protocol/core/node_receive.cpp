@@ -5,7 +5,6 @@
 #include "protocol/codec.hpp"
 #include "protocol/core/node.hpp"
 #include "protocol/core/voter_steps.hpp"
-#include "protocol/planted.hpp"
 
 namespace bellwether::protocol {
 
@@ -130,7 +129,7 @@ void Node::notice_copy(const Heartbeat& heartbeat) {
         }
         host_.recovery.hear_own_ceiling(ack.ceiling);
         // A floor that is being written is known, though no node is shown it yet.
-        const Term own = planted(Bug::floor_makes_a_copy) ? ceiling() : std::max(ceiling(), host_.floor);
+        const Term own = std::max(ceiling(), host_.floor);
         const bool is_copy = ack.incarnation > host_.self.incarnation || ack.ceiling > own;
         if (is_copy && !host_.recovery.is_new()) {
             host_.decide(
@@ -140,7 +139,7 @@ void Node::notice_copy(const Heartbeat& heartbeat) {
         }
         // It has lived before, and may have forgotten a vote: from now on it knows a term, so that no voter takes it
         // for one at its first boot.
-        if (is_copy && host_.floor == Term{} && !planted(Bug::copies_boot)) {
+        if (is_copy && host_.floor == Term{}) {
             host_.floor = Term{1};
             floor_write_ = host_.write();
         }
@@ -154,10 +153,10 @@ void Node::notice_copy(const Heartbeat& heartbeat) {
 
 // That peer, and perhaps all, listen to this life no more: the next one begins.
 void Node::hear_of_later_life(NodeId peer, Incarnation later) {
-    if (host_.is_voter && last_write_of_life_ == 0 && !planted(Bug::outlived_life_goes_on)) {
+    if (host_.is_voter && last_write_of_life_ == 0) {
         host_.decide({.rule = Rule::outlived, .peer = peer});
         later_life_ = later;
-        if (!planted(Bug::copies_boot)) host_.floor = std::max(host_.floor, Term{1});  // As above.
+        host_.floor = std::max(host_.floor, Term{1});  // As above.
         last_write_of_life_ = host_.write();
     }
 }

@@ -5,7 +5,6 @@
 
 #include "protocol/core/node.hpp"
 #include "protocol/core/voter_steps.hpp"
-#include "protocol/planted.hpp"
 
 namespace bellwether::protocol {
 
@@ -60,7 +59,7 @@ void Node::begin_list(const Membership& list, Term floor) {
     if (!host_.is_voter) {
         return go_by_coming_list();
     }
-    if (!planted(Bug::lists_carry_no_term)) host_.floor = std::max(host_.floor, floor);
+    host_.floor = std::max(host_.floor, floor);
     list_write_ = floor_write_ = host_.write();
 }
 
@@ -136,7 +135,7 @@ void Node::change_voters() {
     const Membership& list = host_.membership;
     const std::uint64_t first = first_generation(election->term());
     const std::uint64_t first_of_next = first_generation({election->term().value + 1});
-    if (list.generation < first && !planted(Bug::lists_keep_their_number)) {
+    if (list.generation < first) {
         // The list of a leader before this one may be on a few disks. From now on it is older than this one.
         return say_list_again(first, list.phase);
     }
@@ -176,7 +175,7 @@ void Node::take_step() {
     }
     Membership next = single_list(*voters);
     next.generation = host_.membership.generation + 1;
-    next.phase = planted(Bug::lists_are_said_once) ? known_to_majority : just_made;
+    next.phase = just_made;
     begin_list(next, highest_known_term());
 }
 
@@ -198,7 +197,6 @@ bool Node::leads_still(NodeId node) const {
 
 // A majority goes by the present list, and did so before every promise that it made under an earlier one has run out.
 bool Node::is_list_settled() {
-    if (planted(Bug::lists_change_unsettled)) return true;
     Duration longest = host_.params().lease;
     const bool is_known = host_.quorum.reached([&](NodeId voter) {
         if (voter == host_.self.node) return true;

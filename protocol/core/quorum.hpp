@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "protocol/messages.hpp"
-#include "protocol/planted.hpp"
 #include "protocol/time.hpp"
 #include "protocol/types.hpp"
 
@@ -50,7 +49,7 @@ public:
             for (const NodeId node : list) {
                 count += counted(node) ? 1U : 0U;
             }
-            if (count < enough_of(list.size())) {
+            if (!is_majority(count, list.size())) {
                 return false;
             }
         }
@@ -80,9 +79,7 @@ public:
     [[nodiscard]] static Time quorum_th_largest(std::vector<Time> times);
 
 private:
-    [[nodiscard]] static std::size_t enough_of(std::size_t voters) {
-        return planted(Bug::half_is_a_quorum) ? voters - voters / 2 : majority_of(voters);
-    }
+    [[nodiscard]] static bool is_majority(std::size_t count, std::size_t voters);
 
     std::vector<std::vector<NodeId>> lists_;
 };

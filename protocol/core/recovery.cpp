@@ -2,26 +2,21 @@
 
 #include <algorithm>
 
-#include "protocol/planted.hpp"
-
 namespace bellwether::protocol {
 
 namespace {
 
 // Its sender is at its first boot, as far as it can know.
 bool boots(const Heartbeat& heartbeat) {
-    return heartbeat.new_state && !heartbeat.votes && (heartbeat.ceiling == Term{} || planted(Bug::copies_boot));
+    return heartbeat.new_state && !heartbeat.votes && heartbeat.ceiling == Term{};
 }
 
 }  // namespace
 
 Recovery::Recovery(Time start, Duration longest, bool new_state)
-    : start_(start), longest_(longest), is_new_(new_state && !planted(Bug::new_state_ignored)) {}
+    : start_(start), longest_(longest), is_new_(new_state) {}
 
-Duration Recovery::quarantine() const {
-    if (planted(Bug::no_quarantine)) return {};
-    return (is_new_ && !planted(Bug::new_state_deaf) ? 4 : 1) * longest_;
-}
+Duration Recovery::quarantine() const { return (is_new_ ? 4 : 1) * longest_; }
 
 bool Recovery::end_quarantine(Time now, Sent last_sent) {
     if (!in_quarantine_ || now < quarantine_until()) {
@@ -57,7 +52,7 @@ bool Recovery::may_end_new(const Liveness& liveness, const Mesh& mesh) {
         return false;
     }
     const NodeId self = mesh.self;
-    const bool may_boot = mesh.knows_no_term && (!mesh.has_run || planted(Bug::newcomers_boot));
+    const bool may_boot = mesh.knows_no_term && !mesh.has_run;
     if (hears_majority(liveness, mesh.voters) || (may_boot && told_of_first_boot_)) {
         return true;
     }
@@ -84,7 +79,7 @@ bool Recovery::hears_all_others(const Liveness& liveness, const Mesh& mesh) cons
     };
     const bool is_any_whole = std::any_of(liveness.peers().begin(), liveness.peers().end(), is_whole);
     // Nodes that are all new know nothing of a mesh that has run, unless an operator told them its last token.
-    const bool knows_nothing = mesh.has_run && mesh.knows_no_term && !is_any_whole && !planted(Bug::newcomers_boot);
+    const bool knows_nothing = mesh.has_run && mesh.knows_no_term && !is_any_whole;
     if (knows_nothing || mesh.voters.phase == just_made) {
         return false;
     }
@@ -102,17 +97,15 @@ bool Recovery::hears_all_others(const Liveness& liveness, const Mesh& mesh) cons
 bool Recovery::hears_majority(const Liveness& liveness, const Membership& voters) const {
     const auto is_whole = [&](NodeId voter) {
         const Peer* peer = liveness.find(voter);
-        return peer != nullptr && (peer->echoed > fresh_after_ || planted(Bug::old_echoes_suffice)) &&
-               (peer->last.votes || !peer->last.new_state);
+        return peer != nullptr && peer->echoed > fresh_after_ && (peer->last.votes || !peer->last.new_state);
     };
     return std::all_of(voters.lists.begin(), voters.lists.end(), [&](const auto& list) {
         const auto whole = static_cast<std::size_t>(std::count_if(list.begin(), list.end(), is_whole));
-        return whole >= (planted(Bug::one_old_voter_suffices) ? 1 : majority_of(list.size()));
+        return whole >= majority_of(list.size());
     });
 }
 
 Term Recovery::floor_for_end(const Liveness& liveness) const {
-    if (planted(Bug::no_floor_after_new_state)) return {};
     Term highest = own_ceiling_;
     for (const auto& [id, peer] : liveness.peers()) {
         highest = std::max(highest, peer.ceiling);

@@ -9,7 +9,6 @@
 #include "protocol/core/attendance.hpp"
 #include "protocol/core/liveness.hpp"
 #include "protocol/core/quorum.hpp"
-#include "protocol/planted.hpp"
 #include "protocol/time.hpp"
 #include "protocol/types.hpp"
 
@@ -46,7 +45,7 @@ public:
 
     // A voter runs that does not know this node: its mesh has run, and this is no first boot.
     void be_refused(Time now) { refused_until_ = now + refusal_counts; }
-    [[nodiscard]] bool is_refused(Time now) const { return now < refused_until_ && !planted(Bug::refused_nodes_boot); }
+    [[nodiscard]] bool is_refused(Time now) const { return now < refused_until_; }
 
     struct Mesh {
         const Membership& voters;

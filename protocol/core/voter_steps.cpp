@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <iterator>
 
-#include "protocol/planted.hpp"
-
 namespace bellwether::protocol {
 
 namespace {
@@ -34,7 +32,6 @@ std::optional<std::vector<NodeId>> next_voters(const VoterStep& step) {
     }
     for (const NodeId node : without(step.wanted, step.present)) {
         if (!step.may_join(node)) continue;
-        if (planted(Bug::lists_change_at_once)) return step.wanted;
         std::vector<NodeId> next = step.present;
         next.insert(std::upper_bound(next.begin(), next.end(), node), node);
         if (step.is_backed(next)) return next;

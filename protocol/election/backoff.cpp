@@ -2,12 +2,10 @@
 
 #include <algorithm>
 
-#include "protocol/planted.hpp"
-
 namespace bellwether::protocol {
 
 void Backoff::lengthen_timeout(const Params& params, bool is_answer_missing) {
-    if (is_answer_missing && !planted(Bug::timeout_never_longer)) {
+    if (is_answer_missing) {
         timeout_ = std::min(2 * timeout_, params.lease);
     }
 }
@@ -15,19 +13,17 @@ void Backoff::lengthen_timeout(const Params& params, bool is_answer_missing) {
 void Backoff::fail(const Context& context) {
     ++failures_;
     if (failures_ >= failures_before_cooldown) {
-        const unsigned most_doublings = planted(Bug::cool_down_outlives_heal) ? 6 : 2;
+        constexpr unsigned most_doublings = 2;
         const unsigned doublings = std::min(failures_ - failures_before_cooldown, most_doublings);
         const Host& host = context.host;
         const Duration wait =
-            host.params().lease * (1U << doublings) +
-            (planted(Bug::all_cool_down_alike) ? 0 : host.setup.better_voters()) * host.params().campaign_timeout;
+            host.params().lease * (1U << doublings) + host.setup.better_voters() * host.params().campaign_timeout;
         context.decide({.rule = Rule::cool_down, .span = wait, .have = failures_});
         until_ = host.now + wait;
     }
 }
 
 void Backoff::forgive(const Context& context) {
-    if (planted(Bug::cool_down_outlives_heal)) return;
     if (context.host.now < until_) {
         context.decide({.rule = Rule::cool_down_over});
     }

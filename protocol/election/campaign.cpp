@@ -4,7 +4,6 @@
 
 #include "protocol/election/election.hpp"
 #include "protocol/election/passed_on_lease.hpp"
-#include "protocol/planted.hpp"
 
 namespace bellwether::protocol {
 
@@ -26,8 +25,7 @@ void Election::consider_campaign() {
         }
     }
     // Rule 2 is a pre-vote that costs no round trip.
-    const bool is_quorum_free =
-        planted(Bug::no_pre_vote) || host_.quorum.reached([&](NodeId voter) { return shows_free(voter); });
+    const bool is_quorum_free = host_.quorum.reached([&](NodeId voter) { return shows_free(voter); });
     if (!may || !voter_.is_free() || !is_quorum_free) {
         may_since_.reset();
         rehearsal_.end();
@@ -56,7 +54,7 @@ Time Election::turn() const {
 
 // 7.12. After a failure it makes sure first, so that it does not keep the voters from other nodes in vain.
 bool Election::is_sure_to_win() {
-    if (backoff_.failures() == 0 || planted(Bug::fails_without_asking)) {
+    if (backoff_.failures() == 0) {
         return true;
     }
     if (rehearsal_.is_under_way()) {
@@ -73,10 +71,7 @@ bool Election::is_sure_to_win() {
     return false;
 }
 
-Term Election::next_term() const {
-    if (planted(Bug::stands_for_its_own_term)) return std::max(voter_.term(), Term{1});
-    return {std::max({highest_term_, voter_.term(), host_.floor}).value + 1};
-}
+Term Election::next_term() const { return {std::max({highest_term_, voter_.term(), host_.floor}).value + 1}; }
 
 // Without its number and the moment at which it is sent.
 VoteRequest Election::vote_request(Term term) const {
@@ -117,8 +112,7 @@ void Election::on_reply(const VoteReply& reply) {
         return;
     }
     auto* candidate = std::get_if<Candidate>(&role_);
-    const bool is_answer = candidate != nullptr && reply.request == candidate->request && reply.term == candidate->term;
-    if (candidate == nullptr || (!is_answer && !planted(Bug::earlier_answers_count))) {
+    if (candidate == nullptr || reply.request != candidate->request || reply.term != candidate->term) {
         return;  // It answers an earlier campaign.
     }
     others_.note_vote(reply.sender);
@@ -152,8 +146,7 @@ void Election::drive_campaign(Candidate& candidate) {
     }
     let_go(candidate.reason);
     // Also if the last process has left: one that dies again and again would keep the voters busy.
-    const bool is_overlooked = end == CampaignEnd::refused && planted(Bug::refusals_are_no_failures);
-    if (end != CampaignEnd::copied && !is_overlooked) {
+    if (end != CampaignEnd::copied) {
         backoff_.fail(context());
     }
 }
@@ -170,8 +163,6 @@ void Election::win(Candidate& candidate) {
     heir_wait_until_ = long_ago;
     if (candidate.hold > Duration{}) {
         hold_until_ = host_.now + candidate.hold;
-    } else if (planted(Bug::hold_ends_with_its_leader)) {
-        hold_until_ = long_ago;
     }
     Leader leader{.term = candidate.term, .lease = candidate.lease, .won_at = host_.now, .reason = candidate.reason};
     leader_view_.note_claim(leader.token());
@@ -193,7 +184,7 @@ void Election::yield_to(NodeId node, Stands stands, Term term, Priority priority
     if (candidate == nullptr || term < candidate->term) {
         return;
     }
-    const bool is_better = Rank{priority, node} > rank() && !planted(Bug::better_candidate_ignored);
+    const bool is_better = Rank{priority, node} > rank();
     if (stands == Stands::leading || is_better) {
         decide({.rule = Rule::campaign_yields, .peer = node, .term = candidate->term, .other_term = term});
         let_go(candidate->reason);

@@ -1,12 +1,9 @@
 #include "protocol/election/candidate.hpp"
 
-#include "protocol/planted.hpp"
-
 namespace bellwether::protocol {
 
 void Candidate::count_own_vote(const Context& context, Duration timeout) {
-    const bool is_written = context.host.is_stored(write) || planted(Bug::own_vote_before_disk);
-    if (!own_vote_counted && is_written) {
+    if (!own_vote_counted && context.host.is_stored(write)) {
         context.decide({.rule = Rule::own_vote_written, .term = term});
         own_vote_counted = true;
         deadline = context.host.now + timeout;
@@ -32,20 +29,19 @@ void Candidate::count(const Context& context, const VoteReply& reply) {
                     .verdict = reply.verdict});
     if (reply.verdict == Verdict::granted && reply.ack <= host.last_sent()) {
         const Duration voters_lease = reply.lease > Duration{} ? reply.lease : host.params().lease;
-        const Sent ack = planted(Bug::grants_last_from_receipt) ? Sent{ns_of(host.now)} : reply.ack;
-        lease.count(reply.sender, ack, host.liveness.worth(voters_lease));
+        lease.count(reply.sender, reply.ack, host.liveness.worth(voters_lease));
     }
 }
 
 // 9.2: the vote must still be the voter's last. An old claim may have bound a voter that has voted higher since.
 void Candidate::count_support(const Heartbeat& news, const ElectionView& view, Sent echo, Duration worth) {
-    if ((view.voted == term && tally.granted_by(news.sender)) || planted(Bug::claims_revive_votes)) {
+    if (view.voted == term && tally.granted_by(news.sender)) {
         lease.count(news.sender, echo, worth);
     }
 }
 
 CampaignEnd Candidate::end(const Host& host, bool is_manned) const {
-    const bool is_copy = !host.votes() && !planted(Bug::copy_wins);
+    const bool is_copy = !host.votes();
     const bool is_granted =
         own_vote_counted && host.quorum.reached([&](NodeId voter) { return tally.granted_by(voter); });
     const bool is_leased = host.now < lease.until(host.quorum, host.self.node, host.now);
@@ -58,7 +54,7 @@ CampaignEnd Candidate::end(const Host& host, bool is_manned) const {
     if (host.leaving) {
         return CampaignEnd::leaves;
     }
-    if (is_granted && (is_leased || planted(Bug::wins_without_lease))) {
+    if (is_granted && is_leased) {
         return CampaignEnd::won;
     }
     if (!host.quorum.reached([&](NodeId voter) { return !tally.refused_by(voter); })) {

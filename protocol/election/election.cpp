@@ -4,7 +4,6 @@
 #include <cassert>
 
 #include "protocol/election/passed_on_lease.hpp"
-#include "protocol/planted.hpp"
 
 namespace bellwether::protocol {
 
@@ -21,7 +20,6 @@ Election::Election(Host& host, const ElectionName& name, const ElectionSettings&
       host_(host) {}
 
 void Election::restore(const ElectionRecord& record) {
-    if (planted(Bug::forgets_votes)) return;
     voter_.restore(record);
     highest_term_ = std::max(highest_term_, record.term);
     if (record.vote.node == host_.self.node) {
@@ -57,9 +55,6 @@ ElectionView Election::view() const {
     }
     view.pending = !voter_.is_on_disk(host_);
     view.supports = voter_.shown_support(host_);
-    if (view.pending && view.supports == Instance{} && planted(Bug::shows_old_support)) {
-        view.supports = shown_.supports;
-    }
     view.voted = voter_.term_on_disk();
     view.priority = rank().priority;
     view.eligible = eligible();
@@ -175,15 +170,14 @@ void Election::hear_claim(const Heartbeat& news, const ElectionView& view, const
 
 // 9.2: only acks of heartbeats that themselves show the support count.
 void Election::count_support(const Heartbeat& news, const ElectionView& view, const Ack* ack) {
-    if (ack == nullptr || (view.supports != host_.self && !planted(Bug::acks_without_support))) {
+    if (ack == nullptr || view.supports != host_.self) {
         return;
     }
-    const Sent echo = planted(Bug::counts_from_receipt) ? Sent{ns_of(host_.now)} : ack->heard;
     const Duration worth = host_.liveness.worth(news.lease);
     if (auto* leader = std::get_if<Leader>(&role_)) {
-        leader->lease.count(news.sender, echo, worth);
+        leader->lease.count(news.sender, ack->heard, worth);
     } else if (auto* candidate = std::get_if<Candidate>(&role_)) {
-        candidate->count_support(news, view, echo, worth);
+        candidate->count_support(news, view, ack->heard, worth);
     }
 }
 
@@ -195,7 +189,7 @@ void Election::on_request(const VoteRequest& request, Route route) {
         others_.note_vote(request.sender);  // For itself; its heartbeat that says so is still on its way.
         yield_to(request.sender, Stands::campaigning, request.term, request.priority);
     }
-    const Verdict verdict = voter_.judge(host_, others_, request, rank());
+    const Verdict verdict = voter_.judge(host_, others_, request);
     if (!request.probe) {
         highest_term_ = std::max(highest_term_, request.term);
         last_event_ = host_.now;
@@ -229,7 +223,7 @@ void Election::raise_floor() {
 
 // A deadline may have been told to a process: it is true by the list of then, and this node may not let go before it.
 void Election::keep_lease() {
-    if (auto* leader = std::get_if<Leader>(&role_); leader != nullptr && !planted(Bug::lists_cut_leases)) {
+    if (auto* leader = std::get_if<Leader>(&role_)) {
         leader->lease.keep(lease_until());
     }
 }
@@ -239,8 +233,7 @@ void Election::voters_changed() {
     voter_.drop_grants();
     rehearsal_.end();
     check_lease();
-    const auto* candidate = std::get_if<Candidate>(&role_);
-    if (candidate != nullptr && !planted(Bug::campaign_outlives_its_list)) {
+    if (const auto* candidate = std::get_if<Candidate>(&role_)) {
         decide({.rule = Rule::campaign_of_old_list, .term = candidate->term});
         let_go(candidate->reason);
     }
@@ -251,7 +244,7 @@ void Election::give_up() { let_go(Reason::unknown); }
 // --- The order of a step ---
 
 void Election::check_clock() {
-    if (!planted(Bug::lease_not_looked_at)) check_lease();
+    check_lease();
     voter_.check_promise(context());
 }
 

@@ -3,7 +3,6 @@
 
 #include "protocol/core/voter_steps.hpp"
 #include "protocol/election/election.hpp"
-#include "protocol/planted.hpp"
 
 namespace bellwether::protocol {
 
@@ -46,10 +45,9 @@ Eligibility Election::eligibility(bool as_last_resort) const {
 }
 
 bool Election::may_campaign() const {
-    const bool may_be_last_resort = !planted(Bug::stays_out_though_alone);
     return std::holds_alternative<Follower>(role_) &&
            next_term() <= max_term &&  // No higher one is spoken on the wire.
-           eligibility(may_be_last_resort).eligible == Eligible::yes;
+           eligibility(/*as_last_resort=*/true).eligible == Eligible::yes;
 }
 
 // Why this leader makes room as soon as another node is eligible; nothing if it leads on.
@@ -57,7 +55,7 @@ std::optional<Reason> Election::reason_to_make_room() const {
     if (host_.draining() || host_.is_to_go) return Reason::drain;
     if (host_.recovery.is_new()) return Reason::health;
     if (has_stepped_down()) return Reason::stepdown;
-    if (condition().health == Health::fails && !planted(Bug::unfit_leader_stays)) return Reason::health;
+    if (condition().health == Health::fails) return Reason::health;
     if (rank().priority.value == 0) return Reason::preempted;
     return std::nullopt;
 }

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "protocol/election/election.hpp"
-#include "protocol/planted.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
@@ -126,7 +125,7 @@ void Election::drive_handover(Leader& leader) {
         }
         handover.heir = others_.best_heir_without_wait(host_);
     }
-    if (may_be_believed(leader) && !planted(Bug::lets_go_while_believed)) {
+    if (may_be_believed(leader)) {
         return;
     }
     if (handover.heir != nobody && !others_.is_able(host_, handover.heir)) {
@@ -182,8 +181,7 @@ void Election::depart(Leader& leader, NodeId heir, Reason reason) {
 void Election::end_departure(NodeId claimant) {
     const Departure departed = *std::exchange(departure_, std::nullopt);
     if (departed.heir != nobody) {
-        const bool is_by_itself = (departed.reason == Reason::preempted || departed.is_after_stepping_down) &&
-                                  !planted(Bug::preempts_again_at_once);
+        const bool is_by_itself = departed.reason == Reason::preempted || departed.is_after_stepping_down;
         if (claimant == departed.heir && !is_by_itself) {
             others_.end_wait_for(departed.heir);
         }

@@ -5,8 +5,6 @@
 #include <string>
 #include <utility>
 
-#include "protocol/planted.hpp"
-
 namespace bellwether::protocol {
 
 // 16.2: a node that does not hear the leader itself believes the one that a quorum of the voters it hears support.
@@ -37,7 +35,7 @@ KnownLeader LeaderView::heard_of(const Host& host, const Others& others) const {
         }
     }
     if (best.node != nobody) {
-        const bool is_overtaken = best.token < highest_claim_ && !planted(Bug::overtaken_claim_believed);
+        const bool is_overtaken = best.token < highest_claim_;
         return is_overtaken ? KnownLeader{} : best;
     }
     const NodeId supported = supported_by_quorum(host, others);

@@ -2,7 +2,6 @@
 #include <algorithm>
 
 #include "protocol/election/election.hpp"
-#include "protocol/planted.hpp"
 
 namespace bellwether::protocol {
 
@@ -85,9 +84,7 @@ NodeId Election::challenger() const {
     if (!settings_.preempt || best == nobody) {
         return nobody;
     }
-    const Priority priority = others_.find(best)->view.priority;
-    const bool is_equal = priority == rank().priority && planted(Bug::preempts_equals);
-    return priority > rank().priority || is_equal ? best : nobody;
+    return others_.find(best)->view.priority > rank().priority ? best : nobody;
 }
 
 // The challenger, once it only has to be well for long enough.

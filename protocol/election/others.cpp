@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "protocol/planted.hpp"
-
 namespace bellwether::protocol {
 
 ElectionView Others::hear(const Context& context, const Heartbeat& news, const ElectionView& view) {
@@ -11,8 +9,7 @@ ElectionView Others::hear(const Context& context, const Heartbeat& news, const E
     OtherNode& node = nodes_[news.sender];
     if (node.incarnation != news.incarnation) {
         // A leader that dies soon after its win, and is back at once, is not the first to lead again.
-        if (node.leading_since != never && host.now < node.leading_since + host.params().probation() &&
-            !planted(Bug::waits_for_the_dying)) {
+        if (node.leading_since != never && host.now < node.leading_since + host.params().probation()) {
             wait_longer_for(context, news.sender);
         }
         node = OtherNode{
@@ -46,7 +43,6 @@ bool Others::hear_again(const Heartbeat& news, const ElectionView& view) {
 }
 
 void Others::begin_delay_anew(Time now) {
-    if (planted(Bug::new_priority_counts_at_once)) return;
     for (auto& [id, node] : nodes_) {
         node.eligible_since = node.eligible_since == never ? never : now;
     }
@@ -61,8 +57,7 @@ bool Others::shows_free(const Host& host, NodeId voter) const {
     const Peer* peer = host.liveness.find(voter);
     const OtherNode* node = find(voter);
     return peer != nullptr && node != nullptr && peer->last.votes && host.liveness.is_linked(*peer, host.now) &&
-           !node->has_voted_since && node->view.supports.node == nobody &&
-           (!node->view.pending || planted(Bug::pending_is_free));
+           !node->has_voted_since && node->view.supports.node == nobody && !node->view.pending;
 }
 
 bool Others::is_any_eligible(const Host& host) const {
@@ -137,8 +132,7 @@ bool Others::was_well_long(const Host& host, NodeId node) const {
         return false;
     }
     const Time since = std::max(peer.link_up_since, other.eligible_since);
-    const Time until = planted(Bug::preempts_the_flapping) ? host.now : at_ns(peer.echoed.value);
-    return until >= since + preempt_delay_;
+    return at_ns(peer.echoed.value) >= since + preempt_delay_;
 }
 
 void Others::wait_longer_for(const Context& context, NodeId heir) {

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "protocol/election/election.hpp"
-#include "protocol/planted.hpp"
 
 namespace bellwether::protocol {
 
@@ -66,7 +65,7 @@ void Election::end_holder(Holder& holder, const SessionEvent& event) {
     if (holder.end < SessionEnd::lost) {
         decide({.rule = Rule::session_lost, .session = holder.session.id});
     }
-    if (!is_gone && !planted(Bug::kills_nothing)) {
+    if (!is_gone) {
         host_.actions.emplace_back(KillHeld{holder.session.id});
         holder.killed = true;
     }
@@ -123,8 +122,7 @@ bool Election::holds(const Holder& holder) const {
 }
 
 bool Election::may_be_extended(const Holder& holder) const {
-    return holds(holder) &&
-           ((holder.end == SessionEnd::none && host_.now < holder.stop_by) || planted(Bug::extends_the_ended));
+    return holds(holder) && holder.end == SessionEnd::none && host_.now < holder.stop_by;
 }
 
 void Election::drive_holder(Holder& holder) {
@@ -140,7 +138,7 @@ void Election::drive_holder(Holder& holder) {
             tell(holder.session.id, session::Extended{holder.token, until, host_.now});
         }
     }
-    if (!holder.killed && host_.now >= holder.valid_until - margin && !planted(Bug::kills_nothing)) {
+    if (!holder.killed && host_.now >= holder.valid_until - margin) {
         kill_held(holder);
     }
     if (!is_extended && host_.now >= holder.valid_until) {
@@ -175,9 +173,7 @@ void Election::drive_holding(Leader& leader) {
         if (is_present && holder->stop_by == never) {
             return;
         }
-        if (!is_present && planted(Bug::grants_while_another_acts)) {
-            sessions_.release();
-        } else if (!is_present) {
+        if (!is_present) {
             return;  // It may act until its time is over.
         }
     }
@@ -196,7 +192,7 @@ void Election::grant(Leader& leader) {
         drive_handover(leader);
         return;
     }
-    if (leader.has_held && !planted(Bug::token_given_twice)) {
+    if (leader.has_held) {
         ++leader.holder;
     }
     leader.has_held = true;
@@ -249,7 +245,7 @@ void Election::revoke(Holder& holder, Reason reason, Time stop_by) {
 // leading, if it is people's wish alone that it should not; else it is extended no more, and its time waited for.
 bool Election::holder_has_stopped(Leader& leader) {
     Holder* holder = sessions_.holder();
-    if (holder == nullptr || planted(Bug::lets_go_while_session_acts)) {
+    if (holder == nullptr) {
         return true;
     }
     const HandOver& handover = *leader.handover;

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "protocol/election/election.hpp"
-#include "protocol/planted.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
@@ -50,8 +49,7 @@ void Election::announce() {
     if (auto* leader = std::get_if<Leader>(&role_)) {
         if (publishes_deadlines(*leader)) {
             // Never beyond the lease: no local announcement of leadership outlives what backs it.
-            const Time backed_until = planted(Bug::announces_beyond_lease) ? never : lease_until();
-            leader->valid_until = std::min(backed_until, host_.now + 3 * host_.params().heartbeat);
+            leader->valid_until = std::min(lease_until(), host_.now + 3 * host_.params().heartbeat);
             leader->is_hidden = false;
             leader->shown_until.reset();
         }

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "protocol/election/passed_on_lease.hpp"
-#include "protocol/planted.hpp"
 
 namespace bellwether::protocol {
 
@@ -25,8 +24,7 @@ bool Voter::is_free_for(NodeId node, const Others& others) const {
 }
 
 Instance Voter::shown_support(const Host& host) const {
-    const bool is_shown = binding_ && (host.is_stored(binding_->write) || planted(Bug::shows_unwritten_support));
-    return is_shown ? binding_->to : Instance{};
+    return binding_ && host.is_stored(binding_->write) ? binding_->to : Instance{};
 }
 
 void Voter::check_promise(const Context& context) {
@@ -40,11 +38,7 @@ void Voter::check_promise(const Context& context) {
 // 3.3: a heartbeat, newer than the message that bound, in which its sender stands for nothing.
 void Voter::hear_letting_go(const Context& context, const Heartbeat& news, const ElectionView& view) {
     const Instance sender{news.sender, news.incarnation};
-    const bool is_it =
-        binding_ && (binding_->to == sender || (planted(Bug::next_life_lets_go) && binding_->to.node == news.sender));
-    const bool is_newer = is_it && (news.sent > binding_->message || planted(Bug::older_heartbeat_lets_go));
-    if (is_newer &&
-        (view.stands == Stands::none || (planted(Bug::candidacy_lets_go) && view.stands == Stands::campaigning))) {
+    if (binding_ && binding_->to == sender && news.sent > binding_->message && view.stands == Stands::none) {
         context.decide({.rule = Rule::free_let_go, .peer = news.sender});
         binding_.reset();
     }
@@ -52,15 +46,12 @@ void Voter::hear_letting_go(const Context& context, const Heartbeat& news, const
 
 void Voter::hear_claim(const Context& context, const Heartbeat& news, const ElectionView& view) {
     const Host& host = context.host;
-    const bool takes = !is_free() && binding_->to != host.self && planted(Bug::claim_takes_bound_voter);
-    if ((!is_free() && !takes) || !host.is_voter) {
+    if (!is_free() || !host.is_voter) {
         return;
     }
     // 5.3: after a start this voter may have forgotten a promise. Then it binds only to a claim that no forgotten vote
     // contradicts, and to none where its votes are forgotten, too.
-    const bool is_lower = view.term < last_life_voted_ && !planted(Bug::quarantine_binds_lower);
-    const bool has_forgotten = host.recovery.is_new() && !planted(Bug::new_state_binds);
-    if (has_forgotten || (host.recovery.in_quarantine() && is_lower)) {
+    if (host.recovery.is_new() || (host.recovery.in_quarantine() && view.term < last_life_voted_)) {
         return;
     }
     context.decide({.rule = Rule::bind_to_claim, .peer = news.sender, .term = view.term});
@@ -77,7 +68,7 @@ std::uint64_t Voter::vote_for_self(Host& host, Term term, Sent since) {
 
 // The table of 8.1, in its order. No voter vetoes a worse-ranked candidate: a node that hears all others and reaches
 // none must not be able to block the mesh.
-Verdict Voter::judge(const Host& host, const Others& others, const VoteRequest& request, Rank own) const {
+Verdict Voter::judge(const Host& host, const Others& others, const VoteRequest& request) const {
     const Instance candidate{request.sender, request.incarnation};
     const Peer* peer = host.liveness.find(candidate.node);
     if (peer == nullptr || !host.membership.has(candidate.node)) {
@@ -105,15 +96,13 @@ Verdict Voter::judge(const Host& host, const Others& others, const VoteRequest& 
     if (heartbeat_is_newer && (heard->view.stands == Stands::none || heard->view.term != request.term)) {
         return Verdict::not_standing;
     }
-    if (request.term < term_ && !planted(Bug::grants_older_terms)) {
+    if (request.term < term_) {
         return Verdict::stale_term;
     }
-    if (request.term == term_ && vote_ != candidate && !planted(Bug::votes_twice_in_a_term)) {
+    if (request.term == term_ && vote_ != candidate) {
         return Verdict::voted;
     }
-    if (planted(Bug::better_voter_vetoes) && own > Rank{request.priority, candidate.node}) return Verdict::voted;
-    const bool may_bind = is_free_for(candidate.node, others) || binding_->to == candidate ||
-                          (planted(Bug::bound_voter_grants) && binding_->to != host.self);
+    const bool may_bind = is_free_for(candidate.node, others) || binding_->to == candidate;
     return may_bind ? Verdict::granted : Verdict::bound;
 }
 
@@ -148,7 +137,7 @@ void Voter::answer(const Context& context, const VoteRequest& request, Route rou
     }
     // 4.3: bound in memory at once. The reply waits for the disk, and is sent only if this voter is still bound so.
     const Instance candidate{request.sender, request.incarnation};
-    host.liveness.hear_request(host.now, candidate, request.sent);
+    host.liveness.hear_request(host.now, candidate);
     if (term_ != request.term || vote_ != candidate) {
         term_ = request.term;
         vote_ = candidate;
@@ -156,10 +145,8 @@ void Voter::answer(const Context& context, const VoteRequest& request, Route rou
     }
     const bool is_bound_to_it = binding_ && binding_->to == candidate;
     const Sent message = is_bound_to_it ? std::max(binding_->message, request.sent) : request.sent;
-    if (host.is_stored(write_) || !planted(Bug::binds_after_disk)) {
-        binding_ = Binding{.to = candidate, .message = message, .write = write_};
-    }
-    if (host.is_stored(write_) || planted(Bug::grants_before_disk)) {
+    binding_ = Binding{.to = candidate, .message = message, .write = write_};
+    if (host.is_stored(write_)) {
         reply(context, request, Verdict::granted, route);
     } else {
         waiting_.push_back({request, route, write_});
@@ -177,11 +164,8 @@ void Voter::on_stored(const Context& context) {
         }
         const VoteRequest& request = granted.request;
         const Instance candidate{request.sender, request.incarnation};
-        if (planted(Bug::binds_after_disk) && !request.probe) {
-            binding_ = Binding{.to = candidate, .message = request.sent, .write = granted.write};
-        }
         const bool is_so_bound = request.probe || (binding_ && binding_->to == candidate && term_ == request.term);
-        if (host.votes() && (is_so_bound || planted(Bug::grant_outlives_binding) || planted(Bug::binds_after_disk))) {
+        if (host.votes() && is_so_bound) {
             reply(context, request, Verdict::granted, granted.route);
         } else {
             context.decide({.rule = Rule::vote_dropped, .peer = request.sender, .term = request.term});

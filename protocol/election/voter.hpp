@@ -49,7 +49,7 @@ public:
     std::uint64_t vote_for_self(Host& host, Term term, Sent since);
 
     // The first rule that stands in the way of the vote names the verdict.
-    [[nodiscard]] Verdict judge(const Host& host, const Others& others, const VoteRequest& request, Rank own) const;
+    [[nodiscard]] Verdict judge(const Host& host, const Others& others, const VoteRequest& request) const;
     // Sends the verdict, or, of a vote, the grant once it is on disk.
     void answer(const Context& context, const VoteRequest& request, Route route, Verdict verdict);
     void on_stored(const Context& context);

@@ -14,8 +14,8 @@ namespace bellwether::mutants {
 
 namespace {
 
-bool passes(const std::string& program, std::string filter, protocol::Bug planted) {
-    std::string bug = "BELLWETHER_PLANTED_BUG=" + std::to_string(static_cast<unsigned>(planted));
+bool passes(const std::string& program, std::string filter, std::string_view planted) {
+    std::string bug = "BELLWETHER_PLANTED_BUG=" + std::string{planted};
     std::vector<char*> environment{bug.data()};
     for (char** entry = environ; *entry != nullptr; ++entry) {
         environment.push_back(*entry);
@@ -36,10 +36,10 @@ bool passes(const std::string& program, std::string filter, protocol::Bug plante
 
 }  // namespace
 
-bool is_noticed_by(protocol::Bug bug, std::string_view program, std::string_view test) {
-    const std::string path = std::filesystem::read_symlink("/proc/self/exe").parent_path() / program;
-    const std::string filter = "--gtest_filter=" + std::string{test};
-    return passes(path, filter, protocol::Bug::none) && !passes(path, filter, bug);
+bool is_noticed_by_its_test(const Mutant& mutant) {
+    const std::string path = std::filesystem::read_symlink("/proc/self/exe").parent_path() / "planted_rule_tests";
+    const std::string filter = "--gtest_filter=" + std::string{mutant.test};
+    return passes(path, filter, "") && !passes(path, filter, mutant.name);
 }
 
 }  // namespace bellwether::mutants

@@ -2,34 +2,57 @@
 
 #include "tests/mutants/mutants.hpp"
 #include "tests/sim/campaign.hpp"
+#include "tests/sim/scenarios.hpp"
+#include "tests/sim/story_files.hpp"
 
 namespace bellwether::mutants {
 
 namespace {
 
-std::vector<sim::Failure> failures(protocol::Bug bug, const sim::Options& options, std::uint64_t first,
-                                   std::uint64_t last, unsigned jobs) {
-    protocol::planted_bug = bug;
+std::vector<sim::Failure> failures(Bug bug, const sim::Options& options, std::uint64_t first, std::uint64_t last,
+                                   unsigned jobs) {
+    planted_bug = bug;
     const sim::Totals totals = sim::campaign(options, first, last, jobs);
-    protocol::planted_bug = protocol::Bug::none;
+    planted_bug = Bug::none;
     return totals.failures;
 }
 
 }  // namespace
 
-std::optional<Catch> hunt(protocol::Bug bug, const sim::Options& options, std::uint64_t first, std::uint64_t last,
+std::optional<Catch> hunt(Bug bug, const sim::Options& options, std::uint64_t first, std::uint64_t last,
                           unsigned jobs) {
     // A thread that is ahead may find a later seed first, so a handful is finished before one looks.
     const std::uint64_t handful = jobs == 1 ? 1 : 8 * std::uint64_t{jobs};
     for (std::uint64_t seed = first; seed <= last; seed += handful) {
         for (const sim::Failure& failure : failures(bug, options, seed, std::min(last, seed + handful - 1), jobs)) {
             const std::uint64_t found = failure.options.seed;
-            if (failures(protocol::Bug::none, options, found, found, 1).empty()) {
+            if (failures(Bug::none, options, found, found, 1).empty()) {
                 return Catch{found, failure.violation};
             }
         }
     }
     return std::nullopt;
+}
+
+std::optional<sim::Options> hunting_ground(std::string_view name) {
+    if (const auto mix = sim::mix_named(name)) return sim::Options{.mix = *mix};
+    if (sim::scenario_named(name) != nullptr) return sim::Options{.scenario = std::string{name}};
+    if (const auto story = sim::story_named(name)) return sim::Options{.story = story};
+    return std::nullopt;
+}
+
+std::vector<std::string_view> all_hunting_grounds() {
+    std::vector<std::string_view> names;
+    for (const sim::NamedScenario& scenario : sim::all_scenarios()) {
+        names.push_back(scenario.name);
+    }
+    for (const auto& story : sim::all_stories()) {
+        names.push_back(sim::name_of(*story));
+    }
+    for (const sim::NamedMix& mix : sim::all_mixes()) {
+        names.push_back(mix.name);
+    }
+    return names;
 }
 
 }  // namespace bellwether::mutants

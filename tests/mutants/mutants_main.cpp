@@ -42,8 +42,8 @@ void print_row(const Mutant& mutant, std::string_view caught, std::string_view w
 // 0: a directed test has noticed.
 std::optional<std::uint64_t> hunt(const Mutant& mutant, const Call& call) {
     if (!mutant.test.empty() && call.where.empty()) {
-        const bool is_noticed = mutants::is_noticed_by(mutant.bug, mutant.where, mutant.test);
-        print_row(mutant, is_noticed ? "test" : "NO", mutant.where, 0, mutant.test);
+        const bool is_noticed = mutants::is_noticed_by_its_test(mutant);
+        print_row(mutant, is_noticed ? "test" : "NO", "rule_tests", 0, mutant.test);
         return is_noticed ? std::optional{std::uint64_t{0}} : std::nullopt;
     }
     std::optional<Catch> best;

@@ -2,42 +2,33 @@
 // that a catch means something.
 #include "tests/mutants/mutants.hpp"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
+
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <cstddef>
-#include <fstream>
+#include <iterator>
+#include <sstream>
 #include <string>
 #include <vector>
 
-#include "tests/support/places.hpp"
+#include "tests/sim/called.hpp"
 
 namespace bellwether::mutants {
 namespace {
 
-// The names of the enumeration, as they stand in the header.
-std::vector<std::string> plantable() {
-    std::ifstream header{tests::source_dir() / "protocol/planted.hpp"};
-    std::vector<std::string> names;
-    bool is_inside = false;
-    for (std::string line; std::getline(header, line);) {
-        if (line.starts_with("};")) is_inside = false;
-        const std::size_t begin = line.find_first_not_of(' ');
-        if (is_inside && begin != std::string::npos && line[begin] != '/') {
-            names.push_back(line.substr(begin, line.find(',') - begin));
-        }
-        is_inside = is_inside || line.starts_with("enum class Bug");
-    }
-    return names;
-}
+using sim::Called;
+using testing::HasSubstr;
 
-TEST(Mutants, AreAllBugsThatCanBePlanted) {
-    std::vector<std::string> names{"none"};
+TEST(Mutants, HaveANumberAndANameEach) {
+    std::size_t number = 0;
     for (const Mutant& mutant : all_mutants()) {
-        EXPECT_EQ(static_cast<std::size_t>(mutant.bug), names.size()) << mutant.name;
-        names.emplace_back(mutant.name);
+        EXPECT_EQ(static_cast<std::size_t>(mutant.bug), ++number) << mutant.name;
+        EXPECT_EQ(mutant_named(mutant.name), &mutant) << mutant.name;
     }
-    EXPECT_EQ(names, plantable());
+    EXPECT_GE(number, 80U);
 }
 
 TEST(Mutants, AreCaughtWithin1000SeedsInHalfOfTheCases) {
@@ -58,12 +49,42 @@ TEST(AHunt, FindsTheSeedThatShowsTheBugAndNothingWithoutIt) {
     const auto caught = hunt(mutant.bug, options, 1, 100);
     ASSERT_TRUE(caught.has_value());
     EXPECT_EQ(hunt(mutant.bug, options, 1, 100, 2)->seed, caught->seed);
-    EXPECT_FALSE(hunt(protocol::Bug::none, options, caught->seed, caught->seed).has_value());
+    EXPECT_FALSE(hunt(Bug::none, options, caught->seed, caught->seed).has_value());
 }
 
 TEST(AHunt, LeavesNoBugBehind) {
-    (void)hunt(protocol::Bug::forgets_votes, {.duration = std::chrono::seconds{1}}, 1, 1);
-    EXPECT_EQ(protocol::planted_bug, protocol::Bug::none);
+    (void)hunt(mutant_named("forgets_votes")->bug, {.duration = std::chrono::seconds{1}}, 1, 1);
+    EXPECT_EQ(planted_bug, Bug::none);
+}
+
+// Two nodes, each of which takes itself for a majority.
+class AViolation : public ::testing::Test {
+protected:
+    AViolation() { planted_bug = mutant_named("half_is_a_quorum")->bug; }
+    ~AViolation() override { planted_bug = Bug::none; }
+};
+
+TEST_F(AViolation, IsStatus1AndALineThatReplaysIt) {
+    const Called called{{"--seeds", "1..2", "--mix", "two"}};
+    EXPECT_EQ(called.status, 1);
+    const std::string text = called.out.str();
+    EXPECT_THAT(text, HasSubstr(": 1 violations\n"));
+    const std::string start = "  replay: simulate ";
+    const std::size_t line = text.find(start);
+    ASSERT_NE(line, std::string::npos) << text;
+    std::istringstream replay{text.substr(line + start.size(), text.find('\n', line) - line - start.size())};
+    const std::vector<std::string> words{std::istream_iterator<std::string>{replay}, {}};
+    std::vector<const char*> arguments;
+    for (const std::string& word : words) arguments.push_back(word.c_str());
+    const Called again{arguments};
+    EXPECT_EQ(again.status, 1) << again.err.str();
+    EXPECT_THAT(again.out.str(), HasSubstr(", 1 violation\n"));
+}
+
+TEST_F(AViolation, IsStatus1AsJsonToo) {
+    const Called called{{"--seeds", "1..2", "--mix", "two", "--json"}};
+    EXPECT_EQ(called.status, 1);
+    EXPECT_EQ(nlohmann::json::parse(called.out.str()).at("violations").at(0).at("seed"), 2);
 }
 
 }  // namespace

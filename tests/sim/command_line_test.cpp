@@ -6,29 +6,16 @@
 
 #include <nlohmann/json.hpp>
 
-#include <cstddef>
-#include <iterator>
-#include <sstream>
 #include <string>
 #include <vector>
 
-#include "protocol/planted.hpp"
+#include "tests/sim/called.hpp"
 #include "tests/support/places.hpp"
 
 namespace bellwether::sim {
 namespace {
 
 using testing::HasSubstr;
-
-struct Called {
-    explicit Called(std::vector<const char*> arguments) {
-        arguments.insert(arguments.begin(), "simulate");
-        status = simulate(static_cast<int>(arguments.size()), arguments.data(), out, err);
-    }
-    std::ostringstream out;
-    std::ostringstream err;
-    int status = -1;
-};
 
 TEST(TheCall, SummarisesInItsLastLine) {
     const Called called{{"--seeds", "1..3", "--duration", "3s", "--jobs", "2"}};
@@ -87,38 +74,6 @@ TEST(TheCall, EndsWithTheLastSeedThereIs) {
     const Called two{{"--seeds", "18446744073709551614..18446744073709551615", "--duration", "1s", "--jobs", "3"}};
     EXPECT_THAT(two.out.str(), HasSubstr("2 seeds, "));
 }
-
-#ifdef BELLWETHER_PLANTED_BUGS
-// Two nodes, each of which takes itself for a majority.
-class AViolation : public ::testing::Test {
-protected:
-    AViolation() { protocol::planted_bug = protocol::Bug::half_is_a_quorum; }
-    ~AViolation() override { protocol::planted_bug = protocol::Bug::none; }
-};
-
-TEST_F(AViolation, IsStatus1AndALineThatReplaysIt) {
-    const Called called{{"--seeds", "1..2", "--mix", "two"}};
-    EXPECT_EQ(called.status, 1);
-    const std::string text = called.out.str();
-    EXPECT_THAT(text, HasSubstr(": 1 violations\n"));
-    const std::string start = "  replay: simulate ";
-    const std::size_t line = text.find(start);
-    ASSERT_NE(line, std::string::npos) << text;
-    std::istringstream replay{text.substr(line + start.size(), text.find('\n', line) - line - start.size())};
-    const std::vector<std::string> words{std::istream_iterator<std::string>{replay}, {}};
-    std::vector<const char*> arguments;
-    for (const std::string& word : words) arguments.push_back(word.c_str());
-    const Called again{arguments};
-    EXPECT_EQ(again.status, 1) << again.err.str();
-    EXPECT_THAT(again.out.str(), HasSubstr(", 1 violation\n"));
-}
-
-TEST_F(AViolation, IsStatus1AsJsonToo) {
-    const Called called{{"--seeds", "1..2", "--mix", "two", "--json"}};
-    EXPECT_EQ(called.status, 1);
-    EXPECT_EQ(nlohmann::json::parse(called.out.str()).at("violations").at(0).at("seed"), 2);
-}
-#endif
 
 using Words = std::vector<std::string>;
 class ABadCall : public ::testing::TestWithParam<Words> {};

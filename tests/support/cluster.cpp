@@ -5,15 +5,12 @@
 #include <algorithm>
 
 #include "tests/checker/overloaded.hpp"
-#include "tests/support/planted.hpp"
 
 namespace bellwether::tests {
 
 using namespace protocol;
 
 namespace {
-
-[[maybe_unused]] const bool plants = plant_bug_of_environment();
 
 Setup setup_of(Id self, const ClusterOptions& options) {
     Setup setup;
