@@ -1,9 +1,16 @@
 # cmake -DFROM=source -DTO=include -P headers.cmake: copies the public headers. In the source they include each other by
 # their path from its root; the copies use relative paths, so they never find protocol/ or client/ of another project.
+cmake_minimum_required(VERSION 3.25)
 file(REMOVE_RECURSE ${TO})
-file(GLOB headers RELATIVE ${FROM} ${FROM}/client/*.hpp ${FROM}/protocol/*.hpp ${FROM}/protocol/*/*.hpp)
+file(STRINGS ${FROM}/client/cmake/headers.txt headers)  # A header that a release has installed stays on this list.
 foreach(header IN LISTS headers)
     file(READ ${FROM}/${header} text)
+    string(REGEX MATCHALL "#include \"[^\"]+" missing "${text}")
+    list(TRANSFORM missing REPLACE "#include \"" "")
+    list(REMOVE_ITEM missing ${headers})
+    if(missing)
+        message(SEND_ERROR "${header} is installed and includes ${missing}: add that to client/cmake/headers.txt")
+    endif()
     get_filename_component(folder /${header} DIRECTORY)
     file(RELATIVE_PATH root ${folder} /)
     string(REGEX REPLACE "(#include \")((client|protocol)/)" "\\1${root}\\2" text "${text}")

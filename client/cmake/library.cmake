@@ -34,18 +34,17 @@ if(NOT PROJECT_IS_TOP_LEVEL)
     set(BELLWETHER_UNITY ON)
 endif()
 set(libraries bellwether_protocol bellwether_client bellwether_c)
-set_target_properties(
-    ${libraries} PROPERTIES POSITION_INDEPENDENT_CODE ON UNITY_BUILD ${BELLWETHER_UNITY} UNITY_BUILD_BATCH_SIZE 12)
+set_target_properties(${libraries} PROPERTIES POSITION_INDEPENDENT_CODE ON UNITY_BUILD ${BELLWETHER_UNITY})
 
 # The headers as programs include them, <bellwether/client/session.hpp> and <bellwether.h>.
 set(bellwether_include ${PROJECT_BINARY_DIR}/include)
-file(GLOB headers CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/client/*.h* ${PROJECT_SOURCE_DIR}/protocol/*.hpp
-     ${PROJECT_SOURCE_DIR}/protocol/*/*.hpp)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS client/cmake/headers.txt)
+file(STRINGS ${PROJECT_SOURCE_DIR}/client/cmake/headers.txt headers)
 add_custom_command(
     OUTPUT ${bellwether_include}/bellwether.h
     COMMAND ${CMAKE_COMMAND} -DFROM=${PROJECT_SOURCE_DIR} -DTO=${bellwether_include}
             -P ${PROJECT_SOURCE_DIR}/client/cmake/headers.cmake
-    DEPENDS ${headers} ${PROJECT_SOURCE_DIR}/client/cmake/headers.cmake
+    DEPENDS ${headers} client/bellwether.h client/cmake/headers.txt client/cmake/headers.cmake
     VERBATIM)
 add_custom_target(bellwether_headers DEPENDS ${bellwether_include}/bellwether.h)
 add_dependencies(bellwether_client bellwether_headers)
@@ -59,7 +58,7 @@ endif()
 
 add_library(bellwether::client ALIAS bellwether_client)
 add_library(bellwether::c ALIAS bellwether_c)
-set_target_properties(${libraries} PROPERTIES EXCLUDE_FROM_ALL ON)
+set_target_properties(${libraries} PROPERTIES EXCLUDE_FROM_ALL ON UNITY_BUILD_BATCH_SIZE 32)
 foreach(library IN LISTS libraries)
     # Our folder comes first, because that project may have a protocol/ or client/ of its own. Its warnings are not meant
     # for our code, and our assertions stay on in its release build.
