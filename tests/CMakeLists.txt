@@ -44,19 +44,21 @@ function(bellwether_test_program name)
     bellwether_program(
         ${name} SOURCES ${arg_SOURCES}
         LINK ${arg_LINK} bellwether_test_support bellwether_testing GTest::gmock GTest::gtest_main)
-    # A dozen sources at a time, as half of the time goes into headers: no two of a program may have one name for two
+    # Many sources at a time, as half of the time goes into headers: no two of a program may have one name for two
     # things, nor a local name that is another's global one.
-    set_target_properties(${name} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 12)
+    set_target_properties(${name} PROPERTIES UNITY_BUILD ${BELLWETHER_UNITY})
     target_compile_options(${name} PRIVATE -O0 -g1)
     target_precompile_headers(${name} REUSE_FROM bellwether_precompiled)
     # Before the tests, not after the build: only there do the sanitizers have their options.
     gtest_discover_tests(
         ${name}
         TEST_PREFIX ${name}.
+        NO_PRETTY_VALUES
         DISCOVERY_MODE PRE_TEST
         DISCOVERY_TIMEOUT 60
         WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
         PROPERTIES TIMEOUT 120 ${arg_PROPERTIES})
+    set_property(GLOBAL APPEND PROPERTY bellwether_test_programs ${name})
 endfunction()
 
 set(link_of_tools LINK bellwether_cli bellwether_chaos)
@@ -77,24 +79,20 @@ bellwether_test_program(rule_tests SOURCES ${sources})
 set_source_files_properties(
     ${PROJECT_SOURCE_DIR}/tests/sim/story_files.cpp
     PROPERTIES COMPILE_DEFINITIONS "BELLWETHER_STORIES=\"${PROJECT_SOURCE_DIR}/tests/sim/stories\"")
-set(folders sim explore)
-# What is labelled long is for .ci/run and `tools/test.sh --full`.
-set(labels_of_explore LABELS long)
-foreach(folder IN LISTS folders)
+foreach(folder IN ITEMS sim explore)
     bellwether_sources(sources tests/${folder}/*.cpp EXCEPT "_(main|test)\\.cpp$")
     bellwether_library(bellwether_${folder} SOURCES ${sources} LINK bellwether_checker)
     bellwether_programs(
         tests/${folder} "" LINK bellwether_${folder} bellwether_protocol CLI11::CLI11 nlohmann_json::nlohmann_json)
     bellwether_sources(sources tests/${folder}/*_test.cpp)
-    bellwether_test_program(
-        ${folder}_tests SOURCES ${sources} LINK bellwether_${folder} PROPERTIES TIMEOUT 600 ${labels_of_${folder}})
+    bellwether_test_program(${folder}_tests SOURCES ${sources} LINK bellwether_${folder} PROPERTIES TIMEOUT 600)
 endforeach()
 target_link_libraries(bellwether_sim PUBLIC bellwether_explore)  # For its inspector.
 
 add_subdirectory(mutants)
 add_subdirectory(fuzz)
 
-# Real daemons in real time. They mostly wait, so tools/test.sh runs several tests at a time on each processor.
+# Real daemons in real time.
 bellwether_programs(tests/system "" LINK bellwether_client bellwether_protocol)
 # To find libraries takes a program longer than an election does.
 bellwether_program(only-one SOURCES system/only_one.cpp)
@@ -102,29 +100,51 @@ if(NOT BELLWETHER_SANITIZE)
     target_link_options(only-one PRIVATE -static)
 endif()
 bellwether_sources(sources tests/system/*_test.cpp)
-bellwether_test_program(
-    system_tests SOURCES ${sources} LINK bellwether_real_mesh PROPERTIES LABELS system TIMEOUT 300)
-if(TARGET system_tests)
-    add_dependencies(system_tests bellwetherd bellwether bellwether-observe bellwether_c stander only-one)
-endif()
+bellwether_test_program(system_tests SOURCES ${sources} LINK bellwether_real_mesh PROPERTIES TIMEOUT 300)
+add_dependencies(system_tests bellwetherd bellwether bellwether-observe bellwether_c stander only-one)
+
+# All that the unit tests and the system tests need.
+add_custom_target(quick_tests)
+add_dependencies(quick_tests protocol_tests node_tests client_tests tools_tests checker_tests scenario_tests rule_tests
+                 sim_tests system_tests canary)
+
+get_property(programs GLOBAL PROPERTY bellwether_test_programs)
+file(CONFIGURE OUTPUT programs.cmake CONTENT "set(programs ${programs})")
+set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/programs.cmake
+                                                          ${CMAKE_CURRENT_SOURCE_DIR}/labels.cmake)
+
+# Each sanitizer of this build makes a program fail.
+bellwether_program(canary SOURCES canary.cpp LINK Threads::Threads)
+string(REGEX MATCHALL "address|undefined|thread" sanitizers "${BELLWETHER_SANITIZE}")
+foreach(sanitizer IN LISTS sanitizers)
+    add_test(NAME canary.${sanitizer} COMMAND canary ${sanitizer})
+    set_tests_properties(canary.${sanitizer} PROPERTIES LABELS unit WILL_FAIL ON)
+endforeach()
 
 # Debian's own python3, the one that sees Debian's modules; another may come first in PATH.
-set(python /usr/bin/python3)
-set(tidy ${python} ${CMAKE_CURRENT_SOURCE_DIR}/tidy_test.py ${PROJECT_BINARY_DIR})
-add_test(NAME python_client_tests COMMAND ${python} -B -m unittest discover tests
+set(python /usr/bin/python3 -B)
+add_test(NAME python_client_tests COMMAND ${python} -m unittest discover tests
          WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/client/python)
-add_test(NAME doors_test COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/system/doors_test.py ${PROJECT_BINARY_DIR}/bin)
-add_test(NAME http_examples_test
-         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/system/http_examples_test.sh ${PROJECT_BINARY_DIR}/bin)
-add_test(NAME metrics_test
-         COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/system/metrics_test.py ${PROJECT_BINARY_DIR}/bin)
-add_test(NAME moving_test COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/system/moving_test.py ${PROJECT_BINARY_DIR}/bin)
-add_test(NAME page_test COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/system/page_test.py ${PROJECT_BINARY_DIR}/bin)
-add_test(NAME voters_test COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/system/voters_test.py ${PROJECT_BINARY_DIR}/bin)
-add_test(NAME follow_examples_test
-         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/system/follow_examples_test.sh ${PROJECT_BINARY_DIR}/bin)
-set_tests_properties(doors_test http_examples_test follow_examples_test metrics_test moving_test page_test voters_test
-                     PROPERTIES LABELS system TIMEOUT 300)
-add_test(NAME tidy_test COMMAND ${tidy})
-add_test(NAME headers_test COMMAND ${tidy} --headers)
-set_tests_properties(headers_test PROPERTIES TIMEOUT 900 PROCESSORS 2 LABELS long)
+add_test(NAME tidy_test COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/tidy_test.py ${PROJECT_BINARY_DIR})
+set_tests_properties(python_client_tests tidy_test PROPERTIES LABELS unit TIMEOUT 120)
+
+# Each class of these files is a test, unless its name begins with an underscore. They take longest, so they start first.
+foreach(kind IN ITEMS system integration)
+    bellwether_sources(files tests/${kind}/*_test.py)
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${files})
+    foreach(file IN LISTS files)
+        get_filename_component(name ${file} NAME_WE)
+        file(STRINGS ${file} classes REGEX "^class [A-Z][A-Za-z0-9]*\\(")
+        if(NOT classes)
+            message(FATAL_ERROR "${file} has no class of tests")
+        endif()
+        list(TRANSFORM classes REPLACE "^class ([A-Za-z0-9]+).*" "\\1")
+        foreach(class IN LISTS classes)
+            add_test(NAME ${name}.${class} COMMAND ${python} ${file} ${class} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+            set_tests_properties(
+                ${name}.${class}
+                PROPERTIES LABELS ${kind} TIMEOUT 400 COST 30 SKIP_RETURN_CODE 77 ENVIRONMENT
+                           "PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR};BELLWETHER_BIN=${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
+        endforeach()
+    endforeach()
+endforeach()

@@ -23,7 +23,7 @@ fail() {
     exit 1
 }
 
-tools/install-dependencies.sh --package --test
+tools/install-dependencies.sh --package --ci
 work=$(mktemp -d /var/tmp/bellwether-package.XXXXXX)
 root=$work/root
 trap 'rm -rf --one-file-system "$work"' EXIT

@@ -64,7 +64,7 @@ await() {
     say "echo heard it: $leader leads ($took ms)"
 }
 
-tools/install-dependencies.sh
+tools/install-dependencies.sh || echo "demo: going on with the libraries that this host has" >&2
 say "Building"
 cmake --preset release >"$directory/configure.log" || { cat "$directory/configure.log" && exit 1; }
 cmake --build --preset release --target bellwetherd bellwether

@@ -4,9 +4,11 @@ set -euo pipefail
 
 usage() {
     cat <<'EOF'
-Usage: tools/install-dependencies.sh [--test] [--package] [--list]
+Usage: tools/install-dependencies.sh [--test] [--ci] [--package] [--list]
 
-  --test     also install what the tests and the checks of the source need
+  --test     also install what tools/test.sh needs
+  --ci       also install what .ci/run needs: linters, a browser, other languages, and the servers HAProxy, nginx and
+             PostgreSQL, which Debian starts
   --package  also install what tools/package.sh needs
   --list     only print the names, one per line
 
@@ -25,13 +27,19 @@ build_packages=(
     python3                                              # Used by the scripts to read JSON.
 )
 test_packages=(
-    chromium curl git libgmock-dev libgtest-dev
+    curl libgmock-dev libgtest-dev procps
+    iproute2                     # Creates networks in which hosts can be cut off.
+    python3-msgpack python3-zmq  # For a second, small implementation of the wire.
+)
+ci_packages=(
+    git make
     clang-16 clang-format-16 clang-tidy-16 libclang-rt-16-dev  # Versions differ in their results.
-    debootstrap                                                # Creates a clean system for tests/package_test.sh.
     flake8 mypy shellcheck                                     # For Python and shell scripts.
-    iproute2 iputils-arping                                    # Creates networks in which hosts can be cut off.
-    systemd                                                    # Checks the unit file in packaging/; it need not run.
-    python3-msgpack python3-zmq                                # For a second, small implementation of the wire.
+    chromium                                                   # Shows the page.
+    default-jdk-headless golang-go jq nodejs                   # Run the clients and examples.
+    haproxy iputils-arping nginx-light postgresql              # Run the recipes.
+    debootstrap                                                # Creates a clean system for tests/package_test.sh.
+    systemd                                                    # Checks the unit files; it need not run.
 )
 package_packages=(dpkg-dev file help2man) # For the dependencies of a package, the types of files, and the man pages.
 
@@ -39,8 +47,9 @@ packages=("${build_packages[@]}")
 list_only=false needs_promtool=false
 for argument in "$@"; do
     case $argument in
-        --test)
-            packages+=("${test_packages[@]}")
+        --test) packages+=("${test_packages[@]}") ;;
+        --ci)
+            packages+=("${test_packages[@]}" "${ci_packages[@]}")
             command -v promtool >/dev/null || needs_promtool=true
             ;;
         --package) packages+=("${package_packages[@]}") ;;
@@ -55,7 +64,7 @@ if $list_only; then
 fi
 
 if ! command -v dpkg-query >/dev/null || ! command -v apt-get >/dev/null; then
-    echo "install-dependencies: this system does not use apt-get; please install what these Debian packages contain:" >&2
+    echo "install-dependencies: this system does not use apt-get; bellwether needs what these Debian packages contain:" >&2
     printf '  %s\n' "${packages[@]}" >&2
     exit 1
 fi

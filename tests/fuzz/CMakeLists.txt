@@ -10,6 +10,7 @@ bellwether_library(
 bellwether_library(bellwether_smoke SOURCES ${CMAKE_CURRENT_SOURCE_DIR}/smoke.cpp)
 bellwether_program(fuzz-seeds SOURCES ${CMAKE_CURRENT_SOURCE_DIR}/seeds_main.cpp LINK bellwether_fuzz)
 add_test(NAME fuzz_seeds COMMAND fuzz-seeds --check ${CMAKE_CURRENT_SOURCE_DIR}/corpus)
+set_tests_properties(fuzz_seeds PROPERTIES LABELS long)
 
 # How many mutations the smoke test tries, where the usual number takes too long or finds too little.
 set(mutations 5000)

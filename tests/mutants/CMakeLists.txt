@@ -1,5 +1,6 @@
 # The planted bugs. The target `mutants` builds all of this, and no other target needs any of it.
 add_test(NAME plant_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/plant_test.py)
+set_tests_properties(plant_test PROPERTIES LABELS unit)
 if(NOT BELLWETHER_PLANTED_BUGS)
     return()
 endif()
@@ -17,7 +18,7 @@ add_custom_command(
 # Objects, not an archive: a program that links them has all of protocol/, and takes nothing from bellwether_protocol.
 add_library(bellwether_planted OBJECT ${copies} all_mutants.cpp bugs.cpp)
 target_link_libraries(bellwether_planted PUBLIC bellwether_protocol)
-set_target_properties(bellwether_planted PROPERTIES UNITY_BUILD ${BELLWETHER_UNITY} UNITY_BUILD_BATCH_SIZE 12)
+set_target_properties(bellwether_planted PROPERTIES UNITY_BUILD ${BELLWETHER_UNITY})
 
 get_target_property(libraries rule_tests LINK_LIBRARIES)
 add_executable(planted_rule_tests $<TARGET_OBJECTS:rule_tests>)

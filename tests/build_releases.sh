@@ -1,0 +1,25 @@
+#!/usr/bin/env bash
+# Usage: tests/build_releases.sh DIRECTORY
+#
+# Builds the programs of each commit of tests/releases.txt into DIRECTORY/COMMIT/bin, unless they are there. The tests of
+# upgrades find them through BELLWETHER_RELEASES=DIRECTORY.
+set -euo pipefail
+directory=$(realpath -m "${1:?name the directory for the programs}")
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+mapfile -t commits <tests/releases.txt
+for commit in "${commits[@]}"; do
+    [[ ! -d $directory/$commit/bin ]] || continue
+    echo "building release $commit"
+    mkdir -p "$work/$commit" "$directory/$commit"
+    git archive "$commit" | tar -x -C "$work/$commit"
+    # Without optimisation, which takes half the time.
+    {
+        cmake -G Ninja -S "$work/$commit" -B "$work/$commit/build" -DCMAKE_BUILD_TYPE=None -DBUILD_TESTING=OFF \
+            -DBELLWETHER_UNITY=ON &&
+            cmake --build "$work/$commit/build" --parallel "$(nproc)" --target bellwetherd bellwether
+    } >"$work/log" 2>&1 || { cat "$work/log" && exit 1; }
+    mv "$work/$commit/build/bin" "$directory/$commit/"
+done

@@ -1,0 +1,180 @@
+"""Each check turns red when a fault is planted. The real scripts and tools run here, on a project of a few lines."""
+
+import json
+import os
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+import harness
+
+ROOT = Path(__file__).resolve().parents[2]
+BORROWED = (".ci/run", ".clang-format", ".clang-tidy", ".gitignore", "CMakePresets.json", "tests/run.py",
+            "tools/lint/run.sh", "tools/lint/tidy.py", "tools/steps.sh", "tools/test.sh")
+NOT_NEEDED = ("tools/install-dependencies.sh", "tools/lint/clients.sh", "tests/build_releases.sh",
+              "tests/host_project_test.sh")
+PROJECT = """
+cmake_minimum_required(VERSION 3.25)
+project(small CXX)
+enable_testing()
+add_compile_options(-Wall)
+include_directories(.)
+add_library(quick_tests node/one.cpp node/two.cpp)
+add_custom_target(canary)
+add_custom_target(client_tests)
+add_custom_target(node_tests)
+foreach(kind unit system long flood integration)
+    add_test(NAME node_tests.${kind} COMMAND ${PROJECT_SOURCE_DIR}/tests/${kind})
+    set_tests_properties(node_tests.${kind} PROPERTIES LABELS ${kind} SKIP_RETURN_CODE 77)
+endforeach()
+set_property(TEST node_tests.system APPEND PROPERTY LABELS second_try)
+"""
+LATE = r"""printf 'unknown file: Failure\nC++ exception with description "missed a time limit: x" thrown\n'; """
+FAILED = "echo ' 1 FAILED TEST'; exit 1"
+
+
+class _SmallProject(unittest.TestCase):
+    def setUp(self):
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        for name in BORROWED:
+            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(ROOT / name, self.root / name)
+        for name in (*NOT_NEEDED, "tests/unit", "tests/system", "tests/long", "tests/flood", "tests/integration"):
+            self.script(name, "true")
+        self.write("CMakeLists.txt", PROJECT)
+        self.write("node/shared.hpp", "#pragma once\n")
+        self.write("node/one.cpp", "int one() { return 1; }\n")
+        self.write("node/two.cpp", '#include "node/shared.hpp"\n')
+
+    def write(self, name, text):
+        (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.root / name).write_text(text)
+
+    def script(self, name, text):
+        self.write(name, f"#!/bin/sh\n{text}\n")
+        (self.root / name).chmod(0o755)
+
+    def expect(self, status, command, *words):
+        ours = {name: value for name, value in os.environ.items() if not name.startswith(("BELLWETHER_", "GIT_"))}
+        done = subprocess.run(command, shell=True, cwd=self.root, env=ours, text=True, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT)
+        self.assertEqual(done.returncode, status, done.stdout)
+        for each in words:
+            self.assertRegex(done.stdout, each)
+        return done.stdout
+
+
+class Linters(_SmallProject):
+    def commit(self):
+        self.expect(0, "git add -A && git -c user.name=test -c user.email=test@localhost commit -qm more")
+
+    def test_each_finds_its_fault(self):
+        self.expect(0, "tools/lint/run.sh")
+        for check, name, text in (("format", "node/bad.hpp", "int  x ;\n"),
+                                  ("shell", "tools/bad.sh", "#!/bin/sh\nrm $1\n"),
+                                  ("python", "tests/bad_test.py", "import os\n"),
+                                  ("types", "tools/bad.py", "number: int = ''\n")):
+            with self.subTest(check):
+                self.write(name, text)
+                self.expect(1, f"tools/lint/run.sh {check} clients", name, f"{check} +FAILED", "clients +passed")
+
+    def test_tidy_reads_what_any_commit_of_a_series_changed(self):
+        self.expect(0, "git init -q")
+        self.commit()
+        self.expect(0, "git rev-parse HEAD >tests/releases.txt")
+        self.write("node/one.cpp", "int one() {\n    int* none = nullptr;\n    return *none;\n}\n")
+        self.write("node/shared.hpp", "#pragma once\n\ntypedef int Number;\n")
+        self.commit()
+        self.write("README.md", "The last commit changes no source.\n")
+        self.commit()
+        for option in ("", "--full"):
+            self.expect(1, f"tools/lint/run.sh tidy {option}", "core.NullDereference", "modernize-use-using")
+        self.expect(0, "BELLWETHER_BASE=HEAD~1 tools/lint/run.sh tidy", "0 files")
+
+    def test_tidy_fails_if_cmake_does(self):
+        self.expect(0, "tools/lint/run.sh tidy")
+        self.write("CMakeLists.txt", PROJECT + "message(FATAL_ERROR planted)")
+        self.expect(1, "tools/lint/run.sh tidy", "tidy +FAILED")
+
+
+class TestCommand(_SmallProject):
+    def only_at_first(self, kind, fault):
+        self.script(f"tests/{kind}", f"rm {self.root}/first 2>/dev/null || exit 0\n{fault}")
+        self.write("first", "")
+
+    def test_it_needs_neither_git_nor_apt(self):
+        self.script("tools/install-dependencies.sh", "exit 1")
+        self.expect(0, "tools/test.sh", "2 passed, 0 failed, 0 skipped")
+
+    def test_a_warning_stops_only_contributors_and_an_error_all(self):
+        self.write("node/one.cpp", "void one() { int unused; }\n")
+        self.expect(0, "tools/test.sh")
+        self.expect(1, "tools/test.sh --strict", "build +FAILED")
+        self.write("node/one.cpp", "mistake\n")
+        self.expect(1, "tools/test.sh", "build +FAILED")
+
+    def test_a_listed_test_that_was_late_gets_a_second_try_and_is_named(self):
+        self.only_at_first("system", LATE + FAILED)
+        self.expect(0, "tools/test.sh", "second try: node_tests.system")
+        self.only_at_first("system", LATE + FAILED)
+        self.expect(1, "tests/run.py dev system --no-second-try")
+        self.script("tests/system", LATE + FAILED)
+        self.expect(1, "tools/test.sh", "second try: node_tests.system", "FAILED: node_tests.system")
+
+    def test_nothing_else_is_forgiven(self):
+        for kind, fault in (("unit", LATE + FAILED),
+                            ("system", "kill -SEGV $$"),
+                            ("system", LATE + "kill -SEGV $$"),
+                            ("system", LATE + "echo 'Assertion failed: ok (src/mailbox.cpp:99)'; " + FAILED),
+                            ("system", LATE + "echo UNSAFE; " + FAILED),
+                            ("system", LATE + r"printf 'x.cpp:1: Failure\nalpha crashed\n'; " + FAILED),
+                            ("system", r"printf 'x.cpp:1: Failure\nExpected: a < b\n'; " + FAILED)):
+            with self.subTest(fault):
+                self.only_at_first(kind, fault)
+                self.assertNotIn("second try", self.expect(1, "tools/test.sh", f"FAILED: node_tests.{kind}"))
+                self.script(f"tests/{kind}", "true")
+
+    def test_skips_are_counted_and_named(self):
+        self.script("tests/unit", "exit 77")
+        self.script("tests/system", "seq 10000; echo 'SKIPPED the Go example: go is missing'")
+        self.expect(0, "tools/test.sh", "skipped: node_tests.unit", "skipped: node_tests.system: the Go example",
+                    "1 passed, 0 failed, 2 skipped")
+
+    def test_a_missing_program_and_no_tests_at_all_are_failures(self):
+        (self.root / "tests/unit").unlink()
+        self.expect(1, "tools/test.sh", "FAILED: node_tests.unit")
+        self.expect(1, "tests/run.py dev system --only no-such-test")
+
+
+class WholeRun(_SmallProject):
+    def test_each_step_that_fails_makes_it_fail(self):
+        self.script("tools/lint/run.sh", "true")
+        self.expect(0, ".ci/run")
+        for step, name, fault in (("tests", "tests/system", "false"),
+                                  ("releases", "tests/build_releases.sh", "false"),
+                                  ("more tests", "tests/long", "false"),
+                                  ("more tests", "tests/flood", "false"),
+                                  ("more tests", "tests/integration", "false"),
+                                  ("host project", "tests/host_project_test.sh", "false"),
+                                  ("lint", "tools/lint/run.sh", "false"),
+                                  ("asan", "tests/unit", "pwd -P | grep -v /asan$"),
+                                  ("tsan", "tests/unit", "pwd -P | grep -v /tsan$")):
+            with self.subTest(name):
+                self.script(name, fault)
+                self.expect(1, ".ci/run", f"(?m)^{step} +FAILED")
+                self.script(name, "true")
+
+    def test_each_test_of_the_project_is_of_one_kind_that_is_run(self):
+        # From a directory of its own, as ctest would overwrite the log of the run that this test is part of.
+        self.write("CTestTestfile.cmake", f'subdirs("{Path(os.environ["BELLWETHER_BIN"]).resolve().parent}")')
+        tests = json.loads(self.expect(0, "ctest --show-only=json-v1 2>/dev/null"))["tests"]
+        self.assertGreater(len(tests), 2000)
+        for test in tests:
+            labels = next((each["value"] for each in test["properties"] if each["name"] == "LABELS"), [])
+            self.assertEqual(len({"unit", "system", "long", "flood", "integration"} & set(labels)), 1, test["name"])
+
+
+if __name__ == "__main__":
+    harness.main()

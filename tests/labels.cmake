@@ -1,0 +1,53 @@
+# ctest reads this after it has asked each GoogleTest program of `programs` for its tests. Each test gets one kind:
+#
+#   unit, system              tools/test.sh runs them; system tests have real daemons
+#   long, flood, integration  .ci/run runs them, too
+#
+# The lists hold regular expressions for the names of tests.
+
+# They use up processors, memory or descriptors, so each runs alone.
+set(flood
+    Flood "\\.GateInRealTime" "\\.HttpInRealTime" LocalProcessesInRealTime AThousandComeAndGo
+    "(AStranger|AMember)InRealTime.*(Hundred|MoreConnections|WithoutEnd)"
+    "BenchInRealTime\\.(MeasuresEverything|DoesNotCallAMeshQuiet)" ACheckThatHangsOnAllHosts ItsDaemonGotNoProcessor)
+
+# They search through random or all histories.
+set(long "^explore_tests" "^sim_tests\\.(Mixes/|ASeed|ANode)")
+
+# They need other programs, or an installation.
+set(integration IsOneThatSystemdTakes "ClientExampleInRealTime\\.(AWorker|AProgramInC)")
+
+set(system "^system_tests")
+set(unit ".")
+
+# With these labels beside their kind:
+
+# They have limits for speed, which count only with `tests/run.py PRESET benchmark`.
+set(benchmark
+    "/FloodInRealTime" "\\.(Gate|Http|LocalProcesses|OtherUsers|AStranger|AMember|AnImpostor|ThievesOfRoutingIds)InRealTime"
+    AThousandComeAndGo TheNextHostDoesNotWaitForTheLease TheNextCommandStartsWithoutWaitingForALease
+    AnswersAboutAsFastAsTheClock ThatNobodyReadsStallsNobody)
+
+# They need the short lease, which a busy host can use up again and again. tests/run.py runs them once more if they only
+# missed a time limit.
+set(second_try TormentInRealTime NeverTwoThroughMixedFaults ItsDaemonGotNoProcessor)
+
+foreach(program IN LISTS programs)
+    # A program that was not built has one test, which fails.
+    list(APPEND all ${${program}_TESTS} ${program}_NOT_BUILT)
+endforeach()
+set(without_kind ${all})
+foreach(kind IN ITEMS flood long integration system unit)
+    list(JOIN ${kind} "|" pattern)
+    set(${kind}_tests ${without_kind})
+    list(FILTER ${kind}_tests INCLUDE REGEX "${pattern}")
+    list(FILTER without_kind EXCLUDE REGEX "${pattern}")
+    set_tests_properties(${${kind}_tests} PROPERTIES LABELS ${kind})
+endforeach()
+foreach(label IN ITEMS benchmark second_try)
+    list(JOIN ${label} "|" pattern)
+    set(tests ${all})
+    list(FILTER tests INCLUDE REGEX "${pattern}")
+    set_tests_properties(${tests} PROPERTIES LABELS ${label})
+endforeach()
+set_tests_properties(${flood_tests} PROPERTIES RUN_SERIAL ON)

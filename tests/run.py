@@ -1,0 +1,131 @@
+#!/usr/bin/env python3
+"""Runs kinds of tests with ctest. The summary names each test that failed, was skipped, or had a second try.
+
+A test gets a second try only if tests/labels.cmake lists it for that, and if it did nothing wrong but miss a time
+limit.
+
+Example: tests/run.py dev unit system
+"""
+
+import argparse
+import json
+import os
+import re
+import subprocess
+import sys
+import tempfile
+from dataclasses import dataclass, field
+from pathlib import Path
+from xml.etree import ElementTree
+
+PROCESSORS = len(os.sched_getaffinity(0))
+# How many tests of a kind run at a time. Real daemons mostly wait for each other, and all share one disk.
+AT_A_TIME = {
+    "unit": 2 * PROCESSORS,
+    "system": min(5 * PROCESSORS, 16),
+    "integration": min(3 * PROCESSORS, 16),
+    "long": PROCESSORS,
+    "flood": 1,
+    "benchmark": 1,
+}
+MOST_OUTPUT = str(16 << 20)  # Of one test. ctest would keep 1 KB, and cut off the line that tells of a skip.
+
+
+@dataclass
+class Result:
+    name: str
+    output: str
+    failed: bool
+    skipped: bool
+
+    def skips(self) -> list[str]:
+        """With their reasons. A test that has several cases names those that it skips, also if the others pass."""
+        reasons = re.findall(r"(?m)(?:^SKIPPED |: Skipped\n)(.+)$", self.output)
+        return [f"{self.name}: {reason}" for reason in reasons or (["no reason given"] if self.skipped else [])]
+
+    def only_missed_a_time_limit(self) -> bool:
+        """GoogleTest came to its regular end, and its one failure was a MissedTimeLimit."""
+        failures = re.findall(r"(?m): Failure\n(.*)$", self.output)
+        return (len(failures) == 1 and failures[0].startswith('C++ exception with description "missed a time limit')
+                and self.output.rstrip().endswith("1 FAILED TEST")
+                and not re.search("UNSAFE|Assertion|Sanitizer|runtime error:", self.output))
+
+
+@dataclass
+class Summary:
+    results: list[Result] = field(default_factory=list)
+    second_tries: list[str] = field(default_factory=list)
+
+    def failures(self) -> list[str]:
+        return [result.name for result in self.results if result.failed]
+
+    def __str__(self) -> str:
+        skips = [skip for result in self.results for skip in result.skips()]
+        passed = sum(not result.failed and not result.skipped for result in self.results)
+        return "\n".join([
+            *(f"skipped: {skip}" for skip in skips),
+            *(f"second try: {name}" for name in self.second_tries),
+            *(f"FAILED: {name}" for name in self.failures()),
+            f"{passed} passed, {len(self.failures())} failed, {len(skips)} skipped"])
+
+
+def result_of(case: ElementTree.Element) -> Result:
+    # ctest also calls a test skipped whose program is missing.
+    skipped = any(skip.get("message", "").startswith("SKIP_") for skip in case.iter("skipped"))
+    failed = case.get("status") != "run" and not skipped
+    output = case.findtext("system-out", "")
+    if skipped and "[  FAILED  ]" in output:  # For ctest, the word of a skip outweighs a failure.
+        skipped, failed = False, True
+    return Result(case.get("name", ""), output, failed, skipped)
+
+
+def run(preset: str, kind: str, names: str) -> list[Result]:
+    with tempfile.TemporaryDirectory() as directory:
+        report = Path(directory, "report.xml")
+        done = subprocess.run(
+            ["ctest", "--preset", preset, "--label-regex", f"^{kind}$", "--tests-regex", names, "--no-label-summary",
+             "--parallel", str(AT_A_TIME[kind]), "--output-junit", str(report),
+             "--test-output-size-passed", MOST_OUTPUT, "--test-output-size-failed", MOST_OUTPUT],
+            env=os.environ | ({"BELLWETHER_BENCHMARK": "1"} if kind == "benchmark" else {}),
+            stdin=subprocess.DEVNULL, check=False)
+        results = [result_of(case) for case in ElementTree.parse(report).iter("testcase")] if report.exists() else []
+    if not results or (done.returncode != 0 and not any(result.failed for result in results)):
+        results.append(Result(f"ctest, for the {kind} tests", "", failed=True, skipped=False))
+    return results
+
+
+def listed_for_second_try(preset: str) -> set[str]:
+    listing = subprocess.check_output(["ctest", "--preset", preset, "-L", "^second_try$", "--show-only=json-v1"])
+    return {test["name"] for test in json.loads(listing)["tests"]}
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("preset", help="of CMakePresets.json; it must be built")
+    parser.add_argument("kinds", nargs="+", choices=AT_A_TIME)
+    parser.add_argument("--only", default=".", metavar="REGEX", help="only tests with such a name")
+    parser.add_argument("--no-second-try", action="store_true")
+    options = parser.parse_args()
+    os.chdir(Path(__file__).resolve().parents[1])
+
+    summary = Summary()
+    for kind in options.kinds:
+        for result in run(options.preset, kind, options.only):
+            if (result.failed and not options.no_second_try and result.only_missed_a_time_limit()
+                    and result.name in listed_for_second_try(options.preset)):
+                summary.second_tries.append(result.name)
+                summary.results += run(options.preset, kind, f"^{re.escape(result.name)}$")
+            else:
+                summary.results.append(result)
+    print(summary)
+    if path := os.environ.get("BELLWETHER_SUMMARY"):  # For .ci/run, which repeats all summaries at its end.
+        with open(path, "a", encoding="utf-8") as file:
+            print(f"-- {options.preset}: {', '.join(options.kinds)}\n{summary}", file=file)
+    return 1 if summary.failures() else 0
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except KeyboardInterrupt:
+        sys.exit(130)

@@ -1,0 +1,101 @@
+#!/usr/bin/env python3
+"""Runs clang-tidy on the C++ files that a series of commits has changed, and on those with uncommitted changes.
+
+The series begins at $BELLWETHER_BASE. Without it, it begins where this branch leaves its upstream, and if it does not,
+as in a fresh clone, at the last release of tests/releases.txt. Without that commit all files are checked.
+
+Most of the time for a file goes into the headers of libraries. So the files of one target are checked together, as they
+are compiled, and the static analyser follows only short calls.
+"""
+
+import argparse
+import json
+import os
+import shlex
+import subprocess
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+SHALLOW = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow"]
+
+
+def git(*words: str) -> list[str] | None:
+    done = subprocess.run(["git", *words], cwd=ROOT, capture_output=True, text=True, check=False)
+    return done.stdout.splitlines() if done.returncode == 0 else None
+
+
+def base_of_series() -> str:
+    if base := os.environ.get("BELLWETHER_BASE"):
+        return base
+    fork = git("merge-base", "HEAD", "@{upstream}")
+    if fork and fork != git("rev-parse", "HEAD"):
+        return fork[0]
+    return (ROOT / "tests/releases.txt").read_text().split()[-1]
+
+
+def changed_sources(sources: set[Path]) -> set[Path]:
+    names = git("diff", "--name-only", "--diff-filter=d", base_of_series(), "--") if (ROOT / ".git").exists() else None
+    if names is None or ".clang-tidy" in names:
+        return sources
+    changed = {ROOT / name for name in names + (git("ls-files", "--others", "--exclude-standard") or [])}
+    return (changed & sources).union(*(users_of(path, sources) for path in changed if path.suffix == ".hpp"))
+
+
+def users_of(header: Path, sources: set[Path]) -> set[Path]:
+    """A source that includes the header, its own if it has one; all, if only other headers include it."""
+    if header.with_suffix(".cpp") in sources:
+        return {header.with_suffix(".cpp")}
+    include = f'#include "{header.relative_to(ROOT)}"'
+    return next(({source} for source in sorted(sources) if include in source.read_text()), sources)
+
+
+def commands_of(build: Path) -> dict[Path, tuple[str, ...]]:
+    """For each source of the project, its target and then its flags."""
+    commands: dict[Path, tuple[str, ...]] = {}
+    for entry in json.loads((build / "compile_commands.json").read_text()):
+        words, source = shlex.split(entry["command"]), Path(entry["file"]).resolve()
+        output = words.index("-o")
+        if build not in source.parents:
+            commands.setdefault(source, (words[output + 1].split(".dir/")[0], *words[1:output]))
+    return commands
+
+
+def joined_calls(build: Path, commands: dict[Path, tuple[str, ...]]) -> list[list[str]]:
+    groups: dict[tuple[str, ...], list[Path]] = {}
+    for source in sorted(changed_sources(set(commands))):
+        groups.setdefault(commands[source], []).append(source)
+    print(sum(map(len, groups.values())), "files", flush=True)
+    calls = []
+    for number, (command, sources) in enumerate(sorted(groups.items(), key=lambda group: -len(group[1]))):
+        # The static analyser looks into included sources only if the including file has this name.
+        joined = build / f"UnifiedSource{number}.cpp"
+        joined.write_text("".join(f'#include "{path}"  // NOLINT(bugprone-suspicious-include)\n' for path in sources))
+        ours = f"--header-filter=^{ROOT}/(protocol|node|client|tools|tests)/.*pp$"
+        calls.append([ours, str(joined), "--", *command[1:], *SHALLOW])
+    return calls
+
+
+def passes(arguments: list[str]) -> bool:
+    done = subprocess.run(["clang-tidy-16", "--quiet", *arguments], capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        print(done.stdout or done.stderr, flush=True)
+    return done.returncode == 0
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("build", type=Path, help="a build directory with a compile command for each source")
+    parser.add_argument("--full", action="store_true", help="check all files, each by itself, and follow all calls")
+    options = parser.parse_args()
+    build = options.build.resolve()
+    commands = commands_of(build)
+    calls = [["-p", str(build), str(source)] for source in commands] if options.full else joined_calls(build, commands)
+    with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
+        results = list(pool.map(passes, calls))
+    return 0 if all(results) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

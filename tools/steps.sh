@@ -1,0 +1,39 @@
+# Sourced by the scripts that run checks one after the other, and report all results at the end.
+# shellcheck shell=bash
+
+failed_steps=()
+step_results=()
+
+# step NAME COMMAND...: runs the command, and records its result and time. A function fails with its first command that
+# fails. Never call this in a condition (`if`, `&&`, `||`): there bash ignores `set -e`, also inside functions.
+step() {
+    local name=$1 begin=$SECONDS result=passed status
+    shift
+    echo "== $name"
+    set +e
+    (
+        set -e
+        shopt -s inherit_errexit
+        "$@"
+    )
+    status=$?
+    set -e
+    ((status != 130)) || exit 130 # Ctrl-C
+    if ((status != 0)); then
+        result=FAILED
+        failed_steps+=("$name")
+    fi
+    step_results+=("$(printf '%-12s %s, %3d s' "$name" "$result" $((SECONDS - begin)))")
+}
+
+# Prints all results; fails if a step has failed.
+report_steps() {
+    printf '%s\n' "== results of $0" "${step_results[@]}"
+    ((${#failed_steps[@]} == 0))
+}
+
+# configure PRESET OPTION...: shows what CMake says only if it fails.
+configure() {
+    mkdir -p build
+    cmake --preset "$@" >build/configure.log 2>&1 || { cat build/configure.log && return 1; }
+}
