@@ -15,21 +15,29 @@ class Lead {
     }
 
     // Enough for these flat lines; use a JSON library if your program has one.
+    static String field(String key, String line) {
+        var found = Pattern.compile('"' + key + "\":\"?(\\w+)").matcher(line);
+        return found.find() ? found.group(1) : "";
+    }
+
     static long number(String key, String line) {
-        var found = Pattern.compile('"' + key + "\":(\\d+)").matcher(line);
-        return found.find() ? Long.parseLong(found.group(1)) : 0;
+        return Long.parseLong("0" + field(key, line));
     }
 
     public static void main(String[] args) throws IOException {
         long token = 0;
+        String secret = "";
         String line = "";
         for (var lines = post(args[0], "/lead/jobs"); lines.hasNextLine();) {
             line = lines.nextLine();
-            if (line.contains("\"event\":\"granted\"")) {
+            if (field("event", line).equals("joined")) {
+                secret = field("secret", line);
+            } else if (field("event", line).equals("granted")) {
                 token = number("token", line);
-            } else if (line.contains("\"event\":\"revoke\"")) {
+            } else if (field("event", line).equals("revoke")) {
                 token = 0; // First stop, then say so.
-                try (var stopped = post(args[0], "/lead/jobs/stopped?token=" + number("token", line))) {
+                var path = "/lead/jobs/stopped?token=" + field("token", line) + "&secret=" + secret;
+                try (var stopped = post(args[0], path)) {
                     stopped.nextLine();
                 }
             }

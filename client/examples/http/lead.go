@@ -29,23 +29,26 @@ func main() {
 		log.Fatal(err)
 	}
 	var token uint64
-	var line string
+	var line, secret string
 	for lines := bufio.NewScanner(answer.Body); lines.Scan(); {
 		line = lines.Text()
 		var news struct {
-			Event string
-			Token uint64
-			From  int64 `json:"clock_ns"`
-			Until int64 `json:"valid_until_ns"`
+			Event  string
+			Secret string
+			Token  uint64
+			From   int64 `json:"clock_ns"`
+			Until  int64 `json:"valid_until_ns"`
 		}
 		if err := json.Unmarshal([]byte(line), &news); err != nil {
 			log.Fatal(err)
 		}
-		if news.Event == "granted" {
+		if news.Event == "joined" {
+			secret = news.Secret
+		} else if news.Event == "granted" {
 			token = news.Token
 		} else if news.Event == "revoke" {
 			token = 0 // First stop, then say so.
-			path := fmt.Sprint("/lead/jobs/stopped?token=", news.Token)
+			path := fmt.Sprint("/lead/jobs/stopped?token=", news.Token, "&secret=", secret)
 			if stopped, err := node.Post("http://localhost"+path, "", nil); err == nil {
 				stopped.Body.Close()
 			}

@@ -5,14 +5,17 @@ const readline = require('readline');
 const post = (path, hear) => http.request({ socketPath: process.argv[2], path, method: 'POST' }, hear).end();
 
 let token = 0;
+let secret = '';
 post('/lead/jobs', async (answer) => {
   for await (const line of readline.createInterface({ input: answer })) {
     const news = JSON.parse(line);
-    if (news.event === 'granted') {
+    if (news.event === 'joined') {
+      secret = news.secret || '';
+    } else if (news.event === 'granted') {
       token = news.token;
     } else if (news.event === 'revoke') {
       token = 0; // First stop, then say so.
-      post(`/lead/jobs/stopped?token=${news.token}`);
+      post(`/lead/jobs/stopped?token=${news.token}&secret=${secret}`);
     }
     const now = process.hrtime.bigint(); // CLOCK_MONOTONIC.
     if (news.token === token && news.monotonic_clock_ns <= now && now < news.monotonic_valid_until_ns) {

@@ -14,14 +14,16 @@ def post(path: str) -> HTTPResponse:
     return node.getresponse()
 
 
-token = 0
+token, secret = 0, ""
 for line in post("/lead/jobs"):
     news = json.loads(line)
-    if news.get("event") == "granted":
+    if news.get("event") == "joined":
+        secret = news.get("secret", "")
+    elif news.get("event") == "granted":
         token = news["token"]
     elif news.get("event") == "revoke":
         token = 0  # First stop, then say so.
-        post(f"/lead/jobs/stopped?token={news['token']}")
+        post(f"/lead/jobs/stopped?token={news['token']}&secret={secret}")
     if news.get("token") == token:
         if news["clock_ns"] <= time.clock_gettime_ns(time.CLOCK_BOOTTIME) < news["valid_until_ns"]:
             print("a short step with token", token, flush=True)

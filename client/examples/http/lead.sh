@@ -1,17 +1,23 @@
 #!/usr/bin/env bash
 # Does a short step of the leader's work again and again while this host leads: lead.sh HTTP_SOCK
 set -euo pipefail
-post() { curl --fail --silent --show-error --no-buffer --unix-socket "$socket" --request POST "http://localhost$1"; }
+post() { # The URL is no argument of curl, because ps would show the secret in it.
+    curl --fail --silent --show-error --no-buffer --unix-socket "$socket" --request POST \
+        --config - <<<"url = http://localhost$1"
+}
 
-socket=$1 mine=0
+socket=$1 mine=0 secret=''
 post '/lead/jobs?forks=1' | # The node sees the end of curl, not that of this loop.
-    jq --unbuffered --raw-output '"\(.event) \(.token) \(.clock_ns) \(.valid_until_ns) \(.text)"' |
+    jq --unbuffered --raw-output \
+        '"\(.event) \(.token) \(.clock_ns) \(.valid_until_ns) \(.secret // .text // "")"' |
     while read -r event token from until text; do
-        if [[ $event == granted ]]; then
+        if [[ $event == joined ]]; then
+            secret=$text
+        elif [[ $event == granted ]]; then
             mine=$token
         elif [[ $event == revoke ]]; then
             mine=0 # First stop, then say so.
-            post "/lead/jobs/stopped?token=$token" >/dev/null
+            post "/lead/jobs/stopped?token=$token&secret=$secret" >/dev/null
         elif [[ $event == lost ]]; then
             echo "$text" >&2
         fi

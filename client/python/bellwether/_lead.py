@@ -53,6 +53,7 @@ class Lead:
         self._run_dir = run_dir
         self._node = Path()
         self._pid = 0
+        self._secret = ""
         self._stream: socket.socket | None = None
         self._last_token = 0  # The node may grant another one after the deadline of the first has passed.
         self._valid_until_ns = 0
@@ -113,7 +114,8 @@ class Lead:
             return
         try:
             if has_stopped and self._last_token:
-                ask(self._node, "POST", f"{self._path}/stopped?token={self._last_token}", timeout=2)[0].close()
+                proof = urlencode({"token": self._last_token, "secret": self._secret})
+                ask(self._node, "POST", f"{self._path}/stopped?{proof}", timeout=2)[0].close()
         except OSError:
             pass  # The node then waits until the deadline has passed.
         finally:
@@ -162,7 +164,9 @@ class Lead:
     def _hear(self, heard: dict[str, Any]) -> bool:
         """Returns whether to go on."""
         event, token = heard["event"], heard.get("token", 0)
-        if event == "granted":
+        if event == "joined":
+            self._secret = heard.get("secret", "")
+        elif event == "granted":
             self._last_token = token
             if not self._leads.done():
                 self.token = token

@@ -36,6 +36,7 @@ class Leadership:
     def __init__(self, http_sock: str, url: str) -> None:
         self.http_sock = http_sock
         self.url = url
+        self.secret = ""  # Proves to the node that `stopped` comes from this replica.
         self.lock = threading.Lock()  # Held while a ticket is made, so that `revoke` waits for that.
         self.token = self.valid_from = self.valid_until = self.count = 0
 
@@ -64,14 +65,16 @@ class Leadership:
 
     def hear(self, news: dict[str, int | str]) -> None:
         event = news.get("event")
-        if event == "granted" or event == "extended" and news["token"] == self.token:
+        if event == "joined":
+            self.secret = str(news.get("secret", ""))
+        elif event == "granted" or event == "extended" and news["token"] == self.token:
             with self.lock:
                 if event == "granted":
                     self.token, self.count = int(news["token"]), 0
                 self.valid_from, self.valid_until = int(news["clock_ns"]), int(news["valid_until_ns"])
         elif event == "revoke":
             self.stop()  # First stop, then say so.
-            ask(self.http_sock, "POST", f"/lead/{ELECTION}/stopped?token={news['token']}")
+            ask(self.http_sock, "POST", f"/lead/{ELECTION}/stopped?token={news['token']}&secret={self.secret}")
         elif event == "lost" or "error" in news:
             print("not a candidate now:", news.get("text", news.get("error")), file=sys.stderr)
 
