@@ -7,7 +7,8 @@
 """
 
 from bellwether._lead import Lead, lead
-from bellwether._node import Error
+from bellwether._node import Error, Timeout
+from bellwether._once import Interrupted, Job, Once, once
 from bellwether._watch import Announcement, leader, watch
 
-__all__ = ["Announcement", "Error", "Lead", "lead", "leader", "watch"]
+__all__ = ["Announcement", "Error", "Interrupted", "Job", "Lead", "Once", "Timeout", "lead", "leader", "once", "watch"]

@@ -1,15 +1,12 @@
-"""Finds the daemon of this host and asks it over HTTP."""
+"""Finds the daemon of this host."""
 
 from __future__ import annotations
 
-import http.client
-import json
 import os
 import socket
 import stat
-from collections.abc import Iterator
 from pathlib import Path
-from typing import Any, Union
+from typing import Union
 
 Folder = Union[str, "os.PathLike[str]", None]
 
@@ -20,7 +17,11 @@ DEEPEST = 4  # A limit in case that a large folder is searched.
 
 
 class Error(Exception):
-    """Something that does not get right by itself. Its text says what would be right."""
+    """A retry cannot help. The text says what would be right."""
+
+
+class Timeout(Error, TimeoutError):
+    """The wait for the leadership took longer than `timeout`. The text says why."""
 
 
 def find(run_dir: Folder) -> Path:
@@ -54,8 +55,10 @@ def _default_bases() -> list[Path]:
     if os.geteuid() == 0:
         return [SYSTEM_BASE]
     runtime = os.environ.get("XDG_RUNTIME_DIR", "")
-    own = Path(runtime, "bellwether") if runtime.startswith("/") else Path(f"/tmp/bellwether-{os.geteuid()}")
-    return [own, SYSTEM_BASE]
+    if runtime.startswith("/"):
+        return [Path(runtime, "bellwether"), SYSTEM_BASE]
+    own = Path(f"/tmp/bellwether-{os.geteuid()}")
+    return [own, SYSTEM_BASE] if _is_ours(own) else [SYSTEM_BASE]
 
 
 def _nodes_below(base: Path, closed: list[str]) -> list[Path]:
@@ -89,44 +92,3 @@ def _answers(node: Path) -> bool:
     with socket.socket(socket.AF_UNIX) as connection:
         connection.settimeout(1)
         return connection.connect_ex(str(node / SOCKET)) == 0
-
-
-def ask(node: Path, method: str, target: str, body: str | None = None,
-        timeout: float | None = None) -> tuple[socket.socket, http.client.HTTPResponse]:
-    """Returns the connection, too, because only its end ends a stream."""
-    connection = socket.socket(socket.AF_UNIX)
-    try:
-        connection.settimeout(timeout)
-        connection.connect(str(node))
-        client = http.client.HTTPConnection("localhost")
-        client.sock = connection
-        client.request(method, target, body)
-        return connection, client.getresponse()
-    except (OSError, http.client.HTTPException) as error:
-        connection.close()
-        raise ConnectionError(f"no daemon answers at {node} ({error}): start bellwetherd if it does not run") from error
-
-
-def read(response: http.client.HTTPResponse) -> dict[str, Any]:
-    """Reads a JSON object. Raises the mistake that the daemon reports."""
-    try:
-        said: dict[str, Any] = json.loads(response.read())
-    except (http.client.HTTPException, ValueError) as error:
-        raise ConnectionError("the daemon has ended in the middle of its answer") from error
-    if "error" in said:
-        raise Error(said["error"])
-    return said
-
-
-def lines(response: http.client.HTTPResponse) -> Iterator[bytes]:
-    """The lines of a stream until it ends, which may be in the middle of one."""
-    if response.status != http.client.OK:
-        read(response)
-    try:
-        for line in response:
-            if line.endswith(b"\n"):
-                yield line
-    except http.client.HTTPException:
-        pass
-    except socket.timeout as error:
-        raise ConnectionError("the daemon has fallen silent: it was stopped, or this host is too busy") from error

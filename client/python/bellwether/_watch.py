@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import json
 import logging
+import socket
 import time
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 from urllib.parse import quote
 
-from bellwether._node import Error, Folder, ask, find, lines, read
+from bellwether._http import Answer
+from bellwether._node import Error, Folder, find
 
 SILENCE = 3.0  # Seconds. The daemon says something every second.
 RETRY_AFTER = 0.2
@@ -37,9 +39,8 @@ def _announcement(said: Mapping[str, Any]) -> Announcement:
 def leader(election: str, *, run_dir: Folder = None) -> Announcement:
     """Asks once. `leader` is None if there is no leader or none is known."""
     try:
-        connection, response = ask(find(run_dir), "GET", "/elections/" + quote(election, safe=""), timeout=SILENCE)
-        with connection, response:
-            return _announcement(read(response))
+        with Answer(find(run_dir), "GET", "/elections/" + quote(election, safe=""), timeout=SILENCE) as answer:
+            return _announcement(answer.message(SILENCE))
     except OSError as error:
         raise Error(str(error)) from error
 
@@ -65,8 +66,13 @@ def watch(election: str, *, run_dir: Folder = None) -> Iterator[Announcement]:
 
 
 def _follow(election: str, run_dir: Folder) -> Iterator[Announcement]:
-    connection, response = ask(find(run_dir), "GET", "/events/" + quote(election, safe=""), timeout=SILENCE)
-    with connection, response:
-        for line in lines(response):
-            if line.startswith(b"data:"):
-                yield _announcement(json.loads(line[len(b"data:"):]))
+    with Answer(find(run_dir), "GET", "/events/" + quote(election, safe=""), timeout=SILENCE) as answer:
+        if not answer.is_ok:
+            answer.message(SILENCE)  # Raises what the daemon objects.
+        while True:
+            try:
+                field, _, value = answer.line(SILENCE).partition(b":")
+            except socket.timeout as error:
+                raise ConnectionError("the daemon is silent: it was stopped, or this host is too busy") from error
+            if field == b"data":
+                yield _announcement(json.loads(value))

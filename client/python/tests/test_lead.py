@@ -3,9 +3,12 @@ import os
 import threading
 import time
 import unittest
+from unittest import mock
 
 import bellwether
+from bellwether import _lead
 from bellwether.testing import FakeNode
+from tests import PATIENCE
 
 
 class Worker(threading.Thread):
@@ -20,14 +23,14 @@ class Worker(threading.Thread):
     def run(self):
         with self.lead:
             self.entered.set()
-            self.leave.wait(10)
+            self.leave.wait()
 
 
 def eventually(condition):
-    end = time.monotonic() + 5
-    while not condition() and time.monotonic() < end:
+    end = time.monotonic() + PATIENCE
+    while not (result := condition()) and time.monotonic() < end:
         time.sleep(0.005)
-    return condition()
+    return result
 
 
 class LeadTest(unittest.TestCase):
@@ -41,22 +44,27 @@ class LeadTest(unittest.TestCase):
 
     def start(self, **wishes):
         worker = Worker(self.node, **wishes)
-        self.addCleanup(worker.join, 5)
+        self.addCleanup(worker.join, PATIENCE)
         self.addCleanup(worker.leave.set)
         return worker
 
-    def begin(self, seconds=60.0):
+    def begin(self, seconds=600.0):
         worker = self.start()
         token = self.node.grant(seconds)
-        self.assertTrue(worker.entered.wait(5))
+        self.assertTrue(worker.entered.wait(PATIENCE))
         return worker, token
+
+    def let_pass(self, seconds):
+        """Moves the clock of the package, but not that of the node."""
+        before = _lead._now
+        self.enter(mock.patch.object(_lead, "_now", lambda: before() + seconds))
 
     def test_leads_from_the_grant_to_the_end_of_the_block(self):
         worker = self.start(metadata={"api": "http://here"}, priority=3, forks=True)
         self.assertFalse(worker.entered.wait(0.05))
         self.assertFalse(worker.lead.may_act())
         token = self.node.grant()
-        self.assertTrue(worker.entered.wait(5))
+        self.assertTrue(worker.entered.wait(PATIENCE))
         self.assertTrue(worker.lead.may_act())
         self.assertEqual(worker.lead.token, token)
         self.assertEqual(self.node.metadata, {"api": "http://here"})
@@ -76,14 +84,62 @@ class LeadTest(unittest.TestCase):
         self.node.await_stopped(token)
 
     def test_acts_until_the_last_deadline_alone(self):
-        worker, _ = self.begin(seconds=0.2)
-        self.node.extend(0.4)
-        time.sleep(0.25)
+        worker, _ = self.begin(seconds=600)
+        self.node.extend(1200)
+        self.assertTrue(eventually(lambda: worker.lead.seconds_left() > 600))
+        self.let_pass(700)
         self.assertTrue(worker.lead.may_act())
         self.node.vanish()
+        self.assertIsNone(worker.lead.wait(0.05))
         self.assertTrue(worker.lead.may_act(), "the deadline holds without a daemon")
-        time.sleep(0.2)
+        self.let_pass(500)
         self.assertFalse(worker.lead.may_act())
+        self.assertEqual(worker.lead.reason, "expired")
+
+    def test_after_a_pause_it_waits_for_the_next_deadline(self):
+        worker, _ = self.begin()
+        with worker.lead._changed:  # Pauses the reader in the first line, so that the second one waits.
+            self.node.extend(600)
+            self.node.extend(600)
+            self.let_pass(700)
+        self.assertEqual(worker.lead.seconds_left(), 0)
+        threading.Timer(0.05, self.node.extend, [1400]).start()
+        self.assertTrue(worker.lead.may_act())
+
+    def test_an_expired_leadership_does_not_come_back(self):
+        worker, _ = self.begin()
+        self.node.extend(0.01)
+        self.assertEqual(worker.lead.wait(PATIENCE), "expired")
+        self.node.extend()
+        self.assertTrue(eventually(worker.lead.seconds_left))
+        self.assertFalse(worker.lead.may_act())
+
+    def test_a_stuck_program_lets_the_deadline_lapse_and_never_says_stopped(self):
+        worker = self.start(stuck_after=1000)
+        token = self.node.grant(9000)
+        self.assertTrue(worker.entered.wait(PATIENCE))
+        for _ in range(3):
+            self.let_pass(600)
+            self.node.extend(9000)
+            self.assertIsNone(worker.lead.wait(0.02))
+            self.assertTrue(worker.lead.may_act())
+        with self.assertLogs("bellwether", "WARNING"):
+            self.let_pass(1001)
+            self.assertTrue(eventually(lambda: not self.node._candidates))
+        self.assertEqual((worker.lead.may_act(), worker.lead.reason), (False, "stuck"))
+        worker.leave.set()
+        worker.join(PATIENCE)
+        self.assertFalse(self.node.has_stopped(token))
+
+    def test_gives_up_after_the_timeout(self):
+        with self.assertRaisesRegex(bellwether.Timeout, "within 0.05 s: ."):
+            self.enter(bellwether.lead("jobs", run_dir=self.node.run_dir, timeout=0.05))
+        self.assertTrue(eventually(lambda: not self.node._candidates))
+
+    def test_limits_must_be_positive(self):
+        for limit in ({"timeout": 0}, {"stuck_after": -1}, {"timeout": float("nan")}):
+            with self.assertRaisesRegex(ValueError, "positive number of seconds"):
+                bellwether.lead("jobs", **limit)
 
     def test_stops_at_once_when_the_session_is_lost(self):
         worker, _ = self.begin()
@@ -99,23 +155,24 @@ class LeadTest(unittest.TestCase):
         self.assertIn("start bellwetherd", logs.output[0])
         self.node.appear()
         self.node.grant()
-        self.assertTrue(worker.entered.wait(5))
+        self.assertTrue(worker.entered.wait(PATIENCE))
 
     def test_does_not_begin_with_a_grant_that_came_too_late(self):
         worker = self.start()
         self.node.grant(seconds=-1)
         self.assertFalse(worker.entered.wait(0.05))
         self.node.extend()
-        self.assertTrue(worker.entered.wait(5))
+        self.assertTrue(worker.entered.wait(PATIENCE))
 
     def test_stands_again_after_a_revoke_that_came_before_it_began(self):
         worker = self.start()
         self.node.grant(seconds=-1)
         with self.assertLogs("bellwether", "WARNING"):
+            first = self.node._candidates[0]
             self.node.revoke()
-            self.assertTrue(eventually(lambda: not self.node._candidates))
+            self.assertTrue(eventually(lambda: first not in self.node._candidates))
             token = self.node.grant()
-        self.assertTrue(worker.entered.wait(5))
+        self.assertTrue(worker.entered.wait(PATIENCE))
         self.assertTrue(worker.lead.may_act())
         self.assertEqual(worker.lead.token, token)
 
@@ -152,7 +209,7 @@ class LeadTest(unittest.TestCase):
     def test_serves_one_block(self):
         worker, _ = self.begin()
         worker.leave.set()
-        worker.join(5)
+        worker.join(PATIENCE)
         with self.assertRaisesRegex(bellwether.Error, "for each `with`"):
             worker.lead.__enter__()
 
@@ -171,6 +228,14 @@ class AsyncLeadTest(unittest.IsolatedAsyncioTestCase):
                 await asyncio.sleep(0.005)
             self.assertFalse(self.node.has_stopped(lead.token))
         self.assertTrue(self.node.has_stopped(lead.token))
+
+    async def test_the_end_can_be_awaited_also_after_a_cancelled_wait(self):
+        threading.Thread(target=self.node.grant).start()
+        async with bellwether.lead("jobs", run_dir=self.node.run_dir) as lead:
+            with self.assertRaises(asyncio.TimeoutError):
+                await asyncio.wait_for(lead.ended(), 0.01)
+            self.node.revoke(reason="drain")
+            self.assertEqual(await lead.ended(), "drain")
 
     async def test_a_cancelled_task_stands_no_more(self):
         async def work():

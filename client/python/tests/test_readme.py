@@ -19,8 +19,7 @@ class ReadmeTest(unittest.TestCase):
             try:
                 for _ in range(2):
                     token = node.grant()
-                    while str(token) not in service.stdout.readline():
-                        pass
+                    self.assertTrue(any(str(token) in line for line in service.stdout))
                     node.revoke()
                     node.await_stopped(token)
                     node.vanish()

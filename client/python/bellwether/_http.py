@@ -1,0 +1,75 @@
+"""Asks the daemon over HTTP/1.0, whose answers are plain lines without chunks.
+
+http.client would not do: it cannot go on reading after a timeout.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import socket
+from pathlib import Path
+from typing import Any
+
+from bellwether._node import Error
+
+SHORTEST_WAIT = 0.001  # Seconds. With 0, a socket would report a timeout as another error.
+LONGEST_WAIT = 1e6  # A socket does not accept infinity.
+
+
+class Answer:
+    """The answer to one request. One thread reads it; any thread may hang up."""
+
+    def __init__(self, node: Path, method: str, target: str, body: str = "", *, timeout: float) -> None:
+        self._socket = socket.socket(socket.AF_UNIX)
+        self._unread = b""
+        content = body.encode()
+        head = f"{method} {target} HTTP/1.0\r\nHost: localhost\r\nContent-Length: {len(content)}\r\n\r\n"
+        try:
+            self._wait_at_most(timeout)
+            self._socket.connect(str(node))
+            self._socket.sendall(head.encode() + content)
+            self.is_ok = self.line(timeout).split()[1:2] == [b"200"]
+            while self.line(timeout).strip():
+                pass
+        except OSError as error:
+            self._socket.close()
+            raise ConnectionError(f"no daemon answers at {node} ({error}): start bellwetherd if it does not run") \
+                from error
+
+    def __enter__(self) -> Answer:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.hang_up()
+        self._socket.close()
+
+    def hang_up(self) -> None:
+        """Unlike close(), this wakes the reader, and works if child processes have the descriptor, too."""
+        with contextlib.suppress(OSError):
+            self._socket.shutdown(socket.SHUT_RDWR)
+
+    def line(self, timeout: float) -> bytes:
+        """Raises socket.timeout, or a ConnectionError at the end. A line that has arrived is never too late."""
+        self._wait_at_most(timeout)
+        while b"\n" not in self._unread:
+            more = self._socket.recv(65536)
+            if not more:
+                raise ConnectionError("the daemon has closed the connection")
+            self._unread += more
+        line, _, self._unread = self._unread.partition(b"\n")
+        return line
+
+    def message(self, timeout: float) -> dict[str, Any]:
+        """The next line as a JSON object. Raises the mistake that the daemon reports."""
+        line = self.line(timeout)
+        try:
+            said: dict[str, Any] = json.loads(line)
+        except ValueError as error:
+            raise Error(f"the answer is not that of a bellwether daemon: {line[:80]!r}") from error
+        if "error" in said:
+            raise Error(said["error"])
+        return said
+
+    def _wait_at_most(self, seconds: float) -> None:
+        self._socket.settimeout(min(max(seconds, SHORTEST_WAIT), LONGEST_WAIT))
