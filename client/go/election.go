@@ -1,0 +1,114 @@
+// Package bellwether lets one process among a few hosts do the work, and tells which host leads. It talks to the
+// bellwetherd daemon of its host, and needs Linux.
+package bellwether
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"net/url"
+	"time"
+)
+
+const (
+	retryAfter = 200 * time.Millisecond
+	silence    = 3 * time.Second // The daemon sends a line every second.
+)
+
+// An Election names an election, and says how this process takes part. Only Name is required.
+type Election struct {
+	Name string
+
+	// RunDir is the run directory of the daemon. The default is $BELLWETHER_RUN_DIR, or the only node of this host.
+	RunDir string
+
+	// Metadata is shown on all hosts while this process leads, for example the address of its service.
+	Metadata map[string]any
+
+	// Priority can only lower that of the node. Zero means that of the node.
+	Priority int
+
+	// Forks says that child processes do the work. If this process dies, the next waits for the last deadline.
+	Forks bool
+
+	// Timeout limits each wait for the leadership, but not the work. Zero means no limit for Lead, a minute for Once.
+	Timeout time.Duration
+
+	// Log is told why a call waits for the daemon. The default is the standard logger.
+	Log *log.Logger
+}
+
+// A RefusedError means that a retry cannot help.
+type RefusedError struct {
+	Reason string // A word for programs, as in docs/sessions.md.
+	Text   string // What would be right.
+}
+
+func (e *RefusedError) Error() string { return e.Text }
+
+func (e Election) path(route string) string { return route + url.PathEscape(e.Name) }
+
+func (e Election) logf(format string, values ...any) {
+	logger := e.Log
+	if logger == nil {
+		logger = log.Default()
+	}
+	logger.Printf("bellwether: %s: %s", e.Name, fmt.Sprintf(format, values...))
+}
+
+// retry repeats attempt until it succeeds, is refused, or ctx ends. It returns the last error.
+func (e Election) retry(ctx context.Context, attempt func() error) error {
+	var logged string
+	for {
+		err := attempt()
+		if err == nil || errors.As(err, new(*RefusedError)) || ctx.Err() != nil {
+			return err
+		}
+		if err.Error() != logged {
+			logged = err.Error()
+			e.logf("waiting: %v", err)
+		}
+		select {
+		case <-ctx.Done():
+			return err
+		case <-time.After(retryAfter):
+		}
+	}
+}
+
+// ask sends one request on a connection of its own, and returns the body of the answer.
+func ask(ctx context.Context, socket, method, target string, body []byte) (io.ReadCloser, error) {
+	request, err := http.NewRequestWithContext(ctx, method, "http://localhost"+target, bytes.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	transport := http.Transport{
+		DisableKeepAlives: true,
+		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
+			return new(net.Dialer).DialContext(ctx, "unix", socket)
+		},
+	}
+	response, err := transport.RoundTrip(request)
+	if err != nil {
+		return nil, fmt.Errorf("no daemon answers (%w): start bellwetherd if it does not run", err)
+	}
+	if response.StatusCode == http.StatusOK {
+		return response.Body, nil
+	}
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	var said struct{ Error string }
+	if json.Unmarshal(text, &said) != nil || said.Error == "" {
+		return io.NopCloser(bytes.NewReader(text)), err // 404 and 503 also say that no leader is known.
+	}
+	if response.StatusCode == http.StatusForbidden {
+		return nil, &RefusedError{"forbidden", said.Error}
+	}
+	return nil, &RefusedError{"bad_request", said.Error}
+}

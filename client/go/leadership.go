@@ -1,0 +1,73 @@
+package bellwether
+
+import (
+	"context"
+	"sync/atomic"
+	"syscall"
+	"time"
+	"unsafe"
+)
+
+// A Leadership is the right of this process to act, under one token. Any goroutine may ask it.
+type Leadership struct {
+	// Token is the fencing token. Send it with each write to a resource that can reject older tokens.
+	Token uint64
+
+	// Slot is when the slot of Once began. It is zero under Lead.
+	Slot time.Time
+
+	ctx    context.Context
+	cancel context.CancelFunc
+	stopAt atomic.Int64
+	reason atomic.Value
+}
+
+func newLeadership(ctx context.Context, grant event, slot int64) *Leadership {
+	l := &Leadership{Token: grant.Token}
+	if slot != 0 {
+		l.Slot = time.Unix(slot, 0)
+	}
+	l.ctx, l.cancel = context.WithCancel(ctx)
+	l.stopAt.Store(int64(grant.stopAt()))
+	return l
+}
+
+// MayAct reports whether the next step may begin. Ask it right before each step: it reads the clock, while the
+// context can end late after a pause. Once false, it stays false.
+func (l *Leadership) MayAct() bool {
+	if l.TimeLeft() == 0 {
+		l.end("expired")
+	}
+	return l.ctx.Err() == nil
+}
+
+// TimeLeft is how long a step that has begun may go on. The daemon moves the deadline on while it can.
+func (l *Leadership) TimeLeft() time.Duration {
+	stopAt := time.Duration(l.stopAt.Load()) // Before the clock: a pause between the two must not give a late yes.
+	if left := stopAt - bootTime(); left > 0 {
+		return left
+	}
+	return 0
+}
+
+// Reason says why the leadership has ended, such as "stepdown" or "expired". It is empty until then.
+func (l *Leadership) Reason() string {
+	reason, _ := l.reason.Load().(string)
+	return reason
+}
+
+func (l *Leadership) end(reason string) {
+	l.reason.CompareAndSwap(nil, reason)
+	l.cancel()
+}
+
+// bootTime reads CLOCK_BOOTTIME. Unlike the clock of package time, it goes on while the host sleeps.
+func bootTime() time.Duration {
+	const clockBoottime = 7
+	var now syscall.Timespec
+	_, _, errno := syscall.RawSyscall(syscall.SYS_CLOCK_GETTIME, clockBoottime, uintptr(unsafe.Pointer(&now)), 0)
+	if errno != 0 {
+		panic("bellwether: cannot read CLOCK_BOOTTIME: " + errno.Error())
+	}
+	return time.Duration(now.Nano())
+}
