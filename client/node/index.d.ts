@@ -1,0 +1,78 @@
+/** The right of this process to act, under one token. Its members may be destructured. */
+export interface Leadership {
+  /** The fencing token. Send it with each write to a resource that can reject older tokens. */
+  readonly token: number;
+  /**
+   * Aborts when the work shall stop, at the latest shortly before the deadline. Its `reason` is a BellwetherError whose
+   * `code` says why, such as 'stepdown' or 'expired'.
+   */
+  readonly signal: AbortSignal;
+  /** Ask this right before each step: it reads the clock, while the signal can come late. Once false, it stays so. */
+  readonly mayAct: () => boolean;
+  /** For how many milliseconds a step that has begun may go on. The daemon moves the deadline on while it can. */
+  readonly timeLeft: () => number;
+}
+
+export interface Job extends Leadership {
+  /** When the slot began. */
+  readonly slot: Date;
+}
+
+export interface Options {
+  /** The run directory of the daemon. The default is $BELLWETHER_RUN_DIR, or the only node of this host. */
+  runDir?: string;
+  /** Ends the call. Work that runs is aborted and waited for. */
+  signal?: AbortSignal;
+  /** Is told why a call waits for the daemon. The default is console.warn. */
+  log?: (text: string) => void;
+}
+
+export interface LeadOptions extends Options {
+  /** All hosts see it while this process leads, for example the address of its service. */
+  metadata?: Record<string, unknown>;
+  /** Can only lower that of the node. With 0 the process never leads. */
+  priority?: number;
+  /** Child processes do the work. If this process dies, the next one waits for the last deadline. */
+  forks?: boolean;
+  /** Limits each wait for the leadership, in milliseconds. By default lead() waits for ever, and once() a minute. */
+  timeout?: number;
+}
+
+/** What the node of this host knows about the leader. Use it to find the leader, never to act as it. */
+export interface Announcement {
+  /** Null if there is no leader, or none is known. */
+  leader: string | null;
+  /** Whether this host leads, through whichever process. */
+  isLeader: boolean;
+  token: number;
+  reason: string;
+  metadata: Record<string, unknown>;
+}
+
+export class BellwetherError extends Error {
+  constructor(code: string, message: string);
+  /** 'timeout', 'interrupted', or a reason of docs/sessions.md. */
+  readonly code: string;
+}
+
+/**
+ * Calls `work` each time that this process becomes the leader, also after a restart of the daemon. `work` must settle
+ * only when all that it began has stopped, because the next leader may then begin at once.
+ *
+ * Resolves when `work` returns while it still leads, or after `options.signal`. Rejects if `work` fails while it
+ * leads, or with a BellwetherError. Failures of work that had lost the leadership are logged.
+ */
+export function lead(election: string, work: (lead: Leadership) => unknown, options?: LeadOptions): Promise<void>;
+
+/**
+ * Calls `job` unless another call, on any host, has started it in the present slot of the length `per`, such as '5m'.
+ * Resolves to true if the job has succeeded here, and to false if it has started elsewhere. Otherwise it rejects.
+ */
+export function once(election: string, per: string, job: (job: Job) => unknown,
+                     options?: LeadOptions): Promise<boolean>;
+
+/** Asks once which node leads. */
+export function leader(election: string, options?: Options): Promise<Announcement>;
+
+/** Yields the present state, and then each change. While the daemon is away, the leader is unknown. */
+export function watch(election: string, options?: Options): AsyncGenerator<Announcement, void, void>;

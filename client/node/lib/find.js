@@ -1,0 +1,67 @@
+// Finds the daemon of this host, by the same rules as the command `bellwether`.
+'use strict';
+
+const fs = require('node:fs/promises');
+const net = require('node:net');
+const path = require('node:path');
+const { BellwetherError } = require('./error');
+
+const SYSTEM_BASE = '/run/bellwether';
+const DEEPEST = 4; // A limit in case that a large folder is searched.
+const HOW = 'with runDir or with BELLWETHER_RUN_DIR in the environment';
+
+const socketOf = (node) => path.join(node, 'http.sock');
+
+// Any user can make a folder in /tmp.
+const isOurs = (folder) => fs.lstat(folder).then((it) => it.isDirectory() && it.uid === process.geteuid(), () => false);
+
+async function defaultBases() {
+  if (process.geteuid() === 0) return [SYSTEM_BASE];
+  const runtime = process.env.XDG_RUNTIME_DIR || '';
+  if (path.isAbsolute(runtime)) return [path.join(runtime, 'bellwether'), SYSTEM_BASE];
+  const own = `/tmp/bellwether-${process.geteuid()}`;
+  return await isOurs(own) ? [own, SYSTEM_BASE] : [SYSTEM_BASE];
+}
+
+async function nodesBelow(folders, denied, depth = DEEPEST) {
+  const found = await Promise.all(folders.map(async (folder) => {
+    if (await fs.stat(socketOf(folder)).then((it) => it.isSocket(), () => false)) return [folder];
+    try {
+      const entries = depth > 0 ? await fs.readdir(folder, { withFileTypes: true }) : [];
+      const below = entries.filter((entry) => entry.isDirectory()).map((entry) => path.join(folder, entry.name));
+      return nodesBelow(below, denied, depth - 1);
+    } catch (error) {
+      if (error.code === 'EACCES') denied.push(folder);
+      return [];
+    }
+  }));
+  return found.flat();
+}
+
+async function answering(nodes) {
+  const answers = await Promise.all(nodes.map((node) => new Promise((resolve) => {
+    const connection = net.connect(socketOf(node), () => connection.destroy());
+    connection.on('error', () => resolve(false)).on('close', () => resolve(true));
+  })));
+  return nodes.filter((_, index) => answers[index]);
+}
+
+// Returns the socket of the one node that fits.
+async function find(runDir) {
+  const given = runDir || process.env.BELLWETHER_RUN_DIR;
+  const bases = given ? [given] : await defaultBases();
+  const meshes = `/tmp/bellwether-mesh-${process.geteuid()}`; // Where tools/mesh.sh runs its nodes.
+  const denied = [];
+  let nodes = await nodesBelow(bases, denied);
+  if (!given && !nodes.length && !denied.length && await isOurs(meshes)) nodes = await nodesBelow([meshes], denied);
+  if (!given && nodes.length > 1) nodes = await answering(nodes); // A killed daemon leaves its folder behind.
+  if (nodes.length === 1) return socketOf(nodes[0]);
+  if (nodes.length) {
+    throw new BellwetherError('bad_request', `several nodes are on this host: ${nodes.join(', ')}; choose one ${HOW}`);
+  }
+  throw new Error(denied.length
+    ? `this user may not open ${denied[0]}: run the program as the user of the daemon or as a member of its group`
+    : `no daemon has run at or below ${bases.join(' or ')}: start bellwetherd, or name its run directory ${HOW}`);
+}
+
+module.exports = { find };

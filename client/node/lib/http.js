@@ -1,0 +1,68 @@
+// Asks the daemon over its Unix socket.
+'use strict';
+
+const http = require('node:http');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { BellwetherError } = require('./error');
+
+const SILENCE = 3000; // Milliseconds. The daemon sends a line every second.
+const RETRY_AFTER = 200;
+
+function pathOf(route, election) {
+  if (typeof election !== 'string') throw new TypeError('the election must be a name, such as "jobs"');
+  return route + encodeURIComponent(election);
+}
+
+// Calls `listener` when the signal aborts, or now if it has. Returns a function that stops listening.
+function onAbort(signal, listener) {
+  if (!signal) return () => {};
+  if (signal.aborted) listener();
+  signal.addEventListener('abort', listener);
+  return () => signal.removeEventListener('abort', listener);
+}
+
+// Sends one request on a connection of its own, and yields the lines of the answer. Their end is an error.
+async function* ask(socketPath, method, path, { body, signal, timeout }) {
+  const request = http.request({ socketPath, method, path, timeout, agent: false });
+  const forget = onAbort(signal, () => request.destroy());
+  request.on('timeout', () => request.destroy(new Error('it is silent')));
+  try {
+    const response = await new Promise((resolve, fail) => request.on('response', resolve).on('error', fail).end(body));
+    let unread = '';
+    for await (const chunk of response.setEncoding('utf8')) {
+      const lines = (unread + chunk).split('\n');
+      unread = lines.pop();
+      const objection = response.statusCode !== 200 && lines.length && JSON.parse(lines[0]).error;
+      if (objection) throw new BellwetherError(response.statusCode === 403 ? 'forbidden' : 'bad_request', objection);
+      yield* lines;
+    }
+    throw new Error('it has closed the connection');
+  } catch (cause) {
+    if (cause instanceof BellwetherError) throw cause;
+    throw new Error(`no daemon answers (${cause.message}): start bellwetherd if it does not run`, { cause });
+  } finally {
+    forget();
+    request.destroy();
+  }
+}
+
+async function askForLine(socketPath, method, path, signal) {
+  for await (const line of ask(socketPath, method, path, { signal, timeout: SILENCE })) return line;
+}
+
+function warn(election, { log = console.warn }, text) {
+  log(`bellwether: ${election}: ${text}`);
+}
+
+// Returns a function that pauses after a failed attempt, and logs its error if that is a new one.
+function pauser(election, options, signal) {
+  let logged = '';
+  return async (error) => {
+    if (signal.aborted) return;
+    if (error.message !== logged) warn(election, options, `waiting: ${error.message}`);
+    logged = error.message;
+    await sleep(RETRY_AFTER, null, { signal }).catch(() => {});
+  };
+}
+
+module.exports = { SILENCE, ask, askForLine, onAbort, pathOf, pauser, warn };

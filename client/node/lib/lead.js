@@ -1,0 +1,88 @@
+// Leads through the daemon of this host.
+'use strict';
+
+const { BellwetherError } = require('./error');
+const { find } = require('./find');
+const { onAbort, pathOf, pauser, warn } = require('./http');
+const { Session } = require('./session');
+
+const LONGEST_TIMER = 2 ** 31 - 1; // Milliseconds. A longer one would fire at once.
+
+// Opens one session after the other, and returns the first that leads; or null after `options.signal`.
+async function campaign(election, options, wishes) {
+  const { metadata, priority, forks, runDir, signal, timeout = Infinity } = options;
+  if (!(timeout > 0)) throw new RangeError('timeout must be a positive number of milliseconds');
+  const query = new URLSearchParams({ ...wishes, forks: forks ? 1 : 0 });
+  if (priority !== undefined) query.set('priority', priority);
+  const request = [pathOf('/lead/', election), query, JSON.stringify(metadata)];
+
+  const waiting = new AbortController();
+  const pause = pauser(election, options, waiting.signal);
+  const forget = onAbort(signal, () => waiting.abort());
+  const timer = timeout <= LONGEST_TIMER ? setTimeout(() => waiting.abort(), timeout) : undefined;
+  let obstacle = '';
+  try {
+    while (!waiting.signal.aborted) {
+      try {
+        const session = new Session(await find(runDir), ...request);
+        await session.awaitGrant(waiting.signal);
+        return session;
+      } catch (error) {
+        if (error instanceof BellwetherError) throw error;
+        obstacle = error.message;
+        await pause(error);
+      }
+    }
+  } finally {
+    clearTimeout(timer);
+    forget();
+  }
+  if (signal && signal.aborted) return null;
+  throw new BellwetherError('timeout', `this process did not lead within ${timeout} ms: ${obstacle}`);
+}
+
+async function lead(election, work, options = {}) {
+  if (typeof work !== 'function') throw new TypeError('write lead(election, work, options), with a function as work');
+  for (;;) {
+    const session = await campaign(election, options);
+    if (!session) return;
+    const { ended, failed, error } = await session.hold(work, options.signal);
+    if (!failed) await session.report('stopped'); // After a failure, parts of the work may go on, as in Promise.all().
+    session.close();
+    if (failed && !ended) throw error;
+    if (failed) warn(election, options, `the work failed after its leadership had ended (${ended.code}): ${error}`);
+    if (!ended) return;
+  }
+}
+
+async function once(election, per, job, { timeout = 60000, ...options } = {}) {
+  if (typeof per !== 'string' || typeof job !== 'function') {
+    throw new TypeError('write once(election, per, job, options), with a text such as "5m" and a function');
+  }
+  const now = new Date(); // Read once, so that a second connection asks for the same slot.
+  const slot = { once_per: per, time: Math.floor(now / 1000), utc_offset: -60 * now.getTimezoneOffset() };
+  let session;
+  try {
+    session = await campaign(election, { timeout, ...options }, slot);
+  } catch (error) {
+    if (error.code === 'overlap') warn(election, options, `skipping the job: ${error.message}`);
+    if (error.code === 'overlap' || error.code === 'done') return false;
+    throw error;
+  }
+  if (!session) throw options.signal.reason;
+  await runJob(session, job, options.signal);
+  return true;
+}
+
+async function runJob(session, job, signal) {
+  const { ended, failed, error } = await session.hold(async (leadership) => {
+    await session.report('started');
+    await job({ ...leadership, slot: new Date(1000 * session.joined.slot) });
+  }, signal);
+  await session.report('stopped', ended ? {} : { status: Number(failed) });
+  session.close();
+  if (failed) throw error;
+  if (ended) throw new BellwetherError('interrupted', `the leadership ended while the job ran: ${ended.code}`);
+}
+
+module.exports = { lead, once };

@@ -1,0 +1,44 @@
+// Tells which node leads.
+'use strict';
+
+const { isDeepStrictEqual } = require('node:util');
+const { BellwetherError } = require('./error');
+const { find } = require('./find');
+const { SILENCE, ask, askForLine, pathOf, pauser } = require('./http');
+
+function announcementOf(json) {
+  const said = JSON.parse(json);
+  const { token, reason, metadata } = said;
+  return { leader: said.leader, isLeader: said.is_leader, token, reason, metadata };
+}
+
+async function leader(election, { runDir, signal } = {}) {
+  return announcementOf(await askForLine(await find(runDir), 'GET', pathOf('/elections/', election), signal));
+}
+
+async function* listen(election, options) {
+  const { runDir, signal = new AbortController().signal } = options;
+  const path = pathOf('/events/', election);
+  const pause = pauser(election, options, signal);
+  while (!signal.aborted) {
+    try {
+      for await (const line of ask(await find(runDir), 'GET', path, { signal, timeout: SILENCE })) {
+        if (line.startsWith('data:')) yield announcementOf(line.slice('data:'.length));
+      }
+    } catch (error) {
+      if (error instanceof BellwetherError) throw error;
+      if (!signal.aborted) yield { leader: null, isLeader: false, token: 0, reason: 'unknown', metadata: {} };
+      await pause(error);
+    }
+  }
+}
+
+async function* watch(election, options = {}) {
+  let last;
+  for await (const news of listen(election, options)) {
+    if (!isDeepStrictEqual(news, last)) yield news;
+    last = news;
+  }
+}
+
+module.exports = { leader, watch };
