@@ -1,0 +1,54 @@
+// Uses the Node.js package as tests/integration/clients_test.py asks.
+'use strict';
+
+const events = require('node:events');
+const fs = require('node:fs');
+const readline = require('node:readline');
+const { setTimeout: sleep } = require('node:timers/promises');
+const bellwether = require('bellwether-client');
+
+const { HOST, SLEPT_NS, TIMEOUT } = process.env;
+const stopping = new AbortController();
+process.once('SIGTERM', () => stopping.abort());
+const options = { signal: stopping.signal, timeout: TIMEOUT && 1000 * TIMEOUT };
+const orders = readline.createInterface({ input: process.stdin })[Symbol.asyncIterator]();
+
+async function obey({ token, signal, mayAct }) {
+  console.log('leads', token);
+  let order;
+  while ((order = (await orders.next()).value) === 'wait') {
+    if (!signal.aborted) await events.once(signal, 'abort');
+    console.log('ended', signal.reason.code, mayAct());
+  }
+  if (order === 'fail') throw new Error('the work has failed');
+}
+
+const modes = {
+  work: (journal) => bellwether.lead('jobs', async ({ token, signal, mayAct }) => {
+    for (let word = 'start'; ; word = 'work') {
+      const at = Number(process.hrtime.bigint()) + Number(SLEPT_NS);
+      if (!mayAct()) return;
+      fs.appendFileSync(journal, `${word} ${at} ${token} ${process.pid} ${HOST}\n`);
+      await sleep(50, null, { signal });
+    }
+  }, { ...options, metadata: { host: HOST } }),
+
+  lead: (election) => bellwether.lead(election, obey, { ...options, priority: 7, forks: true }),
+
+  async once(seconds) {
+    console.log('ran', await bellwether.once('report', `${seconds}s`, (job) => {
+      console.log('slot', job.slot / 1000);
+      return obey(job);
+    }, options));
+  },
+
+  async watch(election) {
+    console.log('asked', (await bellwether.leader(election)).leader || '-');
+    for await (const news of bellwether.watch(election, options)) {
+      console.log('leader', news.leader || '-', news.metadata.host || '-');
+    }
+  },
+};
+
+// Without process.exit(), so that a timer or a socket that the package leaves behind shows as a hang.
+modes[process.argv[2]](process.argv[3]).then(() => process.stdin.destroy());

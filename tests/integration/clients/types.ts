@@ -1,0 +1,24 @@
+// What the types of the Node.js package must accept and reject. tools/lint/clients.sh compiles this file.
+import { BellwetherError, lead, leader, once, watch } from '../../../client/node';
+
+export async function accepted(signal: AbortSignal): Promise<string | null> {
+  await lead('jobs', async ({ token, signal: ending, mayAct, timeLeft }) => {
+    while (mayAct() && timeLeft() > 10 && !ending.aborted) token.toFixed();
+  }, { signal, metadata: { port: 80 }, priority: 3, forks: true, timeout: 500, runDir: '/run', log: console.log });
+  try {
+    const ran: boolean = await once('report', '1d', ({ slot }) => slot.toISOString());
+    for await (const news of watch('jobs', { signal })) if (ran && news.isLeader) break;
+  } catch (error) {
+    if (error instanceof BellwetherError) return error.code;
+  }
+  return (await leader('jobs')).leader;
+}
+
+export async function rejected(): Promise<string> {
+  // @ts-expect-error: a number could be seconds or milliseconds.
+  await once('report', 60, () => {});
+  // @ts-expect-error: only a job has a slot.
+  await lead('jobs', ({ slot }) => slot);
+  // @ts-expect-error: there may be no leader.
+  return (await leader('jobs')).leader;
+}
