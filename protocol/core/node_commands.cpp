@@ -75,6 +75,14 @@ void Node::finish_drain() {
     if (drain_commands_.empty()) {
         return;
     }
+    const auto job =
+        std::find_if(elections_.begin(), elections_.end(), [](const auto& e) { return e.second.runs_job(); });
+    if (job != elections_.end()) {
+        for (const std::uint64_t drain : std::exchange(drain_commands_, {})) {
+            host_.actions.emplace_back(Answer{drain, false, "job_runs", job->second.job_text()});
+        }
+        return;
+    }
     const bool leads_on = std::any_of(elections_.begin(), elections_.end(),
                                       [](const auto& e) { return e.second.leads_without_handover(); });
     const bool settled =

@@ -155,6 +155,8 @@ public:
     void on_response(const Response& response);
     [[nodiscard]] bool is_settled() const;  // Nothing is led, no heir is waited for, no session acts.
     [[nodiscard]] bool leads_without_handover() const;
+    [[nodiscard]] bool runs_job() const { return sessions_.runs_job(); }
+    [[nodiscard]] std::string job_text() const;  // Why an operator has to wait while it does.
 
     // After each event: whatever time or news now makes true.
     void settle();

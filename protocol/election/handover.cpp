@@ -9,6 +9,10 @@
 
 namespace bellwether::protocol {
 
+std::string Election::job_text() const {
+    return "the scheduled job " + name_.str() + " runs on " + host_.setup.own().name + ", and is not interrupted";
+}
+
 void Election::step_down(NodeId target, Duration hold, Requester requester) {
     const auto* leader = std::get_if<Leader>(&role_);
     if (leader == nullptr) {
@@ -19,6 +23,10 @@ void Election::step_down(NodeId target, Duration hold, Requester requester) {
     }
     if (leader->handover) {
         answer(context(), requester, false, "busy", "a hand-over is under way already");
+        return;
+    }
+    if (runs_job()) {
+        answer(context(), requester, false, "job_runs", job_text());
         return;
     }
     const NodeId heir = target == nobody ? others_.best_heir(host_) : target;
@@ -45,6 +53,8 @@ void Election::transfer(NodeId target, Duration hold, Requester requester) {
             std::string{host_.setup.name_of(target)} + " leads already" +
                 (left > hold ? "; the hold now ends in " + text(hold) + ", not in " + text(left)
                              : "; for " + text(hold) + " no node preempts it, nor the one that follows if it fails"));
+    } else if (runs_job()) {
+        answer(context(), requester, false, "job_runs", job_text());
     } else if (!others_.is_able(host_, target)) {
         answer(context(), requester, false, "not_eligible",
                std::string{host_.setup.name_of(target)} +

@@ -25,7 +25,8 @@ void Election::join(SessionId id, const SessionJoin& wish) {
                     .metadata = wish.metadata,
                     .metadata_version = metadata_version(wish.metadata),
                     .heard_at = host_.now,
-                    .condition = wish.condition});
+                    .condition = wish.condition,
+                    .is_job = wish.once.has_value()});
     last_event_ = host_.now;
     tell(id, session::Joined{id.value});
     decide({.rule = Rule::session_joined, .have = sessions_.size(), .session = id});
@@ -38,9 +39,11 @@ void Election::on_session(const SessionEvent& event) {
     const auto* revoked = std::get_if<SessionRevoked>(&event.news);
     const bool resigns = std::holds_alternative<SessionResign>(event.news);
     last_event_ = host_.now;
-    if (alive != nullptr || revoked != nullptr) {
-        sessions_.hear(event.session, host_.now, alive == nullptr ? std::nullopt : alive->condition);
-        if (is_holder && revoked != nullptr && revoked->token == holder->token) {
+    if (alive != nullptr) {
+        sessions_.hear(event.session, host_.now, alive->condition, alive->priority);
+    } else if (revoked != nullptr) {
+        sessions_.hear(event.session, host_.now);
+        if (is_holder && revoked->token == holder->token) {
             decide({.rule = Rule::session_stopped, .session = event.session, .token = holder->token});
             release_holder("acts no more");
         }
