@@ -17,14 +17,19 @@ class _Mixed(harness.TestCase):
 
     def play(self, mesh):
         """The job leaves the best node in each way there is, and begins again with a higher token."""
-        a, b, _ = mesh
-        job = mesh.job("jobs").run_on(*mesh)
-        order = ["--election", "jobs", "--for", "1s"]
-        for step in (lambda: os.kill(act.pid, signal.SIGKILL), lambda: a.cli("stepdown", *order),
-                     lambda: a.cli("transfer", b.name, *order), a.stop, a.kill):
+        a, b, c = mesh
+        job = mesh.job("jobs").run_on(b, c)
+        job.working()
+        job.run_on(a).working(on=a)  # It preempts.
+
+        def order(*words):
+            """It is refused until a hears that the successor is a candidate again."""
+            return a.cli(*words, "--election", "jobs", "--for", "1s", status=None).status == 0
+
+        for step in (lambda: os.kill(act.pid, signal.SIGKILL), lambda: until(lambda: order("stepdown")),
+                     lambda: until(lambda: order("transfer", "b")), a.stop, a.kill):
+            until(lambda: a.leads("jobs") or order("transfer", "a"), "a leads")  # Sooner than by preemption.
             self.until_all_could_lead(mesh)
-            # A node that has failed several times waits for long before it preempts.
-            until(lambda: a.leads("jobs") or a.cli("transfer", "a", *order, status=None).status == 0, "a leads")
             act = job.working(on=a)
             step()
             job.working(after=act)
@@ -39,7 +44,7 @@ class _Mixed(harness.TestCase):
                     mesh = self.mesh("a b c", CONFIG, lease=1.5, start=False)
                     for node, role in zip(mesh, roles):
                         node.bin = versions[role]
-                    mesh.start()
+                    mesh.boot()
                     self.play(mesh)
                     mesh.close()
 
@@ -52,14 +57,15 @@ class _State(harness.TestCase):
         """No node can learn a token from another one, so tokens rise only if the state was read."""
         for first, second in itertools.permutations([self.old, harness.BIN]):
             mesh = self.mesh("a b c", lease=1.5, start=False)
-            job, token = mesh.job(), 48000
+            job, token = mesh.job(), 0
             for programs, end in (first, mesh.kill), (second, mesh.stop), (first, mesh.stop):
                 is_first_boot = not job.lines()
                 for node in mesh:
                     node.bin = programs
-                mesh.start(mesh, *(["--tokens-above", token] if is_first_boot else []))
+                mesh.start()
                 self.assertTrue(is_first_boot or not any(node.status()["new_state"] for node in mesh))
-                token = mesh.leader(above=token).token
+                before, token = token, mesh.leader().token
+                self.assertGreater(token, before)
                 job.run_on(mesh["b"]).working(after=max(job.acts(), default=None))
                 job.runs["b"].stop()
                 mesh.until_linked()
@@ -69,7 +75,7 @@ class _State(harness.TestCase):
         mesh = self.mesh("a b c", lease=1.5, keys=True, start=False)
         for node in mesh:
             node.bin = self.old
-        mesh.start()
+        mesh.boot()
         job = mesh.job().run_on(*mesh)  # These stay old, and meet the new daemons.
         for programs, node in itertools.product([harness.BIN, self.old], mesh.nodes("c b a")):
             mesh.until_linked()
@@ -99,8 +105,7 @@ class StateOf2b569dc(_State):
         for first, second in itertools.permutations([self.old, harness.BIN]):
             a, b, c = mesh = self.mesh("a b c", lease=1.5, start=False)
             a.bin = b.bin = c.bin = first
-            mesh.start()
-            mesh.settle()
+            mesh.boot()
             a.cli("drain", "--keep")
             mesh.reload(mesh.file("a b", observers="c"))
             mesh.until_voters("a b")
