@@ -62,7 +62,7 @@ void Election::drive_leading(Leader& leader) {
     if (takes_sessions() && leads_without_handover() && !host_.leaving) {
         drive_holding(leader);
     }
-    const bool waits_for_job = runs_job() && !host_.leaving;  // 18.7
+    const bool waits_for_job = runs_job() && !host_.leaving;  // 19.7
     if (was_handing_over || !leads_without_handover() || waits_for_job) {
         return;
     }
