@@ -17,8 +17,6 @@ struct KnownVoter {
     [[nodiscard]] bool hears_node(NodeId other) const { return std::binary_search(hears.begin(), hears.end(), other); }
 };
 
-bool is_heard(const Status& status, const PeerStatus& peer) { return peer.heard_ago && *peer.heard_ago < status.lease; }
-
 // A quarantine ends by itself within the time that an election takes; new state may stay for as long as a host is down.
 bool will_vote(const PeerStatus& peer) { return (peer.votes || peer.quarantine) && !peer.new_state && !peer.leaving; }
 
@@ -26,7 +24,7 @@ std::vector<KnownVoter> voters_of(const Status& status) {
     std::vector<KnownVoter> voters;
     KnownVoter self{.id = status.self, .votes = !status.new_state && !status.leaving, .is_known = true};
     for (const PeerStatus& peer : status.peers) {
-        const bool heard = is_heard(status, peer);
+        const bool heard = status.hears(peer);
         if (heard) self.hears.push_back(peer.id);
         if (!peer.voter) continue;
         voters.push_back({.id = peer.id, .votes = will_vote(peer), .is_known = heard, .hears = peer.hears});

@@ -37,13 +37,6 @@ struct BadRequest {
 [[nodiscard]] Frame encode_reply(const ControlReply& reply);
 [[nodiscard]] std::optional<ControlReply> decode_reply(std::span<const std::byte> frame);
 
-// One counter of the daemon, "frames_refused" or so, beside the state machine's own numbers.
-struct Counter {
-    std::string name;
-    std::uint64_t value{};
-    friend bool operator==(const Counter&, const Counter&) = default;
-};
-
 // {type: "status", id, status: {...}}: docs/control.md lists the fields.
 [[nodiscard]] Frame encode_status(std::uint64_t id, const Status& status, const std::vector<Counter>& counters,
                                   std::string_view version);

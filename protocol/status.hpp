@@ -1,8 +1,9 @@
-// A plain snapshot of a node, for people and programs.
+// A plain snapshot of a node, for people and programs. status/fields.hpp has the key of each member.
 #pragma once
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "protocol/health.hpp"
@@ -47,6 +48,7 @@ struct ElectionStatus {
     std::uint64_t leader_changes{};  // Seen since the start.
     bool required{};  // By its settings, it must have a leader even if no process is a candidate.
     Condition job_condition{};  // The check of a process of this host, if one has failed.
+    Duration challenger_wait{};  // So long the challenger may not take over yet.
     Token fallen_from{};  // A voter knew this token before, and that of the leader is lower; 0: it is not.
     NodeId waiting_node{};  // A better-ranked node that has failed before, and may not preempt yet.
     Duration preemption_wait{};  // For so long.
@@ -92,6 +94,13 @@ struct PeerStatus {
     std::vector<NodeId> voter_list{};  // By which it goes; empty if it does not say.
 };
 
+// One counter of the daemon, "frames_refused" or so, beside the state machine's own numbers.
+struct Counter {
+    std::string name;
+    std::uint64_t value{};
+    friend bool operator==(const Counter&, const Counter&) = default;
+};
+
 struct Status {
     std::string cluster{};
     NodeId self{};
@@ -126,6 +135,27 @@ struct Status {
     std::string change{};  // What is done or waited for to make the list that of the file; "" if they are the same.
     std::vector<std::string> waiting_for_restart{};  // Settings of its file that are not in effect yet.
     std::vector<NodeId> first_boot_waits_for{};  // Without these voters it founds no mesh.
+    std::string version{};  // Of the daemon.
+    std::vector<Counter> counters{};
+    bool is_of_first_release{};  // That daemon tells neither of checks nor of candidates.
+
+    // "" for `nobody`. A node without a name in the configuration is shown by its number.
+    [[nodiscard]] std::string name_of(NodeId id) const;
+    [[nodiscard]] std::vector<std::string> names_of(const std::vector<NodeId>& ids) const;
+    [[nodiscard]] const ElectionStatus* find(const ElectionName& election) const;  // Null if it is not known.
+    [[nodiscard]] std::uint64_t counter(std::string_view counter_name) const;  // 0 if there is none.
+
+    // Within the last lease.
+    [[nodiscard]] bool hears(const PeerStatus& peer) const { return peer.heard_ago && *peer.heard_ago < lease; }
+    // The voters that this node hears, itself included. They may be up and not hear it.
+    [[nodiscard]] std::size_t voters_up() const;
+
+    // It should have a leader, and has none.
+    [[nodiscard]] bool lacks_leader(const ElectionStatus& election) const;
+    // No process is a candidate for it anywhere, so there is nothing to lead.
+    [[nodiscard]] bool is_idle(const ElectionStatus& election) const {
+        return election.leader == nobody && !lacks_leader(election);
+    }
 };
 
 }  // namespace bellwether::protocol

@@ -30,6 +30,20 @@ std::string text(Duration duration) {
     return std::to_string(duration / 1us) + " us";
 }
 
+std::string joined(const std::vector<std::string>& names) {
+    constexpr std::size_t most = 3;
+    const std::size_t named = names.size() > most ? most - 1 : names.size();
+    std::string text;
+    for (std::size_t i = 0; i < named; ++i) {
+        text += (i == 0 ? "" : i + 1 == names.size() ? " and " : ", ") + names[i];
+    }
+    return named == names.size() ? text : text + " and " + std::to_string(names.size() - named) + " more";
+}
+
+std::string amount(std::size_t count, const std::string& noun) {
+    return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+}
+
 std::string_view cut(std::string_view text, std::size_t size) {
     if (text.size() <= size) return text;
     while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xc0U) == 0x80) --size;

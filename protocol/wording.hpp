@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 #include <type_traits>
+#include <vector>
 
 #include "protocol/time.hpp"
 #include "protocol/types.hpp"
@@ -16,6 +17,12 @@ namespace bellwether::protocol {
 
 // " for 112 ms more"
 [[nodiscard]] inline std::string for_more(Duration left) { return " for " + text(left) + " more"; }
+
+// "a", "a and b", "a, b and c", "a, b and 5 more"
+[[nodiscard]] std::string joined(const std::vector<std::string>& names);
+
+// "1 voter", "3 voters"
+[[nodiscard]] std::string amount(std::size_t count, const std::string& noun);
 
 // At most so many bytes of UTF-8, without half a character at the end.
 [[nodiscard]] std::string_view cut(std::string_view text, std::size_t size);

@@ -7,11 +7,11 @@
 
 #include <nlohmann/json.hpp>
 
-#include "build_version.hpp"
 #include "node/clock.hpp"
-#include "protocol/forecast.hpp"
 #include "protocol/metadata.hpp"
 #include "protocol/params.hpp"
+#include "protocol/status/codec.hpp"
+#include "protocol/status/outlook.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -72,29 +72,6 @@ std::int64_t unix_ms_at(Time time) {
     return std::chrono::duration_cast<std::chrono::milliseconds>(now.time_since_epoch()).count();
 }
 
-// As `bellwether forecast --json` has it.
-ordered_json forecast_of(const protocol::Status& status) {
-    std::map<protocol::NodeId, std::string> names{{status.self, status.name}};
-    for (const protocol::PeerStatus& peer : status.peers) names.emplace(peer.id, peer.name);
-    const auto name = [&](protocol::NodeId id) {
-        return id == protocol::nobody ? ordered_json{} : ordered_json(names[id]);
-    };
-    const protocol::Forecast forecast = protocol::forecast(status);
-    auto deaths = ordered_json::object();
-    for (const protocol::Death& death : forecast.deaths) {
-        auto successions = ordered_json::array();
-        for (std::size_t i = 0; i < status.elections.size(); ++i) {
-            const protocol::ElectionStatus& election = status.elections[i];
-            if (death.leaders.at(i) == election.leader) continue;
-            successions.push_back({{"election", election.name.str()},
-                                   {"leader", name(election.leader)},
-                                   {"next", name(death.leaders.at(i))}});
-        }
-        deaths[names[death.voter]] = std::move(successions);
-    }
-    return {{"survivable_failures", forecast.survivable_failures}, {"if_it_fails", std::move(deaths)}};
-}
-
 }  // namespace
 
 HttpReply error(unsigned status, std::string_view text) {
@@ -111,18 +88,16 @@ std::string hearsay_line(protocol::Token token) {
 std::string list_line(const std::vector<std::string>& elections) { return text_of({{"elections", elections}}); }
 std::string stopped_line(protocol::Token token) { return text_of({{"stopped", token.value}}); }
 
-std::string mesh_line(const protocol::Status& status, const std::vector<protocol::Counter>& counters,
-                      const std::vector<protocol::Change>& changes) {
-    std::string line = protocol::to_json(protocol::encode_status(0, status, counters, version)).value_or("{\"v\":1}");
-    line.pop_back();  // Its last bracket.
-    line += ",\"unix_ms\":" + std::to_string(unix_ms_at(status.now));
-    line += ",\"forecast\":" + forecast_of(status).dump() + ",\"changes\":[";
-    for (const protocol::Change& change : changes) {
-        line += json_of(change);
-        line += ',';
-    }
-    if (!changes.empty()) line.pop_back();
-    return line + "]}\n";
+std::string mesh_line(const protocol::Status& status, const std::vector<protocol::Change>& changes) {
+    const auto write = [](protocol::MapWriter& entry, const auto& each) { write_fields(entry, each); };
+    protocol::Frame frame;
+    protocol::MapWriter map{frame};
+    write_status_reply(map, 0, status);
+    map.field("unix_ms", static_cast<std::uint64_t>(unix_ms_at(status.now)));
+    protocol::MapWriter forecast = map.map("forecast");
+    write(forecast, outlook_of(status).value_or(protocol::Outlook{}));
+    map.maps("changes", changes, write);
+    return protocol::to_json(frame).value_or("{}") + "\n";
 }
 
 std::optional<std::string> line_of(const session::FromNode& message, std::string_view secret) {

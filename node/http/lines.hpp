@@ -24,8 +24,7 @@ inline constexpr std::string_view alive_line = "{\"event\":\"alive\"}\n";
 [[nodiscard]] std::string hearsay_line(protocol::Token token);
 
 // The answer of control.sock to `status`, and beside it the forecast and the newest changes of leader.
-[[nodiscard]] std::string mesh_line(const protocol::Status& status, const std::vector<protocol::Counter>& counters,
-                                    const std::vector<protocol::Change>& changes);
+[[nodiscard]] std::string mesh_line(const protocol::Status& status, const std::vector<protocol::Change>& changes);
 
 // The line of a stream for what the node tells a session; nothing if the process need not know it. Each time stands
 // there twice: for CLOCK_BOOTTIME and for CLOCK_MONOTONIC, which is the only one that some languages can read.

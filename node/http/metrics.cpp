@@ -1,6 +1,5 @@
 #include "node/http/metrics.hpp"
 
-#include <algorithm>
 #include <chrono>
 #include <optional>
 #include <set>
@@ -19,16 +18,7 @@ using protocol::PeerStatus;
 double seconds(Duration duration) { return std::chrono::duration<double>{duration}.count(); }
 
 double counter(const Measured& measured, std::string_view name) {
-    const auto& all = measured.counters;
-    const auto found = std::find_if(all.begin(), all.end(), [&](const auto& each) { return each.name == name; });
-    return found == all.end() ? 0 : static_cast<double>(found->value);
-}
-
-std::string name_of(const protocol::Status& status, protocol::NodeId id) {
-    if (id == status.self) return status.name;
-    const auto found =
-        std::find_if(status.peers.begin(), status.peers.end(), [&](const PeerStatus& peer) { return peer.id == id; });
-    return found == status.peers.end() ? std::to_string(id.value) : found->name;
+    return static_cast<double>(measured.status.counter(name));
 }
 
 void add_node(Exposition& to, const Measured& measured) {
@@ -38,7 +28,7 @@ void add_node(Exposition& to, const Measured& measured) {
         to.add({}, value);
     };
     to.begin("node_info", "gauge", "The node, its mesh and the version of its daemon.");
-    to.add({{"mesh", status.cluster}, {"node", status.name}, {"version", measured.version}}, 1);
+    to.add({{"mesh", status.cluster}, {"node", status.name}, {"version", status.version}}, 1);
     gauge("survivable_failures", "So many more hosts may fail, whichever they are, and each election keeps a leader.",
           static_cast<double>(forecast(status).survivable_failures));
     gauge("voters", "Voters in the mesh.", static_cast<double>(status.voters));
@@ -64,7 +54,7 @@ void add_elections(Exposition& to, const Measured& measured) {
     to.begin("leader_info", "gauge", "The leader of the election, as far as this node knows.");
     for (const ElectionStatus& election : elections) {
         if (election.leader == protocol::nobody) continue;
-        const std::string leader = name_of(measured.status, election.leader);
+        const std::string leader = measured.status.name_of(election.leader);
         to.add({{"election", election.name.view()}, {"leader", leader}}, 1);
     }
     each("candidates", "gauge", "Nodes that may lead, as far as this node hears them.",

@@ -10,7 +10,6 @@
 
 #include "node/http/leader_changes.hpp"
 #include "protocol/history/change.hpp"
-#include "protocol/local_codec.hpp"
 #include "protocol/status.hpp"
 
 namespace bellwether::node {
@@ -33,10 +32,8 @@ private:
 
 struct Measured {
     const protocol::Status& status;
-    const std::vector<protocol::Counter>& counters;
     const LeaderChanges& leader_changes;
     const std::vector<protocol::Change>& changes;  // Newest first.
-    std::string_view version;
 };
 
 [[nodiscard]] std::string metrics_of(const Measured& measured);

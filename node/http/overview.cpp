@@ -22,7 +22,6 @@ constexpr protocol::Duration patience = 2s;
 // One answer of the loop, and the texts that were made of it.
 struct Overview::Seen {
     protocol::Status status;
-    std::vector<protocol::Counter> counters;
     LeaderChanges leader_changes;
     protocol::Time at{};
     std::mutex mutex;  // Held while a text is made.
@@ -58,18 +57,15 @@ HttpReply Overview::reply(Form form, Seen& seen) const {
 
 std::string Overview::write(Form form, const Seen& seen) const {
     const auto changes = changes_.newest();
-    if (form == Form::json) return mesh_line(seen.status, seen.counters, changes);
-    return metrics_of({.status = seen.status,
-                       .counters = seen.counters,
-                       .leader_changes = seen.leader_changes,
-                       .changes = changes,
-                       .version = version});
+    if (form == Form::json) return mesh_line(seen.status, changes);
+    return metrics_of({.status = seen.status, .leader_changes = seen.leader_changes, .changes = changes});
 }
 
 void Overview::show(protocol::Status status, std::vector<protocol::Counter> counters, protocol::Time now) {
     auto seen = std::make_shared<Seen>();
     seen->status = std::move(status);
-    seen->counters = std::move(counters);
+    seen->status.counters = std::move(counters);
+    seen->status.version = version;
     seen->at = now;
     const std::lock_guard lock{mutex_};
     leader_changes_.keep_only(seen->status.elections);

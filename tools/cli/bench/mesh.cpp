@@ -41,13 +41,13 @@ std::string end_of(const fs::path& file) {
 }
 
 // What a voter says of the leader, or why the mesh is not yet as it should be.
-std::variant<Leadership, std::string> leadership_in(const cli::Json& status, const protocol::ElectionName& election,
+std::variant<Leadership, std::string> leadership_in(const protocol::Status& status, const protocol::ElectionName& election,
                                                     bool processes) {
-    if (cli::number_of(status, "linked") < cli::number_of(status, "voters")) return "does not hear all voters vote";
-    const cli::Json* seen = cli::election_of(status, election);
-    if (seen == nullptr || cli::text_of(*seen, "leader").empty()) return "knows no leader";
-    if (processes && cli::number_of(*seen, "sessions") == 0) return "has no process that could lead";
-    return Leadership{.leader = cli::text_of(*seen, "leader"), .token = {cli::number_of(*seen, "token")}};
+    if (status.linked < status.voters) return "does not hear all voters vote";
+    const protocol::ElectionStatus* seen = status.find(election);
+    if (seen == nullptr || seen->leader == protocol::nobody) return "knows no leader";
+    if (processes && seen->sessions == 0) return "has no process that could lead";
+    return Leadership{.leader = status.name_of(seen->leader), .token = seen->token};
 }
 
 }  // namespace
@@ -114,10 +114,10 @@ Leadership Mesh::settle(const protocol::ElectionName& election, bool processes,
 std::variant<Leadership, std::string> Mesh::look(const protocol::ElectionName& election, bool processes) const {
     std::optional<Leadership> agreed;
     for (const std::string& node : voters_) {
-        const auto answer = cli::ask_status(run_dir(node), cli::answer_timeout);
+        const auto answer = cli::read_status(run_dir(node), cli::answer_timeout);
         if (const auto* none = std::get_if<client::NoReply>(&answer)) return none->text;
         const bool needs_process = processes && std::ranges::count(candidates_, node) > 0;
-        const auto seen = leadership_in(std::get<cli::Json>(answer), election, needs_process);
+        const auto seen = leadership_in(std::get<cli::StatusReply>(answer).status, election, needs_process);
         const auto* leadership = std::get_if<Leadership>(&seen);
         if (leadership == nullptr) return node + " " + std::get<std::string>(seen);
         if (agreed.value_or(*leadership) != *leadership) return node + " names another leader";

@@ -63,10 +63,10 @@ private:
 // The last token of each election, as one voter knows it.
 std::vector<std::uint64_t> tokens_in(const Mesh& mesh) {
     std::vector<std::uint64_t> tokens;
-    const auto answer = cli::ask_status(mesh.run_dir(mesh.voters().front()), cli::answer_timeout);
-    if (const auto* status = std::get_if<cli::Json>(&answer)) {
-        for (const cli::Json& election : cli::list_of(*status, "elections")) {
-            tokens.push_back(cli::number_of(election, "token"));
+    const auto answer = cli::read_status(mesh.run_dir(mesh.voters().front()), cli::answer_timeout);
+    if (const auto* reply = std::get_if<cli::StatusReply>(&answer)) {
+        for (const protocol::ElectionStatus& election : reply->status.elections) {
+            tokens.push_back(election.token.value);
         }
     }
     return tokens;

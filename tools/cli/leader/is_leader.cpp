@@ -24,12 +24,12 @@ struct IsLeaderOptions : ElectionOptions {
     bool quiet{};
 };
 
-void tell(const Prospect& found, const Json& status, const IsLeaderOptions& options) {
+void tell(const Prospect& found, const protocol::Status& status, const IsLeaderOptions& options) {
     if (options.json) {
-        const Json* election = election_of(status, options.election);
-        const std::uint64_t token = election != nullptr ? number_of(*election, "token") : 0;
+        const protocol::ElectionStatus* election = status.find(options.election);
+        const std::uint64_t token = election != nullptr ? election->token.value : 0;
         const Json line{{"election", options.election.str()},
-                        {"node", text_of(status, "node")},
+                        {"node", status.name},
                         {"leads", found.leads},
                         {"token", found.leads ? token : 0},
                         {"why", found.why}};
@@ -41,11 +41,11 @@ void tell(const Prospect& found, const Json& status, const IsLeaderOptions& opti
 
 int run_is_leader(const IsLeaderOptions& options) {
     const auto run_dir = locate_daemon(options.daemon);
-    const auto answer = ask_status(run_dir, answer_timeout);
+    const auto answer = read_status(run_dir, answer_timeout);
     if (const auto* none = std::get_if<client::NoReply>(&answer)) {
         throw Failure{none->was_asked() ? exit_unknown : exit_no_daemon, none->text};
     }
-    const Json& status = std::get<Json>(answer);
+    const protocol::Status& status = std::get<StatusReply>(answer).status;
     const Prospect found = prospect(status, options.election, options.span);
     tell(found, status, options);
     return found.leads ? exit_done : exit_no;

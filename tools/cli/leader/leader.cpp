@@ -43,9 +43,9 @@ int print_leader(const client::News& news, const LeaderOptions& options) {
 
 // A node sends no announcement for an election that it does not know.
 std::string why_silent(const std::filesystem::path& run_dir, const protocol::ElectionName& election) {
-    const auto answer = ask_status(run_dir, answer_timeout);
+    const auto answer = read_status(run_dir, answer_timeout);
     if (const auto* none = std::get_if<client::NoReply>(&answer)) return none->text;
-    const std::string why = why_unknown({&std::get<Json>(answer)}, election);
+    const std::string why = why_unknown({&std::get<StatusReply>(answer).status}, election);
     return why.empty() ? "no announcement received for the election " + election.str() : why;
 }
 

@@ -98,9 +98,9 @@ public:
         next_look_ = client::now() + time_for_first_word;
         is_over_ = watch_.belief(election_) != nullptr;
         if (is_over_ || client::why_not_reachable(run_dir_)) return;
-        const auto answer = ask_status(run_dir_, answer_timeout);
-        const Json* status = std::get_if<Json>(&answer);
-        const std::string why = status == nullptr ? "" : why_unknown({status}, election_);
+        const auto answer = read_status(run_dir_, answer_timeout);
+        const auto* reply = std::get_if<StatusReply>(&answer);
+        const std::string why = reply == nullptr ? "" : why_unknown({&reply->status}, election_);
         if (!why.empty()) say_once(is_over_, why);
     }
 

@@ -13,8 +13,8 @@ namespace bellwether::cli {
 
 namespace {
 
-node::NodeConfig node_of(const node::Config& read, std::string name, std::uint64_t id) {
-    node::NodeConfig node{.name = std::move(name), .id = {static_cast<std::uint16_t>(id)}};
+node::NodeConfig node_of(const node::Config& read, std::string name, protocol::NodeId id) {
+    node::NodeConfig node{.name = std::move(name), .id = id};
     const auto same = std::find_if(read.nodes.begin(), read.nodes.end(),
                                    [&](const node::NodeConfig& each) { return each.id == node.id; });
     if (same == read.nodes.end()) return node;
@@ -23,14 +23,11 @@ node::NodeConfig node_of(const node::Config& read, std::string name, std::uint64
     return node;
 }
 
-node::PresentMesh mesh_in(const Json& status, const node::Config& read) {
-    node::PresentMesh mesh{.nodes = {node_of(read, text_of(status, "node"), number_of(status, "node_id"))},
-                           .voters = {}};
-    for (const Json& peer : list_of(status, "peers")) {
-        mesh.nodes.push_back(node_of(read, text_of(peer, "name"), number_of(peer, "id")));
-    }
-    for (const Json& id : list_of(status, "voter_list_ids")) {
-        if (id.is_number_unsigned()) mesh.voters.push_back({id.get<std::uint16_t>()});
+node::PresentMesh mesh_in(const protocol::Status& status, const node::Config& read) {
+    node::PresentMesh mesh{.nodes = {node_of(read, status.name, status.self)},
+                           .voters = status.voter_list};
+    for (const protocol::PeerStatus& peer : status.peers) {
+        mesh.nodes.push_back(node_of(read, peer.name, peer.id));
     }
     return mesh;
 }
@@ -40,10 +37,10 @@ node::PresentMesh mesh_in(const Json& status, const node::Config& read) {
 std::optional<node::PresentMesh> running_mesh(const node::Config& read, const std::filesystem::path& run_dir) {
     for (const auto& directory : run_dir.empty() ? client::nodes_here() : client::nodes_below(run_dir)) {
         if (directory.parent_path().filename() != read.cluster) continue;
-        const auto answer = ask_status(directory, answer_timeout);
-        const auto* status = std::get_if<Json>(&answer);
-        if (status == nullptr || text_of(*status, "cluster") != read.cluster) continue;
-        node::PresentMesh mesh = mesh_in(*status, read);
+        const auto answer = read_status(directory, answer_timeout);
+        const auto* reply = std::get_if<StatusReply>(&answer);
+        if (reply == nullptr || reply->status.cluster != read.cluster) continue;
+        node::PresentMesh mesh = mesh_in(reply->status, read);
         if (!mesh.voters.empty()) return mesh;  // Older versions do not tell them.
     }
     return std::nullopt;

@@ -8,14 +8,6 @@
 
 namespace bellwether::cli {
 
-namespace {
-
-// node/mesh/tcp_port.cpp keeps packets at 1,280 bytes. This is what TCP with its timestamps leaves of them.
-constexpr std::size_t room_in_packet = 1208;
-constexpr std::size_t encryption = 42;  // With ZeroMQ's own frame around it.
-
-}  // namespace
-
 std::size_t heartbeat_size(const node::Config& config) {
     constexpr std::uint64_t large = std::numeric_limits<std::uint64_t>::max();
     protocol::Heartbeat heartbeat{.incarnation = {large}, .sent = {large}, .lease = config.params.lease};
@@ -34,14 +26,6 @@ std::size_t heartbeat_size(const node::Config& config) {
     std::vector<std::byte> frame;
     protocol::Codec{config.cluster}.encode(heartbeat, frame);
     return frame.size();
-}
-
-std::string about_packets(std::size_t heartbeat) {
-    const std::size_t packets = (heartbeat + encryption + room_in_packet - 1) / room_in_packet;
-    if (packets < 2) return "";
-    return "a heartbeat with all elections takes " + std::to_string(packets) +
-           " packets of up to 1,280 bytes: where a network loses packets of that size, nodes fall silent; "
-           "`ping -M do -s 1232 HOST` tests it";
 }
 
 }  // namespace bellwether::cli

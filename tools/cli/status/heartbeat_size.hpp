@@ -2,16 +2,15 @@
 #pragma once
 
 #include <cstddef>
-#include <string>
 
 #include "node/config/config.hpp"
+#include "protocol/status/findings.hpp"
 
 namespace bellwether::cli {
 
+using protocol::about_packets;
+
 // About as many bytes as that of a node that leads all elections of the file.
 [[nodiscard]] std::size_t heartbeat_size(const node::Config& config);
-
-// Says what it means that a heartbeat of this size takes several packets; "" if it takes one.
-[[nodiscard]] std::string about_packets(std::size_t heartbeat);
 
 }  // namespace bellwether::cli

@@ -10,6 +10,10 @@
 
 namespace bellwether::cli {
 
+using protocol::ElectionStatus;
+using protocol::PeerStatus;
+using protocol::Status;
+
 namespace {
 
 constexpr std::size_t most_rows = 20;
@@ -24,55 +28,63 @@ struct Line {
 
 using Lines = std::map<std::string, Line>;
 
-// `node` is a node's own status or what another one says of it: both use the same names.
-Line line_of(const Json& node, std::uint64_t id, const std::set<std::string>& leaders, const std::string& name) {
-    const bool is_voter = flag_of(node, "voter");
-    Line line{.id = id, .version = text_of(node, "version")};
-    const auto own = node.find("own_priority");
-    const bool says_priority = own != node.end() && own->is_number();
-    const auto priority = number_of(node, says_priority ? "own_priority" : "priority");
-    if (is_voter) line.priority = std::to_string(priority);
-    if (leaders.contains(name)) {
+// What other nodes would say of this one.
+PeerStatus as_peer(const Status& status) {
+    return {.id = status.self,
+            .name = status.name,
+            .voter = status.voter,
+            .priority = status.priority,
+            .votes = status.votes,
+            .leaving = status.leaving,
+            .draining = status.draining,
+            .unfit = status.condition.health != protocol::Health::passes,
+            .version = status.version};
+}
+
+Line line_of(const PeerStatus& node, const std::set<protocol::NodeId>& leaders) {
+    Line line{.id = node.id.value, .version = node.version};
+    const auto priority = node.own_priority.value_or(node.priority).value;
+    if (node.voter) line.priority = std::to_string(priority);
+    if (leaders.contains(node.id)) {
         line.state = {"leads", Colour::good};
-    } else if (flag_of(node, "leaving")) {
+    } else if (node.leaving) {
         line.state = {"leaves", Colour::doubtful};
-    } else if (flag_of(node, "draining")) {
+    } else if (node.draining) {
         line.state = {"drained", Colour::doubtful};
-    } else if (flag_of(node, "unfit")) {
+    } else if (node.unfit) {
         line.state = {"fails check", Colour::doubtful};
-    } else if (is_voter && !flag_of(node, "votes")) {
+    } else if (node.voter && !node.votes) {
         line.state = {"starts", Colour::doubtful};
     } else {
-        line.state = {!is_voter ? "observes" : priority == 0 ? "votes" : "follows"};
+        line.state = {!node.voter ? "observes" : priority == 0 ? "votes" : "follows"};
         line.is_usual = true;
     }
     return line;
 }
 
-std::set<std::string> leaders_in(const Json& status) {
-    std::set<std::string> leaders;
-    for (const Json& election : list_of(status, "elections")) leaders.insert(text_of(election, "leader"));
+std::set<protocol::NodeId> leaders_in(const Status& status) {
+    std::set<protocol::NodeId> leaders;
+    for (const ElectionStatus& election : status.elections) leaders.insert(election.leader);
     return leaders;
 }
 
-void add_what_is_seen(Lines& lines, const Json& status) {
-    const std::set<std::string> leaders = leaders_in(status);
-    for (const Json& peer : list_of(status, "peers")) {
-        const std::string name = text_of(peer, "name");
-        Line line = line_of(peer, number_of(peer, "id"), leaders, name);
-        if (!is_heard(status, peer)) {
-            const bool was_heard = number_of(peer, "incarnation") != 0;
-            line.state = {!was_heard ? "never heard" : flag_of(peer, "leaving") ? "left" : "silent", Colour::bad};
+void add_what_is_seen(Lines& lines, const Status& status) {
+    const auto leaders = leaders_in(status);
+    for (const PeerStatus& peer : status.peers) {
+        Line line = line_of(peer, leaders);
+        if (!status.hears(peer)) {
+            const bool was_heard = peer.incarnation != protocol::Incarnation{};
+            line.state = {!was_heard ? "never heard" : peer.leaving ? "left" : "silent", Colour::bad};
             line.is_usual = false;
         }
-        lines[name] = std::move(line);
+        lines[peer.name] = std::move(line);
     }
 }
 
 // Observers that are to become voters.
-void note_joining(Lines& lines, const Json& status) {
-    for (const Json& wanted : list_of(status, "wanted_voters")) {
-        const auto line = wanted.is_string() ? lines.find(wanted.get<std::string>()) : lines.end();
+void note_joining(Lines& lines, const Status& status) {
+    for (const std::string& wanted : status.names_of(status.wanted_voters)) {
+        const auto line = lines.find(wanted);
         if (line != lines.end() && line->second.state.text == "observes") {
             line->second.state = {"joins", Colour::doubtful};
             line->second.is_usual = false;
@@ -87,29 +99,33 @@ std::string why_not_asked(const client::NoReply& none) {
 
 Lines lines_of(const std::vector<Account>& accounts) {
     Lines lines;
-    if (const Json* best = best_status(accounts)) add_what_is_seen(lines, *best);
+    if (const Status* best = best_status(accounts)) add_what_is_seen(lines, *best);
     for (const Account& account : accounts) {
-        if (const Json* status = account.status()) {
-            const std::string name = text_of(*status, "node");
-            lines[name] = line_of(*status, number_of(*status, "node_id"), leaders_in(*status), name);
+        if (const Status* status = account.status()) {
+            lines[status->name] = line_of(as_peer(*status), leaders_in(*status));
         } else if (!lines.contains(account.node)) {
             lines[account.node].id = UINT64_MAX;
             lines[account.node].state = {why_not_asked(std::get<client::NoReply>(account.answer)), Colour::doubtful};
         }
     }
-    if (const Json* best = best_status(accounts)) note_joining(lines, *best);
+    if (const Status* best = best_status(accounts)) note_joining(lines, *best);
     return lines;
 }
 
 }  // namespace
 
-const Json* best_status(const std::vector<Account>& accounts) {
-    const Json* best = nullptr;
+std::vector<const Status*> statuses_of(const std::vector<Account>& accounts) {
+    std::vector<const Status*> statuses;
     for (const Account& account : accounts) {
-        const Json* status = account.status();
-        const bool is_better = best == nullptr || (status != nullptr && !flag_of(*best, "quorum_linked") &&
-                                                   flag_of(*status, "quorum_linked"));
-        if (is_better) best = status;
+        if (const Status* status = account.status()) statuses.push_back(status);
+    }
+    return statuses;
+}
+
+const Status* best_status(const std::vector<Account>& accounts) {
+    const Status* best = nullptr;
+    for (const Status* status : statuses_of(accounts)) {
+        if (best == nullptr || (!best->quorum_linked && status->quorum_linked)) best = status;
     }
     return best;
 }
@@ -133,16 +149,13 @@ std::string mesh_table(const std::vector<Account>& accounts, const Screen& scree
 }
 
 int mesh_status(const std::vector<Account>& accounts, const protocol::ElectionName& election) {
-    bool answered = false;
+    const std::vector<const Status*> statuses = statuses_of(accounts);
+    if (statuses.empty()) return exit_no_daemon;
     std::set<std::string> leaders;
-    for (const Account& account : accounts) {
-        const Json* status = account.status();
-        if (status == nullptr) continue;
-        answered = true;
-        const Json* known = election_of(*status, election);
-        if (known != nullptr && !text_of(*known, "leader").empty()) leaders.insert(text_of(*known, "leader"));
+    for (const Status* status : statuses) {
+        const ElectionStatus* known = status->find(election);
+        if (known != nullptr && known->leader != protocol::nobody) leaders.insert(status->name_of(known->leader));
     }
-    if (!answered) return exit_no_daemon;
     return leaders.size() == 1 ? exit_done : exit_unknown;
 }
 

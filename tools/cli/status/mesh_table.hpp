@@ -13,14 +13,20 @@ namespace bellwether::cli {
 
 struct Account {
     std::string node;
-    std::variant<Json, client::NoReply> answer;
+    std::variant<StatusReply, client::NoReply> answer;
 
-    [[nodiscard]] const Json* status() const { return std::get_if<Json>(&answer); }
+    [[nodiscard]] const protocol::Status* status() const {
+        const auto* reply = std::get_if<StatusReply>(&answer);
+        return reply == nullptr ? nullptr : &reply->status;
+    }
 };
+
+// Of the nodes that answered.
+[[nodiscard]] std::vector<const protocol::Status*> statuses_of(const std::vector<Account>& accounts);
 
 // The status that says most about the mesh: of a node that is linked to a majority, if there is one. Null if no node
 // answered.
-[[nodiscard]] const Json* best_status(const std::vector<Account>& accounts);
+[[nodiscard]] const protocol::Status* best_status(const std::vector<Account>& accounts);
 
 // A large mesh is shortened to the nodes that are not as usual, unless `all`.
 [[nodiscard]] std::string mesh_table(const std::vector<Account>& accounts, const Screen& screen, bool all);

@@ -47,14 +47,13 @@ Account account_of(const std::string& cluster, const std::string& node, const St
         return {node, client::NoReply{forbidden ? client::NoReply::Why::forbidden : client::NoReply::Why::no_daemon,
                                       missing->text}};
     }
-    return {node, ask_status(std::get<std::filesystem::path>(located), options.timeout)};
+    return {node, read_status(std::get<std::filesystem::path>(located), options.timeout)};
 }
 
 void print_as_json(const std::vector<Account>& accounts) {
     for (const Account& account : accounts) {
-        const Json* status = account.status();
-        const Json line = status != nullptr
-                              ? *status
+        const auto* reply = std::get_if<StatusReply>(&account.answer);
+        const Json line = reply != nullptr ? reply->json()
                               : Json{{"node", account.node}, {"error", std::get<client::NoReply>(account.answer).text}};
         if (!print_line(json_line(line))) return;
     }
@@ -70,28 +69,20 @@ void explain_no_access(const std::vector<Account>& accounts) {
     }
 }
 
-void explain_unknown_election(const std::vector<Account>& accounts, const protocol::ElectionName& election) {
-    std::vector<const Json*> statuses;
-    for (const Account& account : accounts) {
-        if (const Json* status = account.status()) statuses.push_back(status);
-    }
-    say(why_unknown(statuses, election));
-}
-
 std::string report(const std::vector<Account>& accounts, const StatusOptions& options) {
     const Screen screen = Screen::of_output();
     const bool verbose = options.verbose || options.all;
-    const Json* best = best_status(accounts);
+    const protocol::Status* best = best_status(accounts);
     if (best == nullptr) return mesh_table(accounts, screen, verbose);
     const auto outlook = outlook_of(*best);
-    const Outlook* next = outlook ? &*outlook : nullptr;
-    std::string text = headline(text_of(*best, "cluster"), summary_of(accounts, next), screen, verbose) + "\n" +
+    const protocol::Outlook* next = outlook ? &*outlook : nullptr;
+    std::string text = headline(best->cluster, summary_of(accounts, next), screen, verbose) + "\n" +
                        mesh_table(accounts, screen, verbose);
     if (const std::string elections = election_table(*best, next, screen, verbose); !elections.empty()) {
         text += "\n" + elections;
     }
     for (const Account& account : accounts) {
-        if (const Json* status = account.status(); status != nullptr && verbose) {
+        if (const protocol::Status* status = account.status(); status != nullptr && verbose) {
             text += "\n" + details(*status, screen, options.all);
         }
     }
@@ -106,16 +97,16 @@ int show(const std::vector<Account>& accounts, const StatusOptions& options) {
     } else {
         (void)print_shown(report(accounts, options));
     }
-    explain_unknown_election(accounts, options.election);
+    say(why_unknown(statuses_of(accounts), options.election));
     explain_no_access(accounts);
     return mesh_status(accounts, options.election);
 }
 
 Verdict check(const std::vector<Account>& accounts) {
-    const Json* best = best_status(accounts);
+    const protocol::Status* best = best_status(accounts);
     if (best == nullptr) return verdict(std::get<client::NoReply>(accounts.front().answer));
     const auto outlook = outlook_of(*best);
-    return verdict(text_of(*best, "cluster"), summary_of(accounts, outlook ? &*outlook : nullptr));
+    return verdict(best->cluster, summary_of(accounts, outlook ? &*outlook : nullptr));
 }
 
 std::vector<Account> accounts_of_file(const StatusOptions& options) {
@@ -129,7 +120,7 @@ std::vector<Account> accounts_of_file(const StatusOptions& options) {
 }
 
 std::vector<Account> account_of_one(const StatusOptions& options) {
-    return {{.node = {}, .answer = ask_status(locate_any_daemon(options.daemon), options.timeout)}};
+    return {{.node = {}, .answer = read_status(locate_any_daemon(options.daemon), options.timeout)}};
 }
 
 // If no node is chosen: the node of this host or below --run-dir or, if several nodes of one mesh run there, all of
@@ -144,7 +135,7 @@ std::vector<Account> accounts_of_host(const StatusOptions& options) {
     std::vector<Account> accounts;
     accounts.reserve(nodes.size());
     for (const std::filesystem::path& run_dir : nodes) {
-        accounts.push_back({run_dir.filename().string(), ask_status(run_dir, options.timeout)});
+        accounts.push_back({run_dir.filename().string(), read_status(run_dir, options.timeout)});
     }
     return accounts;
 }

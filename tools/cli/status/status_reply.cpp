@@ -3,22 +3,32 @@
 #include <set>
 #include <utility>
 
-#include "protocol/local_codec.hpp"
+#include "protocol/status/codec.hpp"
 
 namespace bellwether::cli {
 
-std::variant<Json, client::NoReply> ask_status(const std::filesystem::path& run_dir,
-                                               std::chrono::milliseconds timeout) {
+Json StatusReply::json() const {
+    const Json reply = Json::parse(protocol::to_json(frame).value_or(""), nullptr, /*allow_exceptions=*/false);
+    return reply.contains("status") ? reply["status"] : Json::object();
+}
+
+std::variant<StatusReply, client::NoReply> read_status(const std::filesystem::path& run_dir,
+                                                       std::chrono::milliseconds timeout) {
     auto answer = client::ask(run_dir, {.id = 1, .type = "status", .election = {}, .target = {}, .hold = {}}, timeout);
     if (auto* none = std::get_if<client::NoReply>(&answer)) return std::move(*none);
-    const auto text = protocol::to_json(std::get<protocol::Frame>(answer));
-    const Json reply = Json::parse(text.value_or(""), nullptr, /*allow_exceptions=*/false);
-    if (!reply.is_object() || !reply.contains("status") || !reply["status"].is_object()) {
-        return client::NoReply{client::NoReply::Why::lost,
-                               "the daemon at " + run_dir.string() + " did not answer with a status: " +
-                                   (reply.is_object() ? text_of(reply, "text") : text.value_or("no msgpack"))};
-    }
-    return reply["status"];
+    auto& frame = std::get<protocol::Frame>(answer);
+    if (auto status = protocol::decode_status(frame)) return StatusReply{std::move(*status), std::move(frame)};
+    const auto refusal = protocol::decode_reply(frame);
+    return client::NoReply{client::NoReply::Why::lost,
+                           "the daemon at " + run_dir.string() + " did not answer with a status: " +
+                               (refusal ? refusal->text : protocol::to_json(frame).value_or("no msgpack"))};
+}
+
+std::variant<Json, client::NoReply> ask_status(const std::filesystem::path& run_dir,
+                                               std::chrono::milliseconds timeout) {
+    auto answer = read_status(run_dir, timeout);
+    if (auto* none = std::get_if<client::NoReply>(&answer)) return std::move(*none);
+    return std::get<StatusReply>(answer).json();
 }
 
 std::string text_of(const Json& map, std::string_view key) {
@@ -42,11 +52,6 @@ const Json& list_of(const Json& map, std::string_view key) {
     return found != map.end() && found->is_array() ? *found : empty;
 }
 
-bool is_heard(const Json& status, const Json& peer) {
-    const auto found = peer.find("heard_ago_ms");
-    return found != peer.end() && found->is_number() && number_of(peer, "heard_ago_ms") < number_of(status, "lease_ms");
-}
-
 const Json* election_of(const Json& status, const protocol::ElectionName& election) {
     for (const Json& one : list_of(status, "elections")) {
         if (text_of(one, "name") == election.view()) return &one;
@@ -54,10 +59,10 @@ const Json* election_of(const Json& status, const protocol::ElectionName& electi
     return nullptr;
 }
 
-std::string why_unknown(const std::vector<const Json*>& statuses, const protocol::ElectionName& election) {
+std::string why_unknown(const std::vector<const protocol::Status*>& statuses, const protocol::ElectionName& election) {
     std::set<std::string> known;
-    for (const Json* status : statuses) {
-        for (const Json& one : list_of(*status, "elections")) known.insert(text_of(one, "name"));
+    for (const protocol::Status* status : statuses) {
+        for (const protocol::ElectionStatus& one : status->elections) known.insert(one.name.str());
     }
     if (statuses.empty() || known.contains(election.str())) return "";
     std::string names;

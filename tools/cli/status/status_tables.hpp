@@ -3,23 +3,23 @@
 
 #include <string>
 
-#include "tools/cli/status/outlook.hpp"
-#include "tools/cli/status/status_reply.hpp"
+#include "protocol/status/outlook.hpp"
+#include "protocol/status.hpp"
 #include "tools/cli/text/screen.hpp"
 
 namespace bellwether::cli {
 
 // `outlook` may be null. Many elections are shortened to those without a leader, unless `all`.
-[[nodiscard]] std::string election_table(const Json& status, const Outlook* outlook, const Screen& screen, bool all);
+[[nodiscard]] std::string election_table(const protocol::Status& status, const protocol::Outlook* outlook, const Screen& screen, bool all);
 
 // All below, with blank lines between them.
-[[nodiscard]] std::string details(const Json& status, const Screen& screen, bool all_counters);
+[[nodiscard]] std::string details(const protocol::Status& status, const Screen& screen, bool all_counters);
 
 // What this node does in each election, and for how long.
-[[nodiscard]] std::string own_table(const Json& status, const Screen& screen);
+[[nodiscard]] std::string own_table(const protocol::Status& status, const Screen& screen);
 // Which nodes hear each other.
-[[nodiscard]] std::string link_table(const Json& status, const Screen& screen);
-[[nodiscard]] std::string peer_table(const Json& status, const Screen& screen);
-[[nodiscard]] std::string counter_table(const Json& status, const Screen& screen, bool all);
+[[nodiscard]] std::string link_table(const protocol::Status& status, const Screen& screen);
+[[nodiscard]] std::string peer_table(const protocol::Status& status, const Screen& screen);
+[[nodiscard]] std::string counter_table(const protocol::Status& status, const Screen& screen, bool all);
 
 }  // namespace bellwether::cli

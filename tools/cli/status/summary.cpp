@@ -9,6 +9,12 @@
 
 namespace bellwether::cli {
 
+using protocol::ElectionStatus;
+using protocol::Finding;
+using protocol::Outlook;
+using protocol::Severity;
+using protocol::Status;
+
 namespace {
 
 constexpr std::size_t most_findings = 8;
@@ -21,14 +27,14 @@ std::string line_of(int exit_status, const std::string& text) {
     return std::string{words.at(static_cast<std::size_t>(exit_status))} + " - " + node::printable(text);
 }
 
-std::string leadership(const Json& status) {
+std::string leadership(const Status& status) {
     std::set<std::string> leaders;
     std::size_t elections = 0;
     std::size_t without = 0;
-    for (const Json& election : list_of(status, "elections")) {
-        if (is_idle(election)) continue;
+    for (const ElectionStatus& election : status.elections) {
+        if (status.is_idle(election)) continue;
         ++elections;
-        const std::string leader = text_of(election, "leader");
+        const std::string leader = status.name_of(election.leader);
         leader.empty() ? void(++without) : void(leaders.insert(leader));
     }
     if (elections == 0) return "no process stands for an election";
@@ -44,54 +50,32 @@ std::string leadership(const Json& status) {
     return std::to_string(leaders.size()) + " nodes lead " + all + " elections";
 }
 
-std::string facts_of(const Json& status, const Outlook* outlook) {
-    const std::size_t up = voters_up(status);
+std::string facts_of(const Status& status, const Outlook* outlook) {
+    const std::size_t up = status.voters_up();
     std::string facts = leadership(status) + ", " + std::to_string(up) + " of " +
-                        std::to_string(number_of(status, "voters")) + " voters " + (up == 1 ? "is" : "are") + " up";
+                        std::to_string(status.voters) + " voters " + (up == 1 ? "is" : "are") + " up";
     if (outlook == nullptr) return facts;
     const std::size_t survivable = outlook->survivable_failures;
     return facts + (survivable == 0 ? ", none may fail" : ", any " + std::to_string(survivable) + " may fail");
 }
 
-std::string numbers_of(const Json& status, const Outlook* outlook) {
-    return "voters_up=" + std::to_string(voters_up(status)) + " voters=" + std::to_string(number_of(status, "voters")) +
+std::string numbers_of(const Status& status, const Outlook* outlook) {
+    return "voters_up=" + std::to_string(status.voters_up()) + " voters=" + std::to_string(status.voters) +
            (outlook == nullptr ? "" : " survivable_failures=" + std::to_string(outlook->survivable_failures));
 }
 
 // Without the indent of all lines but the first.
 std::size_t text_width(const Screen& screen) { return screen.width == 0 ? 0 : screen.width - 2; }
 
-// Nodes that follow different leaders for more than a moment do not hear each other.
-void compare_leaders(std::vector<Finding>& findings, const Json& best, const Json& other) {
-    for (const Json& election : list_of(best, "elections")) {
-        const auto name = protocol::ElectionName::parse(text_of(election, "name"));
-        const Json* same = name ? election_of(other, *name) : nullptr;
-        const std::string leader = same == nullptr ? "" : text_of(*same, "leader");
-        if (leader.empty() || leader == text_of(election, "leader")) continue;
-        findings.push_back(
-            {Severity::degraded, text_of(other, "node") + " says that " + leader + " leads " + name->str()});
-    }
-}
-
 }  // namespace
 
 Summary summary_of(const std::vector<Account>& accounts, const Outlook* outlook) {
-    const Json& best = *best_status(accounts);
+    const Status& best = *best_status(accounts);
+    std::vector<const Status*> others = statuses_of(accounts);
+    std::erase(others, &best);
     Summary summary{.facts = facts_of(best, outlook),
-                    .findings = findings_about_mesh(best, outlook),
+                    .findings = findings(best, others),
                     .numbers = numbers_of(best, outlook)};
-    for (const Account& account : accounts) {
-        const Json* status = account.status();
-        if (status == nullptr) continue;
-        const auto more = findings_about_node(*status);
-        summary.findings.insert(summary.findings.end(), more.begin(), more.end());
-        if (status != &best) compare_leaders(summary.findings, best, *status);
-    }
-    // What a node says of itself and what others say of it may be the same sentence.
-    std::set<std::string> told;
-    std::erase_if(summary.findings, [&](const Finding& finding) { return !told.insert(finding.text).second; });
-    std::stable_sort(summary.findings.begin(), summary.findings.end(),
-                     [](const Finding& a, const Finding& b) { return a.severity > b.severity; });
     if (!summary.findings.empty()) summary.severity = summary.findings.front().severity;
     return summary;
 }
@@ -113,9 +97,9 @@ std::string headline(const std::string& cluster, const Summary& summary, const S
     text += '\n';
     const std::size_t shown = all ? summary.findings.size() : std::min(summary.findings.size(), most_findings);
     for (std::size_t i = 0; i < shown; ++i) {
-        const auto& [severity, sentence] = summary.findings[i];
+        const auto& [severity, code, sentence, remedy] = summary.findings[i];
         const Colour colour =
-            severity == Severity::remark ? Colour::none : looks.at(static_cast<std::size_t>(severity)).colour;
+            severity == Severity::info ? Colour::none : looks.at(static_cast<std::size_t>(severity)).colour;
         text += screen.show("- " + wrapped(sentence, text_width(screen), 2), colour) + '\n';
     }
     const std::size_t hidden = summary.findings.size() - shown;
@@ -124,13 +108,13 @@ std::string headline(const std::string& cluster, const Summary& summary, const S
 }
 
 Verdict verdict(const std::string& cluster, const Summary& summary) {
-    const int status = summary.severity == Severity::failed     ? check_critical
-                       : summary.severity == Severity::degraded ? check_warning
+    const int status = summary.severity == Severity::critical     ? check_critical
+                       : summary.severity == Severity::warning ? check_warning
                                                                 : check_ok;
     std::string text = cluster + ": ";
     std::size_t told = 0;
     for (const Finding& finding : summary.findings) {
-        if (finding.severity != Severity::remark && ++told <= most_findings) text += finding.text + "; ";
+        if (finding.severity != Severity::info && ++told <= most_findings) text += finding.sentence + "; ";
     }
     if (told > most_findings) text += std::to_string(told - most_findings) + " more; ";
     text += summary.facts;

@@ -4,20 +4,21 @@
 #include <string>
 #include <vector>
 
-#include "tools/cli/status/findings.hpp"
+#include "protocol/status/findings.hpp"
+#include "protocol/status/outlook.hpp"
 #include "tools/cli/status/mesh_table.hpp"
 
 namespace bellwether::cli {
 
 struct Summary {
-    Severity severity{};  // Of the worst finding.
+    protocol::Severity severity{};  // Of the worst finding.
     std::string facts;    // "alpha leads, 3 of 3 voters are up, any 1 may fail"
-    std::vector<Finding> findings;  // The worst first.
+    protocol::Findings findings;  // The worst first.
     std::string numbers;  // "voters_up=3 voters=3 survivable_failures=1", as monitoring plugins append them.
 };
 
 // At least one node answered.
-[[nodiscard]] Summary summary_of(const std::vector<Account>& accounts, const Outlook* outlook);
+[[nodiscard]] Summary summary_of(const std::vector<Account>& accounts, const protocol::Outlook* outlook);
 
 // "demo is degraded: alpha leads, ...", and a line for each finding, for the worst ones only unless `all`.
 [[nodiscard]] std::string headline(const std::string& cluster, const Summary& summary, const Screen& screen, bool all);

@@ -6,13 +6,12 @@
 #include <string>
 #include <vector>
 
+#include "protocol/wording.hpp"
+
 namespace bellwether::cli {
 
-// "a", "a and b", "a, b and c", "a, b and 5 more"
-[[nodiscard]] std::string joined(const std::vector<std::string>& names);
-
-// "1 voter", "3 voters"
-[[nodiscard]] std::string amount(std::size_t count, const std::string& noun);
+using protocol::amount;
+using protocol::joined;
 
 // "12 ms", "3.2 s", "5 min"
 [[nodiscard]] std::string span_of(std::uint64_t ms);

@@ -18,11 +18,9 @@ std::string metrics_of_a_leader() {
     status.peers.push_back({.id = {3}, .name = "c"});
     protocol::Change newest{.leader = "a", .unix_ms = 1'500, .gap = 281ms};
     protocol::Change older{.leader = "b", .unix_ms = 1'000, .gap = 5s};
-    return metrics_of({.status = status,
-                       .counters = {{"store_writes", 4}, {"store_writing_us", 6'000}},
-                       .leader_changes = {},
-                       .changes = {newest, older},
-                       .version = "1.2"});
+    status.counters = {{"store_writes", 4}, {"store_writing_us", 6'000}};
+    status.version = "1.2";
+    return metrics_of({.status = status, .leader_changes = {}, .changes = {newest, older}});
 }
 
 TEST(Metrics, SayWhoLeadsAndHowLongThereWasNoLeader) {
@@ -45,8 +43,7 @@ TEST(Metrics, HaveNoSampleForWhatIsNotKnown) {
 TEST(Metrics, OfAnObserverMissNoLink) {
     protocol::Status status;
     status.peers.push_back({.id = {2}, .name = "b", .heard_ago = 20ms});
-    const std::string text =
-        metrics_of({.status = status, .counters = {}, .leader_changes = {}, .changes = {}, .version = ""});
+    const std::string text = metrics_of({.status = status, .leader_changes = {}, .changes = {}});
     EXPECT_THAT(text, HasSubstr("bellwether_peer_silence_seconds{peer=\"b\"} 0.02\n"));
     EXPECT_THAT(text, ::testing::Not(HasSubstr("bellwether_peer_linked{")));
 }

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/unit/protocol/status/seen_mesh.hpp"
+
 namespace bellwether::cli {
 namespace {
 
@@ -11,15 +13,16 @@ class AskingIfItLeads : public ::testing::Test {
 protected:
     [[nodiscard]] std::string why(protocol::Duration span) const { return prospect(status_, {}, span).why; }
 
-    Json& election() { return status_["elections"][0]; }
+    AskingIfItLeads() {
+        election().preempts = true;
+        election().candidates = {};
+        status_.peers[1].priority = {40};
+        status_.peers[1].link_up = false;
+    }
 
-    Json status_ = Json::parse(R"({
-        "node": "alpha", "priority": 30, "lease_ms": 300, "draining": false, "leaving": false, "quorum_linked": true,
-        "elections": [{"name": "default", "role": "leader", "leader": "alpha", "token": 8001, "lease_left_ms": 250,
-                       "heir": null, "heir_id": 0, "hold_left_ms": 0, "preempt": true, "sessions": 0, "session": 0,
-                       "revoking": false}],
-        "peers": [{"name": "bravo", "priority": 20, "voter": true, "link_up": true, "leaving": false},
-                  {"name": "charlie", "priority": 40, "voter": true, "link_up": false, "leaving": false}]})");
+    protocol::ElectionStatus& election() { return status_.elections[0]; }
+
+    protocol::Status status_ = protocol::seen_mesh();
 };
 
 TEST_F(AskingIfItLeads, YesIfItDoes) {
@@ -28,83 +31,81 @@ TEST_F(AskingIfItLeads, YesIfItDoes) {
 }
 
 TEST_F(AskingIfItLeads, NoIfAnotherDoesOrNobody) {
-    election()["role"] = "follower";
-    election()["leader"] = "bravo";
+    election().role = protocol::RoleName::follower;
+    election().leader = {2};
     EXPECT_EQ(why(0s), "bravo leads");
-    election()["leader"] = nullptr;
+    election().leader = protocol::nobody;
     EXPECT_EQ(why(0s), "no leader is known");
 }
 
 TEST_F(AskingIfItLeads, NoIfItsLeaseHasRunOut) {
-    election()["lease_left_ms"] = 0U;
+    election().lease_left = 0ms;
     EXPECT_EQ(why(0s), "its lease has run out");
 }
 
 TEST_F(AskingIfItLeads, NoWhileNoneOfItsSessionsLeads) {
-    election()["sessions"] = 2U;
+    election().sessions = 2U;
     EXPECT_EQ(why(0s), "no session leads at present");
-    election()["session"] = 7U;
+    election().session = {7};
     EXPECT_EQ(why(0s), "");
 }
 
 TEST_F(AskingIfItLeads, NoIfTheElectionIsUnknown) {
-    election()["name"] = "backups";
+    election().name = *protocol::ElectionName::parse("backups");
     EXPECT_NE(why(0s).find("no election \"default\" is known"), std::string::npos);
 }
 
 TEST_F(AskingIfItLeads, NotForLongIfItIsAboutToLetGo) {
-    const Json before = status_;
+    const protocol::Status before = status_;
     const auto expect = [&](const std::string& sentence) {
         EXPECT_EQ(why(30s), sentence);
         EXPECT_EQ(why(0s), "");
         status_ = before;
     };
-    status_["leaving"] = true;
+    status_.leaving = true;
     expect("it is shutting down");
-    status_["draining"] = true;
-    election()["candidates"] = {"bravo"};
+    status_.draining = true;
+    election().candidates = {{2}};
     expect("it is being drained");
-    election()["heir"] = "bravo";
-    election()["heir_id"] = 2U;
+    election().heir = {2};
     expect("it hands over to bravo");
-    election()["revoking"] = true;
+    election().revoking = true;
     expect("its session is asked to stop");
-    status_["quorum_linked"] = false;
+    status_.quorum_linked = false;
     expect("it has lost its quorum");
-    election()["lease_left_ms"] = 149U;
+    election().lease_left = 149ms;
     expect("its lease is not renewed");
 }
 
 TEST_F(AskingIfItLeads, YesWhileABetterRankedNodeMayNotLead) {
-    status_["peers"][1]["link_up"] = true;
+    status_.peers[1].link_up = true;
     EXPECT_EQ(why(30s), "");
 }
 
 TEST_F(AskingIfItLeads, YesIfItIsDrainedAndNoOtherNodeMayLead) {
-    status_["draining"] = true;
+    status_.draining = true;
     EXPECT_EQ(why(30s), "");
 }
 
 TEST_F(AskingIfItLeads, NotForLongIfABetterRankedNodeMayTakeOver) {
-    election()["challenger"] = "charlie";
+    election().challenger = {3};
     EXPECT_EQ(why(30s), "charlie outranks it and may take over");
-    election()["hold_left_ms"] = 30'000U;
+    election().hold_left = 30'000ms;
     EXPECT_EQ(why(30s), "");
     EXPECT_EQ(why(31s), "charlie outranks it and may take over");
-    election()["preempt"] = false;
+    election().preempts = false;
     EXPECT_EQ(why(31s), "");
 }
 
 TEST_F(AskingIfItLeads, WhereProcessesStandOnlyANodeThatHasOneMayTakeOver) {
-    election()["sessions"] = 1U;
-    election()["session"] = 7U;
-    status_["peers"][1]["link_up"] = true;
+    election().sessions = 1U;
+    election().session = {7};
+    status_.peers[1].link_up = true;
     EXPECT_EQ(why(30s), "");
-    election()["challenger"] = "charlie";
-    election()["challenger_id"] = 3U;
+    election().challenger = {3};
     EXPECT_EQ(why(30s), "charlie outranks it and may take over");
     EXPECT_EQ(why(0s), "");
-    election()["hold_left_ms"] = 30'000U;
+    election().hold_left = 30'000ms;
     EXPECT_EQ(why(30s), "");
 }
 

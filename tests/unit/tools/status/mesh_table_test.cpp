@@ -2,21 +2,23 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/unit/tools/status/seen_mesh.hpp"
+#include "tests/unit/protocol/status/seen_mesh.hpp"
 
 namespace bellwether::cli {
 namespace {
 
 using namespace std::chrono_literals;
+using protocol::seen_mesh;
+using protocol::seen_peer;
 using Why = client::NoReply::Why;
 
-Account answers(const protocol::Status& status) { return {status.name, json_of(status)}; }
+Account answers(const protocol::Status& status) { return {status.name, StatusReply{as_received(status)}}; }
 Account fails(const std::string& node, Why why) { return {node, client::NoReply{why, "no"}}; }
 
 Account names(const std::string& node, const std::string& leader) {
-    Json election{{"name", "default"}};
-    election["leader"] = leader.empty() ? Json{} : Json(leader);
-    return {node, Json{{"node", node}, {"elections", Json::array({election})}}};
+    protocol::Status status = seen_mesh();
+    status.elections[0].leader = leader.empty() ? protocol::nobody : leader == "alpha" ? status.self : status.peers[0].id;
+    return {node, StatusReply{status}};
 }
 
 TEST(MeshTable, ShowsAllNodesAsOneOfThemKnowsThem) {
@@ -81,7 +83,7 @@ TEST(MeshTable, PrefersTheStatusOfANodeThatReachesAMajority) {
     alone.name = "alone";
     alone.quorum_linked = false;
     const std::vector<Account> accounts{fails("gone", Why::late), answers(alone), answers(seen_mesh())};
-    EXPECT_EQ(text_of(*best_status(accounts), "node"), "alpha");
+    EXPECT_EQ(best_status(accounts)->name, "alpha");
     EXPECT_EQ(best_status({fails("gone", Why::late)}), nullptr);
 }
 

@@ -4,18 +4,19 @@
 
 #include <optional>
 
-#include "tests/unit/tools/status/seen_mesh.hpp"
+#include "tests/unit/protocol/status/seen_mesh.hpp"
 
 namespace bellwether::cli {
 namespace {
 
 using namespace std::chrono_literals;
+using protocol::seen_mesh;
 using protocol::Status;
 
 std::string elections_of(const Status& status) {
-    const Json json = json_of(status);
-    const auto outlook = outlook_of(json);
-    return election_table(json, &*outlook, {}, false);
+    const Status seen = as_received(status);
+    const auto outlook = outlook_of(seen);
+    return election_table(seen, &*outlook, {}, false);
 }
 
 TEST(StatusTables, SayWhichNodeLeadsAndWhichOneWouldNext) {
@@ -56,7 +57,7 @@ TEST(StatusTables, AreShortWhereManyElectionsAreAsUsual) {
 TEST(StatusTables, SayWhichNodesHearEachOther) {
     Status status = seen_mesh();
     status.peers[0].hears = {{1}};
-    EXPECT_EQ(link_table(json_of(status), {}),
+    EXPECT_EQ(link_table(as_received(status), {}),
               "HEARS      1    2    3\n"
               "1 alpha    .    yes  yes\n"
               "2 bravo    yes  .    NO\n"
@@ -67,14 +68,14 @@ TEST(StatusTables, ShowTheSameMatrixOnEveryNode) {
     Status status = seen_mesh();
     status.name = "zulu";
     status.self = {9};
-    EXPECT_TRUE(link_table(json_of(status), {}).starts_with("HEARS      2    3    9\n"));
+    EXPECT_TRUE(link_table(as_received(status), {}).starts_with("HEARS      2    3    9\n"));
 }
 
 TEST(StatusTables, DoNotKnowWhatASilentPeerHears) {
     Status status = seen_mesh();
     status.peers[0].heard_ago = 400ms;
     status.peers[1].heard_ago = std::nullopt;
-    EXPECT_EQ(link_table(json_of(status), {}),
+    EXPECT_EQ(link_table(as_received(status), {}),
               "HEARS      1  2   3\n"
               "1 alpha    .  NO  NO\n"
               "2 bravo    ?  .   ?\n"
@@ -82,14 +83,14 @@ TEST(StatusTables, DoNotKnowWhatASilentPeerHears) {
 }
 
 TEST(StatusTables, LeaveOutCountersThatAreZeroUnlessAsked) {
-    const Json json = json_of(seen_mesh(), {{"reconnects", 3}, {"sends_dropped", 0}});
-    EXPECT_EQ(counter_table(json, {}, false), "reconnects  3\n");
-    EXPECT_EQ(counter_table(json, {}, true), "reconnects        3\nsends_dropped     0\nrefused_messages  0\n");
+    const Status seen = as_received(seen_mesh(), {{"reconnects", 3}, {"sends_dropped", 0}});
+    EXPECT_EQ(counter_table(seen, {}, false), "reconnects  3\n");
+    EXPECT_EQ(counter_table(seen, {}, true), "reconnects        3\nsends_dropped     0\nrefused_messages  0\n");
 }
 
 TEST(StatusTables, BearAMapWithNothingInIt) {
-    EXPECT_NO_THROW((void)details(Json::object(), {}, true));
-    EXPECT_NO_THROW((void)election_table(Json::object(), nullptr, {}, true));
+    EXPECT_NO_THROW((void)details(Status{}, {}, true));
+    EXPECT_NO_THROW((void)election_table(Status{}, nullptr, {}, true));
 }
 
 }  // namespace

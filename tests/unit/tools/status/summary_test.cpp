@@ -4,20 +4,23 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tests/unit/tools/status/seen_mesh.hpp"
+#include "tests/unit/protocol/status/seen_mesh.hpp"
 
 namespace bellwether::cli {
 namespace {
 
 using namespace std::chrono_literals;
+using protocol::seen_mesh;
+using protocol::seen_peer;
+using protocol::Severity;
 using protocol::Status;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
 Summary summary_of_one(const Status& status, const std::vector<protocol::Counter>& counters = {}) {
-    const Json json = json_of(status, counters);
-    const auto outlook = outlook_of(json);
-    return summary_of({{status.name, json}}, &*outlook);
+    const Status seen = as_received(status, counters);
+    const auto outlook = outlook_of(seen);
+    return summary_of({{status.name, StatusReply{seen}}}, &*outlook);
 }
 
 std::string shown(const Status& status) { return headline(status.cluster, summary_of_one(status), {}, false); }
@@ -97,7 +100,7 @@ TEST(ASummary, RemarksThatThisNodeStaysOut) {
     status.elections[0].stays_out = 10min;
     EXPECT_THAT(shown(status), Not(HasSubstr("stays out"))) << "it leads, as no other node could";
     status.elections[0].leader = {2};
-    EXPECT_EQ(summary_of_one(status).severity, Severity::remark);
+    EXPECT_EQ(summary_of_one(status).severity, Severity::info);
     EXPECT_THAT(shown(status), HasSubstr("- alpha stepped down from default, and stays out for 10 min more\n"));
 }
 
@@ -105,7 +108,7 @@ TEST(ASummary, DoesNotMissALeaderWhereNoProcessStands) {
     Status status = seen_mesh();
     status.elections.emplace_back();
     status.elections[1].candidate = protocol::Candidacy::session;
-    EXPECT_EQ(summary_of_one(status).severity, Severity::remark);
+    EXPECT_EQ(summary_of_one(status).severity, Severity::info);
 }
 
 // A node without a majority does not know the candidates, but it knows its own processes.
@@ -114,7 +117,7 @@ TEST(ASummary, MissesALeaderWhereAProcessOfThisHostStands) {
     status.elections.emplace_back();
     status.elections[1].candidate = protocol::Candidacy::session;
     status.elections[1].sessions = 1;
-    EXPECT_EQ(summary_of_one(status).severity, Severity::failed);
+    EXPECT_EQ(summary_of_one(status).severity, Severity::critical);
 }
 
 TEST(ASummary, CountsTheElectionsOfOneLeader) {
@@ -188,7 +191,7 @@ TEST(ASummary, RemarksThatAHeartbeatTakesSeveralPackets) {
     EXPECT_TRUE(summary_of_one(seen_mesh(), {{"heartbeat_bytes", 1166}}).findings.empty());
     const Summary summary = summary_of_one(seen_mesh(), {{"heartbeat_bytes", 2375}});
     ASSERT_EQ(summary.findings.size(), 1U);
-    EXPECT_THAT(summary.findings[0].text, HasSubstr("takes 3 packets of up to 1,280 bytes"));
+    EXPECT_THAT(summary.findings[0].sentence, HasSubstr("takes 3 packets of up to 1,280 bytes"));
     EXPECT_EQ(verdict("demo", summary).exit_status, 0);
 }
 
@@ -230,9 +233,9 @@ TEST(ASummary, ComparesWhatSeveralNodesSay) {
     Status other = seen_mesh();
     other.name = "bravo";
     other.elections[0].leader = {3};
-    const auto found = summary_of({{"alpha", json_of(seen_mesh())}, {"bravo", json_of(other)}}, nullptr);
+    const auto found = summary_of({{"alpha", StatusReply{seen_mesh()}}, {"bravo", StatusReply{other}}}, nullptr);
     ASSERT_EQ(found.findings.size(), 1U);
-    EXPECT_EQ(found.findings[0].text, "bravo says that charlie leads default");
+    EXPECT_EQ(found.findings[0].sentence, "bravo says that charlie leads default");
 }
 
 TEST(ASummary, FitsTheScreenAndHasItsColours) {

@@ -1,4 +1,4 @@
-// The status of node alpha, which leads a mesh of three that is well, as the program receives it.
+// The status of node alpha, which leads a mesh of three that is well.
 #pragma once
 
 #include <string>
@@ -6,13 +6,14 @@
 #include <vector>
 
 #include "protocol/local_codec.hpp"
-#include "tools/cli/status/status_reply.hpp"
+#include "protocol/status/codec.hpp"
+#include "protocol/status/findings.hpp"
 
-namespace bellwether::cli {
+namespace bellwether::protocol {
 
-inline protocol::PeerStatus seen_peer(std::uint16_t id, const std::string& name, std::vector<protocol::NodeId> hears) {
+inline PeerStatus seen_peer(std::uint16_t id, const std::string& name, std::vector<NodeId> hears) {
     using namespace std::chrono_literals;
-    protocol::PeerStatus peer;
+    PeerStatus peer;
     peer.id = {id};
     peer.name = name;
     peer.voter = true;
@@ -29,9 +30,9 @@ inline protocol::PeerStatus seen_peer(std::uint16_t id, const std::string& name,
     return peer;
 }
 
-inline protocol::Status seen_mesh() {
+inline Status seen_mesh() {
     using namespace std::chrono_literals;
-    protocol::Status status;
+    Status status;
     status.cluster = "demo";
     status.self = {1};
     status.name = "alpha";
@@ -44,11 +45,11 @@ inline protocol::Status seen_mesh() {
     status.quorum = 2;
     status.linked = 3;
     status.quorum_linked = true;
-    protocol::ElectionStatus election;
-    election.role = protocol::RoleName::leader;
+    ElectionStatus election;
+    election.role = RoleName::leader;
     election.leader = {1};
     election.token = {12000};
-    election.reason = protocol::Reason::elected;
+    election.reason = Reason::elected;
     election.lease_left = 243ms;
     election.candidates = {{1}, {2}, {3}};
     status.elections = {election};
@@ -56,9 +57,18 @@ inline protocol::Status seen_mesh() {
     return status;
 }
 
-inline Json json_of(const protocol::Status& status, const std::vector<protocol::Counter>& counters = {}) {
-    const auto text = protocol::to_json(protocol::encode_status(1, status, counters, "0.2.0"));
-    return Json::parse(text.value_or("{}")).at("status");
+// "critical no_leader, warning drained"
+inline std::string codes_found(const Status& status) {
+    std::string all;
+    for (const Finding& finding : findings(status)) {
+        all += (all.empty() ? "" : ", ") + std::string{to_string(finding.severity)} + " " + finding.code;
+    }
+    return all;
 }
 
-}  // namespace bellwether::cli
+// As the program receives it.
+inline Status as_received(const Status& status, const std::vector<Counter>& counters = {}) {
+    return decode_status(encode_status(1, status, counters, "0.2.0")).value();
+}
+
+}  // namespace bellwether::protocol

@@ -6,9 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "tools/cli/status/status_reply.hpp"
+#include "protocol/status.hpp"
+#include "protocol/wire/map_writer.hpp"
 
-namespace bellwether::cli {
+namespace bellwether::protocol {
 
 struct Succession {
     std::string election;
@@ -24,15 +25,17 @@ struct HostDeath {
 
 struct Outlook {
     std::size_t survivable_failures{};
+    std::vector<std::string> without_leader;  // The elections that lack one now.
     std::vector<HostDeath> deaths;  // One for each voter.
 
     // Which node leads the election if its present leader dies; "" if none does.
     [[nodiscard]] std::string heir_of(const std::string& leader, const std::string& election) const;
 };
 
-// Looks at one election only, if one is given. Returns nothing if the daemon is of the first release, which does not
-// say which nodes may lead.
-[[nodiscard]] std::optional<Outlook> outlook_of(const Json& status,
-                                                const std::optional<protocol::ElectionName>& election = {});
+// Nothing if the daemon is of the first release, which does not say which nodes may lead.
+[[nodiscard]] std::optional<Outlook> outlook_of(const Status& status);
 
-}  // namespace bellwether::cli
+// As `bellwether forecast --json` and /mesh have it.
+void write_fields(MapWriter& map, const Outlook& outlook);
+
+}  // namespace bellwether::protocol

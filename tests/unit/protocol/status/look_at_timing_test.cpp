@@ -1,9 +1,10 @@
-#include "tools/cli/status/too_slow.hpp"
-
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-namespace bellwether::cli {
+#include "protocol/status/looks.hpp"
+#include "tests/unit/protocol/status/seen_mesh.hpp"
+
+namespace bellwether::protocol {
 namespace {
 
 using ::testing::AllOf;
@@ -12,13 +13,18 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
 // The heartbeat is 50 ms and the lease 300 ms.
-Json status_with(std::uint64_t round_trip_us, std::uint64_t write_us) {
-    return {
-        {"heartbeat_ms", 50U},
-        {"lease_ms", 300U},
-        {"peers",
-         Json::array({{{"name", "bravo"}, {"voter", true}, {"heard_ago_ms", 12U}, {"round_trip_us", round_trip_us}}})},
-        {"counters", {{"store_usual_write_us", write_us}}}};
+Status status_with(std::int64_t round_trip_us, std::uint64_t write_us) {
+    Status status = seen_mesh();
+    status.peers[0].round_trip = round_trip_us * 1us;
+    return as_received(status, {{"store_usual_write_us", write_us}});
+}
+
+std::vector<std::string> too_slow(const Status& status) {
+    Findings found;
+    look_at_timing(found, status);
+    std::vector<std::string> sentences;
+    for (const Finding& finding : found) sentences.push_back(finding.sentence + "; " + finding.remedy);
+    return sentences;
 }
 
 TEST(TooSlow, IsNothingThatALeaseAllowsFor) { EXPECT_THAT(too_slow(status_with(249'000, 299'000)), IsEmpty()); }
@@ -30,8 +36,8 @@ TEST(TooSlow, IsARoundTripThatLeavesNoTimeForHeartbeats) {
 }
 
 TEST(TooSlow, IsNotAPeerThatWasHeardLongAgo) {
-    Json status = status_with(260'000, 500);
-    status["peers"][0]["heard_ago_ms"] = 5000U;
+    Status status = status_with(260'000, 500);
+    status.peers[0].heard_ago = 5s;
     EXPECT_THAT(too_slow(status), IsEmpty());
 }
 
@@ -40,7 +46,7 @@ TEST(TooSlow, IsADiskThatTakesLongerThanALease) {
                 ElementsAre(AllOf(HasSubstr("takes 400 ms"), HasSubstr("set timing.lease to 900 ms"))));
 }
 
-TEST(TooSlow, IsNothingOfAnAnswerWithoutFields) { EXPECT_THAT(too_slow(Json::object()), IsEmpty()); }
+TEST(TooSlow, IsNothingOfAnAnswerWithoutFields) { EXPECT_THAT(too_slow(Status{}), IsEmpty()); }
 
 }  // namespace
-}  // namespace bellwether::cli
+}  // namespace bellwether::protocol

@@ -1,0 +1,138 @@
+// The key of each member of a status. The writer and the reader both go through these lists, so they cannot disagree.
+// docs/control.md explains the keys. Programs rely on them: add new ones, and rename none.
+#pragma once
+
+#include <chrono>
+#include <concepts>
+#include <string_view>
+#include <type_traits>
+
+#include "protocol/status.hpp"
+
+namespace bellwether::protocol {
+
+// The writer gets a const value, and the reader one that it may change.
+template <class Given, class Type>
+concept MaybeConst = std::same_as<std::remove_const_t<Given>, Type>;
+
+[[nodiscard]] inline std::string_view word_for(Candidacy candidacy) {
+    return candidacy == Candidacy::node ? "node" : "session";
+}
+[[nodiscard]] std::string_view word_for(auto value) { return to_string(value); }
+
+// What `map` offers:
+//   field(key, member)        a flag, number or text, a list of them, or an optional one
+//   time(key, member, unit)   a duration or time, cut to whole units
+//   word(key, member, last)   an enum, by word_for(); `last` is its highest value
+//   node(key, member)         a node by name, and by id under key_id; likewise nodes() and key_ids
+//   part(key, member)         a struct that has a list here; likewise parts()
+//   derived(key, value)       written for the convenience of scripts, and never read
+
+void status_fields(auto& map, MaybeConst<Condition> auto& condition) {
+    map.word("health", condition.health, Health::fails);
+    map.field("check", condition.text);
+}
+
+void status_fields(auto& map, MaybeConst<MembershipMark> auto& mark) {
+    map.field("generation", mark.generation);
+    map.field("phase", mark.phase);
+    map.field("voters_hash", mark.voters_hash);
+}
+
+void status_fields(auto& map, MaybeConst<ElectionStatus> auto& election) {
+    map.field("name", election.name);
+    map.word("role", election.role, RoleName::leader);
+    map.field("term", election.term);
+    map.node("leader", election.leader);
+    map.field("token", election.token);
+    map.word("reason", election.reason, Reason{reason_count - 1});
+    map.time("lease_left_ms", election.lease_left, 1ms);
+    map.node("bound_to", election.bound_to);
+    map.time("bound_left_ms", election.bound_left, 1ms);
+    map.word("eligible", election.eligible, Eligible::yes);
+    map.field("hindrance", election.hindrance);
+    map.time("hold_left_ms", election.hold_left, 1ms);
+    map.field("preempt", election.preempts);
+    map.time("handover_timeout_ms", election.handover_timeout, 1ms);
+    map.node("heir", election.heir);
+    map.node("challenger", election.challenger);
+    map.field("sessions", election.sessions);
+    map.field("session", election.session);
+    map.field("revoking", election.revoking);
+    map.field("failures", election.failures);
+    map.time("cooldown_left_ms", election.cooldown_left, 1ms);
+    map.field("campaigns", election.campaigns);
+    map.field("wins", election.wins);
+    map.field("leader_changes", election.leader_changes);
+    map.word("candidate", election.candidate, Candidacy::session);
+    map.nodes("candidates", election.candidates);
+    map.field("priority", election.priority);
+    status_fields(map, election.condition);
+    map.time("stays_out_ms", election.stays_out, 1ms);
+}
+
+void status_fields(auto& map, MaybeConst<PeerStatus> auto& peer) {
+    map.field("name", peer.name);
+    map.field("id", peer.id);
+    map.field("voter", peer.voter);
+    map.field("priority", peer.priority);
+    map.field("incarnation", peer.incarnation);
+    map.time("heard_ago_ms", peer.heard_ago, 1ms);
+    map.field("link_up", peer.link_up);
+    map.time("round_trip_us", peer.round_trip, 1us);
+    map.field("votes", peer.votes);
+    map.field("quarantine", peer.quarantine);
+    map.field("new_state", peer.new_state);
+    map.field("leaving", peer.leaving);
+    map.field("same_membership", peer.same_membership);
+    map.field("same_config", peer.same_config);
+    map.nodes("hears", peer.hears);
+    map.field("security", peer.security);
+    map.field("hindrance", peer.hindrance);
+    map.field("differences", peer.differences);
+    map.field("namesakes", peer.namesakes);
+    map.field("draining", peer.draining);
+    map.field("unfit", peer.unfit);
+    map.field("version", peer.version);
+    map.field("own_priority", peer.own_priority);
+}
+
+void status_fields(auto& map, MaybeConst<Status> auto& status) {
+    map.field("version", status.version);
+    map.field("cluster", status.cluster);
+    map.field("node", status.name);
+    map.field("node_id", status.self);
+    map.field("voter", status.voter);
+    map.field("priority", status.priority);
+    map.field("incarnation", status.incarnation);
+    map.time("clock_ns", status.now, 1ns);
+    map.time("heartbeat_ms", status.heartbeat, 1ms);
+    map.time("lease_ms", status.lease, 1ms);
+    map.field("votes", status.votes);
+    map.time("quarantine_left_ms", status.quarantine_left, 1ms);
+    map.field("new_state", status.new_state);
+    map.field("draining", status.draining);
+    map.field("leaving", status.leaving);
+    map.field("voters", status.voters);
+    map.field("quorum", status.quorum);
+    map.field("linked", status.linked);
+    map.field("quorum_linked", status.quorum_linked);
+    map.field("config_hash", status.config_hash);
+    map.part("membership", status.membership);
+    map.field("floor", status.floor);
+    map.field("clock_alarms", status.clock_alarms);
+    map.field("refused_messages", status.refused_messages);
+    map.field("namesakes", status.namesakes);
+    map.field("waiting_for_restart", status.waiting_for_restart);
+    map.field("stays_drained", status.stays_drained);
+    map.derived("unfit", status.condition.health != Health::passes);
+    status_fields(map, status.condition);
+    map.nodes("voter_list", status.voter_list);
+    map.nodes("wanted_voters", status.wanted_voters);
+    map.field("change", status.change);
+    map.parts("elections", status.elections);
+    map.parts("peers", status.peers);
+    map.field("counters", status.counters);
+}
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,62 @@
+#include "protocol/status/findings.hpp"
+
+#include <algorithm>
+#include <array>
+#include <set>
+
+#include "protocol/status/looks.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+// Nodes that follow different leaders for more than a moment do not hear each other.
+void compare_leaders(Findings& found, const Status& status, const Status& other) {
+    for (const ElectionStatus& election : status.elections) {
+        const ElectionStatus* same = other.find(election.name);
+        if (same == nullptr || same->leader == nobody || same->leader == election.leader) continue;
+        found.push_back({Severity::warning, "leaders_differ",
+                         other.name + " says that " + other.name_of(same->leader) + " leads " + election.name.str(),
+                         "if this lasts, `bellwether status --verbose` shows which nodes do not hear each other"});
+    }
+}
+
+// What a node says of itself and what others say of it may be the same sentence.
+void drop_repetitions(Findings& found) {
+    std::set<std::string> told;
+    std::erase_if(found, [&](const Finding& finding) { return !told.insert(finding.sentence).second; });
+}
+
+}  // namespace
+
+std::string_view to_string(Severity severity) {
+    constexpr std::array<std::string_view, 3> names{"info", "warning", "critical"};
+    return names.at(static_cast<std::size_t>(severity));
+}
+
+Findings findings(const Status& status) { return findings(status, {}); }
+
+// Within a severity, causes come before their consequences.
+Findings findings(const Status& status, const std::vector<const Status*>& others) {
+    Findings found;
+    look_at_own_name(found, status);
+    look_at_leaders(found, status);
+    look_at_voters(found, status);
+    look_at_peers(found, status);
+    look_at_successors(found, status);
+    look_at_heartbeat(found, status);
+    look_at_self(found, status);
+    look_at_timing(found, status);
+    for (const Status* other : others) {
+        look_at_own_name(found, *other);
+        look_at_self(found, *other);
+        look_at_timing(found, *other);
+        compare_leaders(found, status, *other);
+    }
+    drop_repetitions(found);
+    std::stable_sort(found.begin(), found.end(),
+                     [](const Finding& a, const Finding& b) { return a.severity > b.severity; });
+    return found;
+}
+
+}  // namespace bellwether::protocol

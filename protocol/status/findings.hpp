@@ -1,0 +1,39 @@
+// What is wrong in a mesh. This is the only place that judges it: the command line, /mesh, the page and the metrics show
+// what findings() returns. docs/findings.md lists the codes.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "protocol/status.hpp"
+
+namespace bellwether::protocol {
+
+enum class Severity : std::uint8_t {
+    info,      // Worth knowing, and no fault.
+    warning,   // There are leaders, but a fault needs a person, or the next failure would end a leadership.
+    critical,  // An election lacks a leader, or may have two.
+};
+[[nodiscard]] std::string_view to_string(Severity severity);
+
+struct Finding {
+    Severity severity{};
+    std::string code{};      // For alerts and scripts, so it never changes.
+    std::string sentence{};  // What is wrong, and why.
+    std::string remedy{};    // What to do; "" if nothing needs to be done, or the sentence says it.
+};
+using Findings = std::vector<Finding>;
+
+// All that one node can tell, the worst first. A healthy mesh has none.
+[[nodiscard]] Findings findings(const Status& status);
+
+// The same, and what other nodes of the mesh know only of themselves.
+[[nodiscard]] Findings findings(const Status& status, const std::vector<const Status*>& others);
+
+// Says what it means that a heartbeat of so many bytes takes several packets; "" if it takes one.
+[[nodiscard]] std::string about_packets(std::size_t heartbeat);
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,156 @@
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "protocol/status/looks.hpp"
+#include "protocol/wording.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+bool acknowledges(const PeerStatus& peer, NodeId other) {
+    return std::find(peer.hears.begin(), peer.hears.end(), other) != peer.hears.end();
+}
+
+std::string after_colon(const std::string& detail) { return detail.empty() ? "" : ": " + detail; }
+
+std::string silence_of(const PeerStatus& peer) {
+    if (!peer.heard_ago) return peer.name + " was never heard";
+    if (peer.leaving) return peer.name + " was shut down " + text(*peer.heard_ago) + " ago";
+    return peer.name + " has been silent for " + text(*peer.heard_ago);
+}
+
+Finding silent_peer(const Status& status, const PeerStatus& peer) {
+    const auto listener = std::find_if(status.peers.begin(), status.peers.end(), [&](const PeerStatus& other) {
+        return status.hears(other) && acknowledges(other, peer.id);
+    });
+    const bool runs = listener != status.peers.end();
+    return {Severity::warning, "node_silent",
+            silence_of(peer) + (runs ? ", though " + listener->name + " hears it" : "") + after_colon(peer.hindrance),
+            runs ? "repair the connection from " + status.name + " to " + peer.name
+                 : "start the daemon of " + peer.name + ", or repair the connection to it"};
+}
+
+// The voters that are up and that this peer does not hear.
+std::vector<std::string> unheard_by(const Status& status, const PeerStatus& peer) {
+    std::vector<std::string> missing;
+    if (status.voter && !peer.link_up) missing.push_back(status.name);
+    for (const PeerStatus& other : status.peers) {
+        if (other.id == peer.id || !other.voter) continue;
+        if (status.hears(other) && !acknowledges(peer, other.id)) missing.push_back(other.name);
+    }
+    return missing;
+}
+
+Finding new_disk(const std::string& name, const Status& status) {
+    const auto is_new = [](const PeerStatus& peer) { return !peer.voter || peer.new_state; };
+    if (status.new_state && std::all_of(status.peers.begin(), status.peers.end(), is_new)) {
+        return {Severity::warning, "new_disk",
+                name + " does not vote: all disks are new, and either the file says established = true, or a voter that "
+                       "runs refuses this node. If this is the first start of the mesh, take that line out and reload"};
+    }
+    std::size_t new_disks = status.new_state ? 1 : 0;
+    bool is_first_start = status.new_state;
+    for (const PeerStatus& peer : status.peers) {
+        if (!peer.voter || !status.hears(peer)) continue;
+        new_disks += peer.new_state ? 1 : 0;
+        is_first_start = is_first_start && peer.new_state;
+    }
+    std::string needed = amount(std::min(status.quorum, status.voters - 1), "voter") + " that kept theirs";
+    if (is_first_start && new_disks < status.quorum) {
+        needed += ", or any " + text(status.quorum - 1) + " if this is the first start of the mesh";
+    }
+    return {Severity::warning, "new_disk", name + " does not vote: its disk is new, so it must first hear " + needed,
+            "start the other voters"};
+}
+
+Finding cloned_node(const std::string& name, const std::vector<std::string>& addresses) {
+    return {Severity::warning, "clone",
+            "two daemons run as " + name + ", on " + joined(addresses) + ": stop the one that is not meant"};
+}
+
+Finding drained_node(const std::string& name, bool stays) {
+    return {Severity::warning, "drained", name + " is drained" + (stays ? " until `bellwether undrain`" : ""),
+            "after the maintenance, run `bellwether undrain` on " + name};
+}
+
+Finding unfit_host(const std::string& name, const std::string& output) {
+    return {Severity::warning, "host_check_fails", name + " does not pass its check" + after_colon(output),
+            "repair what the command of [health] tests on " + name};
+}
+
+void look_at_settings(Findings& found, const Status& status, const PeerStatus& peer) {
+    const std::string remedy = "give all hosts the same file, and run `bellwether reload` on each";
+    if (!peer.same_membership) {
+        found.push_back({Severity::warning, "voters_differ", peer.name + " has another list of voters than " + status.name, remedy});
+    } else if (!peer.same_config) {
+        found.push_back({Severity::warning, "settings_differ",
+                         peer.name + " has other settings than " + status.name + after_colon(joined(peer.differences)), remedy});
+    }
+}
+
+void look_at_peer(Findings& found, const Status& status, const PeerStatus& peer) {
+    if (!status.hears(peer)) return found.push_back(silent_peer(status, peer));
+    if (!peer.hindrance.empty()) {
+        found.push_back({Severity::warning, "connection_fails", peer.name + ": " + peer.hindrance,
+                         "check the addresses and the key of " + peer.name + ", and the firewall for both of its ports"});
+    }
+    if (!peer.namesakes.empty()) found.push_back(cloned_node(peer.name, peer.namesakes));
+    if (!peer.voter) return;  // It is about to become one, and `change` says what that waits for.
+    const bool is_starting = peer.quarantine || status.quarantine_left > Duration{};
+    if (const auto unheard = unheard_by(status, peer); peer.same_membership && !is_starting && !unheard.empty()) {
+        found.push_back({Severity::warning, "link_down", peer.name + " does not hear " + joined(unheard),
+                         "`bellwether status` on " + peer.name + " says what is wrong with the connection"});
+    }
+    look_at_settings(found, status, peer);
+    if (peer.draining) found.push_back(drained_node(peer.name, /*stays=*/false));
+    if (peer.unfit) found.push_back(unfit_host(peer.name, ""));
+    if (peer.new_state && !peer.votes && !is_starting) found.push_back(new_disk(peer.name, status));
+}
+
+}  // namespace
+
+void look_at_own_name(Findings& found, const Status& status) {
+    if (!status.namesakes.empty()) found.push_back(cloned_node(status.name, status.namesakes));
+}
+
+// The voters change step by step while the mesh leads.
+void look_at_voters(Findings& found, const Status& status) {
+    if (status.change.empty()) return;
+    found.push_back({Severity::info, "voters_change", "the voters change: " + status.change});
+    std::vector<std::string> unknown = status.names_of(status.voter_list);
+    std::erase_if(unknown, [](const std::string& voter) { return !voter.starts_with("node "); });  // No name has a blank.
+    if (unknown.empty()) return;
+    found.push_back({Severity::warning, "file_lacks_voters",
+                     "the configuration of " + status.name + " lacks voters of the mesh: write " + joined(unknown) +
+                         " into it with role = \"observer\", until the change is done"});
+}
+
+void look_at_peers(Findings& found, const Status& status) {
+    for (const PeerStatus& peer : status.peers) look_at_peer(found, status, peer);
+}
+
+void look_at_self(Findings& found, const Status& status) {
+    const std::string& name = status.name;
+    if (status.draining) found.push_back(drained_node(name, status.stays_drained));
+    if (!status.waiting_for_restart.empty()) {
+        found.push_back({Severity::warning, "restart_needed",
+                         name + " must be restarted for new settings: " + joined(status.waiting_for_restart) +
+                             "; `bellwether reload` says in which order"});
+    }
+    if (status.condition.health != Health::passes) found.push_back(unfit_host(name, status.condition.text));
+    if (status.leaving) found.push_back({Severity::info, "shutting_down", name + " is shutting down"});
+    for (const ElectionStatus& election : status.elections) {
+        if (election.stays_out == Duration{} || election.leader == status.self) continue;
+        found.push_back({Severity::info, "stepped_down",
+                         name + " stepped down from " + election.name.str() + ", and stays out" + for_more(election.stays_out)});
+    }
+    if (status.voter && status.quarantine_left > Duration{}) {
+        found.push_back({Severity::info, "starting", name + " has just started, and votes in " + text(status.quarantine_left)});
+    } else if (status.new_state) {
+        found.push_back(new_disk(name, status));
+    }
+}
+
+}  // namespace bellwether::protocol

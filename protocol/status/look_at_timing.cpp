@@ -1,0 +1,62 @@
+// A lease must be longer than a round trip plus a heartbeat, or it expires before it is renewed. It must also be longer
+// than a disk write, or votes come too late.
+#include <chrono>
+#include <string>
+
+#include "protocol/status/looks.hpp"
+#include "protocol/wording.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+std::string whole_ms(Duration duration) { return std::to_string(duration / 1ms) + " ms"; }
+
+// Recommends twice the time that is needed, rounded up to a multiple of 100 ms.
+std::string longer_lease(Duration needed) {
+    return "set timing.lease to " + whole_ms((2 * needed / 100ms + 1) * 100ms) + " or more on all nodes";
+}
+
+}  // namespace
+
+std::string about_packets(std::size_t heartbeat) {
+    // node/mesh/tcp_port.cpp keeps packets at 1,280 bytes. This is what TCP with its timestamps leaves of them.
+    constexpr std::size_t room_in_packet = 1208;
+    constexpr std::size_t encryption = 42;  // With ZeroMQ's own frame around it.
+    const std::size_t packets = (heartbeat + encryption + room_in_packet - 1) / room_in_packet;
+    if (packets < 2) return "";
+    return "a heartbeat with all elections takes " + std::to_string(packets) +
+           " packets of up to 1,280 bytes: where a network loses packets of that size, nodes fall silent; "
+           "`ping -M do -s 1232 HOST` tests it";
+}
+
+void look_at_heartbeat(Findings& found, const Status& status) {
+    const std::string said = about_packets(status.counter("heartbeat_bytes"));
+    if (!said.empty()) found.push_back({Severity::info, "large_heartbeat", said});
+}
+
+void look_at_timing(Findings& found, const Status& status) {
+    if (status.clock_alarms > 0) {
+        found.push_back({Severity::warning, "clock_wrong",
+                         "a clock is wrong: " + status.name + " has lost its lease " + amount(status.clock_alarms, "time") +
+                             " while its own clock said that the lease was still valid",
+                         "check the clock source of each host, then restart the daemon of " + status.name});
+    }
+    for (const PeerStatus& peer : status.peers) {
+        // The measured round trip already includes the wait for one heartbeat.
+        const Duration needed = peer.round_trip + status.heartbeat;
+        if (!peer.voter || !status.hears(peer) || needed < status.lease) continue;
+        found.push_back({Severity::warning, "slow_network",
+                         "the round trip to " + peer.name + " takes " + whole_ms(peer.round_trip) +
+                             ": with a heartbeat every " + whole_ms(status.heartbeat) + ", a lease of " +
+                             whole_ms(status.lease) + " expires before it can be renewed; " + longer_lease(needed)});
+    }
+    const Duration write = std::chrono::microseconds{status.counter("store_usual_write_us")};
+    if (write > Duration{} && write >= status.lease) {
+        found.push_back({Severity::warning, "slow_disk",
+                         "a disk write on this node takes " + whole_ms(write) + ", which is not shorter than the lease of " +
+                             whole_ms(status.lease) + ", so its votes come too late; use a faster disk, or " + longer_lease(write)});
+    }
+}
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,23 @@
+// The parts of findings(), by the file that has them. Each adds what it finds.
+#pragma once
+
+#include "protocol/status.hpp"
+#include "protocol/status/findings.hpp"
+
+namespace bellwether::protocol {
+
+// look_at_elections.cpp: whether the work is being done.
+void look_at_leaders(Findings& found, const Status& status);
+void look_at_successors(Findings& found, const Status& status);
+
+// look_at_nodes.cpp: the hosts and the links between them.
+void look_at_own_name(Findings& found, const Status& status);
+void look_at_voters(Findings& found, const Status& status);
+void look_at_peers(Findings& found, const Status& status);
+void look_at_self(Findings& found, const Status& status);
+
+// look_at_timing.cpp: whether clocks, network and disk are good enough for the lease.
+void look_at_heartbeat(Findings& found, const Status& status);
+void look_at_timing(Findings& found, const Status& status);
+
+}  // namespace bellwether::protocol
