@@ -20,7 +20,7 @@ struct Unit {
 constexpr std::array<Unit, 6> units{{{"ns", 1}, {"us", 1e3}, {"ms", 1e6}, {"s", 1e9}, {"min", 60e9}, {"h", 3600e9}}};
 constexpr double longest_ns = 1000 * 3600e9;
 
-std::string quoted(std::string_view word) { return "\"" + std::string{word} + "\""; }
+std::string in_quotes(std::string_view word) { return "\"" + std::string{word} + "\""; }
 
 }  // namespace
 
@@ -62,7 +62,7 @@ Duration StoryLine::span(std::string_view what) {
     const auto* const unit =
         std::find_if(units.begin(), units.end(), [&](const Unit& one) { return one.name == name; });
     if (error != std::errc{} || unit == units.end() || !(std::abs(value * unit->ns) <= longest_ns)) {
-        refuse(std::string{what} + " must be a time like 250us, 1.5ms, 2s or 1h, up to 1000h, not " + quoted(text));
+        refuse(std::string{what} + " must be a time like 250us, 1.5ms, 2s or 1h, up to 1000h, not " + in_quotes(text));
     }
     return Duration{std::llround(value * unit->ns)};
 }
@@ -74,7 +74,7 @@ std::int64_t StoryLine::number(std::string_view what, std::int64_t least, std::i
     const auto [stopped, error] = std::from_chars(text.data(), end, value);
     if (error != std::errc{} || stopped != end || value < least || value > most) {
         refuse(std::string{what} + " must be a number from " + std::to_string(least) + " to " + std::to_string(most) +
-               ", not " + quoted(text));
+               ", not " + in_quotes(text));
     }
     return value;
 }
@@ -87,7 +87,7 @@ protocol::NodeId StoryLine::node(std::size_t nodes) {
 protocol::ElectionName StoryLine::election() {
     const std::string text = word("the name of an election");
     const auto name = protocol::ElectionName::parse(text);
-    if (!name) refuse("an election is named by 1 to 64 of a-z, A-Z, 0-9, _ and -, not by " + quoted(text));
+    if (!name) refuse("an election is named by 1 to 64 of a-z, A-Z, 0-9, _ and -, not by " + in_quotes(text));
     return *name;
 }
 
