@@ -35,6 +35,8 @@ ci_packages=(
     git make
     clang-16 clang-format-16 clang-tidy-16 libclang-rt-16-dev  # Versions differ in their results.
     flake8 mypy shellcheck                                     # For Python and shell scripts.
+    eslint node-typescript                                     # For the Node client.
+    python3-pip python3-setuptools python3-venv python3-wheel  # Install the Python package.
     chromium                                                   # Shows the page.
     default-jdk-headless golang-go jq nodejs                   # Run the clients and examples.
     haproxy iputils-arping nginx-light postgresql              # Run the recipes.
@@ -50,6 +52,7 @@ for argument in "$@"; do
         --test) packages+=("${test_packages[@]}") ;;
         --ci)
             packages+=("${test_packages[@]}" "${ci_packages[@]}")
+            command -v npm >/dev/null || packages+=(npm) # Some packages of Node contain it.
             command -v promtool >/dev/null || needs_promtool=true
             ;;
         --package) packages+=("${package_packages[@]}") ;;

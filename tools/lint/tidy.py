@@ -18,6 +18,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
+ALSO_IN_INCLUDED_SOURCES = r"--header-filter=/(protocol|node|client|tools|tests)/[^:]*\.[ch]pp$"
 SHALLOW = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow"]
 
 
@@ -72,8 +73,7 @@ def joined_calls(build: Path, commands: dict[Path, tuple[str, ...]]) -> list[lis
         # The static analyser looks into included sources only if the including file has this name.
         joined = build / f"UnifiedSource{number}.cpp"
         joined.write_text("".join(f'#include "{path}"  // NOLINT(bugprone-suspicious-include)\n' for path in sources))
-        ours = f"--header-filter=^{ROOT}/(protocol|node|client|tools|tests)/.*pp$"
-        calls.append([ours, str(joined), "--", *command[1:], *SHALLOW])
+        calls.append([ALSO_IN_INCLUDED_SOURCES, str(joined), "--", *command[1:], *SHALLOW])
     return calls
 
 
