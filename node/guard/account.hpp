@@ -8,7 +8,7 @@
 
 namespace bellwether::node {
 
-class Account {
+class ByteAccount {
 public:
     using Clock = std::chrono::steady_clock;
     using Time = Clock::time_point;

@@ -17,10 +17,19 @@ namespace {
 using namespace std::chrono_literals;
 
 // The parts of a request and a reply in ZAP, RFC 27 of ZeroMQ.
-constexpr const char* endpoint = "inproc://zeromq.zap.01";
-enum RequestPart : std::size_t { version, id, domain, address, identity, mechanism, credentials, request_parts };
-constexpr std::string_view admitted = "200";
-constexpr std::string_view refused = "400";
+constexpr const char* zap_endpoint = "inproc://zeromq.zap.01";
+enum RequestPart : std::size_t {
+    zap_version,
+    zap_id,
+    zap_domain,
+    zap_address,
+    zap_identity,
+    zap_mechanism,
+    zap_credentials,
+    request_parts
+};
+constexpr std::string_view zap_admitted = "200";
+constexpr std::string_view zap_refused = "400";
 constexpr std::size_t key_bytes = 32;
 constexpr std::size_t max_parts = 16;  // More than ZeroMQ sends.
 
@@ -66,7 +75,7 @@ Doorkeeper::Doorkeeper(zmq::context_t& context, const KeyRing& keys, Refusals& r
     if (!stop_) throw std::system_error{errno, std::generic_category(), "eventfd"};
     socket_.set(zmq::sockopt::linger, 0);
     socket_.set(zmq::sockopt::rcvhwm, 0);  // With a limit, handshakes could be lost.
-    socket_.bind(endpoint);
+    socket_.bind(zap_endpoint);
     thread_ = std::thread{[this] { run(); }};
     try {
         test_itself(context);
@@ -91,18 +100,18 @@ void Doorkeeper::run() {
 }
 
 void Doorkeeper::answer(const std::vector<zmq::message_t>& request) {
-    const bool is_whole = request.size() == request_parts && request[mechanism].to_string_view() == "CURVE";
-    const std::string key = is_whole ? key_in(request[credentials]) : "";
+    const bool is_whole = request.size() == request_parts && request[zap_mechanism].to_string_view() == "CURVE";
+    const std::string key = is_whole ? key_in(request[zap_credentials]) : "";
     const protocol::NodeId holder = keys_.holder_of(key);
-    const std::string request_id = request.size() > id ? request[id].to_string() : "";
-    if (holder != protocol::nobody && request[domain].to_string_view() == mesh_domain) {
+    const std::string request_id = request.size() > zap_id ? request[zap_id].to_string() : "";
+    if (holder != protocol::nobody && request[zap_domain].to_string_view() == mesh_domain) {
         send(socket_,
-             {"1.0", request_id, std::string{admitted}, "OK", std::to_string(holder.value), key_property(key)});
+             {"1.0", request_id, std::string{zap_admitted}, "OK", std::to_string(holder.value), key_property(key)});
         return;
     }
-    send(socket_, {"1.0", request_id, std::string{refused}, "unknown key", "", ""});
-    if (is_whole && !request[address].empty()) {
-        refusals_.report("keys_refused", request[address].to_string_view(),
+    send(socket_, {"1.0", request_id, std::string{zap_refused}, "unknown key", "", ""});
+    if (is_whole && !request[zap_address].empty()) {
+        refusals_.report("keys_refused", request[zap_address].to_string_view(),
                          "shows the key \"" + key + "\", which is no public_key in the configuration: refused");
     }
 }
@@ -111,12 +120,12 @@ void Doorkeeper::answer(const std::vector<zmq::message_t>& request) {
 void Doorkeeper::test_itself(zmq::context_t& context) const {
     zmq::socket_t asker{context, zmq::socket_type::req};
     asker.set(zmq::sockopt::linger, 0);
-    asker.connect(endpoint);
+    asker.connect(zap_endpoint);
     const std::string nobodys_key(key_characters, '0');
     send(asker, {"1.0", "self-test", mesh_domain, "", "", "CURVE", bytes_of(nobodys_key)});
     const bool answers = is_readable(asker, 5s);
     const auto reply = answers ? receive(asker) : std::vector<zmq::message_t>{};
-    if (reply.size() != 6 || reply[2].to_string_view() != refused) {
+    if (reply.size() != 6 || reply[2].to_string_view() != zap_refused) {
         throw std::runtime_error{
             "the key check did not refuse a test key, so encrypted ports stay closed: restart this node"};
     }

@@ -24,7 +24,7 @@ constexpr std::size_t kept = 64;
 // Connections get numbers from a range of this size in turn. Each number that was ever used costs some memory.
 constexpr std::size_t longest_circle = 16'384;
 
-std::atomic<std::size_t> limit{0};  // 0 means unknown: every connection is accepted.
+std::atomic<std::size_t> known_limit{0};  // 0 means unknown: every connection is accepted.
 
 bool is_local(int listener) {
     int domain = 0;
@@ -43,8 +43,9 @@ void grow_table(rlim_t descriptors) {
 // number if none is free.
 int renumber(int accepted) {
     static std::atomic<int> next{0};
-    const auto begin = static_cast<int>(limit / 4);
-    const auto end = static_cast<int>(std::min(limit - std::min(limit.load(), kept), limit / 4 + longest_circle));
+    const auto begin = static_cast<int>(known_limit / 4);
+    const auto end =
+        static_cast<int>(std::min(known_limit - std::min(known_limit.load(), kept), known_limit / 4 + longest_circle));
     for (const int from : {std::max(begin, next.load()), begin}) {
         Descriptor found{::fcntl(accepted, F_DUPFD_CLOEXEC, from)};
         if (!found || found.get() >= end) continue;
@@ -62,8 +63,8 @@ void limit_descriptors() {
     if (::getrlimit(RLIMIT_NOFILE, &allowed) != 0) return;
     allowed.rlim_cur = std::max(allowed.rlim_cur, std::min(allowed.rlim_max, wanted_limit));
     if (::setrlimit(RLIMIT_NOFILE, &allowed) != 0) return;
-    limit = std::min(allowed.rlim_cur, wanted_limit);
-    grow_table(limit);
+    known_limit = std::min(allowed.rlim_cur, wanted_limit);
+    grow_table(known_limit);
 }
 
 bool leaves_room(std::size_t open, bool local, std::size_t all) {
@@ -76,12 +77,12 @@ int accept_limited(int fd, sockaddr* address, socklen_t* size, int flags) {
     // The kernel gives the lowest free number, so all lower ones are open. Above it there are hardly any but
     // connections.
     const std::size_t open = static_cast<std::size_t>(accepted) + watched_from(accepted);
-    if (limit != 0 && !leaves_room(open, is_local(fd), limit)) {
+    if (known_limit != 0 && !leaves_room(open, is_local(fd), known_limit)) {
         ::close(accepted);
         errno = ECONNABORTED;
         return -1;
     }
-    const int connection = limit == 0 ? accepted : renumber(accepted);
+    const int connection = known_limit == 0 ? accepted : renumber(accepted);
     watch_intake(connection, fd);
     return connection;
 }

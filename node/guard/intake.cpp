@@ -47,7 +47,7 @@ std::atomic<std::size_t> watched_now{0};
 
 class Intake {
 public:
-    using Time = Account::Time;
+    using Time = ByteAccount::Time;
 
     void begin(const Intake& listener, Time now) {
         // Orders the writes for the previous connection before those for this one.
@@ -184,7 +184,7 @@ private:
     std::atomic<bool> found_full_{false};
     std::atomic<std::int64_t> unaccounted_{0};
     std::atomic<std::int64_t> at_once_{0};
-    Account account_;
+    ByteAccount account_;
     std::atomic<Begun*> greeting_{nullptr};  // The part received so far; null once it is complete.
 };
 
@@ -215,12 +215,12 @@ void limit_intake(int fd, const IntakeLimits& limits) {
 void watch_intake(int fd, int listener) {
     auto* intake = intake_of(fd);
     const auto* from = intake_of(listener);
-    if (intake != nullptr && from != nullptr && !from->is_left_alone()) intake->begin(*from, Account::Clock::now());
+    if (intake != nullptr && from != nullptr && !from->is_left_alone()) intake->begin(*from, ByteAccount::Clock::now());
 }
 
 void watch_own_intake(int fd, std::int64_t unaccounted) {
     auto* intake = intake_of(fd);
-    if (intake != nullptr && !intake->is_watched()) intake->begin_own(unaccounted, Account::Clock::now());
+    if (intake != nullptr && !intake->is_watched()) intake->begin_own(unaccounted, ByteAccount::Clock::now());
 }
 
 std::size_t watched_from(int fd) {
@@ -230,12 +230,12 @@ std::size_t watched_from(int fd) {
 }
 
 void account_for_intake(int fd, std::int64_t bytes) {
-    if (auto* intake = intake_of(fd)) intake->account_for(bytes, Account::Clock::now());
+    if (auto* intake = intake_of(fd)) intake->account_for(bytes, ByteAccount::Clock::now());
 }
 
 bool is_full(int fd) {
     const auto* intake = intake_of(fd);
-    return intake != nullptr && intake->is_full(Account::Clock::now());
+    return intake != nullptr && intake->is_full(ByteAccount::Clock::now());
 }
 
 void end_intake(int fd) {
@@ -264,7 +264,7 @@ void intake_is_crowded(bool crowded) {
 ssize_t receive_watched(int fd, void* to, std::size_t size, int flags) {
     auto* intake = intake_of(fd);
     if (intake == nullptr || !intake->is_watched()) return ::recvfrom(fd, to, size, flags, nullptr, nullptr);
-    const auto now = Account::Clock::now();
+    const auto now = ByteAccount::Clock::now();
     if (const int error = intake->objection(now); error != 0) {
         errno = error;
         return -1;

@@ -19,7 +19,7 @@ namespace {
 
 // Only the first write after tidy() syncs, so the history hardly delays the votes, which are on the same disk. A crash
 // of the daemon loses nothing. The log is only moved into the file by tidy().
-constexpr const char* settings = R"(
+constexpr const char* history_pragmas = R"(
     PRAGMA busy_timeout = 100;
     PRAGMA locking_mode = EXCLUSIVE;
     PRAGMA journal_mode = WAL;
@@ -29,9 +29,9 @@ constexpr const char* settings = R"(
     PRAGMA temp_store = MEMORY;
 )";
 
-constexpr std::int64_t version = 1;
+constexpr std::int64_t history_format = 1;
 
-constexpr const char* tables = R"(
+constexpr const char* history_tables = R"(
     CREATE TABLE IF NOT EXISTS account(
         number INTEGER PRIMARY KEY, node INTEGER, election TEXT, previous_term INTEGER, position INTEGER, account BLOB,
         UNIQUE(node, election, previous_term));
@@ -71,11 +71,11 @@ void AccountFile::open() {
     database_.emplace(file_);
     // Else the end of the daemon would wait for the disk.
     (void)sqlite3_db_config(database_->get(), SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, nullptr);
-    database_->execute(settings);
-    if (database_->number("PRAGMA user_version") > version) {
+    database_->execute(history_pragmas);
+    if (database_->number("PRAGMA user_version") > history_format) {
         throw DatabaseError{file_.string() + " was written by a newer version of bellwether", false};
     }
-    database_->execute(tables);
+    database_->execute(history_tables);
     (void)newest(1);
 }
 

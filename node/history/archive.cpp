@@ -22,7 +22,7 @@ using protocol::Time;
 
 namespace {
 
-constexpr protocol::Duration patience = 1s;
+constexpr protocol::Duration peer_patience = 1s;
 constexpr protocol::Duration settled_after = 10s;
 constexpr std::size_t most_unsettled = 500;
 constexpr std::size_t accounts_to_show = 600;
@@ -106,7 +106,7 @@ void Archive::add(Accounts accounts) {
 
 void Archive::ask_soon(Time now, std::vector<NodeId> reachable) {
     reachable_ = std::move(reachable);
-    ask_at_ = std::min(ask_at_, now + patience);
+    ask_at_ = std::min(ask_at_, now + peer_patience);
 }
 
 void Archive::ask_for_client(Time now, const HistoryAsked& client, const std::vector<NodeId>& reachable) {
@@ -121,7 +121,7 @@ void Archive::ask_for_client(Time now, const HistoryAsked& client, const std::ve
 
 void Archive::ask(Time now, const std::vector<NodeId>& nodes) {
     ask_at_ = protocol::never;
-    give_up_at_ = now + patience;
+    give_up_at_ = now + peer_patience;
     questions_.clear();
     answered_.clear();
     for (const NodeId node : nodes) ask(node);

@@ -16,7 +16,7 @@ using protocol::Time;
 namespace {
 
 // With a disk that hangs, what comes after these is lost.
-constexpr std::size_t max_waiting = 1000;
+constexpr std::size_t max_waiting_accounts = 1000;
 constexpr protocol::Duration looks_every = 100ms;
 // So much too long may be the time that a whole mesh was down.
 constexpr protocol::Duration note_kept_fresh_every = 1min;
@@ -48,7 +48,7 @@ History::History(const std::filesystem::path& state_directory, const protocol::S
 History::~History() { worker_.stop(); }
 
 void History::post(Worker::Job job) {
-    if (waiting_ >= max_waiting) return;
+    if (waiting_ >= max_waiting_accounts) return;
     ++waiting_;
     worker_.post([this, job = std::move(job)] {
         --waiting_;

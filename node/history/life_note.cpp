@@ -22,7 +22,7 @@ using protocol::Cause;
 namespace {
 
 constexpr std::size_t note_size = 512;
-constexpr std::string_view running = "running";
+constexpr std::string_view still_running = "running";
 
 // The kernel reports it in its log, which not every user may read. In a container, the number of the process differs.
 bool was_killed_for_memory(pid_t process) {
@@ -53,7 +53,7 @@ EndOfLife end_of_life(const std::string& note, const Boot& boot) {
     std::istringstream words{note};
     std::string word;
     words >> word;
-    if (word == running) {
+    if (word == still_running) {
         pid_t process = 0;
         std::uint64_t began_ms = 0;
         std::string boot_id;
@@ -85,7 +85,7 @@ LifeNote::LifeNote(const std::filesystem::path& state_directory)
     }
     const Boot boot = this_boot();
     last_ = end_of_life(note, boot);
-    write(fmt::format("{} {} {} {}", running, ::getpid(), time_of_day_ms(), boot.id));
+    write(fmt::format("{} {} {} {}", still_running, ::getpid(), time_of_day_ms(), boot.id));
 }
 
 void LifeNote::keep_fresh() const { (void)::futimens(file_.get(), nullptr); }

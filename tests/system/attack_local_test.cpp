@@ -26,13 +26,13 @@ namespace fs = std::filesystem;
 using namespace std::chrono_literals;
 using ::testing::HasSubstr;
 
-constexpr int connections = 1500;
+constexpr int too_many_connections = 1500;
 constexpr int most_local = 256;  // Half of the descriptors that alpha may have.
 
 void raise_own_limit() {
     rlimit limit{};
     ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &limit), 0);
-    limit.rlim_cur = std::max<rlim_t>(limit.rlim_cur, std::min<rlim_t>(limit.rlim_max, 4 * connections));
+    limit.rlim_cur = std::max<rlim_t>(limit.rlim_cur, std::min<rlim_t>(limit.rlim_max, 4 * too_many_connections));
     ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &limit), 0);
 }
 
@@ -47,7 +47,7 @@ TEST(LocalProcessesInRealTime, ThatConnectMoreOftenThanThereAreDescriptorsEndNoD
     const Composure composure{mesh};
     {
         std::vector<RawPeer> crowd;
-        for (int i = 0; i < connections; ++i) {
+        for (int i = 0; i < too_many_connections; ++i) {
             for (const char* socket : {"control.sock", "leader.sock"}) {
                 crowd.push_back(RawPeer::at_path(mesh.run_dir("alpha") / socket));
             }
@@ -55,7 +55,10 @@ TEST(LocalProcessesInRealTime, ThatConnectMoreOftenThanThereAreDescriptorsEndNoD
         ASSERT_TRUE(mesh.process("alpha").runs());
         const auto is_turned_away = [](RawPeer& peer) { return peer.is_hung_up_on_within(0ms); };
         EXPECT_TRUE(eventually(
-            [&] { return std::count_if(crowd.begin(), crowd.end(), is_turned_away) >= 2 * connections - most_local; },
+            [&] {
+                return std::count_if(crowd.begin(), crowd.end(), is_turned_away) >=
+                       2 * too_many_connections - most_local;
+            },
             patience));
         // And a member is still let in.
         mesh.kill("charlie");

@@ -30,7 +30,7 @@ std::string python_of(const std::string& page, const RealMesh& mesh, const std::
 }
 
 // Debian's own, the one that sees Debian's modules.
-Launch python(const RealMesh& mesh, const std::string& program) {
+Launch python_with(const RealMesh& mesh, const std::string& program) {
     const fs::path file = mesh.directory() / "example.py";
     std::ofstream{file} << program;
     return {.program = "/usr/bin/python3", .arguments = {"-u", file}, .output = mesh.directory() / "python.log"};
@@ -55,7 +55,7 @@ protected:
 };
 
 TEST_F(PythonExamplesInRealTime, TheSubscriberOfTheAnnouncementsPageHearsWhoLeads) {
-    const Launch launch = python(mesh, python_of("announcements.md", mesh, "charlie"));
+    const Launch launch = python_with(mesh, python_of("announcements.md", mesh, "charlie"));
     ChildProcess subscriber{launch};
     const auto has_said = [&](const std::string& word) {
         return eventually([&] { return content_of(launch.output).find(word) != std::string::npos; }, patience);
@@ -69,7 +69,7 @@ TEST_F(PythonExamplesInRealTime, TheSubscriberOfTheAnnouncementsPageHearsWhoLead
 TEST_F(PythonExamplesInRealTime, TheRequestOfTheControlPageIsDone) {
     const std::string program = python_of("control.md", mesh, "bravo");
     const Finished finished =
-        run(python(mesh, std::regex_replace(program, std::regex{"\"target\": \"b\""}, "\"target\": \"bravo\"")));
+        run(python_with(mesh, std::regex_replace(program, std::regex{"\"target\": \"b\""}, "\"target\": \"bravo\"")));
     EXPECT_EQ(finished.status, 0) << finished.errors;
     EXPECT_THAT(finished.output, ::testing::HasSubstr("'type': 'done'"));
     (void)mesh.await_leader("bravo");
@@ -77,7 +77,7 @@ TEST_F(PythonExamplesInRealTime, TheRequestOfTheControlPageIsDone) {
 
 TEST_F(PythonExamplesInRealTime, TheProcessOfTheSessionsPageLeadsAndTheNextOneWhenItDies) {
     const std::string program = python_of("sessions.md", mesh, "charlie");
-    const Launch launch = python(mesh, program);
+    const Launch launch = python_with(mesh, program);
     std::optional<ChildProcess> first{std::in_place, launch};
     // Lines, as a file may be read in the middle of one.
     const auto has_a_token = [](const fs::path& output) {

@@ -7,14 +7,16 @@
 namespace bellwether::protocol {
 namespace {
 
-constexpr std::uint64_t now = 1'700'000'000'000'000;
+constexpr std::uint64_t wall_clock_now = 1'700'000'000'000'000;
 
-TEST(NextIncarnation, FollowsTheTimeOfDay) { EXPECT_EQ(next_incarnation({5}, now, 7).value, now / 1024 * 1024 + 7); }
+TEST(NextIncarnation, FollowsTheTimeOfDay) {
+    EXPECT_EQ(next_incarnation({5}, wall_clock_now, 7).value, wall_clock_now / 1024 * 1024 + 7);
+}
 
 TEST(NextIncarnation, RisesEvenIfTheTimeOfDayIsBehind) {
     for (const std::uint64_t random : {std::uint64_t{0}, std::uint64_t{1023}, ~std::uint64_t{0}}) {
-        EXPECT_GT(next_incarnation({now}, 0, random), Incarnation{now});
-        EXPECT_GT(next_incarnation({now}, now, random), Incarnation{now});
+        EXPECT_GT(next_incarnation({wall_clock_now}, 0, random), Incarnation{wall_clock_now});
+        EXPECT_GT(next_incarnation({wall_clock_now}, wall_clock_now, random), Incarnation{wall_clock_now});
     }
 }
 
@@ -22,7 +24,8 @@ TEST(NextIncarnation, RisesEvenIfTheTimeOfDayIsBehind) {
 TEST(NextIncarnation, OfLivesThatDoNotKnowEachOtherDiffersByChance) {
     EXPECT_NE(next_incarnation({5}, 1'000'000, 1), next_incarnation({5}, 1'000'000, 2));
     std::set<std::uint64_t> lives;
-    for (std::uint64_t i = 0; i < 10'000; ++i) lives.insert(next_incarnation({now}, 0, i * 0x9E3779B97F4A7C15).value);
+    for (std::uint64_t i = 0; i < 10'000; ++i)
+        lives.insert(next_incarnation({wall_clock_now}, 0, i * 0x9E3779B97F4A7C15).value);
     EXPECT_GT(lives.size(), 9'990U);
 }
 

@@ -20,7 +20,7 @@ namespace bellwether::cli {
 
 namespace {
 
-constexpr int look_interval_ms = 20;
+constexpr int command_poll_ms = 20;
 
 std::string name_in(const std::string& variable) { return variable.substr(0, variable.find('=') + 1); }
 
@@ -57,7 +57,7 @@ std::string outcome_of(int wait_status) {
 WatchCommand::~WatchCommand() {
     if (is_running() && !was_told_to_end_) tell_to_end(client::now());
     while (is_running()) {
-        (void)::poll(nullptr, 0, look_interval_ms);
+        (void)::poll(nullptr, 0, command_poll_ms);
         look(client::now());
     }
 }

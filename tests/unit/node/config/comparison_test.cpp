@@ -13,14 +13,14 @@ std::vector<std::string> compared(std::string_view on_a, std::string_view on_b) 
     return compare_settings({"a", on_a}, {"b", on_b});
 }
 
-constexpr std::string_view settings =
+constexpr std::string_view our_settings =
     "cluster demo\nlease 300ms\nvoter 1 name=a priority=30\nelection default candidate=node preempt=true\n"
     "health command=\"/bin/x -a=1\" rise=2\n";
 
-TEST(ComparedSettings, ThatAreTheSameDifferInNothing) { EXPECT_THAT(compared(settings, settings), IsEmpty()); }
+TEST(ComparedSettings, ThatAreTheSameDifferInNothing) { EXPECT_THAT(compared(our_settings, our_settings), IsEmpty()); }
 
 TEST(ComparedSettings, AreNamedWithBothValues) {
-    EXPECT_THAT(compared(settings,
+    EXPECT_THAT(compared(our_settings,
                          "cluster demo\nlease 500ms\nvoter 1 name=a priority=20\nelection default "
                          "candidate=node preempt=true\nhealth command=\"/bin/x -a=2\" rise=2\n"),
                 ElementsAre("command of health (\"/bin/x -a=1\" on a, \"/bin/x -a=2\" on b)",

@@ -35,7 +35,7 @@ TEST(Quotes, OfALongTextAreCutBetweenCharacters) {
     EXPECT_EQ(quote(std::string(79, 'x') + "üü"), "\"" + std::string(79, 'x') + "...\"");
 }
 
-constexpr std::array<std::string_view, 4> known{"heartbeat", "lease", "campaign_timeout", "id"};
+constexpr std::array<std::string_view, 4> known_keys{"heartbeat", "lease", "campaign_timeout", "id"};
 
 TEST(EditDistance, CountsLettersTypedLeftOutReplacedAndSwapped) {
     EXPECT_EQ(edit_distance("lease", "lease"), 0U);
@@ -48,17 +48,17 @@ TEST(EditDistance, CountsLettersTypedLeftOutReplacedAndSwapped) {
 }
 
 TEST(Suggestion, IsTheNearestWordThatASlipExplains) {
-    EXPECT_EQ(nearest("hartbeat", known), "heartbeat");
-    EXPECT_EQ(nearest("campain_timout", known), "campaign_timeout");
-    EXPECT_EQ(nearest("di", known), "id");
-    EXPECT_EQ(nearest("colour", known), std::nullopt);
-    EXPECT_EQ(nearest(std::string(100'000, 'x'), known), std::nullopt);
+    EXPECT_EQ(nearest("hartbeat", known_keys), "heartbeat");
+    EXPECT_EQ(nearest("campain_timout", known_keys), "campaign_timeout");
+    EXPECT_EQ(nearest("di", known_keys), "id");
+    EXPECT_EQ(nearest("colour", known_keys), std::nullopt);
+    EXPECT_EQ(nearest(std::string(100'000, 'x'), known_keys), std::nullopt);
     EXPECT_EQ(nearest("lease", {}), std::nullopt);
 }
 
 TEST(Suggestion, ListsWhatIsKnownIfNothingIsNear) {
-    EXPECT_EQ(suggestion("laese", known), R"(did you mean "lease"?)");
-    EXPECT_EQ(suggestion("colour", known), "known: heartbeat, lease, campaign_timeout, id");
+    EXPECT_EQ(suggestion("laese", known_keys), R"(did you mean "lease"?)");
+    EXPECT_EQ(suggestion("colour", known_keys), "known: heartbeat, lease, campaign_timeout, id");
 }
 
 }  // namespace

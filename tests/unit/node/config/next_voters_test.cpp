@@ -20,7 +20,7 @@ std::string node(const std::string& name, int id, const std::string& more = "") 
            "\"\nvote = \"" + port.substr(0, port.size() - 1) + std::to_string(2 * id % 10 + 1) + "\"\n" + more;
 }
 
-const std::string observer = "role = \"observer\"\n";
+const std::string as_observer = "role = \"observer\"\n";
 
 Dangers dangers(const std::string& nodes, const std::string& top = "") {
     const Config running = parsed("cluster = \"demo\"\n" + node("alpha", 1) + node("bravo", 2) + node("charlie", 3));
@@ -41,8 +41,8 @@ TEST(OtherVoters, NeedAMajorityOfThePresentOnesInTheFile) {
         "file, with their endpoints and role = \"observer\"; if they are lost for good, stop the daemons that are left "
         "and start them with this file and --adopt-voters instead";
     EXPECT_EQ(dangers(node("alpha", 1)), Dangers{text});
-    EXPECT_EQ(dangers(node("alpha", 1) + "[[node]]\nname = \"bravo\"\nid = 2\n" + observer), Dangers{text});
-    EXPECT_EQ(dangers(node("alpha", 1) + node("bravo", 2, observer)), Dangers{});
+    EXPECT_EQ(dangers(node("alpha", 1) + "[[node]]\nname = \"bravo\"\nid = 2\n" + as_observer), Dangers{text});
+    EXPECT_EQ(dangers(node("alpha", 1) + node("bravo", 2, as_observer)), Dangers{});
 }
 
 TEST(OtherVoters, NeverHaveTheIdOfAnotherHost) {
@@ -58,7 +58,7 @@ TEST(OtherVoters, NeverHaveTheIdOfAnotherHost) {
 }
 
 TEST(OtherVoters, ThatCouldElectALeaderAloneMustKnowThatTheMeshHasRun) {
-    const std::string all = node("alpha", 1, observer) + node("bravo", 2, observer) + node("charlie", 3) +
+    const std::string all = node("alpha", 1, as_observer) + node("bravo", 2, as_observer) + node("charlie", 3) +
                             node("delta", 4) + node("echo", 5);
     EXPECT_EQ(
         dangers(all),

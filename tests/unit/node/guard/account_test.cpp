@@ -7,10 +7,10 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Account::Time opened_at{1h};
+constexpr ByteAccount::Time opened_at{1h};
 
 TEST(AnAccount, OwesWhatCameAndWasNotAskedFor) {
-    Account account;
+    ByteAccount account;
     account.open(opened_at);
     account.take(100, opened_at);
     account.take(50, opened_at);
@@ -19,7 +19,7 @@ TEST(AnAccount, OwesWhatCameAndWasNotAskedFor) {
 }
 
 TEST(AnAccount, IsNeverAhead) {
-    Account account;
+    ByteAccount account;
     account.open(opened_at);
     account.account_for(1000);
     account.take(100, opened_at + 1h);
@@ -29,25 +29,25 @@ TEST(AnAccount, IsNeverAhead) {
 }
 
 TEST(AnAccount, DoesNotOwePings) {
-    Account account;
+    ByteAccount account;
     account.open(opened_at);
     account.take(1000, opened_at);
-    EXPECT_EQ(account.owed(opened_at + 1s), 1000 - Account::pings_per_second);
+    EXPECT_EQ(account.owed(opened_at + 1s), 1000 - ByteAccount::pings_per_second);
     EXPECT_EQ(account.owed(opened_at + 2s), 0);
     account.take(100, opened_at + 1s);
-    EXPECT_EQ(account.owed(opened_at + 1s), 1100 - Account::pings_per_second);
+    EXPECT_EQ(account.owed(opened_at + 1s), 1100 - ByteAccount::pings_per_second);
 }
 
 TEST(AnAccount, DoesNotOwePingsHoweverOftenItIsLookedAt) {
-    Account account;
+    ByteAccount account;
     account.open(opened_at);
     account.take(1000, opened_at);
     for (auto now = opened_at; now <= opened_at + 1s; now += 100us) account.take(0, now);
-    EXPECT_EQ(account.owed(opened_at + 1s), 1000 - Account::pings_per_second);
+    EXPECT_EQ(account.owed(opened_at + 1s), 1000 - ByteAccount::pings_per_second);
 }
 
 TEST(AnAccount, BeginsAnewForTheNextConnection) {
-    Account account;
+    ByteAccount account;
     account.open(opened_at);
     account.take(1000, opened_at);
     account.open(opened_at + 1s);

@@ -21,15 +21,15 @@ using ::testing::HasSubstr;
 using ::testing::Not;
 
 // What is logged while it lives.
-class Log {
+class CapturedLog {
 public:
-    Log() : before_{spdlog::default_logger()} {
+    CapturedLog() : before_{spdlog::default_logger()} {
         spdlog::set_default_logger(
             std::make_shared<spdlog::logger>("test", std::make_shared<spdlog::sinks::ostream_sink_st>(text_)));
     }
-    ~Log() { spdlog::set_default_logger(before_); }
-    Log(const Log&) = delete;
-    Log& operator=(const Log&) = delete;
+    ~CapturedLog() { spdlog::set_default_logger(before_); }
+    CapturedLog(const CapturedLog&) = delete;
+    CapturedLog& operator=(const CapturedLog&) = delete;
     [[nodiscard]] std::string text() const { return text_.str(); }
 
 private:
@@ -49,7 +49,7 @@ TEST(Refusals, AreCountedByKind) {
 }
 
 TEST(Refusals, AreToldOnceAMinuteForEachPeerAndKind) {
-    const Log log;
+    const CapturedLog log;
     Refusals refusals;
     refusals.report("kind", "peer 1", "first");
     refusals.report("kind", "peer 1", "second");
@@ -74,7 +74,7 @@ protected:
         return std::count(text.begin(), text.end(), '\n');
     }
 
-    const Log log;
+    const CapturedLog log;
     Refusals refusals;
     const std::chrono::steady_clock::time_point start = std::chrono::steady_clock::now();
 };

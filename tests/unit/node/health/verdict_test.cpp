@@ -26,7 +26,7 @@ std::string verdicts(const HealthCheck& check, std::string_view results, Health 
     return all;
 }
 
-constexpr HealthCheck one_a_second{.interval = 1s, .timeout = 500ms, .rise = 2, .fall = 3};
+const HealthCheck one_a_second{.interval = 1s, .timeout = 500ms, .rise = 2, .fall = 3};
 
 TEST(AVerdict, AHostIsUnsureFromItsFirstFailureAndFailsAfterAsManyAsItMay) {
     EXPECT_EQ(verdicts(one_a_second, "+---+++-"), "puuFFppu");

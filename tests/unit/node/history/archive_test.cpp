@@ -18,20 +18,20 @@ using protocol::Cause;
 using protocol::NodeId;
 using protocol::Time;
 
-constexpr NodeId first{1};
-constexpr NodeId second{2};
+constexpr NodeId first_node{1};
+constexpr NodeId second_node{2};
 constexpr protocol::Incarnation life{77};
 
 protocol::Setup setup_for(NodeId self) {
     protocol::Setup setup{.self = self};
-    for (const auto& [id, name] : {std::pair{first, "alpha"}, {second, "bravo"}, {NodeId{3}, "charlie"}}) {
+    for (const auto& [id, name] : {std::pair{first_node, "alpha"}, {second_node, "bravo"}, {NodeId{3}, "charlie"}}) {
         setup.members.push_back({id, name});
     }
     return setup;
 }
 
 Account account(Cause cause) {
-    return {.previous = {3}, .previous_term = {4}, .leader = second, .token = {5001}, .cause = cause};
+    return {.previous = {3}, .previous_term = {4}, .leader = second_node, .token = {5001}, .cause = cause};
 }
 
 // An archive, and what it sends to nodes and clients.
@@ -66,8 +66,8 @@ protected:
     }
 
     testing::TemporaryDirectory directory;
-    Desk alpha{first, directory.path() / "a"};
-    Desk bravo{second, directory.path() / "b"};
+    Desk alpha{first_node, directory.path() / "a"};
+    Desk bravo{second_node, directory.path() / "b"};
     Time now{1h};
 };
 
@@ -77,7 +77,7 @@ TEST_F(AnArchive, IsCompletedByWhatTheOthersKnow) {
     (void)alpha.archive.keep_deadlines(now);
     EXPECT_EQ(alpha.shown.newest().at(0).cause, Cause::silent);
 
-    alpha.archive.ask_soon(now, {second});
+    alpha.archive.ask_soon(now, {second_node});
     EXPECT_EQ(alpha.archive.keep_deadlines(now), now + 1s);
     EXPECT_TRUE(alpha.sent.empty());
     (void)alpha.archive.keep_deadlines(now + 1s);
@@ -88,7 +88,7 @@ TEST_F(AnArchive, IsCompletedByWhatTheOthersKnow) {
 
 TEST_F(AnArchive, AnswersAClientWhenAllHaveAnsweredWhoCouldBeAsked) {
     bravo.archive.add({account(Cause::ended)});
-    alpha.archive.ask_for_client(now, {{.caller = 7, .request = 9}}, {second});
+    alpha.archive.ask_for_client(now, {{.caller = 7, .request = 9}}, {second_node});
     (void)alpha.archive.keep_deadlines(now);
     EXPECT_TRUE(alpha.answers.empty());
     exchange();
@@ -100,7 +100,7 @@ TEST_F(AnArchive, AnswersAClientWhenAllHaveAnsweredWhoCouldBeAsked) {
 }
 
 TEST_F(AnArchive, AnswersAClientWithinASecondWithoutTheOthers) {
-    alpha.archive.ask_for_client(now, {}, {second});
+    alpha.archive.ask_for_client(now, {}, {second_node});
     EXPECT_EQ(alpha.archive.keep_deadlines(now), now + 1s);
     (void)alpha.archive.keep_deadlines(now + 1s);
     ASSERT_EQ(alpha.answers.size(), 1U);
@@ -109,8 +109,8 @@ TEST_F(AnArchive, AnswersAClientWithinASecondWithoutTheOthers) {
 
 TEST_F(AnArchive, TellsClientsOfALeaderThatWasLostAMomentAgo) {
     alpha.archive.add({account(Cause::ended)});  // Since then bravo has led.
-    Account lost{.previous = second, .previous_term = {5}, .cause = Cause::ended};
-    lost.ballots.push_back({first, first, {6}, protocol::Verdict::granted});
+    Account lost{.previous = second_node, .previous_term = {5}, .cause = Cause::ended};
+    lost.ballots.push_back({first_node, first_node, {6}, protocol::Verdict::granted});
     alpha.archive.note_lost({{lost, now - 40ms}});
     alpha.archive.ask_for_client(now, {}, {});
     (void)alpha.archive.keep_deadlines(now);
@@ -121,7 +121,7 @@ TEST_F(AnArchive, TellsClientsOfALeaderThatWasLostAMomentAgo) {
     EXPECT_EQ(alpha.shown.newest().at(0).leader, "bravo");
 
     Account next = account(Cause::ended);
-    next.previous = second;
+    next.previous = second_node;
     next.previous_term = {5};
     next.token = {6001};
     alpha.archive.add({next});
@@ -133,7 +133,7 @@ TEST_F(AnArchive, TellsClientsOfALeaderThatWasLostAMomentAgo) {
 TEST_F(AnArchive, AsksOnlyForWhatIsNew) {
     bravo.archive.add({account(Cause::ended)});
     for (const std::size_t accounts : {1U, 0U}) {
-        alpha.archive.ask_for_client(now, {}, {second});
+        alpha.archive.ask_for_client(now, {}, {second_node});
         bravo.archive.serve(std::get<protocol::HistoryRequest>(alpha.sent.back().message), {});
         const auto& reply = std::get<protocol::HistoryReply>(bravo.sent.back().message);
         EXPECT_EQ(protocol::decode_accounts(reply.accounts)->size(), accounts);
@@ -144,7 +144,8 @@ TEST_F(AnArchive, AsksOnlyForWhatIsNew) {
 
 TEST_F(AnArchive, IgnoresAnswersThatItDidNotAskFor) {
     const std::vector<Account> accounts{account(Cause::ended)};
-    alpha.archive.hear({.sender = second, .request = 1, .incarnation = life, .accounts = protocol::encode(accounts)});
+    alpha.archive.hear(
+        {.sender = second_node, .request = 1, .incarnation = life, .accounts = protocol::encode(accounts)});
     (void)alpha.archive.keep_deadlines(now);
     EXPECT_TRUE(alpha.shown.newest().empty());
 }
@@ -152,10 +153,10 @@ TEST_F(AnArchive, IgnoresAnswersThatItDidNotAskFor) {
 TEST_F(AnArchive, CorrectsTheTimesOfAHostWithAnotherTimeOfDay) {
     Account told = account(Cause::ended);
     told.unix_ms = 1'000'000;
-    alpha.archive.ask_for_client(now, {}, {second});
+    alpha.archive.ask_for_client(now, {}, {second_node});
     const auto& request = std::get<protocol::HistoryRequest>(alpha.sent.back().message);
     const std::vector<Account> accounts{told};
-    alpha.archive.hear({.sender = second,
+    alpha.archive.hear({.sender = second_node,
                         .request = request.request,
                         .incarnation = life,
                         .unix_ms = 1'060'000,
@@ -167,7 +168,7 @@ TEST_F(AnArchive, CorrectsTheTimesOfAHostWithAnotherTimeOfDay) {
 }
 
 TEST_F(AnArchive, LivesOnInMemoryWithoutADisk) {
-    Desk desk{first, "/nowhere/history.sqlite3"};
+    Desk desk{first_node, "/nowhere/history.sqlite3"};
     desk.archive.add({account(Cause::crashed)});
     (void)desk.archive.keep_deadlines(now);
     EXPECT_EQ(desk.shown.newest().size(), 1U);

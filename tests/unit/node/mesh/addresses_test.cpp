@@ -8,24 +8,24 @@
 namespace bellwether::node {
 namespace {
 
-constexpr std::uint16_t port = 7101;
+constexpr std::uint16_t some_port = 7101;
 constexpr std::uint16_t other_port = 7201;
 
 TEST(TheAddressesOfAPeer, AreTriedInTurn) {
     Addresses addresses;
     EXPECT_FALSE(addresses.is_known());
-    EXPECT_TRUE(addresses.take({"10.0.0.1", "10.0.0.2"}, port));
-    EXPECT_EQ(addresses.present(), (Endpoint{"10.0.0.1", port}));
+    EXPECT_TRUE(addresses.take({"10.0.0.1", "10.0.0.2"}, some_port));
+    EXPECT_EQ(addresses.present(), (Endpoint{"10.0.0.1", some_port}));
     EXPECT_FALSE(addresses.miss());
-    EXPECT_EQ(addresses.present(), (Endpoint{"10.0.0.2", port}));
-    EXPECT_FALSE(addresses.take({"10.0.0.2", "10.0.0.1"}, port));
+    EXPECT_EQ(addresses.present(), (Endpoint{"10.0.0.2", some_port}));
+    EXPECT_FALSE(addresses.take({"10.0.0.2", "10.0.0.1"}, some_port));
     EXPECT_TRUE(addresses.miss());
-    EXPECT_EQ(addresses.present(), (Endpoint{"10.0.0.1", port}));
+    EXPECT_EQ(addresses.present(), (Endpoint{"10.0.0.1", some_port}));
 }
 
 TEST(TheAddressesOfAPeer, IncludeTheFormerOneUntilANewOneAnswers) {
     Addresses addresses;
-    ASSERT_TRUE(addresses.take({"10.0.0.1"}, port));
+    ASSERT_TRUE(addresses.take({"10.0.0.1"}, some_port));
     addresses.confirm();
     addresses.keep_former(/*present_answers=*/true);
     EXPECT_FALSE(addresses.take({"10.0.0.1"}, other_port));
@@ -44,17 +44,17 @@ TEST(TheAddressesOfAPeer, IncludeTheFormerOneUntilANewOneAnswers) {
 
 TEST(TheAddressesOfAPeer, KeepTheOneThatAnsweredWhenTheEndpointChangesAgain) {
     Addresses addresses;
-    ASSERT_TRUE(addresses.take({"10.0.0.1"}, port));
+    ASSERT_TRUE(addresses.take({"10.0.0.1"}, some_port));
     addresses.keep_former(/*present_answers=*/true);
-    EXPECT_FALSE(addresses.take({"10.0.0.2"}, port));
+    EXPECT_FALSE(addresses.take({"10.0.0.2"}, some_port));
     (void)addresses.miss();
     addresses.keep_former(/*present_answers=*/false);
-    EXPECT_TRUE(addresses.take({"10.0.0.3"}, port));
-    EXPECT_EQ(addresses.present(), (Endpoint{"10.0.0.3", port}));
+    EXPECT_TRUE(addresses.take({"10.0.0.3"}, some_port));
+    EXPECT_EQ(addresses.present(), (Endpoint{"10.0.0.3", some_port}));
     (void)addresses.miss();
-    EXPECT_EQ(addresses.present(), (Endpoint{"10.0.0.1", port}));
+    EXPECT_EQ(addresses.present(), (Endpoint{"10.0.0.1", some_port}));
     addresses.keep_former(/*present_answers=*/true);
-    EXPECT_FALSE(addresses.take({"10.0.0.1"}, port));  // The old file is back.
+    EXPECT_FALSE(addresses.take({"10.0.0.1"}, some_port));  // The old file is back.
     EXPECT_FALSE(addresses.has_former());
 }
 

@@ -9,13 +9,14 @@ namespace {
 
 using VoterIds = std::vector<NodeId>;
 
-constexpr auto all = [](const auto& /*any*/) { return true; };
+constexpr auto every_node = [](const auto& /*any*/) { return true; };
 
 // Every list on the way.
 std::vector<VoterIds> way(VoterIds from, const VoterIds& to) {
     std::vector<VoterIds> lists;
-    while (const auto next =
-               next_voters({.present = from, .wanted = to, .may_join = all, .may_go = all, .is_backed = all})) {
+    while (
+        const auto next = next_voters(
+            {.present = from, .wanted = to, .may_join = every_node, .may_go = every_node, .is_backed = every_node})) {
         from = *next;
         lists.push_back(from);
     }
@@ -37,25 +38,25 @@ TEST(VoterSteps, RemoveNoVoterBeforeTheOneThatReplacesItMayJoin) {
     const VoterStep step{.present = {{1}, {2}, {3}},
                          .wanted = {{1}, {2}, {4}},
                          .may_join = [](NodeId node) { return node != NodeId{4}; },
-                         .may_go = all,
-                         .is_backed = all};
+                         .may_go = every_node,
+                         .is_backed = every_node};
     EXPECT_FALSE(next_voters(step));
 }
 
 TEST(VoterSteps, AddAnHeirWhereNoVoterThatIsToGoCanHandOver) {
     const VoterStep step{.present = {{1}, {2}},
                          .wanted = {{3}},
-                         .may_join = all,
+                         .may_join = every_node,
                          .may_go = [](NodeId /*node*/) { return false; },
-                         .is_backed = all};
+                         .is_backed = every_node};
     EXPECT_EQ(next_voters(step), (VoterIds{{1}, {2}, {3}}));
 }
 
 TEST(VoterSteps, FirstRemoveTheVoterWithoutWhichTheOthersAreAMajority) {
     const VoterStep step{.present = {{1}, {2}, {3}},
                          .wanted = {{4}},
-                         .may_join = all,
-                         .may_go = all,
+                         .may_join = every_node,
+                         .may_go = every_node,
                          .is_backed = [](const VoterIds& list) {
                              return list == VoterIds{{1}, {3}};
                          }};

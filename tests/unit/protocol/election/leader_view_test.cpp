@@ -27,12 +27,12 @@ struct ALeaderView : testing::Test {
     LeaderView view{41};
 };
 
-ElectionView leads(std::uint64_t term) {
+ElectionView view_of_leader(std::uint64_t term) {
     return {.stands = Stands::leading, .term = {term}, .holder = 1, .reason = Reason::preempted};
 }
 
 TEST_F(ALeaderView, SaysWhatIsNewAndRepeatsItOnceASecond) {
-    hear(3, leads(5));
+    hear(3, view_of_leader(5));
     const auto first = next();
     ASSERT_TRUE(first.has_value());
     EXPECT_EQ(first->leader, "n3");
@@ -41,21 +41,21 @@ TEST_F(ALeaderView, SaysWhatIsNewAndRepeatsItOnceASecond) {
     EXPECT_EQ(view.last_seq(), 42U);
     EXPECT_FALSE(next().has_value());
     lone.elapse(1s);
-    hear(3, leads(5));
+    hear(3, view_of_leader(5));
     EXPECT_TRUE(next().has_value());
 }
 
 TEST_F(ALeaderView, BelievesNoOlderClaimThanOneThatItHasHeard) {
-    hear(3, leads(5));
-    hear(2, leads(6));
+    hear(3, view_of_leader(5));
+    hear(2, view_of_leader(6));
     lone.elapse(200ms);
-    hear(3, leads(5));
+    hear(3, view_of_leader(5));
     lone.elapse(200ms);
     EXPECT_EQ(view.heard_of(lone.host, others).node, nobody);
 }
 
 TEST_F(ALeaderView, SaysNothingNewOfALeaderThatOthersSupportAMomentLonger) {
-    hear(3, leads(5));
+    hear(3, view_of_leader(5));
     ASSERT_TRUE(next().has_value());
     lone.elapse(299ms);
     hear(2, {.supports = LoneHost::instance(3)});
@@ -70,7 +70,7 @@ TEST_F(ALeaderView, SaysNothingNewOfALeaderThatOthersSupportAMomentLonger) {
 }
 
 TEST_F(ALeaderView, SaysNoMoreThatANodeLeadsWhichLetGoUntilItIsVotedForAgain) {
-    hear(3, leads(5));
+    hear(3, view_of_leader(5));
     ASSERT_TRUE(next().has_value());
     hear(3, {});
     EXPECT_EQ(next()->leader_id, nobody);
@@ -85,7 +85,7 @@ TEST_F(ALeaderView, SaysNoMoreThatANodeLeadsWhichLetGoUntilItIsVotedForAgain) {
 }
 
 TEST_F(ALeaderView, SaysWhyTheLeaderLetGo) {
-    hear(3, leads(5));
+    hear(3, view_of_leader(5));
     ASSERT_TRUE(next().has_value());
     view.note_parting(Reason::shutdown);
     hear(3, {});
@@ -93,7 +93,7 @@ TEST_F(ALeaderView, SaysWhyTheLeaderLetGo) {
 }
 
 TEST_F(ALeaderView, FetchesTheMetadataThatTheLeaderTellsOf) {
-    ElectionView word = leads(5);
+    ElectionView word = view_of_leader(5);
     word.metadata_version = 9;
     hear(3, word);
     EXPECT_TRUE(next()->metadata.empty());
