@@ -96,7 +96,7 @@ TEST_F(ASecretFile, IsRefusedIfItBelongsToSomebodyElse) {
 TEST_F(ASecretFile, ThatThisUserMayNotReadIsRefusedWithWhoseItIs) {
     if (::geteuid() != 0) GTEST_SKIP() << "needs root, to have a file of another user";
     write(keys.secret + "\n");
-    const testing::LockedOut nobody{directory.path(), directory.path() / "nothing"};
+    const testing::LockedOut other_user{directory.path(), directory.path() / "nothing"};
     EXPECT_EQ(refusal(),
               file.string() +
                   ": belongs to the user root: it must belong to the user that runs the node, nobody; only its "
