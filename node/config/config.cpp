@@ -15,6 +15,7 @@
 #include <strings.h>
 
 #include "node/config/document.hpp"
+#include "node/config/key_table.hpp"
 #include "node/config/rules.hpp"
 #include "node/config/sections.hpp"
 #include "node/config/values.hpp"
@@ -23,11 +24,13 @@ namespace bellwether::node {
 
 namespace {
 
-void append_election(std::ostringstream& out, std::string_view name, const protocol::ElectionSettings& settings) {
-    out << "election " << name
-        << " candidate=" << (settings.candidate == protocol::Candidacy::node ? "node" : "session")
-        << " preempt=" << (settings.preempt ? "true" : "false") << " preempt_delay=" << to_text(settings.preempt_delay)
-        << " handover_timeout=" << to_text(settings.handover_timeout) << '\n';
+// " preempt=true preempt_delay=2s"
+std::string compared_values(const auto& keys, const auto& settings) {
+    std::string text;
+    for (const auto& key : keys) {
+        if (key.is_compared()) text.append(" ").append(key.name).append("=").append(key.value.text(settings));
+    }
+    return text;
 }
 
 // Resets the keys that an observer does not use, so that no code depends on them.
@@ -122,28 +125,28 @@ std::vector<const NodeConfig*> Config::all_nodes() const {
     return all;
 }
 
+// Nodes of all versions compare the hash of this text, so a file must always give the same bytes.
 std::string Config::safety_settings() const {
     std::ostringstream out;
-    out << "cluster " << cluster << '\n'
-        << "lease " << to_text(params.lease) << '\n'
-        << "clock_drift_ppm " << params.clock_drift_ppm << '\n';
-    for (const NodeConfig* voter : voters()) {
-        out << "voter " << voter->id.value << " name=" << voter->name << " priority=" << voter->priority.value << '\n';
+    for (const MeshTable& table : mesh_tables()) {
+        if (table.name == "health") continue;  // Has one line, at the end.
+        for (const auto& key : table.keys) {
+            if (key.is_compared()) out << key.name << ' ' << key.value.text(*this) << '\n';
+        }
     }
-    append_election(out, "default", election);
+    for (const NodeConfig* voter : voters()) {
+        out << "voter " << voter->id.value << compared_values(node_keys(), *voter) << '\n';
+    }
+    out << "election default" << compared_values(election_keys(), election) << '\n';
     for (const auto& [name, settings] : elections) {
-        append_election(out, name.view(), settings);
+        out << "election " << name.view() << compared_values(election_keys(), settings) << '\n';
     }
     for (const NodeConfig* voter : voters()) {
         for (const auto& [name, priority] : voter->priorities) {
             out << "priority of " << voter->name << " in " << name.view() << ' ' << priority.value << '\n';
         }
     }
-    if (health.is_set()) {
-        out << "health command=" << quote(health.command) << " file=" << quote(health.file)
-            << " interval=" << to_text(health.interval) << " timeout=" << to_text(health.timeout)
-            << " rise=" << health.rise << " fall=" << health.fall << '\n';
-    }
+    if (health.is_set()) out << "health" << compared_values(mesh_keys("health"), *this) << '\n';
     return out.str();
 }
 

@@ -1,107 +1,80 @@
 #include "node/config/difference.hpp"
 
+#include <algorithm>
 #include <set>
 #include <utility>
+
+#include "node/config/key_table.hpp"
 
 namespace bellwether::node {
 
 namespace {
 
-class Findings {
-public:
-    void compare(std::string name, const auto& running, const auto& read) {
-        if (!(running == read)) names_.push_back(std::move(name));
+using KeyNames = std::vector<std::string>;
+
+// Adds the keys whose values differ, each between `before` and `after`.
+void compare_keys(KeyNames& found, const auto& keys, const auto& a, const auto& b, const std::string& before,
+                  const std::string& after = "") {
+    for (const auto& key : keys) {
+        if (!key.value.is_same(a, b)) found.push_back(std::string{before}.append(key.name).append(after));
     }
-    void add(std::string name) { names_.push_back(std::move(name)); }
-    [[nodiscard]] std::vector<std::string> take() { return std::move(names_); }
-
-private:
-    std::vector<std::string> names_;
-};
-
-void compare_election(Findings& found, const std::string& table, const protocol::ElectionSettings& a,
-                      const protocol::ElectionSettings& b) {
-    found.compare(table + ".candidate", a.candidate, b.candidate);
-    found.compare(table + ".preempt", a.preempt, b.preempt);
-    found.compare(table + ".preempt_delay", a.preempt_delay, b.preempt_delay);
-    found.compare(table + ".handover_timeout", a.handover_timeout, b.handover_timeout);
 }
 
-void compare_elections(Findings& found, const Config& a, const Config& b) {
-    compare_election(found, "election", a.election, b.election);
+void copy_keys(const auto& keys, AppliedBy which, const auto& from, auto& to) {
+    for (const auto& key : keys) {
+        if (key.applied_by == which) key.value.copy(from, to);
+    }
+}
+
+std::set<protocol::ElectionName> elections_in(const auto& one, const auto& other) {
     std::set<protocol::ElectionName> names;
-    for (const auto& [name, settings] : a.elections) names.insert(name);
-    for (const auto& [name, settings] : b.elections) names.insert(name);
-    for (const protocol::ElectionName& name : names) {
-        const std::string table = "elections." + std::string{name.view()};
+    for (const auto& [name, value] : one) names.insert(name);
+    for (const auto& [name, value] : other) names.insert(name);
+    return names;
+}
+
+void compare_elections(KeyNames& found, const Config& a, const Config& b) {
+    compare_keys(found, election_keys(), a.election, b.election, "election.");
+    for (const protocol::ElectionName& name : elections_in(a.elections, b.elections)) {
+        const std::string table = "elections." + name.str();
         if (a.elections.contains(name) && b.elections.contains(name)) {
-            compare_election(found, table, a.elections.at(name), b.elections.at(name));
+            compare_keys(found, election_keys(), a.elections.at(name), b.elections.at(name), table + ".");
         } else {
-            found.add(table);
+            found.push_back(table);
         }
     }
 }
 
-void compare_node(Findings& found, const NodeConfig& a, const NodeConfig& b) {
-    const std::string whose = " of " + a.name;
-    found.compare("node.id" + whose, a.id, b.id);
-    found.compare("node.role" + whose, a.role, b.role);
-    found.compare("node.priority" + whose, a.priority, b.priority);
-    if (b.is_voter()) {
-        found.compare("node.heartbeat" + whose, a.heartbeat, b.heartbeat);
-        found.compare("node.vote" + whose, a.vote, b.vote);
+void compare_node(KeyNames& found, const NodeConfig& a, NodeConfig b) {
+    b.public_keys = a.public_keys;  // rekeyed_nodes() reports these.
+    if (!b.is_voter()) {
+        b.heartbeat = a.heartbeat;
+        b.vote = a.vote;
     }
-    found.compare("node.bind" + whose, a.bind, b.bind);
-    found.compare("node.http" + whose, a.http, b.http);
-    found.compare("node.metadata" + whose, a.metadata, b.metadata);
-}
-
-void compare_priorities(Findings& found, const NodeConfig& a, const NodeConfig& b) {
-    std::set<protocol::ElectionName> elections;
-    for (const auto& [election, priority] : a.priorities) elections.insert(election);
-    for (const auto& [election, priority] : b.priorities) elections.insert(election);
-    for (const protocol::ElectionName& election : elections) {
-        found.compare("elections." + election.str() + ".priority of " + a.name, a.priority_in(election),
-                      b.priority_in(election));
+    compare_keys(found, node_keys(), a, b, "node.", " of " + a.name);
+    for (const protocol::ElectionName& election : elections_in(a.priorities, b.priorities)) {
+        if (a.priority_in(election) == b.priority_in(election)) continue;
+        found.push_back("elections." + election.str() + ".priority of " + a.name);
     }
 }
 
-void compare_nodes(Findings& found, const Config& running, const Config& read) {
+void compare_nodes(KeyNames& found, const Config& running, const Config& read) {
     for (const NodeConfig& node : running.nodes) {
         if (const NodeConfig* same = read.find(node.name)) {
             compare_node(found, node, *same);
-            compare_priorities(found, node, *same);
         } else {
-            found.add("node " + node.name + " is gone");
+            found.push_back("node " + node.name + " is gone");
         }
     }
     for (const NodeConfig& node : read.nodes) {
-        if (running.find(node.name) == nullptr) found.add("node " + node.name + " is new");
+        if (running.find(node.name) == nullptr) found.push_back("node " + node.name + " is new");
     }
 }
 
-void compare_local(Findings& found, const Local& a, const Local& b) {
-    const auto text = [](const std::optional<Endpoint>& endpoint) { return endpoint ? endpoint->str() : ""; };
-    found.compare("local.group", a.group, b.group);
-    found.compare("local.watch", a.watch, b.watch);
-    found.compare("local.tcp", text(a.tcp), text(b.tcp));
-    found.compare("local.session_timeout", a.session_timeout, b.session_timeout);
-}
-
-void compare_health(Findings& found, const HealthCheck& a, const HealthCheck& b) {
-    found.compare("health.command", a.command, b.command);
-    found.compare("health.file", a.file, b.file);
-    found.compare("health.interval", a.interval, b.interval);
-    found.compare("health.timeout", a.timeout, b.timeout);
-    found.compare("health.rise", a.rise, b.rise);
-    found.compare("health.fall", a.fall, b.fall);
-}
-
-// Only its own daemon uses these, and only those of its start. A voter that becomes an observer may be left without
-// endpoints in the file, and is reached at the old ones while it votes.
+// A voter that becomes an observer may be left without endpoints in the file, and is reached at the old ones while it
+// votes.
 void keep_addresses(NodeConfig& next, const NodeConfig& running) {
-    next.bind = running.bind;
-    next.http = running.http;
+    copy_keys(node_keys(), AppliedBy::restart, running, next);
     if (!next.has_address()) {
         next.heartbeat = running.heartbeat;
         next.vote = running.vote;
@@ -118,37 +91,32 @@ NodeConfig own_after_reload(const NodeConfig& running, const NodeConfig& read, b
     return next;
 }
 
+// An election changes as a whole or not at all.
+bool needs_restart(const protocol::ElectionSettings& running, const protocol::ElectionSettings& read) {
+    return std::ranges::any_of(election_keys(), [&](const auto& key) {
+        return key.applied_by == AppliedBy::restart && !key.value.is_same(running, read);
+    });
+}
+
 void apply_to_elections(Config& running, const Config& read) {
-    std::set<protocol::ElectionName> names;
-    for (const auto& [name, settings] : running.elections) names.insert(name);
-    for (const auto& [name, settings] : read.elections) names.insert(name);
-    for (const protocol::ElectionName& name : names) {
-        if (running.settings_of(name).candidate != read.settings_of(name).candidate) continue;
+    for (const protocol::ElectionName& name : elections_in(running.elections, read.elections)) {
+        if (needs_restart(running.settings_of(name), read.settings_of(name))) continue;
         running.elections.erase(name);
         if (read.elections.contains(name)) running.elections.emplace(name, read.elections.at(name));
     }
-    if (running.election.candidate == read.election.candidate) running.election = read.election;
+    if (!needs_restart(running.election, read.election)) running.election = read.election;
 }
 
 }  // namespace
 
 std::vector<std::string> differences(const Config& running, const Config& read) {
-    Findings found;
-    found.compare("cluster", running.cluster, read.cluster);
-    found.compare("established", running.established, read.established);
-    found.compare("timing.heartbeat", running.params.heartbeat, read.params.heartbeat);
-    found.compare("timing.lease", running.params.lease, read.params.lease);
-    found.compare("timing.campaign_timeout", running.params.campaign_timeout, read.params.campaign_timeout);
-    found.compare("timing.clock_drift_ppm", running.params.clock_drift_ppm, read.params.clock_drift_ppm);
+    KeyNames found;
+    for (const MeshTable& table : mesh_tables()) {
+        compare_keys(found, table.keys, running, read, table.name.empty() ? "" : std::string{table.name} + ".");
+    }
     compare_elections(found, running, read);
-    found.compare("security.mode", running.security.mode, read.security.mode);
-    found.compare("security.secret_key_dir", running.security.secret_key_dir, read.security.secret_key_dir);
-    found.compare("security.allow_plaintext", running.security.allow_plaintext, read.security.allow_plaintext);
-    compare_local(found, running.local, read.local);
-    found.compare("http.listen", running.http, read.http);
-    compare_health(found, running.health, read.health);
     compare_nodes(found, running, read);
-    return found.take();
+    return found;
 }
 
 Config after_reload(Config running, const Config& read, const StartedNode& self) {
@@ -163,10 +131,8 @@ Config after_reload(Config running, const Config& read, const StartedNode& self)
         }
     }
     running.nodes = std::move(nodes);
-    running.established = read.established;
     apply_to_elections(running, read);
-    running.local.session_timeout = read.local.session_timeout;
-    running.health = read.health;
+    for (const MeshTable& table : mesh_tables()) copy_keys(table.keys, AppliedBy::reload, read, running);
     return running;
 }
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <variant>
 
-#include "node/config/key_home.hpp"
+#include "node/config/metadata.hpp"
 #include "node/config/mistake.hpp"
 #include "node/config/values.hpp"
 
@@ -80,6 +80,13 @@ std::optional<Place> TableReader::text(std::string_view key, std::string& into, 
         }
         return text;
     });
+}
+
+std::optional<Place> TableReader::directory(std::string_view key, std::filesystem::path& into, std::size_t max_size) {
+    std::string written = into.string();
+    const auto place = text(key, written, max_size);
+    into = written;
+    return place;
 }
 
 std::optional<Place> TableReader::name(std::string_view key, std::string& into, std::size_t max_size) {
@@ -175,6 +182,15 @@ std::optional<Place> TableReader::texts(std::string_view key, std::vector<std::s
     return value->place;
 }
 
+std::optional<Place> TableReader::metadata(std::string_view key, std::vector<std::uint8_t>& into) {
+    const Entry* entry = table(key);
+    if (entry == nullptr) {
+        return std::nullopt;
+    }
+    into = encode_metadata(std::get<Table>(entry->value.data), entry->place, mistakes_);
+    return entry->place;
+}
+
 std::optional<Place> TableReader::integer_in(std::string_view key, std::int64_t& into, std::int64_t least,
                                              std::int64_t most) {
     const Value* value = find(key);
@@ -238,10 +254,10 @@ void TableReader::refuse(std::string_view key, const std::string& why) {
     }
 }
 
-void TableReader::refuse_unknown_keys() {
+void TableReader::refuse_unknown_keys(std::string (*advice)(std::string_view key)) {
     for (const Entry& entry : table_.entries) {
         if (std::find(read_keys_.begin(), read_keys_.end(), entry.key) == read_keys_.end()) {
-            const std::string home = home_of(entry.key);
+            const std::string home = advice(entry.key);
             report(mistakes_, entry.place,
                    (path_.empty() ? "" : path_ + ": ") + "no such key " + quote(entry.key) + "; " +
                        (home.empty() ? suggestion(entry.key, read_keys_) : home));

@@ -4,7 +4,7 @@
 
 #include <concepts>
 #include <cstdint>
-#include <initializer_list>
+#include <filesystem>
 #include <optional>
 #include <span>
 #include <string>
@@ -28,6 +28,7 @@ public:
         : table_(table), place_(place), path_(std::move(path)), mistakes_(mistakes) {}
 
     std::optional<Place> text(std::string_view key, std::string& into, std::size_t max_size);
+    std::optional<Place> directory(std::string_view key, std::filesystem::path& into, std::size_t max_size);
     // Accepts 1 to max_size characters of [a-zA-Z0-9_-].
     std::optional<Place> name(std::string_view key, std::string& into, std::size_t max_size);
     std::optional<Place> boolean(std::string_view key, bool& into);
@@ -40,6 +41,7 @@ public:
     std::optional<Place> http(std::string_view key, std::optional<Endpoint>& into);
     // Accepts a string, or an array of 1 to `most` strings.
     std::optional<Place> texts(std::string_view key, std::vector<std::string>& into, std::size_t most);
+    std::optional<Place> metadata(std::string_view key, std::vector<std::uint8_t>& into);
 
     template <std::unsigned_integral T>
     std::optional<Place> integer(std::string_view key, T& into, T least, T most) {
@@ -51,21 +53,13 @@ public:
         return place;
     }
 
-    template <class T>
-    struct Choice {
-        std::string_view word;
-        T value;
-    };
-    template <class T>
-    std::optional<Place> choice(std::string_view key, T& into, std::initializer_list<Choice<T>> choices) {
-        std::vector<std::string_view> words;
-        for (const Choice<T>& each : choices) {
-            words.push_back(each.word);
-        }
+    // The words are in the order of the enumerators.
+    template <class Enum>
+    std::optional<Place> choice(std::string_view key, Enum& into, std::span<const std::string_view> words) {
         std::size_t index{};
         const auto place = choice_of(key, index, words);
         if (place) {
-            into = (choices.begin() + index)->value;
+            into = static_cast<Enum>(index);
         }
         return place;
     }
@@ -83,8 +77,8 @@ public:
     // Reports a key that belongs elsewhere.
     void refuse(std::string_view key, const std::string& why);
 
-    // Reports every key that has not been read. Call this last.
-    void refuse_unknown_keys();
+    // Reports every key that has not been read. Call this last. `advice` says where a key belongs, or "".
+    void refuse_unknown_keys(std::string (*advice)(std::string_view key));
 
     void report_at(Place place, std::string_view key, const std::string& text);
 

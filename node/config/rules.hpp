@@ -4,8 +4,8 @@
 #include <optional>
 
 #include "node/config/config.hpp"
+#include "node/config/draft.hpp"
 #include "node/config/mistake.hpp"
-#include "node/config/sections.hpp"
 
 namespace bellwether::node {
 

@@ -72,7 +72,7 @@ TEST(AfterAReload, WhatMattersToOneNodeAtATimeIsInEffect) {
     EXPECT_EQ(
         reloaded(with("[election]\npreempt = false\n[health]\nfile = \"/srv\"\n[local]\nsession_timeout = \"3s\"\n"
                       "[timing]\nlease = \"400ms\"\n")),
-        (std::pair{Names{"election.preempt", "local.session_timeout", "health.file"}, Names{"timing.lease"}}));
+        (std::pair{Names{"local.session_timeout", "health.file", "election.preempt"}, Names{"timing.lease"}}));
     EXPECT_EQ(reloaded(replaced(three_nodes, "priority = 30", "priority = 3\nmetadata = { a = 1 }")),
               (std::pair{Names{"node.priority of alpha", "node.metadata of alpha"}, Names{}}));
 }

@@ -1,0 +1,141 @@
+#include "node/config/key_table.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cassert>
+
+#include "node/config/key_types.hpp"
+#include "protocol/params.hpp"
+
+namespace bellwether::node {
+
+// A row: the key; what applies a change; whether nodes compare it; its type and its member; where its line is noted.
+// clang-format off
+
+const std::vector<MeshTable>& mesh_tables() {
+    using namespace key_types;
+    using namespace std::chrono_literals;
+    using enum AppliedBy;
+    using enum AmongNodes;
+    using protocol::Params, protocol::max_hold, protocol::max_lease;
+    constexpr std::size_t longest_path = 4096;
+    static const std::vector<MeshTable> tables{
+        {"", {
+            {"cluster", restart, compared, stored(identifier(max_cluster_name), &Config::cluster)},
+            {"established", reload, may_differ, stored(boolean(), &Config::established)},
+        }},
+        {"timing", {
+            // A lease has at least 4 heartbeats, which limits the heartbeat.
+            {"heartbeat", restart, may_differ,
+             stored(duration(1ms, max_lease / 4), &Config::params, &Params::heartbeat), &Places::heartbeat},
+            {"lease", restart, compared,
+             stored(duration(4ms, max_lease), &Config::params, &Params::lease), &Places::lease},
+            {"campaign_timeout", restart, may_differ,
+             stored(duration(1ms, max_lease), &Config::params, &Params::campaign_timeout), &Places::campaign_timeout},
+            {"clock_drift_ppm", restart, compared,
+             stored(integer<std::uint32_t>(0, 100'000), &Config::params, &Params::clock_drift_ppm)},
+        }},
+        {"security", {
+            {"mode", restart, may_differ,
+             stored(one_of<SecurityMode>({"off", "accept", "serve", "enforce"}), &Config::security, &Security::mode),
+             &Places::security_mode},
+            {"secret_key_dir", restart, may_differ,
+             stored(read_by(&TableReader::directory, longest_path), &Config::security, &Security::secret_key_dir)},
+            {"allow_plaintext", restart, may_differ,
+             stored(boolean(), &Config::security, &Security::allow_plaintext), &Places::allow_plaintext},
+        }},
+        {"local", {
+            {"group", restart, may_differ,
+             stored(one_line(max_group_name), &Config::local, &Local::group), &Places::local_group},
+            {"watch", restart, may_differ,
+             stored(one_of<Watchers>({"group", "everybody"}), &Config::local, &Local::watch)},
+            {"tcp", restart, may_differ,
+             stored(read_by(&TableReader::local_endpoint), &Config::local, &Local::tcp), &Places::local_tcp},
+            // Sessions send a sign of life each second.
+            {"session_timeout", reload, may_differ,
+             stored(duration(2s, max_hold), &Config::local, &Local::session_timeout)},
+        }},
+        {"http", {
+            {"listen", restart, may_differ, stored(read_by(&TableReader::http), &Config::http), &Places::http},
+        }},
+        {"health", {
+            {"command", reload, compared,
+             stored(one_line(longest_path), &Config::health, &HealthCheck::command), &Places::health_command},
+            {"file", reload, compared,
+             stored(one_line(longest_path), &Config::health, &HealthCheck::file), &Places::health_file},
+            {"interval", reload, compared, stored(duration(100ms, max_hold), &Config::health, &HealthCheck::interval)},
+            {"timeout", reload, compared,
+             stored(duration(10ms, max_hold), &Config::health, &HealthCheck::timeout), &Places::health_timeout},
+            {"rise", reload, compared, stored(integer<std::uint16_t>(1, 1000), &Config::health, &HealthCheck::rise)},
+            {"fall", reload, compared, stored(integer<std::uint16_t>(1, 1000), &Config::health, &HealthCheck::fall)},
+        }},
+    };
+    return tables;
+}
+
+const ElectionKeys& election_keys() {
+    using namespace key_types;
+    using namespace std::chrono_literals;
+    using enum AppliedBy;
+    using enum AmongNodes;
+    using protocol::Candidacy, protocol::ElectionSettings, protocol::max_hold;
+    static const ElectionKeys keys{
+        {"candidate", restart, compared,
+         stored(one_of<Candidacy>({"node", "session"}), &ElectionSettings::candidate), &ElectionPlaces::candidate},
+        {"preempt", reload, compared, stored(boolean(), &ElectionSettings::preempt)},
+        {"preempt_delay", reload, compared, stored(duration(0ns, max_hold), &ElectionSettings::preempt_delay)},
+        {"handover_timeout", reload, compared, stored(duration(1ms, max_hold), &ElectionSettings::handover_timeout)},
+    };
+    return keys;
+}
+
+// A daemon also keeps the id and the endpoints of its own node until it restarts: see after_reload().
+const NodeKeys& node_keys() {
+    using namespace key_types;
+    using enum AppliedBy;
+    using enum AmongNodes;
+    using protocol::NodeId, protocol::Priority, protocol::max_priority;
+    static const NodeKeys keys{
+        {"name", reload, compared, stored(identifier(max_node_name), &NodeConfig::name), &NodePlaces::name},
+        // Nodes compare these two as their list of voters.
+        {"id", reload, may_differ,
+         stored(integer<std::uint16_t>(1, 65535), &NodeConfig::id, &NodeId::value), &NodePlaces::id},
+        {"role", reload, may_differ, stored(one_of<Role>({"voter", "observer"}), &NodeConfig::role), &NodePlaces::role},
+        {"priority", reload, compared,
+         stored(integer<std::uint16_t>(0, max_priority), &NodeConfig::priority, &Priority::value),
+         &NodePlaces::priority},
+        {"heartbeat", reload, may_differ,
+         stored(read_by(&TableReader::endpoint), &NodeConfig::heartbeat), &NodePlaces::heartbeat},
+        {"vote", reload, may_differ, stored(read_by(&TableReader::endpoint), &NodeConfig::vote), &NodePlaces::vote},
+        {"bind", restart, may_differ, stored(read_by(&TableReader::bind), &NodeConfig::bind), &NodePlaces::bind},
+        {"http", restart, may_differ, stored(read_by(&TableReader::http), &NodeConfig::http), &NodePlaces::http},
+        {"public_key", reload, may_differ,
+         stored(read_by(&TableReader::texts, max_public_keys), &NodeConfig::public_keys), &NodePlaces::public_key},
+        {"metadata", reload, may_differ,
+         stored(read_by(&TableReader::metadata), &NodeConfig::metadata), &NodePlaces::metadata},
+    };
+    return keys;
+}
+
+// clang-format on
+
+const MeshKeys& mesh_keys(std::string_view table) {
+    const auto found = std::ranges::find(mesh_tables(), table, &MeshTable::name);
+    assert(found != mesh_tables().end());
+    return found->keys;
+}
+
+std::string home_of(std::string_view key) {
+    constexpr std::array vague{"mode", "listen", "file", "interval", "timeout"};
+    if (std::find(vague.begin(), vague.end(), key) != vague.end()) return "";
+    const auto is_that_key = [&](const auto& row) { return row.name == key; };
+    if (std::ranges::any_of(election_keys(), is_that_key)) return "it belongs below a line [election]";
+    for (const MeshTable& table : mesh_tables()) {
+        if (std::ranges::none_of(table.keys, is_that_key)) continue;
+        return table.name.empty() ? "it belongs at the top of the file, above all tables"
+                                  : "it belongs below a line [" + std::string{table.name} + "]";
+    }
+    return "";
+}
+
+}  // namespace bellwether::node

@@ -1,0 +1,53 @@
+#include "node/config/key_table.hpp"
+
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "tests/support/mesh_file.hpp"
+
+namespace bellwether::node {
+namespace {
+
+// rules_test.cpp asks for the keys that each table really has.
+TEST(HomeOfAKey, IsItsTableOrTheTop) {
+    EXPECT_EQ(home_of("lease"), "it belongs below a line [timing]");
+    EXPECT_EQ(home_of("cluster"), "it belongs at the top of the file, above all tables");
+    EXPECT_EQ(home_of("colour"), "");
+    EXPECT_EQ(home_of(""), "");
+}
+
+TEST(TheKeyTable, HasNoKeyThatTheReferenceLacks) {
+    const std::string reference = mesh_file::content_of(mesh_file::configs / "reference.toml");
+    const auto expect_explained = [&](const auto& keys) {
+        for (const auto& key : keys) {
+            const std::string line = std::string{key.name} + " = ";
+            EXPECT_TRUE(reference.find("\n" + line) != std::string::npos ||
+                        reference.find("\n# " + line) != std::string::npos)
+                << key.name;
+        }
+    };
+    for (const MeshTable& table : mesh_tables()) expect_explained(table.keys);
+    expect_explained(election_keys());
+    expect_explained(node_keys());
+}
+
+// Nodes of earlier versions send the hash of exactly this text.
+TEST(TheKeyTable, GivesTheTextThatAllVersionsCompare) {
+    const Config config = mesh_file::parsed(mesh_file::with(
+        "[elections.jobs]\ncandidate = 'session'\npriority = { bravo = 7 }\n[health]\ncommand = 'test -e \"a\"'\n"));
+    EXPECT_EQ(config.safety_settings(), R"(cluster demo
+lease 300ms
+clock_drift_ppm 10000
+voter 1 name=alpha priority=30
+voter 2 name=bravo priority=1
+voter 3 name=charlie priority=1
+election default candidate=node preempt=true preempt_delay=2s handover_timeout=10s
+election jobs candidate=session preempt=true preempt_delay=2s handover_timeout=10s
+priority of bravo in jobs 7
+health command="test -e \"a\"" file="" interval=2s timeout=1s rise=2 fall=3
+)");
+}
+
+}  // namespace
+}  // namespace bellwether::node
