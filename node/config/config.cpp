@@ -79,6 +79,7 @@ protocol::Priority NodeConfig::priority_in(const protocol::ElectionName& electio
 protocol::ElectionSettings Config::unnamed_election() const {
     protocol::ElectionSettings settings = election;
     settings.candidate = protocol::Candidacy::session;
+    settings.required = false;
     return settings;
 }
 
@@ -172,6 +173,7 @@ std::variant<Config, Mistakes> parse(std::string_view text, const std::filesyste
         return mistakes;
     }
     Mistakes warnings = warnings_about(draft, ephemeral);
+    draft.config.advice = advice_about(draft);
     Config config = std::move(draft.config);
     config.warnings = std::move(warnings);
     drop_idle_keys(config.nodes);

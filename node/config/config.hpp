@@ -96,6 +96,7 @@ struct Config {
     // Nodes that still vote, though the file names them no more: as in the last file that did. Empty in a file.
     std::vector<NodeConfig> departing;
     Mistakes warnings;  // Valid settings that are probably not intended.
+    Mistakes advice;  // The same, but only `bellwether check` mentions them.
 
     // The settings of any election. In an election that the file does not name, only sessions can lead.
     [[nodiscard]] protocol::ElectionSettings settings_of(const protocol::ElectionName& name) const;

@@ -45,6 +45,7 @@ struct Places {
     ValuePlace security_mode, allow_plaintext;
     ValuePlace local_group, local_tcp;
     ValuePlace http;
+    ValuePlace first_boot;
     Place node_list{1, 1};
     bool node_list_is_good = true;
     std::vector<NodePlaces> nodes;  // One for each of Config::nodes, in the same order.

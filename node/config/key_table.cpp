@@ -23,6 +23,8 @@ const std::vector<MeshTable>& mesh_tables() {
         {"", {
             {"cluster", restart, compared, stored(identifier(max_cluster_name), &Config::cluster)},
             {"established", reload, may_differ, stored(boolean(), &Config::established)},
+            {"first_boot", reload, may_differ,
+             stored(one_of<protocol::FirstBoot>({"majority", "all"}), &Config::first_boot), &Places::first_boot},
         }},
         {"timing", {
             // A lease has at least 4 heartbeats, which limits the heartbeat.
@@ -57,6 +59,7 @@ const std::vector<MeshTable>& mesh_tables() {
         }},
         {"http", {
             {"listen", restart, may_differ, stored(read_by(&TableReader::http), &Config::http), &Places::http},
+            {"names", restart, may_differ, stored(read_by(&TableReader::host_names), &Config::http_names)},
         }},
         {"health", {
             {"command", reload, compared,
@@ -85,6 +88,7 @@ const ElectionKeys& election_keys() {
         {"preempt", reload, compared, stored(boolean(), &ElectionSettings::preempt)},
         {"preempt_delay", reload, compared, stored(duration(0ns, max_hold), &ElectionSettings::preempt_delay)},
         {"handover_timeout", reload, compared, stored(duration(1ms, max_hold), &ElectionSettings::handover_timeout)},
+        {"required", reload, may_differ, stored(boolean(), &ElectionSettings::required)},
     };
     return keys;
 }
@@ -110,7 +114,7 @@ const NodeKeys& node_keys() {
         {"bind", restart, may_differ, stored(read_by(&TableReader::bind), &NodeConfig::bind), &NodePlaces::bind},
         {"http", restart, may_differ, stored(read_by(&TableReader::http), &NodeConfig::http), &NodePlaces::http},
         {"public_key", reload, may_differ,
-         stored(read_by(&TableReader::texts, max_public_keys), &NodeConfig::public_keys), &NodePlaces::public_key},
+         stored(read_by(&TableReader::texts, 1, max_public_keys), &NodeConfig::public_keys), &NodePlaces::public_key},
         {"metadata", reload, may_differ,
          stored(read_by(&TableReader::metadata), &NodeConfig::metadata), &NodePlaces::metadata},
     };
@@ -126,7 +130,7 @@ const MeshKeys& mesh_keys(std::string_view table) {
 }
 
 std::string home_of(std::string_view key) {
-    constexpr std::array vague{"mode", "listen", "file", "interval", "timeout"};
+    constexpr std::array vague{"mode", "listen", "names", "file", "interval", "timeout"};
     if (std::find(vague.begin(), vague.end(), key) != vague.end()) return "";
     const auto is_that_key = [&](const auto& row) { return row.name == key; };
     if (std::ranges::any_of(election_keys(), is_that_key)) return "it belongs below a line [election]";

@@ -153,7 +153,8 @@ std::optional<Place> TableReader::duration(std::string_view key, protocol::Durat
     return value->place;
 }
 
-std::optional<Place> TableReader::texts(std::string_view key, std::vector<std::string>& into, std::size_t most) {
+std::optional<Place> TableReader::texts(std::string_view key, std::vector<std::string>& into, std::size_t least,
+                                        std::size_t most) {
     const Value* value = find(key);
     if (value == nullptr) {
         return std::nullopt;
@@ -166,8 +167,10 @@ std::optional<Place> TableReader::texts(std::string_view key, std::vector<std::s
     if (array == nullptr) {
         return std::nullopt;
     }
-    if (array->empty() || array->size() > most) {
-        report_at(value->place, key, "must be a string or an array of 1 to " + std::to_string(most) + " strings");
+    if (array->size() < least || array->size() > most) {
+        report_at(
+            value->place, key,
+            "must be a string or an array of " + std::to_string(least) + " to " + std::to_string(most) + " strings");
         return std::nullopt;
     }
     std::vector<std::string> all;
@@ -180,6 +183,22 @@ std::optional<Place> TableReader::texts(std::string_view key, std::vector<std::s
     }
     into = std::move(all);
     return value->place;
+}
+
+std::optional<Place> TableReader::host_names(std::string_view key, std::vector<std::string>& into) {
+    constexpr std::size_t most_names = 256;
+    std::vector<std::string> names;
+    const auto place = texts(key, names, 0, most_names);
+    for (std::string& each : names) {
+        auto result = parse_host_name(each);
+        if (const auto* refusal = std::get_if<Refusal>(&result)) {
+            report_at(*place, key, quote(each) + " " + refusal->why);
+            return std::nullopt;
+        }
+        each = std::get<std::string>(std::move(result));
+    }
+    if (place) into = std::move(names);
+    return place;
 }
 
 std::optional<Place> TableReader::metadata(std::string_view key, std::vector<std::uint8_t>& into) {

@@ -39,8 +39,11 @@ public:
     std::optional<Place> local_endpoint(std::string_view key, std::optional<Endpoint>& into);
     std::optional<Place> bind(std::string_view key, std::optional<Endpoint>& into);
     std::optional<Place> http(std::string_view key, std::optional<Endpoint>& into);
-    // Accepts a string, or an array of 1 to `most` strings.
-    std::optional<Place> texts(std::string_view key, std::vector<std::string>& into, std::size_t most);
+    // Accepts a string, or an array of `least` to `most` strings.
+    std::optional<Place> texts(std::string_view key, std::vector<std::string>& into, std::size_t least,
+                               std::size_t most);
+    // Accepts a host name or "*", or an array of them.
+    std::optional<Place> host_names(std::string_view key, std::vector<std::string>& into);
     std::optional<Place> metadata(std::string_view key, std::vector<std::uint8_t>& into);
 
     template <std::unsigned_integral T>

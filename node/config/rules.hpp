@@ -16,4 +16,7 @@ void check_rules(Draft& draft, Keys keys, Mistakes& mistakes);
 // Reports settings that are valid but probably not intended, sorted by place. The draft must have no mistakes.
 [[nodiscard]] Mistakes warnings_about(const Draft& draft, std::optional<PortRange> ephemeral);
 
+// The same for settings that may be right as they are, so that a daemon does not log them.
+[[nodiscard]] Mistakes advice_about(const Draft& draft);
+
 }  // namespace bellwether::node

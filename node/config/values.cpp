@@ -199,6 +199,13 @@ std::variant<Endpoint, Refusal> parse_bind(std::string_view text) {
     return Endpoint{*host, *port};
 }
 
+std::variant<std::string, Refusal> parse_host_name(std::string_view text) {
+    if (text == "*") return std::string{text};
+    if (text.ends_with('.')) text.remove_suffix(1);
+    if (auto host = parse_host(text)) return std::move(*host);
+    return Refusal{"is not a host name: write a whole name without a port, as in \"db.example.org\", or \"*\" for any"};
+}
+
 bool is_address(std::string_view host) { return canonical(AF_INET, host) || canonical(AF_INET6, host); }
 
 bool is_loopback(std::string_view host) {

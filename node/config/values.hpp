@@ -42,6 +42,9 @@ struct Endpoint {
 // The same with a port.
 [[nodiscard]] std::variant<Endpoint, Refusal> parse_http(std::string_view text);
 
+// Accepts a host as HTTP clients name it, or "*". Returns it in lower case and without a final dot.
+[[nodiscard]] std::variant<std::string, Refusal> parse_host_name(std::string_view text);
+
 // Whether `host` is an IPv4 or IPv6 address and not a host name.
 [[nodiscard]] bool is_address(std::string_view host);
 

@@ -145,4 +145,17 @@ Mistakes warnings_about(const Draft& draft, std::optional<PortRange> ephemeral) 
     return warnings;
 }
 
+Mistakes advice_about(const Draft& draft) {
+    const Config& config = draft.config;
+    const bool spans_hosts =
+        std::ranges::any_of(config.voters(), [](const NodeConfig* voter) { return !is_loopback(voter->vote.host); });
+    Mistakes advice;
+    if (spans_hosts && !draft.places.first_boot) {
+        report(advice, {1, 1},
+               "first_boot: write first_boot = \"all\" at the top of the file, so that hosts with empty disks cannot "
+               "start a second mesh; upgrade all nodes first, as older versions refuse this key");
+    }
+    return advice;
+}
+
 }  // namespace bellwether::node

@@ -236,6 +236,7 @@ int run_check(const CheckOptions& options) {
     // Problems of this host are only warnings, because the file may be meant for other hosts.
     const node::Mistakes here = node::mistakes_on_this_host(config);
     config.warnings.insert(config.warnings.end(), here.begin(), here.end());
+    config.warnings.insert(config.warnings.end(), config.advice.begin(), config.advice.end());
     warn_of_open_directory(config);
     warn_of_disk(config, options.state_dir);
     warn_of_large_heartbeats(config);

@@ -145,6 +145,8 @@ void write_head(std::ostream& out, const InitOptions& options, const std::vector
            "them.\n"
         << "cluster = \"" << options.cluster << "\"\n";
     if (std::any_of(hosts.begin(), hosts.end(), is_open)) {
+        out << "# The very first election waits for all voters, so hosts with empty disks cannot start a second mesh.\n"
+            << "first_boot = \"all\"\n";
         out << "\n# Hosts that others can reach need keys: `bellwether keygen --mesh mesh.toml` creates them, and "
                "writes\n"
             << "# mode = \"enforce\" here. If all hosts of the network are trusted, allow_plaintext = true works "

@@ -3,7 +3,10 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <vector>
 
+#include "node/config/difference.hpp"
+#include "node/config/setup.hpp"
 #include "tests/support/mesh_file.hpp"
 
 namespace bellwether::node {
@@ -47,6 +50,25 @@ election jobs candidate=session preempt=true preempt_delay=2s handover_timeout=1
 priority of bravo in jobs 7
 health command="test -e \"a\"" file="" interval=2s timeout=1s rise=2 fall=3
 )");
+}
+
+TEST(TheKeyTable, BringsFirstBootAndRequiredToTheProtocolByAReload) {
+    const Config running = mesh_file::parsed(mesh_file::three_nodes);
+    const Config read = mesh_file::parsed("first_boot = 'all'\n" + mesh_file::with("[election]\nrequired = true\n"));
+    const protocol::Setup setup = setup_of(after_reload(running, read, {.name = "alpha"}), read.nodes.at(0));
+    EXPECT_EQ(setup.first_boot, protocol::FirstBoot::all);
+    EXPECT_TRUE(setup.elections.at(0).second.required);
+    EXPECT_FALSE(setup.dynamic.required);
+    EXPECT_EQ(setup.config_hash, running.safety_hash());
+}
+
+TEST(TheKeyTable, TakesWholeHostNamesForHttp) {
+    EXPECT_EQ(mesh_file::parsed(mesh_file::with("[http]\nnames = ['Pool.Example.', '*']\n")).http_names,
+              (std::vector<std::string>{"pool.example", "*"}));
+    for (const std::string wrong : {"", "pool:80", "http://pool", "*.example"}) {
+        const std::string said = mesh_file::mistakes_in(mesh_file::with("[http]\nnames = '" + wrong + "'\n"));
+        EXPECT_NE(said.find("is not a host name"), std::string::npos) << wrong;
+    }
 }
 
 }  // namespace

@@ -73,7 +73,7 @@ TEST(Mistakes, OfAKeyThatStandsInAWrongTableNameItsOwn) {
     for (const std::string table : {"timing", "election", "security", "local", "http", "health"}) {
         for (const std::string& key : keys_of(table)) {
             if (key == "heartbeat" || key == "priority") continue;  // A node has keys of these names, too.
-            const std::set<std::string> vague{"mode", "listen", "file", "interval", "timeout"};
+            const std::set<std::string> vague{"mode", "listen", "names", "file", "interval", "timeout"};
             if (vague.contains(key)) continue;
             EXPECT_EQ(mistakes_in(with(key + " = 1\n")), "mesh.toml:18:1: node: no such key " + quote(key) +
                                                              "; it belongs below a line [" + table + "]\n");
@@ -120,7 +120,7 @@ const Wrong wrong_things[] = {
     {"UnknownKeyAtTheTop", "clutser = 1\n" + std::string{three_nodes},
      R"(1:1: no such key "clutser"; did you mean "cluster"?)"},
     {"UnknownTable", with("[hooks]\non_leader = \"x\"\n"),
-     R"(18:2: no such key "hooks"; known: cluster, established, timing, security, local, http, health, election, elections, node)"},
+     R"(18:2: no such key "hooks"; known: cluster, established, first_boot, timing, security, local, http, health, election, elections, node)"},
     {"UnknownKeyWithAControlCharacter", with("[local]\n\"a\\u001b\" = 1\n"),
      R"(19:1: local: no such key "a\x1b"; known: group, watch, tcp, session_timeout)"},
     {"KeyOfAnotherTableAtTheEndOfTheFile", with("lease = \"500ms\"\n"),

@@ -49,7 +49,8 @@ TEST_F(KeyedMeshes, MayLackTheKeysThatTheirModeAsksFor) {
 TEST_F(KeyedMeshes, WithOtherMistakesAreRefusedWithAllOfThem) {
     write("colour = 1\n" + replaced(three_nodes, "id = 2", "id = 0"));
     EXPECT_EQ(refusal_of([&] { static_cast<void>(KeyedMesh{file}); }),
-              file.string() + ":1:1: no such key \"colour\"; known: cluster, established, timing, security, local, " +
+              file.string() +
+                  ":1:1: no such key \"colour\"; known: cluster, established, first_boot, timing, security, local, " +
                   "http, health, election, elections, node\n" + file.string() +
                   ":11:6: node.id: must be from 1 to 65535, not 0\n");
 }
