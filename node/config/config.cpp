@@ -16,6 +16,7 @@
 
 #include "node/config/document.hpp"
 #include "node/config/key_table.hpp"
+#include "node/config/listeners.hpp"
 #include "node/config/rules.hpp"
 #include "node/config/sections.hpp"
 #include "node/config/values.hpp"
@@ -174,7 +175,10 @@ std::variant<Config, Mistakes> parse(std::string_view text, const std::filesyste
     }
     Mistakes warnings = warnings_about(draft, ephemeral);
     draft.config.advice = advice_about(draft);
+    Collisions collisions = collisions_in(draft);
     Config config = std::move(draft.config);
+    config.collisions = std::move(collisions.certain);
+    config.advice.insert(config.advice.end(), collisions.possible.begin(), collisions.possible.end());
     config.warnings = std::move(warnings);
     drop_idle_keys(config.nodes);
     config.file = file;

@@ -97,6 +97,8 @@ struct Config {
     std::vector<NodeConfig> departing;
     Mistakes warnings;  // Valid settings that are probably not intended.
     Mistakes advice;  // The same, but only `bellwether check` mentions them.
+    // Listeners that need the same port. `bellwether check` refuses them; the nodes that get their ports still start.
+    Mistakes collisions;
 
     // The settings of any election. In an election that the file does not name, only sessions can lead.
     [[nodiscard]] protocol::ElectionSettings settings_of(const protocol::ElectionName& name) const;

@@ -174,9 +174,14 @@ std::variant<std::optional<Endpoint>, Refusal> parse_local_endpoint(std::string_
 
 std::variant<Endpoint, Refusal> parse_http(std::string_view text) {
     auto endpoint = parse_bind(text);
-    if (const auto* good = std::get_if<Endpoint>(&endpoint); good != nullptr && good->port == 0) {
-        return Refusal{"has no port, as in \"127.0.0.1:7180\""};
+    const auto* good = std::get_if<Endpoint>(&endpoint);
+    if (good == nullptr) {
+        const auto written = parse_port(text.substr(text.rfind(':') + 1));
+        const std::string port = written && *written < 65535 ? std::to_string(*written) : "7180";
+        return Refusal{"is not an IP address with a port from 1 to 65534: write \"127.0.0.1:" + port +
+                       "\" for this host only, or \"0.0.0.0:" + port + "\" for all"};
     }
+    if (good->port == 0) return Refusal{"has no port, as in \"127.0.0.1:7180\""};
     return endpoint;
 }
 

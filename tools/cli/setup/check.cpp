@@ -233,6 +233,7 @@ int run_check(const CheckOptions& options) {
     auto loaded = node::load(options.file);
     if (const auto* mistakes = std::get_if<node::Mistakes>(&loaded)) return refuse(options, *mistakes);
     auto& config = std::get<node::Config>(loaded);
+    if (!config.collisions.empty()) return refuse(options, config.collisions);
     // Problems of this host are only warnings, because the file may be meant for other hosts.
     const node::Mistakes here = node::mistakes_on_this_host(config);
     config.warnings.insert(config.warnings.end(), here.begin(), here.end());
