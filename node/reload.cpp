@@ -13,6 +13,7 @@
 #include <spdlog/spdlog.h>
 
 #include "node/config/next_voters.hpp"
+#include "node/config/setup.hpp"
 #include "node/restart_order.hpp"
 
 namespace bellwether::node {
@@ -201,9 +202,13 @@ protocol::ControlReply Reload::finish(Result& result, const Hands& hands) {
 }
 
 bool Reload::note_voters(std::vector<protocol::NodeId> voters) {
-    const std::size_t departing = config().departing.size();
+    const auto kept = [this] {
+        const Config now = config();
+        return std::pair{now.departing.size(), check_of(now, *now.find(self_.name))};
+    };
+    const auto before = kept();
     voters_ = std::move(voters);
-    return config().departing.size() != departing;
+    return kept() != before;
 }
 
 std::string Reload::name_of(protocol::NodeId id) const {
@@ -217,6 +222,7 @@ std::string Reload::name_of(protocol::NodeId id) const {
 
 Config Reload::config() const {
     Config config = running_;
+    config.present_voters = voters_;
     for (NodeConfig node : gone_) {
         if (std::find(voters_.begin(), voters_.end(), node.id) == voters_.end()) continue;
         node.role = Role::observer;

@@ -55,7 +55,7 @@ public:
     // Readable when take() has something to do.
     [[nodiscard]] int event_fd() const { return results_.fd(); }
 
-    // The mesh has other voters now. Returns whether a node is no longer part of config().
+    // The mesh has other voters now. Returns whether config() has to be applied again.
     [[nodiscard]] bool note_voters(std::vector<protocol::NodeId> voters);
 
     [[nodiscard]] std::string name_of(protocol::NodeId id) const;  // "node 7" if no file had it.

@@ -34,18 +34,6 @@ std::string compared_values(const auto& keys, const auto& settings) {
     return text;
 }
 
-// Resets the keys that an observer does not use, so that no code depends on them.
-void drop_idle_keys(std::vector<NodeConfig>& nodes) {
-    for (NodeConfig& node : nodes) {
-        if (!node.is_voter()) {
-            const NodeConfig nothing;
-            node.priority = nothing.priority;
-            node.metadata = nothing.metadata;
-            node.priorities = nothing.priorities;
-        }
-    }
-}
-
 // Expands "~" as a shell does, unless a directory with this name exists.
 std::filesystem::path directory_meant(const std::filesystem::path& base, const std::string& text) {
     const char* home = std::getenv("HOME");
@@ -180,7 +168,6 @@ std::variant<Config, Mistakes> parse(std::string_view text, const std::filesyste
     config.collisions = std::move(collisions.certain);
     config.advice.insert(config.advice.end(), collisions.possible.begin(), collisions.possible.end());
     config.warnings = std::move(warnings);
-    drop_idle_keys(config.nodes);
     config.file = file;
     config.security.secret_key_dir = directory_meant(file.parent_path(), config.security.secret_key_dir.string());
     return config;

@@ -95,6 +95,7 @@ struct Config {
     std::vector<NodeConfig> nodes;  // In the order of the file. At least one voter has a priority above 0.
     // Nodes that still vote, though the file names them no more: as in the last file that did. Empty in a file.
     std::vector<NodeConfig> departing;
+    std::vector<protocol::NodeId> present_voters;  // Those that vote now, whatever their role. Empty in a file.
     Mistakes warnings;  // Valid settings that are probably not intended.
     Mistakes advice;  // The same, but only `bellwether check` mentions them.
     // Listeners that need the same port. `bellwether check` refuses them; the nodes that get their ports still start.

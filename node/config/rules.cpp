@@ -192,7 +192,7 @@ void check_priorities(Draft& draft, Mistakes& mistakes) {
             continue;
         }
         NodeConfig& owner = draft.config.nodes[static_cast<std::size_t>(node - names.begin())];
-        if (!owner.is_voter()) {
+        if (!owner.is_voter() && !owner.has_address()) {
             report(mistakes, entry.place, path + quote(entry.node) + " is an observer, which never leads");
         }
         owner.priorities[entry.election] = entry.priority;

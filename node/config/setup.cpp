@@ -52,7 +52,8 @@ std::vector<Member> members_of(const Config& config) {
 }  // namespace
 
 HealthCheck check_of(const Config& config, const NodeConfig& self) {
-    return self.is_voter() ? config.health : HealthCheck{};
+    const bool votes = self.is_voter() || std::ranges::count(config.present_voters, self.id) > 0;
+    return votes ? config.health : HealthCheck{};
 }
 
 Setup setup_of(const Config& config, const NodeConfig& self, std::string_view version) {

@@ -17,7 +17,7 @@ namespace bellwether::node {
 // program, which the node tells the others.
 [[nodiscard]] protocol::Setup setup_of(const Config& config, const NodeConfig& self, std::string_view version = {});
 
-// The check that this node makes: none if it is an observer, which never leads.
+// The check that this node makes: none if it is an observer that votes no more.
 [[nodiscard]] HealthCheck check_of(const Config& config, const NodeConfig& self);
 
 // Returns nothing if this host has no group with that name.

@@ -40,7 +40,7 @@ void warn_of_half_security(const Draft& draft, Mistakes& warnings) {
     }
 }
 
-// An observer never leads, so these keys have no effect. Its endpoints have one if it was a voter until now.
+// For an observer without endpoints. One with them may have been a voter until now, and use these keys while it votes.
 void warn_of_idle_keys(const NodeConfig& node, const NodePlaces& places, Mistakes& warnings) {
     const auto warn = [&](ValuePlace place, const char* key) {
         if (place) {
@@ -134,7 +134,7 @@ Mistakes warnings_about(const Draft& draft, std::optional<PortRange> ephemeral) 
     warn_of_inherited_candidates(draft, warnings);
     warn_of_equals(draft, warnings);
     for (std::size_t i = 0; i < draft.config.nodes.size(); ++i) {
-        if (!draft.config.nodes[i].is_voter()) {
+        if (!draft.config.nodes[i].has_address()) {
             warn_of_idle_keys(draft.config.nodes[i], draft.places.nodes[i], warnings);
         }
     }

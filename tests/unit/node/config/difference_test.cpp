@@ -100,11 +100,10 @@ TEST(AfterAReload, TheNodeItselfListensWhereItWasStarted) {
 
 TEST(AfterAReload, AVoterMayBecomeAnObserverAndAVoterAgain) {
     const std::string observer = replaced(three_nodes, "id = 1", "id = 1\nrole = \"observer\"");
-    EXPECT_EQ(reloaded(observer), (std::pair{Names{"node.role of alpha", "node.priority of alpha"}, Names{}}));
-    EXPECT_EQ(reloaded(std::string{three_nodes}, observer),
-              (std::pair{Names{"node.role of alpha", "node.priority of alpha"}, Names{}}));
+    EXPECT_EQ(reloaded(observer), (std::pair{Names{"node.role of alpha"}, Names{}}));
+    EXPECT_EQ(reloaded(std::string{three_nodes}, observer), (std::pair{Names{"node.role of alpha"}, Names{}}));
     EXPECT_EQ(reloaded(std::string{three_nodes}, observer, /*can_vote=*/false),
-              (std::pair{Names{}, Names{"node.role of alpha", "node.priority of alpha"}}));
+              (std::pair{Names{}, Names{"node.role of alpha"}}));
 }
 
 // The mesh has not removed it yet.

@@ -103,11 +103,13 @@ TEST_F(SetupOfConfig, HasTheElectionsWithTheDefaultFirst) {
     EXPECT_FALSE(setup_.dynamic.preempt);
 }
 
-TEST_F(SetupOfConfig, OfAnObserverHasNoCheck) {
+TEST_F(SetupOfConfig, OfAnObserverHasACheckOnlyWhileItVotes) {
     config_.health.file = "/srv";
     EXPECT_TRUE(setup_of(config_, *config_.find("bravo")).is_checked);
     EXPECT_FALSE(setup_of(config_, *config_.find("charlie")).is_checked);
     EXPECT_FALSE(setup_.is_checked);
+    config_.present_voters = {{1}, {2}, {3}};
+    EXPECT_TRUE(setup_of(config_, *config_.find("charlie")).is_checked);
 }
 
 TEST_F(SetupOfConfig, HasTheNumbersAndTheFingerprint) {

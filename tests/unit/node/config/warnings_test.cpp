@@ -76,7 +76,25 @@ metadata = { a = 1 }
     EXPECT_EQ(lines_of(config.warnings), R"(mesh.toml:22:12: node.priority: ignored, as "delta" is an observer
 mesh.toml:23:1: node.metadata: ignored, as "delta" is an observer
 )");
-    EXPECT_EQ(config.nodes.back().priority.value, 1);
+}
+
+TEST(Warnings, AreNoneForAnObserverThatMayStillVote) {
+    const Config config = parsed(with(R"([[node]]
+name = "delta"
+id = 4
+role = "observer"
+priority = 9
+metadata = { a = 1 }
+heartbeat = "tcp://127.0.0.1:7107"
+vote = "tcp://127.0.0.1:7108"
+[elections.jobs]
+candidate = "session"
+priority = { delta = 50 }
+)"));
+    EXPECT_EQ(lines_of(config.warnings), "");
+    EXPECT_EQ(config.nodes.back().priority.value, 9);
+    EXPECT_FALSE(config.nodes.back().metadata.empty());
+    EXPECT_EQ(config.nodes.back().priorities.size(), 1U);
 }
 
 TEST(Warnings, TellOfEqualsThatDoNotTakeOverFromEachOther) {
