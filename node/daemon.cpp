@@ -14,7 +14,6 @@
 #include "node/config/setup.hpp"
 #include "node/history/account_file.hpp"
 #include "node/local/run_directory.hpp"
-#include "node/state/last_id.hpp"
 #include "node/state/life.hpp"
 #include "node/state/state_directory.hpp"
 #include "node/state/state_file.hpp"
@@ -98,6 +97,7 @@ Daemon::Daemon(const Config& config, const NodeConfig& self, const Directories& 
       self_(self),
       signals_(signals),
       own_keys_(read_own_keys(config, self)),
+      ids_(directories.state, config, self, orders.adopt_voters),
       state_lock_(lock_state(directories.state)),
       locked_at_(clock_now()),
       setup_(setup_of(config, self, version)),
@@ -107,7 +107,7 @@ Daemon::Daemon(const Config& config, const NodeConfig& self, const Directories& 
       transport_(context_, config, self, own_keys_ ? &*own_keys_ : nullptr, record_.incarnation,
                  is_voter(record_, setup_)),
       reload_(config, {.name = self.name, .can_vote = is_voter(record_, setup_)},
-              own_keys_ ? own_keys_->public_key : "", present_voters(record_, setup_)),
+              own_keys_ ? own_keys_->public_key : "", present_voters(record_, setup_), &ids_),
       health_(check_of(reload_.config(), self)),
       local_api_(config, self, setup_, record_.incarnation, directories.run),
       history_(directories.state, setup_, record_.incarnation, local_api_.changes(),
@@ -124,6 +124,7 @@ Daemon::Daemon(const Config& config, const NodeConfig& self, const Directories& 
              .signals = signals_,
              .supervisor = supervisor_}) {
     own_keys_.reset();
+    ids_.remember(config, self);
     log_start(directories);
 }
 
@@ -154,12 +155,6 @@ void Daemon::log_start(const Directories& directories) const {
                  self_.name, self_.id.value, to_string(self_.role), config_.cluster, record_.incarnation.value,
                  listens ? self_.heartbeat.str() : "none", listens ? self_.vote.str() : "none",
                  directories.state.string(), directories.run.string());
-    if (const auto last = change_id(directories.state, self_.id)) {
-        spdlog::warn(
-            "{} had id {} in this state directory, and the configuration gives it id {}: nodes recognise each other by "
-            "their ids, so restore the old ones; to choose which node leads, change the priorities",
-            self_.name, last->value, self_.id.value);
-    }
 }
 
 }  // namespace bellwether::node

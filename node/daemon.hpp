@@ -18,6 +18,7 @@
 #include "node/reload.hpp"
 #include "node/service.hpp"
 #include "node/state/directory_lock.hpp"
+#include "node/state/id_file.hpp"
 #include "node/state/life.hpp"
 #include "node/state/store.hpp"
 #include "protocol/core/state_machine.hpp"
@@ -51,6 +52,7 @@ private:
     Supervisor supervisor_;
 
     std::optional<KeyPair> own_keys_;  // Wiped once ZeroMQ has its copy.
+    IdFile ids_;
     DirectoryLock state_lock_;
     protocol::Time locked_at_;  // The quarantine starts at this time.
     protocol::Setup setup_;

@@ -88,8 +88,9 @@ void add_options(CLI::App& app, Options& options) {
         ->envname("BELLWETHERD_LOG_FORMAT")
         ->type_name("FORMAT");
     app.add_flag("--adopt-voters", options.orders.adopt_voters,
-                 "only if a majority of the voters is lost for good: replace their list by that of CONFIG. If they "
-                 "return, there may be two leaders")
+                 "only if a majority of the voters is lost for good, or to renumber a stopped mesh: take the voters "
+                 "and ids of CONFIG. If a node "
+                 "runs with the old ones, there may be two leaders")
         ->envname("BELLWETHERD_ADOPT_VOTERS");
     app.add_option("--tokens-above", options.orders.tokens_above.value,
                    "issue only tokens above this one, the highest that a resource has seen; give it to all nodes")

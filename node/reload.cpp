@@ -12,7 +12,6 @@
 #include <fmt/ranges.h>
 #include <spdlog/spdlog.h>
 
-#include "node/config/next_voters.hpp"
 #include "node/config/setup.hpp"
 #include "node/restart_order.hpp"
 
@@ -69,8 +68,12 @@ bool has_same_voters(const Config& a, const Config& b) {
 
 }  // namespace
 
-Reload::Reload(Config running, StartedNode self, std::string own, std::vector<protocol::NodeId> voters)
-    : running_{std::move(running)}, self_{std::move(self)}, own_{std::move(own)}, voters_{std::move(voters)} {
+Reload::Reload(Config running, StartedNode self, std::string own, std::vector<protocol::NodeId> voters, IdFile* ids)
+    : running_{std::move(running)},
+      self_{std::move(self)},
+      own_{std::move(own)},
+      voters_{std::move(voters)},
+      ids_{ids} {
     for (const NodeConfig* voter : voters_.empty() ? running_.voters() : std::vector<const NodeConfig*>{}) {
         voters_.push_back(voter->id);
     }
@@ -92,14 +95,21 @@ void Reload::begin() {
     again_ = false;
     served_ = std::exchange(waiting_, {});
     try {
-        thread_ = std::thread{[this] { results_.post(read()); }};
+        thread_ = std::thread{[this, mesh = present()] { results_.post(read(mesh)); }};
     } catch (const std::system_error& error) {
         results_.post(std::vector{fmt::format("{}: cannot be read now: {}", running_.file.string(), error.what())});
     }
 }
 
+PresentMesh Reload::present() const {
+    PresentMesh mesh{.nodes = running_.nodes, .voters = voters_};
+    mesh.nodes.insert(mesh.nodes.end(), gone_.begin(), gone_.end());
+    if (ids_ != nullptr) mesh.nodes.insert(mesh.nodes.end(), ids_->nodes().begin(), ids_->nodes().end());
+    return mesh;
+}
+
 // Runs on its own thread. The members that it reads do not change until it has finished.
-Reload::Result Reload::read() const {
+Reload::Result Reload::read(const PresentMesh& mesh) const {
     // Reading a pipe could block forever, and the daemon would wait for it when it exits.
     if (std::error_code ignored;
         std::filesystem::exists(running_.file, ignored) && !std::filesystem::is_regular_file(running_.file, ignored)) {
@@ -133,6 +143,11 @@ Reload::Result Reload::read() const {
         if (const auto* refusal = std::get_if<std::string>(&own)) return std::vector{*refusal};
         reading.own = std::get<KeyPair>(std::move(own));
     }
+    if (std::vector<std::string> dangers = dangers_of(reading.file, mesh); !dangers.empty()) {
+        for (std::string& danger : dangers) danger.insert(0, running_.file.string() + ": ");
+        return dangers;
+    }
+    if (ids_ != nullptr) ids_->remember(reading.file, *self);
     describe_changes(reading);
     return reading;
 }
@@ -180,17 +195,11 @@ protocol::ControlReply Reload::refuse(const std::vector<std::string>& mistakes) 
 protocol::ControlReply Reload::finish(Result& result, const Hands& hands) {
     if (const auto* mistakes = std::get_if<std::vector<std::string>>(&result)) return refuse(*mistakes);
     auto& [file, next, own, changes, after_restart] = std::get<Reading>(result);
-    PresentMesh present{.nodes = gone_, .voters = voters_};
-    present.nodes.insert(present.nodes.begin(), running_.nodes.begin(), running_.nodes.end());
-    if (std::vector<std::string> dangers = dangers_of(file, present); !dangers.empty()) {
-        for (std::string& danger : dangers) danger.insert(0, running_.file.string() + ": ");
-        return refuse(dangers);
-    }
     if (!after_restart.empty()) changes.push_back(how_to_restart(next, file, hands.restart_order()));
     for (const std::string& line : changes) spdlog::info("the configuration was read again: {}", line);
+    gone_.insert(gone_.begin(), running_.nodes.begin(), running_.nodes.end());
     running_ = std::move(next);
     waiting_for_restart_ = std::move(after_restart);
-    gone_ = std::move(present.nodes);
     std::erase_if(gone_, [&](const NodeConfig& node) { return has_id(running_.nodes, node.id); });
     if (own) own_ = own->public_key;
     const Config config = this->config();

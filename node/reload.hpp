@@ -12,8 +12,10 @@
 
 #include "node/config/config.hpp"
 #include "node/config/difference.hpp"
+#include "node/config/next_voters.hpp"
 #include "node/config/secret.hpp"
 #include "node/mailbox.hpp"
+#include "node/state/id_file.hpp"
 #include "protocol/local_messages.hpp"
 #include "protocol/types.hpp"
 
@@ -37,8 +39,10 @@ struct NewSettings {
 class Reload {
 public:
     // `running` is the configuration read at the start. `own` is the public key of this node, or empty without
-    // encryption. `voters` are those of the mesh now, if they are not those of the configuration.
-    Reload(Config running, StartedNode self, std::string own, std::vector<protocol::NodeId> voters = {});
+    // encryption. `voters` are those of the mesh now, if they are not those of the configuration. `ids` has the
+    // nodes of earlier starts, and learns those of each file that is accepted.
+    Reload(Config running, StartedNode self, std::string own, std::vector<protocol::NodeId> voters = {},
+           IdFile* ids = nullptr);
     ~Reload();
     Reload(const Reload&) = delete;
     Reload& operator=(const Reload&) = delete;
@@ -82,7 +86,8 @@ private:
     using Result = std::variant<Reading, std::vector<std::string>>;  // The mistakes, one per line.
 
     void begin();
-    [[nodiscard]] Result read() const;
+    [[nodiscard]] PresentMesh present() const;
+    [[nodiscard]] Result read(const PresentMesh& mesh) const;
     void describe_changes(Reading& reading) const;
     [[nodiscard]] protocol::ControlReply finish(Result& result, const Hands& hands);
     [[nodiscard]] protocol::ControlReply refuse(const std::vector<std::string>& mistakes) const;
@@ -92,6 +97,7 @@ private:
     std::string own_;
     std::vector<std::string> waiting_for_restart_;
     std::vector<protocol::NodeId> voters_;
+    IdFile* ids_;  // Written by the thread that reads the file.
     std::vector<NodeConfig> gone_;  // Nodes of earlier files that are not in this one, as they were there.
     std::vector<Asking> waiting_;  // Clients that wait for the next reading of the file.
     std::vector<Asking> served_;  // Clients that wait for the reading that is in progress.

@@ -42,24 +42,6 @@ std::optional<std::string> lost_majority(const Config& read, const PresentMesh& 
            "that are left and start them with this file and --adopt-voters instead";
 }
 
-// A late message of the node that is gone would count as one of the new host.
-std::optional<std::string> reused_id(const Config& read, const PresentMesh& present) {
-    for (const NodeConfig& node : read.nodes) {
-        const NodeConfig* known = find(present.nodes, node.id);
-        if (known == nullptr || known->name == node.name ||
-            (known->heartbeat == node.heartbeat && known->vote == node.vote)) {
-            continue;
-        }
-        std::uint16_t last = 0;
-        for (const auto* nodes : {&read.nodes, &present.nodes}) {
-            for (const NodeConfig& each : *nodes) last = std::max(last, each.id.value);
-        }
-        return node.name + " has the id " + std::to_string(node.id.value) + ", which is that of " + known->name +
-               ": another host needs an id of its own, such as " + std::to_string(last + 1);
-    }
-    return std::nullopt;
-}
-
 // Without any old voter, so many could elect a leader of their own.
 std::optional<std::string> new_majority(const Config& read, const PresentMesh& present) {
     std::vector<std::string> added;
@@ -77,9 +59,27 @@ std::optional<std::string> new_majority(const Config& read, const PresentMesh& p
 
 }  // namespace
 
+// A late message of the node that is gone would count as one of the new host.
+std::optional<std::string> reused_id(const Config& read, const std::vector<NodeConfig>& earlier) {
+    for (const NodeConfig& node : read.nodes) {
+        const NodeConfig* known = find(earlier, node.id);
+        if (known == nullptr || known->name == node.name ||
+            (known->heartbeat == node.heartbeat && known->vote == node.vote)) {
+            continue;
+        }
+        std::uint16_t last = 0;
+        for (const auto* nodes : {&read.nodes, &earlier}) {
+            for (const NodeConfig& each : *nodes) last = std::max(last, each.id.value);
+        }
+        return node.name + " has the id " + std::to_string(node.id.value) + ", which is that of " + known->name +
+               ": another host needs an id of its own, such as " + std::to_string(last + 1);
+    }
+    return std::nullopt;
+}
+
 std::vector<std::string> dangers_of(const Config& read, const PresentMesh& present) {
     std::vector<std::string> dangers;
-    for (auto& danger : {lost_majority(read, present), reused_id(read, present), new_majority(read, present)}) {
+    for (auto& danger : {lost_majority(read, present), reused_id(read, present.nodes), new_majority(read, present)}) {
         if (danger) dangers.push_back(*danger);
     }
     return dangers;

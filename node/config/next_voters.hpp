@@ -1,6 +1,7 @@
 // Whether a running mesh can get from its present voters to those of another file.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,9 @@ struct PresentMesh {
     std::vector<NodeConfig> nodes;  // Those that are gone, too.
     std::vector<protocol::NodeId> voters;  // Those that vote now, whatever the file says.
 };
+
+// Says which node has the id of an earlier one. A node stays the same if it keeps either its name or its endpoints.
+[[nodiscard]] std::optional<std::string> reused_id(const Config& read, const std::vector<NodeConfig>& earlier);
 
 // Why the mesh must not get this file, as sentences that say what would be right. Empty if it may.
 [[nodiscard]] std::vector<std::string> dangers_of(const Config& read, const PresentMesh& present);

@@ -19,6 +19,7 @@
 
 #include "client/access.hpp"
 #include "node/config/config.hpp"
+#include "node/config/known_ids.hpp"
 #include "node/config/secret.hpp"
 #include "node/config/setup.hpp"
 #include "tools/cli/exit_status.hpp"
@@ -219,10 +220,14 @@ int accept(const CheckOptions& options, const node::Config& config, const Secret
     return exit_done;
 }
 
-// What a daemon of this mesh would refuse the file for, if one runs on this host.
-node::Mistakes dangers_here(const node::Config& config, const std::string& run_dir) {
+// What a daemon of this mesh would refuse the file for, if one runs on this host or has its state here.
+node::Mistakes dangers_here(const node::Config& config, const CheckOptions& options) {
+    for (const node::NodeConfig& each : config.nodes) {
+        const auto known = node::KnownIds::read(std::filesystem::path{options.state_dir} / config.cluster / each.name);
+        if (const auto objection = known.objection(config, each)) return {{0, 0, *objection}};
+    }
     node::Mistakes mistakes;
-    const auto mesh = running_mesh(config, run_dir);
+    const auto mesh = running_mesh(config, options.run_dir);
     for (const std::string& danger : mesh ? node::dangers_of(config, *mesh) : std::vector<std::string>{}) {
         node::report(mistakes, {}, danger);
     }
@@ -245,7 +250,7 @@ int run_check(const CheckOptions& options) {
     if (!options.node.empty() && config.find(options.node) == nullptr) {
         return refuse(options, node::Mistakes{{0, 0, has_no_node(config, options.node)}});
     }
-    if (const node::Mistakes dangers = dangers_here(config, options.run_dir); !dangers.empty()) {
+    if (const node::Mistakes dangers = dangers_here(config, options); !dangers.empty()) {
         return refuse(options, dangers);
     }
     const Secrets secrets = look_at_secrets(config, options.node);
@@ -262,7 +267,8 @@ void add_check(CLI::App& app, int& exit_status) {
         ->type_name("NAME");
     check
         ->add_option("--state-dir", options->state_dir,
-                     "State directory of the daemon: warn if a disk write there fails, or takes as long as a lease")
+                     "State directory of the daemon: refuse ids that contradict it; warn if a disk write there fails, "
+                     "or takes as long as a lease")
         ->type_name("DIR");
     check
         ->add_option("--run-dir", options->run_dir,

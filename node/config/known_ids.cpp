@@ -1,0 +1,73 @@
+#include "node/config/known_ids.hpp"
+
+#include <fstream>
+#include <map>
+#include <sstream>
+#include <utility>
+#include <variant>
+
+#include "node/config/next_voters.hpp"
+#include "node/config/reader.hpp"
+
+namespace bellwether::node {
+
+namespace {
+
+Endpoint next_endpoint(std::istream& words) {
+    std::string word;
+    words >> word;
+    const auto endpoint = parse_endpoint(word);
+    return std::holds_alternative<Endpoint>(endpoint) ? std::get<Endpoint>(endpoint) : Endpoint{};
+}
+
+}  // namespace
+
+KnownIds KnownIds::read(const std::filesystem::path& state) {
+    KnownIds known;
+    std::ifstream file{state / file_name};
+    if (!(file >> known.own.value)) return {};
+    for (std::string line; std::getline(file, line);) {
+        std::istringstream words{line};
+        NodeConfig node;
+        if (!(words >> node.id.value >> node.name) || !is_name(node.name, max_node_name)) continue;
+        node.heartbeat = next_endpoint(words);
+        node.vote = next_endpoint(words);
+        known.nodes.push_back(std::move(node));
+    }
+    return known;
+}
+
+std::string KnownIds::text() const {
+    std::ostringstream out;
+    out << own.value << '\n';
+    for (const NodeConfig& node : nodes) {
+        out << node.id.value << ' ' << node.name;
+        if (node.has_address()) out << ' ' << node.heartbeat.str() << ' ' << node.vote.str();
+        out << '\n';
+    }
+    return out.str();
+}
+
+void KnownIds::learn(const Config& config, const NodeConfig& self) {
+    own = self.id;
+    std::map<protocol::NodeId, NodeConfig> newest;
+    for (const NodeConfig& node : config.nodes) newest.emplace(node.id, node);
+    for (const NodeConfig& node : nodes) newest.emplace(node.id, node);
+    nodes.clear();
+    for (auto& [id, node] : newest) nodes.push_back(std::move(node));
+}
+
+std::optional<std::string> KnownIds::objection(const Config& config, const NodeConfig& self) const {
+    std::optional<std::string> mistake = reused_id(config, nodes);
+    if (own != protocol::NodeId{} && own != self.id) {
+        mistake = self.name + " has the id " + std::to_string(own.value) + " in its state, and " +
+                  std::to_string(self.id.value) + " in the file: nodes recognise each other by their ids";
+    }
+    if (!mistake) return std::nullopt;
+    return *mistake +
+           ". Restore the old file, and change its hosts with `bellwether member add` and `remove`. To renumber on "
+           "purpose, stop every daemon of the mesh, also on hosts that have left the file, and start each once with "
+           "--adopt-voters";
+}
+
+}  // namespace bellwether::node

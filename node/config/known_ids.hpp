@@ -1,0 +1,32 @@
+// The ids that a node has seen in its configurations. Votes and lists of voters are stored by id, so with a file that
+// gives an id to another host, two hosts count as the same voter, and each can be part of another majority.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "node/config/config.hpp"
+#include "protocol/types.hpp"
+
+namespace bellwether::node {
+
+struct KnownIds {
+    static constexpr const char* file_name = "id";  // In the state directory of the node.
+
+    protocol::NodeId own{};  // 0: the node has never started.
+    std::vector<NodeConfig> nodes{};  // Id, name and endpoints, as in the last file that had the id. Sorted by id.
+
+    // Knows nothing if there is no such file, and skips lines that it cannot read.
+    [[nodiscard]] static KnownIds read(const std::filesystem::path& state);
+    // The own id, which is all that earlier versions read and write, and then a line for each node.
+    [[nodiscard]] std::string text() const;
+
+    void learn(const Config& config, const NodeConfig& self);
+
+    // Why `self` must not start with this configuration, and what would be right.
+    [[nodiscard]] std::optional<std::string> objection(const Config& config, const NodeConfig& self) const;
+};
+
+}  // namespace bellwether::node
