@@ -23,6 +23,7 @@
 #include "node/daemon.hpp"
 #include "node/directories.hpp"
 #include "node/exit_status.hpp"
+#include "node/health/check_run.hpp"
 #include "node/log.hpp"
 #include "node/service.hpp"
 #include "node/state/database.hpp"
@@ -160,6 +161,7 @@ void warn_of_few_descriptors(const Config& config) {
 ExitStatus run_daemon(const Options& options, const Config& config, const NodeConfig& self,
                       const Directories& directories) {
     prepare_process();
+    adopt_orphans_of_checks();
     Signals signals;
     const Log log{log_options(options)};
     try {

@@ -15,6 +15,8 @@ struct HealthCheck {
     protocol::Duration timeout = std::chrono::seconds{1};  // At most the interval.
     std::uint16_t rise = 2;  // So many successes in a row, after a failure.
     std::uint16_t fall = 3;  // So many failures in a row.
+    // Where `file` and the program of `command` are looked for, if they are not in the working directory.
+    std::string directory{};
 
     [[nodiscard]] bool is_set() const { return !command.empty() || !file.empty(); }
     friend bool operator==(const HealthCheck&, const HealthCheck&) = default;

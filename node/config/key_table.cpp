@@ -63,7 +63,7 @@ const std::vector<MeshTable>& mesh_tables() {
         }},
         {"health", {
             {"command", reload, compared,
-             stored(one_line(longest_path), &Config::health, &HealthCheck::command), &Places::health_command},
+             stored(lines(longest_path), &Config::health, &HealthCheck::command), &Places::health_command},
             {"file", reload, compared,
              stored(one_line(longest_path), &Config::health, &HealthCheck::file), &Places::health_file},
             {"interval", reload, compared, stored(duration(100ms, max_hold), &Config::health, &HealthCheck::interval)},

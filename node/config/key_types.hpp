@@ -49,6 +49,10 @@ inline Type<std::string> one_line(std::size_t max_size) {
     return {read_by(&TableReader::text, max_size).read, [](const std::string& value) { return quote(value); }};
 }
 
+inline Type<std::string> lines(std::size_t max_size) {
+    return {read_by(&TableReader::lines, max_size).read, one_line(max_size).text};
+}
+
 // The words are in the order of the enumerators.
 template <class Enum>
 Type<Enum> one_of(const std::vector<std::string_view>& words) {

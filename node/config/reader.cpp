@@ -82,6 +82,17 @@ std::optional<Place> TableReader::text(std::string_view key, std::string& into, 
     });
 }
 
+std::optional<Place> TableReader::lines(std::string_view key, std::string& into, std::size_t max_size) {
+    return parsed(key, into, [&](const std::string& written) -> std::variant<std::string, Refusal> {
+        const auto is_wrong = [](char c) { return is_control(c) && c != '\n' && c != '\t'; };
+        if (written.size() > max_size || std::any_of(written.begin(), written.end(), is_wrong)) {
+            return Refusal{"must be at most " + std::to_string(max_size) +
+                           " bytes, without control characters other than line breaks and tabs"};
+        }
+        return written;
+    });
+}
+
 std::optional<Place> TableReader::directory(std::string_view key, std::filesystem::path& into, std::size_t max_size) {
     std::string written = into.string();
     const auto place = text(key, written, max_size);

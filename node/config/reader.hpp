@@ -28,6 +28,8 @@ public:
         : table_(table), place_(place), path_(std::move(path)), mistakes_(mistakes) {}
 
     std::optional<Place> text(std::string_view key, std::string& into, std::size_t max_size);
+    // Also accepts line breaks and tabs.
+    std::optional<Place> lines(std::string_view key, std::string& into, std::size_t max_size);
     std::optional<Place> directory(std::string_view key, std::filesystem::path& into, std::size_t max_size);
     // Accepts 1 to max_size characters of [a-zA-Z0-9_-].
     std::optional<Place> name(std::string_view key, std::string& into, std::size_t max_size);

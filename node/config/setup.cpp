@@ -53,7 +53,10 @@ std::vector<Member> members_of(const Config& config) {
 
 HealthCheck check_of(const Config& config, const NodeConfig& self) {
     const bool votes = self.is_voter() || std::ranges::count(config.present_voters, self.id) > 0;
-    return votes ? config.health : HealthCheck{};
+    if (!votes || !config.health.is_set()) return {};
+    HealthCheck check = config.health;
+    check.directory = config.file.parent_path();
+    return check;
 }
 
 Setup setup_of(const Config& config, const NodeConfig& self, std::string_view version) {

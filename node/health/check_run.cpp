@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <spawn.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -20,6 +21,7 @@
 #include "node/config/descriptor.hpp"
 #include "node/config/mistake.hpp"
 #include "node/config/values.hpp"
+#include "node/health/check_script.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::node {
@@ -35,13 +37,8 @@ constexpr std::size_t longest_line = 200;
 constexpr Duration look_interval = 20ms;  // The end of a process that has closed its output is found by looking.
 constexpr Duration time_to_die = 500ms;
 
-// The check is as likely as any other process to be killed when memory is short, however the daemon is protected.
-constexpr const char* script = R"({ echo 0 >/proc/self/oom_score_adj; } 2>/dev/null
-if [ -n "$1" ] && ! [ -e "$1" ]; then echo "there is no $1"; exit 1; fi
-if [ -n "$2" ]; then exec /bin/sh -c "$2"; fi)";
-
 // A service manager would take messages of the check for the daemon's.
-std::vector<char*> environment() {
+std::vector<char*> environment_with(std::string& variable) {
     constexpr std::array<std::string_view, 3> withheld{"NOTIFY_SOCKET=", "WATCHDOG_PID=", "WATCHDOG_USEC="};
     std::vector<char*> all;
     for (char** entry = environ; *entry != nullptr; ++entry) {
@@ -49,7 +46,7 @@ std::vector<char*> environment() {
         const auto is_it = [&](std::string_view name) { return text.starts_with(name); };
         if (std::none_of(withheld.begin(), withheld.end(), is_it)) all.push_back(*entry);
     }
-    all.push_back(nullptr);
+    all.insert(all.end(), {variable.data(), nullptr});
     return all;
 }
 
@@ -57,13 +54,14 @@ std::vector<char*> environment() {
 // process is killed.
 int start(const HealthCheck& check, int output, pid_t& pid) {
     std::string limit = std::to_string(check.timeout / 1s + 2);
-    std::string file = check.file;
-    std::string command = check.command;
-    std::array<std::string, 8> words{"timeout", "-s", "KILL", std::move(limit), "/bin/sh", "-c", script, "sh"};
+    // Not among the arguments, where `pgrep -f PATTERN` would find itself.
+    std::string script = "BELLWETHER_CHECK=" + script_of(check);
+    std::array<std::string, 7> words{
+        "timeout", "-s", "KILL", std::move(limit), "/bin/sh", "-c", "eval \"$BELLWETHER_CHECK\""};
     std::vector<char*> arguments;
-    arguments.reserve(words.size() + 3);
+    arguments.reserve(words.size() + 1);
     for (std::string& word : words) arguments.push_back(word.data());
-    arguments.insert(arguments.end(), {file.data(), command.data(), nullptr});
+    arguments.push_back(nullptr);
 
     sigset_t none;
     sigset_t all;
@@ -82,7 +80,7 @@ int start(const HealthCheck& check, int output, pid_t& pid) {
     ::posix_spawn_file_actions_adddup2(&files, output, STDERR_FILENO);
     ::posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
     const int error =
-        ::posix_spawnp(&pid, arguments.front(), &files, &attributes, arguments.data(), environment().data());
+        ::posix_spawnp(&pid, arguments.front(), &files, &attributes, arguments.data(), environment_with(script).data());
     ::posix_spawn_file_actions_destroy(&files);
     ::posix_spawnattr_destroy(&attributes);
     // The daemon runs before other work; its check does not.
@@ -135,15 +133,26 @@ End await(pid_t pid, int output_fd, int stop, Time deadline, std::string& output
     }
 }
 
-// Returns the wait status, or nothing if the kernel does not let go of the process.
+// Returns the wait status, or nothing if the kernel does not let go of the process. Also reaps the others of its group
+// that this process has adopted.
 std::optional<int> end_group(pid_t pid) {
     ::kill(-pid, SIGKILL);
-    int status = 0;
+    std::optional<int> result;
     for (const Time deadline = clock_now() + time_to_die;;) {
-        const pid_t reaped = ::waitpid(pid, &status, WNOHANG);
-        if (reaped != 0) return status;
-        if (clock_now() >= deadline) return std::nullopt;
+        int status = 0;
+        const pid_t reaped = ::waitpid(-pid, &status, WNOHANG);
+        if (reaped == pid) result = status;
+        if (reaped > 0) continue;
+        if (reaped < 0 || clock_now() >= deadline) return result;
         (void)::poll(nullptr, 0, 1);
+    }
+}
+
+// Those that had left the process group of their check.
+void reap_adopted() {
+    int adopts = 0;
+    (void)::prctl(PR_GET_CHILD_SUBREAPER, &adopts);
+    while (adopts != 0 && ::waitpid(-1, nullptr, WNOHANG) > 0) {
     }
 }
 
@@ -155,6 +164,8 @@ std::string reason_of(int status) {
 CheckResult failure(const std::string& why) { return {.passed = false, .text = why}; }
 
 }  // namespace
+
+void adopt_orphans_of_checks() { (void)::prctl(PR_SET_CHILD_SUBREAPER, 1); }
 
 bool CheckRun::is_stuck() {
     if (last_ != 0 && ::waitpid(last_, nullptr, WNOHANG) != 0) last_ = 0;
@@ -179,6 +190,7 @@ std::optional<CheckResult> CheckRun::run(const HealthCheck& check, int stop) {
     std::string output;
     const End end = await(pid, output_end.get(), stop, deadline, output);
     const auto status = end_group(pid);
+    reap_adopted();
     if (!status) last_ = pid;
     if (end == End::stopped) return std::nullopt;
     std::string line = last_line(output);

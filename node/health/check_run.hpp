@@ -15,6 +15,10 @@ struct CheckResult {
     std::string text;  // The last line that it printed, without control characters, or why it has not passed.
 };
 
+// From now on CheckRun reaps all that checks leave behind; a container may have no init that would. Only for a process
+// that has no other children.
+void adopt_orphans_of_checks();
+
 class CheckRun {
 public:
     // Returns after the timeout at the latest, or with nothing as soon as `stop` is readable.

@@ -8,6 +8,7 @@
 #include <string>
 #include <system_error>
 
+#include "node/health/check_run.hpp"
 #include "node/health/health_watch.hpp"
 
 namespace bellwether::run {
@@ -23,6 +24,7 @@ namespace {
     constexpr int own = STDERR_FILENO + 1;
     if (channel != own) ::dup2(channel, own);
     ::close_range(own + 1, ~0U, 0);  // Else the guardian would not notice that `run` has ended.
+    node::adopt_orphans_of_checks();
     node::watch_health(check, Health::unsure, own, [](const Condition& condition) {
         const std::string packet = static_cast<char>(condition.health) + condition.text;
         (void)::send(own, packet.data(), packet.size(), MSG_NOSIGNAL);
