@@ -121,13 +121,14 @@ void GuardianProcess::obey(const Order& order) {
             break;
         case Kind::stop:
             stop_by_ = Time{protocol::Duration{order.value}};
-            ::kill(-command_->pid(), SIGTERM);
+            if (terminated_by_ == TerminatedBy::nothing) terminate_for_handover();
             // A stopped process would not receive SIGTERM.
             ::kill(-command_->pid(), SIGCONT);
             break;
         case Kind::kill: end_the_command(Report::Kind::expired); break;
         case Kind::signal_all:
-            if (pass_on_at_ != protocol::never) pass_on_signal();
+            // The same signal twice in a moment is one: `timeout` sends it to its child and to its process group.
+            if (pass_on_at_ != protocol::never && order.value != signal_to_pass_on_) pass_on_signal();
             signal_to_pass_on_ = static_cast<int>(order.value);
             pass_on_at_ = client::now() + time_to_signal_all;
             if (order.value == SIGCONT) pass_on_signal();
@@ -172,7 +173,17 @@ void GuardianProcess::keep_the_deadline() {
 // without cleaning up.
 void GuardianProcess::pass_on_signal() {
     pass_on_at_ = protocol::never;
-    if (command_ && !take_signal({signal_to_pass_on_})) ::kill(-command_->pid(), signal_to_pass_on_);
+    bool has_it = take_signal({signal_to_pass_on_});
+    if (signal_to_pass_on_ == SIGTERM) {
+        has_it |= std::exchange(terminated_by_, TerminatedBy::signal) == TerminatedBy::handover;
+    }
+    if (command_ && !has_it) ::kill(-command_->pid(), signal_to_pass_on_);
+}
+
+// A host that shuts down stops both `run` and its daemon, in any order. That is one stop for the command.
+void GuardianProcess::terminate_for_handover() {
+    terminated_by_ = TerminatedBy::handover;
+    if (!take_signal({SIGTERM})) ::kill(-command_->pid(), SIGTERM);
 }
 
 // Processes that the command leaves behind must not act without leadership, so they are ended with it.
@@ -180,6 +191,7 @@ void GuardianProcess::end_the_command(Report::Kind how) {
     kill_everything();
     report(how, status_);
     command_.reset();
+    terminated_by_ = TerminatedBy::nothing;
     deadline_ = stop_by_ = pass_on_at_ = protocol::never;
 }
 

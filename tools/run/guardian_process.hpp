@@ -1,6 +1,7 @@
 // The code that runs in the guardian process.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 
@@ -21,6 +22,8 @@ public:
     [[noreturn]] void run();
 
 private:
+    enum class TerminatedBy : std::uint8_t { nothing, handover, signal };
+
     void shut_out_signals();
     void wait() const;
     void obey_orders();
@@ -29,6 +32,7 @@ private:
     void look_at_children();
     void keep_the_deadline();
     void pass_on_signal();
+    void terminate_for_handover();
     void kill_everything();
     void end_the_command(Report::Kind how);
     void report(Report::Kind kind, std::int64_t value) const;
@@ -43,6 +47,7 @@ private:
     std::optional<WaitingProgram> command_;
     int status_{};  // The wait status of the command, once it has ended.
     bool had_left_others_{};
+    TerminatedBy terminated_by_{};  // Why the command has had its SIGTERM.
     int signal_to_pass_on_{};
     protocol::Time pass_on_at_{protocol::never};
     protocol::Time deadline_{protocol::never};
