@@ -65,7 +65,7 @@ void refuse_empty_values(CLI::App& app) {
     for (CLI::App* subcommand : app.get_subcommands(nullptr)) refuse_empty_values(*subcommand);
 }
 
-void add_subcommands(CLI::App& app, std::vector<std::string> command, int& exit_status) {
+void add_subcommands(CLI::App& app, std::vector<std::string> command, std::span<char*> arguments, int& exit_status) {
     using namespace bellwether::cli;
     add_watch(app, exit_status);
     add_status(app, exit_status);
@@ -83,7 +83,7 @@ void add_subcommands(CLI::App& app, std::vector<std::string> command, int& exit_
     add_init(app, exit_status);
     add_keygen(app, exit_status);
     add_bench(app, exit_status);
-    add_run(app, std::move(command), exit_status);
+    add_run(app, std::move(command), arguments, exit_status);
     refuse_empty_values(app);
 }
 
@@ -95,7 +95,8 @@ int main(int argc, char** argv) {
     app.require_subcommand(1);
     app.footer("Run bellwether SUBCOMMAND --help for details and an example.");
     int exit_status = 0;
-    add_subcommands(app, take_command(argc, argv), exit_status);
+    std::vector<std::string> command = take_command(argc, argv);
+    add_subcommands(app, std::move(command), {argv, argv + argc}, exit_status);
     try {
         app.parse(argc, argv);
         return exit_status;

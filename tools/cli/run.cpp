@@ -1,6 +1,7 @@
 // bellwether run: runs a command only while this host leads.
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <cstddef>
@@ -24,6 +25,7 @@
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/options/duration_option.hpp"
+#include "tools/cli/options/session_options.hpp"
 #include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/subcommands.hpp"
 #include "tools/run/attempt.hpp"
@@ -50,6 +52,7 @@ struct RunOptions : ElectionOptions {
     std::string check;
     std::chrono::milliseconds check_interval{node::HealthCheck{}.interval / 1ms};
     std::chrono::milliseconds check_timeout{node::HealthCheck{}.timeout / 1ms};
+    SessionOptions session;
     std::vector<std::string> command;
     std::vector<std::string> misplaced;  // Words of the command that were given before the --.
 };
@@ -62,6 +65,7 @@ int status_of(const Outcome& outcome) {
     switch (outcome.kind) {
         case Outcome::Kind::ended: return as_a_shell_says(outcome.wait_status);
         case Outcome::Kind::told_off: return 128 + outcome.wait_status;
+        case Outcome::Kind::checked:
         case Outcome::Kind::not_led: return exit_run_not_led;
         case Outcome::Kind::refused: return exit_run_bad_call;
         case Outcome::Kind::lost:
@@ -118,6 +122,18 @@ std::unique_ptr<run::CheckProcess> start_check(const RunOptions& options) {
         .command = options.check, .interval = options.check_interval, .timeout = options.check_timeout});
 }
 
+protocol::Duration pause_after(const Outcome& outcome, run::BackOff& back_off) {
+    using End = run::BackOff::End;
+    if (outcome.kind != Outcome::Kind::ended) return back_off.after(outcome.ran, End::lost_leadership);
+    const int status = status_of(outcome);
+    const auto pause = back_off.after(outcome.ran, status == 0 ? End::succeeded : End::failed);
+    run::say("the command ended with status " + std::to_string(status) + "; again in " + protocol::text(pause));
+    if (back_off.keeps_failing()) {
+        run::say_once("the command keeps failing here, so other hosts go first; restart `run` after the repair");
+    }
+    return pause;
+}
+
 Outcome lead_and_run(const RunOptions& options, const std::filesystem::path& run_dir, protocol::Time lead_before) {
     // If SIGCHLD is ignored, as some programs leave it for their children, the end of the command would go unnoticed.
     std::signal(SIGCHLD, SIG_DFL);
@@ -129,12 +145,18 @@ Outcome lead_and_run(const RunOptions& options, const std::filesystem::path& run
     const run::Signals signals;
     run::Terminal terminal;
     zmq::context_t context;
-    run::Plan plan{
-        .run_dir = run_dir, .election = options.election, .grace = options.grace, .lead_before = lead_before};
+    run::Plan plan{.run_dir = run_dir,
+                   .election = options.election,
+                   .grace = options.grace,
+                   .lead_before = lead_before,
+                   .priority = options.session.priority,
+                   .metadata = options.session.metadata};
     run::say("waiting to lead " + options.election.str() + "; the command is held by " + guardian->means());
     for (run::BackOff back_off;;) {
+        if (check && check->is_dead()) check = start_check(options);
         run::Attempt attempt{{context, *guardian, signals, terminal, check.get()}, plan};
         Outcome outcome = attempt.run();
+        if (outcome.kind == Outcome::Kind::checked) continue;
         if (!outcome.text.empty()) run::say(outcome.text);
         if (!options.restart || !may_restart(outcome)) return outcome;
         plan.lead_before = protocol::never;
@@ -144,40 +166,42 @@ Outcome lead_and_run(const RunOptions& options, const std::filesystem::path& run
             guardian = std::make_unique<run::Guardian>(program);
             run::say("the command is held by " + guardian->means());
         }
-        if (check && check->is_dead()) check = start_check(options);
-        const auto pause = back_off.after(outcome.ran);
-        if (outcome.kind == Outcome::Kind::ended) {
-            run::say("the command ended with status " + std::to_string(status_of(outcome)) + "; again in " +
-                     protocol::text(pause));
-        }
+        const auto pause = pause_after(outcome, back_off);
+        // The lowest priority that leads: it takes the job from no other host, but does it if no other can.
+        plan.priority = back_off.keeps_failing() ? protocol::Priority{1} : options.session.priority;
         if (const auto signal = pause_for(pause, signals)) return told_off(*signal);
     }
 }
 
-// Finds the daemon; with --restart, waits until it exists. Returns how the wait ended if there is none.
+// With --restart, a session waits for a daemon that has its directory already.
+std::filesystem::path daemon_to_join(const RunOptions& options) {
+    std::filesystem::path run_dir = locate_daemon(options.daemon);
+    const auto hindrance = client::why_not_reachable(run_dir);
+    if (hindrance && hindrance->why == client::NoReply::Why::forbidden) throw NoAccess{hindrance->text};
+    if (hindrance && !options.restart) throw Failure{exit_no_daemon, hindrance->text};
+    return run_dir;
+}
+
+// Finds the daemon; with --restart or --wait, waits until it exists. Returns how the wait ended if there is none.
 std::variant<std::filesystem::path, Outcome> await_daemon(const RunOptions& options, protocol::Time lead_before) {
     const run::Signals signals;
-    for (;;) {
+    for (bool was_refused = false;;) {
+        const bool is_late = client::now() >= lead_before;
+        const bool may_wait = options.restart || (options.wait && !is_late);
         try {
-            return locate_daemon(options.daemon);
+            return daemon_to_join(options);
         } catch (const NoAccess&) {
-            throw;
+            // A starting daemon creates its sockets a moment before it gives the group access to them.
+            if (!may_wait || is_late || std::exchange(was_refused, true)) throw;
         } catch (const Failure& missing) {
-            if (!options.restart || missing.status != exit_no_daemon) throw;
+            if (!may_wait || missing.status != exit_no_daemon) throw;
             run::say_once(std::string{missing.what()} + "; waiting");
         }
-        if (client::now() >= lead_before) {
+        if (is_late) {
             run::say("this host did not lead within --wait");
             return Outcome{.kind = Outcome::Kind::not_led};
         }
         if (const auto signal = pause_for(daemon_look_interval, signals)) return told_off(*signal);
-    }
-}
-
-void check(const RunOptions& options, const std::filesystem::path& run_dir) {
-    if (const auto hindrance = client::why_not_reachable(run_dir)) {
-        const bool will_come = options.restart && hindrance->why != client::NoReply::Why::forbidden;
-        if (!will_come) throw Failure{exit_no_daemon, hindrance->text};
     }
 }
 
@@ -191,6 +215,15 @@ void check_options(const RunOptions& options, const std::filesystem::path& run_d
         throw Failure{exit_bad_call, "the daemon is an older version that does not know --check: restart it"};
     }
     const Json* election = election_of(*status, options.election);
+    // An election with a session shows the priority of that session, which may be below that of the node.
+    std::uint64_t highest = election == nullptr ? 0 : number_of(*election, "priority");
+    if (election == nullptr || number_of(*election, "sessions") > 0)
+        highest = std::max(highest, number_of(*status, "priority"));
+    if (options.session.priority && options.session.priority->value > highest) {
+        run::say("warning: --priority " + std::to_string(options.session.priority->value) + " counts as " +
+                 std::to_string(highest) +
+                 ", the priority of this node: use lower numbers on all hosts, or raise it in the configuration");
+    }
     // An election that the daemon does not know yet gets the default settings.
     if (election == nullptr) election = election_of(*status, protocol::ElectionName{});
     const std::chrono::milliseconds limit{election == nullptr ? 0 : number_of(*election, "handover_timeout_ms")};
@@ -204,7 +237,6 @@ Outcome run_when_there_is_a_daemon(const RunOptions& options) {
     const auto found = await_daemon(options, lead_before);
     if (const auto* outcome = std::get_if<Outcome>(&found)) return *outcome;
     const auto& run_dir = std::get<std::filesystem::path>(found);
-    check(options, run_dir);
     check_options(options, run_dir);
     return lead_and_run(options, run_dir, lead_before);
 }
@@ -250,20 +282,23 @@ int run_run(const RunOptions& options) {
 
 }  // namespace
 
-void add_run(CLI::App& app, std::vector<std::string> command, int& exit_status) {
+void add_run(CLI::App& app, std::vector<std::string> command, std::span<char*> arguments, int& exit_status) {
     auto options = std::make_shared<RunOptions>();
     options->command = std::move(command);
     CLI::App* run = app.add_subcommand("run", "Run a command while this host leads, and end it before leadership ends");
     add_election_options(*run, *options);
     add_duration(*run, "--grace", options->grace,
                  "Allow the command this long from SIGTERM to SIGKILL when leadership is revoked");
-    add_duration(*run, "--wait", options->wait, "Give up if this host does not lead within this time");
+    add_duration(*run, "--wait", options->wait,
+                 "Give up if this host does not lead within this time; also waits for a daemon that is starting");
+    add_session_options(*run, options->session);
     run->add_flag("--restart", options->restart,
                   "For a service that does not end: start it again whenever it has ended, with any status, or "
                   "leadership was lost, and wait for a daemon that does not run");
-    run->add_option("--check", options->check,
-                    "Lead only while this shell command succeeds, which runs on each host again and again; another "
-                    "host takes over if it fails three times in a row")
+    run->add_option(
+           "--check", options->check,
+           "Start only after this shell command has succeeded here; it runs on each host again and again; another "
+           "host takes over if it fails three times in a row")
         ->check([](const std::string& text) { return text.empty() ? "must not be empty" : std::string{}; })
         ->type_name("CMD");
     add_duration(*run, "--check-interval", options->check_interval, "Time from one check to the next (default 2s)");
@@ -280,7 +315,10 @@ void add_run(CLI::App& app, std::vector<std::string> command, int& exit_status) 
         "in\n"
         "a shell script ends, too.\n"
         "Example: bellwether run --election scheduler --restart -- /usr/local/bin/scheduler --foreground");
-    run->callback([options, &exit_status] { exit_status = run_run(*options); });
+    run->callback([options, arguments, &exit_status] {
+        run::hide_check(options->check, arguments);
+        exit_status = run_run(*options);
+    });
 }
 
 }  // namespace bellwether::cli

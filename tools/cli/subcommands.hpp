@@ -2,6 +2,7 @@
 // program. If the subcommand is called, it sets the exit status or throws Failure.
 #pragma once
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -26,7 +27,7 @@ void add_reload(CLI::App& app, int& exit_status);
 void add_is_leader(CLI::App& app, int& exit_status);
 void add_bench(CLI::App& app, int& exit_status);
 // `command` is everything after the --. It is removed before CLI11 parses the arguments, because CLI11 would read [a,b]
-// as a list.
-void add_run(CLI::App& app, std::vector<std::string> command, int& exit_status);
+// as a list. `arguments` are those before it, as the process list shows them.
+void add_run(CLI::App& app, std::vector<std::string> command, std::span<char*> arguments, int& exit_status);
 
 }  // namespace bellwether::cli

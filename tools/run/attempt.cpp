@@ -47,9 +47,12 @@ bool is_of_the_terminal(std::int64_t signal) { return signal == SIGTSTP || signa
 Attempt::Attempt(const Surroundings& surroundings, const Plan& plan)
     : around_{surroundings},
       plan_{plan},
+      awaits_check_{surroundings.check != nullptr && !surroundings.check->has_passed()},
       session_{surroundings.context,
                plan.run_dir,
                {.election = plan.election,
+                .metadata = plan.metadata,
+                .priority = awaits_check_ ? protocol::Priority{0} : plan.priority,
                 .news = false,
                 .condition = surroundings.check == nullptr ? protocol::Condition{} : surroundings.check->condition()}} {
 }
@@ -163,6 +166,8 @@ void Attempt::take_checks() {
         }
         session_.report(*condition);
     }
+    if (awaits_check_ && (around_.check->has_passed() || around_.check->is_dead()))
+        finish({.kind = Outcome::Kind::checked});
 }
 
 void Attempt::on(const client::Joined& /*joined*/) {
@@ -253,7 +258,8 @@ void Attempt::watch_the_time() {
     if (outcome_) return;
     const Time now = client::now();
     if (phase_ == Phase::standing && now >= plan_.lead_before) {
-        return finish({.kind = Outcome::Kind::not_led, .text = "this host did not lead within --wait"});
+        const std::string why = awaits_check_ ? ": the check " + words(around_.check->condition()) : "";
+        return finish({.kind = Outcome::Kind::not_led, .text = "this host did not lead within --wait" + why});
     }
     if (phase_ == Phase::standing || now < replace_at()) return;
     // The guardian may have killed the command while this process was stopped.

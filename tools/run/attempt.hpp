@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include <zmq.hpp>
 
@@ -25,6 +26,8 @@ struct Plan {
     protocol::ElectionName election;
     protocol::Duration grace{};  // The time from SIGTERM to SIGKILL.
     protocol::Time lead_before{protocol::never};  // If this host does not lead by then, give up.
+    std::optional<protocol::Priority> priority{};  // Nothing: that of the node.
+    std::vector<std::uint8_t> metadata{};
 };
 
 // What an attempt uses. All of it outlives the attempt and is used by the next one.
@@ -44,6 +47,7 @@ struct Outcome {
         told_off,  // A signal came before the command was started.
         refused,  // The daemon refused the session; `text` says why.
         broken,  // The guardian process has ended or is late.
+        checked,  // The wait for the first pass of the check is over. Only another attempt can lead.
     };
     Kind kind{};
     int wait_status{};  // For `ended` the wait status of the command, for `told_off` the signal.
@@ -101,6 +105,7 @@ private:
 
     Surroundings around_;
     const Plan& plan_;
+    const bool awaits_check_;  // The session has priority 0: it only shows the result of the check in `status`.
     client::Session session_;
     Phase phase_{};
     std::optional<pid_t> command_;  // The pid that the guardian has reported.

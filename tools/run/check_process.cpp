@@ -3,13 +3,17 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
+#include <fstream>
 #include <string>
+#include <string_view>
 #include <system_error>
 
 #include "node/health/check_run.hpp"
 #include "node/health/health_watch.hpp"
+#include "tools/run/say.hpp"
 
 namespace bellwether::run {
 
@@ -34,6 +38,25 @@ namespace {
 
 }  // namespace
 
+void hide_check(const std::string& check, std::span<char*> arguments) {
+    std::string_view before;
+    for (char* argument : arguments) {
+        const std::string_view word{argument};
+        if ((before == "--check" && word == check) || word == "--check=" + check) {
+            std::fill_n(argument + word.size() - check.size(), check.size(), '.');
+        }
+        before = word;
+    }
+    if (check.find("pgrep") == std::string::npos || check.find('[') != std::string::npos) return;
+    std::ifstream parent{"/proc/" + std::to_string(::getppid()) + "/cmdline"};
+    for (std::string word; std::getline(parent, word, '\0');) {
+        if (word.find(check) == std::string::npos) continue;
+        return say(
+            "warning: the program that started `run` has the check among its arguments, where pgrep -f finds it: "
+            "write the pattern as in [p]ostgres");
+    }
+}
+
 CheckProcess::CheckProcess(const node::HealthCheck& check) {
     std::array<int, 2> ends{};
     if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) {
@@ -53,6 +76,7 @@ std::optional<Condition> CheckProcess::next() {
     if (size > 0) {
         condition_ = {.health = static_cast<Health>(packet.front()),
                       .text = std::string{packet.data() + 1, static_cast<std::size_t>(size) - 1}};
+        has_passed_ |= condition_.health == Health::passes;
         return condition_;
     }
     if (size == 0 || (errno != EAGAIN && errno != EINTR)) channel_ = node::Descriptor{};

@@ -3,12 +3,18 @@
 #pragma once
 
 #include <optional>
+#include <span>
+#include <string>
 
 #include "node/config/descriptor.hpp"
 #include "node/config/health_check.hpp"
 #include "protocol/health.hpp"
 
 namespace bellwether::run {
+
+// Overwrites the value of --check in the arguments of this process, where `pgrep -f PATTERN` would find its own
+// pattern. Warns if the parent, such as sudo or the shell of cron, shows it too.
+void hide_check(const std::string& check, std::span<char*> arguments);
 
 // The process ends with this object, or with `run`.
 class CheckProcess {
@@ -22,10 +28,12 @@ public:
     [[nodiscard]] std::optional<protocol::Condition> next();
     // The last one; `unsure` before the first.
     [[nodiscard]] const protocol::Condition& condition() const { return condition_; }
+    [[nodiscard]] bool has_passed() const { return has_passed_; }  // At any time.
 
 private:
     node::Descriptor channel_;
     protocol::Condition condition_{.health = protocol::Health::unsure};
+    bool has_passed_{};
 };
 
 }  // namespace bellwether::run

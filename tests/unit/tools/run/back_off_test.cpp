@@ -23,5 +23,22 @@ TEST(BackingOff, BeginsAgainAfterAMinuteOfRunning) {
     EXPECT_EQ(back_off.after(1s), 200ms);
 }
 
+TEST(BackingOff, DoesNotCountALostLeadership) {
+    BackOff back_off;
+    for (int i = 0; i < 10; ++i) EXPECT_EQ(back_off.after(1s, BackOff::End::lost_leadership), 100ms);
+    EXPECT_FALSE(back_off.keeps_failing());
+    EXPECT_EQ(back_off.after(1s), 100ms);
+}
+
+TEST(BackingOff, TakesTwoFailuresWithinTenMinutesOfRunningForABrokenHost) {
+    BackOff back_off;
+    (void)back_off.after(1s);
+    EXPECT_FALSE(back_off.keeps_failing());
+    (void)back_off.after(9min);
+    EXPECT_TRUE(back_off.keeps_failing());
+    (void)back_off.after(10min);
+    EXPECT_FALSE(back_off.keeps_failing());
+}
+
 }  // namespace
 }  // namespace bellwether::run

@@ -1,0 +1,54 @@
+#include "tools/cli/options/session_options.hpp"
+
+#include <span>
+#include <string>
+
+#include <nlohmann/json.hpp>
+
+#include "protocol/metadata.hpp"
+#include "protocol/params.hpp"
+
+namespace bellwether::cli {
+
+namespace {
+
+nlohmann::json metadata_in(const std::string& text) {
+    auto object = nlohmann::json::parse(text, nullptr, false);
+    if (object.is_object()) return object;
+    const std::size_t equals = text.find('=');
+    if (equals == std::string::npos || equals == 0 || text.find('{') < equals) {
+        throw CLI::ValidationError{"--metadata", R"(write KEY=VALUE, or a JSON object such as '{"port": 8080}')"};
+    }
+    return {{text.substr(0, equals), text.substr(equals + 1)}};
+}
+
+std::vector<std::uint8_t> encoded_metadata(const std::vector<std::string>& texts) {
+    constexpr const char* limits = "must be at most 1 KiB of UTF-8, at most 8 levels deep, and without fractions";
+    auto all = nlohmann::json::object();
+    for (const std::string& text : texts) {
+        // The library copies by recursion, however deep the text is.
+        if (text.size() > 4 * protocol::max_metadata) throw CLI::ValidationError{"--metadata", limits};
+        all.update(metadata_in(text));
+    }
+    std::vector<std::uint8_t> bytes = nlohmann::json::to_msgpack(all);
+    if (!protocol::is_metadata(std::as_bytes(std::span{bytes}))) throw CLI::ValidationError{"--metadata", limits};
+    return bytes;
+}
+
+}  // namespace
+
+void add_session_options(CLI::App& app, SessionOptions& options) {
+    app.add_option_function<std::uint16_t>(
+           "--priority", [&options](std::uint16_t value) { options.priority = protocol::Priority{value}; },
+           "Priority of this host for this job, at most that of its node; with 0 it never leads")
+        ->check(CLI::Range(0, int{protocol::max_priority}).description(""))
+        ->type_name("N");
+    app.add_option_function<std::vector<std::string>>(
+           "--metadata",
+           [&options](const std::vector<std::string>& texts) { options.metadata = encoded_metadata(texts); },
+           "Shown on all hosts while this one leads, such as api=http://db1:8080; may be repeated, or a JSON object")
+        ->allow_extra_args(false)
+        ->type_name("KEY=VALUE");
+}
+
+}  // namespace bellwether::cli

@@ -1,0 +1,22 @@
+// The options by which `run` sets what a session may tell its daemon.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include <CLI/CLI.hpp>
+
+#include "protocol/types.hpp"
+
+namespace bellwether::cli {
+
+struct SessionOptions {
+    std::optional<protocol::Priority> priority;
+    std::vector<std::uint8_t> metadata;  // A msgpack map, or empty.
+};
+
+// Adds --priority and --metadata. `options` must live as long as the app.
+void add_session_options(CLI::App& app, SessionOptions& options);
+
+}  // namespace bellwether::cli
