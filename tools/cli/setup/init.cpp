@@ -1,8 +1,5 @@
 // bellwether init: prints a first configuration for a list of hosts.
 #include <algorithm>
-#include <array>
-#include <cctype>
-#include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <iostream>
@@ -12,13 +9,13 @@
 #include <sstream>
 #include <string>
 #include <string_view>
-#include <system_error>
 #include <utility>
 #include <variant>
 #include <vector>
 
 #include "node/config/config.hpp"
 #include "tools/cli/exit_status.hpp"
+#include "tools/cli/setup/new_host.hpp"
 #include "tools/cli/subcommands.hpp"
 #include "tools/cli/text/terminal.hpp"
 
@@ -33,65 +30,9 @@ struct InitOptions {
     std::uint32_t priority_step = 10;
 };
 
-struct Host {
-    std::string name;
-    std::string address;  // IPv6 addresses are stored without brackets.
-    std::uint32_t port = 0;  // Port for heartbeats; votes use the next one.
-};
-
-bool is_localhost(const std::string& address) { return address == "localhost" || address == "127.0.0.1"; }
-
-// Names for several nodes on one host, which cannot be named after the host.
-std::string call_sign(std::size_t index) {
-    constexpr std::array<std::string_view, 9> signs{"alpha",   "bravo", "charlie", "delta", "echo",
-                                                    "foxtrot", "golf",  "hotel",   "india"};
-    return index < signs.size() ? std::string{signs.at(index)} : "node" + std::to_string(index + 1);
-}
-
-// Returns the host name without its domain, or for an address its digits, such as "10-0-0-1".
-std::string node_name(const std::string& address) {
-    std::string name = node::is_address(address) ? address : address.substr(0, address.find('.'));
-    std::replace_if(
-        name.begin(), name.end(), [](unsigned char c) { return std::isalnum(c) == 0 && c != '_'; }, '-');
-    return name;
-}
-
 [[noreturn]] void refuse(const std::string& text) {
     std::cerr << "bellwether init: " << text << '\n';
     throw Failure{exit_bad_call, ""};
-}
-
-std::uint32_t parse_port(std::string_view text, const std::string& host) {
-    std::uint32_t port{};
-    const auto [rest, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-    const bool is_good = error == std::errc{} && rest == text.data() + text.size() && port > 0 && port < 65535;
-    if (!is_good) refuse(node::quote(host) + ": the port after the colon must be a number from 1 to 65534");
-    return port;
-}
-
-std::string endpoint(const std::string& address, std::uint32_t port) {
-    const bool v6 = address.find(':') != std::string::npos;
-    return "tcp://" + (v6 ? "[" + address + "]" : address) + ":" + std::to_string(port);
-}
-
-// Parses [NAME=]ADDRESS[:PORT]. CLI11 removes the outer brackets of "[fd00::1],[fd00::2]", so a single bracket is
-// accepted, too.
-Host parse_host(const std::string& text, std::size_t index) {
-    const std::size_t equals = text.find('=');
-    std::string address = equals == std::string::npos ? text : text.substr(equals + 1);
-    if (address.starts_with('[')) address.erase(0, 1);
-    const std::size_t bracket = address.find(']');
-    const std::size_t colon =
-        node::is_address(address) ? std::string::npos : address.find(':', bracket == std::string::npos ? 0 : bracket);
-    const std::uint32_t port =
-        colon == std::string::npos ? 0 : parse_port(std::string_view{address}.substr(colon + 1), text);
-    address.resize(std::min({address.size(), bracket, colon}));
-    if (std::holds_alternative<node::Refusal>(node::parse_endpoint(endpoint(address, 1)))) {
-        refuse(node::quote(text) + " names no host: write names or addresses, with commas between them");
-    }
-    if (equals != std::string::npos) return {text.substr(0, equals), address, port};
-    if (is_localhost(address)) return {call_sign(index), "127.0.0.1", port};
-    return {node_name(address), address, port};
 }
 
 // Suggests a name for a host whose first label is not unique, such as "eu=db.eu.example".
@@ -124,7 +65,9 @@ std::vector<Host> parse_hosts(const InitOptions& options) {
         // Skip blanks after the commas of the list.
         const std::size_t begin = each.find_first_not_of(" \t");
         if (begin == std::string::npos) continue;
-        Host host = parse_host(each.substr(begin, each.find_last_not_of(" \t") + 1 - begin), hosts.size());
+        auto parsed = parse_host(each.substr(begin, each.find_last_not_of(" \t") + 1 - begin), hosts.size());
+        if (const auto* refusal = std::get_if<node::Refusal>(&parsed)) refuse(refusal->why);
+        Host host = std::get<Host>(std::move(parsed));
         std::uint32_t& port = next_port.try_emplace(host.address, options.base_port).first->second;
         if (host.port == 0) host.port = port;
         port = host.port + 2;
@@ -143,6 +86,7 @@ void write_head(std::ostream& out, const InitOptions& options, const std::vector
         << "# configs/reference.toml lists all settings.\n"
         << "# The available node with the highest priority leads. Do not change ids later: nodes know each other by "
            "them.\n"
+        << "# To change the hosts later, use `bellwether member add` and `remove`, not a second `init`.\n"
         << "cluster = \"" << options.cluster << "\"\n";
     if (std::any_of(hosts.begin(), hosts.end(), is_open)) {
         out << "# The very first election waits for all voters, so hosts with empty disks cannot start a second mesh.\n"
@@ -156,23 +100,14 @@ void write_head(std::ostream& out, const InitOptions& options, const std::vector
     }
 }
 
-void write_node(std::ostream& out, const Host& host, std::size_t id, std::size_t priority) {
-    out << "\n[[node]]\n"
-        << "name = \"" << host.name << "\"\n"
-        << "id = " << id << "\n"
-        << "priority = " << priority << "\n"
-        << "heartbeat = \"" << endpoint(host.address, host.port) << "\"\n"
-        << "vote = \"" << endpoint(host.address, host.port + 1) << "\"\n";
-    if (is_open(host) && !node::is_address(host.address)) {
-        out << "bind = \"0.0.0.0\"  # Peers connect to the host name; the node listens on all addresses of its host.\n";
-    }
-}
-
 std::string write_mesh(const InitOptions& options, const std::vector<Host>& hosts) {
     std::ostringstream out;
     write_head(out, options, hosts);
     for (std::size_t i = 0; i < hosts.size(); ++i) {
-        write_node(out, hosts[i], i + 1, (hosts.size() - i) * options.priority_step);
+        out << "\n[[node]]\n";
+        for (const std::string& line : node_lines(hosts[i], i + 1, (hosts.size() - i) * options.priority_step)) {
+            out << line << '\n';
+        }
     }
     return out.str();
 }
