@@ -82,6 +82,7 @@ void add_subcommands(CLI::App& app, std::vector<std::string> command, std::span<
     add_check(app, exit_status);
     add_init(app, exit_status);
     add_keygen(app, exit_status);
+    add_member(app, exit_status);
     add_bench(app, exit_status);
     add_run(app, std::move(command), arguments, exit_status);
     refuse_empty_values(app);

@@ -16,6 +16,7 @@ public:
 
     [[nodiscard]] const std::filesystem::path& file() const { return config_.file; }
     [[nodiscard]] const node::Config& config() const { return config_; }
+    [[nodiscard]] const std::string& text() const { return text_; }
     // Throws Failure if there is no node of this name.
     [[nodiscard]] const node::NodeConfig& find(const std::string& name) const;
 

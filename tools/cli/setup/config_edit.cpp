@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <ranges>
+#include <set>
 #include <utility>
 #include <variant>
 
@@ -65,6 +66,11 @@ public:
         for (const std::string& line : lines) all += line + line_break_;
         insert(at, std::move(all));
     }
+    void append_lines(std::vector<std::string> lines) {
+        if (!text_.ends_with('\n')) lines.insert(lines.begin(), "");
+        add_lines(text_.size(), lines);
+    }
+    void remove_line(std::size_t begin) { replace(begin, std::min(text_.find('\n', begin), text_.size() - 1) + 1, ""); }
 
     // Returns where the comments directly above this position begin. If other text stands before it on its line, it has
     // no comments of its own.
@@ -131,15 +137,20 @@ void add_entry(Editor& editor, const Value& table, const std::string& words) {
     editor.add_line_after(last == nullptr ? begin : editor.offset(last->value.end), before + words);
 }
 
+void set_entry(Editor& editor, const Value& table, const std::string& key, const std::string& value) {
+    if (const Entry* old = std::get<Table>(table.data).find(key)) {
+        editor.replace(editor.offset(old->value.place), editor.offset(old->value.end), value);
+    } else {
+        add_entry(editor, table, key + " = " + value);
+    }
+}
+
 // Adds the table before the first node and the comments above it, or at the end of the file if there are no [[node]]
 // tables.
 void add_security(Editor& editor, const Value* nodes, const std::string& words) {
     const auto* list = nodes == nullptr ? nullptr : std::get_if<Array>(&nodes->data);
     if (list == nullptr || list->empty() || editor.is_inline(list->front())) {
-        const std::size_t end = editor.text().size();
-        const bool ends_its_line = editor.text().ends_with('\n');
-        editor.add_lines(end, ends_its_line ? std::vector<std::string>{"", "[security]", words}
-                                            : std::vector<std::string>{"", "", "[security]", words});
+        editor.append_lines({"", "[security]", words});
         return;
     }
     const std::size_t at = editor.begin_with_comments(editor.offset(list->front().place));
@@ -154,11 +165,7 @@ void set_mode(Editor& editor, const Table& file, node::SecurityMode mode) {
         add_security(editor, nodes == nullptr ? nullptr : &nodes->value, "mode = " + word);
         return;
     }
-    if (const Entry* old = std::get<Table>(security->value.data).find("mode")) {
-        editor.replace(editor.offset(old->value.place), editor.offset(old->value.end), word);
-    } else {
-        add_entry(editor, security->value, "mode = " + word);
-    }
+    set_entry(editor, security->value, "mode", word);
 }
 
 std::string quoted_list(const std::vector<std::string>& keys) {
@@ -177,8 +184,8 @@ std::vector<std::string> texts_of(const Value& value) {
     return texts;
 }
 
-// Appends a key to a list that spans several lines. It gets a line of its own if the last key has one.
-void append_key(Editor& editor, const Value& last, const std::string& key) {
+// Appends an item to an array. It gets a line of its own if the last one has one.
+void append_item(Editor& editor, const Value& last, const std::string& item) {
     const std::size_t begin = editor.offset(last.place);
     const std::size_t end = editor.offset(last.end);
     const std::string before{editor.between(editor.line_begin(begin), begin)};
@@ -187,11 +194,11 @@ void append_key(Editor& editor, const Value& last, const std::string& key) {
     if (has_comma) rest.remove_prefix(1);
     const bool ends_line = is_blank(rest) || rest.substr(rest.find_first_not_of(" \t")).starts_with('#');
     if (!ends_line || !is_blank(before)) {
-        editor.insert(end, ", " + node::quote(key));
+        editor.insert(end, ", " + item);
         return;
     }
     if (!has_comma) editor.insert(end, ",");
-    editor.add_line_after(end, before + node::quote(key) + (has_comma ? "," : ""));
+    editor.add_line_after(end, before + item + (has_comma ? "," : ""));
 }
 
 // Removes the first keys together with their comments. If only the first key has a comment above it, that comment is
@@ -214,7 +221,7 @@ void set_keys(Editor& editor, const Value& old, const std::vector<std::string>& 
     const bool one_more = keys.size() == had.size() + 1 && std::equal(had.begin(), had.end(), keys.begin());
     const bool last_ones = keys.size() < had.size() && std::equal(keys.rbegin(), keys.rend(), had.rbegin());
     if (array != nullptr && has_lines && one_more) {
-        append_key(editor, array->back(), keys.back());
+        append_item(editor, array->back(), node::quote(keys.back()));
     } else if (array != nullptr && has_lines && last_ones) {
         drop_first_keys(editor, *array, keys.size());
     } else {
@@ -222,14 +229,63 @@ void set_keys(Editor& editor, const Value& old, const std::vector<std::string>& 
     }
 }
 
+const Value& list_of_nodes(const Table& file) { return file.find("node")->value; }
+
+const Value& node_named(const Table& file, const std::string& name) {
+    return *std::ranges::find_if(std::get<Array>(list_of_nodes(file).data), [&](const Value& each) {
+        return std::get<std::string>(std::get<Table>(each.data).find("name")->value.data) == name;
+    });
+}
+
 void set_keys(Editor& editor, const Table& file, const std::string& name, const std::vector<std::string>& keys) {
-    for (const Value& node : std::get<Array>(file.find("node")->value.data)) {
-        const auto& table = std::get<Table>(node.data);
-        const Entry* its_name = table.find("name");
-        if (its_name == nullptr || std::get<std::string>(its_name->value.data) != name) continue;
-        const Entry* old = table.find("public_key");
-        old == nullptr ? add_entry(editor, node, "public_key = " + quoted_list(keys))
-                       : set_keys(editor, old->value, keys);
+    const Value& table = node_named(file, name);
+    const Entry* old = std::get<Table>(table.data).find("public_key");
+    old == nullptr ? add_entry(editor, table, "public_key = " + quoted_list(keys)) : set_keys(editor, old->value, keys);
+}
+
+// Removes an item of an array or of an inline table, with the comma behind it or else the one before it.
+void remove_item(Editor& editor, std::size_t begin, std::size_t end) {
+    const std::string_view text = editor.text();
+    const std::size_t behind = text.find_first_not_of(" \t", end);
+    const std::size_t before = text.find_last_not_of(" \t", begin - 1);
+    if (text.at(behind) == ',') {
+        end = text.find_first_not_of(" \t", behind + 1);
+    } else if (text.at(before) == ',') {
+        begin = before;
+    }
+    editor.replace(begin, end, "");
+}
+
+// The numbers of the lines that have a part of this value. Those of a table need not follow each other.
+void collect_lines(const Editor& editor, const Value& value, std::set<int>& lines) {
+    lines.insert(value.place.line);
+    const auto* array = std::get_if<Array>(&value.data);
+    const auto has_header = [&](const Value& each) {
+        return std::holds_alternative<Table>(each.data) && !editor.is_inline(each);
+    };
+    if (has_header(value)) {
+        for (const Entry& entry : std::get<Table>(value.data).entries) collect_lines(editor, entry.value, lines);
+    } else if (array != nullptr && std::ranges::any_of(*array, has_header)) {
+        for (const Value& each : *array) collect_lines(editor, each, lines);
+    } else {
+        for (int line = value.place.line; line <= value.end.line; ++line) lines.insert(line);
+    }
+}
+
+void remove_value(Editor& editor, Place begin, const Value& value, bool is_item) {
+    if (is_item) return remove_item(editor, editor.offset(begin), editor.offset(value.end));
+    std::set<int> lines;
+    collect_lines(editor, value, lines);
+    for (const int line : lines) editor.remove_line(editor.offset({line, 1}));
+}
+
+void remove_priorities(Editor& editor, const Table& file, const std::string& name) {
+    const Entry* elections = file.find("elections");
+    if (elections == nullptr) return;
+    for (const Entry& election : std::get<Table>(elections->value.data).entries) {
+        const Entry* priorities = std::get<Table>(election.value.data).find("priority");
+        const Entry* own = priorities == nullptr ? nullptr : std::get<Table>(priorities->value.data).find(name);
+        if (own != nullptr) remove_value(editor, own->place, own->value, editor.is_inline(priorities->value));
     }
 }
 
@@ -241,6 +297,40 @@ std::string edited(std::string_view text, const ConfigEdit& edit) {
     Editor editor{text};
     for (const auto& [name, keys] : edit.public_keys) set_keys(editor, file, name, keys);
     if (edit.mode) set_mode(editor, file, *edit.mode);
+    return editor.result();
+}
+
+std::string with_node(std::string_view text, const std::vector<std::string>& lines) {
+    const auto document = node::parse_document(text);
+    const Value& last = std::get<Array>(list_of_nodes(std::get<Table>(document)).data).back();
+    Editor editor{text};
+    if (editor.is_inline(last)) {
+        std::string keys;
+        for (const std::string& line : lines) keys += (keys.empty() ? "" : ", ") + line.substr(0, line.find("  #"));
+        append_item(editor, last, "{ " + keys + " }");
+    } else {
+        std::vector<std::string> table{"", "[[node]]"};
+        table.insert(table.end(), lines.begin(), lines.end());
+        editor.append_lines(std::move(table));
+    }
+    return editor.result();
+}
+
+std::string with_role(std::string_view text, const std::string& name, node::Role role) {
+    const auto document = node::parse_document(text);
+    Editor editor{text};
+    set_entry(editor, node_named(std::get<Table>(document), name), "role", node::quote(to_string(role)));
+    return editor.result();
+}
+
+std::string without_node(std::string_view text, const std::string& name, const std::string& comment) {
+    const auto document = node::parse_document(text);
+    const auto& file = std::get<Table>(document);
+    const Value& table = node_named(file, name);
+    Editor editor{text};
+    editor.add_lines(editor.offset({table.place.line, 1}), {comment});
+    remove_value(editor, table.place, table, editor.is_inline(table));
+    remove_priorities(editor, file, name);
     return editor.result();
 }
 

@@ -1,4 +1,4 @@
-// Changes the keys and the mode in the text of a configuration, and leaves comments, layout and order as they are.
+// Changes the text of a configuration, and leaves comments, layout and order as they are.
 #pragma once
 
 #include <map>
@@ -20,5 +20,11 @@ struct ConfigEdit {
 // `text` must have been parsed without errors, except those that the edit removes. TOML can be written in many ways, so
 // the caller must parse the result and check it.
 [[nodiscard]] std::string edited(std::string_view text, const ConfigEdit& edit);
+
+// The same holds for these. `lines` are the keys of the new node; `name` is a node of the file.
+[[nodiscard]] std::string with_node(std::string_view text, const std::vector<std::string>& lines);
+[[nodiscard]] std::string with_role(std::string_view text, const std::string& name, node::Role role);
+// Also removes its priorities in elections, and leaves the line `comment` in its place.
+[[nodiscard]] std::string without_node(std::string_view text, const std::string& name, const std::string& comment);
 
 }  // namespace bellwether::cli
