@@ -66,6 +66,8 @@ public:
     // The one that leads, or would: the holder, if it stands, else the first that joined, of those whose check passes
     // if there is one. nullptr: none stands.
     [[nodiscard]] const Session* front() const;
+    // The first that waits, even if its priority is 0, as that of `run` is until its check has passed.
+    [[nodiscard]] const Session* first_waiting() const { return queue_.empty() ? nullptr : &queue_.front(); }
     // The first session, whether it acts or waits: the leader repeats its metadata.
     [[nodiscard]] const Session* speaker() const { return holder_ ? &holder_->session : front(); }
 

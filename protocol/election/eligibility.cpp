@@ -16,6 +16,7 @@ Rank Election::rank() const {
 // That of the host, or of the process that would lead, if that is worse.
 const Condition& Election::condition() const {
     const Session* first = takes_sessions() ? sessions_.front() : nullptr;
+    if (first == nullptr) first = sessions_.first_waiting();
     const bool is_worse = first != nullptr && first->condition.health > host_.condition.health;
     return is_worse ? first->condition : host_.condition;
 }
@@ -24,7 +25,10 @@ const Condition& Election::condition() const {
 Eligibility Election::eligibility(bool as_last_resort) const {
     if (!host_.is_voter) return {Eligible::no, Obstacle::observer};
     if (rank().priority.value == 0) return {Eligible::no, Obstacle::witness};
-    if (takes_sessions() && sessions_.front() == nullptr) return {Eligible::no, Obstacle::no_session};
+    if (takes_sessions() && sessions_.front() == nullptr) {
+        const bool awaits_check = sessions_.first_waiting() != nullptr && condition().health != Health::passes;
+        return {Eligible::no, awaits_check ? Obstacle::unfit : Obstacle::no_session};
+    }
     if (!host_.membership.has(host_.self.node)) return {Eligible::no, Obstacle::not_listed};
     if (name_ == voters_election() && !host_.may_change_voters) return {Eligible::no, Obstacle::nothing_to_change};
     if (host_.leaving) return {Eligible::no, Obstacle::leaving};
