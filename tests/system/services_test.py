@@ -1,0 +1,149 @@
+#!/usr/bin/env python3
+"""Services under `bellwether run`: their checks, their failures and their stop."""
+
+import signal
+import uuid
+from pathlib import Path
+
+import harness
+
+RUN = ("bellwether", "run", "--election", "jobs")
+SERVICE = ("--", "sh", "-c", "echo STARTED; exec sleep 600")
+
+# Prints each SIGTERM, and ends when the file "end" exists.
+SLOW_TO_STOP = """
+import os, signal
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
+print("STARTED", flush=True)
+while not os.path.exists("end"):
+    if signal.sigtimedwait([signal.SIGTERM], 0.05):
+        print("TERMINATED", flush=True)
+"""
+
+
+def checking(command):
+    return "--check", command, "--check-interval", "1s", "--check-timeout", "1s"
+
+
+class Checks(harness.TestCase):
+    def test_a_job_waits_until_its_check_has_passed_and_then_stays(self):
+        a, = self.mesh("a", lease=2)
+        run = a.spawn(*RUN, *checking("ls mounted"), *SERVICE)
+        harness.until(lambda: "mounted" in str(a.election("jobs")), "the status shows the check")
+        harness.holds(lambda: "STARTED" not in run.output(), "the job waits longer than three leases", 8)
+        (a.home / "mounted").touch()
+        run.until_says("STARTED")
+        (a.home / "mounted").unlink()
+        harness.until(lambda: a.election("jobs")["health"] == "fails")
+        self.assertIsNone(run.poll())
+        self.assertIn("the check", a.run(*RUN, "--check", "false", "--wait", "1s", *SERVICE, status=124).err)
+
+    def test_pgrep_finds_the_service_and_not_the_check(self):
+        harness.need("pgrep")
+        name = uuid.uuid4().hex
+        check = f"pgrep -f {name} || ! echo absent"
+        a, = self.mesh("a", f"[health]\ncommand = '{check}'\ninterval = '1s'", start=False)
+        a.start()
+        run = a.spawn(*RUN, *checking(check), *SERVICE)
+        harness.until(lambda: a.election("jobs") and "absent" in a.status()["check"] and "absent" in run.output())
+        a.spawn("sh", "-c", "sleep 600; true", name)
+        run.until_says("the check passes")
+        harness.until(lambda: a.status()["health"] == "passes")
+
+    def test_a_check_may_have_lines_and_paths_beside_the_file(self):
+        mesh = self.mesh("a", '[health]\nfile = "say"\ncommand = """\n./say one &&\n\t./say two\n"""', start=False)
+        a = mesh["a"]
+        a.file = mesh.folder / "mesh.toml"
+        (mesh.folder / "say").symlink_to("/bin/echo")
+        a.start(file=mesh.file().replace("\n", "\r\n"))
+        harness.until(lambda: a.status()["check"] == "two")
+
+    def test_checks_leave_no_zombies(self):
+        command = "setsid sleep 0.2 & echo $! >>pids; sleep 600 & echo $! $$ >>pids; wait"
+        a, = self.mesh("a", f"[health]\ncommand = '{command}'\ninterval = '300ms'", start=False)
+        pids = a.home / "pids"
+        pids.touch()
+        # As in a container, the orphans of a check become children of the daemon: PR_SET_CHILD_SUBREAPER is 36.
+        adopt = "import ctypes, os, sys; ctypes.CDLL(None).prctl(36, 1); os.execvp(sys.argv[1], sys.argv[1:])"
+        a.daemon = a.spawn(harness.PYTHON, "-c", adopt, "bellwetherd", a.file, "--node", "a",
+                           "--state-dir", a.state_dir.parents[1], "--run-dir", a.run_dir.parents[1])
+        harness.until(lambda: len(pids.read_text().split()) >= 9)
+        for pid in pids.read_text().split():
+            harness.until(lambda: not Path("/proc", pid).exists(), f"process {pid} is reaped")
+
+
+class Failures(harness.TestCase):
+    def test_a_host_where_the_command_fails_leaves_a_working_one_alone(self):
+        mesh = self.mesh("a b c", '[election]\npreempt_delay = "200ms"')
+        a, b, _ = mesh
+        broken = a.spawn(*RUN, "--restart", "--", "sh", "-c", "test -e repaired && echo STARTED && exec sleep 600")
+        broken.until_says("keeps failing")
+        working = b.spawn(*RUN, "--restart", *SERVICE)
+        working.until_says("STARTED")
+        harness.until(lambda: a.election("jobs")["sessions"] == 1)
+        harness.holds(lambda: "asked to stop" not in working.output(), "the job stays on b", 4)
+        (a.home / "repaired").touch()
+        working.stop()
+        broken.until_says("STARTED")
+
+    def test_a_lost_lease_does_not_count_as_a_crash(self):
+        a, = self.mesh("a", lease=2)
+        run = a.spawn(*RUN, "--restart", "--", "sh", "-c", "test ! -e broken && echo STARTED && exec sleep 600")
+        run.until_says("STARTED")
+        a.pause()
+        run.until_says("nothing of the command is left")
+        (a.home / "broken").touch()
+        a.resume()
+        run.until_says("status 1; again in 100 ms")
+
+
+class Stops(harness.TestCase):
+    def test_a_shutdown_of_the_host_sends_one_sigterm_in_any_order(self):
+        for daemon_first in (True, False):
+            a, = self.mesh("a", '[election]\nhandover_timeout = "2m"')
+            run = a.spawn(*RUN, "--grace", "1m", "--", harness.PYTHON, "-c", SLOW_TO_STOP)
+            run.until_says("STARTED")
+            for process in (a.daemon, run) if daemon_first else (run, a.daemon):
+                process.send_signal(signal.SIGTERM)
+                run.until_says("TERMINATED")
+            run.until_says("asked to stop")
+            harness.holds(lambda: run.output().count("TERMINATED") == 1, "there is one SIGTERM", 1)
+            run.send_signal(signal.SIGTERM)  # A second stop is passed on.
+            harness.until(lambda: run.output().count("TERMINATED") == 2)
+            (a.home / "end").touch()
+            a.until_exit(0)
+
+
+class Options(harness.TestCase):
+    def test_wait_waits_for_a_daemon_that_is_starting(self):
+        a, = self.mesh("a", lease=1, start=False)
+        for _ in ("without a run directory", "with that of the last daemon"):
+            a.run(*RUN, "--wait", "300ms", "--", "true", status=122)
+            run = a.spawn(*RUN, "--wait", "1m", "--", "echo", "STARTED")
+            run.until_says("waiting")
+            a.start()
+            run.until_says("STARTED")
+            a.stop()
+
+    def test_priority_chooses_the_host_and_all_see_its_metadata(self):
+        mesh = self.mesh("a b c", '[election]\npreempt_delay = "200ms"')
+        a, b, c = mesh
+        modest = a.spawn(*RUN, "--restart", "--priority", "2", *SERVICE)
+        modest.until_says("STARTED")
+        eager = c.spawn(*RUN, "--restart", "--priority", "500", "--metadata", "api=http://c/?a=1,2",
+                        "--metadata", '{"ports": [80, 443]}', *SERVICE)
+        wanted = {"api": "http://c/?a=1,2", "ports": [80, 443]}
+        harness.until(lambda: b.http("/elections/jobs").json.get("metadata") == wanted)
+        self.assertIn(f"--priority 500 counts as {c.settings['priority']}", eager.output())
+        self.assertNotIn("warning", modest.output())
+
+    def test_wrong_values_are_refused(self):
+        a, = self.mesh("a", start=False)
+        for value in ("api", "=1", '{"a": "b=c"', '{"a": 0.5}', "a=" + "x" * 1100, '{"a":' + "[" * 50000):
+            self.assertIn("--metadata", a.run(*RUN, "--metadata", value, *SERVICE, status=125).err)
+        for value in ("-1", "1001", "high"):
+            self.assertIn("--priority", a.run(*RUN, "--priority", value, *SERVICE, status=125).err)
+
+
+if __name__ == "__main__":
+    harness.main()
