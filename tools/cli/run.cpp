@@ -1,7 +1,6 @@
 // bellwether run: runs a command only while this host leads.
 #include <sys/wait.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <cstddef>
@@ -208,25 +207,17 @@ std::variant<std::filesystem::path, Outcome> await_daemon(const RunOptions& opti
 // The daemon abandons a hand-over that takes too long and goes on leading, so --grace must be shorter. If the daemon
 // does not report its limit, any value is accepted. One that does not report its health ignores that of the command.
 void check_options(const RunOptions& options, const std::filesystem::path& run_dir) {
-    const auto answer = ask_status(run_dir, 1s);
-    const Json* status = std::get_if<Json>(&answer);
-    if (status == nullptr) return;
-    if (!options.check.empty() && !status->contains("health")) {
+    const auto answer = read_status(run_dir, 1s);
+    if (!std::holds_alternative<StatusReply>(answer)) return;
+    const protocol::Status& status = std::get<StatusReply>(answer).status;
+    if (!options.check.empty() && status.is_of_first_release) {
         throw Failure{exit_bad_call, "the daemon is an older version that does not know --check: restart it"};
     }
-    const Json* election = election_of(*status, options.election);
-    // An election with a session shows the priority of that session, which may be below that of the node.
-    std::uint64_t highest = election == nullptr ? 0 : number_of(*election, "priority");
-    if (election == nullptr || number_of(*election, "sessions") > 0)
-        highest = std::max(highest, number_of(*status, "priority"));
-    if (options.session.priority && options.session.priority->value > highest) {
-        run::say("warning: --priority " + std::to_string(options.session.priority->value) + " counts as " +
-                 std::to_string(highest) +
-                 ", the priority of this node: use lower numbers on all hosts, or raise it in the configuration");
-    }
+    warn_of_capped_priority(options.session, status, options.election);
+    const protocol::ElectionStatus* election = status.find(options.election);
     // An election that the daemon does not know yet gets the default settings.
-    if (election == nullptr) election = election_of(*status, protocol::ElectionName{});
-    const std::chrono::milliseconds limit{election == nullptr ? 0 : number_of(*election, "handover_timeout_ms")};
+    if (election == nullptr) election = status.find(protocol::ElectionName{});
+    const std::chrono::milliseconds limit{election == nullptr ? 0 : election->handover_timeout / 1ms};
     if (limit == 0ms || options.grace < limit - 1s) return;
     throw Failure{exit_bad_call, "--grace must be more than 1 s below handover_timeout, which is " +
                                      std::to_string(limit.count()) + " ms, or a hand-over never succeeds"};

@@ -105,6 +105,7 @@ void Attempt::take_reports() {
 }
 
 void Attempt::finish_lost(Time gone) {
+    if (why_lost_.empty()) session_.resign_late();
     const std::string why = why_lost_.empty() ? "the lease was not extended in time" : why_lost_;
     finish({.kind = Outcome::Kind::lost, .text = "leadership is lost: " + why + what_is_left(gone)});
 }

@@ -1,5 +1,6 @@
 #include "tools/cli/options/session_options.hpp"
 
+#include <algorithm>
 #include <span>
 #include <string>
 
@@ -7,6 +8,7 @@
 
 #include "protocol/metadata.hpp"
 #include "protocol/params.hpp"
+#include "tools/run/say.hpp"
 
 namespace bellwether::cli {
 
@@ -49,6 +51,19 @@ void add_session_options(CLI::App& app, SessionOptions& options) {
            "Shown on all hosts while this one leads, such as api=http://db1:8080; may be repeated, or a JSON object")
         ->allow_extra_args(false)
         ->type_name("KEY=VALUE");
+}
+
+void warn_of_capped_priority(const SessionOptions& options, const protocol::Status& status,
+                             const protocol::ElectionName& name) {
+    protocol::Priority highest = status.priority;
+    if (const auto* election = status.find(name); election != nullptr && !status.is_of_first_release) {
+        // With a session, it shows the priority of that session, which may be lower.
+        highest = election->sessions == 0 ? election->priority : std::max(highest, election->priority);
+    }
+    if (!options.priority || *options.priority <= highest) return;
+    run::say("warning: --priority " + std::to_string(options.priority->value) + " counts as " +
+             std::to_string(highest.value) +
+             ", the priority of this node: use lower numbers on all hosts, or raise it in the configuration");
 }
 
 }  // namespace bellwether::cli

@@ -7,6 +7,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "protocol/status.hpp"
 #include "protocol/types.hpp"
 
 namespace bellwether::cli {
@@ -18,5 +19,9 @@ struct SessionOptions {
 
 // Adds --priority and --metadata. `options` must live as long as the app.
 void add_session_options(CLI::App& app, SessionOptions& options);
+
+// The daemon lowers the priority of a session to that of its node.
+void warn_of_capped_priority(const SessionOptions& options, const protocol::Status& status,
+                             const protocol::ElectionName& name);
 
 }  // namespace bellwether::cli
