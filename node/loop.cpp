@@ -12,6 +12,7 @@
 
 #include "node/config/setup.hpp"
 #include "node/restart_order.hpp"
+#include "protocol/status/losses.hpp"
 
 namespace bellwether::node {
 
@@ -262,6 +263,7 @@ protocol::Status Loop::status() const {
     const PeerNotes& notes = parts_.transport.notes();
     status.namesakes = notes.namesakes(status.self, now_);
     status.waiting_for_restart = parts_.reload.waiting_for_restart();
+    status.losses = protocol::recent_losses(*parts_.local_api.changes().shown(), time_of_day_ms());
     // Observers with endpoints are only listened to in case they know of newer voters.
     std::erase_if(status.peers, [&](const protocol::PeerStatus& peer) {
         const auto& wanted = status.wanted_voters;

@@ -1,13 +1,35 @@
 #include "protocol/status.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 
 namespace bellwether::protocol {
 
+std::string_view to_string(LossKind kind) {
+    constexpr std::array<std::string_view, 4> names{"job_killed", "job_froze", "lease_lost", "leader_died"};
+    return names.at(static_cast<std::size_t>(kind));
+}
+
+bool PeerStatus::acknowledges(NodeId node) const { return std::find(hears.begin(), hears.end(), node) != hears.end(); }
+
+bool PeerStatus::fails_job(const ElectionName& election) const {
+    return std::find(failing_jobs.begin(), failing_jobs.end(), election) != failing_jobs.end();
+}
+
+bool PeerStatus::holds_back(const ElectionName& election) const {
+    return fails_job(election) ||
+           std::find(hindered_jobs.begin(), hindered_jobs.end(), election) != hindered_jobs.end();
+}
+
+bool Status::has_applicant(const ElectionStatus& election) const {
+    return election.candidate == Candidacy::node || !election.candidates.empty() || election.sessions > 0 ||
+           std::any_of(peers.begin(), peers.end(),
+                       [&](const PeerStatus& peer) { return hears(peer) && peer.holds_back(election.name); });
+}
+
 bool Status::lacks_leader(const ElectionStatus& election) const {
-    return election.leader == nobody &&
-           (election.candidate == Candidacy::node || !election.candidates.empty() || election.sessions > 0);
+    return election.leader == nobody && (election.required || has_applicant(election));
 }
 
 std::string Status::name_of(NodeId id) const {
@@ -37,8 +59,9 @@ std::uint64_t Status::counter(std::string_view counter_name) const {
 }
 
 std::size_t Status::voters_up() const {
-    const auto others = std::count_if(peers.begin(), peers.end(),
-                                      [&](const PeerStatus& peer) { return peer.voter && peer.votes && hears(peer); });
+    const auto others = std::count_if(peers.begin(), peers.end(), [&](const PeerStatus& peer) {
+        return peer.voter && peer.votes && hears(peer) && !peer.other_mesh && !peer.rival_list;
+    });
     return static_cast<std::size_t>(others) + (voter && votes ? 1 : 0);
 }
 

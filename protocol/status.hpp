@@ -92,6 +92,24 @@ struct PeerStatus {
     bool other_mesh{};  // Its state is of another mesh with the same name, so it is ignored.
     bool rival_list{};  // It votes by another list of voters, and neither side takes the list of the other.
     std::vector<NodeId> voter_list{};  // By which it goes; empty if it does not say.
+
+    // By its last heartbeat, it hears that node.
+    [[nodiscard]] bool acknowledges(NodeId node) const;
+    [[nodiscard]] bool fails_job(const ElectionName& election) const;
+    // A process there is a candidate, and is kept from leading.
+    [[nodiscard]] bool holds_back(const ElectionName& election) const;
+};
+
+enum class LossKind : std::uint8_t { job_killed, job_froze, lease_lost, leader_died };
+[[nodiscard]] std::string_view to_string(LossKind kind);
+
+// The leaderships that one kind of fault has ended in the last minutes (status/losses.hpp).
+struct Loss {
+    LossKind kind{};
+    std::vector<ElectionName> elections{};
+    std::size_t times{};  // In the election that it hit most often.
+    Duration ago{};  // Since the last time.
+    std::string sentence{};  // What the history says of the last time.
 };
 
 // One counter of the daemon, "frames_refused" or so, beside the state machine's own numbers.
@@ -135,6 +153,7 @@ struct Status {
     std::string change{};  // What is done or waited for to make the list that of the file; "" if they are the same.
     std::vector<std::string> waiting_for_restart{};  // Settings of its file that are not in effect yet.
     std::vector<NodeId> first_boot_waits_for{};  // Without these voters it founds no mesh.
+    std::vector<Loss> losses{};
     std::string version{};  // Of the daemon.
     std::vector<Counter> counters{};
     bool is_of_first_release{};  // That daemon tells neither of checks nor of candidates.
@@ -150,9 +169,11 @@ struct Status {
     // The voters that this node hears, itself included. They may be up and not hear it.
     [[nodiscard]] std::size_t voters_up() const;
 
+    // A node or a process wants to lead it, whether it may or not.
+    [[nodiscard]] bool has_applicant(const ElectionStatus& election) const;
     // It should have a leader, and has none.
     [[nodiscard]] bool lacks_leader(const ElectionStatus& election) const;
-    // No process is a candidate for it anywhere, so there is nothing to lead.
+    // No process is a candidate for it anywhere, and none is required.
     [[nodiscard]] bool is_idle(const ElectionStatus& election) const {
         return election.leader == nobody && !lacks_leader(election);
     }

@@ -28,14 +28,15 @@ public:
         changes_.swap(next);
     }
 
-private:
     using Shown = std::shared_ptr<const std::vector<protocol::Change>>;
 
+    // All of them, without a copy.
     [[nodiscard]] Shown shown() const {
         const std::lock_guard lock{mutex_};
         return changes_;
     }
 
+private:
     mutable std::mutex mutex_;  // Held for moments only.
     Shown changes_ = std::make_shared<const std::vector<protocol::Change>>();
 };

@@ -76,12 +76,14 @@ HttpServer::Answer HttpDoor::answer(const HttpRequest& request) {
     const bool is_stop = word == "lead" && (path == "stopped" || path.ends_with(stopped));
     if (is_stop) path.remove_suffix(std::min(stopped.size(), path.size()));
 
-    const bool is_of_node = path.empty() && (word.empty() || word == "mesh" || word == "metrics");
+    const bool is_of_node =
+        path.empty() && (word.empty() || word == "mesh" || word == "metrics" || word == "ready" || word == "live");
     const bool is_read = is_of_node || word == "elections" || word == "leader" || word == "events";
     if (!is_read && word != "lead") {
-        return error(404,
-                     "there are /elections, /leader, /events and /lead, each with /NAME for one election, and /, /mesh "
-                     "and /metrics");
+        return error(
+            404,
+            "there are /elections, /leader, /events and /lead, each with /NAME for one election, and /, /mesh, "
+            "/metrics, /ready and /live");
     }
     // HAProxy checks with OPTIONS unless it is told otherwise.
     const bool is_get = request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS";
@@ -90,9 +92,7 @@ HttpServer::Answer HttpDoor::answer(const HttpRequest& request) {
         refusal.allow = is_read ? "GET, HEAD, OPTIONS" : "POST";
         return refusal;
     }
-    if (word.empty()) return live_page();
-    if (word == "mesh") return overview_.tell(Overview::Form::json, clock_now());
-    if (word == "metrics") return overview_.tell(Overview::Form::metrics, clock_now());
+    if (is_of_node) return tell_of_node(word);
     if (word == "elections" && path.empty()) return list();
     const auto election = path.empty() ? std::optional{ElectionName{}} : ElectionName::parse(path);
     if (!election) return error(404, "the name of an election has 1 to 64 of [a-zA-Z0-9_-]");
@@ -107,6 +107,18 @@ HttpServer::Answer HttpDoor::answer(const HttpRequest& request) {
     if (word == "events" && request.method != "GET") return HttpReply{.type = "text/event-stream"};
     if (word == "events") return follow(*election);
     return tell_leader(*election, word == "leader");
+}
+
+HttpServer::Answer HttpDoor::tell_of_node(std::string_view word) {
+    const protocol::Time now = clock_now();
+    if (word.empty()) return live_page();
+    if (word == "mesh") return overview_.tell(Overview::Form::json, now);
+    if (word == "metrics") return overview_.tell(Overview::Form::metrics, now);
+    // The loop vouches in each turn, and makes one at least for each announcement.
+    const std::string_view trouble = now - longest_silence < vouched_until_.load() ? "" : "its main loop hangs";
+    if (word == "live") return probe_reply("live", trouble);
+    if (!trouble.empty()) return probe_reply("ready", trouble);
+    return overview_.tell(Overview::Form::readiness, now);
 }
 
 bool HttpDoor::is_meant_for_us(const HttpRequest& request) const {

@@ -11,6 +11,7 @@
 #include "protocol/metadata.hpp"
 #include "protocol/params.hpp"
 #include "protocol/status/codec.hpp"
+#include "protocol/status/findings.hpp"
 #include "protocol/status/outlook.hpp"
 
 namespace bellwether::node {
@@ -88,6 +89,10 @@ std::string hearsay_line(protocol::Token token) {
 std::string list_line(const std::vector<std::string>& elections) { return text_of({{"elections", elections}}); }
 std::string stopped_line(protocol::Token token) { return text_of({{"stopped", token.value}}); }
 
+HttpReply probe_reply(const char* quality, std::string_view why_not) {
+    return {.status = why_not.empty() ? 200U : 503U, .text = text_of({{quality, why_not.empty()}, {"why", why_not}})};
+}
+
 std::string mesh_line(const protocol::Status& status, const std::vector<protocol::Change>& changes) {
     const auto write = [](protocol::MapWriter& entry, const auto& each) { write_fields(entry, each); };
     protocol::Frame frame;
@@ -96,6 +101,7 @@ std::string mesh_line(const protocol::Status& status, const std::vector<protocol
     map.field("unix_ms", static_cast<std::uint64_t>(unix_ms_at(status.now)));
     protocol::MapWriter forecast = map.map("forecast");
     write(forecast, outlook_of(status).value_or(protocol::Outlook{}));
+    write_findings(map, findings(status));
     map.maps("changes", changes, write);
     return protocol::to_json(frame).value_or("{}") + "\n";
 }

@@ -23,7 +23,10 @@ inline constexpr std::string_view alive_line = "{\"event\":\"alive\"}\n";
 [[nodiscard]] std::string stopped_line(protocol::Token token);
 [[nodiscard]] std::string hearsay_line(protocol::Token token);
 
-// The answer of control.sock to `status`, and beside it the forecast and the newest changes of leader.
+// 200 with {"ready":true,"why":""}, or 503 with the reason.
+[[nodiscard]] HttpReply probe_reply(const char* quality, std::string_view why_not);
+
+// The answer of control.sock to `status`, and beside it the forecast, the findings and the newest changes of leader.
 [[nodiscard]] std::string mesh_line(const protocol::Status& status, const std::vector<protocol::Change>& changes);
 
 // The line of a stream for what the node tells a session; nothing if the process need not know it. Each time stands

@@ -7,6 +7,8 @@
 #include <fmt/format.h>
 
 #include "protocol/forecast.hpp"
+#include "protocol/status/findings.hpp"
+#include "protocol/status/readiness.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -36,9 +38,17 @@ void add_node(Exposition& to, const Measured& measured) {
           static_cast<double>(status.linked));
     gauge("has_majority", "1 if the linked voters are a majority.", status.quorum_linked ? 1 : 0);
     gauge("votes", "1 if this node votes at present.", status.votes ? 1 : 0);
+    gauge("ready", "1 if GET /ready says that this node is ready.", why_not_ready(status).empty() ? 1 : 0);
     gauge("drained", "1 if an operator keeps this node from leading.", status.draining ? 1 : 0);
     to.begin("clock_alarms_total", "counter", "Proofs that a clock is out of bounds.");
     to.add({}, static_cast<double>(status.clock_alarms));
+}
+
+void add_findings(Exposition& to, const protocol::Status& status) {
+    std::set<std::pair<std::string, protocol::Severity>> kinds;
+    for (const protocol::Finding& finding : findings(status)) kinds.emplace(finding.code, finding.severity);
+    to.begin("finding", "gauge", "1 for each kind of finding that `bellwether status` shows on this node.");
+    for (const auto& [code, severity] : kinds) to.add({{"code", code}, {"severity", to_string(severity)}}, 1);
 }
 
 void add_elections(Exposition& to, const Measured& measured) {
@@ -57,6 +67,8 @@ void add_elections(Exposition& to, const Measured& measured) {
         const std::string leader = measured.status.name_of(election.leader);
         to.add({{"election", election.name.view()}, {"leader", leader}}, 1);
     }
+    each("lacks_leader", "gauge", "1 if the election should have a leader, and this node knows none.",
+         [&](const ElectionStatus& election) { return measured.status.lacks_leader(election); });
     each("candidates", "gauge", "Nodes that may lead, as far as this node hears them.",
          [](const ElectionStatus& election) { return election.candidates.size(); });
     each("term", "gauge", "The last term in which this node voted.",
@@ -66,9 +78,7 @@ void add_elections(Exposition& to, const Measured& measured) {
         const auto counts = measured.leader_changes.of(election.name);
         for (std::size_t reason = 0; reason < counts.size(); ++reason) {
             const auto word = to_string(static_cast<protocol::Reason>(reason));
-            // Without the first sample, which is 0, Prometheus would not see the first change.
-            const bool is_usual = static_cast<protocol::Reason>(reason) == protocol::Reason::elected;
-            if (counts.at(reason) == 0 && !is_usual) continue;
+            // Also those that are 0: without that sample, Prometheus would not see the first change.
             to.add({{"election", election.name.view()}, {"reason", word}}, static_cast<double>(counts.at(reason)));
         }
     }
@@ -150,6 +160,7 @@ void Exposition::add(const Labels& labels, double value, std::string_view suffix
 std::string metrics_of(const Measured& measured) {
     Exposition exposition;
     add_node(exposition, measured);
+    add_findings(exposition, measured.status);
     add_elections(exposition, measured);
     add_gaps(exposition, measured);
     add_peers(exposition, measured.status);

@@ -7,6 +7,7 @@
 #include "build_version.hpp"
 #include "node/http/lines.hpp"
 #include "node/http/metrics.hpp"
+#include "protocol/status/readiness.hpp"
 
 namespace bellwether::node {
 
@@ -48,6 +49,7 @@ HttpServer::Answer Overview::tell(Form form, protocol::Time now) {
 }
 
 HttpReply Overview::reply(Form form, Seen& seen) const {
+    if (form == Form::readiness) return probe_reply("ready", why_not_ready(seen.status));
     const std::lock_guard lock{seen.mutex};
     auto& text = seen.texts.at(static_cast<std::size_t>(form));
     if (text == nullptr) text = std::make_shared<const std::string>(write(form, seen));

@@ -23,7 +23,7 @@ namespace bellwether::node {
 
 class Overview {
 public:
-    enum class Form : std::uint8_t { json, metrics };
+    enum class Form : std::uint8_t { json, metrics, readiness };
 
     // `ask` makes the node call show() soon. `changes` must outlive this object.
     Overview(const RecentChanges& changes, std::function<void()> ask) : changes_{changes}, ask_{std::move(ask)} {}

@@ -69,6 +69,12 @@ void status_fields(auto& map, MaybeConst<ElectionStatus> auto& election) {
     map.field("priority", election.priority);
     status_fields(map, election.condition);
     map.time("stays_out_ms", election.stays_out, 1ms);
+    map.field("required", election.required);
+    map.part("job", election.job_condition);
+    map.time("challenger_wait_ms", election.challenger_wait, 1ms);
+    map.field("fallen_from", election.fallen_from);
+    map.node("waiting_node", election.waiting_node);
+    map.time("preemption_wait_ms", election.preemption_wait, 1ms);
 }
 
 void status_fields(auto& map, MaybeConst<PeerStatus> auto& peer) {
@@ -95,6 +101,20 @@ void status_fields(auto& map, MaybeConst<PeerStatus> auto& peer) {
     map.field("unfit", peer.unfit);
     map.field("version", peer.version);
     map.field("own_priority", peer.own_priority);
+    map.field("knows_later_life", peer.knows_later_life);
+    map.field("failing_jobs", peer.failing_jobs);
+    map.field("hindered_jobs", peer.hindered_jobs);
+    map.field("other_mesh", peer.other_mesh);
+    map.field("rival_list", peer.rival_list);
+    map.nodes("voter_list", peer.voter_list);
+}
+
+void status_fields(auto& map, MaybeConst<Loss> auto& loss) {
+    map.word("kind", loss.kind, LossKind::leader_died);
+    map.field("elections", loss.elections);
+    map.field("times", loss.times);
+    map.time("ago_ms", loss.ago, 1ms);
+    map.field("sentence", loss.sentence);
 }
 
 void status_fields(auto& map, MaybeConst<Status> auto& status) {
@@ -130,6 +150,8 @@ void status_fields(auto& map, MaybeConst<Status> auto& status) {
     map.nodes("voter_list", status.voter_list);
     map.nodes("wanted_voters", status.wanted_voters);
     map.field("change", status.change);
+    map.nodes("first_boot_waits_for", status.first_boot_waits_for);
+    map.parts("losses", status.losses);
     map.parts("elections", status.elections);
     map.parts("peers", status.peers);
     map.field("counters", status.counters);

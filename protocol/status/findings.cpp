@@ -21,9 +21,13 @@ void compare_leaders(Findings& found, const Status& status, const Status& other)
     }
 }
 
-// What a node says of itself and what others say of it may be the same sentence.
+// A node says of itself what others say of it, and may add details after a colon.
 void drop_repetitions(Findings& found) {
     std::set<std::string> told;
+    for (const Finding& finding : found) {
+        const std::size_t colon = finding.sentence.find(':');
+        if (colon != std::string::npos) told.insert(finding.sentence.substr(0, colon));
+    }
     std::erase_if(found, [&](const Finding& finding) { return !told.insert(finding.sentence).second; });
 }
 
@@ -34,25 +38,40 @@ std::string_view to_string(Severity severity) {
     return names.at(static_cast<std::size_t>(severity));
 }
 
+void write_findings(MapWriter& map, const Findings& found) {
+    map.maps("findings", found, [](MapWriter& entry, const Finding& finding) {
+        entry.field("code", finding.code);
+        entry.field("severity", to_string(finding.severity));
+        entry.field("sentence", finding.sentence);
+        entry.field("remedy", finding.remedy);
+    });
+}
+
 Findings findings(const Status& status) { return findings(status, {}); }
 
 // Within a severity, causes come before their consequences.
 Findings findings(const Status& status, const std::vector<const Status*>& others) {
     Findings found;
+    look_at_safety(found, status);
     look_at_own_name(found, status);
     look_at_leaders(found, status);
     look_at_voters(found, status);
     look_at_peers(found, status);
-    look_at_successors(found, status);
-    look_at_heartbeat(found, status);
     look_at_self(found, status);
+    look_at_job_checks(found, status);
     look_at_timing(found, status);
     for (const Status* other : others) {
+        look_at_safety(found, *other);
         look_at_own_name(found, *other);
         look_at_self(found, *other);
+        look_at_job_checks(found, *other);
         look_at_timing(found, *other);
         compare_leaders(found, status, *other);
     }
+    look_at_losses(found, status);
+    look_at_successors(found, status);
+    look_at_waits(found, status);
+    look_at_heartbeat(found, status);
     drop_repetitions(found);
     std::stable_sort(found.begin(), found.end(),
                      [](const Finding& a, const Finding& b) { return a.severity > b.severity; });

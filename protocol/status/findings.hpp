@@ -1,5 +1,5 @@
-// What is wrong in a mesh. This is the only place that judges it: the command line, /mesh, the page and the metrics show
-// what findings() returns. docs/findings.md lists the codes.
+// What is wrong in a mesh. This is the only place that judges it: the command line, /mesh, the page and the metrics
+// show what findings() returns. docs/findings.md lists the codes.
 #pragma once
 
 #include <cstddef>
@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "protocol/status.hpp"
+#include "protocol/wire/map_writer.hpp"
 
 namespace bellwether::protocol {
 
@@ -22,10 +23,14 @@ enum class Severity : std::uint8_t {
 struct Finding {
     Severity severity{};
     std::string code{};      // For alerts and scripts, so it never changes.
-    std::string sentence{};  // What is wrong, and why.
-    std::string remedy{};    // What to do; "" if nothing needs to be done, or the sentence says it.
+    std::string sentence{};  // What is wrong. Up to its first colon, it is fit for a headline.
+    std::string remedy{};    // What to do; "" if nothing needs to be done.
+    bool is_unsafe{};  // It is not that a leader lacks: leaders or their tokens cannot be trusted.
 };
 using Findings = std::vector<Finding>;
+
+// Under the key "findings".
+void write_findings(MapWriter& map, const Findings& found);
 
 // All that one node can tell, the worst first. A healthy mesh has none.
 [[nodiscard]] Findings findings(const Status& status);

@@ -1,4 +1,6 @@
 #include <algorithm>
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -17,17 +19,78 @@ bool follows_all_leaders(const Status& status) {
            std::none_of(all.begin(), all.end(), [&](const ElectionStatus& each) { return status.lacks_leader(each); });
 }
 
-// What keeps this node from leading says most if no node leads.
+// Why a voter is not among the candidates.
+std::string excuse_of(const Status& status, const ElectionStatus& election, const PeerStatus& peer) {
+    if (!status.hears(peer) || peer.leaving) return "down";
+    if (peer.draining) return "drained";
+    if (!peer.same_membership) return "on another list of voters";
+    if (election.candidate == Candidacy::node) return peer.version.empty() ? "not eligible" : "at priority 0";
+    if (peer.fails_job(election.name)) return "failing the check of the job";
+    return peer.holds_back(election.name) ? "not eligible" : "without a process";
+}
+
+std::string own_excuse(const Status& status, const ElectionStatus& election) {
+    if (status.draining) return "drained";
+    if (election.job_condition.health != Health::passes) return "failing the check of the job";
+    if (election.candidate == Candidacy::session && election.sessions == 0) return "without a process";
+    if (election.priority == Priority{}) return "at priority 0";
+    return "not eligible (" + election.hindrance + ")";
+}
+
+// "a is down; b and c are drained", in the same order on every node.
+std::string excuses(const Status& status, const ElectionStatus& election) {
+    std::map<std::string, std::set<std::string>> voters;
+    if (status.voter) voters[own_excuse(status, election)].insert(status.name);
+    for (const PeerStatus& peer : status.peers) {
+        if (peer.voter) voters[excuse_of(status, election, peer)].insert(peer.name);
+    }
+    std::string all;
+    for (const auto& [excuse, names] : voters) {
+        all += (all.empty() ? "" : "; ") + joined({names.begin(), names.end()}) +
+               (names.size() == 1 ? " is " : " are ") + excuse;
+    }
+    return all;
+}
+
+// This node learns of an election only when a node campaigns in it.
+std::set<ElectionName> never_begun(const Status& status) {
+    std::set<ElectionName> names;
+    for (const PeerStatus& peer : status.peers) {
+        if (!status.hears(peer)) continue;
+        names.insert(peer.failing_jobs.begin(), peer.failing_jobs.end());
+        names.insert(peer.hindered_jobs.begin(), peer.hindered_jobs.end());
+    }
+    for (const ElectionStatus& election : status.elections) names.erase(election.name);
+    return names;
+}
+
 Finding without_leader(const Status& status, const ElectionStatus& election) {
+    const std::string lack = election.name.str() + " has no leader";
+    if (!status.has_applicant(election)) {
+        return {Severity::critical, "no_process", lack + ": it is required, and no process is a candidate",
+                "start the service; `bellwether why --election " + election.name.str() + "` says how it ended"};
+    }
+    if (election.candidates.empty() && !status.is_of_first_release) {
+        return {Severity::critical, "no_candidate", lack + ", as no node may lead: " + excuses(status, election),
+                "remove the obstacle on one of these hosts; `bellwether undrain` ends a drain"};
+    }
     const bool knows_why = status.voter && !election.hindrance.empty();
     return {Severity::critical, "no_leader",
-            election.name.str() + " has no leader" + (knows_why ? "; " + status.name + " says: " + election.hindrance : ""),
+            lack + (knows_why ? "; " + status.name + " says: " + election.hindrance : ""),
             "if this lasts, `bellwether status` on the other hosts says what keeps them from leading"};
 }
 
 }  // namespace
 
 void look_at_leaders(Findings& found, const Status& status) {
+    if (!status.first_boot_waits_for.empty()) {
+        found.push_back(
+            {Severity::critical, "first_boot_waits",
+             "the first start of the mesh waits for " + joined(status.names_of(status.first_boot_waits_for)),
+             "start them with this file and its keys; or found the mesh with a file without them, and add "
+             "them later with `bellwether member add`"});
+        return;
+    }
     const std::size_t linked = status.voter ? status.linked : status.voters_up();
     if (linked < status.quorum) {
         found.push_back({follows_all_leaders(status) ? Severity::warning : Severity::critical, "no_majority",
@@ -38,6 +101,9 @@ void look_at_leaders(Findings& found, const Status& status) {
     }
     for (const ElectionStatus& election : status.elections) {
         if (status.lacks_leader(election)) found.push_back(without_leader(status, election));
+    }
+    for (const ElectionName& name : never_begun(status)) {
+        found.push_back(without_leader(status, {.name = name, .candidate = Candidacy::session}));
     }
 }
 
@@ -53,6 +119,17 @@ void look_at_successors(Findings& found, const Status& status) {
         if (elections.empty()) continue;
         found.push_back({Severity::warning, "no_successor", "only " + death.host + " may lead " + joined(elections),
                          "let another host lead: start the job there, undrain it, or give it a priority above 0"});
+    }
+}
+
+void look_at_waits(Findings& found, const Status& status) {
+    for (const ElectionStatus& election : status.elections) {
+        if (election.waiting_node == nobody) continue;
+        const std::string node = status.name_of(election.waiting_node);
+        found.push_back({Severity::info, "preemption_waits",
+                         node + " has failed before, so it waits" + for_more(election.preemption_wait) +
+                             " before it takes over " + election.name.str(),
+                         "`bellwether transfer " + node + " --election " + election.name.str() + "` ends the wait"});
     }
 }
 

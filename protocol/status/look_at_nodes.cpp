@@ -9,10 +9,6 @@ namespace bellwether::protocol {
 
 namespace {
 
-bool acknowledges(const PeerStatus& peer, NodeId other) {
-    return std::find(peer.hears.begin(), peer.hears.end(), other) != peer.hears.end();
-}
-
 std::string after_colon(const std::string& detail) { return detail.empty() ? "" : ": " + detail; }
 
 std::string silence_of(const PeerStatus& peer) {
@@ -23,7 +19,7 @@ std::string silence_of(const PeerStatus& peer) {
 
 Finding silent_peer(const Status& status, const PeerStatus& peer) {
     const auto listener = std::find_if(status.peers.begin(), status.peers.end(), [&](const PeerStatus& other) {
-        return status.hears(other) && acknowledges(other, peer.id);
+        return status.hears(other) && other.acknowledges(peer.id);
     });
     const bool runs = listener != status.peers.end();
     return {Severity::warning, "node_silent",
@@ -35,10 +31,10 @@ Finding silent_peer(const Status& status, const PeerStatus& peer) {
 // The voters that are up and that this peer does not hear.
 std::vector<std::string> unheard_by(const Status& status, const PeerStatus& peer) {
     std::vector<std::string> missing;
-    if (status.voter && !peer.link_up) missing.push_back(status.name);
+    if (status.voter && !peer.link_up && !peer.knows_later_life) missing.push_back(status.name);
     for (const PeerStatus& other : status.peers) {
-        if (other.id == peer.id || !other.voter) continue;
-        if (status.hears(other) && !acknowledges(peer, other.id)) missing.push_back(other.name);
+        if (other.id == peer.id || !other.voter || other.other_mesh || other.rival_list) continue;
+        if (status.hears(other) && !peer.acknowledges(other.id)) missing.push_back(other.name);
     }
     return missing;
 }
@@ -47,8 +43,10 @@ Finding new_disk(const std::string& name, const Status& status) {
     const auto is_new = [](const PeerStatus& peer) { return !peer.voter || peer.new_state; };
     if (status.new_state && std::all_of(status.peers.begin(), status.peers.end(), is_new)) {
         return {Severity::warning, "new_disk",
-                name + " does not vote: all disks are new, and either the file says established = true, or a voter that "
-                       "runs refuses this node. If this is the first start of the mesh, take that line out and reload"};
+                name +
+                    " does not vote: all disks are new, and either the file says established = true, or a voter that "
+                    "runs refuses this node",
+                "if this is the first start of the mesh, take that line out and reload"};
     }
     std::size_t new_disks = status.new_state ? 1 : 0;
     bool is_first_start = status.new_state;
@@ -66,8 +64,8 @@ Finding new_disk(const std::string& name, const Status& status) {
 }
 
 Finding cloned_node(const std::string& name, const std::vector<std::string>& addresses) {
-    return {Severity::warning, "clone",
-            "two daemons run as " + name + ", on " + joined(addresses) + ": stop the one that is not meant"};
+    return {Severity::warning, "clone", "two daemons run as " + name + ", on " + joined(addresses),
+            "stop the one that is not meant"};
 }
 
 Finding drained_node(const std::string& name, bool stays) {
@@ -83,18 +81,22 @@ Finding unfit_host(const std::string& name, const std::string& output) {
 void look_at_settings(Findings& found, const Status& status, const PeerStatus& peer) {
     const std::string remedy = "give all hosts the same file, and run `bellwether reload` on each";
     if (!peer.same_membership) {
-        found.push_back({Severity::warning, "voters_differ", peer.name + " has another list of voters than " + status.name, remedy});
+        found.push_back({Severity::warning, "voters_differ",
+                         peer.name + " has another list of voters than " + status.name, remedy});
     } else if (!peer.same_config) {
         found.push_back({Severity::warning, "settings_differ",
-                         peer.name + " has other settings than " + status.name + after_colon(joined(peer.differences)), remedy});
+                         peer.name + " has other settings than " + status.name + after_colon(joined(peer.differences)),
+                         remedy});
     }
 }
 
 void look_at_peer(Findings& found, const Status& status, const PeerStatus& peer) {
+    if (peer.other_mesh || peer.rival_list) return;  // All else follows from that.
     if (!status.hears(peer)) return found.push_back(silent_peer(status, peer));
     if (!peer.hindrance.empty()) {
-        found.push_back({Severity::warning, "connection_fails", peer.name + ": " + peer.hindrance,
-                         "check the addresses and the key of " + peer.name + ", and the firewall for both of its ports"});
+        found.push_back(
+            {Severity::warning, "connection_fails", "a connection fails to " + peer.name + ": " + peer.hindrance,
+             "check the addresses and the key of " + peer.name + ", and the firewall for both of its ports"});
     }
     if (!peer.namesakes.empty()) found.push_back(cloned_node(peer.name, peer.namesakes));
     if (!peer.voter) return;  // It is about to become one, and `change` says what that waits for.
@@ -106,13 +108,30 @@ void look_at_peer(Findings& found, const Status& status, const PeerStatus& peer)
     look_at_settings(found, status, peer);
     if (peer.draining) found.push_back(drained_node(peer.name, /*stays=*/false));
     if (peer.unfit) found.push_back(unfit_host(peer.name, ""));
-    if (peer.new_state && !peer.votes && !is_starting) found.push_back(new_disk(peer.name, status));
+    if (peer.new_state && !peer.votes && !is_starting && status.first_boot_waits_for.empty()) {
+        found.push_back(new_disk(peer.name, status));
+    }
+}
+
+// The peers that take this node for an earlier run of itself.
+std::vector<std::string> ignoring(const Status& status) {
+    std::vector<std::string> names;
+    for (const PeerStatus& peer : status.peers) {
+        if (status.hears(peer) && peer.knows_later_life) names.push_back(peer.name);
+    }
+    return names;
 }
 
 }  // namespace
 
 void look_at_own_name(Findings& found, const Status& status) {
     if (!status.namesakes.empty()) found.push_back(cloned_node(status.name, status.namesakes));
+    if (const auto names = ignoring(status); !names.empty() && status.namesakes.empty()) {
+        found.push_back({Severity::warning, "old_state",
+                         status.name + " is ignored by " + joined(names) +
+                             ": its state is an old copy, and its time of day is behind",
+                         "set the time of day of " + status.name + " right, and restart its daemon"});
+    }
 }
 
 // The voters change step by step while the mesh leads.
@@ -120,11 +139,12 @@ void look_at_voters(Findings& found, const Status& status) {
     if (status.change.empty()) return;
     found.push_back({Severity::info, "voters_change", "the voters change: " + status.change});
     std::vector<std::string> unknown = status.names_of(status.voter_list);
-    std::erase_if(unknown, [](const std::string& voter) { return !voter.starts_with("node "); });  // No name has a blank.
+    std::erase_if(unknown,
+                  [](const std::string& voter) { return !voter.starts_with("node "); });  // No name has a blank.
     if (unknown.empty()) return;
     found.push_back({Severity::warning, "file_lacks_voters",
-                     "the configuration of " + status.name + " lacks voters of the mesh: write " + joined(unknown) +
-                         " into it with role = \"observer\", until the change is done"});
+                     "the configuration of " + status.name + " lacks voters of the mesh",
+                     "write " + joined(unknown) + " into it with role = \"observer\", until the change is done"});
 }
 
 void look_at_peers(Findings& found, const Status& status) {
@@ -136,19 +156,21 @@ void look_at_self(Findings& found, const Status& status) {
     if (status.draining) found.push_back(drained_node(name, status.stays_drained));
     if (!status.waiting_for_restart.empty()) {
         found.push_back({Severity::warning, "restart_needed",
-                         name + " must be restarted for new settings: " + joined(status.waiting_for_restart) +
-                             "; `bellwether reload` says in which order"});
+                         name + " must be restarted for new settings: " + joined(status.waiting_for_restart),
+                         "`bellwether reload` says in which order"});
     }
     if (status.condition.health != Health::passes) found.push_back(unfit_host(name, status.condition.text));
     if (status.leaving) found.push_back({Severity::info, "shutting_down", name + " is shutting down"});
     for (const ElectionStatus& election : status.elections) {
         if (election.stays_out == Duration{} || election.leader == status.self) continue;
-        found.push_back({Severity::info, "stepped_down",
-                         name + " stepped down from " + election.name.str() + ", and stays out" + for_more(election.stays_out)});
+        found.push_back(
+            {Severity::info, "stepped_down",
+             name + " stepped down from " + election.name.str() + ", and stays out" + for_more(election.stays_out)});
     }
     if (status.voter && status.quarantine_left > Duration{}) {
-        found.push_back({Severity::info, "starting", name + " has just started, and votes in " + text(status.quarantine_left)});
-    } else if (status.new_state) {
+        found.push_back(
+            {Severity::info, "starting", name + " has just started, and votes in " + text(status.quarantine_left)});
+    } else if (status.new_state && status.first_boot_waits_for.empty() && ignoring(status).empty()) {
         found.push_back(new_disk(name, status));
     }
 }

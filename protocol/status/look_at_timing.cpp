@@ -38,7 +38,8 @@ void look_at_heartbeat(Findings& found, const Status& status) {
 void look_at_timing(Findings& found, const Status& status) {
     if (status.clock_alarms > 0) {
         found.push_back({Severity::warning, "clock_wrong",
-                         "a clock is wrong: " + status.name + " has lost its lease " + amount(status.clock_alarms, "time") +
+                         "a clock is wrong: " + status.name + " has lost its lease " +
+                             amount(status.clock_alarms, "time") +
                              " while its own clock said that the lease was still valid",
                          "check the clock source of each host, then restart the daemon of " + status.name});
     }
@@ -49,13 +50,16 @@ void look_at_timing(Findings& found, const Status& status) {
         found.push_back({Severity::warning, "slow_network",
                          "the round trip to " + peer.name + " takes " + whole_ms(peer.round_trip) +
                              ": with a heartbeat every " + whole_ms(status.heartbeat) + ", a lease of " +
-                             whole_ms(status.lease) + " expires before it can be renewed; " + longer_lease(needed)});
+                             whole_ms(status.lease) + " expires before it can be renewed",
+                         longer_lease(needed)});
     }
     const Duration write = std::chrono::microseconds{status.counter("store_usual_write_us")};
     if (write > Duration{} && write >= status.lease) {
         found.push_back({Severity::warning, "slow_disk",
-                         "a disk write on this node takes " + whole_ms(write) + ", which is not shorter than the lease of " +
-                             whole_ms(status.lease) + ", so its votes come too late; use a faster disk, or " + longer_lease(write)});
+                         "a disk write on " + status.name + " takes " + whole_ms(write) +
+                             ", which is not shorter than the lease of " + whole_ms(status.lease) +
+                             ", so its votes come too late",
+                         "use a faster disk, or " + longer_lease(write)});
     }
 }
 

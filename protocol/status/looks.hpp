@@ -6,9 +6,17 @@
 
 namespace bellwether::protocol {
 
-// look_at_elections.cpp: whether the work is being done.
+// look_at_elections.cpp: whether each election has one leader, and a successor.
 void look_at_leaders(Findings& found, const Status& status);
 void look_at_successors(Findings& found, const Status& status);
+void look_at_waits(Findings& found, const Status& status);
+
+// look_at_work.cpp: whether the leaders get their work done.
+void look_at_job_checks(Findings& found, const Status& status);
+void look_at_losses(Findings& found, const Status& status);
+
+// look_at_safety.cpp: slips of a deployment after which there may be two leaders.
+void look_at_safety(Findings& found, const Status& status);
 
 // look_at_nodes.cpp: the hosts and the links between them.
 void look_at_own_name(Findings& found, const Status& status);

@@ -103,7 +103,9 @@ private:
 
     static void take(PackedValue from, bool& flag) { flag = from.as(Kind::boolean).value_or(0) != 0; }
     static void take(PackedValue from, std::string& value) { value = from.as_text(); }
-    static void take(PackedValue from, ElectionName& name) { name = ElectionName::parse(from.as_text()).value_or(name); }
+    static void take(PackedValue from, ElectionName& name) {
+        name = ElectionName::parse(from.as_text()).value_or(name);
+    }
 
     template <std::unsigned_integral Number>
     static void take(PackedValue from, Number& value) {

@@ -41,8 +41,8 @@ std::string end_of(const fs::path& file) {
 }
 
 // What a voter says of the leader, or why the mesh is not yet as it should be.
-std::variant<Leadership, std::string> leadership_in(const protocol::Status& status, const protocol::ElectionName& election,
-                                                    bool processes) {
+std::variant<Leadership, std::string> leadership_in(const protocol::Status& status,
+                                                    const protocol::ElectionName& election, bool processes) {
     if (status.linked < status.voters) return "does not hear all voters vote";
     const protocol::ElectionStatus* seen = status.find(election);
     if (seen == nullptr || seen->leader == protocol::nobody) return "knows no leader";

@@ -20,14 +20,13 @@ std::string why_not_now(const Status& status, const ElectionStatus& election) {
     if (election.lease_left == Duration{}) return "its lease has run out";
     // In an election with sessions, the node leads on behalf of one of them. It leads for none while it hands over from
     // one session to the next.
-    if (election.sessions > 0 && election.session == protocol::SessionId{})
-        return "no session leads at present";
+    if (election.sessions > 0 && election.session == protocol::SessionId{}) return "no session leads at present";
     return "";
 }
 
 // Rank alone is no reason: a node that is drained, has stepped down or fails its check is no challenger.
 std::string expected_preemption(const Status& status, const ElectionStatus& election, Duration span) {
-    if (!election.preempts || election.hold_left >= span) return "";
+    if (!election.preempts || election.hold_left >= span || election.challenger_wait >= span) return "";
     const std::string challenger = status.name_of(election.challenger);
     return challenger.empty() ? "" : challenger + " outranks it and may take over";
 }

@@ -3,9 +3,9 @@
 
 #include <string>
 
+#include "protocol/status.hpp"
 #include "protocol/time.hpp"
 #include "protocol/types.hpp"
-#include "protocol/status.hpp"
 
 namespace bellwether::cli {
 
@@ -15,6 +15,7 @@ struct Prospect {
 };
 
 // With a span of 0, only the present counts. This is an expectation and no promise: the host may still lose power.
-[[nodiscard]] Prospect prospect(const protocol::Status& status, const protocol::ElectionName& election, protocol::Duration span);
+[[nodiscard]] Prospect prospect(const protocol::Status& status, const protocol::ElectionName& election,
+                                protocol::Duration span);
 
 }  // namespace bellwether::cli

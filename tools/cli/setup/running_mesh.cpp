@@ -24,8 +24,7 @@ node::NodeConfig node_of(const node::Config& read, std::string name, protocol::N
 }
 
 node::PresentMesh mesh_in(const protocol::Status& status, const node::Config& read) {
-    node::PresentMesh mesh{.nodes = {node_of(read, status.name, status.self)},
-                           .voters = status.voter_list};
+    node::PresentMesh mesh{.nodes = {node_of(read, status.name, status.self)}, .voters = status.voter_list};
     for (const protocol::PeerStatus& peer : status.peers) {
         mesh.nodes.push_back(node_of(read, peer.name, peer.id));
     }

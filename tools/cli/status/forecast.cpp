@@ -7,17 +7,18 @@
 #include <variant>
 #include <vector>
 
+#include "protocol/status/findings.hpp"
+#include "protocol/status/outlook.hpp"
+#include "protocol/wording.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/options/duration_option.hpp"
-#include "protocol/status/findings.hpp"
-#include "protocol/status/outlook.hpp"
 #include "tools/cli/status/status_reply.hpp"
+#include "tools/cli/status/summary.hpp"
 #include "tools/cli/subcommands.hpp"
 #include "tools/cli/text/screen.hpp"
 #include "tools/cli/text/table.hpp"
 #include "tools/cli/text/terminal.hpp"
-#include "protocol/wording.hpp"
 
 namespace bellwether::cli {
 
@@ -34,12 +35,13 @@ struct ForecastOptions : ElectionOptions {
     bool json{};
 };
 
-std::string as_json(const Status& status, const Outlook& outlook) {
+std::string as_json(const Status& status, const Outlook& outlook, const protocol::Findings& faults) {
     protocol::Frame frame;
     protocol::MapWriter map{frame};
     map.field("cluster", status.cluster);
     map.field("node", status.name);
     write_fields(map, outlook);
+    write_findings(map, faults);
     return protocol::to_json(frame).value_or("{}");
 }
 
@@ -47,32 +49,37 @@ std::string as_json(const Status& status, const Outlook& outlook) {
 Cell consequence(const HostDeath& death, const std::vector<std::string>& without_leader) {
     std::map<std::string, std::vector<std::string>> led;
     for (const Succession& change : death.changes) led[change.next].push_back(change.election);
-    if (led.empty()) return without_leader.empty() ? "no change" : "still no node leads " + protocol::joined(without_leader);
+    if (led.empty())
+        return without_leader.empty() ? "no change" : "still no node leads " + protocol::joined(without_leader);
     std::string text;
     for (const auto& [leader, elections] : led) {
-        text += (text.empty() ? "" : "; ") + (leader.empty() ? "no node" : leader) + " leads " + protocol::joined(elections);
+        text += (text.empty() ? "" : "; ") + (leader.empty() ? "no node" : leader) + " leads " +
+                protocol::joined(elections);
     }
     if (!led.contains("")) return text;
     return {text + (death.has_quorum ? "" : ", as no majority is left"), Colour::bad};
 }
 
-std::string as_text(const Status& status, const Outlook& outlook,const Screen& screen) {
+std::string as_text(const Status& status, const Outlook& outlook, const protocol::Findings& faults,
+                    const Screen& screen) {
     const std::vector<std::string>& without_leader = outlook.without_leader;
     const bool survives = without_leader.empty() && outlook.survivable_failures > 0;
     const std::string sentence =
-        !without_leader.empty() ? ": no node leads " + protocol::joined(without_leader) + " now; `bellwether status` says why"
-        : survives              ? " survives the failure of any " + protocol::amount(outlook.survivable_failures, "host")
-                                : " may not survive the next failure";
+        !without_leader.empty() ? ": no node leads " + protocol::joined(without_leader) + " now"
+        : survives ? " survives the failure of any " + protocol::amount(outlook.survivable_failures, "host")
+                   : " may not survive the next failure";
     std::vector<Row> rows{heading({"IF IT FAILS", "THEN"})};
     for (const HostDeath& death : outlook.deaths) rows.push_back({death.host, consequence(death, without_leader)});
-    return screen.show(status.cluster + sentence, survives ? Colour::good : Colour::bad) + "\n\n" +
-           table(rows, screen);
+    return screen.show(status.cluster + sentence, survives ? Colour::good : Colour::bad) + "\n" +
+           finding_lines(faults, screen, /*all=*/false) + "\n" + table(rows, screen);
 }
 
 int run_forecast(const ForecastOptions& options) {
     const auto answer = read_status(locate_any_daemon(options.daemon), options.timeout);
     if (const auto* none = std::get_if<client::NoReply>(&answer)) throw Failure{exit_no_daemon, none->text};
     Status status = std::get<StatusReply>(answer).status;
+    protocol::Findings faults = findings(status);
+    std::erase_if(faults, [](const auto& finding) { return finding.severity == protocol::Severity::info; });
     if (options.is_for_one) {
         if (const std::string why = why_unknown({&status}, options.election); !why.empty()) {
             throw Failure{exit_unknown, why};
@@ -85,9 +92,9 @@ int run_forecast(const ForecastOptions& options) {
                                         " does not say which nodes may lead: install a newer one"};
     }
     if (options.json) {
-        (void)print_line(as_json(status, *outlook));
+        (void)print_line(as_json(status, *outlook, faults));
     } else {
-        (void)print_shown(as_text(status, *outlook, Screen::of_output()));
+        (void)print_shown(as_text(status, *outlook, faults, Screen::of_output()));
     }
     return outlook->without_leader.empty() && outlook->survivable_failures > 0 ? exit_done : exit_no;
 }

@@ -9,6 +9,8 @@
 #include <vector>
 
 #include "client/locate.hpp"
+#include "node/config/mistake.hpp"
+#include "protocol/status/readiness.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/options/duration_option.hpp"
@@ -31,6 +33,7 @@ struct StatusOptions : ElectionOptions {
     bool all{};
     bool json{};
     bool check{};
+    bool ready{};
 };
 
 // Prints the sentence on stderr, unless it is empty.
@@ -50,10 +53,20 @@ Account account_of(const std::string& cluster, const std::string& node, const St
     return {node, read_status(std::get<std::filesystem::path>(located), options.timeout)};
 }
 
+Json with_findings(const StatusReply& reply) {
+    protocol::Frame frame;
+    protocol::MapWriter map{frame};
+    write_findings(map, findings(reply.status));
+    Json json = reply.json();
+    json.update(Json::parse(protocol::to_json(frame).value_or("{}")));
+    return json;
+}
+
 void print_as_json(const std::vector<Account>& accounts) {
     for (const Account& account : accounts) {
         const auto* reply = std::get_if<StatusReply>(&account.answer);
-        const Json line = reply != nullptr ? reply->json()
+        const Json line = reply != nullptr
+                              ? with_findings(*reply)
                               : Json{{"node", account.node}, {"error", std::get<client::NoReply>(account.answer).text}};
         if (!print_line(json_line(line))) return;
     }
@@ -161,6 +174,22 @@ int run_check(const StatusOptions& options) {
     return found.exit_status;
 }
 
+// A node of the file that has no daemon here is taken to run on another host.
+int run_ready(const std::vector<Account>& accounts) {
+    const protocol::Status* best = best_status(accounts);
+    if (best == nullptr) throw Failure{exit_no_daemon, std::get<client::NoReply>(accounts.front().answer).text};
+    bool are_all_ready = true;
+    for (const Account& account : accounts) {
+        const auto* none = std::get_if<client::NoReply>(&account.answer);
+        if (none != nullptr && none->why == client::NoReply::Why::no_daemon) continue;
+        const std::string why = none != nullptr ? none->text : why_not_ready(*account.status());
+        const std::string& name = none != nullptr ? account.node : account.status()->name;
+        (void)print_line(node::printable(name + (why.empty() ? " is ready" : " is not ready: " + why)));
+        are_all_ready = are_all_ready && why.empty();
+    }
+    return are_all_ready ? exit_done : exit_no;
+}
+
 }  // namespace
 
 void add_status(CLI::App& app, int& exit_status) {
@@ -174,17 +203,25 @@ void add_status(CLI::App& app, int& exit_status) {
         status->add_flag("--json", options->json, "Print the status as JSON, one object and one line per node");
     status->add_flag("--check", options->check, "Print one line for a monitoring system, and exit as its plugins do")
         ->excludes(json);
+    status
+        ->add_flag("--ready", options->ready,
+                   "Tell whether this node votes, hears a majority and is heard by the voters")
+        ->excludes(json, "--check");
     status->footer(
         "Asks the node of this host, or all nodes of one mesh that run here, below --run-dir or as --config names "
         "them.\n"
         "Exit status: 0 if a leader is known, 3 if none is known or the nodes name different ones,\n"
         "4 if no daemon answered or this user may not ask it.\n"
-        "With --check: 0 if all is well, 1 if the mesh is degraded, 2 if an election has no leader or no daemon\n"
+        "With --check: 0 if all is well, 1 if the mesh is degraded, 2 if a finding is critical or no daemon\n"
         "answers, 3 if this user may not ask.\n"
+        "With --ready: 0 if the node is ready, 1 if not, 4 if no daemon answered. Restart a host only when all other\n"
+        "voters are ready.\n"
         "Example: bellwether status --run-dir /run/bellwether/demo/alpha\n"
         "         bellwether status --config configs/five-nodes.toml");
     status->callback([options, &exit_status] {
-        exit_status = options->check ? run_check(*options) : show(accounts_of(*options), *options);
+        exit_status = options->check   ? run_check(*options)
+                      : options->ready ? run_ready(accounts_of(*options))
+                                       : show(accounts_of(*options), *options);
     });
 }
 

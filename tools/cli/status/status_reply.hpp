@@ -49,6 +49,7 @@ struct StatusReply {
 
 // Returns "" if one of these nodes knows the election, or if there are no nodes; otherwise a sentence that lists the
 // known elections.
-[[nodiscard]] std::string why_unknown(const std::vector<const protocol::Status*>& statuses, const protocol::ElectionName& election);
+[[nodiscard]] std::string why_unknown(const std::vector<const protocol::Status*>& statuses,
+                                      const protocol::ElectionName& election);
 
 }  // namespace bellwether::cli

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "tools/cli/text/table.hpp"
 #include "protocol/wording.hpp"
+#include "tools/cli/text/table.hpp"
 
 namespace bellwether::cli {
 
@@ -33,7 +33,7 @@ std::string in_milliseconds(Duration duration) {
 }
 
 std::string how_it_is_led(const Status& status, const ElectionStatus& election) {
-    if (status.is_idle(election)) return "no process stands";
+    if (election.leader == protocol::nobody && !status.has_applicant(election)) return "no process stands";
     if (const auto heir = status.name_of(election.heir); !heir.empty()) return "hands over to " + heir;
     const auto hold = election.hold_left;
     return protocol::text(election.reason) + (hold > Duration{} ? ", held for " + protocol::text(hold) : "");
@@ -95,8 +95,8 @@ std::string election_table(const Status& status, const Outlook* outlook, const S
             continue;
         }
         rows.push_back({name, lacks_leader ? Cell{"none", Colour::bad} : Cell{or_dash(leader)},
-                        next_leader(leader, name, outlook),
-                        leader.empty() ? "-" : protocol::text(election.token), how_it_is_led(status, election)});
+                        next_leader(leader, name, outlook), leader.empty() ? "-" : protocol::text(election.token),
+                        how_it_is_led(status, election)});
     }
     return (rows.size() > 1 ? table(rows, screen) : "") +
            (hidden == 0 ? "" : std::to_string(hidden) + " elections are as usual; --verbose shows all\n");
@@ -144,8 +144,8 @@ std::string counter_table(const Status& status, const Screen& screen, bool all) 
 }
 
 std::string details(const Status& status, const Screen& screen, bool all_counters) {
-    std::string text = status.name + ": heartbeat " + protocol::text(status.heartbeat) +
-                       ", lease " + protocol::text(status.lease) + "\n";
+    std::string text = status.name + ": heartbeat " + protocol::text(status.heartbeat) + ", lease " +
+                       protocol::text(status.lease) + "\n";
     for (const std::string& part : {own_table(status, screen), link_table(status, screen), peer_table(status, screen),
                                     counter_table(status, screen, all_counters)}) {
         if (!part.empty()) text += "\n" + part;

@@ -3,14 +3,15 @@
 
 #include <string>
 
-#include "protocol/status/outlook.hpp"
 #include "protocol/status.hpp"
+#include "protocol/status/outlook.hpp"
 #include "tools/cli/text/screen.hpp"
 
 namespace bellwether::cli {
 
 // `outlook` may be null. Many elections are shortened to those without a leader, unless `all`.
-[[nodiscard]] std::string election_table(const protocol::Status& status, const protocol::Outlook* outlook, const Screen& screen, bool all);
+[[nodiscard]] std::string election_table(const protocol::Status& status, const protocol::Outlook* outlook,
+                                         const Screen& screen, bool all);
 
 // All below, with blank lines between them.
 [[nodiscard]] std::string details(const protocol::Status& status, const Screen& screen, bool all_counters);

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "node/config/mistake.hpp"
+#include "protocol/wording.hpp"
 
 namespace bellwether::cli {
 
@@ -18,6 +19,15 @@ using protocol::Status;
 namespace {
 
 constexpr std::size_t most_findings = 8;
+
+// Of each Severity.
+struct SeverityLook {
+    std::string_view verdict;
+    Colour colour;
+};
+constexpr std::array<SeverityLook, 3> severity_looks{SeverityLook{" is well", Colour::good},
+                                                     SeverityLook{" is degraded", Colour::doubtful},
+                                                     SeverityLook{" lacks a leader", Colour::bad}};
 
 // What monitoring plugins end with, and the word for it.
 enum CheckStatus : int { check_ok = 0, check_warning = 1, check_critical = 2, check_unknown = 3 };
@@ -52,8 +62,8 @@ std::string leadership(const Status& status) {
 
 std::string facts_of(const Status& status, const Outlook* outlook) {
     const std::size_t up = status.voters_up();
-    std::string facts = leadership(status) + ", " + std::to_string(up) + " of " +
-                        std::to_string(status.voters) + " voters " + (up == 1 ? "is" : "are") + " up";
+    std::string facts = leadership(status) + ", " + std::to_string(up) + " of " + std::to_string(status.voters) +
+                        " voters " + (up == 1 ? "is" : "are") + " up";
     if (outlook == nullptr) return facts;
     const std::size_t survivable = outlook->survivable_failures;
     return facts + (survivable == 0 ? ", none may fail" : ", any " + std::to_string(survivable) + " may fail");
@@ -65,7 +75,9 @@ std::string numbers_of(const Status& status, const Outlook* outlook) {
 }
 
 // Without the indent of all lines but the first.
-std::size_t text_width(const Screen& screen) { return screen.width == 0 ? 0 : screen.width - 2; }
+std::size_t text_width(const Screen& screen, std::size_t indent) {
+    return screen.width <= indent ? 0 : screen.width - indent;
+}
 
 }  // namespace
 
@@ -73,44 +85,49 @@ Summary summary_of(const std::vector<Account>& accounts, const Outlook* outlook)
     const Status& best = *best_status(accounts);
     std::vector<const Status*> others = statuses_of(accounts);
     std::erase(others, &best);
-    Summary summary{.facts = facts_of(best, outlook),
-                    .findings = findings(best, others),
-                    .numbers = numbers_of(best, outlook)};
+    Summary summary{
+        .facts = facts_of(best, outlook), .findings = findings(best, others), .numbers = numbers_of(best, outlook)};
     if (!summary.findings.empty()) summary.severity = summary.findings.front().severity;
+    for (const ElectionStatus& election : best.elections) {
+        if (best.is_idle(election)) summary.idle.push_back(election.name.str());
+    }
     return summary;
 }
 
 std::string headline(const std::string& cluster, const Summary& summary, const Screen& screen, bool all) {
-    struct Look {
-        std::string_view verdict;
-        Colour colour;
-    };
-    constexpr std::array<Look, 3> looks{Look{" is well", Colour::good}, Look{" is degraded", Colour::doubtful},
-                                        Look{" lacks a leader", Colour::bad}};
-    const Look& look = looks.at(static_cast<std::size_t>(summary.severity));
-    const std::string verdict = cluster + std::string{look.verdict};
-    const std::string line = wrapped(verdict + ": " + summary.facts, text_width(screen), 2);
+    const SeverityLook& look = severity_looks.at(static_cast<std::size_t>(summary.severity));
+    const bool is_unsafe = !summary.findings.empty() && summary.findings.front().is_unsafe;
+    const std::string verdict = cluster + std::string{is_unsafe ? " is in danger" : look.verdict};
+    const std::string line = wrapped(verdict + ": " + summary.facts, text_width(screen, 2), 2);
     // Colours count for no column, so they come after the line was broken.
     const bool is_whole = line.starts_with(verdict);
-    std::string text =
+    const std::string text =
         is_whole ? screen.show(verdict, look.colour) + screen.show(line.substr(verdict.size())) : screen.show(line);
-    text += '\n';
-    const std::size_t shown = all ? summary.findings.size() : std::min(summary.findings.size(), most_findings);
+    return text + '\n' + finding_lines(summary.findings, screen, all);
+}
+
+std::string finding_lines(const protocol::Findings& found, const Screen& screen, bool all) {
+    std::string text;
+    const std::size_t shown = all ? found.size() : std::min(found.size(), most_findings);
     for (std::size_t i = 0; i < shown; ++i) {
-        const auto& [severity, code, sentence, remedy] = summary.findings[i];
-        const Colour colour =
-            severity == Severity::info ? Colour::none : looks.at(static_cast<std::size_t>(severity)).colour;
-        text += screen.show("- " + wrapped(sentence, text_width(screen), 2), colour) + '\n';
+        const Finding& finding = found[i];
+        const Colour colour = finding.severity == Severity::info
+                                  ? Colour::none
+                                  : severity_looks.at(static_cast<std::size_t>(finding.severity)).colour;
+        text += screen.show("- " + wrapped(finding.sentence, text_width(screen, 2), 2), colour) + '\n';
+        const bool is_shared = i + 1 < shown && found[i + 1].remedy == finding.remedy;
+        if (finding.remedy.empty() || is_shared) continue;
+        text += screen.show("  > " + wrapped(finding.remedy, text_width(screen, 4), 4)) + '\n';
     }
-    const std::size_t hidden = summary.findings.size() - shown;
-    if (hidden > 0) text += "- and " + std::to_string(hidden) + " more; --verbose shows all\n";
+    const std::size_t hidden = found.size() - shown;
+    if (hidden > 0) text += "- and " + std::to_string(hidden) + " more; status --verbose shows all\n";
     return text;
 }
 
 Verdict verdict(const std::string& cluster, const Summary& summary) {
-    const int status = summary.severity == Severity::critical     ? check_critical
+    const int status = summary.severity == Severity::critical  ? check_critical
                        : summary.severity == Severity::warning ? check_warning
-                                                                : check_ok;
+                                                               : check_ok;
     std::string text = cluster + ": ";
     std::size_t told = 0;
     for (const Finding& finding : summary.findings) {
@@ -118,6 +135,7 @@ Verdict verdict(const std::string& cluster, const Summary& summary) {
     }
     if (told > most_findings) text += std::to_string(told - most_findings) + " more; ";
     text += summary.facts;
+    if (!summary.idle.empty()) text += "; no process stands for " + protocol::joined(summary.idle);
     std::replace(text.begin(), text.end(), '|', '/');  // It separates the text from the numbers.
     return {status, line_of(status, text) + " | " + summary.numbers};
 }

@@ -15,13 +15,17 @@ struct Summary {
     std::string facts;    // "alpha leads, 3 of 3 voters are up, any 1 may fail"
     protocol::Findings findings;  // The worst first.
     std::string numbers;  // "voters_up=3 voters=3 survivable_failures=1", as monitoring plugins append them.
+    std::vector<std::string> idle{};  // The elections that have no process, and need none.
 };
 
 // At least one node answered.
 [[nodiscard]] Summary summary_of(const std::vector<Account>& accounts, const protocol::Outlook* outlook);
 
-// "demo is degraded: alpha leads, ...", and a line for each finding, for the worst ones only unless `all`.
+// "demo is degraded: alpha leads, ...", and each finding with its remedy, for the worst ones only unless `all`.
 [[nodiscard]] std::string headline(const std::string& cluster, const Summary& summary, const Screen& screen, bool all);
+
+// Those lines alone.
+[[nodiscard]] std::string finding_lines(const protocol::Findings& found, const Screen& screen, bool all);
 
 // For --check, which monitoring systems call: "WARNING - demo: charlie has been silent for 3 s; alpha leads, ..."
 struct Verdict {

@@ -48,6 +48,10 @@ TEST(Metrics, OfAnObserverMissNoLink) {
     EXPECT_THAT(text, ::testing::Not(HasSubstr("bellwether_peer_linked{")));
 }
 
+TEST(Metrics, CountEachReasonFromZero) {
+    EXPECT_THAT(metrics_of_a_leader(), HasSubstr("leader_changes_total{election=\"default\",reason=\"health\"} 0\n"));
+}
+
 TEST(Metrics, AddUpTimes) {
     EXPECT_THAT(metrics_of_a_leader(),
                 HasSubstr("bellwether_commit_seconds_sum 0.006\nbellwether_commit_seconds_count 4\n"));

@@ -13,5 +13,29 @@ TEST(LookingAtElections, FindsOneThatASingleNodeMayLead) {
     EXPECT_EQ(codes_found(status), "warning no_successor");
 }
 
+TEST(LookingAtElections, MissesAProcessOnlyWhereOneIsRequired) {
+    Status status = seen_mesh();
+    status.elections[0] = {.candidate = Candidacy::session};
+    EXPECT_EQ(codes_found(status), "");
+    status.elections[0].required = true;
+    EXPECT_EQ(codes_found(status), "critical no_process");
+}
+
+TEST(LookingAtElections, SaysWhyNoNodeMayLeadOneThatNeverBegan) {
+    Status status = seen_mesh();
+    status.peers[0].draining = true;
+    status.peers[0].hindered_jobs = {*ElectionName::parse("mail")};
+    EXPECT_EQ(findings(status).at(0).sentence,
+              "mail has no leader, as no node may lead: bravo is drained; alpha and charlie are without a process");
+}
+
+TEST(LookingAtElections, SaysHowToEndTheWaitOfABetterNode) {
+    Status status = seen_mesh();
+    status.elections[0].waiting_node = {2};
+    status.elections[0].preemption_wait = 27s;
+    EXPECT_EQ(codes_found(status), "info preemption_waits");
+    EXPECT_EQ(findings(status)[0].remedy, "`bellwether transfer bravo --election default` ends the wait");
+}
+
 }  // namespace
 }  // namespace bellwether::protocol

@@ -15,5 +15,13 @@ TEST(LookingAtNodes, BelievesNothingThatASilentOneSaidLast) {
     EXPECT_EQ(codes_found(status), "warning node_silent");
 }
 
+TEST(LookingAtNodes, NamesTheTimeOfDayIfTheOthersKnowALaterRunOfThisOne) {
+    Status status = seen_mesh();
+    status.new_state = status.peers[0].knows_later_life = true;
+    status.peers[0].link_up = false;
+    EXPECT_EQ(codes_found(status), "warning old_state");
+    EXPECT_THAT(findings(status)[0].sentence, ::testing::HasSubstr("time of day"));
+}
+
 }  // namespace
 }  // namespace bellwether::protocol

@@ -89,7 +89,8 @@ TEST(StatusCodec, ANodeIsShownWithUnitsInItsNames) {
               R"("membership":{"generation":1,"phase":0,"voters_hash":5},"floor":2,"clock_alarms":0,)"
               R"("refused_messages":0,"namesakes":[],"waiting_for_restart":[],"stays_drained":false,"unfit":true,)"
               R"("health":"unsure","check":"no answer","voter_list":[],"voter_list_ids":[],"wanted_voters":[],)"
-              R"("wanted_voters_ids":[],"change":"","elections":[],"peers":[],"counters":{"frames_refused":3}}})");
+              R"("wanted_voters_ids":[],"change":"","first_boot_waits_for":[],"first_boot_waits_for_ids":[],)"
+              R"("losses":[],"elections":[],"peers":[],"counters":{"frames_refused":3}}})");
 }
 
 TEST(StatusCodec, NodesAreShownByNameAndById) {
@@ -103,7 +104,9 @@ TEST(StatusCodec, NodesAreShownByNameAndById) {
                          R"("challenger":"a","challenger_id":1,"sessions":2,"session":7,"revoking":true,"failures":0,)"
                          R"("cooldown_left_ms":0,"campaigns":0,"wins":0,"leader_changes":0,)"
                          R"("candidate":"node","candidates":["a","9"],"candidates_ids":[1,9],)"
-                         R"("priority":5,"health":"passes","check":"","stays_out_ms":0})"))
+                         R"("priority":5,"health":"passes","check":"","stays_out_ms":0,"required":false,)"
+                         R"("job":{"health":"passes","check":""},"challenger_wait_ms":0,"fallen_from":0,)"
+                         R"("waiting_node":null,"waiting_node_id":0,"preemption_wait_ms":0})"))
         << shown(status);
 }
 
@@ -123,7 +126,9 @@ TEST(StatusCodec, APeerIsShownWithWhomItHears) {
                          R"("hears":["a","b","9"],"hears_ids":[1,2,9],)"
                          R"("security":"none","hindrance":"wrong key",)"
                          R"x("differences":["lease (300ms here, 1s there)"],"namesakes":["10.0.0.2","10.0.0.9"],)x"
-                         R"("draining":true,"unfit":true,"version":"0.2.0","own_priority":7})"))
+                         R"("draining":true,"unfit":true,"version":"0.2.0","own_priority":7,)"
+                         R"("knows_later_life":false,"failing_jobs":[],"hindered_jobs":[],"other_mesh":false,)"
+                         R"("rival_list":false,"voter_list":[],"voter_list_ids":[]})"))
         << shown(status);
 }
 

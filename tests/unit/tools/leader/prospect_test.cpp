@@ -97,6 +97,13 @@ TEST_F(AskingIfItLeads, NotForLongIfABetterRankedNodeMayTakeOver) {
     EXPECT_EQ(why(31s), "");
 }
 
+TEST_F(AskingIfItLeads, YesIfTheChallengerHasToWaitLongerThanThat) {
+    election().challenger = {3};
+    election().challenger_wait = 40s;
+    EXPECT_EQ(why(30s), "");
+    EXPECT_EQ(why(41s), "charlie outranks it and may take over");
+}
+
 TEST_F(AskingIfItLeads, WhereProcessesStandOnlyANodeThatHasOneMayTakeOver) {
     election().sessions = 1U;
     election().session = {7};

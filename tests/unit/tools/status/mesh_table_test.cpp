@@ -17,7 +17,9 @@ Account fails(const std::string& node, Why why) { return {node, client::NoReply{
 
 Account names(const std::string& node, const std::string& leader) {
     protocol::Status status = seen_mesh();
-    status.elections[0].leader = leader.empty() ? protocol::nobody : leader == "alpha" ? status.self : status.peers[0].id;
+    status.elections[0].leader = leader.empty()      ? protocol::nobody
+                                 : leader == "alpha" ? status.self
+                                                     : status.peers[0].id;
     return {node, StatusReply{status}};
 }
 

@@ -43,7 +43,8 @@ TEST(ASummary, NamesASilentPeerWithTheReason) {
     status.peers[0].hears = {{1}};
     EXPECT_EQ(shown(status),
               "demo is degraded: alpha leads, 2 of 3 voters are up, none may fail\n"
-              "- charlie has been silent for 1.5 min: cannot reach tcp://c:7101 (heartbeats): connection refused\n");
+              "- charlie has been silent for 1.5 min: cannot reach tcp://c:7101 (heartbeats): connection refused\n"
+              "  > start the daemon of charlie, or repair the connection to it\n");
     const Verdict found = verdict("demo", summary_of_one(status));
     EXPECT_EQ(found.exit_status, 1);
     EXPECT_THAT(found.line, HasSubstr("WARNING - demo: charlie has been silent for 1.5 min"));
@@ -64,7 +65,7 @@ TEST(ASummary, SaysHowFarAChangeOfTheVotersIs) {
               "- the voters change: adds delta\n");
     status.peers[1].name = "node 3";
     EXPECT_THAT(shown(status),
-                HasSubstr("\n- the configuration of alpha lacks voters of the mesh: write node 3 into it "
+                HasSubstr("\n- the configuration of alpha lacks voters of the mesh\n  > write node 3 into it "
                           "with role = \"observer\", until the change is done\n"));
 }
 
@@ -92,6 +93,7 @@ TEST(ASummary, SaysWhyAnElectionHasNoLeader) {
     Status status = seen_mesh();
     status.elections[0] = {};
     status.elections[0].hindrance = "it is drained";
+    status.elections[0].candidates = {{2}};
     EXPECT_THAT(shown(status), HasSubstr("- default has no leader; alpha says: it is drained\n"));
 }
 
@@ -134,7 +136,15 @@ TEST(ASummary, NamesTheSecondDaemonOfANodeFirst) {
     status.linked = 0;
     status.quorum_linked = false;
     status.namesakes = {"10.0.0.1", "10.0.0.9"};
-    EXPECT_THAT(shown(status), HasSubstr("any 1 may fail\n- two daemons run as alpha, on 10.0.0.1 and 10.0.0.9: stop"));
+    EXPECT_THAT(shown(status),
+                HasSubstr("any 1 may fail\n- two daemons run as alpha, on 10.0.0.1 and 10.0.0.9\n  > stop"));
+}
+
+TEST(ASummary, OfAMeshWhoseTokenHasFallenMissesNoLeader) {
+    Status status = seen_mesh();
+    status.elections[0].fallen_from = {15001};
+    EXPECT_THAT(shown(status), HasSubstr("demo is in danger: alpha leads"));
+    EXPECT_EQ(verdict("demo", summary_of_one(status)).exit_status, 2);
 }
 
 TEST(ASummary, NamesTheOnlyNodeThatMayLead) {
@@ -180,7 +190,8 @@ TEST(ASummary, HasWhatANodeSaysOfItself) {
     Status status = seen_mesh();
     status.draining = true;
     status.clock_alarms = 2;
-    EXPECT_THAT(shown(status), HasSubstr("- alpha is drained\n- a clock is wrong: alpha has lost its lease 2 times"));
+    EXPECT_THAT(shown(status), HasSubstr("- alpha is drained\n"));
+    EXPECT_THAT(shown(status), HasSubstr("- a clock is wrong: alpha has lost its lease 2 times"));
     status = seen_mesh();
     status.quarantine_left = 200ms;
     EXPECT_THAT(shown(status), HasSubstr("demo is well"));
@@ -199,7 +210,7 @@ TEST(ASummary, NamesTheSettingsThatWaitForARestart) {
     Status status = seen_mesh();
     status.waiting_for_restart = {"timing.lease", "http.listen"};
     EXPECT_THAT(shown(status), HasSubstr("demo is degraded"));
-    EXPECT_THAT(shown(status), HasSubstr("- alpha must be restarted for new settings: timing.lease and http.listen; "));
+    EXPECT_THAT(shown(status), HasSubstr("- alpha must be restarted for new settings: timing.lease and http.listen\n"));
 }
 
 TEST(ASummary, OfAnObserverThatIsWellIsWell) {
@@ -220,11 +231,12 @@ TEST(ASummary, ShowsTheWorstFirstAndNotTooMany) {
         status.peers.push_back(seen_peer(id, "n" + std::to_string(id), {{1}, {2}, {3}}));
         status.peers.back().heard_ago = 2s;
     }
-    status.elections.emplace_back();
+    status.elections.emplace_back().candidates = {{1}, {2}};
     const std::string text = shown(status);
     EXPECT_THAT(text, HasSubstr("1 of 2 elections has no leader, 3 of 3 voters are up, any 1 may fail\n"
-                                "- default has no leader\n- n4 has been silent"));
-    EXPECT_THAT(text, HasSubstr("\n- and 9 more; --verbose shows all\n"));
+                                "- default has no leader\n"));
+    EXPECT_THAT(text, HasSubstr("\n- n4 has been silent"));
+    EXPECT_THAT(text, HasSubstr("\n- and 9 more; status --verbose shows all\n"));
     EXPECT_THAT(headline("demo", summary_of_one(status), {}, true), Not(HasSubstr("--verbose")));
     EXPECT_THAT(verdict("demo", summary_of_one(status)).line, HasSubstr("; 9 more; 1 of 2 elections has no leader"));
 }

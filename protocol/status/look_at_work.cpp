@@ -1,0 +1,69 @@
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "protocol/status/looks.hpp"
+#include "protocol/status/losses.hpp"
+#include "protocol/wording.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+Finding failing_job(const ElectionName& election, const std::string& host, const std::string& output) {
+    return {Severity::warning, "job_check_fails",
+            "the job " + election.str() + " does not pass its check on " + host + (output.empty() ? "" : ": " + output),
+            "repair what the check of the job tests on " + host};
+}
+
+// One death of a daemon is what a mesh is there for. It needs a person if it took a job along, or happens again.
+bool is_plain_failover(const Status& status, const Loss& loss) {
+    return loss.times == 1 && std::all_of(loss.elections.begin(), loss.elections.end(), [&](const ElectionName& name) {
+               const ElectionStatus* election = status.find(name);
+               return election != nullptr && election->candidate == Candidacy::node;
+           });
+}
+
+Finding finding_of(const Status& status, const Loss& loss) {
+    std::vector<std::string> names;
+    names.reserve(loss.elections.size());
+    for (const ElectionName& name : loss.elections) names.push_back(name.str());
+    std::sort(names.begin(), names.end());
+    const std::string which = joined(names);
+    const std::string often = loss.times == 1 ? "" : text(loss.times) + " times in " + text(loss_memory) + ", last ";
+    const std::string when = often + text(loss.ago) + " ago: " + loss.sentence;
+    const std::string steadier =
+        "if this happens again, take load off the host, repair the network, or raise timing.lease";
+    switch (loss.kind) {
+        case LossKind::job_killed:
+            return {Severity::warning, "job_killed", "the job of " + which + " was killed " + when, steadier};
+        case LossKind::job_froze:
+            return {Severity::warning, "job_froze", "the job of " + which + " froze " + when,
+                    "find out what has stopped or blocked that process"};
+        case LossKind::lease_lost:
+            return {Severity::warning, "lease_lost", "the leader of " + which + " lost its lease " + when, steadier};
+        case LossKind::leader_died: break;
+    }
+    return {is_plain_failover(status, loss) ? Severity::info : Severity::warning, "leader_died",
+            "the leader of " + which + " died " + when, "the logs of that host say why"};
+}
+
+}  // namespace
+
+void look_at_job_checks(Findings& found, const Status& status) {
+    for (const ElectionStatus& election : status.elections) {
+        const Condition& condition = election.job_condition;
+        if (condition.health != Health::passes)
+            found.push_back(failing_job(election.name, status.name, condition.text));
+    }
+    for (const PeerStatus& peer : status.peers) {
+        if (!status.hears(peer)) continue;
+        for (const ElectionName& election : peer.failing_jobs) found.push_back(failing_job(election, peer.name, ""));
+    }
+}
+
+void look_at_losses(Findings& found, const Status& status) {
+    for (const Loss& loss : status.losses) found.push_back(finding_of(status, loss));
+}
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,60 @@
+#include "protocol/status/losses.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <optional>
+#include <utility>
+
+namespace bellwether::protocol {
+
+namespace {
+
+// Nothing if a person, a check or the process itself has ended the leadership.
+std::optional<LossKind> loss_by(Cause cause) {
+    switch (cause) {
+        case Cause::lease_late: return LossKind::job_killed;
+        case Cause::session_silent: return LossKind::job_froze;
+        case Cause::disk_slow:
+        case Cause::stopped:
+        case Cause::paused:
+        case Cause::busy:
+        case Cause::swapped:
+        case Cause::suspended:
+        case Cause::cut_off:
+        case Cause::unheard:
+        case Cause::clock:
+        case Cause::no_majority:
+        case Cause::silent: return LossKind::lease_lost;
+        case Cause::ended:
+        case Cause::crashed:
+        case Cause::out_of_memory:
+        case Cause::host_restarted:
+        case Cause::disk_failed: return LossKind::leader_died;
+        default: return std::nullopt;
+    }
+}
+
+}  // namespace
+
+std::vector<Loss> recent_losses(const std::vector<Change>& changes, std::uint64_t unix_ms) {
+    std::vector<Loss> losses;
+    std::map<std::pair<LossKind, ElectionName>, std::size_t> counts;
+    for (const Change& change : changes) {
+        const auto kind = loss_by(change.cause);
+        // A change lies in the future if the clock was set back.
+        const std::uint64_t distance = std::max(unix_ms, change.unix_ms) - std::min(unix_ms, change.unix_ms);
+        if (!kind || std::cmp_greater_equal(distance, loss_memory / 1ms)) continue;
+        auto loss = std::find_if(losses.begin(), losses.end(), [&](const Loss& each) { return each.kind == *kind; });
+        if (loss == losses.end()) {
+            const std::chrono::milliseconds ago{change.unix_ms < unix_ms ? distance : 0};
+            loss = losses.insert(loss, {.kind = *kind, .ago = ago, .sentence = change.sentence});
+        }
+        const std::size_t count = ++counts[{*kind, change.election}];
+        if (count == 1) loss->elections.push_back(change.election);
+        loss->times = std::max(loss->times, count);
+    }
+    return losses;
+}
+
+}  // namespace bellwether::protocol

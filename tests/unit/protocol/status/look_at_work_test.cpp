@@ -1,0 +1,37 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "protocol/status/findings.hpp"
+#include "tests/unit/protocol/status/seen_mesh.hpp"
+
+namespace bellwether::protocol {
+namespace {
+
+TEST(LookingAtWork, NamesAFailingCheckOnceWithWhatItsHostKnows) {
+    Status status = seen_mesh();
+    status.peers[0].failing_jobs = {ElectionName{}};
+    EXPECT_EQ(codes_found(as_received(status)), "warning job_check_fails");
+    Status bravo = seen_mesh();
+    bravo.name = "bravo";
+    bravo.elections[0].job_condition = {Health::fails, "no database"};
+    const Findings found = findings(status, {&bravo});
+    ASSERT_EQ(found.size(), 1U);
+    EXPECT_EQ(found[0].sentence, "the job default does not pass its check on bravo: no database");
+}
+
+TEST(LookingAtWork, WarnsOfADeadLeaderIfItHadAJobOrDiesAgain) {
+    Status status = seen_mesh();
+    status.losses = {
+        {.kind = LossKind::leader_died, .elections = {ElectionName{}}, .times = 1, .ago = 3s, .sentence = "why"}};
+    EXPECT_EQ(codes_found(status), "info leader_died");
+    status.losses[0].times = 2;
+    EXPECT_EQ(codes_found(status), "warning leader_died");
+    EXPECT_EQ(findings(as_received(status))[0].sentence,
+              "the leader of default died 2 times in 5 min, last 3 s ago: why");
+    status.losses[0].times = 1;
+    status.elections[0].candidate = Candidacy::session;
+    EXPECT_EQ(codes_found(status), "warning leader_died");
+}
+
+}  // namespace
+}  // namespace bellwether::protocol

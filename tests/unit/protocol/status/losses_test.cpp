@@ -1,0 +1,41 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "protocol/status/losses.hpp"
+#include "tests/unit/protocol/status/seen_mesh.hpp"
+
+namespace bellwether::protocol {
+namespace {
+
+TEST(RecentLosses, AreCountedByKindWithTheNewestSentence) {
+    const ElectionName other = *ElectionName::parse("other");
+    const auto losses = recent_losses({{.unix_ms = 9'000, .cause = Cause::stopped, .sentence = "newest"},
+                                       {.election = other, .unix_ms = 8'000, .cause = Cause::cut_off},
+                                       {.unix_ms = 7'000, .cause = Cause::lease_late},
+                                       {.unix_ms = 6'000, .cause = Cause::busy}},
+                                      10'000);
+    ASSERT_EQ(losses.size(), 2U);
+    EXPECT_EQ(losses[0].kind, LossKind::lease_lost);
+    EXPECT_EQ(losses[0].elections, (std::vector{ElectionName{}, other}));
+    EXPECT_EQ(losses[0].times, 2U);
+    EXPECT_EQ(losses[0].ago, 1s);
+    EXPECT_EQ(losses[0].sentence, "newest");
+    EXPECT_EQ(losses[1].kind, LossKind::job_killed);
+}
+
+TEST(RecentLosses, AreForgottenAfterFiveMinutesOrAStepOfTheClock) {
+    const std::vector<Change> changes{{.unix_ms = 1'000'000, .cause = Cause::stopped}};
+    EXPECT_EQ(recent_losses(changes, 1'299'999).size(), 1U);
+    EXPECT_TRUE(recent_losses(changes, 1'300'000).empty());
+    EXPECT_EQ(recent_losses(changes, 999'000).at(0).ago, 0s);
+    EXPECT_TRUE(recent_losses(changes, 1'000).empty());
+}
+
+TEST(RecentLosses, LeaveOutWhatAPersonOrTheProcessHasEnded) {
+    for (const Cause cause : {Cause::drain, Cause::shutdown, Cause::session_ended, Cause::session_closed}) {
+        EXPECT_TRUE(recent_losses({{.cause = cause}}, 0).empty()) << to_string(cause);
+    }
+}
+
+}  // namespace
+}  // namespace bellwether::protocol
