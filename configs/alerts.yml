@@ -2,8 +2,21 @@
 groups:
   - name: bellwether
     rules:
+      # Dead daemons leave no series, so this compares with the past. Silence it when you retire a mesh.
+      - alert: BellwetherAllNodesDown
+        expr: group by (job) (last_over_time(bellwether_node_info[1w])) unless on (job) bellwether_node_info
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: No node of {{ $labels.job }} answers
+          description: All daemons are dead, or Prometheus reaches none of them.
+
+      # If only the scrape of the leader fails, the other nodes still name it.
       - alert: BellwetherNoLeader
-        expr: max by (job, election) (bellwether_is_leader) == 0 and max by (job, election) (bellwether_candidates) > 0
+        expr: |
+          max by (job, election) (bellwether_is_leader) == 0
+            and on (job, election) (bellwether_lacks_leader > 0 or bellwether_candidates > 0)
+            unless on (job, election) bellwether_leader_info
         for: 15s
         labels: {severity: critical}
         annotations:
@@ -32,6 +45,43 @@ groups:
         annotations:
           summary: A clock in the mesh of {{ $labels.instance }} runs too fast or too slowly
           description: Two nodes may have led at the same time. The logs say which leases were concerned.
+
+      - alert: BellwetherInDanger
+        expr: |
+          group by (job, code) (bellwether_finding{code=~"rival_voters|other_mesh|token_fell"})
+        for: 15s
+        labels: {severity: critical}
+        annotations:
+          summary: "The leaders or tokens of {{ $labels.job }} cannot be trusted: {{ $labels.code }}"
+          description: "`bellwether status` has the details and the remedy."
+
+      - alert: BellwetherCheckFails
+        expr: |
+          group by (job, code) (bellwether_finding{code=~"host_check_fails|job_check_fails"})
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A check fails in {{ $labels.job }}: {{ $labels.code }}"
+          description: "`bellwether status` has the details and the remedy."
+
+      - alert: BellwetherWorkInterrupted
+        expr: |
+          group by (job, code) (bellwether_finding{severity="warning",
+            code=~"job_killed|job_froze|lease_lost|leader_died"})
+        labels: {severity: warning}
+        annotations:
+          summary: "A fault has ended a leadership in {{ $labels.job }}: {{ $labels.code }}"
+          description: "`bellwether status` has the details and the remedy."
+
+      - alert: BellwetherMisconfigured
+        expr: |
+          group by (job, code) (bellwether_finding{
+            code=~"clone|old_state|voters_differ|settings_differ|file_lacks_voters|restart_needed|slow_network"})
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The setup of {{ $labels.job }} needs a repair: {{ $labels.code }}"
+          description: "`bellwether status` has the details and the remedy."
 
       - alert: BellwetherNextFailureMayStopIt
         expr: min by (job) (bellwether_survivable_failures) == 0 and max by (job) (bellwether_voters) > 2

@@ -45,6 +45,8 @@ function stateOf(host, status, isHeard, now) {
   const bad = (text) => ({ text, isWell: false });
   if (host.heard_ago_ms === null) return bad('was never heard');
   if (!isHeard) return bad(`silent since ${moment((now - host.heard_ago_ms) * millisecond).slice(0, 16)}`);
+  if (host.other_mesh) return bad('is of another mesh');
+  if (host.rival_list) return bad('has a rival list of voters');
   if (status.voter && !host.link_up) return bad('does not hear this node');  // No node hears an observer.
   const well = (text) => ({ text, isWell: true });
   if (led.length > 0) return well(status.elections.length === 1 ? 'leads' : `leads ${led.join(', ')}`);

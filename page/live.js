@@ -2,23 +2,14 @@
 
 const askEvery = 2000;  // Milliseconds.
 
-const planned = new Set(['first', 'stepdown', 'transfer', 'drain', 'shutdown', 'preempted', 'session_ended']);
-
 function drawingOf(mesh) {
   const { status } = mesh;
   const until = mesh.unix_ms * millisecond;
   const all = hostsOf(mesh);
-  // What ended the last leadership, if no other has begun.
-  const lossOf = (name) => {
-    const newest = mesh.changes.find(({ election }) => election === name);
-    return newest?.leader === null ? newest : undefined;
-  };
   const isCut = status.voter && !status.quorum_linked;
-  // A voter without a majority doesn't hear of the processes that stand elsewhere.
-  const isWanted = ({ name, leader, candidate, candidates, sessions }) => leader !== null || candidate === 'node' ||
-    candidates.length > 0 || sessions > 0 || (isCut && lossOf(name) && lossOf(name).cause !== 'session_ended');
+  const without = mesh.forecast.without_leader;
+  const isWanted = ({ name, leader }) => leader !== null || without.includes(name);
   const wanted = status.elections.filter(isWanted);
-  const without = wanted.filter(({ leader }) => leader === null).map(({ name }) => name);
   const elections = status.elections.map((election) => ({
     ...electionOf(election, mesh.changes, until), isIdle: !isWanted(election),
   }));
@@ -26,30 +17,43 @@ function drawingOf(mesh) {
   const outlook = isCut ? `needs ${status.quorum} of its ${status.voters} voters` :
     failures === 0 ? 'may not survive the next failure' :
       `survives the failure of any ${failures === 1 ? 'host' : `${failures} hosts`}`;
-  const name = elections.length === 1 ? '' : ` ${wanted[0]?.name}`;
-  const loss = lossOf(without[0]);
-  const opening = loss ? `${loss.sentence}. ` : without.length === 0 ? sinceOf(elections) : '';
-  const title = wanted.length === 0 ? 'No process wants to lead' :
-    wanted.length === 1 ? `${wanted[0].leader ?? 'No node'} leads${name}` :
-      without.length === 0 ? `${wanted.length} elections, none without a leader` :
-        without.length > 3 ? `${without.length} elections without a leader` : `No node leads ${without.join(', ')}`;
+  const leaders = leadersOf(wanted, without, elections.length);
+  const worst = mesh.findings.find(({ severity }) => severity !== 'info');
+  const opening = worst ? `${leaders}. ` : sinceOf(elections);
   return {
     isLive: true,
-    verdict: without.length > 0 ? 'bad' : failures > 0 ? 'good' : 'risk',
-    title,
+    verdict: { critical: 'bad', warning: 'risk' }[worst?.severity] ?? 'good',
+    title: worst ? worst.sentence.split(':')[0] : leaders,
     text: `${opening}The mesh ${status.cluster} ${outlook}.`,
+    findings: mesh.findings,
+    leaders: status.elections.map((election) => ({
+      name: election.name,
+      leader: election.leader,
+      token: election.token,
+      waiting: election.candidates.filter((name) => name !== election.leader),
+      ofProcesses: election.candidate === 'session',
+      isIdle: !isWanted(election),
+    })),
     until,
     nodes: all.map(({ name }) => name),
     hosts: all,
     away: all.filter(({ isHeard }) => !isHeard).map(({ name, since }) => ({
       node: name, from: since === null ? 0 : until - since * millisecond, until,
     })),
-    marks: mesh.changes.filter(({ cause, previous }) => previous && !planned.has(cause)).map((change) => ({
+    marks: mesh.changes.filter(({ planned, previous }) => previous && !planned).map((change) => ({
       node: change.previous, election: change.election, at: endOf(change), text: change.sentence,
     })),
     elections,
     note: `As ${status.node} sees it, with bellwether ${status.version}.`,
   };
+}
+
+function leadersOf(wanted, without, elections) {
+  if (wanted.length === 0) return 'No process wants to lead';
+  const name = elections === 1 ? '' : ` ${wanted[0].name}`;
+  if (wanted.length === 1) return `${wanted[0].leader ?? 'No node'} leads${name}`;
+  if (without.length === 0) return `${wanted.length === 2 ? 'Both' : `All ${wanted.length}`} elections have a leader`;
+  return without.length > 3 ? `${without.length} elections have no leader` : `No node leads ${without.join(', ')}`;
 }
 
 function sinceOf(elections) {
@@ -84,14 +88,19 @@ function electionOf(election, allChanges, now) {
   };
 }
 
+// All count from the same moment, as the axis of the drawing does.
+function stagesOf({ previous, leader, gap_us: gap, detection_us: detection, announce_us: announce }) {
+  if (!previous || gap === null) return '';
+  const stages = [['a campaign began', detection], [`${leader} led`, gap],
+    ['all nodes knew it', announce === null ? null : gap + announce]];
+  const measured = stages.filter(([, time]) => time !== null).map(([text, time]) => `${text} after ${length(time)}`);
+  return `From the last sign of ${previous} as the leader, ${measured.join(', ')}.`;
+}
+
 function changeOf(change) {
   const at = change.unix_ms * millisecond;
   const gap = change.gap_us ?? 0;
   const margin = Math.max(20 * millisecond, gap / 3);
-  const stages = [['a campaign began after', change.detection_us], ['the votes took', change.vote_us],
-    ['all nodes knew it after', change.announce_us]];
-  const measured = stages.filter(([, time]) => time !== null);
-  const details = measured.map(([text, time]) => `${text} ${length(time)}`).join(', ');
   const votes = change.vote_us === null ? [] : change.votes.filter((vote) =>
     vote.verdict === 'granted' && vote.candidate === change.leader && vote.after_us !== null);
   return {
@@ -99,7 +108,7 @@ function changeOf(change) {
     gap,
     leader: change.leader,
     text: change.sentence,
-    details: details && `${details[0].toUpperCase()}${details.slice(1)}.`,
+    details: stagesOf(change),
     view: {
       from: at - gap - margin,
       until: at + margin,
@@ -120,7 +129,7 @@ async function follow() {
       if (!answer.ok) throw new Error(mesh.error);
       const drawing = drawingOf(mesh);
       const states = drawing.hosts.map(({ since, ...host }) => host);
-      const words = JSON.stringify([drawing.title, drawing.text, states, mesh.changes]);
+      const words = JSON.stringify([drawing.leaders, states, mesh.changes]);
       if (words === shown) move(drawing);
       else show(drawing);
       shown = words;

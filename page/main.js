@@ -29,8 +29,10 @@ const electionIn = ({ elections }) => elections.find(({ name }) => name === chos
 let overview;
 let shownRange;
 
-// Nothing has changed but the time.
+// Nothing has changed but the time and the findings.
 function move(drawing) {
+  const [before, now] = [document.querySelector('main > header'), verdict(drawing)];
+  if (!before.isEqualNode(now)) before.replaceWith(now);
   const election = electionIn(drawing);
   const view = viewOf(drawing, election);
   if (view.until - view.from === shownRange) overview.move({ drawing, election, view });
@@ -45,9 +47,8 @@ function show(drawing) {
     const names = drawing.elections.map(({ name }) => [name, name]);
     choices.push(choice('Election', names, election.name, again('election')));
   }
-  document.title = drawing.title;
-  const parts = [html('h1', { class: drawing.verdict }, drawing.title)];
-  if (drawing.text) parts.push(html('p', {}, drawing.text));
+  const parts = [verdict(drawing)];
+  if (drawing.leaders) parts.push(leaderTable(drawing.leaders, election?.name));
   if (drawing.hosts) parts.push(hosts(drawing.hosts));
   if (election) {
     const view = viewOf(drawing, election);

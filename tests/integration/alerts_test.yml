@@ -1,4 +1,4 @@
-# Run by metrics_test.sh. One mesh of three: its leader dies, and bravo is cut off later.
+# Run by metrics_test.py.
 rule_files: [../../configs/alerts.yml]
 evaluation_interval: 1m # A day of them is evaluated.
 
@@ -74,3 +74,67 @@ tests:
             exp_annotations:
               summary: a has been drained for a day, so it does not lead
               description: "`bellwether undrain` on that host ends it."
+
+  - name: All daemons are dead
+    interval: 1m
+    input_series:
+      - {series: 'bellwether_node_info{job="demo", instance="a"}', values: '1x5 stale'}
+      - {series: 'bellwether_node_info{job="demo", instance="b"}', values: '1x5 stale'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{alertname="BellwetherAllNodesDown"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 3h
+        exp_samples:
+          - {labels: '{alertname="BellwetherAllNodesDown"}', value: 1}
+
+  - name: Only the scrape of the leader fails
+    interval: 1m
+    input_series:
+      - {series: 'bellwether_node_info{job="demo", instance="a"}', values: '1x5 stale'}
+      - {series: 'bellwether_is_leader{job="demo", instance="a", election="jobs"}', values: '1x5 stale'}
+      - {series: 'bellwether_node_info{job="demo", instance="b"}', values: '1x20'}
+      - {series: 'bellwether_is_leader{job="demo", instance="b", election="jobs"}', values: '0x20'}
+      - {series: 'bellwether_candidates{job="demo", instance="b", election="jobs"}', values: '3x20'}
+      - {series: 'bellwether_leader_info{job="demo", instance="b", election="jobs", leader="a"}', values: '1x20'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples: []
+
+  - name: An election without a process is idle at first, and then required
+    interval: 1m
+    input_series:
+      - {series: 'bellwether_is_leader{job="demo", instance="a", election="jobs"}', values: '0x20'}
+      - {series: 'bellwether_candidates{job="demo", instance="a", election="jobs"}', values: '0x20'}
+      - {series: 'bellwether_lacks_leader{job="demo", instance="a", election="jobs"}', values: '0x10 1x10'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="BellwetherNoLeader"}', value: 1}
+
+  - name: Findings
+    interval: 1m
+    input_series:
+      - {series: 'bellwether_finding{job="demo", instance="a", code="rival_voters", severity="critical"}', values: '1x20'}
+      - {series: 'bellwether_finding{job="demo", instance="a", code="job_check_fails", severity="warning"}', values: '1x20'}
+      - {series: 'bellwether_finding{job="demo", instance="a", code="job_killed", severity="warning"}', values: '1x20'}
+      - {series: 'bellwether_finding{job="demo", instance="a", code="leader_died", severity="info"}', values: '1x20'}
+      - {series: 'bellwether_finding{job="demo", instance="a", code="clone", severity="warning"}', values: '1x20'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="BellwetherInDanger"}', value: 1}
+          - {labels: '{alertname="BellwetherCheckFails"}', value: 1}
+          - {labels: '{alertname="BellwetherWorkInterrupted"}', value: 1}
+          - {labels: '{alertname="BellwetherMisconfigured"}', value: 1}

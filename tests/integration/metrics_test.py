@@ -1,5 +1,6 @@
 """Lets Prometheus's own promtool judge what three daemons answer to /metrics, and the alerts that are shipped."""
 
+import json
 import re
 
 import harness
@@ -32,6 +33,24 @@ class Metrics(harness.TestCase):
         self.assertLessEqual({re.sub("_(sum|count)$", "", name) for name in watched}, said)
         explained = set(re.findall(r"`(bellwether_\w+)", (ROOT / "docs/http.md").read_text()))
         self.assertEqual(said, explained, "docs/http.md lists them")
+
+    def test_an_alert_fires_on_what_nodes_say_that_may_not_lead(self):
+        a, b, c = self.mesh("a b c", '[elections.idle]\ncandidate = "session"')
+        b.cli("drain")
+        c.cli("drain")
+        a.kill()
+        series = []
+        for node in (b, c):
+            text = until_sample(node, 'bellwether_finding{code="no_candidate",severity="critical"} 1')
+            series += [{"series": f'{name}{{job="demo",instance="{node}",{labels}}}', "values": f"{value}+0x10"}
+                       for name, labels, value in re.findall(r"(?m)^(\w+)(?:{(.*)})? (\d+)$", text)]
+        firing = {"expr": 'group by (alertname, election) (ALERTS{severity="critical", alertstate="firing"})',
+                  "eval_time": "5m",
+                  "exp_samples": [{"labels": '{alertname="BellwetherNoLeader", election="default"}', "value": 1}]}
+        rules = self.folder() / "rules.yml"
+        rules.write_text(json.dumps({"rule_files": [str(ALERTS)], "tests": [
+            {"interval": "1m", "input_series": series, "promql_expr_test": [firing]}]}))
+        harness.run("promtool", "test", "rules", rules)
 
     def test_each_alert_fires_when_it_should(self):
         harness.run("promtool", "check", "rules", ALERTS)

@@ -142,20 +142,31 @@ class Live(_Page):
         rows = self.browser.run("[...document.querySelectorAll('.hosts tbody tr')].map((row) => row.innerText)")
         self.assertEqual(rows, ["alpha\tleads\tall others\tbravo leads", "bravo\tfollows\tall others\tno change",
                                 "charlie\tfollows\tall others\tno change"])
+        self.assertEqual(self.browser.run("document.querySelector('.leaders tbody').innerText"),
+                         f"default\talpha\t{alpha.election()['token']}\tbravo, charlie")
         self.expect_quiet(origin)
         bravo.cli("run", "--election", "backups", "--", "true")
         self.browser.wait_for("document.title === 'alpha leads default'")  # No process wants to lead the other.
         self.browser.run("document.querySelector('select').focus()")
         alpha.kill()
-        self.browser.wait_for("document.title === 'bravo leads default'")
+        self.browser.wait_for("document.title.startsWith('alpha has been silent for')")
+        self.browser.wait_for("document.querySelector('h1.risk + p')?.innerText.startsWith('bravo leads default')")
         self.browser.wait_for("document.querySelector('.close h2').innerText.startsWith('bravo took over from alpha')")
         self.assertEqual(self.browser.run("document.activeElement.tagName"), "SELECT", "the keyboard stays there")
         charlie.kill()
-        self.browser.wait_for("document.title === 'No node leads default'")
+        self.browser.wait_for("document.querySelector('h1.bad')?.innerText === 'bravo is linked to no majority'")
         self.browser.wait_for("document.body.innerText.includes('bravo lost its majority: the daemon of ')")
         self.assertIn("needs 2 of its 3 voters", self.browser.run("document.body.innerText"))
         bravo.kill()
         self.browser.wait_for("document.querySelector('[role=alert]')?.innerText.startsWith('No answer for ')")
+
+    def test_what_a_check_prints_is_text(self):
+        mesh = self.mesh("alpha", http=True)
+        mesh.reload(mesh.file(top=f"[health]\ncommand = '''echo \"{MARKUP}\"; false'''"))
+        self.browser.open(f"http://127.0.0.1:{mesh['alpha'].http_port}/")
+        self.browser.wait_for("document.querySelector('.findings')?.innerText.includes('<img src=x')")
+        self.assertEqual(self.browser.run("document.title"), "alpha does not pass its check")
+        self.assertEqual(self.browser.run("document.querySelectorAll('img').length"), 0)
 
 
 if __name__ == "__main__":

@@ -88,9 +88,26 @@ ToldBy told_in(const ElectionReport& report, const History& history) {
     return told;
 }
 
+// The marks that ended a leadership, by the time at which the next one began.
+using Causes = std::map<Time, const Mark*>;
+
+Causes causes_in(const ElectionReport& report) {
+    Causes causes;
+    for (const Takeover& takeover : report.takeovers) causes.emplace(takeover.after.begin, &takeover.mark);
+    return causes;
+}
+
+const Mark* cause_of(const Gap& gap, const Causes& causes) {
+    const auto found = causes.find(gap.after.begin);
+    return found == causes.end() ? nullptr : found->second;
+}
+
+// All figures of a change count from this moment. A leader that was killed leads no more, whatever its deadline says.
+Time start_of(const Gap& gap, const Mark* cause) { return cause == nullptr ? gap.after.begin - gap.length : cause->at; }
+
 // One change up close: from what led to it until the nodes knew the new leader.
 ordered_json view_of(const Gap& gap, const Mark* cause, const ToldBy& told, const Scale& at) {
-    const Time from = cause == nullptr ? gap.before.end : std::min(cause->at, gap.before.end);
+    const Time from = start_of(gap, cause);
     const Duration margin = std::max<Duration>(least_margin, (gap.after.begin - from) / 3);
     const Time until = gap.after.begin + margin;
     auto known = ordered_json::array();
@@ -103,18 +120,16 @@ ordered_json view_of(const Gap& gap, const Mark* cause, const ToldBy& told, cons
 }
 
 ordered_json changes_of(const ElectionReport& report, const History& history, const Scale& at) {
-    std::map<Time, const Mark*> causes;
-    for (const Takeover& takeover : report.takeovers) causes.emplace(takeover.after.begin, &takeover.mark);
+    const Causes causes = causes_in(report);
     const ToldBy told = told_in(report, history);
     auto all = ordered_json::array();
     for (const Gap& gap : report.gaps) {
         if (gap.is_lapse()) continue;
-        const auto found = causes.find(gap.after.begin);
-        const Mark* cause = found == causes.end() ? nullptr : found->second;
+        const Mark* cause = cause_of(gap, causes);
         all.push_back({{"at", at(gap.after.begin)},
                        {"text", cause == nullptr ? what_happened(gap) : what_happened(*cause)},
                        {"leader", gap.after.node},
-                       {"gap", gap.length / 1us},
+                       {"gap", (gap.after.begin - start_of(gap, cause)) / 1us},
                        {"view", view_of(gap, cause, told, at)}});
     }
     return all;
@@ -154,13 +169,13 @@ ordered_json election_of(const ElectionReport& report, const History& history, c
         led.push_back(
             {{"node", each.node}, {"from", at(each.begin)}, {"until", at(each.end)}, {"token", each.token.value}});
     }
+    const Causes causes = causes_in(report);
     auto gaps = ordered_json::array();
     for (const Gap& gap : report.gaps) {
-        if (gap.length == Duration{}) continue;
-        gaps.push_back({{"from", at(gap.before.end)},
-                        {"until", at(gap.after.begin)},
-                        {"kind", "gap"},
-                        {"inexact", gap.observer_late}});
+        const Time from = start_of(gap, cause_of(gap, causes));
+        if (from == gap.after.begin) continue;
+        gaps.push_back(
+            {{"from", at(from)}, {"until", at(gap.after.begin)}, {"kind", "gap"}, {"inexact", gap.observer_late}});
     }
     for (const Overlap& overlap : report.overlaps) {
         gaps.push_back({{"from", at(overlap.second.begin)},

@@ -93,6 +93,14 @@ protected:
                   [this] { ++asked; }};
 };
 
+TEST_F(AnHttpDoor, IsNeitherLiveNorReadyWhileTheLoopHangs) {
+    door.vouch_until(clock_now() + 1h);
+    EXPECT_EQ(status_of("/live"), 200U);
+    door.vouch_until(clock_now() - 2s);
+    EXPECT_EQ(status_of("/live"), 503U);
+    EXPECT_EQ(status_of("/ready"), 503U);
+}
+
 TEST_F(AnHttpDoor, TellsWhichNodeLeadsAndWhetherItIsThisOne) {
     announce("n1");
     EXPECT_NE(HttpClient{path}.get("/elections/default").find(R"("leader":"n1")"), std::string::npos);

@@ -25,7 +25,7 @@ TEST(Picture, ShowsWhoLedAndHowLongThereWasNoLeader) {
     const auto& election = drawing["elections"][0];
     EXPECT_EQ(election["text"], "The leader was killed once. The next one led after 200 ms.");
     EXPECT_EQ(election["led"][0].dump(), R"({"node":"alpha","from":0,"until":250000,"token":1000})");
-    EXPECT_EQ(election["gaps"][0].dump(), R"({"from":250000,"until":300000,"kind":"gap","inexact":false})");
+    EXPECT_EQ(election["gaps"][0].dump(), R"({"from":100000,"until":300000,"kind":"gap","inexact":false})");
 }
 
 TEST(Picture, ANodeIsAwayUntilItIsBroughtBack) {
@@ -39,7 +39,7 @@ TEST(Picture, ANodeIsAwayUntilItIsBroughtBack) {
 TEST(Picture, AChangeUpCloseCountsFromTheKill) {
     const auto change = drawn(killed_leader())["elections"][0]["changes"][0];
     EXPECT_EQ(change["text"], "alpha was killed");
-    EXPECT_EQ(change["gap"], 50'000);
+    EXPECT_EQ(change["gap"], 200'000);
     EXPECT_EQ(change["view"]["zero"], 100'000);
     EXPECT_EQ(change["view"]["told"].size(), 3U) << "bravo, charlie and delta";
 }
