@@ -20,7 +20,7 @@ namespace {
 
 // Enough for a thousand nodes and thousands of local processes, with a table of moderate size.
 constexpr rlim_t wanted_limit = max_descriptors;
-constexpr std::size_t kept = 64;
+constexpr std::size_t kept_descriptors = 64;
 // Connections get numbers from a range of this size in turn. Each number that was ever used costs some memory.
 constexpr std::size_t longest_circle = 16'384;
 
@@ -44,8 +44,8 @@ void grow_table(rlim_t descriptors) {
 int renumber(int accepted) {
     static std::atomic<int> next{0};
     const auto begin = static_cast<int>(known_limit / 4);
-    const auto end =
-        static_cast<int>(std::min(known_limit - std::min(known_limit.load(), kept), known_limit / 4 + longest_circle));
+    const auto end = static_cast<int>(
+        std::min(known_limit - std::min(known_limit.load(), kept_descriptors), known_limit / 4 + longest_circle));
     for (const int from : {std::max(begin, next.load()), begin}) {
         Descriptor found{::fcntl(accepted, F_DUPFD_CLOEXEC, from)};
         if (!found || found.get() >= end) continue;
@@ -68,7 +68,7 @@ void limit_descriptors() {
 }
 
 bool leaves_room(std::size_t open, bool local, std::size_t all) {
-    return open < (local ? all / 2 : all - std::min(all, kept));
+    return open < (local ? all / 2 : all - std::min(all, kept_descriptors));
 }
 
 int accept_limited(int fd, sockaddr* address, socklen_t* size, int flags) {

@@ -12,7 +12,7 @@ using protocol::Term;
 namespace {
 
 // The node repeats the announcement of every election that it knows.
-constexpr protocol::Duration forgotten_after = 10 * protocol::idle_announcement;
+constexpr protocol::Duration counts_kept_for = 10 * protocol::idle_announcement;
 
 }  // namespace
 
@@ -21,7 +21,7 @@ void LeaderChanges::hear(const protocol::Announcement& announcement) {
     // If metrics are never asked for, keep_only() is never called.
     if (elections_.size() > 2 * protocol::max_elections) {
         std::erase_if(elections_,
-                      [&](const auto& entry) { return announcement.clock - entry.second.heard > forgotten_after; });
+                      [&](const auto& entry) { return announcement.clock - entry.second.heard > counts_kept_for; });
     }
     Known& known = elections_[announcement.election];
     known.heard = announcement.clock;

@@ -16,7 +16,7 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr protocol::Duration fresh_for = 1s;
-constexpr protocol::Duration patience = 2s;
+constexpr protocol::Duration status_patience = 2s;
 
 }  // namespace
 
@@ -35,7 +35,7 @@ HttpServer::Answer Overview::tell(Form form, protocol::Time now) {
         lock.unlock();
         return reply(form, *seen);
     }
-    if (asked_at_ && now - *asked_at_ > patience) {
+    if (asked_at_ && now - *asked_at_ > status_patience) {
         end_pauses();
         return error(503, "the node does not answer: its main loop hangs");
     }
