@@ -1,14 +1,17 @@
 // bellwether why: explains a change of leader.
 #include <algorithm>
 #include <cstdint>
+#include <filesystem>
 #include <memory>
 #include <string>
+#include <variant>
 
 #include "protocol/types.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/history/history_reply.hpp"
 #include "tools/cli/history/history_tables.hpp"
 #include "tools/cli/options/daemon_options.hpp"
+#include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/subcommands.hpp"
 #include "tools/cli/text/json_line.hpp"
 #include "tools/cli/text/terminal.hpp"
@@ -40,6 +43,15 @@ std::string why_not_found(const HistoryReply& reply, const WhyOptions& options) 
     return missing + "; `bellwether history` lists them";
 }
 
+// The history tells why the last leader went. Only the status knows that none can follow; "" if one can.
+std::string why_none_follows(const std::filesystem::path& run_dir, const protocol::ElectionName& name) {
+    const auto answer = read_status(run_dir, answer_timeout);
+    const auto* reply = std::get_if<StatusReply>(&answer);
+    const protocol::ElectionStatus* election = reply == nullptr ? nullptr : reply->status.find(name);
+    if (election == nullptr || election->leader != protocol::nobody || !election->candidates.empty()) return "";
+    return reply->status.name + " hears no node that may lead now, and may not lead itself: " + election->hindrance;
+}
+
 int explain(const WhyOptions& options) {
     const auto run_dir = locate_any_daemon(options.daemon);
     HistoryReply reply = ask_history(run_dir, options.election, protocol::Term{options.term});
@@ -52,6 +64,9 @@ int explain(const WhyOptions& options) {
         (void)print_line(json_line(*change));
     } else {
         (void)print_shown(explanation(*change, Screen::of_output()));
+        const std::string obstacle =
+            text_of(*change, "leader").empty() ? why_none_follows(run_dir, options.election) : "";
+        if (!obstacle.empty()) (void)print_line(obstacle);
     }
     if (const std::string silence = about_silence(reply); !silence.empty()) run::say(silence);
     return exit_done;
