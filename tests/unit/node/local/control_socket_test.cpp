@@ -36,6 +36,7 @@ protected:
         control.deliver([this](ControlSocket::Heard&& heard) {
             if (auto* asked = std::get_if<ControlSocket::Asked>(&heard)) requests.push_back(std::move(*asked));
             if (auto* spoken = std::get_if<ControlSocket::Spoken>(&heard)) words.push_back(std::move(*spoken));
+            if (std::holds_alternative<ControlSocket::Closed>(heard)) words_at_close = words.size();
         });
     }
 
@@ -57,6 +58,7 @@ protected:
     Gate gate{context, refusals};
     std::vector<ControlSocket::Asked> requests;
     std::vector<ControlSocket::Spoken> words;
+    std::size_t words_at_close = 0;
 };
 
 TEST_F(ControlSocketInItsDirectory, AnswersDealerAndReqInTheirOwnForm) {
@@ -188,6 +190,29 @@ TEST_F(ControlSocketForStrangers, TellsTheStatus) {
         return !requests.empty();
     }));
     EXPECT_EQ(refusals.of("commands_forbidden"), 0U);
+}
+
+// Else a process that resigns and closes would be waited for.
+TEST_F(ControlSocketInItsDirectory, TellsOfAClosedConnectionAfterItsLastMessage) {
+    auto socket = client(zmq::socket_type::dealer);
+    socket.set(zmq::sockopt::linger, -1);
+    socket.send(zmq::buffer(protocol::session::encode(protocol::session::Alive{})));
+    ASSERT_TRUE(eventually([&] {
+        turn();
+        return !words.empty();
+    }));
+    socket.send(zmq::buffer(protocol::session::encode(protocol::session::Resign{})));
+    socket.close();
+    ASSERT_TRUE(eventually([&] {
+        control.reply(words.front().caller, protocol::encode_reply({}));
+        return refusals.of("replies_dropped") > 0;
+    }));
+    EXPECT_TRUE(eventually([&] {
+        control.reply(words.front().caller, protocol::encode_reply({}));
+        turn();
+        return words_at_close > 0;
+    }));
+    EXPECT_EQ(words_at_close, 2U);
 }
 
 TEST_F(ControlSocketInItsDirectory, DropsAReplyToACallerThatHasGone) {

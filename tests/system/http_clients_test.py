@@ -1,0 +1,49 @@
+"""HTTP as load balancers, proxies and scrapers speak it."""
+
+from contextlib import closing
+from http.client import HTTPConnection
+
+import harness
+from harness import request, until
+
+
+class Requests(harness.TestCase):
+    def connect(self, node):
+        return self.enterContext(closing(HTTPConnection("127.0.0.1", node.http_port, timeout=harness.PATIENCE)))
+
+    def test_options_and_head_have_the_status_of_get(self):
+        a, b = self.mesh("a b", http=True)
+        cases = [(a, "/leader", 200), (b, "/leader", 503), (b, "/", 200), (b, "/metrics", 200), (b, "/events", 200),
+                 (b, "/elections/none", 404), (b, "/lead", 405), (a, "/leader/default%00x", 404),
+                 (a, "http://A:7180/leader", 200), (a, "http://other.example/leader", 421)]
+        for node, path, status in cases:
+            for method in ("OPTIONS", "HEAD"):
+                until(lambda: request(node.http_port, path, method).status == status, f"{method} {path} is {status}")
+
+    def test_the_configuration_adds_host_names(self):
+        def ask(host):
+            return request(a.http_port, "/elections", headers={"Host": host})
+
+        [a] = self.mesh("a", '[http]\nnames = ["a.example.org", "leader_pool"]', http=True)
+        for host in ("a", "a.", "A.Example.org.:7180", "leader_pool", "[::1]:7180"):
+            self.assertEqual(ask(host).status, 200, host)
+        refusal = ask('b".example.org:80')
+        self.assertEqual(refusal.status, 421)
+        self.assertRegex(refusal.json["error"], r"""'b"\.example\.org'.*\[http\] names""")
+        a.restart(file=a.file.read_text().replace("leader_pool", "*"))
+        self.assertEqual(ask("b.example.org").status, 200)
+
+    def test_exactly_128_requests_at_once_are_answered(self):
+        [a] = self.mesh("a", http=True)
+        clients = [self.connect(a) for _ in range(128)]
+        for _ in range(3):  # The first round opens the connections.
+            a.pause()
+            for client in clients:
+                client.request("GET", "/elections")
+            a.resume()
+            for client in clients:
+                self.assertIn(b"elections", client.getresponse().read())
+
+
+if __name__ == "__main__":
+    harness.main()
