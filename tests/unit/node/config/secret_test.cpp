@@ -26,7 +26,6 @@ namespace {
 
 using ::testing::AllOf;
 using ::testing::HasSubstr;
-using testing::Keys;
 using testing::new_keys;
 using testing::TemporaryDirectory;
 
@@ -48,7 +47,7 @@ protected:
 
     TemporaryDirectory directory;
     std::filesystem::path file = directory.path() / "alpha.secret";
-    Keys keys = new_keys();
+    testing::Keys keys = new_keys();
 };
 
 TEST_F(ASecretFile, GivesTheSecretAndThePublicKeyThatBelongsToIt) {
@@ -151,7 +150,7 @@ TEST_F(ASecretFile, MustBelongToOneOfThePublicKeysOfTheNode) {
 }
 
 TEST(ASecretKey, IsWipedWhenItIsMovedFrom) {
-    const Keys keys = new_keys();
+    const testing::Keys keys = new_keys();
     SecretKey first{std::span<const char, key_characters>{keys.secret.data(), key_characters}};
     const SecretKey second = std::move(first);
     EXPECT_EQ(second.z85(), keys.secret);
@@ -160,7 +159,7 @@ TEST(ASecretKey, IsWipedWhenItIsMovedFrom) {
 }
 
 TEST(ASecretKey, IsWipedWhenItGoes) {
-    const Keys keys = new_keys();
+    const testing::Keys keys = new_keys();
     alignas(SecretKey) std::array<unsigned char, sizeof(SecretKey)> memory{};
     auto* key =
         new (memory.data()) SecretKey{std::span<const char, key_characters>{keys.secret.data(), key_characters}};

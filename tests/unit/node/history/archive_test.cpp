@@ -20,7 +20,7 @@ using protocol::Time;
 
 constexpr NodeId first_node{1};
 constexpr NodeId second_node{2};
-constexpr protocol::Incarnation life{77};
+constexpr protocol::Incarnation archive_life{77};
 
 protocol::Setup setup_for(NodeId self) {
     protocol::Setup setup{.self = self};
@@ -40,7 +40,7 @@ struct Desk {
         : setup{setup_for(self)},
           archive{file,
                   setup,
-                  life,
+                  archive_life,
                   shown,
                   {.send = [this](protocol::Send send) { sent.push_back(std::move(send)); },
                    .answer =
@@ -145,7 +145,7 @@ TEST_F(AnArchive, AsksOnlyForWhatIsNew) {
 TEST_F(AnArchive, IgnoresAnswersThatItDidNotAskFor) {
     const std::vector<Account> accounts{account(Cause::ended)};
     alpha.archive.hear(
-        {.sender = second_node, .request = 1, .incarnation = life, .accounts = protocol::encode(accounts)});
+        {.sender = second_node, .request = 1, .incarnation = archive_life, .accounts = protocol::encode(accounts)});
     (void)alpha.archive.keep_deadlines(now);
     EXPECT_TRUE(alpha.shown.newest().empty());
 }
@@ -158,7 +158,7 @@ TEST_F(AnArchive, CorrectsTheTimesOfAHostWithAnotherTimeOfDay) {
     const std::vector<Account> accounts{told};
     alpha.archive.hear({.sender = second_node,
                         .request = request.request,
-                        .incarnation = life,
+                        .incarnation = archive_life,
                         .unix_ms = 1'060'000,
                         .upto = 1,
                         .accounts = protocol::encode(accounts)});
