@@ -153,7 +153,9 @@ void Election::drive_handover(Leader& leader) {
 void Election::handover_failed(Leader& leader, Rule why) {
     HandOver& handover = *leader.handover;
     decide({.rule = why, .peer = handover.heir, .span = patience_for_heir()});
-    others_.wait_longer_for(context(), handover.heir);
+    if (const Heartbeat& last = host_.liveness.find(handover.heir)->last; !last.leaving && !last.draining) {
+        others_.pause_longer_for(context(), handover.heir);
+    }
     if (const NodeId next = others_.best_heir(host_, handover.tried); handover.any_heir && next != nobody) {
         prepare(handover, next);
     } else if (host_.leaving) {
@@ -192,12 +194,13 @@ void Election::end_departure(NodeId claimant) {
     const Departure departed = *std::exchange(departure_, std::nullopt);
     if (departed.heir != nobody) {
         const bool is_by_itself = departed.reason == Reason::preempted || departed.is_after_stepping_down;
-        if (claimant == departed.heir && !is_by_itself) {
-            others_.end_wait_for(departed.heir);
-        }
-        // A node that takes over again and again, and soon loses its lease, waits longer each time.
-        if (claimant != departed.heir || is_by_itself) {
+        if (claimant != departed.heir) {
+            others_.pause_longer_for(context(), departed.heir);
+        } else if (is_by_itself) {
+            // It counts if the node fails and comes back. One that makes room for an operator ends it.
             others_.wait_longer_for(context(), departed.heir);
+        } else {
+            others_.end_wait_for(departed.heir);
         }
     }
     const bool as_asked = claimant == departed.heir || (claimant != nobody && departed.reason != Reason::transfer);

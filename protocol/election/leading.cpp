@@ -70,7 +70,7 @@ void Election::drive_leading(Leader& leader) {
         hand_over_to_leave(leader);
     } else if (const auto reason = reason_to_make_room()) {
         if (const NodeId heir = others_.best_heir_without_wait(host_);
-            heir != nobody && !others_.has_to_wait(heir, host_.now)) {
+            heir != nobody && !others_.is_paused(heir, host_.now)) {
             begin_handover(heir, *reason, std::max(Duration{}, stepped_down_until_ - host_.now), true, {});
         }
     } else {

@@ -1,8 +1,22 @@
 #include "protocol/election/others.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 namespace bellwether::protocol {
+
+namespace {
+
+// An operator has stopped or drained the sender, or has moved its leadership. A daemon that ends because its disk has
+// failed is leaving, too, but gives the reason `health`.
+bool has_made_room(const Heartbeat& news, const ElectionView& view, const ElectionView& before) {
+    const bool was_asked =
+        before.stands == Stands::leading && (view.reason == Reason::stepdown || view.reason == Reason::transfer);
+    const bool is_stopped = news.leaving && view.reason != Reason::health;
+    return view.stands == Stands::none && (was_asked || is_stopped || news.draining);
+}
+
+}  // namespace
 
 ElectionView Others::hear(const Context& context, const Heartbeat& news, const ElectionView& view) {
     const Host& host = context.host;
@@ -12,10 +26,12 @@ ElectionView Others::hear(const Context& context, const Heartbeat& news, const E
         if (node.leading_since != never && host.now < node.leading_since + host.params().probation()) {
             wait_longer_for(context, news.sender);
         }
-        node = OtherNode{
-            .incarnation = news.incarnation, .next_handover = node.next_handover, .handover_wait = node.handover_wait};
+        node = OtherNode{.incarnation = news.incarnation, .damping = node.damping, .pause = node.pause};
     }
     const ElectionView before = node.view;
+    if (has_made_room(news, view, before)) {
+        end_wait_for(news.sender);
+    }
     node.sent = news.sent;
     node.has_voted_since = false;
     node.view = view;
@@ -70,7 +86,7 @@ std::size_t Others::better_ranked(const Host& host, Rank own) const {
     return static_cast<std::size_t>(std::count_if(nodes_.begin(), nodes_.end(), [&](const auto& entry) {
         const ElectionView& view = entry.second.view;
         return view.eligible != Eligible::no && Rank{view.priority, entry.first} > own && host.is_linked(entry.first) &&
-               host.now >= entry.second.next_handover;
+               host.now >= entry.second.waits_until();
     }));
 }
 
@@ -114,14 +130,13 @@ NodeId Others::best_heir(const Host& host, const std::vector<NodeId>& except) co
 }
 
 NodeId Others::best_heir_without_wait(const Host& host) const {
-    std::vector<NodeId> waits;
+    std::tuple<bool, bool, Rank> best{};
     for (const auto& [id, node] : nodes_) {
-        if (host.now < node.next_handover) {
-            waits.push_back(id);
+        if (is_able(host, id)) {
+            best = std::max(best, {!is_paused(id, host.now), !has_to_wait(id, host.now), Rank{node.view.priority, id}});
         }
     }
-    const NodeId heir = best_heir(host, waits);
-    return heir != nobody ? heir : best_heir(host);
+    return std::get<Rank>(best).node;
 }
 
 // Measured to the last two-way proof, not to now: a node that flaps just under the delay gets nothing.
@@ -135,27 +150,28 @@ bool Others::was_well_long(const Host& host, NodeId node) const {
     return at_ns(peer.echoed.value) >= since + preempt_delay_;
 }
 
-void Others::wait_longer_for(const Context& context, NodeId heir) {
+void Others::lengthen(const Context& context, NodeId heir, Wait& wait) const {
     const Host& host = context.host;
-    OtherNode& node = nodes_[heir];
-    if (host.now >= node.next_handover + 10 * node.handover_wait) {
-        node.handover_wait = {};  // That was long ago.
+    if (host.now >= wait.until + 10 * wait.length) {
+        wait.length = {};  // That was long ago.
     }
-    node.handover_wait = std::clamp<Duration>(2 * std::max(node.handover_wait, preempt_delay_), host.params().lease,
-                                              max_handover_backoff);
-    node.next_handover = host.now + node.handover_wait;
-    context.decide({.rule = Rule::has_to_wait, .peer = heir, .span = node.handover_wait});
+    wait.length =
+        std::clamp<Duration>(2 * std::max(wait.length, preempt_delay_), host.params().lease, max_handover_backoff);
+    wait.until = host.now + wait.length;
+    context.decide({.rule = Rule::has_to_wait, .peer = heir, .span = wait.length});
 }
 
 void Others::end_wait_for(NodeId heir) {
-    nodes_[heir].handover_wait = {};
-    nodes_[heir].next_handover = long_ago;
+    nodes_[heir].damping = {};
+    nodes_[heir].pause = {};
 }
 
 Time Others::end_of_waits(Time now) const {
     Time next = never;
     for (const auto& [id, node] : nodes_) {
-        next = node.next_handover > now ? std::min(next, node.next_handover) : next;
+        for (const Time until : {node.damping.until, node.pause.until}) {
+            next = until > now ? std::min(next, until) : next;
+        }
     }
     return next;
 }

@@ -2,6 +2,7 @@
 // which nodes could lead.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <map>
 #include <utility>
@@ -11,6 +12,12 @@
 
 namespace bellwether::protocol {
 
+// 11.9: it doubles each time, from twice `preempt_delay` on.
+struct Wait {
+    Time until = long_ago;
+    Duration length{};
+};
+
 struct OtherNode {
     Incarnation incarnation{};
     Sent sent{};
@@ -18,8 +25,10 @@ struct OtherNode {
     bool has_voted_since{};  // A vote request or reply came after that heartbeat: the node is bound now.
     Time eligible_since = never;
     Time leading_since = never;
-    Time next_handover = long_ago;  // Before that, leadership goes to this node only if an operator asks for it.
-    Duration handover_wait{};
+    Wait damping{};  // It has led and may fail again: it preempts no leader.
+    Wait pause{};  // A hand-over to it has failed: it gets another one only if an operator asks for that.
+
+    [[nodiscard]] Time waits_until() const { return std::max(damping.until, pause.until); }
 };
 
 class Others {
@@ -52,19 +61,21 @@ public:
     // It could take the lead now.
     [[nodiscard]] bool is_able(const Host& host, NodeId heir) const;
     [[nodiscard]] NodeId best_heir(const Host& host, const std::vector<NodeId>& except = {}) const;
-    // The best of the nodes that need not wait, or else of all.
+    // The best of the nodes that need not wait, or else of those without a pause, or else of all.
     [[nodiscard]] NodeId best_heir_without_wait(const Host& host) const;
     // Whether it acked a heartbeat that was sent `preempt_delay` after the link came up and the node became eligible.
     [[nodiscard]] bool was_well_long(const Host& host, NodeId node) const;
 
-    // 11.9: the wait before leadership goes to this node again without an operator's word. It doubles each time, from
-    // twice `preempt_delay` on.
-    [[nodiscard]] bool has_to_wait(NodeId heir, Time now) const { return now < nodes_.at(heir).next_handover; }
-    void wait_longer_for(const Context& context, NodeId heir);
+    [[nodiscard]] bool has_to_wait(NodeId heir, Time now) const { return now < nodes_.at(heir).waits_until(); }
+    [[nodiscard]] bool is_paused(NodeId heir, Time now) const { return now < nodes_.at(heir).pause.until; }
+    void wait_longer_for(const Context& context, NodeId heir) { lengthen(context, heir, nodes_[heir].damping); }
+    void pause_longer_for(const Context& context, NodeId heir) { lengthen(context, heir, nodes_[heir].pause); }
     void end_wait_for(NodeId heir);
     [[nodiscard]] Time end_of_waits(Time now) const;  // The first one after now.
 
 private:
+    void lengthen(const Context& context, NodeId heir, Wait& wait) const;
+
     Duration preempt_delay_;
     std::map<NodeId, OtherNode> nodes_;
 

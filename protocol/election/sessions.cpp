@@ -262,7 +262,7 @@ bool Election::holder_has_stopped(Leader& leader) {
         revoke(*holder, handover.reason, stop_by);
     } else if (host_.now >= holder->stop_by && !must_go) {
         decide({.rule = Rule::session_late, .span = settings_.handover_timeout, .session = holder->session.id});
-        others_.wait_longer_for(context(), handover.heir);
+        others_.pause_longer_for(context(), handover.heir);
         lead_on(leader, "the process that leads did not stop in time; it leads on");
     } else {
         holder->stop_by = std::min(holder->stop_by, stop_by);

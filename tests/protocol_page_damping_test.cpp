@@ -1,0 +1,66 @@
+// docs/protocol.md 11.9: waits are for nodes that fail.
+#include <gtest/gtest.h>
+
+#include "tests/support/cluster.hpp"
+
+namespace bellwether::tests {
+namespace {
+
+using namespace protocol;
+
+// Two hosts and a witness.
+struct Damping : testing::Test {
+    Damping() { cluster.elapse_until(all_follow(3)); }
+
+    // Afterwards 2 leads, and 3 is well and has to wait for more than 10 s.
+    void let_the_best_fail() {
+        for (int i = 0; i < 4; ++i) {
+            cluster.elapse_until(all_follow(3), 1min);
+            cluster.isolate(3);
+            cluster.elapse_until(leads(2));
+            cluster.heal();
+        }
+        cluster.elapse_without(leads(3), 3s);
+    }
+
+    Cluster cluster{{.priorities = {{1, 0}}}};
+};
+
+TEST_F(Damping, AnOrderlyStopAddsNoWait) {
+    for (int i = 0; i < 6; ++i) {
+        cluster.shutdown(3);
+        cluster.elapse(500ms);
+        cluster.start(3);
+        cluster.elapse_until(all_follow(3), 2600ms);
+    }
+}
+
+TEST_F(Damping, NeitherDoesADrainOrAStepDown) {
+    for (int i = 0; i < 8; ++i) {
+        i < 4 ? cluster.drain(3, 200ms) : cluster.stepdown(3, 200ms);
+        cluster.elapse_until(all_follow(2));
+        cluster.elapse_until(all_follow(3), 2600ms);
+    }
+}
+
+TEST_F(Damping, ASickLeaderIsRelievedByANodeThatHasToWait) {
+    let_the_best_fail();
+    cluster.check(2, Health::fails);
+    cluster.elapse_until(all_follow(3), 100ms);
+}
+
+TEST_F(Damping, SoIsADrainedOne) {
+    let_the_best_fail();
+    cluster.drain(2);
+    cluster.elapse_until(all_follow(3), 100ms);
+}
+
+TEST_F(Damping, ThePauseAfterAFailedHandOverHoldsBackASickLeaderToo) {
+    cluster.stall_disk(2);
+    cluster.check(3, Health::fails);
+    cluster.elapse(10s);
+    EXPECT_EQ(cluster.decisions(Rule::handover_prepare), 2U) << "at once, and after 4 s";
+}
+
+}  // namespace
+}  // namespace bellwether::tests
