@@ -90,11 +90,38 @@ TEST(Draining, WithoutAnAbleHeirItKeepsLeading) {
     EXPECT_EQ(leading.answered().reason, "no_heir");
 }
 
-TEST(Draining, ItHandsOverAsSoonAsSomebodyIsAble) {
+TEST(Draining, ADrainThatIsRefusedChangesNothing) {
+    Cluster cluster{{.more_elections = {"backups"}}};
+    for (const Id node : {Id{1}, Id{2}}) {
+        cluster.change(node, [](protocol::Setup& setup) { setup.elections[1].second.priority = Priority{0}; });
+    }
+    cluster.elapse(1s);
+    const auto drain = cluster.drain_for_good(3);
+    cluster.elapse(1s);
+    EXPECT_EQ(cluster.answer(drain).value().reason, "no_heir");
+    EXPECT_FALSE(cluster.status(3).draining);
+    EXPECT_FALSE(cluster.disk(3).drained);
+    EXPECT_EQ(cluster.leaderships().size(), 2U) << "the election that has a successor stays, too";
+}
+
+TEST(Draining, ADrainWhoseHandOverFailsIsTakenBackBeforeItIsRefused) {
+    Cluster cluster{{.priorities = {{1, 0}}}};
+    cluster.elapse(1s);
+    cluster.stall_disk(2);
+    const auto drain = cluster.drain_for_good(3);
+    cluster.elapse(100ms);
+    ASSERT_TRUE(cluster.disk(3).drained);
+    cluster.elapse_until(is_answered(drain));
+    EXPECT_EQ(cluster.answer(drain).value().reason, "no_heir");
+    EXPECT_FALSE(cluster.status(3).draining);
+    EXPECT_FALSE(cluster.disk(3).drained);
+}
+
+TEST(ALeaderThatMustGo, HandsOverAsSoonAsSomebodyIsAble) {
     Leading leading;
     leading.stage.peer(1).view.eligible = leading.stage.peer(2).view.eligible = Eligible::no;
     leading.stage.elapse(60ms);
-    leading.stage.command(CommandKind::drain, 0, 60s);
+    leading.stage.step(Checked{{.health = Health::fails}});
     leading.stage.elapse(1s);
     ASSERT_TRUE(leading.asked().empty());
     leading.stage.peer(1).view.eligible = Eligible::yes;

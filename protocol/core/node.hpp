@@ -22,7 +22,8 @@ struct NodeState {
     bool shown_votes_ = false;
     bool shown_new_ = false;
     std::vector<std::uint64_t> drain_commands_;  // Not answered yet.
-    std::vector<std::uint64_t> undrain_commands_;
+    Time drained_before_ = long_ago;  // What holds again if they are refused.
+    std::vector<Answer> answers_after_write_;
     std::uint64_t drain_write_ = 0;  // The last one that began or ended a drain over restarts.
     bool left_ = false;
     Incarnation later_life_{};  // A later life of this node that a peer knows.
@@ -100,6 +101,7 @@ private:
     void refuse(const Command& command, const char* reason, const char* text);
     void drain(const Command& command);
     void undrain(const Command& command);
+    void drain_until(Time until);
     void finish_drain();
     void leave();
     void store_if_wanted();

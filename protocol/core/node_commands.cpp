@@ -3,8 +3,19 @@
 #include <utility>
 
 #include "protocol/core/node.hpp"
+#include "protocol/core/voter_steps.hpp"
 
 namespace bellwether::protocol {
+
+namespace {
+
+Answer refused_drain(std::uint64_t command, const ElectionName& election) {
+    return {command, false, "no_heir",
+            "no other node can take over election " + election.str() +
+                " now, so this one leads on: try again when one can, or stop the work here first"};
+}
+
+}  // namespace
 
 void Node::on(const Command& command) {
     switch (command.kind) {
@@ -43,59 +54,71 @@ void Node::drain(const Command& command) {
     if (command.keep && !host_.is_voter) {
         return refuse(command, "observer", "this node is an observer: it never leads");
     }
-    if (command.keep && !host_.stays_drained()) {
-        host_.drained_until = never;
-        drain_write_ = host_.write();
-    } else if (!host_.stays_drained()) {
-        host_.drained_until = host_.now + command.hold;
+    for (const auto& [name, election] : elections_) {
+        if (name != voters_election() && election.lacks_heir()) {
+            host_.actions.emplace_back(refused_drain(command.id, name));
+            return;
+        }
     }
+    if (drain_commands_.empty()) drained_before_ = host_.drained_until;
     drain_commands_.push_back(command.id);
+    drain_until(command.keep || host_.stays_drained() ? never : host_.now + command.hold);
 }
 
 void Node::undrain(const Command& command) {
-    if (host_.stays_drained()) {
-        drain_write_ = host_.write();
-    }
-    host_.drained_until = long_ago;
+    drain_until(long_ago);
     for (const std::uint64_t drain : std::exchange(drain_commands_, {})) {
         host_.actions.emplace_back(Answer{drain, false, "undrained", "the drain was ended before it was done"});
     }
-    undrain_commands_.push_back(command.id);
+    answers_after_write_.push_back({command.id, true, "", "this node is not drained any more"});
 }
 
-// What is to outlast a restart is answered when it is on disk. A drain is answered when nothing is led any more; a
-// leader without an able heir keeps leading, and says so.
+void Node::drain_until(Time until) {
+    if (host_.stays_drained() != (until == never)) drain_write_ = host_.write();
+    host_.drained_until = until;
+    wake_all();
+}
+
+// A drain is done when nothing is led any more, and is taken back if a hand-over has failed. What is to outlast a
+// restart is answered when it is on disk.
 void Node::finish_drain() {
+    const auto leads_on = [](const auto& e) {
+        return e.first != voters_election() && e.second.leads_without_handover() && !e.second.runs_job();
+    };
+    const auto is_settled = [](const auto& e) { return e.first == voters_election() || e.second.is_settled(); };
+    const auto led =
+        drain_commands_.empty() ? elections_.end() : std::find_if(elections_.begin(), elections_.end(), leads_on);
+    if (led != elections_.end()) {
+        drain_until(drained_before_);
+        for (const std::uint64_t drain : std::exchange(drain_commands_, {})) {
+            answers_after_write_.push_back(refused_drain(drain, led->first));
+        }
+        host_.publish_within({});
+    }
     if (!host_.is_stored(drain_write_)) {
         return;
     }
-    for (const std::uint64_t undrain : std::exchange(undrain_commands_, {})) {
-        host_.actions.emplace_back(Answer{undrain, true, "", "this node is not drained any more"});
+    for (Answer& waiting : std::exchange(answers_after_write_, {})) {
+        host_.actions.emplace_back(std::move(waiting));
     }
     if (drain_commands_.empty()) {
         return;
     }
     const auto job =
         std::find_if(elections_.begin(), elections_.end(), [](const auto& e) { return e.second.runs_job(); });
-    if (job != elections_.end()) {
+    if (job != elections_.end()) {  // No refusal: the drain holds, and is done when the job has ended.
         for (const std::uint64_t drain : std::exchange(drain_commands_, {})) {
             host_.actions.emplace_back(Answer{drain, false, "job_runs", job->second.job_text()});
         }
         return;
     }
-    const bool leads_on = std::any_of(elections_.begin(), elections_.end(),
-                                      [](const auto& e) { return e.second.leads_without_handover(); });
-    const bool settled =
-        std::all_of(elections_.begin(), elections_.end(), [](const auto& e) { return e.second.is_settled(); });
-    if (!settled && !leads_on) {
+    if (!std::all_of(elections_.begin(), elections_.end(), is_settled)) {
         return;
     }
     const char* done = host_.stays_drained() ? "drained until `bellwether undrain`: this node leads nothing"
                                              : "drained: this node leads nothing";
     for (const std::uint64_t drain : std::exchange(drain_commands_, {})) {
-        host_.actions.emplace_back(
-            settled ? Answer{drain, true, "", done}
-                    : Answer{drain, false, "no_heir", "no node was able to follow: this one leads on until one is"});
+        host_.actions.emplace_back(Answer{drain, true, "", done});
     }
 }
 

@@ -155,6 +155,7 @@ public:
     void on_response(const Response& response);
     [[nodiscard]] bool is_settled() const;  // Nothing is led, no heir is waited for, no session acts.
     [[nodiscard]] bool leads_without_handover() const;
+    [[nodiscard]] bool lacks_heir() const;  // It leads, and could not make room now.
     [[nodiscard]] bool runs_job() const { return sessions_.runs_job(); }
     [[nodiscard]] std::string job_text() const;  // Why an operator has to wait while it does.
 
@@ -212,6 +213,7 @@ private:
     [[nodiscard]] Time lease_until() const;
     void check_lease();
     void drive_leading(Leader& leader);
+    [[nodiscard]] NodeId relief() const;
     [[nodiscard]] NodeId challenger() const;
     [[nodiscard]] NodeId preemptor() const;
     void consider_preemption();

@@ -51,6 +51,14 @@ bool Election::leads_without_handover() const {
     return leader != nullptr && !leader->handover;
 }
 
+// The node that takes over if this leader must go.
+NodeId Election::relief() const {
+    const NodeId heir = others_.best_heir_without_wait(host_);
+    return heir != nobody && !others_.is_paused(heir, host_.now) ? heir : nobody;
+}
+
+bool Election::lacks_heir() const { return leads_without_handover() && !runs_job() && relief() == nobody; }
+
 void Election::drive_leading(Leader& leader) {
     if (host_.now >= steady_from(leader)) {
         backoff_.clear_failures();
@@ -69,8 +77,7 @@ void Election::drive_leading(Leader& leader) {
     if (host_.leaving) {
         hand_over_to_leave(leader);
     } else if (const auto reason = reason_to_make_room()) {
-        if (const NodeId heir = others_.best_heir_without_wait(host_);
-            heir != nobody && !others_.is_paused(heir, host_.now)) {
+        if (const NodeId heir = relief(); heir != nobody) {
             begin_handover(heir, *reason, std::max(Duration{}, stepped_down_until_ - host_.now), true, {});
         }
     } else {
