@@ -98,11 +98,4 @@ bool is_voter(const Durable& record, const Setup& setup) {
     return setup.own().voter || record.membership.has(setup.self);
 }
 
-Durable known_to_the_machine(const Durable& record, const Setup& setup) {
-    if (is_voter(record, setup)) return record;
-    Durable known;
-    known.incarnation = record.incarnation;
-    return known;
-}
-
 }  // namespace bellwether::node

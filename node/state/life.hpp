@@ -26,8 +26,4 @@ struct StartOrders {
 // By the configuration, or as the mesh has not removed it yet.
 [[nodiscard]] bool is_voter(const protocol::Durable& record, const protocol::Setup& setup);
 
-// The part of the record for the state machine. Votes that an observer cast when it was a voter stay on disk, in case
-// it votes again, but do not bind it now.
-[[nodiscard]] protocol::Durable known_to_the_machine(const protocol::Durable& record, const protocol::Setup& setup);
-
 }  // namespace bellwether::node

@@ -74,6 +74,9 @@ public:
     [[nodiscard]] bool quorum_linked_soon() const;
     [[nodiscard]] bool draining() const { return now < drained_until; }
     [[nodiscard]] bool stays_drained() const { return drained_until == never; }
+    [[nodiscard]] bool is_list_unfinished() const {
+        return may_change_voters || (is_voter && membership.phase == just_made);
+    }
     void change(const Setup& next);
     void go_by(const Membership& list);
 

@@ -9,10 +9,23 @@
 
 namespace bellwether::protocol {
 
-Node::Node(Setup setup, const Durable& stored, Time now)
-    : NodeState{.floor_on_disk_ = stored.floor}, host_(std::move(setup), stored, now) {
+namespace {
+
+// An observer goes by nothing that it stored as a voter.
+Durable in_effect(const Durable& stored, const Setup& setup) {
+    return setup.own().voter || stored.membership.has(setup.self) ? stored : Durable{.incarnation = stored.incarnation};
+}
+
+}  // namespace
+
+Node::Node(const Setup& setup, const Durable& stored, Time now) : host_(setup, in_effect(stored, setup), now) {
+    floor_on_disk_ = host_.floor;
     for (const auto& [name, settings] : host_.setup.elections) {
         elections_.try_emplace(name, host_, name, settings, true);
+    }
+    if (!host_.is_voter) {
+        if (!stored.new_state && !stored.membership.lists.empty()) kept_ = stored;
+        return;
     }
     for (const ElectionRecord& record : stored.elections) {
         elections_.try_emplace(record.name, host_, record.name, settings_of_undeclared(record.name), false)

@@ -32,6 +32,7 @@ struct NodeState {
     std::optional<Membership> coming_list_;  // A newer list of voters, on its way to the disk.
     std::uint64_t list_write_ = 0;
     Time settled_from_ = never;  // A majority goes by the present list, and all promises to others have run out.
+    std::optional<Durable> kept_;  // Of an observer that was a whole voter: its votes stay on disk, and do not bind it.
     // Of all elections, at the end of each step.
     Time elections_due_ = long_ago;
     bool leads_ = false;
@@ -41,7 +42,7 @@ struct NodeState {
 
 class Node : NodeState {
 public:
-    Node(Setup setup, const Durable& stored, Time now);
+    Node(const Setup& setup, const Durable& stored, Time now);
     Node(const Node& other);  // Elections refer to their host.
     Node& operator=(const Node&) = delete;
 
@@ -75,6 +76,7 @@ private:
 
     // node_voters.cpp
     void take_newer_list(const Heartbeat& heartbeat);
+    void resume_voting(const Heartbeat& heartbeat);
     void begin_list(const Membership& list, Term floor);
     void go_by_coming_list();
     void begin_with_voters_of_file();

@@ -70,6 +70,7 @@ void Node::hear(const Heartbeat& heartbeat) {
     const bool is_as_before = host_.liveness.hear(host_.now, heartbeat, same_voters);
     take_newer_list(heartbeat);
     if (same_voters) {
+        resume_voting(heartbeat);
         notice_copy(heartbeat);
         host_.recovery.hear(heartbeat, ack_for(host_.self, heartbeat), host_.last_sent());
     }

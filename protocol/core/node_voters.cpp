@@ -53,6 +53,21 @@ void Node::take_newer_list(const Heartbeat& heartbeat) {
     }
 }
 
+// 14.8: this node began as an observer, but a list that it has missed counts it. It stores that list with the votes
+// that it has kept, and its next life is that of a voter.
+void Node::resume_voting(const Heartbeat& heartbeat) {
+    if (!kept_ || last_write_of_life_ != 0 || !host_.setup.own().speaks) return;
+    const Membership& list = host_.membership;
+    const bool has_missed_it = list.has(host_.self.node) && list.generation > kept_->membership.generation;
+    if (has_missed_it && heartbeat.membership == host_.mark) {
+        host_.decide({.rule = Rule::counted_as_voter, .peer = heartbeat.sender});
+        kept_->membership = list;
+        kept_->floor = std::max(kept_->floor, heartbeat.floor);
+        last_write_of_life_ = host_.begin_write();
+        host_.actions.emplace_back(Store{last_write_of_life_, *kept_});
+    }
+}
+
 // The list carries the highest term that may have been won before it. The two are on disk in one commit.
 void Node::begin_list(const Membership& list, Term floor) {
     coming_list_ = list;
@@ -125,7 +140,7 @@ void Node::change_voters() {
     }
     const auto place = elections_.find(voters_election());
     if (place == elections_.end()) {
-        if (host_.may_change_voters) (void)find_or_create(voters_election());
+        if (host_.is_list_unfinished()) (void)find_or_create(voters_election());
         return;
     }
     Election* election = &place->second;
@@ -210,12 +225,16 @@ bool Node::is_list_settled() {
     return host_.now >= settled_from_;
 }
 
-// In each election in which this node is bound to one.
+// In each election in which this node is bound to one. And that leader hears the sender: its file may not have it yet.
 bool Node::supports_the_same(const Heartbeat& heartbeat) const {
+    const auto is_heard_by = [&](NodeId leader) {
+        return leader == host_.self.node || leader == heartbeat.sender ||
+               ack_for({heartbeat.sender, heartbeat.incarnation}, host_.liveness.find(leader)->last) != nullptr;
+    };
     return std::all_of(elections_.begin(), elections_.end(), [&](const auto& entry) {
         const Instance leader = entry.second.supported();
         const ElectionView* view = find_view(heartbeat, entry.first);
-        return leader == Instance{} || (view != nullptr && view->supports == leader);
+        return leader == Instance{} || (view != nullptr && view->supports == leader && is_heard_by(leader.node));
     });
 }
 
@@ -236,7 +255,8 @@ Term Node::highest_known_term() const {
 std::string Node::what_changes_voters() const {
     const std::vector<NodeId>& wanted = host_.wanted_voters;
     const std::vector<NodeId>& listed = host_.listed_voters();
-    if (wanted == listed) return {};
+    if (wanted == listed)
+        return host_.membership.phase == just_made ? "waits until a majority has confirmed the new list" : "";
     const auto names = [&](const std::vector<NodeId>& nodes, const auto& which) {
         std::string text;
         for (const NodeId node : nodes) {
@@ -267,6 +287,10 @@ std::string Node::what_changes_voters() const {
     const auto is_removed = [&](NodeId node) { return !has(wanted, node); };
     tell("adds ", names(wanted, is_added));
     tell("waits until it hears ", names(wanted, [&](NodeId node) { return is_added(node) && !last_of(node); }));
+    tell("may have to wait until ",
+         names(listed,
+               [&](NodeId node) { return last_of(node) && last_of(node)->wanted != wanted && leads_still(node); }),
+         " has this file");
     tell("removes ", names(listed, is_removed));
     tell("waits until another host can lead what ",
          names(listed, [&](NodeId node) { return is_removed(node) && leads_still(node); }), " leads");

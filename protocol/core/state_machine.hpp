@@ -19,7 +19,6 @@ class StateMachine {
 public:
     // `stored` is what is on disk at this moment: this life's incarnation is already in it, and where the state did
     // not exist before, `new_state`. `now` is when the lock on the state was taken: the quarantine runs from it.
-    // The voters of `setup` and of `stored` are the same list. For an observer `stored` names only its incarnation.
     StateMachine(Setup setup, Durable stored, Time now);
     ~StateMachine();
     StateMachine(StateMachine&&) noexcept;

@@ -191,6 +191,7 @@ private:
     [[nodiscard]] const Condition& condition() const;
     [[nodiscard]] Eligibility eligibility(bool as_last_resort = false) const;
     [[nodiscard]] Eligible eligible() const { return eligibility().eligible; }
+    [[nodiscard]] bool is_drained() const;
     [[nodiscard]] bool has_stepped_down() const { return host_.now < stepped_down_until_; }
     [[nodiscard]] bool may_campaign() const;  // Rule 1.
     // It may campaign, but only because no other node leads.

@@ -6,8 +6,12 @@
 
 namespace bellwether::protocol {
 
-// A session may ask for a lower priority than its node has.
+// A session may ask for a lower priority than its node has. To change the voters is no work for users, so a witness may
+// lead that election, and so may a drained node.
 Rank Election::rank() const {
+    if (name_ == voters_election()) {
+        return {std::max(host_.setup.own().priority, Priority{1}), host_.self.node};
+    }
     const Session* first = takes_sessions() ? sessions_.front() : nullptr;
     const Priority own = settings_.priority.value_or(host_.setup.own().priority);
     return {first == nullptr ? own : std::min(own, first->priority), host_.self.node};
@@ -21,6 +25,8 @@ const Condition& Election::condition() const {
     return is_worse ? first->condition : host_.condition;
 }
 
+bool Election::is_drained() const { return host_.draining() && name_ != voters_election(); }
+
 // As a last resort, neither a step-down nor a failed check is an obstacle.
 Eligibility Election::eligibility(bool as_last_resort) const {
     if (!host_.is_voter) return {Eligible::no, Obstacle::observer};
@@ -30,9 +36,9 @@ Eligibility Election::eligibility(bool as_last_resort) const {
         return {Eligible::no, awaits_check ? Obstacle::unfit : Obstacle::no_session};
     }
     if (!host_.membership.has(host_.self.node)) return {Eligible::no, Obstacle::not_listed};
-    if (name_ == voters_election() && !host_.may_change_voters) return {Eligible::no, Obstacle::nothing_to_change};
+    if (name_ == voters_election() && !host_.is_list_unfinished()) return {Eligible::no, Obstacle::nothing_to_change};
     if (host_.leaving) return {Eligible::no, Obstacle::leaving};
-    if (host_.draining()) return {Eligible::no, Obstacle::drained};
+    if (is_drained()) return {Eligible::no, Obstacle::drained};
     if (has_stepped_down() && !as_last_resort) return {Eligible::no, Obstacle::stepped_down};
     if (host_.is_to_go && !as_last_resort) return {Eligible::no, Obstacle::to_leave_voters};
     if (condition().health != Health::passes && !as_last_resort) return {Eligible::no, Obstacle::unfit};
@@ -56,7 +62,7 @@ bool Election::may_campaign() const {
 
 // Why this leader makes room as soon as another node is eligible; nothing if it leads on.
 std::optional<Reason> Election::reason_to_make_room() const {
-    if (host_.draining() || host_.is_to_go) return Reason::drain;
+    if (is_drained() || host_.is_to_go) return Reason::drain;
     if (host_.recovery.is_new()) return Reason::health;
     if (has_stepped_down()) return Reason::stepdown;
     if (condition().health == Health::fails) return Reason::health;

@@ -243,12 +243,13 @@ void World::tell(NodeId node, const std::string& line, bool notable) {
 }
 
 void World::violate(std::string_view number, const std::string& what) {
-    // One of two voters whose disk was replaced while the list was just made waits for an operator (14.7).
+    // One of two voters whose disk was replaced while the list was just made waits for an operator (14.7). What a story
+    // expects holds all the same.
     const bool waits_for_operator = std::any_of(daemons_.begin(), daemons_.end(), [](const Daemon& daemon) {
         const Membership& list = daemon.disk.content.membership;
         return daemon.disk.content.new_state && list.phase == just_made && list.lists.front().size() == 2;
     });
-    if ((number == "L1" || number == "L9") && waits_for_operator) return;
+    if ((number == "L1" || number == "L9") && waits_for_operator && !plan_.expects_at_once) return;
     if (outcome_.violation) return;
     outcome_.violation = Violation{std::string{number}, what, now_.time_since_epoch()};
     tell(nobody, "VIOLATION of " + std::string{number} + ": " + what);

@@ -86,11 +86,11 @@ void World::look_at_voters() {
         const Daemon& at = daemon(voter);
         if (!at.machine || at.stands_still()) continue;
         const std::vector<NodeId> listed = Inspector::voters(*at.machine);
-        // One that has begun as an observer votes for no node, though a list names it by now.
-        const bool do_all_vote =
-            std::all_of(listed.begin(), listed.end(), [&](NodeId id) { return daemon(id).is_voter; });
-        if (listed != wanted && do_all_vote) {
+        if (listed != wanted) {
             return violate("L9", std::to_string(voter.value) + " goes by another list of voters than all files name");
+        }
+        if (is_quiet_ && at.disk.content.membership.phase == just_made) {
+            return violate("L9", "the list of " + std::to_string(voter.value) + " is still just made");
         }
     }
 }

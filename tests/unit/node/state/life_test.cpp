@@ -111,7 +111,7 @@ TEST(ALife, ThatAdoptedVotersGoesByTheSameMarkAsOneThatBeganWithThem) {
 
 TEST(ALife, OfAnObserverIsThatOfAVoterUntilTheMeshHasRemovedIt) {
     const Durable record = begin_life(stored_with({{1}, {2}}), observer(), {});
-    EXPECT_EQ(known_to_the_machine(record, observer()), record);
+    EXPECT_TRUE(is_voter(record, observer()));
     const Durable adopted = begin_life(stored_with({{1}, {2}}), observer(), {.adopt_voters = true});
     EXPECT_FALSE(is_voter(adopted, observer()));
 }
@@ -121,9 +121,7 @@ TEST(ALife, OfAnObserverKeepsItsOldVotesButIsNotBoundByThem) {
     const Durable record = begin_life(stored, observer(), {});
     EXPECT_EQ(record.membership, stored.membership);
     EXPECT_EQ(record.floor, stored.floor);
-    const Durable known = known_to_the_machine(record, observer());
-    EXPECT_EQ(known.incarnation, record.incarnation);
-    EXPECT_TRUE(known.membership.lists.empty());
+    EXPECT_FALSE(is_voter(record, observer()));
 }
 
 TEST(ALife, OfAnObserverThatNowVotesTakesTheVotersOfTheFile) {

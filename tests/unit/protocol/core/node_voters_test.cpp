@@ -42,5 +42,30 @@ TEST(ChangingVoters, AMinorityThatHasReadAnotherFileChangesNothing) {
               "waits until a majority of the voters has a file with these ones: not so n2, n3");
 }
 
+TEST(ChangingVoters, NeitherADrainNorAPriorityOfZeroHoldsItUp) {
+    for (const bool is_drained : {true, false}) {
+        Cluster cluster{is_drained ? ClusterOptions{} : ClusterOptions{.priorities = {{1, 0}, {2, 0}, {3, 0}}}};
+        for (const Id node : cluster.nodes()) {
+            if (is_drained) cluster.drain(node);
+        }
+        change_voters(cluster, {1, 2}, {1, 2, 3});
+        cluster.elapse(3s);
+        EXPECT_EQ(cluster.status(1).voter_list.size(), 2U);
+        EXPECT_EQ(cluster.election(1).leader, nobody);
+    }
+}
+
+TEST(ChangingVoters, AFormerVoterIsNotBoundByTheVotesThatItKeeps) {
+    Cluster cluster;
+    cluster.elapse_until(all_follow(3));
+    change_voters(cluster, {2, 3}, {1, 2, 3});
+    cluster.elapse(3s);
+    cluster.kill(1);
+    cluster.start(1);
+    cluster.elapse_until(all_follow(3));
+    EXPECT_EQ(cluster.election(1).term, Term{});
+    EXPECT_FALSE(cluster.disk(1).elections.empty());
+}
+
 }  // namespace
 }  // namespace bellwether::tests
