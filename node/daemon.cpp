@@ -112,7 +112,7 @@ Daemon::Daemon(const Config& config, const NodeConfig& self, const Directories& 
       local_api_(config, self, setup_, record_.incarnation, directories.run),
       history_(directories.state, setup_, record_.incarnation, local_api_.changes(),
                [this](std::uint64_t caller, const protocol::Frame& frame) { local_api_.reply(caller, frame); }),
-      machine_(setup_of(reload_.config(), self, version), record_, locked_at_),
+      machine_(setup_of(reload_.config(), self, version), record_, locked_at_, history_.last_tokens()),
       loop_({.setup = setup_,
              .machine = machine_,
              .transport = transport_,

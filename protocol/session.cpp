@@ -92,4 +92,14 @@ void Sessions::release() {
     holder_.reset();
 }
 
+const Session* Sessions::failing() const {
+    const auto has_failed = [](const Session& session) {
+        const Condition& check = session.condition;
+        return check.health == Health::fails || (check.health == Health::unsure && !check.text.empty());
+    };
+    if (holder_ && has_failed(holder_->session)) return &holder_->session;
+    const auto place = std::find_if(queue_.begin(), queue_.end(), has_failed);
+    return place == queue_.end() ? nullptr : &*place;
+}
+
 }  // namespace bellwether::protocol

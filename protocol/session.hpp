@@ -71,6 +71,9 @@ public:
     // The first session, whether it acts or waits: the leader repeats its metadata.
     [[nodiscard]] const Session* speaker() const { return holder_ ? &holder_->session : front(); }
 
+    // One whose own check has failed; nullptr if there is none.
+    [[nodiscard]] const Session* failing() const;
+
     [[nodiscard]] Holder* holder() { return holder_ ? &*holder_ : nullptr; }
     [[nodiscard]] const Holder* holder() const { return holder_ ? &*holder_ : nullptr; }
     [[nodiscard]] bool runs_job() const {

@@ -62,5 +62,16 @@ TEST_F(Damping, ThePauseAfterAFailedHandOverHoldsBackASickLeaderToo) {
     EXPECT_EQ(cluster.decisions(Rule::handover_prepare), 2U) << "at once, and after 4 s";
 }
 
+TEST_F(Damping, EveryNodeShowsTheWaitAndATransferEndsIt) {
+    let_the_best_fail();
+    for (const Id node : cluster.nodes()) {
+        EXPECT_EQ(cluster.election(node).waiting_node, NodeId{3});
+        EXPECT_EQ(cluster.election(node).preemption_wait, 13s);
+    }
+    cluster.transfer(1, 3);
+    cluster.elapse_until(all_follow(3), 100ms);
+    EXPECT_EQ(cluster.election(1).waiting_node, nobody);
+}
+
 }  // namespace
 }  // namespace bellwether::tests

@@ -21,6 +21,15 @@ constexpr protocol::Duration looks_every = 100ms;
 // So much too long may be the time that a whole mesh was down.
 constexpr protocol::Duration note_kept_fresh_every = 1min;
 
+protocol::LastTokens tokens_in(const std::vector<Account>& accounts) {
+    protocol::LastTokens tokens;
+    for (const Account& account : accounts) {
+        const protocol::Token token = std::max(account.token, token_of(account.previous_term, 1));
+        if (term_of(token) < protocol::max_term) tokens[account.election] = token;
+    }
+    return tokens;
+}
+
 protocol::Recorder::Past past(const LifeNote& life, std::vector<Account> accounts) {
     std::uint64_t last_seen_ms = life.last_seen_ms().value_or(0);
     for (const Account& account : accounts) last_seen_ms = std::max(last_seen_ms, account.unix_ms);
@@ -40,6 +49,7 @@ History::History(const std::filesystem::path& state_directory, const protocol::S
                incarnation,
                shown,
                {.send = [this](protocol::Send send) { to_send_.post(std::move(send)); }, .answer = std::move(answer)}},
+      last_tokens_{tokens_in(archive_.last_accounts())},
       recorder_{setup, past(life_, archive_.last_accounts())} {
     worker_.start([this] { return Worker::Rest{.until = archive_.keep_deadlines(clock_now())}; });
     post([this] { life_.sync(); });

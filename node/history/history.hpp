@@ -45,6 +45,9 @@ public:
     // After the actions of a step.
     void end_step(protocol::Time now);
 
+    // As they were when the daemon started.
+    [[nodiscard]] const protocol::LastTokens& last_tokens() const { return last_tokens_; }
+
     // Answers a client that wants to know the history.
     void ask(protocol::Time now, const HistoryAsked& client);
 
@@ -65,6 +68,7 @@ private:
     protocol::Time keep_fresh_at_ = protocol::long_ago;  // The note of this life.
     Mailbox<protocol::Send> to_send_;
     Archive archive_;  // Used by the worker's thread, once it runs.
+    protocol::LastTokens last_tokens_;
     protocol::Recorder recorder_;
     std::atomic<std::size_t> waiting_ = 0;  // Jobs.
     Worker worker_;  // Last, because its thread uses the others.

@@ -158,9 +158,16 @@ bool Connection::note_failure(const MonitorEvent& failure) {
         refusals_.count("handshakes_failed");
     } else {
         refusals_.report("handshakes_failed", peer_, hindrance_ + ", at " + place_in_use().str());
+        refused_ |= has_another_key(failure);
     }
     const bool tries_again = failure.what == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL;
     return !tries_again || ways_.size() > 1 || !is_plain() || addresses_.has_former();
+}
+
+// A daemon runs there with a key that this node does not expect, or only one of the two uses keys.
+bool Connection::has_another_key(const MonitorEvent& failure) const {
+    if (failure.value == ZMQ_PROTOCOL_ERROR_ZMTP_MECHANISM_MISMATCH) return true;
+    return !is_plain() && failure.value == EPIPE && !attempts_.is_overdue(clock_now()) && misdirection().empty();
 }
 
 // The endpoint of the configuration, unless that is new and the peer is still at its former one.

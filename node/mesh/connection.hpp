@@ -51,7 +51,7 @@ public:
 
     // Processes the connection's events since the last call. Returns whether it was up and broke.
     [[nodiscard]] bool observe();
-    // Whether the peer has refused our key since the last call.
+    // Whether the peer has refused our key, or has answered with another one, since the last call.
     [[nodiscard]] bool take_refusal() { return std::exchange(refused_, false); }
 
     // The time for the next attempt.
@@ -81,6 +81,7 @@ private:
     void shut_if_full();
     [[nodiscard]] bool note_failure(const MonitorEvent& failure);
     [[nodiscard]] std::string reason_of(const MonitorEvent& failure) const;
+    [[nodiscard]] bool has_another_key(const MonitorEvent& failure) const;
     void try_next_way();
     void try_next_address();
     [[nodiscard]] const Endpoint& place_in_use() const;

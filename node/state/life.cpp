@@ -54,9 +54,11 @@ Membership settle_voters(const Durable& record, const Setup& setup, bool adopt) 
         "those nodes still run, or return with their old state, there may be two leaders. If a resource has seen a "
         "higher token than this node knows, start all nodes with --tokens-above and that token as well",
         names_of(wanted.lists, setup), present);
-    // Newer than the list of a lost node that returns. But nodes of the first release know only the first generation,
-    // and there may be some as long as the mesh has never changed its voters.
-    if (!is_first) wanted.generation = stored.generation + 1;
+    // Newer than the list of a lost node that returns, which gives way then. But voters of the first release know only
+    // the first generation, and a mesh may have some if it has never changed its voters and has no identity.
+    const bool may_have_first_release = is_first && stored.mesh == protocol::MeshId{} && setup.voters().size() > 1;
+    if (!may_have_first_release) wanted.generation = stored.generation + 1;
+    wanted.mesh = stored.mesh;
     return wanted;
 }
 

@@ -43,6 +43,22 @@ constexpr off_t full_log_size = 32 + 256 * (24 + 4096);
 // Exists while an operator keeps the node from leading.
 constexpr const char* drained_file = "drained";
 
+// The identity of the mesh is SQLite's application id. Earlier releases take another table or column for damage, and
+// do not read this field; unlike a second file, it changes in one transaction with the list. Its last byte is a
+// checksum.
+std::int32_t application_id_of(protocol::MeshId mesh) {
+    const std::uint32_t id = mesh.value;
+    return static_cast<std::int32_t>((id << 8U) | ((id ^ (id >> 8U) ^ (id >> 16U)) & 0xffU));
+}
+
+protocol::MeshId read_mesh(Database& database) {
+    const std::int64_t stored = database.number("PRAGMA application_id");
+    const protocol::MeshId mesh{static_cast<std::uint32_t>(stored) >> 8U};
+    if (application_id_of(mesh) != stored)
+        throw DatabaseError("the identity of the mesh is not what was written", true);
+    return mesh;
+}
+
 std::string why_not_written(const fs::path& file) {
     const bool may = ::access(file.c_str(), W_OK) == 0;
     return "cannot be written" + (may ? "" : ": " + std::generic_category().message(errno));
@@ -97,6 +113,7 @@ void StateFile::open() {
 void StateFile::load() {
     rows_ = std::make_unique<StateRows>(*database_);
     content_ = rows_->read();
+    content_->membership.mesh = read_mesh(*database_);
     // Moves the log into the main file, so that nothing depends on a sync that failed earlier.
     database_->execute("PRAGMA wal_checkpoint(TRUNCATE)");
     reserve_log();
@@ -129,6 +146,9 @@ void StateFile::write(const Durable& record) {
     begin_->run();
     if (!rows_) create_tables();
     rows_->write(content_.value_or(Durable{}), record);
+    if (!content_ || content_->membership.mesh != record.membership.mesh) {
+        database_->execute(fmt::format("PRAGMA application_id = {}", application_id_of(record.membership.mesh)));
+    }
     crash_point(CrashPoint::before_commit);
     commit_->run();
     const bool is_first = !content_;

@@ -41,6 +41,12 @@ void Host::go_by(const Membership& list) {
     liveness.listen_to(voters_to_hear());
 }
 
+void Host::learn_mesh(MeshId mesh) {
+    if (membership.mesh != MeshId{} || mesh == MeshId{}) return;
+    membership.mesh = mesh;
+    if (is_voter) write();
+}
+
 // Those of the list and of the file, and every node that may be on the list of another voter, as long as this one may
 // not know the newest.
 std::vector<NodeId> Host::voters_to_hear() const {

@@ -26,7 +26,7 @@ public:
     const Instance self;
     const bool is_voter;
     const bool has_new_disk;  // Its state was created at the start of this life.
-    Membership membership;  // The list of voters: a voter's is durable. Only `go_by` changes these three.
+    Membership membership;  // The list of voters: a voter's is durable. `go_by` changes these three together.
     MembershipMark mark;
     Quorum quorum;
 
@@ -49,6 +49,8 @@ public:
     std::map<SessionId, ElectionName> sessions;  // All that are not over.
     Time awake_since;  // It may have stood still before: then silence was its own.
 
+    LastTokens last_tokens;
+
     Actions actions;
     Time publish_by = never;  // When something is to be shown that has changed.
 
@@ -68,6 +70,9 @@ public:
     [[nodiscard]] bool votes() const;
     // Goes by the same voter list. An observer knows the list and not its history.
     [[nodiscard]] bool is_same_membership(const MembershipMark& other) const;
+    [[nodiscard]] bool is_of_other_mesh(const Heartbeat& heartbeat) const {
+        return are_different_meshes(heartbeat.mesh, membership.mesh);
+    }
     // Links up to a quorum of voters whose heartbeats say that they vote and stay, itself counted.
     [[nodiscard]] bool quorum_linked() const;
     // The same, counting voters that only have to end their quarantine or new state: a cold start.
@@ -79,6 +84,7 @@ public:
     }
     void change(const Setup& next);
     void go_by(const Membership& list);
+    void learn_mesh(MeshId mesh);  // If it knows none yet.
 
     [[nodiscard]] const std::vector<NodeId>& listed_voters() const { return membership.lists.front(); }
 

@@ -53,10 +53,10 @@ void begin_incarnation(Peer& peer, Time now) {
 // What a node says of itself, whatever the election. It names every member, so that no later one is overlooked.
 auto self_of(const Heartbeat& heartbeat) {
     const auto& [sender, incarnation, sent, lease, membership, config_hash, votes, quarantine, new_state, leaving,
-                 draining, unfit, floor, ceiling, largest_promise, acks, elections, version, voters, wanted,
-                 keeps_jobs] = heartbeat;
+                 draining, unfit, floor, ceiling, largest_promise, acks, elections, version, voters, wanted, keeps_jobs,
+                 mesh] = heartbeat;
     return std::tie(incarnation, lease, membership, config_hash, votes, quarantine, new_state, leaving, draining, unfit,
-                    floor, ceiling, largest_promise, version, voters, wanted, keeps_jobs);
+                    floor, ceiling, largest_promise, version, voters, wanted, keeps_jobs, mesh);
 }
 
 }  // namespace
@@ -70,6 +70,9 @@ bool Liveness::hear(Time now, const Heartbeat& heartbeat, bool believed) {
         begin_incarnation(peer, now);
     }
     peer.last = heartbeat;
+    const bool was_silent = now >= peer.received_at + params_.lease;
+    peer.disbelieved_since = believed ? never : std::min(now, was_silent ? never : peer.disbelieved_since);
+    peer.received_at = now;
     if (const Ack* ack = ack_for(self_, heartbeat); believed && ack != nullptr) {
         if (ack->heard > peer.echoed) {
             peer.echoed = ack->heard;

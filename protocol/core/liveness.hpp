@@ -35,6 +35,10 @@ struct Peer {
     bool link_was_up{};
     Time link_up_since = never;
 
+// For people.
+    Time received_at = long_ago;  // `last`, believed or not.
+    Time disbelieved_since = never;  // Since then it is heard, with another list or of another mesh.
+
     [[nodiscard]] Instance instance() const { return {last.sender, last.incarnation}; }
 };
 

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cassert>
 #include <span>
+#include <utility>
 
+#include "protocol/core/identity.hpp"
 #include "protocol/core/voter_steps.hpp"
 #include "protocol/metadata.hpp"
 
@@ -18,8 +20,10 @@ Durable in_effect(const Durable& stored, const Setup& setup) {
 
 }  // namespace
 
-Node::Node(const Setup& setup, const Durable& stored, Time now) : host_(setup, in_effect(stored, setup), now) {
+Node::Node(const Setup& setup, const Durable& stored, Time now, LastTokens last_tokens)
+    : host_(setup, in_effect(stored, setup), now) {
     floor_on_disk_ = host_.floor;
+    host_.last_tokens = std::move(last_tokens);
     for (const auto& [name, settings] : host_.setup.elections) {
         elections_.try_emplace(name, host_, name, settings, true);
     }
@@ -123,7 +127,7 @@ void Node::rest() {
 
 void Node::on(const LinkDown& down) {
     host_.liveness.disconnect(down.peer, host_.last_sent());
-    if (down.is_refused) host_.recovery.be_refused(host_.now);
+    if (down.is_refused) host_.recovery.be_refused(down.peer, host_.now);
 }
 
 void Node::on(const Deadline& /*deadline*/) {}
@@ -257,7 +261,8 @@ void Node::recover() {
                               .wanted = host_.wanted_voters,
                               .self = host_.self.node,
                               .knows_no_term = knows_no_term,
-                              .has_run = host_.setup.established || recovery.is_refused(host_.now)};
+                              .has_run = host_.setup.established || recovery.is_refused(host_.now),
+                              .boots_with_all = host_.setup.first_boot == FirstBoot::all};
     if (new_state_write_ == 0 && !coming_list_ && recovery.may_end_new(host_.liveness, mesh)) {
         host_.floor = std::max(host_.floor, recovery.floor_for_end(host_.liveness));
         host_.decide(
@@ -265,6 +270,7 @@ void Node::recover() {
         for (auto& [name, election] : elections_) {
             election.raise_floor();
         }
+        host_.learn_mesh(identity_at_first_boot(host_));
         new_state_write_ = floor_write_ = host_.write();
     }
 }

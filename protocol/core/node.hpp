@@ -42,7 +42,7 @@ struct NodeState {
 
 class Node : NodeState {
 public:
-    Node(const Setup& setup, const Durable& stored, Time now);
+    Node(const Setup& setup, const Durable& stored, Time now, LastTokens last_tokens = {});
     Node(const Node& other);  // Elections refer to their host.
     Node& operator=(const Node&) = delete;
 

@@ -25,7 +25,8 @@ Heartbeat Node::heartbeat() {
                    .elections = {},
                    .version = host_.setup.version,
                    .voters = host_.listed_voters(),
-                   .wanted = host_.wanted_voters};
+                   .wanted = host_.wanted_voters,
+                   .mesh = host_.membership.mesh};
     for (Ack& ack : beat.acks) {
         ack.first_boot = host_.recovery.booted_with({ack.peer, ack.incarnation});
     }

@@ -1,10 +1,8 @@
 // What comes in from peers. Outside is refused, and counted; nothing of it is asserted.
 #include <algorithm>
-#include <utility>
 
 #include "protocol/codec.hpp"
 #include "protocol/core/node.hpp"
-#include "protocol/core/voter_steps.hpp"
 
 namespace bellwether::protocol {
 
@@ -22,6 +20,8 @@ void Node::on(const Received& received) {
     }
     if (const auto* heartbeat = std::get_if<Heartbeat>(&received.message)) {
         hear(*heartbeat);
+    } else if (const Peer* peer = host_.liveness.find(sender); peer != nullptr && host_.is_of_other_mesh(peer->last)) {
+        return;
     } else if (const auto* request = std::get_if<VoteRequest>(&received.message)) {
         on_vote_request(*request, received.route);
     } else if (const auto* reply = std::get_if<VoteReply>(&received.message)) {
@@ -60,8 +60,11 @@ void Node::hear(const Heartbeat& heartbeat) {
         hear_of_later_life(heartbeat.sender, host_.self.incarnation);
         return;
     }
-    const bool same_voters = host_.is_same_membership(heartbeat.membership);
-    if (!same_voters && before->last.membership != heartbeat.membership) {
+    const bool is_foreign = host_.is_of_other_mesh(heartbeat);
+    const bool same_voters = !is_foreign && host_.is_same_membership(heartbeat.membership);
+    if (is_foreign && before->last.mesh != heartbeat.mesh) {
+        host_.decide({.rule = Rule::other_mesh, .peer = heartbeat.sender});
+    } else if (!same_voters && before->last.membership != heartbeat.membership) {
         host_.decide({.rule = Rule::membership_differs, .peer = heartbeat.sender});
     }
     if (heartbeat.new_state && !heartbeat.quarantine && before->last.quarantine) {
@@ -70,6 +73,7 @@ void Node::hear(const Heartbeat& heartbeat) {
     const bool is_as_before = host_.liveness.hear(host_.now, heartbeat, same_voters);
     take_newer_list(heartbeat);
     if (same_voters) {
+        if (!coming_list_) host_.learn_mesh(heartbeat.mesh);
         resume_voting(heartbeat);
         notice_copy(heartbeat);
         host_.recovery.hear(heartbeat, ack_for(host_.self, heartbeat), host_.last_sent());
@@ -217,75 +221,6 @@ void Node::on_request(const Request& request, Route route) {
                         .incarnation = request.incarnation,
                         .request = request.request,
                         .route = route});
-}
-
-Status Node::status(Time now) const {
-    const auto left = [&](Time until) { return until > now ? until - now : Duration{}; };
-    Status status{
-        .cluster = host_.setup.cluster,
-        .self = host_.self.node,
-        .name = host_.setup.own().name,
-        .voter = host_.is_voter && host_.membership.has(host_.self.node),
-        .priority = host_.setup.own().priority,
-        .incarnation = host_.self.incarnation,
-        .now = now,
-        .heartbeat = host_.params().heartbeat,
-        .lease = host_.params().lease,
-        .votes = host_.votes(),
-        .quarantine_left = host_.recovery.in_quarantine() ? left(host_.recovery.quarantine_until()) : Duration{},
-        .new_state = host_.recovery.is_new(),
-        .draining = host_.draining(),
-        .stays_drained = host_.stays_drained(),
-        .leaving = host_.leaving,
-        .condition = host_.condition,
-        .voters = host_.quorum.voters(),
-        .quorum = host_.quorum.needed(),
-        .quorum_linked = host_.quorum_linked(),
-        .config_hash = host_.setup.config_hash,
-        .membership = host_.mark,
-        .floor = host_.floor,
-        .clock_alarms = host_.clock_alarms,
-        .refused_messages = refused_};
-    status.voter_list = host_.listed_voters();
-    status.wanted_voters = host_.wanted_voters;
-    status.change = what_changes_voters();
-    status.linked = host_.votes() && host_.membership.has(host_.self.node) ? 1 : 0;
-    for (const auto& [name, election] : elections_) {
-        if (name != voters_election()) status.elections.push_back(election.status(now));
-    }
-    for (const auto& [id, peer] : host_.liveness.peers()) {
-        const Member* member = host_.setup.find(id);  // A voter that is about to leave may be gone from the file.
-        const bool is_voter = host_.membership.has(id);
-        if (member == nullptr && !is_voter) continue;
-        PeerStatus seen{.id = id,
-                        .name = member == nullptr ? "node " + std::to_string(id.value) : member->name,
-                        .voter = is_voter,
-                        .priority = member == nullptr ? Priority{} : member->priority,
-                        .incarnation = peer.last.incarnation,
-                        .link_up = now < host_.liveness.link_until(peer),
-                        .round_trip = peer.round_trip,
-                        .votes = peer.last.votes,
-                        .quarantine = peer.last.quarantine,
-                        .new_state = peer.last.new_state,
-                        .leaving = peer.last.leaving,
-                        .draining = peer.last.draining,
-                        .unfit = peer.last.unfit,
-                        .same_membership = host_.is_same_membership(peer.last.membership),
-                        .same_config = peer.last.config_hash == host_.setup.config_hash,
-                        .version = peer.last.version};
-        if (const ElectionView* view = find_view(peer.last, ElectionName{})) {
-            seen.own_priority = view->priority;
-        }
-        if (peer.heard_until != long_ago) {
-            seen.heard_ago = now - (peer.heard_until - host_.liveness.promise_to(peer));
-        }
-        for (const Ack& ack : peer.last.acks) {
-            seen.hears.push_back(ack.peer);
-        }
-        status.linked += seen.link_up && seen.votes && is_voter ? 1U : 0U;
-        status.peers.push_back(std::move(seen));
-    }
-    return status;
 }
 
 }  // namespace bellwether::protocol

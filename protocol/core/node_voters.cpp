@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocol/core/identity.hpp"
 #include "protocol/core/node.hpp"
 #include "protocol/core/voter_steps.hpp"
 
@@ -30,15 +31,28 @@ bool has(const std::vector<NodeId>& nodes, NodeId node) {
 
 // --- Taking a list ---
 
-// A newer list is taken from any node that goes by it. One that never agreed on a list with others, as its state is new
-// or it is an observer, takes that of a whole voter, unless such a voter goes by its own.
+// A newer list is taken from any node of this mesh that goes by it. One that never agreed on a list with others, as its
+// state is new or it is an observer, takes that of a whole voter, unless such a voter goes by its own.
 void Node::take_newer_list(const Heartbeat& heartbeat) {
     const MembershipMark& theirs = heartbeat.membership;
-    const Membership list{.generation = theirs.generation, .phase = theirs.phase, .lists = {heartbeat.voters}};
-    if (heartbeat.voters.empty() || theirs == host_.mark || list.mark() != theirs) {
+    const Membership& own = coming_list_ ? *coming_list_ : host_.membership;
+    const bool is_foreign = are_different_meshes(heartbeat.mesh, own.mesh);
+    if (heartbeat.voters.empty() || (theirs == host_.mark && !is_foreign)) {
         return;
     }
-    const std::uint64_t known = coming_list_ ? coming_list_->generation : host_.membership.generation;
+    const Membership list{.generation = theirs.generation,
+                          .phase = theirs.phase,
+                          .lists = {heartbeat.voters},
+                          .mesh = heartbeat.mesh == MeshId{} ? own.mesh : heartbeat.mesh};
+    if (list.mark() != theirs) {
+        return;
+    }
+    if (is_foreign) {
+        if (!coming_list_ && new_state_write_ == 0 && belongs_rather_to(host_, list.mesh))
+            begin_list(list, heartbeat.floor);
+        return;
+    }
+    const std::uint64_t known = own.generation;
     bool is_newer = theirs.generation > known;
     if (theirs.generation == known && !coming_list_ && (!host_.is_voter || host_.recovery.is_new())) {
         is_newer = heartbeat.votes &&
@@ -59,7 +73,8 @@ void Node::resume_voting(const Heartbeat& heartbeat) {
     if (!kept_ || last_write_of_life_ != 0 || !host_.setup.own().speaks) return;
     const Membership& list = host_.membership;
     const bool has_missed_it = list.has(host_.self.node) && list.generation > kept_->membership.generation;
-    if (has_missed_it && heartbeat.membership == host_.mark) {
+    if (has_missed_it && heartbeat.membership == host_.mark &&
+        !are_different_meshes(list.mesh, kept_->membership.mesh)) {
         host_.decide({.rule = Rule::counted_as_voter, .peer = heartbeat.sender});
         kept_->membership = list;
         kept_->floor = std::max(kept_->floor, heartbeat.floor);
@@ -191,6 +206,7 @@ void Node::take_step() {
     Membership next = single_list(*voters);
     next.generation = host_.membership.generation + 1;
     next.phase = just_made;
+    next.mesh = host_.membership.mesh;
     begin_list(next, highest_known_term());
 }
 
@@ -199,6 +215,7 @@ void Node::say_list_again(std::uint64_t generation, std::uint8_t phase) {
     Membership same = host_.membership;
     same.generation = generation;
     same.phase = phase;
+    if (same.mesh == MeshId{}) same.mesh = identity_of(host_.listed_voters());
     begin_list(same, highest_known_term());
 }
 

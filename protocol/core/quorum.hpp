@@ -23,6 +23,7 @@ struct Membership {
     std::uint64_t generation{};
     std::uint8_t phase{};
     std::vector<std::vector<NodeId>> lists{};
+    MeshId mesh{};  // Not part of the mark: nodes of earlier releases do not know it.
 
     [[nodiscard]] MembershipMark mark() const;
     [[nodiscard]] bool has(NodeId node) const;

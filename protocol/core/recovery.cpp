@@ -43,8 +43,20 @@ void Recovery::hear(const Heartbeat& heartbeat, const Ack* own, Sent last_sent) 
     const Instance peer{heartbeat.sender, heartbeat.incarnation};
     const Sent echoed = own == nullptr ? Sent{} : own->heard;
     if (is_new_) present_.hear(peer, echoed, last_sent);
-    if (boots(heartbeat)) booting_.hear(peer, echoed, last_sent);
+    if (boots(heartbeat)) {
+        booting_.hear(peer, echoed, last_sent);
+        refused_until_.erase(peer.node);  // Its key was a mistake, and is right now.
+    }
     told_of_first_boot_ = told_of_first_boot_ || (own != nullptr && own->first_boot);
+}
+
+bool Recovery::is_refused_by(NodeId peer, Time now) const {
+    return refused_until_.contains(peer) && now < refused_until_.at(peer);
+}
+
+bool Recovery::is_refused(Time now) const {
+    return std::any_of(refused_until_.begin(), refused_until_.end(),
+                       [&](const auto& entry) { return now < entry.second; });
 }
 
 bool Recovery::may_end_new(const Liveness& liveness, const Mesh& mesh) {
@@ -61,6 +73,9 @@ bool Recovery::may_end_new(const Liveness& liveness, const Mesh& mesh) {
         const Peer* peer = liveness.find(node);
         return node == self || (peer != nullptr && boots(peer->last) && !peer->last.quarantine);
     };
+    if (mesh.boots_with_all && !hears_all_others(liveness, mesh)) {
+        return false;
+    }
     if (may_boot && quorum.reached(boots_now)) {
         booted_at_ = booting_.find(fresh_after_, [&](Sent moment) {
             return quorum.reached(
@@ -121,11 +136,10 @@ void Recovery::end_new(Time now, Duration lease) {
 
 Time Recovery::next_deadline(Time now) const {
     Time next = never;
-    for (const Time time : {in_quarantine_ ? quarantine_until() : never, show_until_, refused_until_}) {
-        if (time > now) {
-            next = std::min(next, time);
-        }
-    }
+    const auto consider = [&](Time time) { next = time > now ? std::min(next, time) : next; };
+    consider(in_quarantine_ ? quarantine_until() : never);
+    consider(show_until_);
+    for (const auto& [peer, until] : refused_until_) consider(until);
     return next;
 }
 

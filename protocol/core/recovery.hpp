@@ -3,6 +3,7 @@
 #pragma once
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -43,9 +44,10 @@ public:
     // A peer knows a ceiling of this node's earlier lives.
     void hear_own_ceiling(Term ceiling) { own_ceiling_ = std::max(own_ceiling_, ceiling); }
 
-    // A voter runs that does not know this node: its mesh has run, and this is no first boot.
-    void be_refused(Time now) { refused_until_ = now + refusal_counts; }
-    [[nodiscard]] bool is_refused(Time now) const { return now < refused_until_; }
+    // A voter runs that does not know this node, or has another key: its mesh has run, and this is no first boot.
+    void be_refused(NodeId by, Time now) { refused_until_[by] = now + refusal_counts; }
+    [[nodiscard]] bool is_refused_by(NodeId peer, Time now) const;
+    [[nodiscard]] bool is_refused(Time now) const;
 
     struct Mesh {
         const Membership& voters;
@@ -53,6 +55,7 @@ public:
         NodeId self{};
         bool knows_no_term{};  // This voter never knew one.
         bool has_run{};        // The mesh has, by the file: this is no first boot.
+        bool boots_with_all{};  // By the file, a quorum is not enough for a first boot.
     };
     // Whether enough voters have been heard to end the new state.
     [[nodiscard]] bool may_end_new(const Liveness& liveness, const Mesh& mesh);
@@ -83,7 +86,7 @@ private:
     bool told_of_first_boot_ = false;
     std::optional<Sent> booted_at_;  // The moment at which a quorum was as new as this node.
     Time show_until_ = long_ago;
-    Time refused_until_ = long_ago;
+    std::map<NodeId, Time> refused_until_;
     Term own_ceiling_{};
 
     friend struct Inspector;

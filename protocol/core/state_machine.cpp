@@ -6,8 +6,8 @@
 
 namespace bellwether::protocol {
 
-StateMachine::StateMachine(Setup setup, Durable stored, Time now)
-    : node_(std::make_unique<Node>(std::move(setup), std::move(stored), now)) {}
+StateMachine::StateMachine(Setup setup, Durable stored, Time now, LastTokens last_tokens)
+    : node_(std::make_unique<Node>(std::move(setup), std::move(stored), now, std::move(last_tokens))) {}
 StateMachine::~StateMachine() = default;
 StateMachine::StateMachine(StateMachine&&) noexcept = default;
 StateMachine::StateMachine(const StateMachine& other) : node_(std::make_unique<Node>(*other.node_)) {}

@@ -17,7 +17,12 @@ Election::Election(Host& host, const ElectionName& name, const ElectionSettings&
                     .backoff_ = Backoff{host.params().campaign_timeout},
                     .leader_view_ = LeaderView{host.last_forgotten_seq},
                     .last_event_ = host.now},
-      host_(host) {}
+      host_(host) {
+    if (const auto known = host.last_tokens.find(name); known != host.last_tokens.end()) {
+        tokens_.note(known->second, {});
+        highest_term_ = std::max(highest_term_, term_of(known->second));
+    }
+}
 
 void Election::restore(const ElectionRecord& record) {
     voter_.restore(record);
@@ -71,6 +76,7 @@ std::uint32_t Election::hold_ms() const {
 ElectionView Election::shown() const {
     ElectionView view = shown_;
     view.hold_ms = hold_ms();
+    view.remarks = remarks();
     return view;
 }
 
@@ -99,7 +105,7 @@ bool Election::is_waited_for(const ElectionView& shows) const {
 
 void Election::hear(const Heartbeat& news, const ElectionView& view) {
     const ElectionView before = others_.hear(context(), news, view);
-    highest_term_ = std::max({highest_term_, view.term, view.voted, news.floor});
+    highest_term_ = std::max({highest_term_, view.term, view.voted, news.floor, term_of(view.remarks.fallen_from)});
     if (view.stands != Stands::none) {
         last_event_ = host_.now;
     }
@@ -266,6 +272,7 @@ void Election::settle() {
         drive_leading(*leader);
     }
     consider_campaign();
+    tokens_.note(leader_view_.highest_claim(), host_.last_sent());
 
     const ElectionView shows = view();
     if (shows != shown_) {

@@ -22,6 +22,7 @@
 #include "protocol/election/others.hpp"
 #include "protocol/election/requester.hpp"
 #include "protocol/election/successor.hpp"
+#include "protocol/election/token_watch.hpp"
 #include "protocol/election/voter.hpp"
 #include "protocol/event.hpp"
 #include "protocol/session.hpp"
@@ -83,6 +84,7 @@ struct ElectionState {
 
     // What was last said.
     LeaderView leader_view_;
+    TokenWatch tokens_{};
     ElectionView shown_{};
     Reason parted_ = Reason::unknown;  // Why this node last let go of a leadership.
     Time last_event_{};
@@ -254,6 +256,8 @@ private:
     // Saying.
     [[nodiscard]] KnownLeader known_leader() const;
     [[nodiscard]] std::uint32_t own_metadata_version() const;
+    [[nodiscard]] Remarks remarks() const;
+    void add_remarks(ElectionStatus& status, Time now) const;
     [[nodiscard]] std::string hindrance() const;
     [[nodiscard]] std::vector<NodeId> candidates(Time now) const;
 

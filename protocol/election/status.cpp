@@ -126,6 +126,36 @@ std::vector<NodeId> Election::candidates(Time now) const {
     return ids;
 }
 
+Remarks Election::remarks() const {
+    Remarks own{.fallen_from = tokens_.fallen_from(host_, others_)};
+    if (sessions_.failing() != nullptr) {
+        own.hindered = Hindered::by_check;
+    } else if (sessions_.front() != nullptr && shown_.eligible == Eligible::no) {
+        own.hindered = Hindered::by_node;
+    }
+    const NodeId best = is_leading() && others_.end_of_waits(host_.now) != never ? challenger() : nobody;
+    if (best != nobody && others_.has_to_wait(best, host_.now)) {
+        const auto wait = std::chrono::ceil<std::chrono::seconds>(others_.find(best)->waits_until() - host_.now);
+        own.waiting = best;
+        own.wait_s = static_cast<std::uint32_t>(wait.count());
+    }
+    return own;
+}
+
+// The own ones, and those of the nodes that are heard.
+void Election::add_remarks(ElectionStatus& status, Time now) const {
+    const auto add = [&](NodeId node, const Remarks& said) {
+        if (said.fallen_from > std::max(status.token, status.fallen_from)) status.fallen_from = said.fallen_from;
+        if (node != status.leader) return;
+        status.waiting_node = said.waiting;
+        status.preemption_wait = said.wait_s * 1s;
+    };
+    add(host_.self.node, remarks());
+    for (const auto& [id, node] : others_.all()) {
+        if (host_.liveness.hears({id, node.incarnation}, now)) add(id, node.view.remarks);
+    }
+}
+
 ElectionStatus Election::status(Time now) const {
     const KnownLeader known = known_leader();
     ElectionStatus status{.name = name_,
@@ -151,6 +181,9 @@ ElectionStatus Election::status(Time now) const {
         status.lease_left = left(lease_until());
         status.heir = leader->handover ? leader->handover->heir : nobody;
         status.challenger = challenger();
+        if (status.challenger != nobody) {
+            status.challenger_wait = left(std::max(hold_until_, others_.find(status.challenger)->waits_until()));
+        }
     }
     status.sessions = sessions_.size();
     if (const Holder* holder = sessions_.holder()) {
@@ -164,6 +197,9 @@ ElectionStatus Election::status(Time now) const {
     status.hold_left = left(hold_until_);
     status.stays_out = left(stepped_down_until_);
     status.cooldown_left = left(backoff_.cools_down_until());
+    status.required = settings_.required;
+    if (const Session* failing = sessions_.failing()) status.job_condition = failing->condition;
+    add_remarks(status, now);
     return status;
 }
 

@@ -88,6 +88,17 @@ void read_ack(MsgpackReader& in, Ack& ack) {
     });
 }
 
+Remarks remarks(MsgpackReader& in) {
+    Remarks said;
+    in.array([&] {
+        said.hindered = enumerator(in, Hindered::by_check);
+        said.waiting = node_or_nobody(in);
+        said.wait_s = number32(in);
+        said.fallen_from = {in.number(token_of(max_term, max_holder).value)};
+    });
+    return said;
+}
+
 void read_view(MsgpackReader& in, ElectionView& view) {
     in.array([&] {
         view.name = election(in);
@@ -104,6 +115,7 @@ void read_view(MsgpackReader& in, ElectionView& view) {
         view.hold_ms = hold_ms(in);
         view.metadata_version = number32(in);
         if (in.has_more()) view.lease_left = at_most_a_lease(in);
+        view.remarks = in.has_more() ? remarks(in) : Remarks{};
     });
 }
 
@@ -153,6 +165,7 @@ void read(MsgpackReader& in, Heartbeat& m) {
     m.wanted.clear();
     if (in.has_more()) in.list(m.voters, max_nodes, [&](NodeId& voter) { voter = node(in); });
     if (in.has_more()) in.list(m.wanted, max_nodes, [&](NodeId& voter) { voter = node(in); });
+    m.mesh = {in.has_more() ? number32(in, max_mesh_id.value) : 0};
 }
 
 void read(MsgpackReader& in, VoteRequest& m) {

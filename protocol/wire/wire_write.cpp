@@ -29,6 +29,7 @@ void put(Packer& out, Duration duration) {
 void put(Packer& out, const Instance& instance);
 void put(Packer& out, const MembershipMark& mark);
 void put(Packer& out, const Ack& ack);
+void put(Packer& out, const Remarks& remarks);
 void put(Packer& out, const ElectionView& view);
 
 template <class Element>
@@ -59,10 +60,21 @@ void put(Packer& out, const Ack& ack) {
     }
 }
 
+void put(Packer& out, const Remarks& remarks) {
+    pack_fields(out, remarks.hindered, remarks.waiting, remarks.wait_s, remarks.fallen_from);
+}
+
 void put(Packer& out, const ElectionView& view) {
-    pack_fields(out, view.name, view.stands, view.term, view.heir, view.supports, view.pending, view.voted,
-                view.priority, view.eligible, view.holder, view.reason, view.hold_ms, view.metadata_version,
-                view.lease_left);
+    const auto pack_with = [&](const auto&... more) {
+        pack_fields(out, view.name, view.stands, view.term, view.heir, view.supports, view.pending, view.voted,
+                    view.priority, view.eligible, view.holder, view.reason, view.hold_ms, view.metadata_version,
+                    view.lease_left, more...);
+    };
+    if (view.remarks != Remarks{}) {
+        pack_with(view.remarks);
+    } else {
+        pack_with();
+    }
 }
 
 std::uint8_t flags_of(const Heartbeat& heartbeat) {
@@ -79,7 +91,7 @@ void write(Packer& out, std::uint64_t cluster, const Heartbeat& m) {
     assert(m.version.size() <= max_version_bytes);
     pack_fields(out, wire_version, Type::heartbeat, cluster, m.sender, m.incarnation, m.sent, m.lease, m.membership,
                 m.config_hash, flags_of(m), m.floor, m.ceiling, m.largest_promise, m.acks, m.elections,
-                std::string_view{m.version}, m.voters, m.wanted);
+                std::string_view{m.version}, m.voters, m.wanted, m.mesh);
 }
 
 void write(Packer& out, std::uint64_t cluster, const VoteRequest& m) {

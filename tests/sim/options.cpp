@@ -28,6 +28,7 @@ const std::vector<NamedMix>& all_mixes() {
         {Mix::partial, "partial", "some ways, channels and connections are gone for good"},
         {Mix::wishes, "wishes", "the same as handover, with health checks that fail and priorities that change"},
         {Mix::members, "members", "voters that come and go while the mesh leads"},
+        {Mix::strangers, "strangers", "new hosts with empty disks, which the files of the old ones do not have yet"},
         {Mix::stories, "stories", "the histories of tests/sim/stories with other moments, nodes and numbers"},
         {Mix::links, "links", "many links that break and heal, each for about a lease, and short restarts"},
     };

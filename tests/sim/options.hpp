@@ -40,6 +40,7 @@ enum class Mix : std::uint8_t {
     wishes,    // As `handover`, with checks that fail and priorities that change.
     members,   // Files that name other voters, read at different times.
     stories,   // What somebody wrote down, with other moments, nodes and numbers.
+    strangers,  // New hosts with empty disks, which the files of the old ones do not have yet.
 };
 
 struct NamedMix {
@@ -66,6 +67,7 @@ struct Options {
     bool asks_early = false;  // Before each event a node is asked whether it has anything to do before its deadline.
     bool lets_none_rest = false;  // Each step looks at every election, as if a word or a deadline was for all.
 
+    [[nodiscard]] bool changes_voters() const { return mix == Mix::members || mix == Mix::strangers; }
     [[nodiscard]] bool has_tight_clocks() const { return mix == Mix::drift || mix == Mix::heirs; }
 };
 

@@ -90,6 +90,7 @@ struct NodePlan {
     bool keeps_all_heartbeats{};  // Through a pause; else the newest of each peer.
     bool has_new_disk{};
     protocol::Term term{};        // Of "default" on its disk, from an earlier life.
+    std::optional<protocol::Membership> list{};  // On its disk, if it is not that of its file.
 };
 
 // A local process that stands for an election.

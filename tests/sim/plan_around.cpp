@@ -25,7 +25,7 @@ void Planner::add_fault_of_hosts(Fault fault) {
             break;
         case 5:
             fault.kind = FaultKind::time_of_day;
-            fault.amount = dice_.between(1ms, 10h) * (dice_.once_in(2) ? 1 : -1);
+            fault.amount = dice_.once_in(2) ? dice_.between(1ms, 10h) : -dice_.between(1ms, 10h);
             fault.lasts = dice_.between(1ms, 5s);
             break;
         default:

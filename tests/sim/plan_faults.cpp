@@ -59,7 +59,7 @@ void Planner::draw_rest() {
     std::size_t most = voters_ - quorum;
     if (replaces_disks_) most = voters_ > quorum ? voters_ - quorum - 1 : 0;
     if (plan_.options.mix == Mix::restored) most = 0;  // All must live on; see add_fault_of_restored().
-    if (plan_.options.mix == Mix::members) most = 0;   // Who is needed changes with each list.
+    if (plan_.options.changes_voters()) most = 0;   // Who is needed changes with each list.
     if (plan_.first_boot || most == 0 || dice_.once_in(3)) return;
     const std::size_t broken = dice_.between(1, most);
     for (std::size_t tries = 0; rest_.size() < broken && tries < 50; ++tries) {

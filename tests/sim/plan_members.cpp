@@ -34,7 +34,28 @@ void Planner::draw_members() {
             add(fault);
         }
     }
-    // Each step waits for the longest lease and an election, and there are at most ten.
+    allow_for_steps();
+}
+
+// The mesh grows. The new hosts have the new file from the start; each old one gets it at another moment.
+void Planner::draw_strangers() {
+    const std::uint32_t all = (2U << nodes_) - 2;
+    for (NodePlan& node : plan_.nodes) {
+        node.setup.first_boot = FirstBoot::all;
+        if (node.setup.own().voter) {
+            node.setup.members.resize(voters_);
+            const TrueTime at = TrueTime{} + dice_.between(Duration{}, quiet_at_.time_since_epoch() * 3 / 4);
+            add({.at = at, .kind = FaultKind::new_voters, .a = node.setup.self, .mask = all});
+        } else {
+            node.has_new_disk = true;
+            for (Member& member : node.setup.members) member.voter = true;
+        }
+    }
+    allow_for_steps();
+}
+
+// Each step waits for the longest lease and an election, and there are at most ten.
+void Planner::allow_for_steps() {
     plan_.expectation.leader_within += 5s;
     plan_.expectation.steady_after = plan_.expectation.steady_after.value_or(Duration{}) + 6s;
     plan_.expectation.terms_at_most += 20;

@@ -41,6 +41,7 @@ Planner::Planner(const Options& options)
     if (options.mix == Mix::hosts) stretch_hosts();
     if (options.mix == Mix::hours) draw_forgetting();
     if (options.mix == Mix::members) draw_members();
+    if (options.mix == Mix::strangers) draw_strangers();
 }
 
 Plan Planner::made() && {
@@ -68,9 +69,10 @@ void Planner::draw_sizes() {
     if (options.mix == Mix::brief || options.mix == Mix::hosts) voters = static_cast<unsigned>(dice_.between(2, 5));
     if (options.mix == Mix::minority) voters = static_cast<unsigned>(dice_.between(3, 7));
     if (options.mix == Mix::members) voters = static_cast<unsigned>(dice_.between(1, 5));
+    if (options.mix == Mix::strangers) voters = static_cast<unsigned>(dice_.between(1, 3));
     if (options.voters != 0) voters = options.voters;
     unsigned observers = dice_.once_in(3) ? static_cast<unsigned>(dice_.between(1, 2)) : 0;
-    if (options.mix == Mix::members) observers = static_cast<unsigned>(dice_.between(1, 4));
+    if (options.changes_voters()) observers = static_cast<unsigned>(dice_.between(1, 4));
     if (options.nodes != 0) {
         voters = options.voters != 0 ? std::min(voters, options.nodes) : options.nodes;
         observers = options.nodes - voters;

@@ -34,6 +34,8 @@ private:
 
     // plan_members.cpp
     void draw_members();
+    void draw_strangers();
+    void allow_for_steps();
 
     // plan_partial.cpp
     void draw_partial();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <fstream>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -31,6 +32,9 @@ private:
     static const std::map<std::string_view, Command>& commands();
 
     void node(StoryLine& line);
+    void file(StoryLine& line);
+    void list(StoryLine& line);
+    [[nodiscard]] std::vector<NodeId> nodes(StoryLine& line) const;
     void stands(StoryLine& line);
     void process(StoryLine& line);
     void elections(StoryLine& line);
@@ -48,6 +52,7 @@ private:
     Duration session_timeout_ = 10s;
     std::vector<ElectionName> names_{ElectionName{}};
     bool expects_leader_ = false;
+    FirstBoot first_boot_ = FirstBoot::majority;
 };
 
 const std::map<std::string_view, StoryReader::Command>& StoryReader::commands() {
@@ -55,7 +60,8 @@ const std::map<std::string_view, StoryReader::Command>& StoryReader::commands() 
     static const std::map<std::string_view, Command> all{
         {"node", &Self::node},           {"stands", &Self::stands}, {"process", &Self::process},
         {"elections", &Self::elections}, {"lease", &Self::lease},   {"wall_clock_behind", &Self::wall_clock_behind},
-        {"revert", &Self::revert},       {"expect", &Self::expect},
+        {"revert", &Self::revert},       {"expect", &Self::expect}, {"file", &Self::file},
+        {"list", &Self::list},
     };
     return all;
 }
@@ -83,6 +89,8 @@ void StoryReader::read(StoryLine& line) {
         plan_.wires.loss = static_cast<std::uint64_t>(line.number("loss, of ten thousand votes,", 0, 10'000));
     } else if (name == "first_boot") {
         plan_.first_boot = true;
+    } else if (name == "boots_with_all") {
+        first_boot_ = FirstBoot::all;
     } else if (name == "wipes_any") {
         plan_.replaces_disks_at_will = true;
     } else if (name == "no_preempt") {
@@ -99,7 +107,8 @@ void StoryReader::read(StoryLine& line) {
     } else if (const auto command = commands().find(name); command != commands().end()) {
         (this->*command->second)(line);
     } else {
-        std::string known = "duration loss first_boot wipes_any led_before terms_above no_preempt sessions many";
+        std::string known =
+            "duration loss first_boot boots_with_all wipes_any led_before terms_above no_preempt sessions many";
         for (const auto& [word, span_of] : spans) known += " " + std::string{word};
         for (const auto& [word, of] : commands()) known += " " + std::string{word};
         line.refuse("no line begins with \"" + name + "\"; it may be a fault, as in \"2s 500ms kill 3\", or: " + known);
@@ -151,6 +160,30 @@ void StoryReader::node(StoryLine& line) {
         }
     }
     if (const auto wrong = params.validate(); !wrong.empty()) line.refuse(wrong.front());
+}
+
+std::vector<NodeId> StoryReader::nodes(StoryLine& line) const {
+    std::set<NodeId> ids{line.node(members_.size())};
+    while (line.has_number()) ids.insert(line.node(members_.size()));
+    return {ids.begin(), ids.end()};
+}
+
+// At first the files of these nodes have no other node.
+void StoryReader::file(StoryLine& line) {
+    std::vector<Member> known;
+    for (const NodeId id : nodes(line)) known.push_back(members_[id.value - 1U]);
+    if (std::none_of(known.begin(), known.end(), [](const Member& one) { return one.voter; }))
+        line.refuse("a file needs a voter");
+    for (const Member& member : known) plan_.nodes[member.id.value - 1U].setup.members = known;
+}
+
+// At first these nodes have the list of themselves on their disks.
+void StoryReader::list(StoryLine& line) {
+    Membership stored;
+    stored.mesh = {static_cast<std::uint32_t>(line.number("the mesh", 0, max_mesh_id.value))};
+    stored.generation = static_cast<std::uint64_t>(line.number("the generation", 1, max_term.value));
+    stored.lists = {nodes(line)};
+    for (const NodeId id : stored.lists.front()) plan_.nodes[id.value - 1U].list = stored;
 }
 
 void StoryReader::add(StoryLine& line, const ProcessPlan& process) {
@@ -269,7 +302,8 @@ Plan StoryReader::made(const StoryLine& last) && {
     std::sort(names_.begin(), names_.end());
     names_.erase(std::unique(names_.begin(), names_.end()), names_.end());
     for (NodePlan& node : plan_.nodes) {
-        node.setup.members = members_;
+        if (node.setup.members.empty()) node.setup.members = members_;
+        node.setup.first_boot = first_boot_;
         node.setup.session_timeout = session_timeout_;
         node.setup.dynamic = election_;
         node.setup.dynamic.candidate = Candidacy::session;

@@ -47,7 +47,8 @@ World::World(const Plan& plan, Teller teller)
     if (plan.led_before != Term{}) invariants_.was_led({}, plan.led_before);
     for (const NodePlan& node : plan.nodes) {
         Daemon& daemon = daemons_.emplace_back(node, now_, plan.options.seed);
-        if (node.setup.own().voter) daemon.disk.content.membership = single_list(plan.voters());
+        if (node.setup.own().voter)
+            daemon.disk.content.membership = node.list.value_or(single_list(node.setup.voters()));
         daemon.disk.content.largest_promise = node.setup.params.lease;
         daemon.disk.content.new_state = node.setup.own().voter && (plan.first_boot || node.has_new_disk);
         if (node.term != Term{}) daemon.disk.content.elections = {{.name = {}, .term = node.term, .vote = {}}};
@@ -191,7 +192,7 @@ void World::arrive(const Entry& entry) {
 // --- What comes in ---
 
 void World::hear(Daemon& daemon, NodeId from, FrameId frame, bool is_heartbeat) {
-    if (!daemon.machine) return;
+    if (!daemon.machine || daemon.setup.find(from) == nullptr) return;  // It connects to the nodes of its file.
     if (daemon.stands_still()) {
         if (is_heartbeat && !daemon.keeps_all_heartbeats) {
             // Of each peer's heartbeats the newest is kept, in the place of the older one.

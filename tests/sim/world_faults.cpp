@@ -301,10 +301,15 @@ void World::touch_settings(const Fault& fault, bool begins) {
 // An observer has to start again to become a voter.
 void World::touch_voters(const Fault& fault) {
     Daemon& daemon = this->daemon(fault.a);
-    for (Member& member : daemon.setup.members) {
+    std::vector<Member> members;
+    for (const NodePlan& node : plan_.nodes) {
+        const Member* known = daemon.setup.find(node.setup.self);
+        Member member = known != nullptr ? *known : node.setup.own();
         member.voter = ((fault.mask >> member.id.value) & 1U) != 0;
+        if (known != nullptr || member.voter) members.push_back(member);
     }
-    daemon.setup.established = true;
+    daemon.setup.members = std::move(members);
+    daemon.setup.established = daemon.setup.first_boot != FirstBoot::all;
     if (!daemon.machine) return;
     if (daemon.is_voter || !daemon.setup.own().voter) return take_in(daemon, Changed{daemon.setup});
     end_process(daemon, true);

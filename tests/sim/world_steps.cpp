@@ -127,6 +127,11 @@ bool World::is_refused(NodeId from, const Send& send) const {
 void World::publish(Daemon& daemon, const Heartbeat& heartbeat) {
     const auto& newest = daemon.disk.waiting ? daemon.disk.waiting : daemon.disk.writing;
     invariants_.published(heartbeat, daemon.disk.content, newest ? &newest->record : nullptr);
+    for (const ElectionView& view : heartbeat.elections) {
+        if (view.remarks.fallen_from != Token{} && plan_.clocks_in_bounds) {
+            violate("S3", std::to_string(daemon.id().value) + " says that a token has fallen");
+        }
+    }
     const FrameId frame = frames_.make();
     frames_.hold(frame);
     codec_.encode(heartbeat, frames_.bytes(frame));

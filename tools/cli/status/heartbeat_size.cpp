@@ -23,6 +23,7 @@ std::size_t heartbeat_size(const node::Config& config) {
         view.name = name;
         heartbeat.elections.push_back(view);
     }
+    heartbeat.mesh = protocol::max_mesh_id;
     std::vector<std::byte> frame;
     protocol::Codec{config.cluster}.encode(heartbeat, frame);
     return frame.size();

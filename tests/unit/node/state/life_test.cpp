@@ -92,6 +92,15 @@ TEST(ALife, ThatAdoptsVotersHasANewerListThanOneThatTheMeshHasChanged) {
     EXPECT_EQ(begin_life(stored, setup_with(3), {.adopt_voters = true}).membership.generation, 2002U);
 }
 
+TEST(ALife, ThatAdoptsVotersKeepsItsMeshAndHasANewerListThanLostVoters) {
+    Durable stored = stored_with({{1}, {2}, {9}});
+    EXPECT_EQ(begin_life(stored, setup_with(1), {.adopt_voters = true}).membership.generation, 2U);
+    stored.membership.mesh = {7};
+    const protocol::Membership adopted = begin_life(stored, setup_with(3), {.adopt_voters = true}).membership;
+    EXPECT_EQ(adopted.generation, 2U);
+    EXPECT_EQ(adopted.mesh, stored.membership.mesh);
+}
+
 TEST(ALife, GivesHigherTokensThanTheOneItIsTold) {
     Durable stored = stored_with({{1}, {2}, {3}});
     stored.elections = {{*protocol::ElectionName::parse("jobs"), {7}, {{2}, {5}}},

@@ -358,5 +358,16 @@ TEST_F(StateFiles, KeepWhatWasReportedThroughAKill) {
     }
 }
 
+TEST_F(StateFiles, KeepTheIdentityOfTheMeshAndNoticeADamagedOne) {
+    Durable record = record_of({});
+    for (const protocol::MeshId mesh : {protocol::MeshId{0x123456}, protocol::MeshId{}, protocol::max_mesh_id}) {
+        record.membership.mesh = mesh;
+        write(record);
+        EXPECT_EQ(StateFile{directory_.path()}.content(), record);
+    }
+    Database{file()}.execute("PRAGMA application_id = 256");
+    EXPECT_FALSE(StateFile{directory_.path()}.content());
+}
+
 }  // namespace
 }  // namespace bellwether::node

@@ -50,11 +50,11 @@ public:
         return error;
     }
 
-    DecodeError with_fewer(std::initializer_list<std::size_t> path) {
+    DecodeError with_fewer(std::initializer_list<std::size_t> path, std::uint32_t by = 1) {
         msgpack::object& array = at(path);
-        --array.via.array.size;
+        array.via.array.size -= by;
         const DecodeError error = sent();
-        ++array.via.array.size;
+        array.via.array.size += by;
         return error;
     }
 
@@ -115,8 +115,10 @@ TEST(WireRead, AMissingElementIsRefusedAtEveryLevel) {
 
 TEST(WireRead, WhatOlderNodesDoNotSayMayBeMissing) {
     Tree heartbeat{1};
-    EXPECT_EQ(heartbeat.with_fewer({elections, 0}), none) << "what is left of a lease";
-    EXPECT_EQ(heartbeat.with_fewer({}), none) << "the version of the program";
+    EXPECT_EQ(heartbeat.with_fewer({elections, 0}), none) << "the remarks";
+    EXPECT_EQ(heartbeat.with_fewer({elections, 0}, 2), none) << "what is left of a lease";
+    EXPECT_EQ(heartbeat.with_fewer({}), none) << "the identity of the mesh";
+    EXPECT_EQ(heartbeat.with_fewer({}, 4), none) << "the version of the program";
     EXPECT_EQ(Tree{3}.with_fewer({}), none) << "the lease of the voter";
 }
 

@@ -1,0 +1,136 @@
+// What a node knows of itself and of its peers, for people.
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "protocol/core/node.hpp"
+#include "protocol/core/voter_steps.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+// 14.2. While a list changes, nodes differ for a moment; and a node that lags behind does no harm unless it leads.
+bool has_rival_list(const Host& host, const Peer& peer, Time now) {
+    const Heartbeat& last = peer.last;
+    const bool leads = std::any_of(last.elections.begin(), last.elections.end(),
+                                   [](const ElectionView& view) { return view.stands == Stands::leading; });
+    const bool lasts = peer.disbelieved_since <= now - host.params().lease - last.lease;
+    return lasts && last.votes && last.membership.voters_hash != host.mark.voters_hash &&
+           (leads || last.membership.generation == host.mark.generation);
+}
+
+bool is_received(const Host& host, const Peer& peer, Time now) {
+    return now < peer.received_at + std::max(host.params().lease, peer.last.lease);
+}
+
+void add_troubles(PeerStatus& seen, const Host& host, const Peer& peer, Time now) {
+    seen.other_mesh = host.is_of_other_mesh(peer.last);
+    if (seen.other_mesh) return;
+    seen.rival_list = has_rival_list(host, peer, now);
+    for (const Ack& ack : peer.last.acks) {
+        if (ack.peer == host.self.node) seen.knows_later_life = ack.incarnation > host.self.incarnation;
+    }
+    for (const ElectionView& view : peer.last.elections) {
+        if (view.remarks.hindered == Hindered::by_check) seen.failing_jobs.push_back(view.name);
+        if (view.remarks.hindered == Hindered::by_node) seen.hindered_jobs.push_back(view.name);
+    }
+}
+
+PeerStatus status_of_peer(const Host& host, const Peer& peer, Time now) {
+    const NodeId id = peer.last.sender;
+    const Member* member = host.setup.find(id);  // A voter that is about to leave may be gone from the file.
+    PeerStatus seen{
+        .id = id,
+        .name = member == nullptr ? "node " + std::to_string(id.value) : member->name,
+        .voter = host.membership.has(id),
+        .priority = member == nullptr ? Priority{} : member->priority,
+        .incarnation = peer.last.incarnation,
+        .link_up = now < host.liveness.link_until(peer),
+        .round_trip = peer.round_trip,
+        .votes = peer.last.votes,
+        .quarantine = peer.last.quarantine,
+        .new_state = peer.last.new_state,
+        .leaving = peer.last.leaving,
+        .draining = peer.last.draining,
+        .unfit = peer.last.unfit,
+        .same_membership = host.is_same_membership(peer.last.membership) && !host.is_of_other_mesh(peer.last),
+        .same_config = peer.last.config_hash == host.setup.config_hash,
+        .version = peer.last.version};
+    if (const ElectionView* view = find_view(peer.last, ElectionName{})) {
+        seen.own_priority = view->priority;
+    }
+    if (peer.received_at != long_ago) {
+        seen.heard_ago = now - peer.received_at;
+    }
+    for (const Ack& ack : peer.last.acks) {
+        seen.hears.push_back(ack.peer);
+    }
+    seen.voter_list = peer.last.voters;
+    if (is_received(host, peer, now)) add_troubles(seen, host, peer, now);
+    return seen;
+}
+
+// 6.8 and 14.6, while no voter of a running mesh is heard.
+std::vector<NodeId> missing_for_first_boot(const Host& host, Time now) {
+    if (!host.recovery.is_new() || host.setup.established) return {};
+    std::vector<NodeId> missing;
+    for (const NodeId voter : host.wanted_voters) {
+        if (voter == host.self.node) continue;
+        const Peer& peer = *host.liveness.find(voter);
+        const bool is_linked = host.liveness.is_linked(peer, now);
+        if (is_linked && !peer.last.new_state) return {};
+        if (host.recovery.is_refused_by(voter, now) || (host.setup.first_boot == FirstBoot::all && !is_linked)) {
+            missing.push_back(voter);
+        }
+    }
+    return missing;
+}
+
+}  // namespace
+
+Status Node::status(Time now) const {
+    const auto left = [&](Time until) { return until > now ? until - now : Duration{}; };
+    Status status{
+        .cluster = host_.setup.cluster,
+        .self = host_.self.node,
+        .name = host_.setup.own().name,
+        .voter = host_.is_voter && host_.membership.has(host_.self.node),
+        .priority = host_.setup.own().priority,
+        .incarnation = host_.self.incarnation,
+        .now = now,
+        .heartbeat = host_.params().heartbeat,
+        .lease = host_.params().lease,
+        .votes = host_.votes(),
+        .quarantine_left = host_.recovery.in_quarantine() ? left(host_.recovery.quarantine_until()) : Duration{},
+        .new_state = host_.recovery.is_new(),
+        .draining = host_.draining(),
+        .stays_drained = host_.stays_drained(),
+        .leaving = host_.leaving,
+        .condition = host_.condition,
+        .voters = host_.quorum.voters(),
+        .quorum = host_.quorum.needed(),
+        .quorum_linked = host_.quorum_linked(),
+        .config_hash = host_.setup.config_hash,
+        .membership = host_.mark,
+        .floor = host_.floor,
+        .clock_alarms = host_.clock_alarms,
+        .refused_messages = refused_};
+    status.voter_list = host_.listed_voters();
+    status.wanted_voters = host_.wanted_voters;
+    status.change = what_changes_voters();
+    status.first_boot_waits_for = missing_for_first_boot(host_, now);
+    status.linked = host_.votes() && host_.membership.has(host_.self.node) ? 1 : 0;
+    for (const auto& [name, election] : elections_) {
+        if (name != voters_election()) status.elections.push_back(election.status(now));
+    }
+    for (const auto& [id, peer] : host_.liveness.peers()) {
+        if (host_.setup.find(id) == nullptr && !host_.membership.has(id)) continue;
+        PeerStatus seen = status_of_peer(host_, peer, now);
+        status.linked += seen.link_up && seen.votes && seen.voter ? 1U : 0U;
+        status.peers.push_back(std::move(seen));
+    }
+    return status;
+}
+
+}  // namespace bellwether::protocol
