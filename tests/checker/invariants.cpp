@@ -239,8 +239,8 @@ void Invariants::announced(TrueTime now, const Instance& speaker, const Announce
     }
 }
 
-// Who has named a leader says something else of it only when it has been voted for since, in a higher term. So nothing
-// new is said of one that died or let go.
+// A node that has named a leader says something else of it only when that has been voted for since, in a higher term.
+// Without a token it goes by what voters show (16.2), which is a higher term and not the node that they voted for.
 void Invariants::is_news(Watched& watched, const Instance& speaker, const Announcement& announcement) {
     if (announcement.leader_id == nobody) return;
     const Word word{speaker.incarnation, announcement.leader_id, announcement.token, announcement.reason};
@@ -250,7 +250,8 @@ void Invariants::is_news(Watched& watched, const Instance& speaker, const Announ
     const std::pair last_term{announcement.election, Term{last.token.value / 1000}};
     const bool is_voted_for = std::any_of(voted_.begin(), voted_.end(), [&](const auto& entry) {
         return std::any_of(entry.second.upper_bound(last_term), entry.second.end(), [&](const auto& vote) {
-            return vote.first.first == announcement.election && vote.second.to.node == word.leader;
+            return vote.first.first == announcement.election &&
+                   (vote.second.to.node == word.leader || word.token == Token{});
         });
     });
     if (!is_voted_for) {
