@@ -15,6 +15,7 @@ foreach(folder IN ITEMS protocol client)
         # Only nodes need these sources, which take twice as long to build as the rest.
         list(FILTER sources EXCLUDE REGEX
              "/protocol/((core|election|history)/.*|codec|durable|json|session|setup|wire/wire_read|wire/wire_write)\\.cpp$")
+        list(FILTER sources EXCLUDE REGEX "/protocol/status/(findings|look_at_.*|losses|outlook|readiness)\\.cpp$")
     endif()
     add_library(bellwether_${folder} STATIC ${sources})
 endforeach()

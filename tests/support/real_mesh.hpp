@@ -29,8 +29,8 @@
 #include "tests/support/lan.hpp"
 #include "tests/support/listener.hpp"
 #include "tests/support/mesh_keys.hpp"
+#include "tests/support/status_json.hpp"
 #include "tests/support/temporary_directory.hpp"
-#include "tools/cli/status/status_reply.hpp"
 
 namespace bellwether::testing {
 

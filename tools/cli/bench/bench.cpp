@@ -15,6 +15,7 @@
 
 #include "node/config/values.hpp"
 #include "protocol/params.hpp"
+#include "protocol/wording.hpp"
 #include "tools/cli/bench/failover.hpp"
 #include "tools/cli/bench/figure.hpp"
 #include "tools/cli/bench/growth.hpp"
@@ -26,7 +27,6 @@
 #include "tools/cli/subcommands.hpp"
 #include "tools/cli/text/json_line.hpp"
 #include "tools/cli/text/terminal.hpp"
-#include "tools/cli/text/words.hpp"
 #include "tools/run/program.hpp"
 #include "tools/run/say.hpp"
 
@@ -117,9 +117,9 @@ std::vector<std::string> names_of(const BenchOptions& options, const Plan& plan)
 
 std::string description_of(const Plan& plan) {
     if (!plan.config.empty()) return plan.config.string();
-    std::string text = amount(plan.voters, "voter");
-    if (plan.observers > 0) text += ", " + amount(plan.observers, "observer");
-    return text + ", " + amount(plan.elections, "election") + ", heartbeat " + node::to_text(plan.heartbeat) +
+    std::string text = protocol::amount(plan.voters, "voter");
+    if (plan.observers > 0) text += ", " + protocol::amount(plan.observers, "observer");
+    return text + ", " + protocol::amount(plan.elections, "election") + ", heartbeat " + node::to_text(plan.heartbeat) +
            ", lease " + node::to_text(plan.lease);
 }
 

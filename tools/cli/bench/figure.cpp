@@ -8,7 +8,6 @@
 
 #include "protocol/wording.hpp"
 #include "tools/cli/text/table.hpp"
-#include "tools/cli/text/words.hpp"
 
 namespace bellwether::bench {
 
@@ -36,7 +35,7 @@ std::string about_left_out(const Figure& figure) {
         rounds.push_back(std::to_string(each.round));
         longest = std::max(longest, each.stood_still);
     }
-    return "left out of \"" + figure.text + "\": round" + (rounds.size() == 1 ? " " : "s ") + cli::joined(rounds) +
+    return "left out of \"" + figure.text + "\": round" + (rounds.size() == 1 ? " " : "s ") + protocol::joined(rounds) +
            ", as this machine stood still for up to " + protocol::text(longest) + "\n";
 }
 

@@ -7,8 +7,8 @@
 
 #include "client/control.hpp"
 #include "protocol/local_codec.hpp"
+#include "protocol/wording.hpp"
 #include "tools/cli/exit_status.hpp"
-#include "tools/cli/text/words.hpp"
 
 namespace bellwether::cli {
 
@@ -54,11 +54,11 @@ HistoryReply ask_history(const std::filesystem::path& run_dir, const std::option
 std::string why_empty(const HistoryReply& reply, const std::optional<protocol::ElectionName>& election) {
     const std::string none = "no change of leader is on record";
     if (!election || reply.elections.empty()) return none;
-    return none + " for election " + election->str() + "; there are some for " + joined(reply.elections);
+    return none + " for election " + election->str() + "; there are some for " + protocol::joined(reply.elections);
 }
 
 std::string about_silence(const HistoryReply& reply) {
-    const std::string names = joined(reply.silent);
+    const std::string names = protocol::joined(reply.silent);
     return names.empty() ? "" : "without an answer from " + names + ", which may know more";
 }
 

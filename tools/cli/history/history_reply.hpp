@@ -6,8 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "client/control.hpp"
 #include "protocol/types.hpp"
-#include "tools/cli/status/status_reply.hpp"
+#include "tools/cli/text/json_fields.hpp"
 
 namespace bellwether::cli {
 

@@ -14,8 +14,6 @@ namespace bellwether::cli {
 
 namespace {
 
-std::string or_dash(std::string text) { return text.empty() ? "-" : std::move(text); }
-
 std::string in_words(std::string word) {
     std::replace(word.begin(), word.end(), '_', ' ');
     return word;

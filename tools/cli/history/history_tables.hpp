@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/cli/status/status_reply.hpp"
+#include "tools/cli/text/json_fields.hpp"
 #include "tools/cli/text/screen.hpp"
 
 namespace bellwether::cli {

@@ -22,12 +22,13 @@
 #include "node/config/known_ids.hpp"
 #include "node/config/secret.hpp"
 #include "node/config/setup.hpp"
+#include "protocol/status/findings.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/keys/new_secrets.hpp"
 #include "tools/cli/options/daemon_options.hpp"
+#include "tools/cli/setup/heartbeat_size.hpp"
 #include "tools/cli/setup/running_mesh.hpp"
 #include "tools/cli/setup/write_time.hpp"
-#include "tools/cli/status/heartbeat_size.hpp"
 #include "tools/cli/subcommands.hpp"
 #include "tools/cli/text/json_line.hpp"
 #include "tools/cli/text/terminal.hpp"
@@ -180,7 +181,7 @@ void warn_of_disk(node::Config& config, const std::string& directory) {
 }
 
 void warn_of_large_heartbeats(node::Config& config) {
-    if (const std::string sentence = about_packets(heartbeat_size(config)); !sentence.empty()) {
+    if (const std::string sentence = protocol::about_packets(heartbeat_size(config)); !sentence.empty()) {
         node::report(config.warnings, {}, sentence);
     }
 }

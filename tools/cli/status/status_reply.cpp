@@ -24,41 +24,6 @@ std::variant<StatusReply, client::NoReply> read_status(const std::filesystem::pa
                                (refusal ? refusal->text : protocol::to_json(frame).value_or("no msgpack"))};
 }
 
-std::variant<Json, client::NoReply> ask_status(const std::filesystem::path& run_dir,
-                                               std::chrono::milliseconds timeout) {
-    auto answer = read_status(run_dir, timeout);
-    if (auto* none = std::get_if<client::NoReply>(&answer)) return std::move(*none);
-    return std::get<StatusReply>(answer).json();
-}
-
-std::string text_of(const Json& map, std::string_view key) {
-    const auto found = map.find(key);
-    return found != map.end() && found->is_string() ? found->get<std::string>() : "";
-}
-
-std::uint64_t number_of(const Json& map, std::string_view key) {
-    const auto found = map.find(key);
-    return found != map.end() && found->is_number_unsigned() ? found->get<std::uint64_t>() : 0;
-}
-
-bool flag_of(const Json& map, std::string_view key) {
-    const auto found = map.find(key);
-    return found != map.end() && found->is_boolean() && found->get<bool>();
-}
-
-const Json& list_of(const Json& map, std::string_view key) {
-    static const Json empty = Json::array();
-    const auto found = map.find(key);
-    return found != map.end() && found->is_array() ? *found : empty;
-}
-
-const Json* election_of(const Json& status, const protocol::ElectionName& election) {
-    for (const Json& one : list_of(status, "elections")) {
-        if (text_of(one, "name") == election.view()) return &one;
-    }
-    return nullptr;
-}
-
 std::string why_unknown(const std::vector<const protocol::Status*>& statuses, const protocol::ElectionName& election) {
     std::set<std::string> known;
     for (const protocol::Status* status : statuses) {

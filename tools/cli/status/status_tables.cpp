@@ -22,8 +22,6 @@ namespace {
 
 constexpr std::size_t most_elections = 20;
 
-std::string or_dash(std::string text) { return text.empty() ? "-" : std::move(text); }
-
 // 0 means that it was not measured.
 std::string in_milliseconds(Duration duration) {
     if (duration == Duration{}) return "-";

@@ -24,6 +24,9 @@ using Row = std::vector<Cell>;
 // the screen, its widest columns are made narrower: the last one has several lines then, the others are shortened.
 [[nodiscard]] std::string table(const std::vector<Row>& rows, const Screen& screen = {});
 
+// For a cell that may be empty.
+[[nodiscard]] inline std::string or_dash(std::string text) { return text.empty() ? "-" : std::move(text); }
+
 // The first row of a table.
 [[nodiscard]] Row heading(const std::vector<std::string>& names);
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tools/cli/text/words.hpp"
+#include "protocol/wording.hpp"
 
 namespace bellwether::cli {
 namespace {
@@ -31,12 +31,12 @@ TEST(Shortening, KeepsBothEnds) {
 }
 
 TEST(Words, AreJoinedAndCounted) {
-    EXPECT_EQ(joined({"a"}), "a");
-    EXPECT_EQ(joined({"a", "b"}), "a and b");
-    EXPECT_EQ(joined({"a", "b", "c"}), "a, b and c");
-    EXPECT_EQ(joined({"a", "b", "c", "d", "e"}), "a, b and 3 more");
-    EXPECT_EQ(amount(1, "host") + ", " + amount(2, "host"), "1 host, 2 hosts");
-    EXPECT_EQ(span_of(3'200), "3.2 s");
+    EXPECT_EQ(protocol::joined({"a"}), "a");
+    EXPECT_EQ(protocol::joined({"a", "b"}), "a and b");
+    EXPECT_EQ(protocol::joined({"a", "b", "c"}), "a, b and c");
+    EXPECT_EQ(protocol::joined({"a", "b", "c", "d", "e"}), "a, b and 3 more");
+    EXPECT_EQ(protocol::amount(1, "host") + ", " + protocol::amount(2, "host"), "1 host, 2 hosts");
+    EXPECT_EQ(protocol::text(std::chrono::milliseconds{3'200}), "3.2 s");
 }
 
 }  // namespace

@@ -4,11 +4,8 @@
 #include <cstddef>
 
 #include "node/config/config.hpp"
-#include "protocol/status/findings.hpp"
 
 namespace bellwether::cli {
-
-using protocol::about_packets;
 
 // About as many bytes as that of a node that leads all elections of the file.
 [[nodiscard]] std::size_t heartbeat_size(const node::Config& config);

@@ -1,4 +1,4 @@
-#include "tools/cli/status/heartbeat_size.hpp"
+#include "tools/cli/setup/heartbeat_size.hpp"
 
 #include <cstdint>
 #include <limits>

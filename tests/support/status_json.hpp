@@ -1,0 +1,28 @@
+// The status by its keys, as scripts read it. So tests notice a key that changes.
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <utility>
+#include <variant>
+
+#include "tools/cli/status/status_reply.hpp"
+
+namespace bellwether::cli {
+
+inline std::variant<Json, client::NoReply> ask_status(const std::filesystem::path& run_dir,
+                                                      std::chrono::milliseconds timeout) {
+    auto answer = read_status(run_dir, timeout);
+    if (auto* none = std::get_if<client::NoReply>(&answer)) return std::move(*none);
+    return std::get<StatusReply>(answer).json();
+}
+
+// Null if the node does not know it.
+inline const Json* election_of(const Json& status, const protocol::ElectionName& election) {
+    for (const Json& one : list_of(status, "elections")) {
+        if (text_of(one, "name") == election.view()) return &one;
+    }
+    return nullptr;
+}
+
+}  // namespace bellwether::cli
