@@ -62,7 +62,7 @@ spec:
             - {name: vote, containerPort: 7102}
           readinessProbe:
             exec:
-              command: [bellwether, leader]
+              command: [bellwether, status, --ready]
             periodSeconds: 5
           resources:
             requests:
