@@ -93,7 +93,8 @@ function stagesOf({ previous, leader, gap_us: gap, detection_us: detection, anno
   if (!previous || gap === null) return '';
   const stages = [['a campaign began', detection], [`${leader} led`, gap],
     ['all nodes knew it', announce === null ? null : gap + announce]];
-  const measured = stages.filter(([, time]) => time !== null).map(([text, time]) => `${text} after ${length(time)}`);
+  const exact = (time) => (time >= second && time < minute ? `${(time / second).toFixed(3)} s` : length(time));
+  const measured = stages.filter(([, time]) => time !== null).map(([text, time]) => `${text} after ${exact(time)}`);
   return `From the last sign of ${previous} as the leader, ${measured.join(', ')}.`;
 }
 

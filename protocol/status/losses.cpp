@@ -35,6 +35,12 @@ std::optional<LossKind> loss_by(Cause cause) {
     }
 }
 
+// If a leader has followed, the change has the time of its beginning.
+std::uint64_t time_of_loss(const Change& change) {
+    if (change.leader.empty() || !change.gap) return change.unix_ms;
+    return change.unix_ms - std::min(change.unix_ms, static_cast<std::uint64_t>(*change.gap / 1ms));
+}
+
 }  // namespace
 
 std::vector<Loss> recent_losses(const std::vector<Change>& changes, std::uint64_t unix_ms) {
@@ -42,12 +48,13 @@ std::vector<Loss> recent_losses(const std::vector<Change>& changes, std::uint64_
     std::map<std::pair<LossKind, ElectionName>, std::size_t> counts;
     for (const Change& change : changes) {
         const auto kind = loss_by(change.cause);
+        const std::uint64_t lost_at = time_of_loss(change);
         // A change lies in the future if the clock was set back.
-        const std::uint64_t distance = std::max(unix_ms, change.unix_ms) - std::min(unix_ms, change.unix_ms);
+        const std::uint64_t distance = std::max(unix_ms, lost_at) - std::min(unix_ms, lost_at);
         if (!kind || std::cmp_greater_equal(distance, loss_memory / 1ms)) continue;
         auto loss = std::find_if(losses.begin(), losses.end(), [&](const Loss& each) { return each.kind == *kind; });
         if (loss == losses.end()) {
-            const std::chrono::milliseconds ago{change.unix_ms < unix_ms ? distance : 0};
+            const std::chrono::milliseconds ago{lost_at < unix_ms ? distance : 0};
             loss = losses.insert(loss, {.kind = *kind, .ago = ago, .sentence = change.sentence});
         }
         const std::size_t count = ++counts[{*kind, change.election}];

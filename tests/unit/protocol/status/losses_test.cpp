@@ -31,6 +31,11 @@ TEST(RecentLosses, AreForgottenAfterFiveMinutesOrAStepOfTheClock) {
     EXPECT_TRUE(recent_losses(changes, 1'000).empty());
 }
 
+TEST(RecentLosses, CountFromTheEndOfTheOldLeader) {
+    const Change change{.leader = "bravo", .unix_ms = 9'000, .cause = Cause::crashed, .gap = 3s};
+    EXPECT_EQ(recent_losses({change}, 10'000).at(0).ago, 4s);
+}
+
 TEST(RecentLosses, LeaveOutWhatAPersonOrTheProcessHasEnded) {
     for (const Cause cause : {Cause::drain, Cause::shutdown, Cause::session_ended, Cause::session_closed}) {
         EXPECT_TRUE(recent_losses({{.cause = cause}}, 0).empty()) << to_string(cause);
