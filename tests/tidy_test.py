@@ -126,6 +126,12 @@ def matches(rules, code, path):
             yield f"{path}:{line}: {match.group().strip()}: {instead}"
 
 
+def is_other_interface(path, target):
+    """The two local interfaces know the session desk, but not each other; the desk knows neither."""
+    own, other = os.path.dirname(path), os.path.dirname(target)
+    return own in ("node/http", "node/local", "node/sessions") and other in {"node/http", "node/local"} - {own}
+
+
 def layers():
     for path in files(".hpp", ".cpp"):
         folder = path.split("/")[0]
@@ -139,7 +145,7 @@ def layers():
                 yield f'{path}:{number}: "{target}": ours are included by their path from the root; others in <>'
             elif kind == "<" and ours and "/" in target:
                 yield f"{path}:{number}: <{target}>: ours are included in quotes"
-            elif kind == '"' and not re.match(LAYERS[folder], target):
+            elif kind == '"' and (not re.match(LAYERS[folder], target) or is_other_interface(path, target)):
                 yield f"{path}:{number}: {folder}/ must not include {target}, see docs/architecture.md"
             elif folder == "protocol" and kind == "<" and ("/" in target or target.endswith((".h", ".hpp"))):
                 if not target.startswith("msgpack"):
