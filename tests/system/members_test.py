@@ -69,6 +69,14 @@ class Files(harness.TestCase):
         self.assertEqual(self.cli("member add e=10.0.0.5 --json").json["nodes"][0]["id"], 5)
         self.assertIn("secret key here of a, b, c, e", self.check())
 
+    def test_the_commands_of_the_container_page_grow_and_shrink_a_mesh(self):
+        page = (harness.ROOT / "docs/containers.md").read_text()
+        grow, shrink = re.findall(r"`bellwether (member \w+ [^`]+)`", page)
+        self.init(",".join(f"bellwether-{number}.bellwether" for number in range(3)))
+        for line, result in ((grow, "5 voters,"), (shrink, "3 voters, 2 observers"), (shrink, "3 voters, quorum")):
+            self.cli(line)
+            self.assertIn(result, self.check())
+
     def test_calls_at_the_same_time_get_different_ids(self):
         self.init()
         with ThreadPoolExecutor(4) as pool:
@@ -129,6 +137,8 @@ class Moving(harness.TestCase):
         mesh.reload(b.file.read_text())
         mesh.until_leads(b)
 
+
+class Retiring(harness.TestCase):
     def test_a_node_keeps_its_settings_for_as_long_as_it_votes(self):
         mesh = self.mesh("a", '[health]\nfile = "ready"\ninterval = "1s"', lease=1, start=False)
         a = mesh["a"]

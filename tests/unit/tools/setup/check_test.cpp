@@ -55,8 +55,8 @@ TEST_F(Check, OfABadFileIsEachMistakeOnALineOfItsOwn) {
     EXPECT_EQ(outcome.out, "");
     EXPECT_EQ(outcome.err,
               file + ":1:1: no node: write a [[node]] table for each node of the mesh\n" + file +
-                  ":2:1: no such key \"colour\"; known: cluster, established, timing, election, elections, security, "
-                  "local, http, health, node\n");
+                  ":2:1: no such key \"colour\"; known: cluster, established, first_boot, timing, security, "
+                  "local, http, health, election, elections, node\n");
 }
 
 TEST_F(Check, OfAMissingFileNamesIt) {
