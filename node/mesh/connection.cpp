@@ -120,6 +120,7 @@ bool Connection::observe() {
     bool missed = false;
     while (const auto event = monitor_.next()) {
         if (event->what == ZMQ_EVENT_CONNECTED) {
+            retransmit_early(static_cast<int>(event->value));
             if (max_unread_ == 0) continue;
             fd_ = static_cast<int>(event->value);
             watch_own_intake(fd_, max_unread_);

@@ -2,6 +2,10 @@
 
 #include <algorithm>
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+
 namespace bellwether::node {
 namespace {
 
@@ -77,6 +81,14 @@ void set_dealer_options(zmq::socket_t& dealer, const LinkWaits& waits) {
     dealer.set(zmq::sockopt::immediate, true);
     dealer.set(zmq::sockopt::sndhwm, most_at_once);
     dealer.set(zmq::sockopt::rcvhwm, unlimited);
+}
+
+void retransmit_early(int tcp_socket) {
+    constexpr int tcp_rto_min_us = 45;  // Of Linux 6.15. Older headers lack the name, and older kernels refuse it.
+    constexpr int shortest_wait_us = 20'000;  // Two ticks of the slowest kernel timer. TCP adds the round trip.
+    constexpr int yes = 1;
+    (void)::setsockopt(tcp_socket, IPPROTO_TCP, tcp_rto_min_us, &shortest_wait_us, sizeof shortest_wait_us);
+    (void)::setsockopt(tcp_socket, IPPROTO_TCP, TCP_THIN_LINEAR_TIMEOUTS, &yes, sizeof yes);
 }
 
 void connect_tcp(zmq::socket_t& socket, const Endpoint& endpoint) {

@@ -27,6 +27,11 @@ void set_subscriber_options(zmq::socket_t& subscriber, const LinkWaits& waits);
 void set_router_options(zmq::socket_t& router, const LinkWaits& waits);
 void set_dealer_options(zmq::socket_t& dealer, const LinkWaits& waits);
 
+// TCP repeats a lost packet after 200 ms at the earliest, and doubles that wait each time, so an outage of 150 ms can
+// silence a connection for longer than a lease. This shortens both waits, as far as the kernel allows it. Connections
+// inherit it from their listener.
+void retransmit_early(int tcp_socket);
+
 // `endpoint.host` must be an address.
 void connect_tcp(zmq::socket_t& socket, const Endpoint& endpoint);
 

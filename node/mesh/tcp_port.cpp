@@ -19,6 +19,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "node/mesh/socket_options.hpp"
 #include "node/socket_address.hpp"
 
 namespace bellwether::node {
@@ -70,6 +71,7 @@ Descriptor listen_on(const Endpoint& endpoint) {
     const int no = 0;
     (void)::setsockopt(port.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
     (void)::setsockopt(port.get(), IPPROTO_TCP, TCP_MAXSEG, &largest_segment, sizeof largest_segment);
+    retransmit_early(port.get());
     // "::" includes IPv4.
     (void)::setsockopt(port.get(), IPPROTO_IPV6, IPV6_V6ONLY, &no, sizeof no);
     if (::bind(port.get(), address->ai_addr, address->ai_addrlen) != 0 || ::listen(port.get(), backlog) != 0) return {};
