@@ -28,7 +28,14 @@ struct InitOptions {
     std::string cluster = "demo";
     std::uint32_t base_port = 7101;
     std::uint32_t priority_step = 10;
+    std::string network;  // Empty: chosen by the addresses of the hosts.
 };
+
+// The lease for each --network. All keep the heartbeat of 50 ms: a longer one leaves less of the lease for an outage.
+const std::map<std::string, std::string>& network_leases() {
+    static const std::map<std::string, std::string> leases{{"lan", "300ms"}, {"cloud", "1s"}, {"wan", "3s"}};
+    return leases;
+}
 
 [[noreturn]] void refuse(const std::string& text) {
     std::cerr << "bellwether init: " << text << '\n';
@@ -100,9 +107,22 @@ void write_head(std::ostream& out, const InitOptions& options, const std::vector
     }
 }
 
+void write_timing(std::ostream& out, const std::string& network) {
+    out << "\n# For --network " << network
+        << ". A failover takes one lease; a job survives outages and pauses of about half a lease.\n"
+        << "[timing]\n"
+        << "lease = \"" << network_leases().at(network) << "\"\n"
+        << "heartbeat = \"50ms\"\n";
+}
+
 std::string write_mesh(const InitOptions& options, const std::vector<Host>& hosts) {
     std::ostringstream out;
     write_head(out, options, hosts);
+    if (!options.network.empty()) {
+        write_timing(out, options.network);
+    } else if (std::any_of(hosts.begin(), hosts.end(), is_open)) {
+        write_timing(out, "cloud");
+    }
     for (std::size_t i = 0; i < hosts.size(); ++i) {
         out << "\n[[node]]\n";
         for (const std::string& line : node_lines(hosts[i], i + 1, (hosts.size() - i) * options.priority_step)) {
@@ -157,6 +177,9 @@ void add_init(CLI::App& app, int& exit_status) {
         ->required()
         ->delimiter(',');
     init->add_option("--cluster", options->cluster, "Name of the mesh")->capture_default_str();
+    init->add_option("--network", options->network,
+                     "Sets the lease: lan 300ms, cloud 1s, wan 3s (default: cloud, or lan if all hosts are loopback)")
+        ->check(CLI::IsMember(network_leases()));
     init->add_option("--base-port", options->base_port, "First of the two ports that each node uses")
         ->check(CLI::Range(1, 65534))
         ->capture_default_str();

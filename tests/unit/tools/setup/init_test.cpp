@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include <chrono>
 #include <string>
 #include <variant>
 
@@ -93,6 +94,17 @@ TEST(Init, LeadsHostsThatOthersCanReachToAClosedMesh) {
     const auto parsed = node::parse(outcome.out, "mesh.toml");
     ASSERT_TRUE(std::holds_alternative<node::Mistakes>(parsed));
     EXPECT_NE(std::get<node::Mistakes>(parsed).front().text.find("keygen --mesh"), std::string::npos);
+}
+
+TEST(Init, WritesTheLeaseOfTheNetwork) {
+    const auto lease_ms = [](const std::string& arguments) {
+        return config_of(init(arguments)).params.lease / std::chrono::milliseconds{1};
+    };
+    EXPECT_EQ(lease_ms("--hosts a,b,c"), 1000);
+    EXPECT_EQ(lease_ms("--hosts a,b,c --network lan"), 300);
+    EXPECT_EQ(lease_ms("--hosts a,b,c --network wan"), 3000);
+    EXPECT_EQ(lease_ms("--hosts localhost,localhost,localhost"), 300);
+    EXPECT_EQ(lease_ms("--hosts localhost,localhost,localhost --network cloud"), 1000);
 }
 
 TEST(Init, WarnsOfTwoHosts) {
