@@ -54,7 +54,7 @@ install(TARGETS bellwether-observe RUNTIME COMPONENT chaos)
 install(PROGRAMS tools/mesh.sh tools/rotate_keys.sh DESTINATION ${CMAKE_INSTALL_DATADIR}/bellwether/tools COMPONENT chaos)
 install(FILES tools/lib.sh DESTINATION ${CMAKE_INSTALL_DATADIR}/bellwether/tools COMPONENT chaos)
 install(DIRECTORY tools/chaos DESTINATION ${CMAKE_INSTALL_DATADIR}/bellwether/tools USE_SOURCE_PERMISSIONS COMPONENT chaos
-        FILES_MATCHING PATTERN "*.sh")
+        FILES_MATCHING PATTERN "*.sh" PATTERN "*.py" PATTERN "__pycache__" EXCLUDE)
 
 # --- Docs ---
 

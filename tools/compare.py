@@ -1,9 +1,12 @@
-#!/usr/bin/python3
+#!/usr/bin/python3 -B
 """Measures bellwether, etcd and keepalived one after the other on this host, five nodes each: how long there is no
 leader after kill -9 of the one there was, and how much processor time an idle node takes.
 
-Needs root, for the networks of keepalived, and Debian's packages etcd-server and keepalived. One that is not installed
-is left out.
+With --fault it runs each timing of bellwether and `etcdctl lock` side by side in faulty networks instead, three nodes
+each, and counts how often a job loses its leadership though its host has not failed.
+
+Needs root, for network namespaces, and Debian's packages etcd-server, etcd-client and keepalived. One that is not
+installed is left out.
 """
 
 import argparse
@@ -21,6 +24,9 @@ import tempfile
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
+
+from chaos import faults, side_by_side
+from chaos.processes import Failure, cleaning_up
 
 ROOT = Path(__file__).resolve().parent.parent
 NODES = 5
@@ -175,17 +181,32 @@ def measure_keepalived(directory: str, options: argparse.Namespace) -> dict[str,
         return measure(commands, options)
 
 
+def compare_under_faults(options: argparse.Namespace) -> None:
+    tool = Path(shutil.which(options.bellwether) or options.bellwether).absolute()
+    try:
+        with cleaning_up() as stack:
+            side_by_side.compare(stack, tool, options.fault, options.seconds, options.every)
+    except (Failure, OSError) as failure:
+        sys.exit(f"compare: {failure}")
+
+
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = argparse.ArgumentParser(description=__doc__, epilog=faults.HELP,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--fast", action="store_true", help="with the shortest timing that stays quiet on a calm host")
     parser.add_argument("--rounds", type=int, default=10, help="how often the leader is killed (default 10)")
-    parser.add_argument("--seconds", type=int, default=30, help="how long the idle nodes are watched (default 30)")
+    parser.add_argument("--seconds", type=int, default=30, help="length of the idle time or of the faults (default 30)")
+    parser.add_argument("--fault", action=faults.AddFaults, help="see below")
+    parser.add_argument("--every", type=faults.seconds, default="5s", metavar="5s", help="time between two faults")
     parser.add_argument("--bellwether", default=f"{ROOT}/build/release/bin/bellwether", metavar="PATH")
     options = parser.parse_args()
     if os.geteuid() != 0:
-        parser.error("must run as root, for the networks of keepalived")
+        parser.error("must run as root, for network namespaces")
+    if options.fault:
+        return compare_under_faults(options)
     if not os.environ.get("BELLWETHER_COMPARE"):  # Leaves no bridge behind.
-        os.execvpe("unshare", ["unshare", "--net", sys.executable, *sys.argv], os.environ | {"BELLWETHER_COMPARE": "1"})
+        os.execvpe("unshare", ["unshare", "--net", sys.executable, "-B", *sys.argv],
+                   os.environ | {"BELLWETHER_COMPARE": "1"})
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
     measurements: dict[str, Callable[[str, argparse.Namespace], dict[str, float]]] = {
         options.bellwether: measure_bellwether, "etcd": measure_etcd, "keepalived": measure_keepalived}

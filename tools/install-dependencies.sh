@@ -28,7 +28,7 @@ build_packages=(
 )
 test_packages=(
     curl libgmock-dev libgtest-dev procps
-    iproute2                     # Creates networks in which hosts can be cut off.
+    iproute2 nftables            # Creates networks in which hosts can be cut off.
     python3-msgpack python3-zmq  # For a second, small implementation of the wire.
 )
 ci_packages=(

@@ -21,7 +21,9 @@ bool continues(const Believed& open, const Announcement& announcement, Time rece
 
 }  // namespace
 
-bool Mark::silences() const { return verb == "kill" || verb == "term" || verb == "stop"; }
+bool Mark::silences() const { return verb == "kill" || verb == "term" || verb == "stop" || verb == "cut"; }
+
+bool Mark::disturbs() const { return verb == "pause" || verb == "blackout"; }
 
 void History::hear(Time received, const Announcement& announcement) {
     Source& source = sources_[{announcement.election, announcement.node}];

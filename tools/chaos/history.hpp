@@ -37,14 +37,16 @@ struct Told {
     protocol::Time at;
 };
 
-// Something was done to a node, such as "kill alpha".
+// Something was done to a node, such as "kill alpha", or without a name to all nodes.
 struct Mark {
     protocol::Time at;
     std::string verb;
     std::string node;
 
-    // True if the node does not answer afterwards: kill, term, stop.
+    // True if the node does not answer afterwards: kill, term, stop, cut.
     [[nodiscard]] bool silences() const;
+    // True for a short fault, which a leader may survive: pause, blackout.
+    [[nodiscard]] bool disturbs() const;
 };
 
 // The observer itself did not run during this time, so what it received at the end may have arrived earlier.

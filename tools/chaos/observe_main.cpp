@@ -63,8 +63,8 @@ void add_options(CLI::App& app, Options& options) {
         ->type_name("FILE.html");
     app.add_flag("--json", options.json, "Print the report as one JSON object");
     app.footer(
-        "A mark is a line such as \"kill alpha\" that says what is being done to a node: kill, term, stop, restart or "
-        "cont.\n"
+        "A mark is a line such as \"kill alpha\" that says what is being done to a node: kill, term, stop, cut,\n"
+        "pause or blackout, and then restart, cont or heal.\n"
         "Exit status: 0 if there were never two leaders and tokens only grew, 1 if not, 2 for wrong arguments or an "
         "error,\n"
         "3 if no node led.\n"

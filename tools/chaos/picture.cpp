@@ -28,8 +28,9 @@ struct Scale {
 };
 
 std::string past_tense(const std::string& verb) {
-    static const std::map<std::string, std::string> verbs{
-        {"kill", "killed"}, {"term", "ended"}, {"stop", "stopped"}, {"restart", "restarted"}, {"cont", "continued"}};
+    static const std::map<std::string, std::string> verbs{{"kill", "killed"},       {"term", "ended"},
+                                                          {"stop", "stopped"},      {"cut", "cut off"},
+                                                          {"restart", "restarted"}, {"cont", "continued"}};
     const auto found = verbs.find(verb);
     return found == verbs.end() ? verb : found->second;
 }
@@ -47,7 +48,7 @@ std::string what_happened(const Gap& gap) {
     }
 }
 
-// A node is away from the mark that silences it until the next one that does not.
+// A node is away from the mark that silences or disturbs it until the next one that does not.
 ordered_json away_of(const Observation& seen, const Scale& at) {
     std::map<std::string, Time> since;
     auto all = ordered_json::array();
@@ -58,10 +59,13 @@ ordered_json away_of(const Observation& seen, const Scale& at) {
         since.erase(found);
     };
     for (const Mark& mark : seen.history.marks()) {
-        if (mark.silences()) {
-            since.emplace(mark.node, mark.at);
-        } else {
-            add(mark.node, mark.at);
+        for (const std::string& node : seen.nodes) {
+            if (!mark.node.empty() && mark.node != node) continue;
+            if (mark.silences() || mark.disturbs()) {
+                since.emplace(node, mark.at);
+            } else {
+                add(node, mark.at);
+            }
         }
     }
     for (const std::string& node : seen.nodes) add(node, seen.end);

@@ -36,6 +36,16 @@ TEST(Picture, ANodeIsAwayUntilItIsBroughtBack) {
               R"([{"node":"alpha","from":100000,"until":400000},{"node":"bravo","from":500000,"until":1000000}])");
 }
 
+TEST(Picture, ABlackoutShowsOnAllNodesAndAsksForNoTakeover) {
+    History history;
+    history.hear(at(0ms), leads("alpha", 1000, at(900ms)));
+    history.mark(at(100ms), "blackout");
+    history.mark(at(250ms), "heal");
+    EXPECT_EQ(drawn(history)["away"].dump(),
+              R"([{"node":"alpha","from":100000,"until":250000},{"node":"bravo","from":100000,"until":250000}])");
+    EXPECT_TRUE(make_report(history).elections[0].unanswered.empty());
+}
+
 TEST(Picture, AChangeUpCloseCountsFromTheKill) {
     const auto change = drawn(killed_leader())["elections"][0]["changes"][0];
     EXPECT_EQ(change["text"], "alpha was killed");

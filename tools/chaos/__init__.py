@@ -1,0 +1,1 @@
+"""Faults of networks, for network.sh and tools/compare.py."""
