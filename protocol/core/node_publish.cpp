@@ -26,6 +26,7 @@ Heartbeat Node::heartbeat() {
                    .version = host_.setup.version,
                    .voters = host_.listed_voters(),
                    .wanted = host_.wanted_voters,
+                   .keeps_jobs = true,
                    .mesh = host_.membership.mesh};
     for (Ack& ack : beat.acks) {
         ack.first_boot = host_.recovery.booted_with({ack.peer, ack.incarnation});

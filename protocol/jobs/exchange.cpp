@@ -1,0 +1,119 @@
+#include "protocol/jobs/exchange.hpp"
+
+#include <cstddef>
+#include <span>
+
+namespace bellwether::protocol::jobs {
+
+using namespace std::chrono_literals;
+
+namespace {
+
+constexpr Duration repeat_request_after = 250ms;
+constexpr Duration idle_request_every = 10s;  // No node sends to an observer, or passes on the news of a third one.
+constexpr std::size_t max_questions = 1024;  // They wait for the disk.
+
+bool merge_page(std::span<const std::uint8_t> bytes, Ledger& ledger, Time now) {
+    const auto records = decode_records(bytes);
+    if (!records || ledger.size() >= 2 * max_records) return false;
+    for (const Record& record : *records) ledger.merge(record, now);
+    return true;
+}
+
+}  // namespace
+
+bool Exchange::hear(const Heartbeat& heartbeat, Time now) {
+    Partner& partner = partners_[heartbeat.sender];
+    if (partner.incarnation != heartbeat.incarnation) partner = {.incarnation = heartbeat.incarnation};
+    const bool is_back = now >= partner.heard_until;
+    if (is_back) partner.asked_at = long_ago;
+    partner.keeps_jobs = heartbeat.keeps_jobs;
+    partner.has_new_state = heartbeat.new_state;
+    partner.heard_until = now + heartbeat.lease;
+    return is_back;
+}
+
+void Exchange::hear(const JobsRequest& request, Route route, Ledger& ledger, Time now) {
+    if (request.receiver != self_.incarnation || questions_.size() >= max_questions) return;
+    if (merge_page(request.records, ledger, now)) questions_.push_back({request, route, ledger.position()});
+}
+
+void Exchange::hear(const JobsReply& reply, Ledger& ledger, Time now) {
+    const auto found = partners_.find(reply.sender);
+    if (found == partners_.end()) return;
+    Partner& partner = found->second;
+    if (reply.incarnation != partner.incarnation || reply.receiver != self_.incarnation) return;
+    const Time asked_at = at_ns(reply.asked.value);
+    const bool is_possible = asked_at <= now && reply.stored <= ledger.position() &&
+                             reply.unix_s <= static_cast<std::uint64_t>(max_unix_time.count());
+    if (!is_possible || !merge_page(reply.records, ledger, now)) return;
+    // A reply to an earlier request counts, too: a slow disk may never answer before the request is repeated.
+    partner.owes_reply = false;
+    partner.has_more = reply.has_more;
+    partner.stored = std::max(partner.stored, reply.stored);
+    partner.read = std::max(partner.read, reply.upto);
+    if (!reply.has_more && asked_at >= partner.receipt.asked_at) {
+        partner.receipt = {asked_at, reply.stored, TimeOfDay{Seconds{reply.unix_s}}};
+    }
+}
+
+Time Exchange::next_request(const Partner& partner, Time now) const {
+    if (!partner.keeps_jobs || now >= partner.heard_until) return never;
+    if (partner.owes_reply) return partner.asked_at + repeat_request_after;
+    if (partner.has_more || partner.stored < to_spread_ || partner.asked_at < fresh_since_) return now;
+    return partner.asked_at + idle_request_every;
+}
+
+std::vector<Send> Exchange::take_messages(const Ledger& ledger, Moment now) {
+    std::vector<Send> messages;
+    while (!questions_.empty() && ledger.is_stored(questions_.front().position)) {
+        const Question& question = questions_.front();
+        messages.push_back(
+            {question.request.sender, answer(question.request, ledger, now.time_of_day), question.route});
+        questions_.pop_front();
+    }
+    for (auto& [node, partner] : partners_) {
+        if (next_request(partner, now.steady) <= now.steady)
+            messages.push_back({node, ask(partner, ledger, now.steady)});
+    }
+    return messages;
+}
+
+JobsRequest Exchange::ask(Partner& partner, const Ledger& ledger, Time now) const {
+    partner.asked_at = now;
+    partner.owes_reply = true;
+    const Ledger::Page page = ledger.after(partner.stored);
+    return {.sender = self_.node,
+            .incarnation = self_.incarnation,
+            .receiver = partner.incarnation,
+            .sent = {ns_of(now)},
+            .upto = page.upto,
+            .after = partner.read,
+            .records = encode_records(page.records)};
+}
+
+JobsReply Exchange::answer(const JobsRequest& request, const Ledger& ledger, TimeOfDay now) const {
+    const Ledger::Page page = ledger.after(request.after);
+    return {.sender = self_.node,
+            .incarnation = self_.incarnation,
+            .receiver = request.incarnation,
+            .asked = request.sent,
+            .stored = request.upto,
+            .unix_s = static_cast<std::uint64_t>(now.time_since_epoch().count()),
+            .upto = page.upto,
+            .has_more = page.has_more,
+            .records = encode_records(page.records)};
+}
+
+Time Exchange::next_deadline(Time now) const {
+    Time next = never;
+    for (const auto& [node, partner] : partners_) next = std::min(next, next_request(partner, now));
+    return next;
+}
+
+const Exchange::Partner* Exchange::find(NodeId node, Time now) const {
+    const auto found = partners_.find(node);
+    return found != partners_.end() && now < found->second.heard_until ? &found->second : nullptr;
+}
+
+}  // namespace bellwether::protocol::jobs

@@ -1,0 +1,77 @@
+// Copies records between this node and each node that it hears. A request brings the records that the receiver lacks.
+// The reply leaves when they are on disk, and brings those that the sender lacks. Both may be lost, late or repeated.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <vector>
+
+#include "protocol/action.hpp"
+#include "protocol/jobs/ledger.hpp"
+#include "protocol/messages.hpp"
+
+namespace bellwether::protocol::jobs {
+
+class Exchange {
+public:
+    // A reply after which this node had all records of the sender.
+    struct Receipt {
+        Time asked_at = long_ago;
+        std::uint64_t stored{};  // The sender had the records of this node on disk up to this position.
+        TimeOfDay time_of_day{};
+    };
+
+    // One incarnation of another node.
+    struct Partner {
+        Incarnation incarnation{};
+        bool keeps_jobs{};
+        bool has_new_state{};
+        Time heard_until = long_ago;
+        Time asked_at = long_ago;
+        bool owes_reply{};
+        bool has_more{};
+        std::uint64_t stored{};  // A position in the ledger of this node.
+        std::uint64_t read{};  // A position in its ledger.
+        Receipt receipt{};
+    };
+
+    explicit Exchange(Instance self) : self_{self} {}
+
+    // Returns whether the sender was not heard until now.
+    bool hear(const Heartbeat& heartbeat, Time now);
+    void hear(const JobsRequest& request, Route route, Ledger& ledger, Time now);
+    void hear(const JobsReply& reply, Ledger& ledger, Time now);
+
+    // Every node shall have the ledger up to this position at once.
+    void spread(std::uint64_t position) { to_spread_ = position; }
+    // Every node shall be asked at this time or later.
+    void refresh(Time since) { fresh_since_ = std::max(fresh_since_, since); }
+
+    // The requests and replies that are due.
+    [[nodiscard]] std::vector<Send> take_messages(const Ledger& ledger, Moment now);
+    [[nodiscard]] Time next_deadline(Time now) const;
+
+    // nullptr if the node is not heard.
+    [[nodiscard]] const Partner* find(NodeId node, Time now) const;
+
+private:
+    struct Question {
+        JobsRequest request{};
+        Route route{};
+        std::uint64_t position{};  // It is answered when the ledger is on disk up to here.
+    };
+
+    [[nodiscard]] Time next_request(const Partner& partner, Time now) const;
+    [[nodiscard]] JobsRequest ask(Partner& partner, const Ledger& ledger, Time now) const;
+    [[nodiscard]] JobsReply answer(const JobsRequest& request, const Ledger& ledger, TimeOfDay now) const;
+
+    Instance self_;
+    std::map<NodeId, Partner> partners_;
+    std::deque<Question> questions_;
+    std::uint64_t to_spread_ = 0;
+    Time fresh_since_ = long_ago;
+};
+
+}  // namespace bellwether::protocol::jobs

@@ -1,0 +1,187 @@
+#include "protocol/jobs/jobs.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "protocol/codec.hpp"
+#include "protocol/jobs/summary.hpp"
+#include "protocol/params.hpp"
+
+namespace bellwether::protocol::jobs {
+
+namespace {
+
+constexpr Duration forget_every = std::chrono::minutes{1};
+
+}  // namespace
+
+Jobs::Jobs(Setup setup, Incarnation incarnation, const std::vector<Record>& on_disk, Time now)
+    : setup_{std::move(setup)},
+      self_{setup_.self, incarnation},
+      now_{.steady = now},
+      ledger_{on_disk, now},
+      exchange_{self_} {}
+
+// --- Events ---
+
+bool Jobs::take(Moment now, const Event& event) {
+    now_ = now;
+    if (const auto* received = std::get_if<Received>(&event)) return hear(*received);
+    if (const auto* news = std::get_if<SessionEvent>(&event)) return hear(*news);
+    if (const auto* changed = std::get_if<Changed>(&event)) setup_ = changed->setup;
+    return false;
+}
+
+bool Jobs::hear(const Received& received) {
+    if (sender_of(received.message) != received.from) return false;  // The state machine counts it.
+    if (const auto* request = std::get_if<JobsRequest>(&received.message)) {
+        exchange_.hear(*request, received.route, ledger_, now_.steady);
+    } else if (const auto* reply = std::get_if<JobsReply>(&received.message)) {
+        exchange_.hear(*reply, ledger_, now_.steady);
+    } else {
+        const auto* heartbeat = std::get_if<Heartbeat>(&received.message);
+        if (heartbeat != nullptr && exchange_.hear(*heartbeat, now_.steady)) wake();
+        return false;
+    }
+    wake();
+    return true;
+}
+
+bool Jobs::hear(const SessionEvent& event) {
+    if (const auto* wish = std::get_if<SessionJoin>(&event.news)) {
+        if (wish->once) join(event.session, *wish);
+        return wish->once.has_value();
+    }
+    Call* call = find(event.session);
+    if (call == nullptr) return false;
+    if (const auto* alive = std::get_if<SessionAlive>(&event.news)) {
+        if (alive->has_started) advance(*call, Stage::started);
+    } else if (const auto* revoked = std::get_if<SessionRevoked>(&event.news)) {
+        if (!call->is_granted) return true;  // It cannot give back what it was not given.
+        if (revoked->token == call->lease->token) interrupt(*call);
+    } else if (const auto* resign = std::get_if<SessionResign>(&event.news)) {
+        advance(*call, resign->exit_status ? Stage::ended : Stage::interrupted, resign->exit_status.value_or(0));
+        end(*call);
+    } else {
+        end(*call);
+    }
+    return false;
+}
+
+// With priority 0 the session waits and does not lead.
+void Jobs::join(SessionId id, SessionJoin wish) {
+    const session::Once& once = *wish.once;
+    Call& call = calls_[id];
+    call = {.id = id,
+            .election = wish.election,
+            .slot = Slot::at(once.time.value_or(now_.time_of_day), once.per, once.utc_offset.value_or(Seconds{})),
+            .priority = wish.priority.value_or(Priority{max_priority}),
+            .called_at = now_.steady};
+    wish.priority = Priority{};
+    emit(SessionEvent{id, std::move(wish)});
+    if (calls_.size() > max_calls) {
+        refuse(call, {"limit", "this node has as many calls of scheduled jobs as it may"});
+    } else if (ledger_.size() >= max_records) {
+        refuse(call, {"limit", "this node has as many records of scheduled jobs as it may"});
+    }
+}
+
+void Jobs::stored() {
+    ledger_.end_write();
+    wake();
+}
+
+// --- Actions ---
+
+bool Jobs::take(const Action& action) {
+    if (const auto* tell = std::get_if<TellSession>(&action)) {
+        Call* call = find(tell->session);
+        return call != nullptr && hold_back(*call, tell->message);
+    }
+    if (const auto* kill = std::get_if<KillHeld>(&action)) {
+        const Call* call = find(kill->session);
+        return call != nullptr && !call->is_granted;  // Its processes only wait.
+    }
+    if (const auto* over = std::get_if<SessionOver>(&action)) {
+        if (Call* call = find(over->session)) end(*call);
+        calls_.erase(over->session);
+    } else if (const auto* own = std::get_if<Publish>(&action)) {
+        voters_ = own->heartbeat.voters;
+        has_new_state_ = own->heartbeat.new_state;
+    } else if (const auto* announce = std::get_if<Announce>(&action)) {
+        const Announcement& said = announce->announcement;
+        if (said.leader_id == nobody) {
+            leading_.erase(said.election);
+        } else {
+            leading_[said.election] = said.token;
+        }
+    }
+    return false;
+}
+
+bool Jobs::hold_back(Call& call, const session::FromNode& message) {
+    if (std::holds_alternative<session::Refused>(message)) {
+        end(call);
+        return false;
+    }
+    if (call.is_over) return true;
+    if (const auto* joined = std::get_if<session::Joined>(&message)) {
+        session::Joined with_slot = *joined;
+        with_slot.slot = call.slot.begin;
+        call.has_joined = true;
+        emit(TellSession{call.id, with_slot});
+    } else if (const auto* granted = std::get_if<session::Granted>(&message)) {
+        if (call.is_granted) {
+            interrupt(call);  // A call is granted once.
+            return true;
+        }
+        call.lease = *granted;
+    } else if (const auto* extended = std::get_if<session::Extended>(&message); extended != nullptr && call.lease) {
+        call.lease = session::Granted{extended->token, extended->valid_until, extended->clock};
+    } else if (std::holds_alternative<session::Revoke>(message) && !call.is_granted) {
+        give_back(call);
+    }
+    if (!call.is_granted) wake();
+    return !call.is_granted;
+}
+
+// --- Effects ---
+
+std::vector<Effect> Jobs::step(Moment now) {
+    now_ = now;
+    if (forget_at_ <= now.steady) {
+        forget_at_ = now.steady + forget_every;
+        ledger_.forget(now);
+    }
+    Time next = forget_at_;
+    for (auto& [id, call] : calls_) next = std::min(next, drive(call));
+    for (Send& send : exchange_.take_messages(ledger_, now)) emit(std::move(send));
+    if (auto write = ledger_.begin_write()) emit(std::move(*write));
+    due_ = std::min(next, exchange_.next_deadline(now.steady));
+    return std::exchange(effects_, {});
+}
+
+void Jobs::emit(Effect effect) {
+    effects_.push_back(std::move(effect));
+    wake();
+}
+
+Jobs::Call* Jobs::find(SessionId id) {
+    const auto found = calls_.find(id);
+    return found == calls_.end() ? nullptr : &found->second;
+}
+
+Token Jobs::leading(const ElectionName& election) const {
+    const auto found = leading_.find(election);
+    return found == leading_.end() ? Token{} : found->second;
+}
+
+std::vector<JobStatus> Jobs::status(TimeOfDay now) const {
+    std::vector<JobStatus> all;
+    for (const ElectionName& election : ledger_.elections()) {
+        if (auto job = summarize(ledger_.of(election), leading(election), setup_, now)) all.push_back(std::move(*job));
+    }
+    return all;
+}
+
+}  // namespace bellwether::protocol::jobs

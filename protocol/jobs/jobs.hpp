@@ -1,0 +1,124 @@
+// Starts a scheduled job at most once in each slot. docs/protocol.md, "Scheduled jobs".
+//
+// It stands between the state machine and the sessions that ask for a slot, which are named calls here. It makes a call
+// a candidate while its slot is free, and holds its grant back until a majority has recorded a claim. The election
+// knows nothing of slots. Like the state machine, it has no clock, socket or disk.
+//
+// jobs.cpp notes what happens; calls.cpp has the rules.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "protocol/action.hpp"
+#include "protocol/event.hpp"
+#include "protocol/jobs/exchange.hpp"
+#include "protocol/jobs/job_status.hpp"
+#include "protocol/jobs/ledger.hpp"
+#include "protocol/jobs/poll.hpp"
+#include "protocol/setup.hpp"
+
+namespace bellwether::protocol::jobs {
+
+inline constexpr std::size_t max_calls = 256;  // On one node at a time.
+
+// A line for the log.
+struct Remark {
+    std::string text{};
+    bool is_warning{};
+};
+
+// A SessionEvent is for the state machine, and is not shown to `take` again. A Write ends with `stored`.
+using Effect = std::variant<SessionEvent, TellSession, Send, Write, Remark>;
+
+class Jobs {
+public:
+    Jobs(Setup setup, Incarnation incarnation, const std::vector<Record>& on_disk, Time now);
+
+    // Show it each event before the state machine, and each action before it is performed. If it returns true, it has
+    // taken the event or action, and nothing else is to be done with it.
+    [[nodiscard]] bool take(Moment now, const Event& event);
+    [[nodiscard]] bool take(const Action& action);
+    void stored();
+
+    // Call `step` when this time has come. Look at it again after each event.
+    [[nodiscard]] Time next_deadline() const { return due_; }
+    [[nodiscard]] std::vector<Effect> step(Moment now);
+
+    [[nodiscard]] std::vector<JobStatus> status(TimeOfDay now) const;
+
+private:
+    struct Claim {
+        Record record{};
+        std::uint64_t position{};
+        Time made_at{};
+    };
+    struct Call {
+        SessionId id{};
+        ElectionName election{};
+        Slot slot{};
+        Priority priority{};  // Its priority while it is a candidate.
+        Time called_at{};
+        bool has_joined{};
+        bool is_candidate{};
+        std::optional<session::Granted> lease{};  // From the election, with the newest deadline.
+        std::optional<Claim> claim{};
+        bool is_granted{};  // The process was told to start. From then on its claim is never withdrawn.
+        bool is_over{};
+        std::string waits_for{};  // As the process was told last.
+    };
+
+    bool hear(const Received& received);
+    bool hear(const SessionEvent& event);
+    void join(SessionId id, SessionJoin wish);
+    bool hold_back(Call& call, const session::FromNode& message);
+    [[nodiscard]] Call* find(SessionId id);
+    [[nodiscard]] Token leading(const ElectionName& election) const;
+    void wake() { due_ = long_ago; }
+    void emit(Effect effect);
+
+    // Returns when to look at the call again.
+    Time drive(Call& call);
+    [[nodiscard]] Poll poll(const Call& call, std::uint64_t position) const;
+    [[nodiscard]] const Record* rival_of(const Call& call) const;
+    [[nodiscard]] std::optional<Hindrance> hindrance(const Call& call) const;
+    [[nodiscard]] Hindrance delay(const Call& call) const;
+    [[nodiscard]] bool may_start(const Call& call) const;
+    void set_candidate(Call& call, bool is_candidate);
+    void claim(Call& call);
+    void grant(Call& call);
+    void give_back(Call& call);
+    void withdraw(Call& call);
+    void explain(Call& call, const Hindrance& why);
+    void refuse(Call& call, const Hindrance& why);
+    void interrupt(Call& call);
+    void end(Call& call);
+    void note_other_schedule(const Call& call);
+    void advance(Call& call, Stage stage, std::uint8_t exit_status = 0);
+    [[nodiscard]] Record new_record(const Call& call, Stage stage);
+    void publish(const Record& record);
+    void remark(const Call& call, const std::string& what, bool is_warning);
+
+    Setup setup_;
+    Instance self_;
+    Moment now_;
+    std::vector<NodeId> voters_;  // These two are as in the last heartbeat of this node.
+    bool has_new_state_ = true;
+    std::map<ElectionName, Token> leading_;  // As announced last.
+
+    Ledger ledger_;
+    Exchange exchange_;
+    std::map<SessionId, Call> calls_;
+    std::uint64_t last_claim_ = 0;
+
+    std::vector<Effect> effects_;
+    Time due_ = long_ago;
+    Time forget_at_ = long_ago;
+};
+
+}  // namespace bellwether::protocol::jobs

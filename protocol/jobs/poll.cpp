@@ -1,0 +1,65 @@
+#include "protocol/jobs/poll.hpp"
+
+#include "protocol/core/quorum.hpp"
+#include "protocol/wording.hpp"
+
+namespace bellwether::protocol::jobs {
+
+namespace {
+
+std::string host_names(const Setup& setup, const std::vector<NodeId>& nodes) {
+    constexpr std::size_t most_named = 8;
+    std::string names;
+    for (std::size_t i = 0; i < nodes.size() && i < most_named; ++i) {
+        names += (i == 0 ? "" : ", ") + host_name(setup, nodes[i]);
+    }
+    return nodes.size() > most_named ? names + " and others" : names;
+}
+
+}  // namespace
+
+std::string host_name(const Setup& setup, NodeId node) {
+    const Member* member = setup.find(node);
+    return member == nullptr ? "node " + text(node) : member->name;
+}
+
+std::string too_far_text(const Slot& slot, const std::string& hosts) {
+    return "the slot of " + slot.text() + " is more than " + text(clock_tolerance) + " away from the time on " + hosts +
+           ": check the clocks";
+}
+
+// 19.3 and 19.5.
+void Poll::count(NodeId voter, const Exchange::Partner* partner) {
+    ++voters_;
+    if (partner == nullptr || partner->has_new_state) {
+        missing_.push_back(voter);
+    } else if (!partner->keeps_jobs) {
+        older_.push_back(voter);
+    } else if (partner->receipt.asked_at < since_ || partner->receipt.stored < position_) {
+        missing_.push_back(voter);
+        ++awaited_;
+    } else if (!slot_.is_near(partner->receipt.time_of_day)) {
+        other_time_.push_back(voter);
+    } else {
+        ++agreed_;
+    }
+}
+
+bool Poll::has_majority() const { return agreed_ >= majority_of(voters_); }
+
+std::optional<Hindrance> Poll::hindrance(const Setup& setup) const {
+    if (has_majority()) return std::nullopt;
+    const std::size_t needed = majority_of(voters_);
+    if (!other_time_.empty()) {
+        const bool is_final = voters_ - other_time_.size() < needed;
+        return Hindrance{"clock", "no majority: " + too_far_text(slot_, host_names(setup, other_time_)), is_final};
+    }
+    if (agreed_ + older_.size() >= needed) {
+        return Hindrance{"old_voters", "no majority: voters of an older version cannot record a slot; upgrade " +
+                                           host_names(setup, older_)};
+    }
+    return Hindrance{"no_majority", "no majority: " + text(needed) + " of " + text(voters_) +
+                                        " voters must record the slot; missing: " + host_names(setup, missing_)};
+}
+
+}  // namespace bellwether::protocol::jobs

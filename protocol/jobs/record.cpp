@@ -1,0 +1,65 @@
+#include "protocol/jobs/record.hpp"
+
+#include "protocol/wire/msgpack_reader.hpp"
+#include "protocol/wire/msgpack_writer.hpp"
+
+namespace bellwether::protocol::jobs {
+
+namespace {
+
+constexpr std::size_t max_record_depth = 4;  // Two levels are used; the others are for later versions.
+
+void write_record(Packer& out, const Record& record) {
+    out.pack_array(11);
+    put(out, record.election);
+    put(out, record.claim.host.node);
+    put(out, record.claim.host.incarnation);
+    put(out, record.claim.number);
+    out.pack_int64(record.slot.begin.time_since_epoch().count());
+    out.pack_int64(record.slot.period.count());
+    out.pack_int64(record.slot.utc_offset.count());
+    put(out, record.token);
+    put(out, static_cast<std::uint8_t>(record.stage));
+    out.pack_int64(record.since.time_since_epoch().count());
+    put(out, record.exit_status);
+}
+
+Seconds read_seconds(MsgpackReader& in, Seconds max) { return Seconds{in.signed_number(max.count())}; }
+
+void read_record(MsgpackReader& in, Record& record) {
+    const auto election = ElectionName::parse(in.text(ElectionName::max_size));
+    record.election = election.value_or(ElectionName{});
+    record.claim.host.node = {static_cast<std::uint16_t>(in.number(UINT16_MAX))};
+    record.claim.host.incarnation = {in.number(UINT64_MAX)};
+    record.claim.number = in.number(UINT64_MAX);
+    record.slot.begin = TimeOfDay{read_seconds(in, max_unix_time)};
+    record.slot.period = read_seconds(in, max_period);
+    record.slot.utc_offset = read_seconds(in, max_utc_offset);
+    record.token = {in.number(UINT64_MAX)};
+    record.stage = static_cast<Stage>(in.number(static_cast<std::uint64_t>(Stage::ended)));
+    record.since = TimeOfDay{read_seconds(in, max_unix_time)};
+    record.exit_status = static_cast<std::uint8_t>(in.number(UINT8_MAX));
+    if (!election || !is_period(record.slot.period)) in.fail(DecodeError::out_of_range);
+}
+
+}  // namespace
+
+std::vector<std::uint8_t> encode_records(const std::vector<Record>& records) {
+    std::vector<std::byte> frame;
+    FrameStream stream{frame};
+    Packer out{stream};
+    out.pack_array(static_cast<std::uint32_t>(records.size()));
+    for (const Record& record : records) write_record(out, record);
+    const auto* first = reinterpret_cast<const std::uint8_t*>(frame.data());
+    return {first, first + frame.size()};
+}
+
+std::optional<std::vector<Record>> decode_records(std::span<const std::uint8_t> bytes) {
+    MsgpackReader in{std::as_bytes(bytes), max_record_depth};
+    std::vector<Record> records;
+    in.list(records, records_per_page, [&](Record& record) { in.array([&] { read_record(in, record); }); });
+    if (!in.ok() || !in.at_end()) return std::nullopt;
+    return records;
+}
+
+}  // namespace bellwether::protocol::jobs
