@@ -76,7 +76,7 @@ groups:
       - alert: BellwetherMisconfigured
         expr: |
           group by (job, code) (bellwether_finding{
-            code=~"clone|old_state|voters_differ|settings_differ|file_lacks_voters|restart_needed|slow_network"})
+            code=~"clone|old_state|(voters|settings|job_schedules)_differ|file_lacks_voters|restart_needed|slow_network"})
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -100,11 +100,27 @@ groups:
           description: "`bellwether status` on both hosts says what is wrong with the connection."
 
       - alert: BellwetherLeaderKeepsChanging
-        expr: max by (job, election) (sum without (reason) (increase(bellwether_leader_changes_total[10m]))) > 4
+        expr: |
+          max by (job, election) (sum without (reason) (increase(bellwether_leader_changes_total[10m]))) > 4
+          unless on (job, election) bellwether_job_period_seconds
         labels: {severity: warning}
         annotations:
           summary: The leader of the election {{ $labels.election }} of {{ $labels.job }} changes again and again
           description: "`bellwether history` says why each time."
+
+      # For jobs that are called in every slot. One that has never succeeded is overdue unless it is running.
+      - alert: BellwetherJobOverdue
+        expr: |
+          time() - max by (job, election) (bellwether_job_last_success_timestamp_seconds)
+            > 1.5 * max by (job, election) (bellwether_job_period_seconds) + 60
+          unless on (job, election) (
+            bellwether_job_last_run{result="running"} and on (job, election)
+            max by (job, election) (bellwether_job_last_success_timestamp_seconds) == 0)
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: A success of the scheduled job {{ $labels.election }} of {{ $labels.job }} is overdue
+          description: "`bellwether status` shows its last slot, its host and how it ended."
 
       - alert: BellwetherHostPauses
         expr: increase(bellwether_loop_pauses_total[10m]) > 2

@@ -28,8 +28,14 @@ bool Status::has_applicant(const ElectionStatus& election) const {
                        [&](const PeerStatus& peer) { return hears(peer) && peer.holds_back(election.name); });
 }
 
+bool Status::is_scheduled(const ElectionStatus& election) const {
+    return std::any_of(jobs.begin(), jobs.end(), [&](const JobStatus& job) {
+        return job.election == election.name && (election.leader == nobody || election.token == job.token);
+    });
+}
+
 bool Status::lacks_leader(const ElectionStatus& election) const {
-    return election.leader == nobody && (election.required || has_applicant(election));
+    return election.leader == nobody && (election.required || (has_applicant(election) && !is_scheduled(election)));
 }
 
 std::string Status::name_of(NodeId id) const {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "protocol/health.hpp"
+#include "protocol/jobs/job_status.hpp"
 #include "protocol/messages.hpp"
 #include "protocol/params.hpp"
 #include "protocol/time.hpp"
@@ -157,6 +158,7 @@ struct Status {
     std::string version{};  // Of the daemon.
     std::vector<Counter> counters{};
     bool is_of_first_release{};  // That daemon tells neither of checks nor of candidates.
+    std::vector<JobStatus> jobs{};
 
     // "" for `nobody`. A node without a name in the configuration is shown by its number.
     [[nodiscard]] std::string name_of(NodeId id) const;
@@ -171,6 +173,8 @@ struct Status {
 
     // A node or a process wants to lead it, whether it may or not.
     [[nodiscard]] bool has_applicant(const ElectionStatus& election) const;
+    // Its leader is a scheduled job, or was. Such a job needs no successor, and no leader between its runs.
+    [[nodiscard]] bool is_scheduled(const ElectionStatus& election) const;
     // It should have a leader, and has none.
     [[nodiscard]] bool lacks_leader(const ElectionStatus& election) const;
     // No process is a candidate for it anywhere, and none is required.

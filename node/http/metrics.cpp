@@ -101,6 +101,22 @@ void add_gaps(Exposition& to, const Measured& measured) {
     }
 }
 
+void add_jobs(Exposition& to, const std::vector<protocol::JobStatus>& jobs) {
+    using protocol::JobStatus;
+    const auto each = [&](std::string_view name, std::string_view help, auto member) {
+        to.begin(name, "gauge", help);
+        for (const JobStatus& job : jobs) to.add({{"election", job.election.view()}}, static_cast<double>(job.*member));
+    };
+    each("job_period_seconds", "The length of a slot of the scheduled job.", &JobStatus::period_s);
+    each("job_last_slot_timestamp_seconds", "The beginning of the last slot that was claimed.", &JobStatus::slot);
+    each("job_last_success_timestamp_seconds", "When the job last ended with status 0; 0 if that is not known.",
+         &JobStatus::last_success);
+    to.begin("job_last_run", "gauge", "The host that claimed the last slot, and what became of the job.");
+    for (const JobStatus& job : jobs) {
+        to.add({{"election", job.election.view()}, {"host", job.host}, {"result", job.result}}, 1);
+    }
+}
+
 void add_peers(Exposition& to, const protocol::Status& status) {
     const auto each = [&](std::string_view name, std::string_view help, auto value_of) {
         to.begin(name, "gauge", help);
@@ -163,6 +179,7 @@ std::string metrics_of(const Measured& measured) {
     add_findings(exposition, measured.status);
     add_elections(exposition, measured);
     add_gaps(exposition, measured);
+    add_jobs(exposition, measured.status.jobs);
     add_peers(exposition, measured.status);
     add_times(exposition, measured);
     return std::move(exposition).text();

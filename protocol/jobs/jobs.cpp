@@ -40,7 +40,8 @@ bool Jobs::hear(const Received& received) {
         exchange_.hear(*reply, ledger_, now_.steady);
     } else {
         const auto* heartbeat = std::get_if<Heartbeat>(&received.message);
-        if (heartbeat != nullptr && exchange_.hear(*heartbeat, now_.steady)) wake();
+        const bool is_of_this_mesh = heartbeat != nullptr && !are_different_meshes(heartbeat->mesh, mesh_);
+        if (is_of_this_mesh && exchange_.hear(*heartbeat, now_.steady)) wake();
         return false;
     }
     wake();
@@ -108,6 +109,7 @@ bool Jobs::take(const Action& action) {
     } else if (const auto* own = std::get_if<Publish>(&action)) {
         voters_ = own->heartbeat.voters;
         has_new_state_ = own->heartbeat.new_state;
+        mesh_ = own->heartbeat.mesh;
     } else if (const auto* announce = std::get_if<Announce>(&action)) {
         const Announcement& said = announce->announcement;
         if (said.leader_id == nobody) {

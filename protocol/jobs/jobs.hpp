@@ -107,8 +107,9 @@ private:
     Setup setup_;
     Instance self_;
     Moment now_;
-    std::vector<NodeId> voters_;  // These two are as in the last heartbeat of this node.
+    std::vector<NodeId> voters_;  // These three are as in the last heartbeat of this node.
     bool has_new_state_ = true;
+    MeshId mesh_;
     std::map<ElectionName, Token> leading_;  // As announced last.
 
     Ledger ledger_;

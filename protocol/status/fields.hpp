@@ -117,6 +117,19 @@ void status_fields(auto& map, MaybeConst<Loss> auto& loss) {
     map.field("sentence", loss.sentence);
 }
 
+void status_fields(auto& map, MaybeConst<JobStatus> auto& job) {
+    map.field("election", job.election);
+    map.field("period_s", job.period_s);
+    map.field("slot", job.slot);
+    map.field("slot_text", job.slot_text);
+    map.field("host", job.host);
+    map.field("token", job.token);
+    map.field("result", job.result);
+    map.field("exit_status", job.exit_status);
+    map.field("last_success", job.last_success);
+    map.field("disagreement", job.disagreement);
+}
+
 void status_fields(auto& map, MaybeConst<Status> auto& status) {
     map.field("version", status.version);
     map.field("cluster", status.cluster);
@@ -154,6 +167,7 @@ void status_fields(auto& map, MaybeConst<Status> auto& status) {
     map.parts("losses", status.losses);
     map.parts("elections", status.elections);
     map.parts("peers", status.peers);
+    map.parts("jobs", status.jobs);
     map.field("counters", status.counters);
 }
 

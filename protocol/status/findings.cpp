@@ -69,6 +69,7 @@ Findings findings(const Status& status, const std::vector<const Status*>& others
         compare_leaders(found, status, *other);
     }
     look_at_losses(found, status);
+    look_at_schedules(found, status);
     look_at_successors(found, status);
     look_at_waits(found, status);
     look_at_heartbeat(found, status);

@@ -111,9 +111,14 @@ void look_at_leaders(Findings& found, const Status& status) {
 void look_at_successors(Findings& found, const Status& status) {
     const auto outlook = outlook_of(status);
     if (!outlook) return;
+    std::set<std::string> scheduled;
+    for (const ElectionStatus& election : status.elections) {
+        if (status.is_scheduled(election)) scheduled.insert(election.name.str());
+    }
     for (const HostDeath& death : outlook->deaths) {
         std::vector<std::string> elections;
         for (const Succession& change : death.changes) {
+            if (scheduled.contains(change.election)) continue;
             if (death.has_quorum && change.next.empty()) elections.push_back(change.election);
         }
         if (elections.empty()) continue;

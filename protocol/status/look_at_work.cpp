@@ -62,6 +62,15 @@ void look_at_job_checks(Findings& found, const Status& status) {
     }
 }
 
+void look_at_schedules(Findings& found, const Status& status) {
+    for (const JobStatus& job : status.jobs) {
+        if (job.disagreement.empty()) continue;
+        found.push_back({Severity::warning, "job_schedules_differ",
+                         "the job " + job.election.str() + " is called " + job.disagreement,
+                         "use the same --once-per and the same time zone on all hosts"});
+    }
+}
+
 void look_at_losses(Findings& found, const Status& status) {
     for (const Loss& loss : status.losses) found.push_back(finding_of(status, loss));
 }

@@ -4,6 +4,7 @@
 
 #include "protocol/codec.hpp"
 #include "protocol/history/account.hpp"
+#include "protocol/jobs/record.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace {
@@ -16,6 +17,12 @@ void read_accounts(const protocol::HistoryReply& reply) {
     const auto accounts = protocol::decode_accounts(reply.accounts);
     if (!accounts) return;
     fuzz::require(protocol::decode_accounts(protocol::encode(*accounts)) == accounts, "an account is told as another");
+}
+
+void read_job_records(const std::vector<std::uint8_t>& bytes) {
+    namespace jobs = protocol::jobs;
+    const auto records = jobs::decode_records(bytes);
+    if (records) fuzz::require(jobs::decode_records(jobs::encode_records(*records)) == records, "a record changes");
 }
 
 // Decoded into what held other messages before, as in the daemon, so `message` lives on; what is left of them there
@@ -32,6 +39,7 @@ void read_frame(std::span<const std::byte> frame) {
     fuzz::require(again == message, "what was read is sent as something else");
     fuzz::require(protocol::sender_of(message) != protocol::nobody, "a message of nobody");
     if (const auto* reply = std::get_if<protocol::HistoryReply>(&message)) read_accounts(*reply);
+    if (const auto* request = std::get_if<protocol::JobsRequest>(&message)) read_job_records(request->records);
 }
 
 }  // namespace

@@ -138,3 +138,23 @@ tests:
           - {labels: '{alertname="BellwetherCheckFails"}', value: 1}
           - {labels: '{alertname="BellwetherWorkInterrupted"}', value: 1}
           - {labels: '{alertname="BellwetherMisconfigured"}', value: 1}
+
+  - name: Scheduled jobs
+    interval: 1m
+    input_series:
+      - {series: 'bellwether_job_period_seconds{job="demo", instance="a", election="well"}', values: '60x20'}
+      - {series: 'bellwether_job_last_success_timestamp_seconds{job="demo", instance="a", election="well"}', values: '1+60x20'}
+      - {series: 'bellwether_job_period_seconds{job="demo", instance="a", election="late"}', values: '60x20'}
+      - {series: 'bellwether_job_last_success_timestamp_seconds{job="demo", instance="a", election="late"}', values: '1x20'}
+      - {series: 'bellwether_job_period_seconds{job="demo", instance="a", election="never"}', values: '60x20'}
+      - {series: 'bellwether_job_last_success_timestamp_seconds{job="demo", instance="a", election="never"}', values: '0x20'}
+      - {series: 'bellwether_job_period_seconds{job="demo", instance="a", election="first"}', values: '60x20'}
+      - {series: 'bellwether_job_last_success_timestamp_seconds{job="demo", instance="a", election="first"}', values: '0x20'}
+      - {series: 'bellwether_job_last_run{job="demo", instance="a", election="first", result="running"}', values: '1x20'}
+      - {series: 'bellwether_leader_changes_total{job="demo", instance="a", election="well"}', values: '0+1x20'}
+    promql_expr_test:
+      - expr: group by (alertname, election) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="BellwetherJobOverdue", election="late"}', value: 1}
+          - {labels: '{alertname="BellwetherJobOverdue", election="never"}', value: 1}

@@ -14,6 +14,7 @@
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/options/duration_option.hpp"
+#include "tools/cli/status/job_table.hpp"
 #include "tools/cli/status/mesh_table.hpp"
 #include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/status/status_tables.hpp"
@@ -94,6 +95,7 @@ std::string report(const std::vector<Account>& accounts, const StatusOptions& op
     if (const std::string elections = election_table(*best, next, screen, verbose); !elections.empty()) {
         text += "\n" + elections;
     }
+    if (!best->jobs.empty()) text += "\n" + job_table(best->jobs, std::chrono::system_clock::now(), screen);
     for (const Account& account : accounts) {
         if (const protocol::Status* status = account.status(); status != nullptr && verbose) {
             text += "\n" + details(*status, screen, options.all);

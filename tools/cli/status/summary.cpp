@@ -89,7 +89,7 @@ Summary summary_of(const std::vector<Account>& accounts, const Outlook* outlook)
         .facts = facts_of(best, outlook), .findings = findings(best, others), .numbers = numbers_of(best, outlook)};
     if (!summary.findings.empty()) summary.severity = summary.findings.front().severity;
     for (const ElectionStatus& election : best.elections) {
-        if (best.is_idle(election)) summary.idle.push_back(election.name.str());
+        if (best.is_idle(election) && !best.is_scheduled(election)) summary.idle.push_back(election.name.str());
     }
     return summary;
 }

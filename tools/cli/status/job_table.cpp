@@ -1,0 +1,39 @@
+#include "tools/cli/status/job_table.hpp"
+
+#include "protocol/jobs/slot.hpp"
+#include "protocol/wording.hpp"
+#include "tools/cli/text/table.hpp"
+
+namespace bellwether::cli {
+
+namespace {
+
+Cell result_cell(const protocol::JobStatus& job) {
+    if (job.result == "succeeded") return {job.result, Colour::good};
+    if (job.result == "failed") return {"failed (" + std::to_string(job.exit_status) + ')', Colour::bad};
+    if (job.result == "interrupted") return {job.result, Colour::bad};
+    if (job.result == "claimed") return {"start unknown", Colour::bad};
+    if (job.result == "unknown") return {"end unknown", Colour::doubtful};
+    return job.result;
+}
+
+std::string success_cell(const protocol::JobStatus& job, std::chrono::system_clock::time_point now) {
+    if (job.last_success == 0) return "none";
+    const auto ago =
+        std::chrono::floor<std::chrono::seconds>(now.time_since_epoch()) - std::chrono::seconds{job.last_success};
+    return ago.count() <= 0 ? "just now" : protocol::text(ago) + " ago";
+}
+
+}  // namespace
+
+std::string job_table(const std::vector<protocol::JobStatus>& jobs, std::chrono::system_clock::time_point now,
+                      const Screen& screen) {
+    std::vector<Row> rows{heading({"JOB", "PER", "LAST SLOT", "HOST", "RESULT", "LAST SUCCESS"})};
+    for (const protocol::JobStatus& job : jobs) {
+        rows.push_back({job.election.str(), protocol::jobs::period_text(std::chrono::seconds{job.period_s}),
+                        job.slot_text, job.host, result_cell(job), success_cell(job, now)});
+    }
+    return table(rows, screen);
+}
+
+}  // namespace bellwether::cli
