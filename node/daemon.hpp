@@ -12,6 +12,7 @@
 #include "node/exit_status.hpp"
 #include "node/health/health_watch.hpp"
 #include "node/history/history.hpp"
+#include "node/jobs/record_store.hpp"
 #include "node/local_api.hpp"
 #include "node/loop.hpp"
 #include "node/mesh/transport.hpp"
@@ -22,6 +23,7 @@
 #include "node/state/life.hpp"
 #include "node/state/store.hpp"
 #include "protocol/core/state_machine.hpp"
+#include "protocol/jobs/jobs.hpp"
 #include "protocol/setup.hpp"
 
 namespace bellwether::node {
@@ -58,6 +60,8 @@ private:
     protocol::Setup setup_;
     protocol::Durable record_;
     Store store_;
+    RecordStore job_records_;
+    protocol::jobs::Jobs jobs_;
 
     DirectoryLock run_lock_;
     zmq::context_t context_;

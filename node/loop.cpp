@@ -47,8 +47,9 @@ Loop::Loop(const Parts& parts)
     : parts_(parts), decisions_(parts.setup.self), now_(clock_now()), longest_handover_(longest_handover(parts.setup)) {
     if (parts_.supervisor.watchdog_interval()) next_watchdog_ = now_;
     parts_.transport.watch_with(poller_);
-    for (const int fd : {alarm_.fd(), parts_.signals.fd(), parts_.store.event_fd(), parts_.reload.event_fd(),
-                         parts_.health.event_fd(), parts_.local_api.event_fd(), parts_.history.event_fd()}) {
+    for (const int fd :
+         {alarm_.fd(), parts_.signals.fd(), parts_.store.event_fd(), parts_.reload.event_fd(), parts_.health.event_fd(),
+          parts_.local_api.event_fd(), parts_.history.event_fd(), parts_.records.event_fd()}) {
         poller_.watch(fd);
     }
 }
@@ -79,6 +80,7 @@ void Loop::turn() {
     receive();
     // Read after draining: messages that waited during a pause count as received before deadlines are checked.
     now_ = clock_now();
+    time_of_day_ = time_of_day();
     const Duration pause = times_.begin_turn(due_, now_, time_worked());
     if (pause > Duration{}) parts_.history.see_pause(now_, pause);
     more_to_read_ = false;
@@ -107,6 +109,7 @@ void Loop::receive() {
 
 void Loop::take_stored() {
     if (const auto write = parts_.store.take_stored()) step(protocol::Stored{*write});
+    if (parts_.records.take_stored()) parts_.jobs.stored();
 }
 
 void Loop::take_signals() {
@@ -182,6 +185,7 @@ void Loop::take_local() {
 
 void Loop::keep_deadlines() {
     if (parts_.machine.next_deadline() <= now_) step(protocol::Deadline{});
+    step_jobs();
     take_voters();
     if (leaves_at_ <= now_) {
         end_ = restarts_ ? End::outlived : is_hurried_ ? End::forced : End::left;
@@ -201,7 +205,8 @@ void Loop::keep_deadlines() {
         parts_.local_api.stay_reachable();
     }
     if (decisions_.due() <= now_) decisions_.write();
-    due_ = std::min({parts_.machine.next_deadline(), decisions_.due(), leaves_at_, shutdown_due_, next_watchdog_});
+    due_ = std::min({parts_.machine.next_deadline(), parts_.jobs.next_deadline(), decisions_.due(), leaves_at_,
+                     shutdown_due_, next_watchdog_});
 }
 
 void Loop::begin_shutdown(bool is_broken) {
@@ -222,10 +227,23 @@ void Loop::hurry() {
 }
 
 void Loop::step(const Event& event) {
+    if (!parts_.jobs.take({now_, time_of_day_}, event)) step_machine(event);
+    step_jobs();
+}
+
+void Loop::step_jobs() {
+    while (parts_.jobs.next_deadline() <= now_) {
+        for (const protocol::jobs::Effect& effect : parts_.jobs.step({now_, time_of_day_})) {
+            std::visit([this](const auto& each) { perform(each); }, effect);
+        }
+    }
+}
+
+void Loop::step_machine(const Event& event) {
     if (parts_.history.see(now_, event)) return;
     for (const protocol::Action& action : parts_.machine.step(now_, event)) {
         parts_.history.see(now_, action);
-        std::visit([this](const auto& each) { perform(each); }, action);
+        if (!parts_.jobs.take(action)) std::visit([this](const auto& each) { perform(each); }, action);
     }
     parts_.history.end_step(now_);
 }
@@ -247,6 +265,10 @@ void Loop::perform(const protocol::Left& left) {
 
 void Loop::perform(const protocol::VotersChanged& changed) { new_voters_ = changed.voters; }
 
+void Loop::perform(const protocol::jobs::Remark& remark) {
+    spdlog::log(remark.is_warning ? spdlog::level::warn : spdlog::level::info, "{}", remark.text);
+}
+
 void Loop::serve(const StatusAsked& asked) { parts_.local_api.reply(asked, status(), counters()); }
 
 void Loop::serve(const Asking& asking) {
@@ -261,6 +283,7 @@ void Loop::serve(const Asking& asking) {
 protocol::Status Loop::status() const {
     protocol::Status status = parts_.machine.status(now_);
     const PeerNotes& notes = parts_.transport.notes();
+    status.jobs = parts_.jobs.status(time_of_day_);
     status.namesakes = notes.namesakes(status.self, now_);
     status.waiting_for_restart = parts_.reload.waiting_for_restart();
     status.losses = protocol::recent_losses(*parts_.local_api.changes().shown(), time_of_day_ms());

@@ -11,6 +11,7 @@
 #include "node/health/health_watch.hpp"
 #include "node/heap.hpp"
 #include "node/history/history.hpp"
+#include "node/jobs/record_store.hpp"
 #include "node/local_api.hpp"
 #include "node/log.hpp"
 #include "node/loop_times.hpp"
@@ -20,6 +21,7 @@
 #include "node/service.hpp"
 #include "node/state/store.hpp"
 #include "protocol/core/state_machine.hpp"
+#include "protocol/jobs/jobs.hpp"
 
 namespace bellwether::node {
 
@@ -29,6 +31,8 @@ public:
     struct Parts {
         const protocol::Setup& setup;
         protocol::StateMachine& machine;
+        protocol::jobs::Jobs& jobs;
+        RecordStore& records;
         Transport& transport;
         LocalApi& local_api;
         Store& store;
@@ -68,6 +72,8 @@ private:
     void keep_deadlines();
 
     void step(const protocol::Event& event);
+    void step_machine(const protocol::Event& event);
+    void step_jobs();
     void begin_shutdown(bool is_broken);
     void hurry();
     [[nodiscard]] bool is_leaving() const { return shutdown_due_ != protocol::never; }
@@ -80,6 +86,9 @@ private:
     void perform(const protocol::RoleChange& change);
     void perform(const protocol::Left& left);
     void perform(const protocol::VotersChanged& changed);
+    void perform(const protocol::SessionEvent& event) { step_machine(event); }
+    void perform(const protocol::jobs::Write& write) { parts_.records.begin_write(write); }
+    void perform(const protocol::jobs::Remark& remark);
     // All others are for local processes.
     void perform(const auto& action) { parts_.local_api.perform(action); }
 
@@ -98,6 +107,7 @@ private:
     Poller poller_;
 
     protocol::Time now_;  // Read once per turn, after all sockets have been drained.
+    protocol::jobs::TimeOfDay time_of_day_ = time_of_day();  // Read with it.
     protocol::Time due_ = protocol::never;  // The latest time for the next turn.
     protocol::Time leaves_at_ = protocol::never;  // When the loop ends, once the node has left.
     bool restarts_ = false;  // Whether the node starts again with a new incarnation at that time.

@@ -75,6 +75,9 @@ HttpServer::Answer HttpDoor::answer(const HttpRequest& request) {
     constexpr std::string_view stopped = "/stopped";
     const bool is_stop = word == "lead" && (path == "stopped" || path.ends_with(stopped));
     if (is_stop) path.remove_suffix(std::min(stopped.size(), path.size()));
+    constexpr std::string_view started = "/started";
+    const bool is_start = word == "lead" && !is_stop && path.ends_with(started);
+    if (is_start) path.remove_suffix(started.size());
 
     const bool is_of_node =
         path.empty() && (word.empty() || word == "mesh" || word == "metrics" || word == "ready" || word == "live");
@@ -102,6 +105,7 @@ HttpServer::Answer HttpDoor::answer(const HttpRequest& request) {
     if (word == "lead" && request.has_origin) {  // http.sock may be forwarded to a browser.
         return error(403, "a web page may neither lead nor stop a leader: send this request without an Origin header");
     }
+    if (is_start) return sessions_.start(request, *election);
     if (is_stop) return sessions_.stop(request, *election);
     if (word == "lead") return sessions_.lead(request, *election);
     if (word == "events" && request.method != "GET") return HttpReply{.type = "text/event-stream"};

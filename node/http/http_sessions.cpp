@@ -85,17 +85,39 @@ HttpServer::Answer HttpSessions::lead(const HttpRequest& request, const Election
     return stream;
 }
 
-// The process acts with this token no more. If it was not asked to stop, it stands no more, either. Tokens are
-// public, so this is believed only from the process itself, or with the secret of its session.
-HttpServer::Answer HttpSessions::stop(const HttpRequest& request, const ElectionName& election) {
+HttpSessions::Leads::iterator HttpSessions::holder_of(const HttpRequest& request, const ElectionName& election) {
     const std::string_view token = parameter_of(request, "token");
-    const PeerProcess sender = process_at(request.connection);
-    const std::lock_guard lock{mutex_};
-    const auto found = std::find_if(leads_.begin(), leads_.end(), [&](const auto& entry) {
+    return std::find_if(leads_.begin(), leads_.end(), [&](const auto& entry) {
         const Lead& each = entry.second;
         return each.election == election && each.token != protocol::Token{} &&
                std::to_string(each.token.value) == token;
     });
+}
+
+// The scheduled job of the process has started.
+HttpServer::Answer HttpSessions::start(const HttpRequest& request, const ElectionName& election) {
+    const PeerProcess sender = process_at(request.connection);
+    const std::lock_guard lock{mutex_};
+    const auto found = holder_of(request, election);
+    if (found == leads_.end()) {
+        return error(404, "no process leads here with this token: write ?token= and the one that was granted");
+    }
+    const auto& [caller, holder] = *found;
+    if (!is_same_secret(parameter_of(request, "secret"), holder.secret) && !holder.is_of_process(sender.pid)) {
+        return error(403, "add &secret= and the secret of the line `joined`");
+    }
+    desk_.hear(caller, holder.process, session::Alive{.has_started = true});
+    return HttpReply{.text = started_line(holder.token)};
+}
+
+// The process acts with this token no more. If it was not asked to stop, it stands no more, either. Tokens are
+// public, so this is believed only from the process itself, or with the secret of its session.
+HttpServer::Answer HttpSessions::stop(const HttpRequest& request, const ElectionName& election) {
+    const auto status = read_number(parameter_of(request, "status"), 0, UINT8_MAX);
+    if (request.query.contains("status") && !status) return error(400, "status must be an exit status from 0 to 255");
+    const PeerProcess sender = process_at(request.connection);
+    const std::lock_guard lock{mutex_};
+    const auto found = holder_of(request, election);
     const bool has_secret =
         found != leads_.end() && is_same_secret(parameter_of(request, "secret"), found->second.secret);
     if (found == leads_.end() || (!has_secret && found->second.process.uid != sender.uid)) {
@@ -107,10 +129,12 @@ HttpServer::Answer HttpSessions::stop(const HttpRequest& request, const Election
         desk_.hear(caller, lead.process, Hearsay{lead.token});
         return HttpReply{.text = hearsay_line(lead.token)};
     }
-    if (std::exchange(lead.is_revoked, false)) {
+    if (std::exchange(lead.is_revoked, false) && !status) {
         desk_.hear(caller, lead.process, session::Revoked{lead.token});
     } else {
-        desk_.hear(caller, lead.process, session::Resign{});
+        session::Resign resign;
+        if (status) resign.exit_status = static_cast<std::uint8_t>(*status);
+        desk_.hear(caller, lead.process, resign);
         lead.stream->end();
     }
     return HttpReply{.text = stopped_line(std::exchange(lead.token, {}))};

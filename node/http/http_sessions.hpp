@@ -29,8 +29,9 @@ public:
 
     HttpSessions(Commanders commanders, Desk desk) : commanders_{std::move(commanders)}, desk_{std::move(desk)} {}
 
-    // Answers to /lead/ELECTION and /lead/ELECTION/stopped.
+    // Answers to /lead/ELECTION, /lead/ELECTION/started and /lead/ELECTION/stopped.
     HttpServer::Answer lead(const HttpRequest& request, const protocol::ElectionName& election);
+    HttpServer::Answer start(const HttpRequest& request, const protocol::ElectionName& election);
     HttpServer::Answer stop(const HttpRequest& request, const protocol::ElectionName& election);
 
     void tell(std::uint64_t caller, const protocol::session::FromNode& message);
@@ -52,12 +53,16 @@ private:
         [[nodiscard]] bool is_of_process(std::uint32_t pid) const;
     };
 
+    using Leads = std::map<std::uint64_t, Lead>;
+
+    // The session that was granted the token in the request.
+    [[nodiscard]] Leads::iterator holder_of(const HttpRequest& request, const protocol::ElectionName& election);
     bool look_whether_it_reads(std::pair<const std::uint64_t, Lead>& entry, protocol::Time now);
 
     const Commanders commanders_;
     const Desk desk_;
     std::mutex mutex_;
-    std::map<std::uint64_t, Lead> leads_;
+    Leads leads_;
     std::uint64_t last_caller_ = 0;
 };
 

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "node/clock.hpp"
+#include "protocol/jobs/slot.hpp"
 #include "protocol/metadata.hpp"
 #include "protocol/params.hpp"
 #include "protocol/status/codec.hpp"
@@ -47,7 +48,12 @@ struct Line {
     std::string_view secret;
 
     ordered_json operator()(const session::Joined& joined) const {
-        return {{"event", "joined"}, {"session", joined.session}, {"secret", secret}};
+        ordered_json line{{"event", "joined"}, {"session", joined.session}, {"secret", secret}};
+        if (joined.slot) line["slot"] = joined.slot->time_since_epoch().count();
+        return line;
+    }
+    ordered_json operator()(const session::Pending& pending) const {
+        return {{"event", "pending"}, {"reason", pending.reason}, {"text", pending.text}};
     }
     ordered_json operator()(const session::Granted& granted) const {
         return lease("granted", granted.token, granted.valid_until, granted.clock);
@@ -73,7 +79,34 @@ std::int64_t unix_ms_at(Time time) {
     return std::chrono::duration_cast<std::chrono::milliseconds>(now.time_since_epoch()).count();
 }
 
+// Returns the mistake, if there is one.
+std::optional<std::string> read_once(const Query& query, session::Once& once) {
+    namespace jobs = protocol::jobs;
+    const auto period = jobs::parse_period(query.at("once_per"));
+    if (!period) return "once_per " + std::string{jobs::period_rule};
+    once.per = *period;
+    if (query.contains("time")) {
+        const auto time = read_number(query.at("time"), 0, jobs::max_unix_time.count());
+        if (!time) return "time must be whole seconds since 1970";
+        once.time = jobs::TimeOfDay{jobs::Seconds{*time}};
+    }
+    if (query.contains("utc_offset")) {
+        const auto offset =
+            read_number(query.at("utc_offset"), -jobs::max_utc_offset.count(), jobs::max_utc_offset.count());
+        if (!offset) return "utc_offset must be whole seconds east of UTC, at most 18 hours";
+        once.utc_offset = jobs::Seconds{*offset};
+    }
+    return std::nullopt;
+}
+
 }  // namespace
+
+std::optional<std::int64_t> read_number(std::string_view text, std::int64_t least, std::int64_t most) {
+    std::int64_t number = 0;
+    const auto [rest, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
+    const bool is_number = failure == std::errc{} && rest == text.data() + text.size();
+    return is_number && least <= number && number <= most ? std::optional{number} : std::nullopt;
+}
 
 HttpReply error(unsigned status, std::string_view text) {
     return {.status = status, .text = text_of({{"error", text}})};
@@ -87,6 +120,7 @@ std::string hearsay_line(protocol::Token token) {
 }
 
 std::string list_line(const std::vector<std::string>& elections) { return text_of({{"elections", elections}}); }
+std::string started_line(protocol::Token token) { return text_of({{"started", token.value}}); }
 std::string stopped_line(protocol::Token token) { return text_of({{"stopped", token.value}}); }
 
 HttpReply probe_reply(const char* quality, std::string_view why_not) {
@@ -113,16 +147,18 @@ std::optional<std::string> line_of(const session::FromNode& message, std::string
 
 std::variant<session::Campaign, std::string> read_campaign(const Query& query, std::string_view body) {
     session::Campaign campaign{.news = false};
+    if (query.contains("once_per")) {
+        if (auto mistake = read_once(query, campaign.once.emplace())) return *mistake;
+    }
     for (const auto& [key, value] : query) {
-        std::uint16_t number = 0;
-        const auto [rest, error] = std::from_chars(value.data(), value.data() + value.size(), number);
-        const bool is_number = error == std::errc{} && rest == value.data() + value.size();
-        if (key == "priority" && is_number && number <= protocol::max_priority) {
-            campaign.priority = protocol::Priority{number};
-        } else if (key == "forks" && is_number && number <= 1) {
-            campaign.forks = number == 1;
+        if (campaign.once && (key == "once_per" || key == "time" || key == "utc_offset")) continue;
+        const auto number = read_number(value, 0, protocol::max_priority);
+        if (key == "priority" && number) {
+            campaign.priority = protocol::Priority{static_cast<std::uint16_t>(*number)};
+        } else if (key == "forks" && number && *number <= 1) {
+            campaign.forks = *number == 1;
         } else {
-            return "write ?priority= with a number from 0 to 1000, ?forks=1, both or none";
+            return "write ?priority= with a number from 0 to 1000, ?forks=1, ?once_per= with a duration, or none";
         }
     }
     if (body.empty()) return campaign;

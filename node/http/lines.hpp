@@ -1,6 +1,7 @@
 // The JSON of the HTTP door: what it answers, and what a process says when it begins to lead.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -20,6 +21,7 @@ inline constexpr std::string_view alive_line = "{\"event\":\"alive\"}\n";
 
 [[nodiscard]] HttpReply error(unsigned status, std::string_view text);
 [[nodiscard]] std::string list_line(const std::vector<std::string>& elections);
+[[nodiscard]] std::string started_line(protocol::Token token);
 [[nodiscard]] std::string stopped_line(protocol::Token token);
 [[nodiscard]] std::string hearsay_line(protocol::Token token);
 
@@ -37,5 +39,8 @@ inline constexpr std::string_view alive_line = "{\"event\":\"alive\"}\n";
 using Query = std::map<std::string, std::string, std::less<>>;
 [[nodiscard]] std::variant<protocol::session::Campaign, std::string> read_campaign(const Query& query,
                                                                                    std::string_view body);
+
+// The value of a parameter; nothing if it is no whole number in this range.
+[[nodiscard]] std::optional<std::int64_t> read_number(std::string_view text, std::int64_t least, std::int64_t most);
 
 }  // namespace bellwether::node

@@ -1,0 +1,35 @@
+// Writes the records of scheduled jobs on a thread of its own, so that the loop never waits for the disk.
+#pragma once
+
+#include <exception>
+#include <filesystem>
+#include <vector>
+
+#include "node/jobs/record_file.hpp"
+#include "node/mailbox.hpp"
+#include "node/worker.hpp"
+#include "protocol/jobs/ledger.hpp"
+
+namespace bellwether::node {
+
+class RecordStore {
+public:
+    explicit RecordStore(const std::filesystem::path& state_directory);
+
+    // Only before the first write.
+    [[nodiscard]] std::vector<protocol::jobs::Record> read() { return file_.read(); }
+
+    // One at a time.
+    void begin_write(protocol::jobs::Write write);
+
+    // The descriptor is readable when the write has ended. Then take_stored() returns true, or throws its error.
+    [[nodiscard]] int event_fd() const { return ends_.fd(); }
+    [[nodiscard]] bool take_stored();
+
+private:
+    RecordFile file_;
+    Mailbox<std::exception_ptr> ends_;  // Null after a success.
+    Worker worker_;  // Last, because its thread uses the others.
+};
+
+}  // namespace bellwether::node
