@@ -20,6 +20,7 @@
 #include "client/clock.hpp"
 #include "client/control.hpp"
 #include "node/config/descriptor.hpp"
+#include "protocol/jobs/slot.hpp"
 #include "protocol/wording.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/daemon_options.hpp"
@@ -43,6 +44,7 @@ using namespace std::chrono_literals;
 using run::Outcome;
 
 constexpr protocol::Duration daemon_look_interval = 200ms;  // While there is no daemon.
+constexpr protocol::Duration default_wait_for_slot = 1min;
 
 struct RunOptions : ElectionOptions {
     std::chrono::milliseconds grace{5s};
@@ -56,14 +58,14 @@ struct RunOptions : ElectionOptions {
     std::vector<std::string> misplaced;  // Words of the command that were given before the --.
 };
 
-int as_a_shell_says(int wait_status) {
-    return WIFSIGNALED(wait_status) ? 128 + WTERMSIG(wait_status) : WEXITSTATUS(wait_status);
-}
+// cron mails whatever a job prints.
+bool is_quiet(const RunOptions& options) { return options.session.once && ::isatty(STDERR_FILENO) == 0; }
 
 int status_of(const Outcome& outcome) {
     switch (outcome.kind) {
-        case Outcome::Kind::ended: return as_a_shell_says(outcome.wait_status);
+        case Outcome::Kind::ended: return run::as_a_shell_says(outcome.wait_status);
         case Outcome::Kind::told_off: return 128 + outcome.wait_status;
+        case Outcome::Kind::skipped: return exit_done;
         case Outcome::Kind::checked:
         case Outcome::Kind::not_led: return exit_run_not_led;
         case Outcome::Kind::refused: return exit_run_bad_call;
@@ -109,10 +111,15 @@ std::optional<int> pause_for(protocol::Duration span, const run::Signals& signal
 }
 
 run::Program program_of(const RunOptions& options, const std::filesystem::path& run_dir) {
-    return {.words = options.command,
-            .environment = {{"BELLWETHER_ELECTION", options.election.str()},
-                            {"BELLWETHER_NODE", run_dir.filename().string()},
-                            {"BELLWETHER_RUN_DIR", run_dir.string()}}};
+    run::Program program{.words = options.command,
+                         .environment = {{"BELLWETHER_ELECTION", options.election.str()},
+                                         {"BELLWETHER_NODE", run_dir.filename().string()},
+                                         {"BELLWETHER_RUN_DIR", run_dir.string()}}};
+    if (const auto& once = options.session.once) {
+        const auto slot = protocol::jobs::Slot::at(*once->time, once->per, *once->utc_offset);
+        program.environment.emplace_back("BELLWETHER_SLOT", std::to_string(slot.begin.time_since_epoch().count()));
+    }
+    return program;
 }
 
 std::unique_ptr<run::CheckProcess> start_check(const RunOptions& options) {
@@ -149,8 +156,12 @@ Outcome lead_and_run(const RunOptions& options, const std::filesystem::path& run
                    .grace = options.grace,
                    .lead_before = lead_before,
                    .priority = options.session.priority,
-                   .metadata = options.session.metadata};
-    run::say("waiting to lead " + options.election.str() + "; the command is held by " + guardian->means());
+                   .metadata = options.session.metadata,
+                   .once = options.session.once,
+                   .is_quiet = is_quiet(options)};
+    if (!plan.is_quiet) {
+        run::say("waiting to lead " + options.election.str() + "; the command is held by " + guardian->means());
+    }
     for (run::BackOff back_off;;) {
         if (check && check->is_dead()) check = start_check(options);
         run::Attempt attempt{{context, *guardian, signals, terminal, check.get()}, plan};
@@ -194,7 +205,7 @@ std::variant<std::filesystem::path, Outcome> await_daemon(const RunOptions& opti
             if (!may_wait || is_late || std::exchange(was_refused, true)) throw;
         } catch (const Failure& missing) {
             if (!may_wait || missing.status != exit_no_daemon) throw;
-            run::say_once(std::string{missing.what()} + "; waiting");
+            if (!is_quiet(options)) run::say_once(std::string{missing.what()} + "; waiting");
         }
         if (is_late) {
             run::say("this host did not lead within --wait");
@@ -249,6 +260,10 @@ int run_run(const RunOptions& options) {
         require_descriptors();
         if (options.command.empty() || !options.misplaced.empty()) {
             throw Failure{exit_bad_call, "the command comes after --: bellwether run --election NAME -- COMMAND..."};
+        }
+        if (options.session.once && options.restart) {
+            throw Failure{exit_bad_call,
+                          "--once-per never repeats a command: leave out --restart, and call it from cron or a timer"};
         }
         if (options.check_timeout > options.check_interval) {
             throw Failure{exit_bad_call, "--check-timeout must be at most --check-interval"};
@@ -305,9 +320,13 @@ void add_run(CLI::App& app, std::vector<std::string> command, std::span<char*> a
         "executed, 127 there is no such command. After Ctrl-C or SIGTERM, run ends by that signal as well, so a loop "
         "in\n"
         "a shell script ends, too.\n"
-        "Example: bellwether run --election scheduler --restart -- /usr/local/bin/scheduler --foreground");
+        "With --once-per: 0 also if another call has started the command of this slot, 124 if none is known to have.\n"
+        "BELLWETHER_SLOT is the beginning of the slot, in seconds since 1970.\n"
+        "Example: bellwether run --election scheduler --restart -- /usr/local/bin/scheduler --foreground\n"
+        "         bellwether run --election backups --once-per 1d -- /usr/local/bin/backup --all");
     run->callback([options, arguments, &exit_status] {
         run::hide_check(options->check, arguments);
+        if (options->session.once && !options->wait) options->wait = default_wait_for_slot;
         exit_status = run_run(*options);
     });
 }

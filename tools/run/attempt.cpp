@@ -44,6 +44,10 @@ bool is_of_the_terminal(std::int64_t signal) { return signal == SIGTSTP || signa
 
 }  // namespace
 
+int as_a_shell_says(int wait_status) {
+    return WIFSIGNALED(wait_status) ? 128 + WTERMSIG(wait_status) : WEXITSTATUS(wait_status);
+}
+
 Attempt::Attempt(const Surroundings& surroundings, const Plan& plan)
     : around_{surroundings},
       plan_{plan},
@@ -54,8 +58,8 @@ Attempt::Attempt(const Surroundings& surroundings, const Plan& plan)
                 .metadata = plan.metadata,
                 .priority = awaits_check_ ? protocol::Priority{0} : plan.priority,
                 .news = false,
-                .condition = surroundings.check == nullptr ? protocol::Condition{} : surroundings.check->condition()}} {
-}
+                .condition = surroundings.check == nullptr ? protocol::Condition{} : surroundings.check->condition(),
+                .once = plan.once}} {}
 
 Outcome Attempt::run() {
     around_.guardian.order(Order::Kind::prepare);
@@ -121,6 +125,9 @@ std::string Attempt::what_is_left(Time gone) const {
 
 void Attempt::finish(Outcome outcome) {
     // Do this first, because the next leader waits for it.
+    if (plan_.once && outcome.kind == Outcome::Kind::ended && phase_ == Phase::leading) {
+        session_.ended(static_cast<std::uint8_t>(as_a_shell_says(outcome.wait_status)));
+    }
     if (phase_ == Phase::stopping) session_.revoked();
     session_.resign();
     if (phase_ != Phase::standing) outcome.ran = client::now() - began_;
@@ -163,7 +170,7 @@ void Attempt::take_checks() {
     auto before = around_.check->condition().health;
     while (const auto condition = around_.check->next()) {
         if (std::exchange(before, condition->health) != condition->health) {
-            say("the check " + words(*condition));
+            narrate("the check " + words(*condition));
         }
         session_.report(*condition);
     }
@@ -173,6 +180,7 @@ void Attempt::take_checks() {
 
 void Attempt::on(const client::Joined& /*joined*/) {
     command_held_ = false;
+    waits_for_.clear();
     // If this process is killed, the guardian still has to end what the command leaves behind.
     session_.hold(static_cast<std::uint32_t>(around_.guardian.pid()), false);
     if (command_) session_.hold(static_cast<std::uint32_t>(*command_));
@@ -181,7 +189,7 @@ void Attempt::on(const client::Joined& /*joined*/) {
 void Attempt::on(const client::HeldProcess& held) {
     if (!command_ || static_cast<pid_t>(held.pid) != *command_) return;
     command_held_ = true;
-    if (!held.killable) {
+    if (!held.killable && !plan_.is_quiet) {
         say_once(
             "the daemon cannot kill the command, because it runs as another user or in another pid namespace: only run "
             "and its guardian process will end it");
@@ -202,6 +210,7 @@ void Attempt::on(const client::Extended& extended) {
     learn_lease(extended.valid_until - extended.clock);
     valid_until_ = extended.valid_until;
     set_deadline();
+    start_if_possible();
 }
 
 void Attempt::on(const client::Revoke& revoke) {
@@ -220,6 +229,15 @@ void Attempt::on(const client::Lost& /*lost*/) {
 }
 
 void Attempt::on(const client::Refused& refused) {
+    if (plan_.once && phase_ != Phase::standing) return around_.guardian.order(Order::Kind::kill);
+    if (refused.reason == "done") {
+        narrate(refused.text);
+        return finish({.kind = Outcome::Kind::skipped});
+    }
+    if (refused.reason == "overlap") return finish({.kind = Outcome::Kind::skipped, .text = refused.text});
+    if (plan_.once && (refused.reason == "clock" || refused.reason == "interrupted")) {
+        return finish({.kind = Outcome::Kind::not_led, .text = "the command was not started: " + refused.text});
+    }
     if (phase_ != Phase::standing) around_.guardian.replace(command_);
     std::string text = refused.reason == "node_stands" ? nodes_stand(plan_.election)
                        : refused.text.empty()          ? refused.reason
@@ -227,7 +245,22 @@ void Attempt::on(const client::Refused& refused) {
     finish({.kind = Outcome::Kind::refused, .text = std::move(text)});
 }
 
-void Attempt::on(const client::Waiting& waiting) { say(waiting.text + "; waiting"); }
+void Attempt::on(const client::Waiting& waiting) {
+    waits_for_ = waiting.text;
+    narrate(waiting.text + "; waiting");
+}
+
+void Attempt::narrate(const std::string& text) const {
+    if (!plan_.is_quiet) say(text);
+}
+
+std::string Attempt::why_not_led() const {
+    std::string text =
+        plan_.once ? "the command was not started within --wait" : "this host did not lead within --wait";
+    if (awaits_check_) text += ": the check " + words(around_.check->condition());
+    if (plan_.once && !waits_for_.empty()) text += (awaits_check_ ? "; " : ": ") + waits_for_;
+    return text;
+}
 
 void Attempt::start_if_possible() {
     const bool can = phase_ == Phase::standing && command_ && command_held_;
@@ -236,8 +269,9 @@ void Attempt::start_if_possible() {
     token_ = session_.token();
     began_ = client::now();
     around_.terminal.lend(*command_);
-    say("leading " + plan_.election.str() + " with token " + std::to_string(token_.value));
+    narrate("leading " + plan_.election.str() + " with token " + std::to_string(token_.value));
     around_.guardian.go(token_, kill_at());
+    if (plan_.once) session_.started();
 }
 
 // Suspends this process like any job of a shell, after taking the terminal back. While it is suspended the lease is not
@@ -259,8 +293,7 @@ void Attempt::watch_the_time() {
     if (outcome_) return;
     const Time now = client::now();
     if (phase_ == Phase::standing && now >= plan_.lead_before) {
-        const std::string why = awaits_check_ ? ": the check " + words(around_.check->condition()) : "";
-        return finish({.kind = Outcome::Kind::not_led, .text = "this host did not lead within --wait" + why});
+        return finish({.kind = Outcome::Kind::not_led, .text = why_not_led()});
     }
     if (phase_ == Phase::standing || now < replace_at()) return;
     // The guardian may have killed the command while this process was stopped.

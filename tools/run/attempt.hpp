@@ -28,6 +28,8 @@ struct Plan {
     protocol::Time lead_before{protocol::never};  // If this host does not lead by then, give up.
     std::optional<protocol::Priority> priority{};  // Nothing: that of the node.
     std::vector<std::uint8_t> metadata{};
+    std::optional<protocol::session::Once> once{};
+    bool is_quiet{};  // Only failures are printed.
 };
 
 // What an attempt uses. All of it outlives the attempt and is used by the next one.
@@ -47,6 +49,7 @@ struct Outcome {
         told_off,  // A signal came before the command was started.
         refused,  // The daemon refused the session; `text` says why.
         broken,  // The guardian process has ended or is late.
+        skipped,  // The command of this slot was started by another call.
         checked,  // The wait for the first pass of the check is over. Only another attempt can lead.
     };
     Kind kind{};
@@ -57,6 +60,9 @@ struct Outcome {
     protocol::Duration ran{};  // How long the command ran.
     std::string text{};
 };
+
+// The exit status that a shell reports for a wait status.
+[[nodiscard]] int as_a_shell_says(int wait_status);
 
 class Attempt {
 public:
@@ -88,6 +94,8 @@ private:
     void on(const protocol::Announcement& /*announcement*/) {}  // This session does not ask for announcements.
 
     void learn_lease(protocol::Duration span) { lease_ = std::max(lease_, span); }
+    void narrate(const std::string& text) const;
+    [[nodiscard]] std::string why_not_led() const;
     void set_deadline();
     void start_if_possible();
     void suspend();
@@ -117,6 +125,7 @@ private:
     std::set<int> passed_on_{};  // Signals that were forwarded to the command.
     bool told_to_end_{};
     std::string why_lost_;
+    std::string waits_for_;
     std::optional<Outcome> outcome_;
 };
 

@@ -6,6 +6,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "client/session.hpp"
+#include "protocol/jobs/slot.hpp"
 #include "protocol/metadata.hpp"
 #include "protocol/params.hpp"
 #include "tools/run/say.hpp"
@@ -40,6 +42,16 @@ std::vector<std::uint8_t> encoded_metadata(const std::vector<std::string>& texts
 }  // namespace
 
 void add_session_options(CLI::App& app, SessionOptions& options) {
+    const auto take_period = [&options](const std::string& text) {
+        const auto period = protocol::jobs::parse_period(text);
+        if (!period)
+            throw CLI::ValidationError{"--once-per", '"' + text + "\" " + std::string{protocol::jobs::period_rule}};
+        options.once = client::once_per(*period);
+    };
+    app.add_option_function<std::string>("--once-per", take_period,
+                                         "For cron on several hosts: start the command at most once in each slot of "
+                                         "this length in the whole mesh, such as 5m, 1h or 1d; sets --wait to 1m")
+        ->type_name("DURATION");
     app.add_option_function<std::uint16_t>(
            "--priority", [&options](std::uint16_t value) { options.priority = protocol::Priority{value}; },
            "Priority of this host for this job, at most that of its node; with 0 it never leads")

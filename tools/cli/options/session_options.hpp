@@ -7,6 +7,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "protocol/session_messages.hpp"
 #include "protocol/status.hpp"
 #include "protocol/types.hpp"
 
@@ -15,9 +16,10 @@ namespace bellwether::cli {
 struct SessionOptions {
     std::optional<protocol::Priority> priority;
     std::vector<std::uint8_t> metadata;  // A msgpack map, or empty.
+    std::optional<protocol::session::Once> once;  // With the time at which the option was read.
 };
 
-// Adds --priority and --metadata. `options` must live as long as the app.
+// Adds --once-per, --priority and --metadata. `options` must live as long as the app.
 void add_session_options(CLI::App& app, SessionOptions& options);
 
 // The daemon lowers the priority of a session to that of its node.

@@ -3,10 +3,14 @@
 #include <utility>
 #include <variant>
 
+#include <poll.h>
+
+#include "client/clock.hpp"
 #include "client/control.hpp"
 #include "protocol/local_codec.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/duration_option.hpp"
+#include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/text/terminal.hpp"
 #include "tools/run/say.hpp"
 
@@ -14,7 +18,9 @@ namespace bellwether::cli {
 
 void add_order_options(CLI::App& app, OrderOptions& options) {
     add_daemon_options(app, options.daemon);
-    add_duration(app, "--timeout", options.timeout, "Wait up to this long for the outcome");
+    add_duration(app, "--timeout", options.timeout,
+                 "Wait up to this long for the outcome; a scheduled job is waited for to its end unless this is given")
+        ->each([&options](const std::string& /*text*/) { options.has_timeout = true; });
     app.add_flag("--json", options.json, "Print the reply as one JSON object");
 }
 
@@ -35,10 +41,38 @@ protocol::Frame reply_to(const std::string& type, const OrderOptions& options) {
     return std::get<protocol::Frame>(std::move(answer));
 }
 
+bool was_undrained(const OrderOptions& options) {
+    const auto answer = read_status(locate_daemon(options.daemon), answer_timeout);
+    const auto* reply = std::get_if<StatusReply>(&answer);
+    return reply != nullptr && !reply->status.draining;
+}
+
+// A scheduled job may run for hours, so the daemon answers at once, and is asked again until the job has ended.
+protocol::Frame reply_after_job(const std::string& type, const OrderOptions& options) {
+    constexpr int ask_again_ms = 200;
+    const protocol::Time give_up_at = options.has_timeout ? client::now() + options.timeout : protocol::never;
+    for (bool has_waited = false;; has_waited = true) {
+        protocol::Frame frame = reply_to(type, options);
+        const auto reply = protocol::decode_reply(frame);
+        if (reply && has_waited && (reply->reason == "not_leader" || reply->reason == "unknown_leader")) {
+            return protocol::encode_reply(
+                {.id = reply->id, .done = true, .text = "the job has ended, and with it the leadership"});
+        }
+        const bool must_wait = reply && (reply->reason == "job_runs" || (has_waited && reply->reason == "busy"));
+        if (!must_wait || client::now() >= give_up_at) return frame;
+        if (reply->reason == "job_runs") run::say_once(reply->text + "; waiting for its end");
+        (void)::poll(nullptr, 0, ask_again_ms);
+        if (type == "drain" && was_undrained(options)) {
+            return protocol::encode_reply(
+                {.id = reply->id, .reason = "undrained", .text = "the drain was ended before it was done"});
+        }
+    }
+}
+
 }  // namespace
 
 int give_order(const std::string& type, const OrderOptions& options) {
-    const protocol::Frame frame = reply_to(type, options);
+    const protocol::Frame frame = reply_after_job(type, options);
     const auto reply = protocol::decode_reply(frame);
     if (!reply)
         throw Failure{
@@ -48,6 +82,8 @@ int give_order(const std::string& type, const OrderOptions& options) {
         (void)print_line(protocol::to_json(frame).value_or("{}"));
     } else if (reply->done) {
         (void)print_line(reply->text.empty() ? "done" : reply->text);
+    } else if (type == "drain" && reply->reason == "job_runs") {
+        run::say(reply->text + "; the node is drained, but not free yet");
     } else {
         run::say("refused, " + reply->reason + ": " + reply->text);
     }

@@ -19,6 +19,7 @@ struct OrderOptions : ElectionOptions {
     bool any_node{};  // The daemon of any node of the mesh takes it.
     // A bit more than the default handover_timeout, because the daemon answers when the hand-over is over.
     std::chrono::milliseconds timeout{12'000};
+    bool has_timeout{};  // It was given, so it also ends the wait for a scheduled job.
     bool json{};
 };
 
