@@ -97,7 +97,7 @@ void Attempt::take_reports() {
                 break;
             case Report::Kind::ended:
                 // A command that was asked to stop has lost leadership, whatever its exit status.
-                if (phase_ == Phase::stopping || report->time >= kill_at()) return finish_lost(report->time);
+                if (phase_ == Phase::stopping || has_run_out_of_time(*report)) return finish_lost(report->time);
                 if (report->had_left_others) say(left_behind);
                 return finish({.kind = Outcome::Kind::ended, .wait_status = static_cast<int>(report->value)});
             case Report::Kind::expired: return finish_lost(report->time);
@@ -301,6 +301,14 @@ void Attempt::watch_the_time() {
     if (outcome_) return;
     around_.guardian.replace(command_);
     finish({.kind = Outcome::Kind::broken, .text = "the guardian process was late" + what_is_left(client::now())});
+}
+
+// The daemon takes its margin from the whole lease, of which a grant shows only what is left. So with a long lease it
+// kills the command before kill_at().
+bool Attempt::has_run_out_of_time(const Report& end) const {
+    const auto status = static_cast<int>(end.value);
+    const bool was_killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
+    return end.time >= (was_killed ? kill_at() - margin() : kill_at());
 }
 
 Time Attempt::kill_at() const { return valid_until_ - margin() - head_start; }

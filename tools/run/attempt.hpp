@@ -104,6 +104,7 @@ private:
     // Says for people that no process of the command is left since `gone`, and how long before the end of the lease
     // that was.
     [[nodiscard]] std::string what_is_left(protocol::Time gone) const;
+    [[nodiscard]] bool has_run_out_of_time(const Report& end) const;
     // kill_at() is when the guardian must kill everything, so that nothing is left when the lease ends. replace_at() is
     // when this process does it, if the guardian has not.
     [[nodiscard]] protocol::Time kill_at() const;
