@@ -175,6 +175,13 @@ class Node:
     def leads(self, election: str = "default") -> bool:
         return self.election(election).get("leader") == self.name
 
+    def until_finding(self, code: str) -> dict[str, Any]:
+        """Waits until `bellwether status` reports it."""
+        def found() -> list[dict[str, Any]]:
+            return [each for each in self.cli("status", "--json", status=None).json["findings"] if each["code"] == code]
+
+        return until(found, f"{self} reports {code}")[0]
+
     def http(self, path: str, method: str = "GET", body: str | None = None, headers: Headers = None) -> Response:
         return request(self.run_dir / "http.sock", path, method, body, headers)
 
