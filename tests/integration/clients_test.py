@@ -1,0 +1,370 @@
+#!/usr/bin/env python3
+"""The packages for Python, Go and Node.js pass the same tests, each installed outside the checkout.
+
+For each there is a driver in clients/, which takes one of these commands:
+
+    work JOURNAL    leads "jobs" again and again, and writes each step to the journal
+    lead ELECTION   leads, and obeys its input: `wait` for the end of the leadership, `return` or `fail`
+    once SECONDS    the same for the job "report"
+    watch ELECTION  prints the leader
+
+Real daemons take the faults. A fake node sends what a real one sends only in a race.
+"""
+
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from contextlib import suppress
+from pathlib import Path
+
+import harness
+from harness import PYTHON, ROOT, holds, run, until
+from harness.places import environment
+
+sys.path.insert(0, str(ROOT / "client/python"))
+from bellwether import testing  # noqa: E402
+
+testing.PATIENCE = harness.PATIENCE
+DRIVERS = Path(__file__).resolve().with_name("clients")
+# No package comes from the checkout or from the network.
+OFFLINE = {"PYTHONPATH": "", "PIP_NO_INDEX": "1", "GOPROXY": "off",
+           "npm_config_offline": "true", "npm_config_audit": "false", "npm_config_update_notifier": "false",
+           "SLEPT_NS": str(max(harness.now() - time.monotonic_ns() for _ in range(100)))}
+
+
+def shell(script, folder):
+    run("sh", "-ec", script, cwd=folder, env=environment() | OFFLINE, timeout=600)
+
+
+def order(driver, text):
+    with suppress(BrokenPipeError):  # A call that skips its job needs no order.
+        print(text, file=driver.stdin, flush=True)
+
+
+class _Node(testing.FakeNode):
+    """Keeps the parameters of the requests."""
+
+    def __init__(self):
+        self.sessions, self.stops = [], []
+        super().__init__()
+
+    def _lead(self, request, query, metadata):
+        self.sessions.append(query)
+        super()._lead(request, query, metadata)
+
+    def _stop(self, request, query):
+        self.stops.append(query)
+        super()._stop(request, query)
+
+
+class _Conformance:
+    """A subclass names its folder in client/, and says how to install its package and to build a program."""
+
+    @classmethod
+    def setUpClass(cls):
+        harness.need("git", *cls.tools)
+        cls.home = Path(tempfile.mkdtemp())
+        shutil.copytree(ROOT / "client" / cls.package, cls.home / "origin/client" / cls.package)
+        shell("git init && git add . && git -c user.name=test -c user.email=test@localhost commit --no-gpg-sign -m all "
+              "&& git clone . ../bellwether", cls.home / "origin")
+        cls.driver = cls.program(cls.project("from-archive", cls.from_archive), (DRIVERS / cls.source).read_text())
+
+    @classmethod
+    def project(cls, name, install):
+        (cls.home / name).mkdir()
+        shell(f"{cls.new_project}\n{install}", cls.home / name)
+        return cls.home / name
+
+    def readme(self, language):
+        page = (ROOT / "client" / self.package / "README.md").read_text()
+        return re.findall(rf"(?ms)^```{language}\n(.*?)^```", page)
+
+    def start(self, node, *words, program=None, **variables):
+        variables = environment() | OFFLINE | {"BELLWETHER_RUN_DIR": str(node.run_dir), "HOST": str(node)} | variables
+        command = [*(program or self.driver), *words]
+        if isinstance(node, harness.Node):
+            return node.spawn(*command, env=variables, stdin=subprocess.PIPE)
+        process = harness.Process(command, self.folder() / "driver.log", env=variables, stdin=subprocess.PIPE)
+        self.addCleanup(process.close)
+        return process
+
+    def leading(self, *words):
+        node = self.enterContext(_Node())
+        driver = self.start(node, *words)
+        token = node.grant(600)
+        driver.until_says(f"leads {token}")
+        return node, driver, token
+
+    def assert_ends(self, driver, status, text="^"):
+        self.assertEqual(driver.wait(), status, driver.output())
+        self.assertRegex(driver.output(), text)
+
+    # --- With real daemons ---
+
+    def test_work_resumes_after_each_fault_and_never_runs_twice(self):
+        mesh = self.mesh("a b c", '[local]\nsession_timeout = "2s"', lease=1)
+        job = mesh.job("jobs")
+        workers = {}
+
+        def start_worker(node):
+            workers[node] = self.start(node, "work", job.journal)
+
+        def send(number):
+            return lambda node: workers[node].send_signal(number)
+
+        faults = [(harness.Node.kill, harness.Node.start), (harness.Node.pause, harness.Node.resume),
+                  (harness.Node.stop, harness.Node.start), (send(signal.SIGSTOP), send(signal.SIGCONT)),
+                  (send(signal.SIGKILL), start_worker), (send(signal.SIGTERM), start_worker)]
+        for node in mesh:
+            start_worker(node)
+        for fault, repair in faults:
+            before = job.working()
+            victim = mesh[before.node]
+            fault(victim)
+            until(lambda: job.working(after=before).node != victim.name, "another host works")
+            repair(victim)
+            mesh.until_linked()
+        while workers:  # Each is still a candidate.
+            workers.pop(mesh[job.working().node]).stop(signal.SIGKILL)
+
+    def test_a_slot_runs_on_one_of_three_hosts(self):
+        mesh = self.mesh("a b c")
+        calls = [self.start(node, "once", 3600) for node in mesh]
+        for call in calls:
+            order(call, "return")
+        for call in calls:
+            self.assert_ends(call, 0)
+        slots = re.findall(r"slot (\d+)", "".join(call.output() for call in calls))
+        self.assertTrue(slots)
+        self.assertCountEqual(slots, set(slots))  # There are two if an hour has just ended.
+        self.assertEqual(int(slots[0]) % 3600, 0)
+        until(lambda: "\nbellwether_job_last_success" in mesh["b"].http("/metrics").text, "the success is known")
+        self.assert_ends(self.start(mesh["a"], "once", 7), 1, "divide")
+
+    def test_watches_the_leader_and_passes_refusals_on(self):
+        mesh = self.mesh("a", lease=1)
+        a = mesh["a"]
+        self.assert_ends(self.start(a, "lead", "default"), 1, 'candidate = "session"')
+        self.assert_ends(self.start(a, "lead", "no name?"), 1, "letters|a-z")
+        watcher = self.start(a, "watch", "jobs")
+        watcher.until_says("asked -\nleader - -")
+        self.start(a, "work", mesh.job().journal)
+        watcher.until_says("leader a a")
+        for step, leader in ((a.pause, "- -"), (a.resume, "a a"), (a.kill, "- -"), (a.start, "a a")):
+            step()
+            until(lambda: re.findall(r"(?m)^leader (.*)", watcher.output())[-1] == leader, f"it says {leader}")
+
+    def test_leads_through_an_older_daemon_but_runs_no_slot_there(self):
+        mesh = self.mesh("a", lease=1, start=False)
+        a = mesh["a"]
+        a.bin = harness.release("2b569dc")
+        a.start()
+        self.start(a, "work", mesh.job().journal)
+        mesh.job().working()
+        self.assert_ends(self.start(a, "once", 60), 1, "upgrade bellwetherd")
+
+    # --- With a fake node ---
+
+    def test_the_readme_installs_from_a_clone_and_its_programs_work(self):
+        project = self.project("from-clone", self.readme("sh")[0])
+        for sample in self.samples():
+            with _Node() as node:
+                program = self.start(node, program=self.program(project, sample))
+                token = node.grant(600)
+                if "once_per" not in node.sessions[0]:
+                    program.until_says(str(token))
+                    node.revoke()
+                node.await_stopped(token)
+                self.assertEqual(node.status(token), 0 if node.has_started(token) else None)
+                program.close()
+
+    def test_says_stopped_with_the_secret_only_after_the_work_has_returned(self):
+        node, driver, token = self.leading("lead", "jobs")
+        self.assertEqual(node.sessions, [{"priority": "7", "forks": "1"}])
+        order(driver, "wait")
+        node.revoke(reason="drain")
+        driver.until_says("ended drain false")
+        holds(lambda: not node.stops, "it does not say stopped", 0.3)
+        order(driver, "return")
+        until(lambda: len(node.sessions) == 2, "it is a candidate again")
+        self.assertEqual(node.stops, [{"token": str(token), "secret": node._secret}])
+
+    def test_work_that_ends_by_itself_ends_the_call(self):
+        node, driver, token = self.leading("lead", "jobs")
+        order(driver, "return")
+        self.assert_ends(driver, 0)
+        self.assertTrue(node.has_stopped(token))
+        _, driver, _ = self.leading("lead", "jobs")
+        order(driver, "fail")
+        self.assert_ends(driver, 1, "the work has failed")
+
+    def test_the_leadership_ends_without_extension_and_with_the_session(self):
+        for end, reason in ((lambda node: node.extend(0.1), "expired"), (lambda node: node.lose("silent"), "silent")):
+            node, driver, _ = self.leading("lead", "jobs")
+            order(driver, "wait")
+            end(node)
+            driver.until_says(f"ended {reason} false")
+
+    def test_does_not_begin_with_a_late_grant_or_with_another_clock(self):
+        node = self.enterContext(_Node())
+        driver = self.start(node, "lead", "jobs")
+        node.grant(-1)
+        node._say("extended", **{name: at + 10**12 for name, at in testing._lease(600).items()})
+        self.assert_ends(driver, 1, "the clock of the daemon is ahead")
+        self.assertNotIn("leads 1", driver.output())
+
+    def test_finds_the_node_below_a_folder_or_says_why_not(self):
+        node, base = self.enterContext(_Node()), self.folder()
+
+        def start(*names, **variables):
+            for name in names:
+                (base / "demo" / name).mkdir(parents=True)
+                os.link(node.run_dir / "http.sock", base / "demo" / name / "http.sock")
+            return self.start(node, "lead", "jobs", BELLWETHER_RUN_DIR=str(base), **variables)
+
+        self.assert_ends(start(TIMEOUT="0.3"), 1, "did not lead.*start bellwetherd")
+        start("a").until_says(f"leads {node.grant(600)}")
+        self.assert_ends(start("b"), 1, "several nodes")
+
+    def test_a_job_reports_how_it_ended(self):
+        for last_order, status in (("return", 0), ("fail", 1)):
+            node, driver, token = self.leading("once", 60)
+            until(lambda: node.has_started(token), "it says started")
+            order(driver, last_order)
+            self.assert_ends(driver, status)
+            self.assertEqual(node.status(token), status)
+
+    def test_an_interrupted_job_is_an_error_and_is_not_repeated(self):
+        node, driver, token = self.leading("once", 60)
+        order(driver, "wait\nreturn")
+        node.revoke(reason="shutdown")
+        self.assert_ends(driver, 1, "ended while the job ran: shutdown")
+        self.assertEqual((node.has_stopped(token), node.status(token), len(node.sessions)), (True, None, 1))
+
+    def test_a_slot_that_was_claimed_too_late_is_an_error(self):
+        node = self.enterContext(_Node())
+        driver = self.start(node, "once", 60)
+        token = node.grant(-1)
+        node.lose()
+        self.assert_ends(driver, 1, "could not begin")
+        self.assertFalse(node.has_started(token))
+
+    def test_asks_for_the_same_slot_after_a_restart_of_the_daemon(self):
+        node = self.enterContext(_Node())
+        driver = self.start(node, "once", 60, TZ="Asia/Kolkata")
+        until(lambda: node.sessions and time.time() > int(node.sessions[0]["time"]) + 1, "the next second begins")
+        node.lose("leaving")
+        node.skip()
+        self.assert_ends(driver, 0, "ran false")
+        self.assertEqual(node.sessions[0], node.sessions[1])
+        self.assertEqual(node.sessions[0]["utc_offset"], "19800")
+
+
+class _Cancellation(_Conformance):
+    """For the packages that cancel the work."""
+
+    def test_cancels_a_tenth_of_the_lease_before_the_deadline(self):
+        node, driver, _ = self.leading("lead", "jobs")
+        order(driver, "wait")
+        long_ago = {name: at - 6000 * 10**9 for name, at in testing._lease(6600).items()}  # 600 s are left.
+        node._say("extended", **long_ago)
+        driver.until_says("ended expired false")
+
+    def test_the_session_outlives_a_cancelled_call_until_the_work_has_returned(self):
+        node, driver, token = self.leading("lead", "jobs")
+        order(driver, "wait")
+        driver.terminate()
+        driver.until_says("false")
+        holds(lambda: node._candidates and not node.stops, "the session goes on", 0.3)
+        order(driver, "return")
+        self.assert_ends(driver, 0)
+        self.assertTrue(node.has_stopped(token))
+
+    def test_a_call_that_waits_can_be_cancelled(self):
+        for command in ("lead", "watch"):
+            node = self.enterContext(_Node())
+            driver = self.start(node, command, "jobs")
+            until(lambda: node._candidates + node._watchers, "it has connected")
+            self.assertEqual(driver.stop(), 0)
+
+
+class Python(_Conformance, harness.TestCase):
+    package, source, tools = "python", "driver.py", ()
+    new_project = f'python3() {{ {PYTHON} "$@" --without-pip; }}'  # The pip of the system saves seconds.
+    from_archive = """python3 -m venv --system-site-packages .venv
+                      .venv/bin/python -m pip wheel --no-build-isolation ../bellwether/client/python
+                      .venv/bin/python -m pip install bellwether_client-*.whl"""
+
+    @staticmethod
+    def program(project, text):
+        (project / "main.py").write_text(text)
+        return [project / ".venv/bin/python", "-u", project / "main.py"]
+
+    def samples(self):
+        return [each for each in self.readme("python") if "FakeNode" not in each]
+
+    def test_keeps_the_lead_through_a_pause_that_is_longer_than_the_lease(self):
+        mesh = self.mesh("a", '[local]\nsession_timeout = "60s"')
+        job = mesh.job()
+        worker = self.start(mesh["a"], "work", job.journal)
+        before = job.working()
+        worker.send_signal(signal.SIGSTOP)
+        time.sleep(mesh.lease + 0.5)
+        worker.send_signal(signal.SIGCONT)
+        self.assertEqual(job.working().token, before.token)
+
+    def test_leads_if_the_daemon_cannot_see_the_processes_of_other_users(self):
+        harness.need_root("to mount /proc with hidepid")
+        hidden = ["unshare", "--mount", "sh", "-ec", 'mount -t proc -o hidepid=invisible proc /proc; exec "$@"', "-",
+                  "setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]
+        if (trial := run(*hidden, "test", "!", "-e", "/proc/1", status=None)).status != 0:
+            self.skipTest(f"this host mounts no /proc with hidepid: {trial.text}")
+        mesh = self.mesh("a", lease=1, start=False, judged=False)
+        a = mesh["a"]
+        daemon = shutil.copy(a.bin / "bellwetherd", a.home)  # The build may be closed to that user.
+        run("chown", "-R", "65534:65534", mesh.folder)
+        a.spawn(*hidden, daemon, a.file, "--node", "a", "--state-dir", a.home / "state",
+                "--run-dir", a.run_dir.parents[1])
+        self.start(a, "work", mesh.job().journal)
+        mesh.job().working()
+
+
+class Go(_Cancellation, harness.TestCase):
+    package, source, tools = "go", "driver.go", ("go",)
+    new_project = "go mod init service"
+    from_archive = """git -C ../bellwether archive --prefix=client/ HEAD:client/go | tar -x
+                      go mod edit -require bellwether@v0.0.0 -replace bellwether=./client"""
+
+    @staticmethod
+    def program(project, text):
+        (project / "main.go").write_text(text)
+        shell("go build", project)
+        return [project / "service"]
+
+    def samples(self):
+        service, job = self.readme("go")
+        return [service, service[:service.index("\tjobs :=")] + job + "}\n"]
+
+
+class NodeJs(_Cancellation, harness.TestCase):
+    package, source, tools = "node", "driver.js", ("node", "npm")
+    new_project = "echo {} > package.json"
+    from_archive = 'npm install "./$(npm pack ../bellwether/client/node)"'
+
+    @staticmethod
+    def program(project, text):
+        main = project / ("main.mjs" if text.startswith("import") else "main.js")
+        main.write_text(text)
+        return ["node", main]
+
+    def samples(self):
+        return self.readme("js")
+
+
+if __name__ == "__main__":
+    harness.main()
