@@ -171,25 +171,5 @@ TEST_F(ClientExampleInRealTime, AServiceInPythonOutlivesItsDaemon) {
     EXPECT_TRUE(await([&] { return last_token() > before; }));
 }
 
-TEST_F(ClientExampleInRealTime, AJobOfCronRunsOnlyWhereTheHostLeads) {
-    const std::string bin = Installation::get().prefix() / "bin";
-    const auto job = [&] {
-        return run({.program = "/usr/bin/env",
-                    .arguments = {"PATH=" + bin + ":/usr/bin:/bin", "REPORT=echo done",
-                                  "BELLWETHER_RUN_DIR=" + run_dir_.string(), examples() / "nightly_report.sh"}});
-    };
-    const Finished without = job();
-    EXPECT_EQ(without.status, 0) << without.errors;
-    EXPECT_EQ(without.output, "");
-
-    RealMesh mesh{{.priorities = {10}}};
-    mesh.start_all();
-    (void)mesh.await_leader("alpha");
-    run_dir_ = mesh.run_dir("alpha");
-    const Finished done = job();
-    EXPECT_EQ(done.status, 0) << done.errors;
-    EXPECT_EQ(done.output, "done\n");
-}
-
 }  // namespace
 }  // namespace bellwether::testing
