@@ -40,5 +40,6 @@ class Listener:
                 while socket.poll(0):
                     news = msgpack.unpackb(socket.recv_multipart()[1])
                     if news["is_leader"]:
-                        moment = news["clock_ns"]
-                        self._acts[news["election"]].append(Act(moment, moment, news["token"], news["node"]))
+                        # After a restart, a node may no more use its old token than another node may.
+                        moment, daemon = news["clock_ns"], f"{news['node']}/{news['incarnation']}"
+                        self._acts[news["election"]].append(Act(moment, moment, news["token"], daemon))

@@ -66,10 +66,11 @@ class _State(harness.TestCase):
                 self.assertTrue(is_first_boot or not any(node.status()["new_state"] for node in mesh))
                 before, token = token, mesh.leader().token
                 self.assertGreater(token, before)
-                job.run_on(mesh["b"]).working(after=max(job.acts(), default=None))
+                job.run_on(mesh["b"]).working()
                 job.runs["b"].stop()
                 mesh.until_linked()
                 end()
+            self.assertEqual(len({act.token for act in job.acts()}), len(job.acts()), "UNSAFE: a token came twice")
 
     def test_an_encrypted_mesh_is_upgraded_and_rolled_back_host_by_host(self):
         mesh = self.mesh("a b c", lease=1.5, keys=True, start=False)

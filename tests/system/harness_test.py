@@ -59,6 +59,15 @@ class PlantedFaults(harness.TestCase):
             mesh["a"].wipe()
         self.assertRaisesRegex(AssertionError, "UNSAFE: .* the token falls", mesh.close)
 
+    def test_a_token_that_one_node_gives_twice_fails_the_test(self):
+        mesh = self.mesh("a", lease=1, start=False)
+        for _ in range(2):
+            mesh.boot()
+            harness.holds(mesh["a"].status, "the listener can hear it", 3)
+            mesh.stop()
+            mesh["a"].wipe()
+        self.assertRaisesRegex(AssertionError, "UNSAFE: in the announcements", mesh.close)
+
     def test_a_daemon_that_dies_fails_the_test(self):
         mesh = self.mesh("a", start=False)
         mesh.start()

@@ -39,7 +39,10 @@ class _Disks(harness.TestCase):
 
 class EmptyDisks(_Disks):
     def test_two_empty_disks_wait_for_the_third_host(self):
-        mesh, token = self.old_mesh("a b c")
+        """Tokens rise only if that host has voted in the last term: see the limits in docs/protocol.md."""
+        mesh, _ = self.old_mesh("a b c")
+        until(lambda: mesh["a"].cli("transfer", "c", status=None).status == 0, "c takes over")
+        token = mesh.until_leads("c").token
         mesh.kill()
         for node in mesh.nodes("a b"):
             node.wipe()
