@@ -74,7 +74,7 @@ configure_package_config_file(
     INSTALL_DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/bellwether
     PATH_VARS CMAKE_INSTALL_INCLUDEDIR CMAKE_INSTALL_LIBDIR)
 write_basic_package_version_file(
-    ${PROJECT_BINARY_DIR}/generated/bellwether-config-version.cmake COMPATIBILITY SameMinorVersion)
+    ${PROJECT_BINARY_DIR}/generated/bellwether-config-version.cmake COMPATIBILITY SameMajorVersion)
 install(FILES ${PROJECT_BINARY_DIR}/generated/bellwether-config.cmake
               ${PROJECT_BINARY_DIR}/generated/bellwether-config-version.cmake
         DESTINATION ${CMAKE_INSTALL_LIBDIR}/cmake/bellwether COMPONENT development)
@@ -84,4 +84,12 @@ foreach(file IN ITEMS bellwether.pc bellwether-client.pc)
     configure_file(client/cmake/${file}.in ${PROJECT_BINARY_DIR}/generated/${file} @ONLY)
     install(FILES ${PROJECT_BINARY_DIR}/generated/${file} DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig
             COMPONENT development)
+endforeach()
+
+# pip and npm install their folders without CMake, so these files repeat the version of project().
+foreach(manifest IN ITEMS client/python/pyproject.toml client/node/package.json)
+    file(STRINGS ${PROJECT_SOURCE_DIR}/${manifest} same REGEX "version.*\"${PROJECT_VERSION}\"")
+    if(NOT same)
+        message(SEND_ERROR "${manifest} must have the version of CMakeLists.txt, ${PROJECT_VERSION}")
+    endif()
 endforeach()
