@@ -46,7 +46,8 @@ void look_at_safety(Findings& found, const Status& status) {
         }
     }
     for (const ElectionStatus& election : status.elections) {
-        if (election.fallen_from != Token{}) found.push_back(of_fallen_token(status, election));
+        if (election.fallen_from == Token{} || election.leader == nobody) continue;
+        found.push_back(of_fallen_token(status, election));
     }
 }
 
