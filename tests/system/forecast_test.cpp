@@ -52,7 +52,7 @@ TEST(ForecastInRealTime, ComesTrueUntilNoMajorityIsLeft) {
     mesh.await_nobody();
     const Finished without = mesh.order("echo", {"forecast"});
     EXPECT_EQ(without.status, 1);
-    EXPECT_THAT(without.output, StartsWith("test: no node leads default now; "));
+    EXPECT_THAT(without.output, StartsWith("test: no node leads default now\n- "));
     EXPECT_EQ(mesh.order("echo", {"status", "--check"}).status, 2);
     mesh.kill("echo");
     EXPECT_EQ(mesh.order("echo", {"status", "--check"}).status, 2);
