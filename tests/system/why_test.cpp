@@ -305,6 +305,7 @@ TEST_F(WhyTheLeaderChanged, NoMajorityWasLeft) {
     start();
     mesh_->kill("bravo");
     mesh_->kill("charlie");
+    mesh_->await_nobody();
     const std::string at_once = mesh_->order("alpha", {"why"}).output;
     EXPECT_THAT(at_once, StartsWith("alpha has known no leader for "));
     EXPECT_THAT(at_once, HasSubstr(": alpha lost its majority: the daemon of bravo ended without handing over; "));
