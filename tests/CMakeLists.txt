@@ -30,10 +30,16 @@ bellwether_library(
 
 # GoogleTest's headers are half of what there is to compile of a test. All tests share one precompiled copy, so all have
 # the flags of this. -O0, because its templates take a third less time like that, and what is tested keeps its own flags.
+# Only a sanitizer needs the lines of a test from the compiler.
+set(flags_of_tests -O0 -g1)
+if(NOT BELLWETHER_SANITIZE)
+    set(flags_of_tests -O0 -g0)
+endif()
 add_library(bellwether_precompiled OBJECT ${PROJECT_SOURCE_DIR}/tests/precompiled.cpp)
 bellwether_link(bellwether_precompiled PUBLIC bellwether_testing)
-target_compile_options(bellwether_precompiled PRIVATE -O0 -g1)
-target_precompile_headers(bellwether_precompiled PRIVATE <gmock/gmock.h> <gtest/gtest.h>)
+target_compile_options(bellwether_precompiled PRIVATE ${flags_of_tests})
+target_precompile_headers(bellwether_precompiled PRIVATE <gmock/gmock.h> <gtest/gtest.h> <nlohmann/json.hpp> <zmq.hpp>
+                          <chrono> <filesystem> <fstream> <future> <random> <regex>)
 
 # bellwether_test_program(NAME SOURCES... LINK... PROPERTIES...), the properties those of each of its tests.
 function(bellwether_test_program name)
@@ -47,7 +53,7 @@ function(bellwether_test_program name)
     # Many sources at a time, as half of the time goes into headers: no two of a program may have one name for two
     # things, nor a local name that is another's global one.
     set_target_properties(${name} PROPERTIES UNITY_BUILD ${BELLWETHER_UNITY})
-    target_compile_options(${name} PRIVATE -O0 -g1)
+    target_compile_options(${name} PRIVATE ${flags_of_tests})
     target_precompile_headers(${name} REUSE_FROM bellwether_precompiled)
     # Before the tests, not after the build: only there do the sanitizers have their options.
     gtest_discover_tests(

@@ -22,8 +22,8 @@ PROCESSORS = len(os.sched_getaffinity(0))
 # How many tests of a kind run at a time. Real daemons mostly wait for each other, and all share one disk.
 AT_A_TIME = {
     "unit": 2 * PROCESSORS,
-    "system": min(5 * PROCESSORS, 16),
-    "integration": min(3 * PROCESSORS, 16),
+    "system": min(8 * PROCESSORS, 20),
+    "integration": min(5 * PROCESSORS, 20),
     "long": PROCESSORS,
     "flood": 1,
     "benchmark": 1,

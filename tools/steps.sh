@@ -34,6 +34,6 @@ report_steps() {
 
 # configure PRESET OPTION...: shows what CMake says only if it fails.
 configure() {
-    mkdir -p build
-    cmake --preset "$@" >build/configure.log 2>&1 || { cat build/configure.log && return 1; }
+    local said
+    said=$(cmake --preset "$@" 2>&1) || { echo "$said" && return 1; }
 }

@@ -155,7 +155,7 @@ class WholeRun(_SmallProject):
         for step, name, fault in (("tests", "tests/system", "false"),
                                   ("releases", "tests/build_releases.sh", "false"),
                                   ("more tests", "tests/long", "false"),
-                                  ("more tests", "tests/flood", "false"),
+                                  ("floods", "tests/flood", "false"),
                                   ("more tests", "tests/integration", "false"),
                                   ("host project", "tests/host_project_test.sh", "false"),
                                   ("lint", "tools/lint/run.sh", "false"),
