@@ -90,13 +90,30 @@ NotFound forbidden(const fs::path& closed, const Wanted& wanted) {
             .text = "no " + wanted_name(wanted) + " that this user may ask: " + why_forbidden(closed)};
 }
 
-// The directory in which tools/mesh.sh runs meshes. Any user could have created it in /tmp, so it must belong to this
-// user.
-std::optional<fs::path> base_of_meshes() {
-    fs::path base = "/tmp/bellwether-mesh-" + std::to_string(::geteuid());
+std::string runtime_dir_of_user() {
+    const char* runtime_dir = std::getenv("XDG_RUNTIME_DIR");
+    return runtime_dir == nullptr ? "" : runtime_dir;
+}
+
+bool may_exist(const std::string& path) {
+    std::error_code error;
+    return fs::exists(path, error) || error;
+}
+
+// Any user can create a directory in /tmp.
+bool is_foreign(const fs::path& base) {
     struct stat found = {};
-    if (::lstat(base.c_str(), &found) != 0 || !S_ISDIR(found.st_mode) || found.st_uid != ::geteuid()) return {};
-    return base;
+    return ::lstat(base.c_str(), &found) != 0 || !S_ISDIR(found.st_mode) || found.st_uid != ::geteuid();
+}
+
+// Where tools/mesh.sh and `bellwetherd --dev` run their nodes.
+std::vector<fs::path> trial_bases() {
+    std::vector<fs::path> bases{"/tmp/bellwether-mesh-" + std::to_string(::geteuid())};
+    if (std::ranges::none_of(protocol::signs_of_real_mesh(::geteuid(), runtime_dir_of_user()), may_exist)) {
+        bases.emplace_back(protocol::dev_base(::geteuid()));
+    }
+    std::erase_if(bases, is_foreign);
+    return bases;
 }
 
 bool are_of_one_mesh(const std::vector<fs::path>& nodes) {
@@ -109,8 +126,7 @@ bool is_silent(const fs::path& run_dir) { return why_not_reachable(run_dir).has_
 }  // namespace
 
 std::vector<fs::path> default_run_bases() {
-    const char* runtime_dir = std::getenv("XDG_RUNTIME_DIR");
-    std::vector<fs::path> bases{protocol::default_run_base(::geteuid(), runtime_dir == nullptr ? "" : runtime_dir)};
+    std::vector<fs::path> bases{protocol::default_run_base(::geteuid(), runtime_dir_of_user())};
     if (bases.front() != protocol::system_run_base) bases.emplace_back(protocol::system_run_base);
     return bases;
 }
@@ -119,11 +135,11 @@ std::vector<fs::path> nodes_below(const fs::path& dir) { return look_below(dir).
 
 std::vector<fs::path> nodes_here(const std::optional<fs::path>& run_dir) {
     std::vector<fs::path> nodes;
-    for (const fs::path& base : run_dir ? std::vector{*run_dir} : default_run_bases()) {
-        std::vector<fs::path> found = nodes_below(base);
-        std::move(found.begin(), found.end(), std::back_inserter(nodes));
+    const auto look = [&](const fs::path& base) { std::ranges::move(nodes_below(base), std::back_inserter(nodes)); };
+    for (const fs::path& base : run_dir ? std::vector{*run_dir} : default_run_bases()) look(base);
+    if (!run_dir && nodes.empty()) {
+        for (const fs::path& base : trial_bases()) look(base);
     }
-    if (const auto meshes = base_of_meshes(); !run_dir && nodes.empty() && meshes) nodes = nodes_below(*meshes);
     if (nodes.size() > 1) std::erase_if(nodes, is_silent);
     return nodes;
 }
@@ -141,7 +157,7 @@ std::variant<fs::path, NotFound> locate(const Wanted& wanted) {
     };
     for (const fs::path& base : bases) look(base);
     if (!wanted.run_dir && candidates.empty() && closed.empty()) {
-        if (const auto meshes = base_of_meshes()) look(*meshes);
+        for (const fs::path& base : trial_bases()) look(base);
     }
     if ((!wanted.run_dir || wanted.any) && candidates.size() > 1) std::erase_if(candidates, is_silent);
     if (candidates.size() == 1 || (wanted.any && !candidates.empty() && are_of_one_mesh(candidates))) {

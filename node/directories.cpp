@@ -72,16 +72,20 @@ Directories directories_of(std::string_view cluster, std::string_view node, cons
 void claim_fallback_base(const fs::path& directory, const Surroundings& surroundings) {
     const fs::path base = "/tmp/bellwether-" + std::to_string(surroundings.uid);
     if (std::mismatch(base.begin(), base.end(), directory.begin(), directory.end()).first != base.end()) return;
-    if (::mkdir(base.c_str(), 0700) != 0 && errno != EEXIST) {
-        throw std::system_error(errno, std::generic_category(), "cannot make the directory " + base.string());
+    claim_private_directory(base, surroundings.uid, "set XDG_RUNTIME_DIR or give --run-dir");
+}
+
+void claim_private_directory(const fs::path& directory, unsigned uid, const std::string& remedy) {
+    if (::mkdir(directory.c_str(), 0700) != 0 && errno != EEXIST) {
+        throw std::system_error(errno, std::generic_category(), "cannot make the directory " + directory.string());
     }
     struct stat status {};
-    const bool is_ours = ::lstat(base.c_str(), &status) == 0 && S_ISDIR(status.st_mode) &&
-                         status.st_uid == surroundings.uid && (status.st_mode & 0077U) == 0;
+    const bool is_ours = ::lstat(directory.c_str(), &status) == 0 && S_ISDIR(status.st_mode) && status.st_uid == uid &&
+                         (status.st_mode & 0077U) == 0;
     if (!is_ours) {
-        throw std::runtime_error(base.string() +
-                                 " is not a directory of our own with mode 0700: another user may have created it; set "
-                                 "XDG_RUNTIME_DIR or give --run-dir");
+        throw std::runtime_error(directory.string() +
+                                 " is not a directory of our own with mode 0700: another user may have created it; " +
+                                 remedy);
     }
 }
 

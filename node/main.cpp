@@ -21,6 +21,7 @@
 #include "node/config/config.hpp"
 #include "node/config/setup.hpp"
 #include "node/daemon.hpp"
+#include "node/dev_node.hpp"
 #include "node/directories.hpp"
 #include "node/exit_status.hpp"
 #include "node/health/check_run.hpp"
@@ -42,6 +43,7 @@ struct Options {
     std::string log_level = "info";
     std::string log_format = "text";
     StartOrders orders;
+    bool dev = false;
 };
 
 const std::map<std::string, LogLevel> levels{
@@ -60,17 +62,18 @@ std::string version_text() {
 constexpr const char* example = R"(
 Exit status: 0 stopped by a signal, 1 a failure, 2 the call or the configuration is wrong.
 
-Example: bellwetherd /etc/bellwether.toml --node alpha
+Example: bellwetherd --dev
+         bellwetherd /etc/bellwether/mesh.toml --node alpha
          bellwetherd mesh.toml --node alpha --state-dir /tmp/mesh/state --run-dir /tmp/mesh/run)";
 
 // An empty value usually comes from a script with an unset variable.
 std::string refuse_empty(const std::string& text) { return text.empty() ? "must not be empty" : ""; }
 
 void add_options(CLI::App& app, Options& options) {
-    app.add_option("CONFIG", options.config, "the file that describes the mesh")
-        ->envname("BELLWETHERD_CONFIG")
-        ->required();
-    app.add_option("--node", options.node, "the node to run; default: the one with the name of this host")
+    app.add_option("CONFIG", options.config, "the file that describes the mesh")->envname("BELLWETHERD_CONFIG");
+    app.add_flag("--dev", options.dev, "run one node on loopback, without CONFIG, to develop and test programs");
+    app.add_option("--node", options.node,
+                   "the node to run; default: the only one, or the one with the name of this host")
         ->envname("BELLWETHERD_NODE")
         ->check(refuse_empty)
         ->type_name("NAME");
@@ -132,6 +135,7 @@ std::optional<Config> read_config(const std::filesystem::path& file) {
 }
 
 const NodeConfig& choose_node(const Config& config, const std::string& name) {
+    if (name.empty() && config.nodes.size() == 1) return config.nodes.front();
     const NodeConfig* found = name.empty() ? config.find_for_host(host_name()) : config.find(name);
     if (found != nullptr) return *found;
     std::string names;
@@ -189,17 +193,26 @@ ExitStatus run_daemon(const Options& options, const Config& config, const NodeCo
 }
 
 ExitStatus run(const Options& options) {
+    if (options.config.empty()) throw WrongCall("CONFIG is required: name the file of the mesh, or try --dev");
     const auto config = read_config(options.config);
     if (!config) return ExitStatus::wrong_call;
-    try {
-        const NodeConfig& self = choose_node(*config, options.node);
-        const auto directories =
-            directories_of(config->cluster, self.name, options.bases, Surroundings::of_this_process());
-        return run_daemon(options, *config, self, directories);
-    } catch (const WrongCall& mistake) {
-        std::cerr << "bellwetherd: " << mistake.what() << '\n';
-        return ExitStatus::wrong_call;
+    const NodeConfig& self = choose_node(*config, options.node);
+    const auto directories = directories_of(config->cluster, self.name, options.bases, Surroundings::of_this_process());
+    return run_daemon(options, *config, self, directories);
+}
+
+ExitStatus run_dev(Options options) {
+    if (!options.config.empty() || !options.node.empty() || !options.bases.state.empty() ||
+        !options.bases.run.empty()) {
+        throw WrongCall(
+            "--dev has its own configuration and directories: leave out CONFIG, --node, --state-dir and "
+            "--run-dir, and unset their BELLWETHERD_ variables");
     }
+    const DevNode dev{Surroundings::of_this_process()};
+    options.config = dev.config();
+    options.bases = dev.bases();
+    std::cout << dev.welcome() << std::flush;
+    return run(options);
 }
 
 }  // namespace
@@ -215,7 +228,10 @@ int main(int argc, char** argv) {
         return static_cast<int>(app.exit(error) == 0 ? ExitStatus::clean : ExitStatus::wrong_call);
     }
     try {
-        return static_cast<int>(run(options));
+        return static_cast<int>(options.dev ? run_dev(options) : run(options));
+    } catch (const WrongCall& mistake) {
+        std::cerr << "bellwetherd: " << mistake.what() << '\n';
+        return static_cast<int>(ExitStatus::wrong_call);
     } catch (const std::exception& failure) {
         std::cerr << "bellwetherd: " << failure.what() << '\n';
         return static_cast<int>(ExitStatus::failure);

@@ -2,6 +2,7 @@
 // for every program that looks for it.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -20,6 +21,17 @@ inline constexpr std::string_view system_run_base = "/run/bellwether";
     if (uid == 0) return std::string{system_run_base};
     if (xdg_runtime_dir.starts_with('/')) return std::string{xdg_runtime_dir} + "/bellwether";
     return "/tmp/bellwether-" + std::to_string(uid);
+}
+
+// Where `bellwetherd --dev` keeps all its files.
+[[nodiscard]] inline std::string dev_base(std::uint32_t uid) { return "/tmp/bellwether-dev-" + std::to_string(uid); }
+
+// Programs look below dev_base() only if none of these paths exists. That node always leads, so it must not take the
+// place of a real daemon that is down.
+[[nodiscard]] inline std::array<std::string, 4> signs_of_real_mesh(std::uint32_t uid,
+                                                                   std::string_view xdg_runtime_dir) {
+    return {"/etc/bellwether/mesh.toml", "/etc/bellwether.toml", std::string{system_run_base},
+            default_run_base(uid, xdg_runtime_dir)};
 }
 
 [[nodiscard]] inline std::string run_directory(std::string_view base, std::string_view cluster, std::string_view node) {

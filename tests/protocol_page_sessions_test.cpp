@@ -28,7 +28,7 @@ std::string refusal(const Process& process) {
 TEST(Sessions, AHostIsACandidateOnlyWhileASessionStandsThere) {
     Cluster cluster{by_sessions()};
     cluster.elapse_without(somebody_leads(), 2s);
-    EXPECT_EQ(cluster.election(1).hindrance, "no process here stands for this election");
+    EXPECT_EQ(cluster.election(1).hindrance, "no process here is a candidate in this election");
     const SessionId session = cluster.campaign(1);
     cluster.elapse_until(all_follow(1));
     cluster.resign(session);

@@ -32,9 +32,12 @@ func find(runDir string) (string, error) {
 	for _, base := range bases {
 		s.visit(base, deepest)
 	}
-	meshes := fmt.Sprint("/tmp/bellwether-mesh-", os.Geteuid()) // Where tools/mesh.sh runs its nodes.
-	if len(s.nodes) == 0 && s.denied == nil && isOurs(meshes) {
-		s.visit(meshes, deepest)
+	if len(s.nodes) == 0 && s.denied == nil {
+		for _, base := range trialBases() {
+			if isOurs(base) {
+				s.visit(base, deepest)
+			}
+		}
 	}
 	if len(s.nodes) > 1 {
 		s.nodes = answering(s.nodes) // A killed daemon leaves its folder behind.
@@ -53,6 +56,18 @@ func defaultBases() []string {
 		return []string{own, systemBase}
 	}
 	return []string{systemBase}
+}
+
+// trialBases returns where tools/mesh.sh and bellwetherd --dev run their nodes. The latter always leads, so it must not
+// take the place of a real daemon that is down.
+func trialBases() []string {
+	bases := []string{fmt.Sprint("/tmp/bellwether-mesh-", os.Geteuid())}
+	for _, sign := range append(defaultBases(), "/etc/bellwether/mesh.toml", "/etc/bellwether.toml") {
+		if _, err := os.Stat(sign); !errors.Is(err, fs.ErrNotExist) {
+			return bases
+		}
+	}
+	return append(bases, fmt.Sprint("/tmp/bellwether-dev-", os.Geteuid()))
 }
 
 // isOurs is asked of folders in /tmp, because any user can make them.

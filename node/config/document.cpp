@@ -55,7 +55,7 @@ constexpr std::array<Explanation, 10> explanations{{
     {"expected '='", "a key needs = and a value, as in name = \"alpha\""},
     {"expected value", "a key needs a value, as in name = \"alpha\""},
     {"expected ']'", "the [ of a table needs its ] on the same line"},
-    {"table: expected key or closing '}', saw '\\", "a table in { } must stand on one line"},
+    {"table: expected key or closing '}', saw '\\", "a table in { } must be on one line"},
     {"expected a comment or whitespace", "a value ends its line: only a # comment may follow"},
     {"existing table 'node'", "each node begins with a line [[node]], in double brackets"},
     {"existing array 'node'", "each node begins with a line [[node]], in double brackets"},

@@ -24,7 +24,7 @@ constexpr auto unknown_text =
 
 // Only a missing pidfd support has these two errors, and trying again does not help.
 constexpr auto no_pidfd_text =
-    "no process can stand for leadership here, as the daemon may not watch it: its kernel is older than Linux 5.3, or "
+    "no process can lead here, as the daemon may not watch it: its kernel is older than Linux 5.3, or "
     "its container forbids pidfd_open, as Docker before 20.10 does";
 
 constexpr auto hearsay_text =

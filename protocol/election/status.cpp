@@ -69,7 +69,7 @@ std::string Election::hindrance() const {
     switch (eligibility().obstacle) {
         case Obstacle::observer: return "it is an observer";
         case Obstacle::witness: return "its priority is 0: it votes and never leads";
-        case Obstacle::no_session: return "no process here stands for this election";
+        case Obstacle::no_session: return "no process here is a candidate in this election";
         case Obstacle::leaving: return "it is leaving";
         case Obstacle::drained: {
             const bool is_last = leader == nobody && !others_.is_any_eligible(host_);

@@ -25,6 +25,7 @@ from pathlib import Path
 import harness
 from harness import PYTHON, ROOT, holds, run, until
 from harness.places import environment
+from harness.user import NewUser
 
 sys.path.insert(0, str(ROOT / "client/python"))
 from bellwether import testing  # noqa: E402
@@ -167,6 +168,25 @@ class _Conformance:
         self.start(a, "work", mesh.job().journal)
         mesh.job().working()
         self.assert_ends(self.start(a, "once", 60), 1, "upgrade bellwetherd")
+
+    def test_finds_a_node_in_the_default_folders_and_that_of_dev_only_without_a_real_mesh(self):
+        user = NewUser(self)
+        user.variables |= OFFLINE
+
+        def lead(*variables):
+            return user.spawn("env", *variables, *self.driver, "lead", "jobs", stdin=subprocess.PIPE)
+
+        user.start_dev_node()
+        lead().until_says("leads ")
+        for runtime, base in (("", Path(f"/tmp/bellwether-{user.uid}")), (user.home, user.home / "bellwether")):
+            (base / "demo/a").mkdir(parents=True)
+            self.assert_ends(lead(f"XDG_RUNTIME_DIR={runtime}", "TIMEOUT=1"), 1, "start bellwetherd")
+            node = self.enterContext(_Node())
+            (base / "demo/a/http.sock").symlink_to(node.run_dir / "http.sock")
+            lead(f"XDG_RUNTIME_DIR={runtime}").until_says(f"leads {node.grant(600)}")
+            shutil.rmtree(base)
+        user.see_in_etc("bellwether/mesh.toml")
+        self.assert_ends(lead("TIMEOUT=1"), 1, "start bellwetherd")
 
     # --- With a fake node ---
 

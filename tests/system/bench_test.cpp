@@ -147,7 +147,7 @@ TEST_F(BenchInRealTime, SaysWhatItCannotMeasureWhereOnlyProcessesLead) {
                              "heartbeat = \"tcp://127.0.0.1:7101\"\nvote = \"tcp://127.0.0.1:7102\"\n";
     const Finished refused = run(bench({"--only", "idle", config}));
     EXPECT_EQ(refused.status, 2);
-    EXPECT_THAT(refused.errors, HasSubstr("no node stands by itself"));
+    EXPECT_THAT(refused.errors, HasSubstr("no node leads by itself"));
 }
 
 TEST_F(BenchInRealTime, SaysThatItsFilesHaveNoPlace) {

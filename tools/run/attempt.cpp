@@ -30,9 +30,10 @@ constexpr Duration head_start = 5ms;
 
 std::string nodes_stand(const protocol::ElectionName& election) {
     if (election == protocol::ElectionName{}) {
-        return "in the default election nodes stand, not commands: choose another one with --election";
+        return "add --election NAME, with any name for this job, such as --election backup; the default election "
+               "chooses a host, not a command";
     }
-    return "in this election nodes stand, not commands: to let commands lead it, set candidate = \"session\" below "
+    return "this election chooses a host, not a command: to let commands lead it, set candidate = \"session\" below "
            "[elections." +
            election.str() + "] in the configuration of every node, and restart the daemons one after the other";
 }

@@ -23,6 +23,19 @@ async function defaultBases() {
   return await isOurs(own) ? [own, SYSTEM_BASE] : [SYSTEM_BASE];
 }
 
+const mayExist = (file) => fs.stat(file).then(() => true, (error) => error.code !== 'ENOENT');
+
+// Where tools/mesh.sh and `bellwetherd --dev` run their nodes. The latter always leads, so it must not take the place
+// of a real daemon that is down.
+async function trialBases() {
+  const signs = [...await defaultBases(), '/etc/bellwether/mesh.toml', '/etc/bellwether.toml'];
+  const hasRealMesh = (await Promise.all(signs.map(mayExist))).includes(true);
+  const kinds = hasRealMesh ? ['mesh'] : ['mesh', 'dev'];
+  const bases = kinds.map((kind) => `/tmp/bellwether-${kind}-${process.geteuid()}`);
+  const ours = await Promise.all(bases.map(isOurs));
+  return bases.filter((_, index) => ours[index]);
+}
+
 async function nodesBelow(folders, denied, depth = DEEPEST) {
   const found = await Promise.all(folders.map(async (folder) => {
     if (await fs.stat(socketOf(folder)).then((it) => it.isSocket(), () => false)) return [folder];
@@ -50,10 +63,9 @@ async function answering(nodes) {
 async function find(runDir) {
   const given = runDir || process.env.BELLWETHER_RUN_DIR;
   const bases = given ? [given] : await defaultBases();
-  const meshes = `/tmp/bellwether-mesh-${process.geteuid()}`; // Where tools/mesh.sh runs its nodes.
   const denied = [];
   let nodes = await nodesBelow(bases, denied);
-  if (!given && !nodes.length && !denied.length && await isOurs(meshes)) nodes = await nodesBelow([meshes], denied);
+  if (!given && !nodes.length && !denied.length) nodes = await nodesBelow(await trialBases(), denied);
   if (!given && nodes.length > 1) nodes = await answering(nodes); // A killed daemon leaves its folder behind.
   if (nodes.length === 1) return socketOf(nodes[0]);
   if (nodes.length) {

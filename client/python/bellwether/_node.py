@@ -12,6 +12,8 @@ Folder = Union[str, "os.PathLike[str]", None]
 
 SYSTEM_BASE = Path("/run/bellwether")
 MESHES = Path(f"/tmp/bellwether-mesh-{os.geteuid()}")  # Where tools/mesh.sh runs its nodes.
+DEV = Path(f"/tmp/bellwether-dev-{os.geteuid()}")  # Where `bellwetherd --dev` runs.
+CONFIGS = [Path("/etc/bellwether/mesh.toml"), Path("/etc/bellwether.toml")]
 SOCKET = "http.sock"
 DEEPEST = 4  # A limit in case that a large folder is searched.
 
@@ -33,8 +35,8 @@ def find(run_dir: Folder) -> Path:
     bases = [Path(given)] if given else _default_bases()
     closed: list[str] = []
     nodes = [node for base in bases for node in _nodes_below(base, closed)]
-    if not given and not nodes and not closed and _is_ours(MESHES):
-        nodes = _nodes_below(MESHES, closed)
+    if not given and not nodes and not closed:
+        nodes = [node for base in _trial_bases() if _is_ours(base) for node in _nodes_below(base, closed)]
     if not given and len(nodes) > 1:
         nodes = [node for node in nodes if _answers(node)]  # A killed daemon leaves its folder behind.
     if len(nodes) == 1:
@@ -59,6 +61,19 @@ def _default_bases() -> list[Path]:
         return [Path(runtime, "bellwether"), SYSTEM_BASE]
     own = Path(f"/tmp/bellwether-{os.geteuid()}")
     return [own, SYSTEM_BASE] if _is_ours(own) else [SYSTEM_BASE]
+
+
+def _trial_bases() -> list[Path]:
+    """The node of --dev always leads, so it must not take the place of a real daemon that is down."""
+    return [MESHES] if any(map(_may_exist, _default_bases() + CONFIGS)) else [MESHES, DEV]
+
+
+def _may_exist(path: Path) -> bool:
+    try:
+        path.stat()
+    except OSError as error:
+        return not isinstance(error, FileNotFoundError)
+    return True
 
 
 def _nodes_below(base: Path, closed: list[str]) -> list[Path]:

@@ -17,6 +17,7 @@ class FindTest(unittest.TestCase):
         self.meshes = Path(folder.name, "meshes")
         for patch in (mock.patch.object(_node, "_default_bases", lambda: [self.base]),
                       mock.patch.object(_node, "MESHES", self.meshes),
+                      mock.patch.object(_node, "DEV", Path(folder.name, "dev")),
                       mock.patch.dict(os.environ)):
             patch.start()
             self.addCleanup(patch.stop)

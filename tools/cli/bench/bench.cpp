@@ -109,7 +109,7 @@ std::vector<std::string> names_of(const BenchOptions& options, const Plan& plan)
     }
     if (!plan.nodes_stand) {
         leave_out([](const std::string& name) { return name != "session"; },
-                  "in the election \"default\" of this file no node stands by itself, as its candidate is \"session\": "
+                  "in the election \"default\" of this file no node leads by itself, as its candidate is \"session\": "
                   "write \"node\", or measure only the session");
     }
     return names;

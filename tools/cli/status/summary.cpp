@@ -47,7 +47,7 @@ std::string leadership(const Status& status) {
         const std::string leader = status.name_of(election.leader);
         leader.empty() ? void(++without) : void(leaders.insert(leader));
     }
-    if (elections == 0) return "no process stands for an election";
+    if (elections == 0) return "no election has a candidate";
     const std::string all = std::to_string(elections);
     if (without > 0)
         return elections == 1 ? "no node leads"
@@ -135,7 +135,7 @@ Verdict verdict(const std::string& cluster, const Summary& summary) {
     }
     if (told > most_findings) text += std::to_string(told - most_findings) + " more; ";
     text += summary.facts;
-    if (!summary.idle.empty()) text += "; no process stands for " + protocol::joined(summary.idle);
+    if (!summary.idle.empty()) text += "; no candidate for " + protocol::joined(summary.idle);
     std::replace(text.begin(), text.end(), '|', '/');  // It separates the text from the numbers.
     return {status, line_of(status, text) + " | " + summary.numbers};
 }

@@ -154,7 +154,7 @@ TEST(SyntaxErrors, OfCommonKindsSayWhatIsRight) {
     EXPECT_EQ(wrong_with("a: b\n"), "not TOML: a key needs = and a value, as in name = \"alpha\"");
     EXPECT_EQ(wrong_with("a =\n"), "not TOML: a key needs a value, as in name = \"alpha\"");
     EXPECT_EQ(wrong_with("[a\nb = 1\n"), "not TOML: the [ of a table needs its ] on the same line");
-    EXPECT_EQ(wrong_with("a = { b = 1,\n c = 2 }\n"), "not TOML: a table in { } must stand on one line");
+    EXPECT_EQ(wrong_with("a = { b = 1,\n c = 2 }\n"), "not TOML: a table in { } must be on one line");
     EXPECT_EQ(wrong_with("a = 1 // b\n"), "not TOML: a value ends its line: only a # comment may follow");
     constexpr std::string_view twice =
         "not TOML: the file has this key or table twice: keep one, with all that belongs to it";

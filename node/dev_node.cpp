@@ -1,0 +1,81 @@
+#include "node/dev_node.hpp"
+
+#include <netinet/in.h>
+#include <sys/socket.h>
+
+#include <cerrno>
+#include <cstdint>
+#include <fstream>
+#include <stdexcept>
+#include <system_error>
+
+#include <fmt/format.h>
+
+#include "node/config/descriptor.hpp"
+#include "node/socket_address.hpp"
+#include "protocol/run_directory.hpp"
+
+namespace bellwether::node {
+
+namespace {
+
+// Above the ports that `init` writes, and below those of outgoing connections.
+constexpr int first_dev_port = 7901;
+constexpr int last_dev_port = 7999;
+
+// The lease is long enough for a laptop that compiles meanwhile.
+constexpr const char* dev_config = R"(# bellwetherd --dev writes this file at each start.
+cluster = "dev"
+
+[timing]
+lease = "1s"
+
+[[node]]
+name = "dev"
+id = 1
+heartbeat = "tcp://127.0.0.1:{}"
+vote = "tcp://127.0.0.1:{}"
+)";
+
+int free_dev_port(int from) {
+    for (int port = from; port <= last_dev_port; ++port) {
+        const auto address = socket_address({"127.0.0.1", static_cast<std::uint16_t>(port)}, SOCK_STREAM);
+        const Descriptor probe{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+        if (address && ::bind(probe.get(), address->ai_addr, address->ai_addrlen) == 0) return port;
+    }
+    throw std::runtime_error(
+        fmt::format("--dev needs two free ports from {} to {} on 127.0.0.1", first_dev_port, last_dev_port));
+}
+
+DirectoryLock lock_dev_base(const std::filesystem::path& base, unsigned uid) {
+    claim_private_directory(base, uid, "remove it");
+    return {base, "a node runs with --dev already:"};
+}
+
+}  // namespace
+
+DevNode::DevNode(const Surroundings& surroundings)
+    : surroundings_{surroundings},
+      base_{protocol::dev_base(surroundings.uid)},
+      lock_{lock_dev_base(base_, surroundings.uid)} {
+    const int heartbeat_port = free_dev_port(first_dev_port);
+    std::ofstream file{config()};
+    file << fmt::format(dev_config, heartbeat_port, free_dev_port(heartbeat_port + 1)) << std::flush;
+    if (!file) throw std::system_error(errno, std::generic_category(), "cannot write " + config().string());
+}
+
+std::string DevNode::welcome() const {
+    std::string text = "This is one node for development; it knows no other host. Ctrl-C stops it.\n";
+    std::string first_step;
+    for (const std::string& sign : protocol::signs_of_real_mesh(surroundings_.uid, surroundings_.xdg_runtime_dir)) {
+        if (std::error_code error; !std::filesystem::exists(sign, error) && !error) continue;
+        text += fmt::format("Programs do not find it by themselves, because {} belongs to a real mesh.\n", sign);
+        first_step = fmt::format("  export BELLWETHER_RUN_DIR={}\n", bases().run.string());
+        break;
+    }
+    return text + "Try in other terminals:\n\n" + first_step +
+           "  bellwether run --election jobs -- sh -c 'echo leading; sleep 600'   # in two; then stop the first\n"
+           "  bellwether status\n\n";
+}
+
+}  // namespace bellwether::node

@@ -1,0 +1,30 @@
+// What `bellwetherd --dev` runs: a mesh of one node on loopback. Its configuration, state and sockets are all in one
+// private directory, so it shares nothing with a real mesh.
+#pragma once
+
+#include <filesystem>
+#include <string>
+
+#include "node/directories.hpp"
+#include "node/state/directory_lock.hpp"
+
+namespace bellwether::node {
+
+class DevNode {
+public:
+    // Locks the directory and writes the configuration. Throws std::runtime_error with a sentence.
+    explicit DevNode(const Surroundings& surroundings);
+
+    [[nodiscard]] std::filesystem::path config() const { return base_ / "mesh.toml"; }
+    [[nodiscard]] Bases bases() const { return {.state = base_ / "state", .run = base_ / "run"}; }
+
+    // Tells the user what to try next.
+    [[nodiscard]] std::string welcome() const;
+
+private:
+    Surroundings surroundings_;
+    std::filesystem::path base_;
+    DirectoryLock lock_;
+};
+
+}  // namespace bellwether::node

@@ -1,0 +1,81 @@
+"""Runs the commands of docs/getting-started.md as the page prints them, and tests `bellwetherd --dev`."""
+
+import re
+import signal
+import subprocess
+
+import harness
+from harness import ROOT, until
+from harness.user import NewUser
+
+PAGE = (ROOT / "docs/getting-started.md").read_text()
+DEV, JOB, SERVICE, UP, KILL, DOWN = re.findall(r"(?ms)^```sh\n(.*?)^```", PAGE)
+
+
+def token_of(process):
+    return int(until(lambda: re.search(r"working, token (\d+)\n", process.output()), "it works")[1])
+
+
+class Page(harness.TestCase):
+    def test_a_job_and_a_program_survive_a_kill_on_one_node(self):
+        user = NewUser(self)
+        (user.home / "client").symlink_to(ROOT / "client")
+        (user.home / "service.py").write_text(re.search(r"(?ms)^```python\n(.*?)^```", PAGE)[1])
+        user.spawn("sh", "-c", DEV).until_says("bellwether run --election")
+        user.run("bellwether", "leader", "--wait", "30s")
+        for command in (JOB, SERVICE):
+            first = user.spawn("sh", "-c", f"exec env {command}")
+            token = token_of(first)
+            second = user.spawn("sh", "-c", f"exec env {command}")
+            first.stop(signal.SIGKILL)
+            self.assertGreater(token_of(second), token)
+            second.stop()
+        self.assertIn("add --election NAME", user.run("bellwether", "run", "--", "true", status=125).err)
+
+    def test_a_job_survives_the_kill_of_its_node(self):
+        user = NewUser(self)
+        (user.home / "tools").symlink_to(ROOT / "tools")
+        (user.home / "configs").mkdir()
+        config = re.sub(r':\d+"', lambda _: f':{harness.free_port()}"', (ROOT / "configs/three-nodes.toml").read_text())
+        (user.home / "configs/three-nodes.toml").write_text(config + '[timing]\nlease = "1s"\n')
+        shell = user.spawn("bash", "-e", stdin=subprocess.PIPE)
+        for commands, node in ((UP, "alpha"), (KILL, "bravo")):
+            print(commands, file=shell.stdin, flush=True)
+            until(lambda: re.findall(r"working on (\w+)", shell.output())[-1:] == [node], f"{node} works")
+        print(DOWN, "exit", file=shell.stdin, flush=True)
+        self.assertEqual(shell.wait(), 0, shell.output())
+        self.assertRegex(shell.output(), "(?s)took over from.*2 of 3 voters")
+
+
+class DevNode(harness.TestCase):
+    def test_it_stays_apart_from_a_real_mesh(self):
+        user = NewUser(self)
+        mesh = self.mesh("a", start=False, judged=False)
+        dev = user.start_dev_node()
+        self.assertEqual(list(user.home.iterdir()), [])
+        self.assertIn("already", user.run("bellwetherd", "--dev", status=1).err)
+        for words in ([mesh["a"].file], ["--node", "a"], ["--state-dir", user.home], ["--run-dir", user.home]):
+            self.assertIn("leave out", user.run("bellwetherd", "--dev", *words, status=2).err)
+        self.assertIn("--dev", user.run("bellwetherd", status=2).err)
+
+        real = user.spawn("bellwetherd", mesh["a"].file)  # Its only node needs no --node.
+        until(lambda: '"node":"a"' in user.run("bellwether", "status", "--json", status=None).out, "a answers")
+        real.stop()
+        user.run("bellwether", "is-leader", status=4)
+
+        dev.stop(signal.SIGKILL)
+        advice = re.search(r"export .*", user.start_dev_node().output())[0]
+        self.assertEqual(user.run("sh", "-c", f"{advice}; bellwether leader --wait 30s").text, "dev")
+
+    def test_it_is_not_found_on_a_host_with_a_configuration(self):
+        user = NewUser(self)
+        user.start_dev_node()
+        user.see_in_etc("bellwether/keys/a.secret")  # The package alone creates these folders.
+        user.run("bellwether", "status")
+        for file in ("bellwether/mesh.toml", "bellwether.toml"):
+            user.see_in_etc(file)
+            user.run("bellwether", "status", status=4)
+
+
+if __name__ == "__main__":
+    harness.main()
