@@ -22,10 +22,10 @@ def assert_in_turn(tokens):
 
 
 class Docs(harness.TestCase):
-    def test_the_page_shows_the_examples_as_they_are(self):
+    def test_the_page_links_each_example(self):
         page = (ROOT / "docs/http.md").read_text()
         for file in (*EXAMPLES.glob("[lL]ead.*"), EXAMPLES / "haproxy.cfg", EXAMPLES / "nginx.conf"):
-            self.assertTrue(file.read_text() in page, f"docs/http.md does not show {file.name} as it is")
+            self.assertTrue(f"(../{file.relative_to(ROOT)})" in page, f"docs/http.md does not link {file.name}")
 
 
 class Leading(harness.TestCase):
