@@ -1,4 +1,4 @@
-// Attacks on a node by processes of its own host. docs/security.md lists them.
+// Attacks on a node by processes of its own host.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Attacks by a member of an encrypted mesh that has turned, or by whoever has stolen its key: what it can do is done in
-// its own name, and to itself. docs/security.md lists them.
+// its own name, and to itself.
 #include <gtest/gtest.h>
 
 #include <array>

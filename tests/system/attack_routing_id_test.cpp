@@ -1,4 +1,4 @@
-// Attacks on how libzmq tells its peers apart, by whoever may connect without a key. docs/security.md lists them.
+// Attacks on how libzmq tells its peers apart, by whoever may connect without a key.
 #include <gtest/gtest.h>
 
 #include <arpa/inet.h>

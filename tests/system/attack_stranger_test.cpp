@@ -1,4 +1,4 @@
-// Attacks on an encrypted mesh by somebody who can reach its ports and has no key of it. docs/security.md lists them.
+// Attacks on an encrypted mesh by somebody who can reach its ports and has no key of it.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
