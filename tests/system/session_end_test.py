@@ -69,6 +69,8 @@ class InAnotherPidNamespace(_Leading):
 
     def setUp(self):
         harness.need_root("for a pid namespace")
+        if (trial := harness.run("unshare", "--pid", "--kill-child", "--mount-proc", "true", status=None)).status != 0:
+            self.skipTest(f"this host makes no pid namespaces: {trial.text}")
         self.hosts = self.mesh("a b", '[local]\nsession_timeout = "1h"')
         a = self.hosts["a"]
         a.stop()

@@ -72,6 +72,8 @@ class SessionIdentityInRealTime : public ::testing::Test {
 protected:
     void SetUp() override {
         if (::geteuid() != 0) GTEST_SKIP() << "needs root, for pid namespaces and numbers of its choice";
+        const Finished trial = run(in_its_own_pid_namespace({.program = "/bin/true"}));
+        if (trial.status != 0) GTEST_SKIP() << "this host makes no pid namespaces: " << trial.errors;
     }
 
     void start(const Launch& alpha) {
