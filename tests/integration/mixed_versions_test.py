@@ -6,6 +6,7 @@ import signal
 
 import harness
 from harness import until
+from system.history_test import IMPATIENT, freeze_leader, why
 
 CONFIG = '[election]\npreempt_delay = "200ms"'
 
@@ -118,6 +119,27 @@ class StateOf2b569dc(_State):
             self.assertTrue(a.status()["stays_drained"])
             self.assertGreaterEqual(b.status()["membership"]["generation"], generation)
             self.assertIn(leader.token, [change["token"] for change in b.control("history")["changes"]])
+
+
+class HistoryWithAnOlderVersion(harness.TestCase):
+    def test_each_version_reads_the_accounts_of_the_other(self):
+        a, b, c = mesh = self.mesh(config=IMPATIENT, start=False)
+        b.bin = harness.release("2b569dc")
+        mesh.boot()
+        freeze_leader(a)
+        replacement = a.stream("/lead/jobs")
+        replacement.until("granted")
+        why(c, cause="session_silent")
+        why(b, cause="first")
+        replacement.close()
+        b.stream("/lead/jobs")
+        term = why(c, leader="b", cause="session_closed")["term"]
+        why(b, leader="b", cause="session_ended")
+        a.bin, b.bin = b.bin, a.bin  # The daemon of a goes back, and the new command asks the old daemon of b.
+        a.restart()
+        for node in (a, b):
+            self.assertEqual(node.cli("why", term, "--election", "jobs", "--json").json["cause"], "session_ended")
+        self.assertNotIn("history.sqlite3", a.log())
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""What `why` says of processes, and a history that is full, damaged or shared with an older version."""
+"""What `why` says of processes, and a history that is full or damaged."""
 
 import signal
 import sqlite3
@@ -123,27 +123,6 @@ class HistoryFile(harness.TestCase):
         self.assertTrue(self.file.with_suffix(".sqlite3.damaged").read_bytes() == damaged)
         self.assertEqual(self.a.log().count("set aside"), 1)
         self.assertNotIn("in memory only", self.a.log())
-
-
-class HistoryWithAnOlderVersion(harness.TestCase):
-    def test_each_version_reads_the_accounts_of_the_other(self):
-        a, b, c = mesh = self.mesh(config=IMPATIENT, start=False)
-        b.bin = harness.release("2b569dc")
-        mesh.boot()
-        freeze_leader(a)
-        replacement = a.stream("/lead/jobs")
-        replacement.until("granted")
-        why(c, cause="session_silent")
-        why(b, cause="first")
-        replacement.close()
-        b.stream("/lead/jobs")
-        term = why(c, leader="b", cause="session_closed")["term"]
-        why(b, leader="b", cause="session_ended")
-        a.bin, b.bin = b.bin, a.bin  # The daemon of a goes back, and the new command asks the old daemon of b.
-        a.restart()
-        for node in (a, b):
-            self.assertEqual(node.cli("why", term, "--election", "jobs", "--json").json["cause"], "session_ended")
-        self.assertNotIn("history.sqlite3", a.log())
 
 
 if __name__ == "__main__":
