@@ -20,6 +20,7 @@ struct Params {
     Duration lease = 300ms;             // D: 4 h...60 s; fixed for an incarnation.
     Duration campaign_timeout = 50ms;   // One round of votes, and the stagger between ranks: h...D.
     std::uint32_t clock_drift_ppm = 10'000;  // rho: bound on the rate error of a clock; at most 100,000.
+    bool timeout_follows_network = false;  // The measured round trip is added to the campaign timeout (7.13).
 
     // floor(span * (1 - 2 rho)): what one may count of a span that another measures, whatever the two clocks' rates.
     [[nodiscard]] Duration counted(Duration span) const;

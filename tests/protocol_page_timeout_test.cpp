@@ -2,6 +2,7 @@
 // the page.
 #include <gtest/gtest.h>
 
+#include "tests/support/cluster.hpp"
 #include "tests/support/stage.hpp"
 
 namespace bellwether::tests {
@@ -174,6 +175,44 @@ TEST(TheCoolDown, AClaimEndsIt) {
     stage.peer(2).let_go();
     stage.elapse(1ms);
     EXPECT_EQ(stage.role(), RoleName::candidate);
+}
+
+// --- Far apart ---
+
+ClusterOptions with_round_trip_of(Duration round_trip, bool follows = true) {
+    return {.params = {.lease = 1s, .timeout_follows_network = follows}, .link_delay = round_trip / 2};
+}
+
+std::uint64_t campaigns_of_a_failover(const ClusterOptions& options) {
+    Cluster cluster{options};
+    cluster.elapse_until(all_follow(3), 60s);
+    cluster.elapse(1s);
+    const auto campaigns = [&] { return cluster.election(1).campaigns + cluster.election(2).campaigns; };
+    const std::uint64_t before = campaigns();
+    cluster.kill(3);
+    cluster.elapse_until(somebody_leads());
+    return campaigns() - before;
+}
+
+// 7.13: "Unless the file sets the campaign timeout, a node adds the slowest round trip of its links to it"
+TEST(TheTimeout, FollowsTheNetworkSoThatTheFirstCampaignWins) {
+    for (const Duration round_trip : {1ms, 50ms, 80ms, 150ms, 400ms}) {
+        EXPECT_EQ(campaigns_of_a_failover(with_round_trip_of(round_trip)), 1U) << round_trip / 1ms;
+    }
+}
+
+TEST(TheTimeout, StaysAsTheFileSetsIt) { EXPECT_GT(campaigns_of_a_failover(with_round_trip_of(80ms, false)), 1U); }
+
+TEST(TheTimeout, LetsAFarSuccessorLeadWithinTwoRoundTrips) {
+    for (const Duration round_trip : {80ms, 150ms, 400ms}) {
+        Cluster cluster{with_round_trip_of(round_trip)};
+        cluster.elapse_until(all_follow(3));
+        const std::uint64_t command = cluster.transfer(3, 1);
+        cluster.elapse_until(nobody_leads());
+        cluster.elapse_until(leads(1), 2 * round_trip);
+        cluster.elapse_until(is_answered(command));
+        EXPECT_TRUE(cluster.answer(command).value().done);
+    }
 }
 
 }  // namespace

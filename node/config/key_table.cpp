@@ -9,6 +9,21 @@
 
 namespace bellwether::node {
 
+namespace {
+
+// To write the default is a change, too: the timeout then no longer follows the network.
+KeyValue<Config> campaign_timeout_value() {
+    KeyValue<Config> value = key_types::stored(key_types::duration(std::chrono::milliseconds{1}, protocol::max_lease),
+                                               &Config::params, &protocol::Params::campaign_timeout);
+    value.is_same = [](const Config& a, const Config& b) {
+        return a.params.campaign_timeout == b.params.campaign_timeout &&
+               a.params.timeout_follows_network == b.params.timeout_follows_network;
+    };
+    return value;
+}
+
+}  // namespace
+
 // A row: the key; what applies a change; whether nodes compare it; its type and its member; where its line is noted.
 // clang-format off
 
@@ -32,8 +47,7 @@ const std::vector<MeshTable>& mesh_tables() {
              stored(duration(1ms, max_lease / 4), &Config::params, &Params::heartbeat), &Places::heartbeat},
             {"lease", restart, compared,
              stored(duration(4ms, max_lease), &Config::params, &Params::lease), &Places::lease},
-            {"campaign_timeout", restart, may_differ,
-             stored(duration(1ms, max_lease), &Config::params, &Params::campaign_timeout), &Places::campaign_timeout},
+            {"campaign_timeout", restart, may_differ, campaign_timeout_value(), &Places::campaign_timeout},
             {"clock_drift_ppm", restart, compared,
              stored(integer<std::uint32_t>(0, 100'000), &Config::params, &Params::clock_drift_ppm)},
         }},

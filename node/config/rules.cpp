@@ -53,6 +53,7 @@ void check_timing(Draft& draft, Mistakes& mistakes) {
     }
     if (!draft.places.campaign_timeout) {
         params.campaign_timeout = protocol::default_campaign_timeout(params.heartbeat, params.lease);
+        params.timeout_follows_network = true;
     }
     check_lease(params, draft.places, mistakes);
     if (draft.places.campaign_timeout) {

@@ -65,6 +65,15 @@ void Host::note_metadata() {
     }
 }
 
+Duration Host::with_round_trip(Duration timeout) const {
+    if (!params().timeout_follows_network) return timeout;
+    Duration slowest{};
+    for (const auto& [id, peer] : liveness.peers()) {
+        if (liveness.is_linked(peer, now)) slowest = std::max(slowest, peer.round_trip);
+    }
+    return std::min(timeout + slowest, params().lease);
+}
+
 bool Host::votes() const { return is_voter && !recovery.in_quarantine() && !recovery.is_new(); }
 
 bool Host::is_same_membership(const MembershipMark& other) const {

@@ -65,6 +65,9 @@ public:
     }
     // h, or less: a lease that others carry has to last from one heartbeat to the next.
     [[nodiscard]] Duration interval() const { return std::min(params().heartbeat, shortest_lease() / 4); }
+    // 7.13: a timeout, lengthened by what the network takes.
+    [[nodiscard]] Duration with_round_trip(Duration timeout) const;
+    [[nodiscard]] Duration campaign_timeout() const { return with_round_trip(params().campaign_timeout); }
     [[nodiscard]] Duration kill_margin() const { return protocol::kill_margin(shortest_lease()); }
     [[nodiscard]] bool is_linked(NodeId node) const { return node == self.node || liveness.is_linked(node, now); }
     [[nodiscard]] bool votes() const;

@@ -49,7 +49,7 @@ Time Election::turn() const {
     const std::size_t better = is_last_resort() ? host_.setup.better_voters() : others_.better_ranked(host_, rank());
     const Duration patience = is_last_resort() ? 3 * host_.params().lease : Duration{};
     const auto turns = static_cast<std::int64_t>(better);
-    return std::max(heir_wait_until_, *may_since_ + patience + turns * host_.params().campaign_timeout);
+    return std::max(heir_wait_until_, *may_since_ + patience + turns * host_.campaign_timeout());
 }
 
 // 7.12. After a failure it makes sure first, so that it does not keep the voters from other nodes in vain.
@@ -67,7 +67,7 @@ bool Election::is_sure_to_win() {
         return false;
     }
     decide({.rule = Rule::campaign_rehearsed, .have = backoff_.failures()});
-    rehearsal_.begin(context(), vote_request(highest_term_), host_.now + backoff_.timeout());
+    rehearsal_.begin(context(), vote_request(highest_term_), host_.now + host_.with_round_trip(backoff_.timeout()));
     return false;
 }
 
@@ -120,7 +120,7 @@ void Election::on_reply(const VoteReply& reply) {
 }
 
 void Election::drive_campaign(Candidate& candidate) {
-    candidate.count_own_vote(context(), backoff_.timeout());
+    candidate.count_own_vote(context(), host_.with_round_trip(backoff_.timeout()));
     const bool is_manned = !takes_sessions() || sessions_.front() != nullptr;
     const CampaignEnd end = candidate.end(host_, is_manned);
     switch (end) {
@@ -138,7 +138,7 @@ void Election::drive_campaign(Candidate& candidate) {
             const bool is_disk_slow = !candidate.own_vote_counted;
             decide({.rule = Rule::campaign_late,
                     .term = candidate.term,
-                    .span = is_disk_slow ? host_.params().lease : backoff_.timeout(),
+                    .span = is_disk_slow ? host_.params().lease : host_.with_round_trip(backoff_.timeout()),
                     .word = is_disk_slow ? "the disk is slower than the lease" : ""});
             backoff_.lengthen_timeout(host_.params(), candidate.tally.answers() < host_.quorum.voters());
             break;

@@ -144,7 +144,7 @@ void Election::hear_departure(const Heartbeat& news, const ElectionView& view, c
             successor_.nominate(
                 {.leader = news.sender, .reason = view.reason, .hold = view.hold_ms * 1ms, .passed_on = view.term});
         } else {
-            const Duration patience = host_.params().campaign_timeout;
+            const Duration patience = host_.campaign_timeout();
             decide({.rule = Rule::heir_wait, .peer = news.sender, .span = patience, .other = view.heir});
             heir_wait_until_ = host_.now + patience;
         }

@@ -174,7 +174,7 @@ void Election::depart(Leader& leader, NodeId heir, Reason reason) {
     assert(!voter_.is_free() && voter_.binding()->to == host_.self);
     decide(
         {.rule = Rule::handover_let_go, .peer = heir, .term = leader.term, .have = sessions_.size(), .reason = reason});
-    const Duration patience = host_.params().campaign_timeout;
+    const Duration patience = host_.campaign_timeout();
     departure_ = Departure{.heir = heir,
                            .is_after_stepping_down = has_stepped_down(),
                            .reason = reason,
