@@ -63,6 +63,7 @@ TESTED_BY = {
     "protocol/election/leading.cpp": "tests/protocol_page_leading_test.cpp",
     "protocol/election/sessions.cpp": "tests/protocol_page_sessions_test.cpp",
     "protocol/election/status.cpp": "tests/protocol_page_mesh_test.cpp",
+    "protocol/core/agenda.cpp": "tests/sim/run_test.cpp",
     "protocol/core/host.cpp": "tests/protocol_page_departure_test.cpp",
     "protocol/election/token_watch.cpp": "tests/protocol_page_identity_test.cpp",
     "protocol/core/identity.cpp": "tests/protocol_page_identity_test.cpp",

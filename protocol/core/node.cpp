@@ -29,18 +29,20 @@ Node::Node(const Setup& setup, const Durable& stored, Time now, LastTokens last_
     }
     if (!host_.is_voter) {
         if (!stored.new_state && !stored.membership.lists.empty()) kept_ = stored;
-        return;
+    } else {
+        for (const ElectionRecord& record : stored.elections) {
+            elections_.try_emplace(record.name, host_, record.name, settings_of_undeclared(record.name), false)
+                .first->second.restore(record);
+        }
     }
-    for (const ElectionRecord& record : stored.elections) {
-        elections_.try_emplace(record.name, host_, record.name, settings_of_undeclared(record.name), false)
-            .first->second.restore(record);
-    }
+    agenda_.review(elections_);
 }
 
 Node::Node(const Node& other) : NodeState{other}, host_(other.host_) {
     for (const auto& [name, election] : other.elections_) {
         elections_.try_emplace(name, host_, election);
     }
+    agenda_.review(elections_);
 }
 
 namespace {
@@ -62,15 +64,16 @@ const Actions& Node::step(Time now, const Event& event) {
         host_.awake_since = now;
     }
     host_.now = std::max(host_.now, now);
-    each_awake([](Election& election) { election.check_clock(); });
+    for (Election* election : agenda_.awake()) election->check_clock();
     std::visit([&](const auto& e) { on(e); }, event);
     settle();
-    each_awake([](Election& election) {
-        if (election.name() != voters_election()) election.announce();
-    });
+    for (Election* election : agenda_.awake()) {
+        if (election->name() != voters_election()) election->announce();
+    }
     leave();
     store_if_wanted();
-    rest();
+    agenda_.rest(elections_);
+    leads_ = agenda_.leads_any();
     publish_if_due();
     return host_.actions;
 }
@@ -82,7 +85,7 @@ void Node::wake(Time now, const Event& event) {
     const bool all = !is_for_one_election(event) || now >= shared_deadline() || now > host_.now + host_.params().lease;
     if (all) {
         wake_all();
-    } else if (now >= elections_due_) {
+    } else if (now >= agenda_.next_deadline()) {
         for (auto& [name, election] : elections_) {
             if (now >= election.next_deadline()) {
                 wake(election);
@@ -91,37 +94,9 @@ void Node::wake(Time now, const Event& event) {
     }
 }
 
-void Node::wake(Election& election) {
-    is_any_awake_ = true;
-    election.wake();
-}
-
 void Node::wake_all() {
     for (auto& [name, election] : elections_) {
         wake(election);
-    }
-}
-
-template <class Look>
-void Node::each_awake(const Look& look) {
-    if (!is_any_awake_) {
-        return;
-    }
-    for (auto& [name, election] : elections_) {
-        if (election.is_awake()) {
-            look(election);
-        }
-    }
-}
-
-void Node::rest() {
-    each_awake([](Election& election) { election.rest(); });
-    is_any_awake_ = leads_ = follows_ = false;
-    elections_due_ = never;
-    for (const auto& [name, election] : elections_) {
-        elections_due_ = std::min(elections_due_, election.next_deadline());
-        leads_ = leads_ || election.is_leading();
-        follows_ = follows_ || election.follows();
     }
 }
 
@@ -227,12 +202,12 @@ Election* Node::find_or_create(const ElectionName& name) {
         host_.decide({.election = name, .rule = Rule::limit, .have = elections_.size()});
         return nullptr;
     }
-    is_any_awake_ = true;
     Election& created = elections_.try_emplace(name, host_, name, settings_of_undeclared(name), false).first->second;
     // Its term is the floor: no node is shown it before that is on disk, and the record of an election that has just
     // been forgotten under this name is gone from there.
     created.restore({.name = name, .term = floor_write_ == 0 ? floor_on_disk_ : Term{}, .vote = {}});
     created.raise_floor();
+    agenda_.add(created);
     return &created;
 }
 
@@ -294,7 +269,7 @@ void Node::settle_once() {
     recover();
     host_.liveness.note_links(host_.now);
     change_voters();
-    each_awake([](Election& election) { election.settle(); });
+    for (Election* election : agenda_.awake()) election->settle();
     forget();
     finish_drain();
     const bool shows_new = host_.recovery.shows_new(host_.now);
@@ -306,7 +281,7 @@ void Node::settle_once() {
 }
 
 void Node::forget() {
-    if (!is_any_awake_) {
+    if (std::ranges::none_of(agenda_.awake(), &Election::may_be_forgotten)) {
         return;
     }
     for (auto place = elections_.begin(); place != elections_.end();) {
@@ -323,6 +298,7 @@ void Node::forget() {
         host_.decide({.election = place->first, .rule = Rule::forgotten, .term = host_.floor, .span = forget_after});
         place = elections_.erase(place);
     }
+    agenda_.review(elections_);
 }
 
 Durable Node::durable() const {
@@ -333,6 +309,7 @@ Durable Node::durable() const {
                    .new_state = last_write_of_life_ != 0 || (host_.recovery.is_new() && new_state_write_ == 0),
                    .elections = {},
                    .drained = host_.stays_drained()};
+    record.elections.reserve(elections_.size());
     for (const auto& [name, election] : elections_) {
         if (const ElectionRecord entry = election.record(); entry.term > Term{}) {
             record.elections.push_back(entry);
@@ -378,7 +355,7 @@ Time Node::next_deadline() const {
     if (speaks()) {
         next = std::min(next, next_publish());
     }
-    return std::min(next, elections_due_);
+    return std::min(next, agenda_.next_deadline());
 }
 
 std::vector<Held> Node::held() const {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "protocol/action.hpp"
+#include "protocol/core/agenda.hpp"
 #include "protocol/core/host.hpp"
 #include "protocol/election/election.hpp"
 #include "protocol/event.hpp"
@@ -28,16 +29,12 @@ struct NodeState {
     bool left_ = false;
     Incarnation later_life_{};  // A later life of this node that a peer knows.
     std::uint64_t last_write_of_life_ = 0;  // When it is on disk the next life begins; 0: this one goes on.
+    bool leads_ = false;  // Any election, at the end of the last step.
     std::uint64_t refused_ = 0;
     std::optional<Membership> coming_list_;  // A newer list of voters, on its way to the disk.
     std::uint64_t list_write_ = 0;
     Time settled_from_ = never;  // A majority goes by the present list, and all promises to others have run out.
     std::optional<Durable> kept_;  // Of an observer that was a whole voter: its votes stay on disk, and do not bind it.
-    // Of all elections, at the end of each step.
-    Time elections_due_ = long_ago;
-    bool leads_ = false;
-    bool follows_ = false;
-    bool is_any_awake_ = true;
 };
 
 class Node : NodeState {
@@ -91,11 +88,8 @@ private:
     [[nodiscard]] Term highest_known_term() const;
 
     void wake(Time now, const Event& event);
-    void wake(Election& election);
+    void wake(Election& election) { agenda_.wake(election); }
     void wake_all();
-    template <class Look>
-    void each_awake(const Look& look);
-    void rest();
     void recover();
     void settle();
     void settle_once();
@@ -122,6 +116,7 @@ private:
 
     Host host_;
     std::map<ElectionName, Election> elections_;
+    Agenda agenda_;
 
     friend struct Inspector;
 };

@@ -54,7 +54,8 @@ Time Node::next_publish() const {
     if (published_at_ == long_ago) {
         return host_.now;
     }
-    const Duration patience = follows_ && !leads_ ? host_.params().publish_patience() : Duration{};  // `keep_pace`
+    const Duration patience =
+        agenda_.follows_any() && !agenda_.leads_any() ? host_.params().publish_patience() : Duration{};  // `keep_pace`
     return std::min(published_at_ + host_.interval() + patience,
                     std::max(host_.publish_by, published_at_ + publish_spacing));
 }

@@ -120,6 +120,7 @@ void Node::tell_elections(const Heartbeat& heartbeat) {
             election.hear(heartbeat, view);
         }
     }
+    agenda_.review(elections_);  // `hear_again` has moved deadlines.
 }
 
 // Peers echo the newest incarnation and the highest ceiling they ever heard of this node. More than its own: the state
