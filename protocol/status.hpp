@@ -113,6 +113,13 @@ struct Loss {
     std::string sentence{};  // What the history says of the last time.
 };
 
+// The longest wait of this node, as a leader in the last hour, until a majority renewed its lease.
+struct LeaseUse {
+    std::optional<Duration> used{};  // Above the lease if that was lost. Nothing if the node has not led.
+    Duration paused{};  // For at least this part of it, the daemon did not run.
+    Duration ago{};
+};
+
 // One counter of the daemon, "frames_refused" or so, beside the state machine's own numbers.
 struct Counter {
     std::string name;
@@ -158,6 +165,7 @@ struct Status {
     std::string version{};  // Of the daemon.
     std::vector<Counter> counters{};
     bool is_of_first_release{};  // That daemon tells neither of checks nor of candidates.
+    LeaseUse lease_use{};
     std::vector<JobStatus> jobs{};
 
     // "" for `nobody`. A node without a name in the configuration is shown by its number.

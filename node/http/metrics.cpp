@@ -40,6 +40,10 @@ void add_node(Exposition& to, const Measured& measured) {
     gauge("votes", "1 if this node votes at present.", status.votes ? 1 : 0);
     gauge("ready", "1 if GET /ready says that this node is ready.", why_not_ready(status).empty() ? 1 : 0);
     gauge("drained", "1 if an operator keeps this node from leading.", status.draining ? 1 : 0);
+    gauge("lease_seconds", "The lease of this node.", seconds(status.lease));
+    gauge("lease_used_seconds",
+          "The longest wait for a renewal of the lease in the last hour; 0 if this node has not led.",
+          seconds(status.lease_use.used.value_or(Duration{})));
     to.begin("clock_alarms_total", "counter", "Proofs that a clock is out of bounds.");
     to.add({}, static_cast<double>(status.clock_alarms));
 }

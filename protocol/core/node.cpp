@@ -59,6 +59,7 @@ bool is_for_one_election(const Event& event) {
 
 const Actions& Node::step(Time now, const Event& event) {
     host_.actions.clear();
+    if (agenda_.leads_any()) gauge_.lead(host_.now, std::max(host_.now, now), host_.interval());
     wake(now, event);
     if (now > host_.now + host_.params().lease) {
         host_.awake_since = now;

@@ -8,6 +8,7 @@
 #include "protocol/action.hpp"
 #include "protocol/core/agenda.hpp"
 #include "protocol/core/host.hpp"
+#include "protocol/core/lease_gauge.hpp"
 #include "protocol/election/election.hpp"
 #include "protocol/event.hpp"
 #include "protocol/status.hpp"
@@ -35,6 +36,7 @@ struct NodeState {
     std::uint64_t list_write_ = 0;
     Time settled_from_ = never;  // A majority goes by the present list, and all promises to others have run out.
     std::optional<Durable> kept_;  // Of an observer that was a whole voter: its votes stay on disk, and do not bind it.
+    LeaseGauge gauge_;
 };
 
 class Node : NodeState {
@@ -64,6 +66,7 @@ private:
 
     void hear(const Heartbeat& heartbeat);
     void tell_elections(const Heartbeat& heartbeat);
+    void measure_lease();
     void keep_pace(const Heartbeat& heartbeat);
     void notice_copy(const Heartbeat& heartbeat);
     void hear_of_later_life(NodeId peer, Incarnation later);

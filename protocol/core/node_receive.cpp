@@ -70,6 +70,7 @@ void Node::hear(const Heartbeat& heartbeat) {
     if (heartbeat.new_state && !heartbeat.quarantine && before->last.quarantine) {
         host_.publish_within(host_.params().publish_patience());  // It waits for this echo (1.9).
     }
+    if (heartbeat.incarnation != before->last.incarnation) gauge_.excuse();
     const bool is_as_before = host_.liveness.hear(host_.now, heartbeat, same_voters);
     take_newer_list(heartbeat);
     if (same_voters) {
@@ -85,7 +86,16 @@ void Node::hear(const Heartbeat& heartbeat) {
     if (same_voters) {
         tell_elections(heartbeat);
         keep_pace(heartbeat);
+        measure_lease();
     }
+}
+
+void Node::measure_lease() {
+    if (!gauge_.is_waiting()) return;
+    const Time confirmed = host_.quorum.lasts([&](NodeId voter) {
+        return voter == host_.self.node ? never : at_ns(host_.liveness.find(voter)->echoed.value);
+    });
+    if (confirmed != never) gauge_.renew(host_.now, confirmed, host_.params().lease);  // A single voter waits for none.
 }
 
 // All speak when a leader does. So each node wakes once an interval, and not once for each of the others.

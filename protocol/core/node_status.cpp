@@ -118,6 +118,7 @@ Status Node::status(Time now) const {
         .refused_messages = refused_};
     status.voter_list = host_.listed_voters();
     status.wanted_voters = host_.wanted_voters;
+    status.lease_use = gauge_.worst(now);
     status.change = what_changes_voters();
     status.first_boot_waits_for = missing_for_first_boot(host_, now);
     status.linked = host_.votes() && host_.membership.has(host_.self.node) ? 1 : 0;

@@ -164,6 +164,9 @@ void status_fields(auto& map, MaybeConst<Status> auto& status) {
     map.nodes("wanted_voters", status.wanted_voters);
     map.field("change", status.change);
     map.nodes("first_boot_waits_for", status.first_boot_waits_for);
+    map.time("lease_used_ms", status.lease_use.used, 1ms);
+    map.time("lease_used_paused_ms", status.lease_use.paused, 1ms);
+    map.time("lease_used_ago_ms", status.lease_use.ago, 1ms);
     map.parts("losses", status.losses);
     map.parts("elections", status.elections);
     map.parts("peers", status.peers);

@@ -1,5 +1,6 @@
 // A lease must be longer than a round trip plus a heartbeat, or it expires before it is renewed. It must also be longer
 // than a disk write, or votes come too late.
+#include <algorithm>
 #include <chrono>
 #include <string>
 
@@ -14,7 +15,21 @@ std::string whole_ms(Duration duration) { return std::to_string(duration / 1ms) 
 
 // Recommends twice the time that is needed, rounded up to a multiple of 100 ms.
 std::string longer_lease(Duration needed) {
-    return "set timing.lease to " + whole_ms((2 * needed / 100ms + 1) * 100ms) + " or more on all nodes";
+    return "set timing.lease to " + whole_ms(std::min<Duration>((2 * needed / 100ms + 1) * 100ms, max_lease)) +
+           " or more on all nodes";
+}
+
+// A job is killed when about nine tenths of the lease are used, so two thirds are close.
+void look_at_lease_use(Findings& found, const Status& status) {
+    const auto& [used, paused, ago] = status.lease_use;
+    if (!used || 3 * *used <= 2 * status.lease) return;
+    const std::string cause = 2 * paused >= *used - status.heartbeat
+                                  ? "its host paused the daemon for at least " + whole_ms(paused)
+                                  : "the network, or the other voters, delayed the answers";
+    found.push_back({Severity::info, "lease_tight",
+                     "in the last hour " + status.name + " waited up to " + whole_ms(*used) +
+                         " to renew its lease of " + whole_ms(status.lease) + ": " + cause,
+                     longer_lease(*used) + "; a failover then takes that long"});
 }
 
 }  // namespace
@@ -53,6 +68,7 @@ void look_at_timing(Findings& found, const Status& status) {
                              whole_ms(status.lease) + " expires before it can be renewed",
                          longer_lease(needed)});
     }
+    look_at_lease_use(found, status);
     const Duration write = std::chrono::microseconds{status.counter("store_usual_write_us")};
     if (write > Duration{} && write >= status.lease) {
         found.push_back({Severity::warning, "slow_disk",

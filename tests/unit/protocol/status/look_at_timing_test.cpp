@@ -48,5 +48,23 @@ TEST(TooSlow, IsADiskThatTakesLongerThanALease) {
 
 TEST(TooSlow, IsNothingOfAnAnswerWithoutFields) { EXPECT_THAT(too_slow(Status{}), IsEmpty()); }
 
+std::vector<std::string> said_of_use(Duration used, Duration paused) {
+    Status status = seen_mesh();
+    status.lease_use = {.used = used, .paused = paused, .ago = 1min};
+    return too_slow(as_received(status, {}));
+}
+
+TEST(ATightLease, HasLessThanAThirdLeft) {
+    EXPECT_THAT(said_of_use(200ms, 0ms), IsEmpty());
+    EXPECT_THAT(said_of_use(201ms, 0ms),
+                ElementsAre(AllOf(HasSubstr("201 ms to renew its lease of 300 ms: the network"),
+                                  HasSubstr("set timing.lease to 500 ms"))));
+}
+
+TEST(ATightLease, IsBlamedOnAPauseThatTookMostOfIt) {
+    EXPECT_THAT(said_of_use(540ms, 480ms), ElementsAre(HasSubstr("paused the daemon for at least 480 ms")));
+    EXPECT_THAT(said_of_use(540ms, 60ms), ElementsAre(HasSubstr("the network")));
+}
+
 }  // namespace
 }  // namespace bellwether::protocol

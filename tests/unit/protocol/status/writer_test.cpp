@@ -90,6 +90,7 @@ TEST(StatusCodec, ANodeIsShownWithUnitsInItsNames) {
               R"("refused_messages":0,"namesakes":[],"waiting_for_restart":[],"stays_drained":false,"unfit":true,)"
               R"("health":"unsure","check":"no answer","voter_list":[],"voter_list_ids":[],"wanted_voters":[],)"
               R"("wanted_voters_ids":[],"change":"","first_boot_waits_for":[],"first_boot_waits_for_ids":[],)"
+              R"("lease_used_ms":null,"lease_used_paused_ms":0,"lease_used_ago_ms":0,)"
               R"("losses":[],"elections":[],"peers":[],"jobs":[],"counters":{"frames_refused":3}}})");
 }
 
