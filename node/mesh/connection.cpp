@@ -45,7 +45,8 @@ Connection::Connection(zmq::context_t& context, zmq::socket_type type, const End
       down_since_{clock_now()},
       ways_{std::move(ways)} {}
 
-void Connection::connect() {
+void Connection::connect(std::chrono::milliseconds retransmit) {
+    retransmit_ = retransmit;
     attempts_ = Attempts{std::chrono::milliseconds{socket_.get(zmq::sockopt::connect_timeout)}};
     look_up();
 }
@@ -120,7 +121,7 @@ bool Connection::observe() {
     bool missed = false;
     while (const auto event = monitor_.next()) {
         if (event->what == ZMQ_EVENT_CONNECTED) {
-            retransmit_early(static_cast<int>(event->value));
+            retransmit_early(static_cast<int>(event->value), retransmit_);
             if (max_unread_ == 0) continue;
             fd_ = static_cast<int>(event->value);
             watch_own_intake(fd_, max_unread_);

@@ -16,6 +16,7 @@
 #include "node/mesh/addresses.hpp"
 #include "node/mesh/attempts.hpp"
 #include "node/mesh/resolver.hpp"
+#include "node/mesh/socket_options.hpp"
 #include "protocol/time.hpp"
 
 namespace bellwether::node {
@@ -43,7 +44,7 @@ public:
     void credit(const zmq::message_t& message) const;
 
     // Connects. A host name is resolved first, and again every few seconds while the connection is down.
-    void connect();
+    void connect(std::chrono::milliseconds retransmit = usual_retransmit);
     void resolved(const Resolved& answer);
 
     // The peer has another endpoint. A connection that is up stays where it is.
@@ -103,6 +104,7 @@ private:
     std::size_t failures_ = 0;  // Failed attempts since the connection was up.
     protocol::Time retry_at_ = protocol::never;
     Attempts attempts_{std::chrono::seconds{1}};
+    std::chrono::milliseconds retransmit_ = usual_retransmit;
     std::string hindrance_;
     std::int64_t max_unread_ = 0;  // 0 means no limit.
     int fd_ = -1;  // The descriptor of a connection with a limit.

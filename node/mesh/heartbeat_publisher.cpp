@@ -21,7 +21,10 @@ bool is_an_end(const zmq::message_t& subscription) {
 }  // namespace
 
 HeartbeatPublisher::HeartbeatPublisher(zmq::context_t& context, const LinkWaits& waits, Refusals& refusals)
-    : socket_{context, zmq::socket_type::xpub}, reader_{socket_}, refusals_{refusals} {
+    : socket_{context, zmq::socket_type::xpub},
+      reader_{socket_},
+      ports_{socket_, "heartbeats", waits.retransmit},
+      refusals_{refusals} {
     set_publisher_options(socket_, waits);
 }
 

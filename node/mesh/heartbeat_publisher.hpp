@@ -43,7 +43,7 @@ private:
 
     zmq::socket_t socket_;
     PartReader reader_;
-    TcpPorts ports_{socket_, "heartbeats"};
+    TcpPorts ports_;
     Gate* gate_ = nullptr;
     Refusals& refusals_;
     zmq::message_t frame_;

@@ -37,7 +37,7 @@ PeerLink::PeerLink(zmq::context_t& context, const NodeConfig& peer, SecurityMode
     votes_.limit_unread(untaken_answer_bytes);
     for (Connection* connection : {&heartbeats_, &votes_}) {
         if (own != nullptr) show_own_key(connection->socket(), *own);
-        connection->connect();
+        connection->connect(waits.retransmit);
     }
 }
 

@@ -49,7 +49,10 @@ LinkWaits link_waits(const protocol::Params& params) {
     return {.ping = std::max(lease, 1000ms),  // Each one wakes both hosts.
             .pong = std::max(2 * lease, 500ms),
             .connect = std::clamp(lease, 200ms, 2000ms),
-            .handshake = 2000ms};  // Longer than a busy host takes, or it would begin for ever anew.
+            .handshake = 2000ms,  // Longer than a busy host takes, or it would begin for ever anew.
+            // TCP makes seven attempts at this pace before it doubles the wait, so they cover half of the lease. A
+            // kernel may refuse less than 20 ms.
+            .retransmit = std::clamp(lease / 15, 20ms, usual_retransmit)};
 }
 
 void set_publisher_options(zmq::socket_t& publisher, const LinkWaits& waits) {
@@ -83,11 +86,11 @@ void set_dealer_options(zmq::socket_t& dealer, const LinkWaits& waits) {
     dealer.set(zmq::sockopt::rcvhwm, unlimited);
 }
 
-void retransmit_early(int tcp_socket) {
+void retransmit_early(int tcp_socket, milliseconds wait) {
     constexpr int tcp_rto_min_us = 45;  // Of Linux 6.15. Older headers lack the name, and older kernels refuse it.
-    constexpr int shortest_wait_us = 20'000;  // Two ticks of the slowest kernel timer. TCP adds the round trip.
+    const int wait_us = 1000 * count(wait);
     constexpr int yes = 1;
-    (void)::setsockopt(tcp_socket, IPPROTO_TCP, tcp_rto_min_us, &shortest_wait_us, sizeof shortest_wait_us);
+    (void)::setsockopt(tcp_socket, IPPROTO_TCP, tcp_rto_min_us, &wait_us, sizeof wait_us);
     (void)::setsockopt(tcp_socket, IPPROTO_TCP, TCP_THIN_LINEAR_TIMEOUTS, &yes, sizeof yes);
 }
 

@@ -13,12 +13,15 @@
 
 namespace bellwether::node {
 
-// The timeouts of ZeroMQ, derived from the timing of the mesh.
+inline constexpr std::chrono::milliseconds usual_retransmit{200};  // Of Linux.
+
+// The timeouts of ZeroMQ and TCP, derived from the timing of the mesh.
 struct LinkWaits {
     std::chrono::milliseconds ping;  // Between two pings, which only detect dead connections.
     std::chrono::milliseconds pong;  // Until a connection without an answer to it is closed.
     std::chrono::milliseconds connect;  // Until TCP is connected.
     std::chrono::milliseconds handshake;  // From there until ZeroMQ's handshake is complete.
+    std::chrono::milliseconds retransmit;  // Until TCP repeats a lost packet, on top of the round trip.
 };
 [[nodiscard]] LinkWaits link_waits(const protocol::Params& params);
 
@@ -30,7 +33,7 @@ void set_dealer_options(zmq::socket_t& dealer, const LinkWaits& waits);
 // TCP repeats a lost packet after 200 ms at the earliest, and doubles that wait each time, so an outage of 150 ms can
 // silence a connection for longer than a lease. This shortens both waits, as far as the kernel allows it. Connections
 // inherit it from their listener.
-void retransmit_early(int tcp_socket);
+void retransmit_early(int tcp_socket, std::chrono::milliseconds wait);
 
 // `endpoint.host` must be an address.
 void connect_tcp(zmq::socket_t& socket, const Endpoint& endpoint);

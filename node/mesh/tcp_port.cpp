@@ -19,7 +19,6 @@
 
 #include <spdlog/spdlog.h>
 
-#include "node/mesh/socket_options.hpp"
 #include "node/socket_address.hpp"
 
 namespace bellwether::node {
@@ -55,10 +54,10 @@ bool has_ipv4() {
 }
 
 // Returns an empty descriptor and sets `errno` if it fails.
-Descriptor listen_on(const Endpoint& endpoint) {
+Descriptor listen_on(const Endpoint& endpoint, std::chrono::milliseconds retransmit) {
     // On a host with IPv6 addresses only, "0.0.0.0" must mean all of these, or no peer could connect.
     if (endpoint.host == "0.0.0.0" && !has_ipv4()) {
-        if (Descriptor port = listen_on({"::", endpoint.port})) return port;
+        if (Descriptor port = listen_on({"::", endpoint.port}, retransmit)) return port;
     }
     const SocketAddress address = socket_address(endpoint, SOCK_STREAM);
     if (!address) {
@@ -71,7 +70,7 @@ Descriptor listen_on(const Endpoint& endpoint) {
     const int no = 0;
     (void)::setsockopt(port.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
     (void)::setsockopt(port.get(), IPPROTO_TCP, TCP_MAXSEG, &largest_segment, sizeof largest_segment);
-    retransmit_early(port.get());
+    retransmit_early(port.get(), retransmit);
     // "::" includes IPv4.
     (void)::setsockopt(port.get(), IPPROTO_IPV6, IPV6_V6ONLY, &no, sizeof no);
     if (::bind(port.get(), address->ai_addr, address->ai_addrlen) != 0 || ::listen(port.get(), backlog) != 0) return {};
@@ -97,14 +96,14 @@ bool is_asked_to_end_within(std::chrono::milliseconds span) {
 void await_port(const Endpoint& endpoint, const std::string& what, std::chrono::milliseconds patience) {
     constexpr std::chrono::milliseconds between_tries{100};
     for (auto waited = std::chrono::milliseconds{0}; waited < patience; waited += between_tries) {
-        if (listen_on(endpoint) || (errno != EADDRINUSE && errno != EADDRNOTAVAIL)) return;
+        if (listen_on(endpoint, usual_retransmit) || (errno != EADDRINUSE && errno != EADDRNOTAVAIL)) return;
         if (waited.count() == 0) spdlog::warn("{}; trying again for a while", complaint(endpoint, what));
         if (is_asked_to_end_within(between_tries)) return;
     }
 }
 
-TcpPort::TcpPort(Endpoint endpoint, const std::string& what)
-    : endpoint_{std::move(endpoint)}, port_{listen_on(endpoint_)} {
+TcpPort::TcpPort(Endpoint endpoint, const std::string& what, std::chrono::milliseconds retransmit)
+    : endpoint_{std::move(endpoint)}, port_{listen_on(endpoint_, retransmit)} {
     if (port_) return;
     throw std::runtime_error{complaint(endpoint_, what)};
 }
@@ -136,7 +135,7 @@ void TcpPort::leave(zmq::socket_t& listener) {
 
 void TcpPorts::listen_also(const Endpoint& endpoint) {
     if (endpoint == second_.endpoint()) return;
-    TcpPort port = endpoint == first_.endpoint() ? TcpPort{} : TcpPort{endpoint, what_};
+    TcpPort port = endpoint == first_.endpoint() ? TcpPort{} : TcpPort{endpoint, what_, retransmit_};
     second_.leave(socket_);
     second_ = std::move(port);
     second_.serve(socket_);

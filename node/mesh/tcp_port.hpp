@@ -10,6 +10,7 @@
 
 #include "node/config/descriptor.hpp"
 #include "node/config/values.hpp"
+#include "node/mesh/socket_options.hpp"
 
 namespace bellwether::node {
 
@@ -22,7 +23,7 @@ public:
     TcpPort() = default;  // No port: the functions below do nothing.
     // `endpoint.host` must be an address, and `what` names the purpose, such as "heartbeats". Throws std::runtime_error
     // with a sentence that names the endpoint.
-    TcpPort(Endpoint endpoint, const std::string& what);
+    TcpPort(Endpoint endpoint, const std::string& what, std::chrono::milliseconds retransmit = usual_retransmit);
 
     // Gives new connections to this socket, with its present options. Throws std::system_error if no descriptor is
     // left, or zmq::error_t.
@@ -44,10 +45,11 @@ private:
 // as TcpPort does.
 class TcpPorts {
 public:
-    TcpPorts(zmq::socket_t& socket, std::string what) : socket_{socket}, what_{std::move(what)} {}
+    TcpPorts(zmq::socket_t& socket, std::string what, std::chrono::milliseconds retransmit = usual_retransmit)
+        : socket_{socket}, what_{std::move(what)}, retransmit_{retransmit} {}
 
     // Takes the port of the start; connections come in from serve() on.
-    void open(const Endpoint& endpoint) { first_ = TcpPort{endpoint, what_}; }
+    void open(const Endpoint& endpoint) { first_ = TcpPort{endpoint, what_, retransmit_}; }
     void serve() { first_.serve(socket_); }
     // In place of the endpoint of the last call.
     void listen_also(const Endpoint& endpoint);
@@ -56,6 +58,7 @@ public:
 private:
     zmq::socket_t& socket_;
     std::string what_;
+    std::chrono::milliseconds retransmit_;
     TcpPort first_;
     TcpPort second_;
 };

@@ -30,7 +30,11 @@ std::string address_of_sender(const zmq::message_t& payload) {
 
 VoteListener::VoteListener(zmq::context_t& context, const Config& config, const NodeConfig& self,
                            const LinkWaits& waits, Decoder decoder, Refusals& refusals)
-    : socket_{context, zmq::socket_type::router}, reader_{socket_}, decoder_{decoder}, refusals_{refusals} {
+    : socket_{context, zmq::socket_type::router},
+      reader_{socket_},
+      decoder_{decoder},
+      ports_{socket_, "votes", waits.retransmit},
+      refusals_{refusals} {
     set_peers(config, self);
     set_router_options(socket_, waits);
 }

@@ -63,7 +63,7 @@ private:
     PartReader reader_;
     Decoder decoder_;
     bool encrypted_ = false;
-    TcpPorts ports_{socket_, "votes"};
+    TcpPorts ports_;
     Gate* gate_ = nullptr;
     Refusals& refusals_;
     Clerk clerk_ = [](const auto&...) { return false; };

@@ -22,6 +22,9 @@ TEST(LinkWaits, FollowTheLeaseWithinBounds) {
     EXPECT_EQ(waits_for(60s).ping, 60s);
     EXPECT_EQ(waits_for(60s).pong, 120s);
     EXPECT_EQ(waits_for(60s).connect, 2s);
+    EXPECT_EQ(waits_for(10ms).retransmit, 20ms);
+    EXPECT_EQ(waits_for(1s).retransmit, 66ms);
+    EXPECT_EQ(waits_for(60s).retransmit, 200ms);
 }
 
 class SocketOptions : public ::testing::Test {

@@ -1,0 +1,86 @@
+"""Meshes in faulty networks: the settings of TCP, and tools/chaos/network.sh."""
+
+import ctypes
+import os
+import signal
+import socket
+import unittest
+from contextlib import suppress
+from pathlib import Path
+
+import harness
+from harness.places import environment
+from harness.process import living_processes
+
+SCRIPT = harness.ROOT / "tools/chaos/network.sh"
+SYS_PIDFD_GETFD, TCP_THIN_LINEAR_TIMEOUTS, TCP_RTO_MIN_US = 438, 16, 45
+
+
+class Tcp(harness.TestCase):
+    def connections_of(self, pid):
+        process = os.pidfd_open(pid)
+        self.addCleanup(os.close, process)
+        for entry in Path(f"/proc/{pid}/fd").iterdir():
+            with suppress(OSError):  # Closed since, or not connected.
+                if not entry.is_socket():
+                    continue
+                copy = ctypes.CDLL(None).syscall(SYS_PIDFD_GETFD, process, int(entry.name), 0)
+                if copy < 0:
+                    raise unittest.SkipTest("may not look at the sockets of a daemon")
+                each = self.enterContext(socket.socket(fileno=copy))
+                if each.family == socket.AF_INET and each.getpeername():
+                    yield each
+
+    def test_both_ends_of_each_connection_retransmit_early(self):
+        pid = self.mesh("a b", lease=1)["a"].living_daemon().pid
+        harness.until(lambda: [each.getsockopt(socket.IPPROTO_TCP, TCP_THIN_LINEAR_TIMEOUTS)
+                               for each in self.connections_of(pid)] == [1] * 4, "all four have linear timeouts")
+        for each in self.connections_of(pid):
+            with suppress(OSError):  # Before Linux 6.15.
+                self.assertAlmostEqual(each.getsockopt(socket.IPPROTO_TCP, TCP_RTO_MIN_US), 66_000, delta=10_000)
+
+
+class Chaos(harness.TestCase):
+    def setUp(self):
+        harness.need_root("network namespaces")
+        harness.need("ip", "nft")
+        self.file, self.scratch = self.folder() / "mesh.toml", self.folder()
+        self.file.write_text(harness.run(harness.BIN / "bellwether", "init", "--hosts", "a,b,c").out)
+        harness.run(harness.BIN / "bellwether", "keygen", "--mesh", self.file)
+        self.env = environment() | {"BELLWETHER_BIN": str(harness.BIN), "TMPDIR": str(self.scratch)}
+
+    def chaos(self, *words, status=0):
+        return harness.run(SCRIPT, self.file, *words, env=self.env, status=status, timeout=120).text
+
+    def test_a_partition_moves_the_job(self):
+        page = self.file.with_suffix(".html")
+        said = self.chaos("--fault", "partition,delay=80ms,loss=1", "--for", "500ms", "--every", "1s", "--report", page)
+        self.assertIn("never two leaders, tokens only grew", said)
+        self.assertRegex(said, "kills: [1-9]")
+        self.assertIn("was cut off", page.read_text())
+
+    def test_a_blackout_beyond_the_lease_kills_for_nothing_and_the_mesh_proposes_a_lease(self):
+        said = self.chaos("--fault", "blackout=1100ms", "--for", "1s", "--every", "3s")
+        self.assertRegex(said, "needless: [1-9]")
+        self.assertRegex(said, r"set timing.lease to [2-6]\d00 ms")
+
+    def test_ctrl_c_leaves_nothing_behind(self):
+        script = harness.Process([SCRIPT, self.file, "--fault", "pause=1m,delay=10ms"], self.file.with_suffix(".log"),
+                                 env=self.env)
+        self.addCleanup(script.close)
+        script.until_says("network: pause")
+        sessions = {each.session for each in living_processes() if each.parent == script.pid}
+        self.assertGreater(len(sessions), 9)
+        self.assertEqual(script.stop(signal.SIGINT), 130)
+        harness.until(lambda: not any(each.session in sessions for each in living_processes()), "all have ended")
+        self.assertEqual(list(self.scratch.iterdir()), [])
+
+    def test_a_wrong_call_says_what_is_right(self):
+        for fault, hint in (("rain", "blackout=150ms"), ("loss=200", "loss=5"), ("delay=80", "such as 150ms")):
+            self.assertIn(hint, self.chaos("--fault", fault, status=2))
+        refusal = harness.run("unshare", "--user", SCRIPT, self.file, "--fault", "loss=5", env=self.env, status=2)
+        self.assertIn("needs root", refusal.err)
+
+
+if __name__ == "__main__":
+    harness.main()
