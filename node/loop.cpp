@@ -92,6 +92,7 @@ void Loop::turn() {
     take_history();
     take_messages();
     keep_deadlines();
+    parts_.history.end_turn(now_);
     parts_.local_api.vouch_until(now_ + 3 * parts_.setup.params.heartbeat);
     times_.end_turn(clock_now(), time_worked());
 }
@@ -245,7 +246,6 @@ void Loop::step_machine(const Event& event) {
         parts_.history.see(now_, action);
         if (!parts_.jobs.take(action)) std::visit([this](const auto& each) { perform(each); }, action);
     }
-    parts_.history.end_step(now_);
 }
 
 void Loop::perform(const protocol::Store& store) { parts_.store.begin_write(store.write, store.record); }

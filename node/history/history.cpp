@@ -94,7 +94,7 @@ void History::see(Time now, const protocol::Action& action) {
 
 void History::see_pause(Time now, protocol::Duration pause) { recorder_.see_pause(now, pause, pauses_.explain(pause)); }
 
-void History::end_step(Time now) {
+void History::end_turn(Time now) {
     if (next_look_ <= now) {
         next_look_ = now + looks_every;
         pauses_.look();

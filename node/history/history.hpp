@@ -42,8 +42,8 @@ public:
     void see(protocol::Time now, const protocol::Action& action);
     // The loop did not run for this long, until now.
     void see_pause(protocol::Time now, protocol::Duration pause);
-    // After the actions of a step.
-    void end_step(protocol::Time now);
+    // After the steps of a turn of the loop. Their accounts are written together.
+    void end_turn(protocol::Time now);
 
     // As they were when the daemon started.
     [[nodiscard]] const protocol::LastTokens& last_tokens() const { return last_tokens_; }

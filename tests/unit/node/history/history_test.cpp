@@ -19,7 +19,7 @@ protected:
 
     void announce(History& history, protocol::NodeId leader, protocol::Token token) {
         history.see(now, protocol::Announce{{.leader_id = leader, .token = token}});
-        history.end_step(now);
+        history.end_turn(now);
     }
 
     testing::TemporaryDirectory directory;
