@@ -93,9 +93,10 @@ Params Planner::draw_params() {
         params.lease = std::max(4 * params.heartbeat, dice_.between(150ms, 500ms));
         params.campaign_timeout = std::clamp<Duration>(dice_.between(20ms, 100ms), plan_.least_timeout(), params.lease);
         params.campaign_timeout = std::max(params.campaign_timeout, params.heartbeat);
-    } else {
-        params.timeout_follows_network = true;  // As for a file without [timing].
     }
+    const Mix mix = plan_.options.mix;
+    params.timeout_follows_network =
+        mix == Mix::restarts || mix == Mix::heirs || mix == Mix::wishes || mix == Mix::partial || mix == Mix::boot;
     return params;
 }
 
