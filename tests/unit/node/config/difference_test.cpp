@@ -37,6 +37,7 @@ TEST(TheDifferences, AreNamedAsInTheFile) {
     EXPECT_EQ(differences_after("\"charlie\"", "\"delta\""), (Names{"node charlie is gone", "node delta is new"}));
     EXPECT_EQ(differences_with("[timing]\nheartbeat = \"60ms\"\nlease = \"400ms\"\nclock_drift_ppm = 1\n"),
               (Names{"timing.heartbeat", "timing.lease", "timing.campaign_timeout", "timing.clock_drift_ppm"}));
+    EXPECT_EQ(differences_with("[timing]\ncampaign_timeout = \"50ms\"\n"), Names{"timing.campaign_timeout"});
     EXPECT_EQ(differences_with("[election]\npreempt = false\n"), Names{"election.preempt"});
     EXPECT_EQ(differences_with("[elections.jobs]\ncandidate = \"session\"\n"), Names{"elections.jobs"});
     EXPECT_EQ(differences_with("[health]\nfile = \"/srv\"\nfall = 1\n"), (Names{"health.file", "health.fall"}));

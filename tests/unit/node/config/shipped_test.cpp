@@ -61,6 +61,7 @@ TEST(ShippedConfigs, OfTheReferenceGiveEachKeyItsDefault) {
     EXPECT_EQ(config.params.heartbeat, params.heartbeat);
     EXPECT_EQ(config.params.lease, params.lease);
     EXPECT_EQ(config.params.campaign_timeout, params.campaign_timeout);
+    EXPECT_TRUE(config.params.timeout_follows_network);
     EXPECT_EQ(config.params.clock_drift_ppm, params.clock_drift_ppm);
     const protocol::ElectionSettings election;
     EXPECT_EQ(config.election.candidate, election.candidate);
@@ -88,7 +89,6 @@ TEST(ShippedConfigs, OfTheReferenceNameEveryKey) {
                                   "established",
                                   "heartbeat",
                                   "lease",
-                                  "campaign_timeout",
                                   "clock_drift_ppm",
                                   "candidate",
                                   "preempt",
@@ -108,8 +108,8 @@ TEST(ShippedConfigs, OfTheReferenceNameEveryKey) {
                                   "vote"}) {
         EXPECT_NE(reference.find("\n" + key + " = "), std::string::npos) << key;
     }
-    for (const std::string key :
-         {"bind", "public_key", "metadata", "command", "file", "interval", "timeout", "rise", "fall"}) {
+    for (const std::string key : {"campaign_timeout", "bind", "public_key", "metadata", "command", "file", "interval",
+                                  "timeout", "rise", "fall"}) {
         EXPECT_NE(reference.find("\n# " + key + " = "), std::string::npos) << key;
     }
 }
