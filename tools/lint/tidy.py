@@ -41,15 +41,17 @@ def changed_sources(sources: set[Path]) -> set[Path]:
     if names is None or ".clang-tidy" in names:
         return sources
     changed = {ROOT / name for name in names + (git("ls-files", "--others", "--exclude-standard") or [])}
-    return (changed & sources).union(*(users_of(path, sources) for path in changed if path.suffix == ".hpp"))
+    return sources & {user_of(path, sources) if path.suffix == ".hpp" else path for path in changed}
 
 
-def users_of(header: Path, sources: set[Path]) -> set[Path]:
-    """A source that includes the header, its own if it has one; all, if only other headers include it."""
+def user_of(header: Path, sources: set[Path]) -> Path | None:
+    """A source that includes the header, if need be through other headers; its own if it has one."""
     if header.with_suffix(".cpp") in sources:
-        return {header.with_suffix(".cpp")}
-    include = f'#include "{header.relative_to(ROOT)}"'
-    return next(({source} for source in sorted(sources) if include in source.read_text()), sources)
+        return header.with_suffix(".cpp")
+    users = [ROOT / name for name in git("grep", "--untracked", "-lF", f'#include "{header.relative_to(ROOT)}"') or []]
+    direct = (user for user in users if user in sources)
+    indirect = (user_of(user, sources) for user in users if user.suffix == ".hpp")
+    return next(direct, None) or next(filter(None, indirect), None)
 
 
 def commands_of(build: Path) -> dict[Path, tuple[str, ...]]:
