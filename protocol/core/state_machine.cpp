@@ -6,6 +6,7 @@
 
 namespace bellwether::protocol {
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): the signature is that of an installed header.
 StateMachine::StateMachine(Setup setup, Durable stored, Time now, LastTokens last_tokens)
     : node_(std::make_unique<Node>(std::move(setup), std::move(stored), now, std::move(last_tokens))) {}
 StateMachine::~StateMachine() = default;

@@ -97,7 +97,7 @@ TEST(Documents, KnowWhereAStringEnds) {
         literal += end;
         if (!std::holds_alternative<Table>(parse_document("a = { b = " + literal + " }\n"))) continue;
         ++strings;
-        const auto too_deep_behind = parse_document("a = { b = " + literal + deep);
+        const auto too_deep_behind = parse_document(("a = { b = " + literal).append(deep));
         ASSERT_TRUE(std::holds_alternative<Mistake>(too_deep_behind)) << literal;
         EXPECT_EQ(std::get<Mistake>(too_deep_behind).text, too_deep) << literal;
         EXPECT_TRUE(std::holds_alternative<Table>(parse_document("a = { b = " + literal + ", d.d = 1 }\n"))) << literal;

@@ -33,7 +33,7 @@ TEST(MistakesOnThisHost, TellOfAGroupThatIsMissingWhereTheFileNamesIt) {
 
 using protocol::ElectionName;
 
-constexpr const char* mesh = R"(
+constexpr const char* mesh_text = R"(
 cluster = "demo"
 [timing]
 heartbeat = "20ms"
@@ -65,7 +65,7 @@ vote = "tcp://127.0.0.1:7102"
 class SetupOfConfig : public ::testing::Test {
 protected:
     void SetUp() override {
-        auto parsed = parse(mesh, "mesh.toml");
+        auto parsed = parse(mesh_text, "mesh.toml");
         ASSERT_TRUE(std::holds_alternative<Config>(parsed));
         config_ = std::get<Config>(std::move(parsed));
         setup_ = setup_of(config_, *config_.find("bravo"));

@@ -119,7 +119,9 @@ TEST(ShippedConfigs, OfTheReferenceAreRightInTheirCommentsAsWell) {
     for (const std::string line : {"bind = ", "public_key = ", "metadata = ", "[elections.scheduler]",
                                    "candidate = \"session\"", "preempt = false", "priority = {", "[health]",
                                    "command = ", "file = ", "interval = ", "timeout = ", "rise = ", "fall = "}) {
-        text = replaced(text, "\n# " + line, "\n" + line);
+        const std::string comment = "\n# " + line;
+        const std::string setting = "\n" + line;
+        text = replaced(text, comment, setting);
     }
     text = replaced(text, "allow_plaintext = false", "allow_plaintext = true");
     text = replaced(text, "{ bravo = 100, alpha = 0 }", "{ alpha = 100 }");  // The only node of this file.

@@ -48,7 +48,9 @@ TEST(Warnings, TellThatAnElectionThatIsNamedInheritsItsCandidate) {
 TEST(Warnings, TellThatTheStepsToEncryptionAreNoPlaceToStay) {
     std::string keyed{three_nodes};
     for (const std::string id : {"1", "2", "3"}) {
-        keyed = replaced(keyed, "id = " + id, "id = " + id + "\npublic_key = " + quote(std::string(40, id[0])));
+        const std::string line = "id = " + id;
+        const std::string with_key = line + "\npublic_key = " + quote(std::string(40, id[0]));
+        keyed = replaced(keyed, line, with_key);
     }
     const auto warnings = [&](const std::string& mode) {
         return lines_of(parsed("security = { mode = \"" + mode + "\", allow_plaintext = true }\n" + keyed).warnings);

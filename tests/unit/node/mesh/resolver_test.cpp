@@ -1,5 +1,6 @@
 #include "node/mesh/resolver.hpp"
 
+#include <algorithm>
 #include <atomic>
 #include <condition_variable>
 #include <future>
@@ -57,10 +58,7 @@ TEST(Resolving, GoesOnUntilItMayRest) {
     resolver.rest(1);
     resolver.watch(2, "b");  // A round of its own shows that the thread has seen the rest.
     ASSERT_TRUE(eventually([&] {
-        for (const Resolved& answer : resolver.take()) {
-            if (answer.asker == 2) return true;
-        }
-        return false;
+        return std::ranges::any_of(resolver.take(), [](const Resolved& answer) { return answer.asker == 2; });
     }));
     resolver.rest(2);
     (void)resolver.take();

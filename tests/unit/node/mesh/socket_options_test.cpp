@@ -61,20 +61,20 @@ TEST_F(SocketOptions, OfThePublisher) {
 
 TEST_F(SocketOptions, OfASubscriber) {
     const auto socket = make(zmq::socket_type::sub, set_subscriber_options);
-    expect_common(socket, 256 * 1024);
+    expect_common(socket, 256L * 1024);
     expect_connecting(socket);
 }
 
 TEST_F(SocketOptions, OfTheRouter) {
     const auto socket = make(zmq::socket_type::router, set_router_options);
-    expect_common(socket, 64 * 1024);
+    expect_common(socket, 64L * 1024);
     EXPECT_EQ(socket.get(zmq::sockopt::sndhwm), 1024);
     EXPECT_EQ(socket.get(zmq::sockopt::rcvhwm), 0);
 }
 
 TEST_F(SocketOptions, OfADealer) {
     const auto socket = make(zmq::socket_type::dealer, set_dealer_options);
-    expect_common(socket, 256 * 1024);
+    expect_common(socket, 256L * 1024);
     expect_connecting(socket);
     EXPECT_EQ(socket.get(zmq::sockopt::sndhwm), 1024);
     EXPECT_TRUE(socket.get(zmq::sockopt::immediate));

@@ -32,7 +32,7 @@ TEST(TheStateDirectory, IsClosedIfItWasOpenToOthers) {
 
 TEST(TheStateDirectory, IsNamedIfItCannotBeMade) {
     const testing::TemporaryDirectory base;
-    std::ofstream{base.path() / "file"};
+    std::ofstream{base.path() / "file"}.close();
     try {
         make_state_directory(base.path() / "file" / "alpha");
         FAIL() << "was made";

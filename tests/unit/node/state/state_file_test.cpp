@@ -202,13 +202,13 @@ TEST_F(StateFiles, AreSetAsideIfTheirHeadSaysThatTheyAreOnlyRead) {
 }
 
 TEST_F(StateFiles, ThatThisUserMayNotWriteAreAFailureAndNoDamage) {
-    constexpr uid_t nobody = 65534;
+    constexpr uid_t other_user = 65534;
     write(record_of({voted("default", 8, 2)}));
     fs::permissions(directory_.path(), fs::perms{0777});
     fs::permissions(file(), fs::perms{0444});
     const pid_t child = ::fork();
     if (child == 0) {
-        if (::geteuid() == 0 && ::setuid(nobody) != 0) ::_exit(4);
+        if (::geteuid() == 0 && ::setuid(other_user) != 0) ::_exit(4);
         try {
             const StateFile state{directory_.path()};
         } catch (const DatabaseError& failure) {
