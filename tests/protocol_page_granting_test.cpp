@@ -147,7 +147,7 @@ TEST(Granting, AProbeIsAnsweredAsIfTheVoterWereFreeAndChangesNothing) {
     stage.mark();
     EXPECT_EQ(stage.ask(2, {9}, true), Verdict::granted);
     EXPECT_EQ(stage.bound_to(), NodeId{3});
-    EXPECT_EQ(stage.election().term, Term{0});
+    EXPECT_EQ(stage.election().term, Term{5});
     EXPECT_TRUE(stage.of<Store>().empty());
 }
 

@@ -173,7 +173,7 @@ TEST(TheCoolDown, AClaimEndsIt) {
     EXPECT_EQ(stage.election().failures, 1U);
     EXPECT_EQ(stage.election().cooldown_left, Duration{});
     stage.peer(2).let_go();
-    stage.elapse(1ms);
+    stage.elapse(2ms);  // It writes that term (4.6), and once more to rehearse.
     EXPECT_EQ(stage.role(), RoleName::candidate);
 }
 

@@ -200,8 +200,8 @@ TEST(TheDisk, AHeartbeatShowsNobodyAndPendingWhileAVoteIsBeingWritten) {
     stage.elapse(10ms);
     EXPECT_EQ(stage.shown().supports, Instance{});
     EXPECT_TRUE(stage.shown().pending);
-    EXPECT_EQ(stage.shown().voted, Term{0});
-    EXPECT_EQ(stage.heartbeat().ceiling, Term{0});
+    EXPECT_EQ(stage.shown().voted, Term{3});
+    EXPECT_EQ(stage.heartbeat().ceiling, Term{3});
     stage.let_disk_go();
     stage.elapse(12ms);
     EXPECT_EQ(stage.shown().supports, stage.peer(3).instance());
@@ -210,15 +210,15 @@ TEST(TheDisk, AHeartbeatShowsNobodyAndPendingWhileAVoteIsBeingWritten) {
     EXPECT_EQ(stage.heartbeat().ceiling, Term{5});
 }
 
-// "Hearing raises no term; only votes do."
-TEST(TheDisk, HearingRaisesNoTerm) {
+// 4.5 and 4.6.
+TEST(TheDisk, AClaimRaisesTheTermAndACandidacyDoesNot) {
     Stage stage{witness()};
     stage.peer(2).lead({9});
     stage.peer(3).campaign({12});
     EXPECT_EQ(stage.ask(3, {12}), Verdict::bound);
     stage.elapse(1s);
-    EXPECT_EQ(stage.election().term, Term{0});
-    EXPECT_EQ(stage.disk_term(), Term{0});
+    EXPECT_EQ(stage.election().term, Term{9});
+    EXPECT_EQ(stage.disk_term(), Term{9});
 }
 
 // "One commit": a step that changes much asks for one write.

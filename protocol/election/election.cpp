@@ -259,6 +259,7 @@ void Election::settle() {
     if (departure_ && host_.now >= departure_->until && !is_bound_to(departure_->heir)) {
         end_departure(nobody);
     }
+    voter_.catch_up(host_, others_);
     forwarded_.give_up_the_late(context());
     successor_.answer_if_known(context());
     if (auto* candidate = std::get_if<Candidate>(&role_)) {

@@ -66,6 +66,20 @@ std::uint64_t Voter::vote_for_self(Host& host, Term term, Sent since) {
     return write_;
 }
 
+// 4.6. The term is won already, so this vote decides nothing. But if the voters that did decide lose their disks, this
+// one still knows the term.
+void Voter::catch_up(Host& host, const Others& others) {
+    for (const auto& [id, node] : others.all()) {
+        const Instance leader{id, node.incarnation};
+        const bool was_missed = node.view.stands == Stands::leading && node.view.term > term_;
+        if (was_missed && host.votes() && (is_free() || binding_->to == leader)) {
+            term_ = node.view.term;
+            vote_ = leader;
+            write_ = host.write();
+        }
+    }
+}
+
 // The table of 8.1, in its order. No voter vetoes a worse-ranked candidate: a node that hears all others and reaches
 // none must not be able to block the mesh.
 Verdict Voter::judge(const Host& host, const Others& others, const VoteRequest& request) const {

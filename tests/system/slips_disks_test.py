@@ -39,10 +39,14 @@ class _Disks(harness.TestCase):
 
 class EmptyDisks(_Disks):
     def test_two_empty_disks_wait_for_the_third_host(self):
-        """Tokens rise only if that host has voted in the last term: see the limits in docs/protocol.md."""
+        """That host has only followed the last leader, and was away when it was elected."""
         mesh, _ = self.old_mesh("a b c")
-        until(lambda: mesh["a"].cli("transfer", "c", status=None).status == 0, "c takes over")
-        token = mesh.until_leads("c").token
+        mesh["c"].stop()
+        until(lambda: mesh["a"].cli("transfer", "b", status=None).status == 0, "b takes over")
+        mesh.start("c")
+        token = mesh.until_leads("b").token
+        until(lambda: mesh["c"].election("default")["term"] == token // 1000, "c knows the term")
+        mesh["c"].cli("drain", "--keep")  # It is answered when the state is on disk.
         mesh.kill()
         for node in mesh.nodes("a b"):
             node.wipe()
