@@ -13,6 +13,7 @@ enum class Bug : std::uint16_t { none };  // plant.py numbers the others.
 // The one that is switched on, for all nodes of the process; written only while none of them runs. At the start it is
 // the one that BELLWETHER_PLANTED_BUG names in the environment.
 extern Bug planted_bug;
+[[nodiscard]] inline bool is_planted(Bug bug) { return planted_bug == bug; }
 
 struct Mutant {
     Bug bug;

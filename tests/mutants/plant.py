@@ -59,7 +59,7 @@ def plant(bug: Bug, number: int, sources: dict[str, str]) -> list[str]:
     for path, *marked in re.findall(REPLACEMENT, bug.replacements):
         old, new = (re.sub(r"(?m)^[-+] ", "", lines).strip() for lines in marked)
         around = re.split(r"\s+".join(map(re.escape, old.split())), sources.get(path, ""))
-        switched = re.sub(r"\bBUG\b", f"(mutants::planted_bug == mutants::Bug{{{number}}})", new)
+        switched = re.sub(r"\bBUG\b", f"mutants::is_planted(mutants::Bug{{{number}}})", new)
         if path not in sources:
             mistakes.append(f"{path} is not a .cpp file of protocol/")
         elif len(around) != 2:
