@@ -159,8 +159,8 @@ void Node::change_voters() {
         return;
     }
     Election* election = &place->second;
-    if (!election->is_leading() || coming_list_) {
-        return;
+    if (!election->leads_without_handover() || coming_list_) {
+        return;  // Another list now would make that hand-over fail.
     }
     const Membership& list = host_.membership;
     const std::uint64_t first = first_generation(election->term());

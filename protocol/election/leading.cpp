@@ -54,7 +54,9 @@ bool Election::leads_without_handover() const {
 // The node that takes over if this leader must go.
 NodeId Election::relief() const {
     const NodeId heir = others_.best_heir_without_wait(host_);
-    return heir != nobody && !others_.is_paused(heir, host_.now) ? heir : nobody;
+    if (heir == nobody) return nobody;
+    const bool has_same_list = host_.is_same_membership(host_.liveness.find(heir)->last.membership);
+    return has_same_list && !others_.is_paused(heir, host_.now) ? heir : nobody;
 }
 
 bool Election::lacks_heir() const { return leads_without_handover() && !runs_job() && relief() == nobody; }

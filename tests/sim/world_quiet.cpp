@@ -79,6 +79,8 @@ void World::expect() {
 
 // L9: the list of the voters is that of the files, if all of them name the same ones.
 void World::look_at_voters() {
+    const bool is_still_broken = std::find(is_on_.begin(), is_on_.end(), true) != is_on_.end();
+    if (!is_quiet_ && is_still_broken) return;  // Liveness is promised once the faults have stopped.
     const std::vector<NodeId> wanted = daemons_.front().setup.voters();
     const bool do_agree =
         std::all_of(daemons_.begin(), daemons_.end(), [&](const Daemon& at) { return at.setup.voters() == wanted; });
