@@ -42,6 +42,15 @@ TEST_F(RunDirectories, AreNarrowedIfTheyExist) {
     EXPECT_EQ(mode_of(path), 0750U);
 }
 
+TEST_F(RunDirectories, OpenTheDirectoryOfTheClusterButNotTheBase) {
+    std::filesystem::create_directories(path);
+    chmod(path.parent_path().c_str(), 0700);
+    chmod((temporary.path() / "base").c_str(), 0700);
+    const RunDirectory directory{path, {}};
+    EXPECT_EQ(mode_of(path.parent_path()), 0755U);
+    EXPECT_EQ(mode_of(temporary.path() / "base"), 0700U);
+}
+
 // Whoever made it could put other sockets in the place of ours, or have us change the mode of what is not ours.
 TEST_F(RunDirectories, AreRefusedIfTheyAreLinks) {
     const std::filesystem::path victim = temporary.path() / "victim";
