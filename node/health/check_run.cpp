@@ -148,11 +148,15 @@ std::optional<int> end_group(pid_t pid) {
     }
 }
 
-// Those that had left the process group of their check.
-void reap_adopted() {
+bool adopts_orphans() {
     int adopts = 0;
     (void)::prctl(PR_GET_CHILD_SUBREAPER, &adopts);
-    while (adopts != 0 && ::waitpid(-1, nullptr, WNOHANG) > 0) {
+    return adopts != 0;
+}
+
+// Those that had left the process group of their check.
+void reap_adopted() {
+    while (adopts_orphans() && ::waitpid(-1, nullptr, WNOHANG) > 0) {
     }
 }
 
@@ -165,7 +169,15 @@ CheckResult failure(const std::string& why) { return {.passed = false, .text = w
 
 }  // namespace
 
-void adopt_orphans_of_checks() { (void)::prctl(PR_SET_CHILD_SUBREAPER, 1); }
+void adopt_orphans_of_checks() {
+    (void)::prctl(PR_SET_CHILD_SUBREAPER, 1);
+    leave_orphans_to_kernel();
+}
+
+void leave_orphans_to_kernel() {
+    if (adopts_orphans()) std::signal(SIGCHLD, SIG_IGN);
+    reap_adopted();
+}
 
 bool CheckRun::is_stuck() {
     if (last_ != 0 && ::waitpid(last_, nullptr, WNOHANG) != 0) last_ = 0;

@@ -19,6 +19,9 @@ struct CheckResult {
 // that has no other children.
 void adopt_orphans_of_checks();
 
+// In such a process, makes the kernel reap orphans until watch_health() is called. PID 1 gets some without any check.
+void leave_orphans_to_kernel();
+
 class CheckRun {
 public:
     // Returns after the timeout at the latest, or with nothing as soon as `stop` is readable.

@@ -85,6 +85,7 @@ void HealthWatch::run() {
         const std::optional<HealthCheck>& check = wishes.back();
         if (!check) return;
         check->is_set() ? watch_health(*check, health_, wishes_.fd(), tell) : tell({});
+        leave_orphans_to_kernel();
     }
 }
 
