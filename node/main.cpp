@@ -1,8 +1,10 @@
 // bellwetherd: the daemon of one node.
 #include <sys/resource.h>
 #include <sys/utsname.h>
+#include <unistd.h>
 #include <zmq.h>
 
+#include <csignal>
 #include <cstdlib>
 #include <exception>
 #include <filesystem>
@@ -12,6 +14,7 @@
 #include <string>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
@@ -19,11 +22,13 @@
 
 #include "build_version.hpp"
 #include "node/config/config.hpp"
+#include "node/config/secret.hpp"
 #include "node/config/setup.hpp"
 #include "node/daemon.hpp"
 #include "node/dev_node.hpp"
 #include "node/directories.hpp"
 #include "node/exit_status.hpp"
+#include "node/file_watch.hpp"
 #include "node/health/check_run.hpp"
 #include "node/log.hpp"
 #include "node/service.hpp"
@@ -43,6 +48,7 @@ struct Options {
     std::string log_level = "info";
     std::string log_format = "text";
     StartOrders orders;
+    bool auto_reload = false;
     bool dev = false;
 };
 
@@ -91,6 +97,8 @@ void add_options(CLI::App& app, Options& options) {
     app.add_option("--log-format", options.log_format, "text (the default) or json, one object a line")
         ->envname("BELLWETHERD_LOG_FORMAT")
         ->type_name("FORMAT");
+    app.add_flag("--auto-reload", options.auto_reload, "reload when CONFIG or the secret key of this node changes")
+        ->envname("BELLWETHERD_AUTO_RELOAD");
     app.add_flag("--adopt-voters", options.orders.adopt_voters,
                  "only if a majority of the voters is lost for good, or to renumber a stopped mesh: take the voters "
                  "and ids of CONFIG. If a node "
@@ -171,6 +179,10 @@ ExitStatus run_daemon(const Options& options, const Config& config, const NodeCo
     try {
         warn_of_few_descriptors(config);
         for (const Mistake& warning : config.warnings) spdlog::warn("{}", to_line(config.file, warning));
+        std::optional<FileWatch> watch;
+        if (options.auto_reload) {
+            watch.emplace(std::vector{config.file, secret_file(config, self)}, [] { ::kill(::getpid(), SIGHUP); });
+        }
         std::optional<ExitStatus> status;
         for (Config next = config; !status;) {
             const Config current = next;

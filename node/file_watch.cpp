@@ -1,0 +1,41 @@
+#include "node/file_watch.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include <sys/stat.h>
+
+#include "node/clock.hpp"
+
+namespace bellwether::node {
+
+FileChanges::FileChanges(std::vector<std::filesystem::path> files) : files_{std::move(files)} {}
+
+FileChanges::Stamp FileChanges::stamp_of(const std::filesystem::path& file) {
+    struct stat status {};
+    if (::stat(file.c_str(), &status) != 0) return {};
+    return {.inode = status.st_ino,
+            .size = status.st_size,
+            .changed_s = status.st_ctim.tv_sec,
+            .changed_ns = status.st_ctim.tv_nsec};
+}
+
+bool FileChanges::has_new_state() {
+    std::vector<Stamp> stamps(files_.size());
+    std::transform(files_.begin(), files_.end(), stamps.begin(), stamp_of);
+    const bool is_new = stamps == seen_ && stamps != reported_;
+    if (is_new) reported_ = stamps;
+    seen_ = std::move(stamps);
+    return is_new;
+}
+
+FileWatch::FileWatch(std::vector<std::filesystem::path> files, std::function<void()> on_change)
+    : changes_{std::move(files)}, on_change_{std::move(on_change)} {
+    worker_.start([this] {
+        if (changes_.has_new_state()) on_change_();
+        return Worker::Rest{.until = clock_now() + std::chrono::seconds{1}};
+    });
+}
+
+}  // namespace bellwether::node

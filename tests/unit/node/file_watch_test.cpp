@@ -1,0 +1,57 @@
+#include "node/file_watch.hpp"
+
+#include <filesystem>
+#include <fstream>
+
+#include <gtest/gtest.h>
+
+#include "tests/support/temporary_directory.hpp"
+
+namespace bellwether::node {
+namespace {
+
+class WatchedFiles : public ::testing::Test {
+protected:
+    void SetUp() override {
+        std::ofstream{mesh_file} << "one";
+        expect_one_report();
+    }
+
+    void expect_one_report() {
+        EXPECT_FALSE(watched.has_new_state());
+        EXPECT_TRUE(watched.has_new_state());
+        EXPECT_FALSE(watched.has_new_state());
+    }
+
+    bellwether::testing::TemporaryDirectory temporary;
+    std::filesystem::path mesh_file = temporary.path() / "mesh.toml";
+    std::filesystem::path key_file = temporary.path() / "a.secret";
+    FileChanges watched{{mesh_file, key_file}};
+};
+
+TEST_F(WatchedFiles, AreNotReportedWhileTheyGrow) {
+    for (int part = 0; part < 3; ++part) {
+        std::ofstream{mesh_file, std::ios::app} << "more";
+        EXPECT_FALSE(watched.has_new_state());
+    }
+    EXPECT_TRUE(watched.has_new_state());
+}
+
+TEST_F(WatchedFiles, AreReportedWhenOneAppearsOrVanishes) {
+    std::ofstream{key_file} << "key";
+    expect_one_report();
+    std::filesystem::remove(mesh_file);
+    expect_one_report();
+}
+
+TEST_F(WatchedFiles, AreFollowedThroughLinks) {
+    std::filesystem::rename(mesh_file, temporary.path() / "target");
+    std::filesystem::create_symlink("target", key_file);
+    expect_one_report();
+    std::ofstream{temporary.path() / "next"} << "two";
+    std::filesystem::rename(temporary.path() / "next", temporary.path() / "target");
+    expect_one_report();
+}
+
+}  // namespace
+}  // namespace bellwether::node
