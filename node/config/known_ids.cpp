@@ -32,6 +32,7 @@ KnownIds KnownIds::read(const std::filesystem::path& state) {
         if (!(words >> node.id.value >> node.name) || !is_name(node.name, max_node_name)) continue;
         node.heartbeat = next_endpoint(words);
         node.vote = next_endpoint(words);
+        for (std::string key; words >> key;) node.public_keys.push_back(key);
         known.nodes.push_back(std::move(node));
     }
     return known;
@@ -42,7 +43,10 @@ std::string KnownIds::text() const {
     out << own.value << '\n';
     for (const NodeConfig& node : nodes) {
         out << node.id.value << ' ' << node.name;
-        if (node.has_address()) out << ' ' << node.heartbeat.str() << ' ' << node.vote.str();
+        if (node.has_address()) {
+            out << ' ' << node.heartbeat.str() << ' ' << node.vote.str();
+            for (const std::string& key : node.public_keys) out << ' ' << key;
+        }
         out << '\n';
     }
     return out.str();

@@ -16,7 +16,7 @@ struct KnownIds {
     static constexpr const char* file_name = "id";  // In the state directory of the node.
 
     protocol::NodeId own{};  // 0: the node has never started.
-    std::vector<NodeConfig> nodes{};  // Id, name and endpoints, as in the last file that had the id. Sorted by id.
+    std::vector<NodeConfig> nodes{};  // Id, name, endpoints and keys, as in the last file with the id. Sorted by id.
 
     // Knows nothing if there is no such file, and skips lines that it cannot read.
     [[nodiscard]] static KnownIds read(const std::filesystem::path& state);

@@ -57,16 +57,37 @@ std::optional<std::string> new_majority(const Config& read, const PresentMesh& p
            "one of the mesh";
 }
 
+bool has_moved(const NodeConfig& known, const NodeConfig& node) {
+    return known.heartbeat != node.heartbeat || known.vote != node.vote;
+}
+
+bool has_other_keys(const NodeConfig& known, const NodeConfig& node) {
+    return !known.public_keys.empty() && !node.public_keys.empty() &&
+           std::ranges::find_first_of(node.public_keys, known.public_keys) == node.public_keys.end();
+}
+
+// One voter that keeps only its name is like a replaced disk. Several may have left a majority behind that still runs.
+std::optional<std::string> replaced_hosts(const Config& read, const std::vector<NodeConfig>& earlier) {
+    std::vector<std::string> names;
+    for (const NodeConfig* voter : read.voters()) {
+        const NodeConfig* known = find(earlier, voter->id);
+        if (known != nullptr && known->has_address() && has_moved(*known, *voter) && has_other_keys(*known, *voter)) {
+            names.push_back(voter->name);
+        }
+    }
+    if (names.size() < 2) return std::nullopt;
+    return joined(names) +
+           " have both other endpoints and other keys: other hosts need ids of their own, and hosts that only move "
+           "keep their keys until they have moved";
+}
+
 }  // namespace
 
 // A late message of the node that is gone would count as one of the new host.
 std::optional<std::string> reused_id(const Config& read, const std::vector<NodeConfig>& earlier) {
     for (const NodeConfig& node : read.nodes) {
         const NodeConfig* known = find(earlier, node.id);
-        if (known == nullptr || known->name == node.name ||
-            (known->heartbeat == node.heartbeat && known->vote == node.vote)) {
-            continue;
-        }
+        if (known == nullptr || known->name == node.name || !has_moved(*known, node)) continue;
         std::uint16_t last = 0;
         for (const auto* nodes : {&read.nodes, &earlier}) {
             for (const NodeConfig& each : *nodes) last = std::max(last, each.id.value);
@@ -74,7 +95,7 @@ std::optional<std::string> reused_id(const Config& read, const std::vector<NodeC
         return node.name + " has the id " + std::to_string(node.id.value) + ", which is that of " + known->name +
                ": another host needs an id of its own, such as " + std::to_string(last + 1);
     }
-    return std::nullopt;
+    return replaced_hosts(read, earlier);
 }
 
 std::vector<std::string> dangers_of(const Config& read, const PresentMesh& present) {
