@@ -96,6 +96,12 @@ class Files(harness.TestCase):
         self.assertIn("established = true", self.cli("member add b c").out)
         self.assertIn("--adopt-voters", self.cli("member remove --lost b c").out)
 
+    def test_the_steps_of_a_move_keep_the_new_hosts_from_founding_a_mesh(self):
+        self.init()
+        self.cli("member add d e f g")
+        self.assertNotIn("established", self.cli("member remove g").out)
+        self.assertRegex(self.cli("member remove a b c").out, r"1\. .*established = true")
+
     def test_comments_and_all_other_values_stay_however_the_file_is_written(self):
         def keys(name, number):
             return [f"name = '{name}'", f"id = {number}", f"heartbeat = 'tcp://localhost:7{number}01'",

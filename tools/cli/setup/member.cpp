@@ -81,6 +81,14 @@ std::string step_to_retire(const MemberEdit& edit, const std::string& name) {
            (gone.public_keys.empty() ? "" : " and " + node::secret_file(config, gone).string());
 }
 
+// The oldest voter goes. Those that stay may all be new, and `first_boot` waits for no observer.
+bool loses_oldest_voter(const MemberEdit& edit) {
+    const auto first_id = [](const node::Config& config) {
+        return std::ranges::min(config.voters(), {}, &node::NodeConfig::id)->id;
+    };
+    return first_id(edit.after()) != first_id(edit.before());
+}
+
 NextSteps steps_after_removing(const MemberEdit& edit, const std::vector<std::string>& names) {
     NextSteps steps;
     for (const std::string& name : names) steps.push_back(step_to_retire(edit, name));
@@ -89,6 +97,11 @@ NextSteps steps_after_removing(const MemberEdit& edit, const std::vector<std::st
     } else {
         steps.push_back("the voters that are left are no majority: copy " + edit.after().file.string() +
                         " to their hosts, stop all their daemons, and start them once with --adopt-voters");
+    }
+    if (!edit.after().established && loses_oldest_voter(edit)) {
+        steps.insert(steps.begin(),
+                     "if this mesh has run before, write established = true at the top of the file, so that new hosts "
+                     "cannot start a second mesh");
     }
     return steps;
 }
