@@ -13,6 +13,9 @@
 
 namespace bellwether::protocol {
 
+// The hindrance of a peer whose daemon runs, and whose file lacks the key of this node.
+inline constexpr const char* refuses_own_key = "refuses the key of this node";
+
 enum class Severity : std::uint8_t {
     info,      // Worth knowing, and no fault.
     warning,   // There are leaders, but a fault needs a person, or the next failure would end a leadership.

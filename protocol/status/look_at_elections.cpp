@@ -87,8 +87,8 @@ void look_at_leaders(Findings& found, const Status& status) {
         found.push_back(
             {Severity::critical, "first_boot_waits",
              "the first start of the mesh waits for " + joined(status.names_of(status.first_boot_waits_for)),
-             "start them with this file and its keys; or found the mesh with a file without them, and add "
-             "them later with `bellwether member add`"});
+             "start them with this file and its keys. Only if this mesh has never run, you may found it with a file "
+             "without them, and add them later with `bellwether member add`"});
         return;
     }
     const std::size_t linked = status.voter ? status.linked : status.voters_up();

@@ -34,6 +34,23 @@ class Ids(harness.TestCase):
         mesh.until_leads("a", among="a b c")
         self.assertEqual(mesh.leaders(), [mesh["a"]])
 
+    def test_a_second_init_gives_the_names_of_running_hosts_to_new_ones(self):
+        a, b, c = mesh = self.mesh("a b c", lease=1, keys=True)
+        for node in (b, c):
+            node.new_endpoints()
+            node.new_key()
+        for said in (self.refusal(a, mesh.file()), a.reload(mesh.file(), status=1)):
+            self.assertIn("b and c have both other endpoints and other keys", said)
+
+    def test_a_single_host_may_get_another_address_and_another_key(self):
+        _, _, c = mesh = self.mesh("a b c", lease=1, keys=True)
+        c.stop()
+        c.new_endpoints()
+        c.new_key()
+        mesh.reload(mesh.file())
+        c.start(file=mesh.file())
+        mesh.settle()
+
     def test_a_second_init_lists_the_hosts_in_another_order(self):
         a, b, _ = mesh = self.mesh("a b c")
         file = mesh.file(b={"id": 3}, c={"id": 2})
@@ -79,7 +96,7 @@ class ForeignState(harness.TestCase):
         mesh.reload(file)
         d.start(file=file)
         for node in (leader.node, d):
-            node.until_finding("other_mesh")
+            self.assertIn("--tokens-above", node.until_finding("other_mesh")["remedy"])
         holds(lambda: mesh.leaders() == [leader.node] and leader.node.status()["voter_list"] == ["a", "b", "c"],
               "nothing changes", 2 * mesh.lease)
         d.stop()
@@ -129,6 +146,8 @@ class Survivors(harness.TestCase):
         mesh = self.scale_down(keys=True, judged=False)  # Until then they cannot hear it, and elect a leader.
         mesh.start("b c")
         mesh.leader(among="b c")
+        for node in mesh.nodes("b c"):
+            self.assertEqual(node.until_finding("rival_voters")["severity"], "critical")
         mesh["a"].reload(mesh.file(top="established = true"))
         mesh.until_voters("a b c")
         mesh.settle()
@@ -195,6 +214,22 @@ class HarmIsShown(harness.TestCase):
         mesh[host].run(*command.split())
         mesh.leader(above=token)
         until(lambda: not any(map(is_critical, mesh)), "all is well again")
+
+    def test_a_voter_that_was_only_cut_off_also_says_that_the_token_has_fallen(self):
+        a, b, c = mesh = self.mesh("a b c", lease=1, start=False, judged=False)
+        mesh.start(mesh, "--tokens-above", 48003)
+        token = mesh.settle().token
+        c.pause()
+        mesh.kill()
+        for node in (a, b):
+            node.wipe()
+            node.start()
+        mesh.settle()
+        for node in (a, b):  # A lease that is lost on a busy host would repair the token.
+            node.restart(file=mesh.file().replace('lease = "1000ms"', 'lease = "3s"'))
+        mesh.settle()
+        c.resume()
+        self.assertIn(f"knew {token}", c.until_finding("token_fell")["sentence"])
 
 
 if __name__ == "__main__":
