@@ -11,6 +11,7 @@
 #include "node/guard/intake.hpp"
 #include "node/mesh/socket_options.hpp"
 #include "node/socket_address.hpp"
+#include "protocol/status/findings.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -199,7 +200,7 @@ std::string Connection::hindrance() const {
 }
 
 std::string Connection::reason_of(const MonitorEvent& failure) const {
-    if (failure.what == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH) return "refuses the key of this node";
+    if (failure.what == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH) return protocol::refuses_own_key;
     if (attempts_.is_overdue(clock_now())) {
         return "takes connections and does not answer: its daemon hangs or was stopped";
     }

@@ -96,6 +96,7 @@ class FreshKeys(_Disks):
         mesh["a"].new_key()
         mesh.start("b c", file=mesh.file("a b c"))
         self.expect_to_stay_out(mesh, "b c")
+        self.assertIn("Only if this mesh has never run", mesh["b"].until_finding("first_boot_waits")["remedy"])
         self.assertIn("wrong key", mesh["b"].cli("status", status=None).text)
         mesh["a"].restart(file=mesh.file("a b c"))
         mesh.until_voters("a b c")
