@@ -32,6 +32,7 @@ namespace {
 
 constexpr Duration alive_interval = 1s;
 constexpr Duration join_timeout = 2s;
+constexpr Duration resign_timeout = 2s;
 constexpr Duration shortest_back_off = 50ms;
 constexpr Duration longest_back_off = 2s;
 
@@ -50,6 +51,19 @@ void attach(int poller, int fd) {
     event.data.fd = fd;
     if (::epoll_ctl(poller, EPOLL_CTL_ADD, fd, &event) != 0) {
         throw std::system_error(errno, std::generic_category(), "cannot watch a descriptor");
+    }
+}
+
+// The daemon may notice the end of a process before it has read its last messages, and then ignores them. `resign` has
+// no answer, but each later message is refused, so a refusal shows that all were read.
+void wait_until_resign_is_read(Connection& connection) {
+    connection.send(protocol::session::encode(protocol::session::Alive{}));
+    for (const Time deadline = now() + resign_timeout; now() < deadline && !connection.is_lost();) {
+        connection.wait(50ms);  // A lost connection does not end this wait.
+        const auto frame = connection.receive();
+        if (!frame) continue;
+        const auto heard = protocol::session::decode_from_node(*frame);
+        if (heard && std::holds_alternative<Refused>(heard->message)) return;
     }
 }
 
@@ -284,6 +298,7 @@ void Session::end_with(const protocol::session::Resign& last_message) {
     holding_.reset();
     if (stage_ == Stage::over) return;
     send(last_message);
+    if (campaign_.once && stage_ == Stage::joined) wait_until_resign_is_read(*connection_);
     // The connection is closed only when the session is destroyed: closing it keeps the daemon busy, and the next
     // leader would have to wait for that.
     ignore_connection();
