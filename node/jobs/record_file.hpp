@@ -20,6 +20,8 @@ public:
     // Both throw std::runtime_error with a sentence. A write is on disk when it returns.
     [[nodiscard]] std::vector<protocol::jobs::Record> read();
     void write(const protocol::jobs::Write& changes);
+    // Abandons a write that has failed. The next one opens the file again.
+    void close() { database_.reset(); }
 
 private:
     Database& open();

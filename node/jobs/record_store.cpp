@@ -1,22 +1,40 @@
 #include "node/jobs/record_store.hpp"
 
+#include <chrono>
 #include <utility>
+
+#include <spdlog/spdlog.h>
+
+#include "node/clock.hpp"
 
 namespace bellwether::node {
 
 RecordStore::RecordStore(const std::filesystem::path& state_directory) : file_{state_directory} {
-    worker_.start([] { return Worker::Rest{}; });
+    worker_.start([this] { return try_to_write(); });
 }
 
 void RecordStore::begin_write(protocol::jobs::Write write) {
-    worker_.post([this, changes = std::move(write)] {
-        try {
-            file_.write(changes);
-            ends_.post(nullptr);
-        } catch (...) {
-            ends_.post(std::current_exception());
+    worker_.post([this, changes = std::move(write)] { unwritten_ = changes; });
+}
+
+// Votes have room set aside, so a full disk need not end the node and its services. It confirms no claim meanwhile.
+Worker::Rest RecordStore::try_to_write() {
+    if (!unwritten_) return {};
+    try {
+        file_.write(*unwritten_);
+        if (std::exchange(is_disk_full_, false)) spdlog::info("this node records scheduled jobs again");
+        ends_.post(nullptr);
+    } catch (const DiskFull& error) {
+        file_.close();
+        if (!std::exchange(is_disk_full_, true)) {
+            spdlog::error("{}: this node does not count for scheduled jobs until there is room", error.what());
         }
-    });
+        return {.until = clock_now() + std::chrono::seconds{1}};
+    } catch (...) {
+        ends_.post(std::current_exception());
+    }
+    unwritten_.reset();
+    return {};
 }
 
 bool RecordStore::take_stored() {

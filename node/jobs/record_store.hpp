@@ -3,6 +3,7 @@
 
 #include <exception>
 #include <filesystem>
+#include <optional>
 #include <vector>
 
 #include "node/jobs/record_file.hpp"
@@ -19,7 +20,7 @@ public:
     // Only before the first write.
     [[nodiscard]] std::vector<protocol::jobs::Record> read() { return file_.read(); }
 
-    // One at a time.
+    // One at a time. On a full disk it lasts until there is room.
     void begin_write(protocol::jobs::Write write);
 
     // The descriptor is readable when the write has ended. Then take_stored() returns true, or throws its error.
@@ -27,7 +28,11 @@ public:
     [[nodiscard]] bool take_stored();
 
 private:
+    Worker::Rest try_to_write();
+
     RecordFile file_;
+    std::optional<protocol::jobs::Write> unwritten_;
+    bool is_disk_full_ = false;
     Mailbox<std::exception_ptr> ends_;  // Null after a success.
     Worker worker_;  // Last, because its thread uses the others.
 };

@@ -44,6 +44,7 @@ void Database::fail() const {
     const int system_error = sqlite3_system_errno(get());
     if (system_error != 0) sentence += " (" + std::generic_category().message(system_error) + ")";
     const int kind = code & 0xff;
+    if (kind == SQLITE_FULL) throw DiskFull(sentence);
     // Our own SQL is correct, so SQLITE_ERROR means that the tables are not those that we created.
     throw DatabaseError(sentence, kind == SQLITE_CORRUPT || kind == SQLITE_NOTADB || kind == SQLITE_ERROR ||
                                       code == SQLITE_IOERR_SHORT_READ || code == SQLITE_IOERR_CORRUPTFS);

@@ -25,6 +25,11 @@ private:
     bool damaged_;
 };
 
+class DiskFull : public DatabaseError {
+public:
+    explicit DiskFull(const std::string& sentence) : DatabaseError(sentence, false) {}
+};
+
 class Database {
 public:
     // Creates the file if it is missing. Reads and locks nothing yet.
