@@ -101,6 +101,16 @@ TEST(ScheduledJob, AWrongClockFailsLoudlyAndBlocksNoLaterSlot) {
     EXPECT_EQ(mesh.end_of(mesh.call(2, {})), "ran");
 }
 
+TEST(ScheduledJob, ACallThatOutlastsItsSlotSaysWhatItHasWaitedFor) {
+    JobMesh mesh{1};
+    mesh.call(1, {.per = 1s, .takes = 1h});
+    mesh.elapse(2s);
+    const auto& late = mesh.call(1, {.per = 1s, .wait = 1h});
+    mesh.elapse(5min);
+    EXPECT_EQ(mesh.end_of(late), "clock");
+    EXPECT_NE(late.refusal.find("still runs"), std::string::npos) << late.refusal;
+}
+
 TEST(ScheduledJob, IsRememberedOverARestartOfAllDaemons) {
     JobMesh mesh{3};
     mesh.call(1, {.takes = 1h});

@@ -32,6 +32,11 @@ Hindrance hindrance_by(const Record& rival, const Slot& slot, const Setup& setup
             true};
 }
 
+// After a long wait the slot is far from the time of the voters, although no clock is wrong.
+Hindrance too_late(const Slot& slot, const std::string& waited_for) {
+    return {"clock", "it is too late for the slot of " + slot.text() + ": " + waited_for, true};
+}
+
 }  // namespace
 
 Time Jobs::drive(Call& call) {
@@ -45,7 +50,8 @@ Time Jobs::drive(Call& call) {
     const std::optional<Hindrance> why = hindrance(call);
     if (why && why->is_final) {
         note_other_schedule(call);
-        refuse(call, *why);
+        const bool has_outlasted_slot = why->reason == "clock" && now_.steady > call.called_at + clock_tolerance / 2;
+        refuse(call, has_outlasted_slot ? too_late(call.slot, call.waits_for) : *why);
         return never;
     }
     set_candidate(call, !why);  // 19.2
@@ -98,7 +104,8 @@ std::optional<Hindrance> Jobs::hindrance(const Call& call) const {
 
 // What a call without a hindrance waits for.
 Hindrance Jobs::delay(const Call& call) const {
-    if (call.claim) return {"recording", "no majority has written the claim of this host to disk yet"};
+    if (call.claim)
+        return {"recording", "no majority has written the claim of this host to disk yet: disks may be slow or full"};
     const Token token = leading(call.election);
     for (const Record* record : ledger_.of(call.election)) {
         if (record->stage != Stage::started || record->token != token) continue;

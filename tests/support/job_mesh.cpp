@@ -238,7 +238,10 @@ void JobMesh::perform(int number, const protocol::TellSession& tell) {
         in_this_life(number, 1ms, [this, number, event] { step(number, event); });
     };
     if (const auto* pending = std::get_if<session::Pending>(&tell.message)) one.pending = pending->reason;
-    if (const auto* refused = std::get_if<session::Refused>(&tell.message)) one.end = refused->reason;
+    if (const auto* refused = std::get_if<session::Refused>(&tell.message)) {
+        one.end = refused->reason;
+        one.refusal = refused->text;
+    }
     if (const auto* revoke = std::get_if<session::Revoke>(&tell.message))
         say({id, protocol::SessionRevoked{revoke->token}});
     if (!std::holds_alternative<session::Granted>(tell.message)) return;

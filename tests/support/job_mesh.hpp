@@ -48,6 +48,7 @@ public:
         protocol::jobs::TimeOfDay slot{};
         int starts{};
         std::string pending{};
+        std::string refusal{};  // Its text.
         std::string end{};  // "ran", "daemon_died", the reason of a refusal, or that for which it waited in vain.
     };
 
