@@ -55,6 +55,8 @@ class Job(Lead):
             self._leave(has_stopped=kind is None)
             if kind is None:
                 raise Interrupted(f"the leadership ended while the job ran: {reason}")
+        elif isinstance(error, SystemExit):
+            self._leave(has_stopped=True, status=0 if error.code in (None, 0) else 1)
         else:  # A job that was cancelled has neither succeeded nor failed.
             self._leave(has_stopped=kind is None or issubclass(kind, Exception), status=0 if kind is None else 1)
 

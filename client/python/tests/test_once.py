@@ -30,6 +30,12 @@ class OnceTest(unittest.IsolatedAsyncioTestCase):
             raise ZeroDivisionError
         self.assertEqual(self.node.status(job.token), 1)
 
+    def test_sys_exit_is_a_success_or_a_failure(self):
+        for code, status in ((None, 0), (0, 0), (3, 1), ("no data", 1)):
+            with self.assertRaises(SystemExit), self.once(self.node.grant) as job:
+                raise SystemExit(code)
+            self.assertEqual(self.node.status(job.token), status)
+
     def test_the_duration_is_a_text_or_seconds_or_a_timedelta(self):
         for per, sent in (("5m", "5m"), (90, "90"), (0.5, "0.5"), (timedelta(days=7), "604800")):
             with mock.patch.object(self.node, "_lead", wraps=self.node._lead) as asked:
