@@ -46,6 +46,9 @@ void add_session_options(CLI::App& app, SessionOptions& options) {
         const auto period = protocol::jobs::parse_period(text);
         if (!period)
             throw CLI::ValidationError{"--once-per", '"' + text + "\" " + std::string{protocol::jobs::period_rule}};
+        if (text.find_first_not_of("0123456789") == std::string::npos) {
+            throw CLI::ValidationError{"--once-per", '"' + text + "\" has no unit: add s, m, h or d"};
+        }
         options.once = client::once_per(*period);
     };
     app.add_option_function<std::string>("--once-per", take_period,
