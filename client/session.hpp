@@ -95,7 +95,8 @@ public:
     void resign_late();
 
     // With Campaign::once, call started() when the job has begun: the calls on other hosts wait for that. Call ended()
-    // in place of resign() if the job has run to its end; 0 is success.
+    // in place of resign() if the job has run to its end; 0 is success. Both ways to end such a session wait until
+    // the daemon has read them, for 2 s at most.
     void started();
     void ended(std::uint8_t exit_status);
 
