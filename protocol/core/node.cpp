@@ -160,7 +160,7 @@ void Node::join(SessionId id, const SessionJoin& wish) {
         host_.actions.emplace_back(TellSession{id, session::Refused{.reason = reason, .text = text}});
     };
     if (host_.sessions.contains(id)) {
-        refuse("exists", "this session stands already");
+        refuse("exists", "this session is a candidate already");
         return;
     }
     const Election* known = find(wish.election);
@@ -170,7 +170,7 @@ void Node::join(SessionId id, const SessionJoin& wish) {
         refuse("leaving", "this node is shutting down");
     } else if (wish.election == voters_election() || (known != nullptr && !known->takes_sessions())) {
         refuse("node_stands",
-               "in this election nodes stand, not processes: choose another one, or declare it with "
+               "this election chooses a host, not a process: choose another one, or declare it with "
                "candidate = \"session\"");
     } else if (!is_metadata(std::as_bytes(std::span{wish.metadata}))) {
         refuse("bad_request", "metadata must be a msgpack map with text for keys and no floats, of 1024 bytes at most");

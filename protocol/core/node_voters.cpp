@@ -294,7 +294,7 @@ std::string Node::what_changes_voters() const {
             return node != host_.self.node && (!last_of(node) || last_of(node)->wanted != wanted);
         });
         if (others.empty()) return "waits until the other voters have changed the list";
-        return "waits until a majority of the voters has a file with these ones: not so " + others;
+        return "waits until a majority of the voters has the new voter list; it is missing on " + others;
     }
     std::string text;
     const auto tell = [&](const char* before, const std::string& nodes, const char* after = "") {

@@ -39,7 +39,7 @@ TEST(ChangingVoters, AMinorityThatHasReadAnotherFileChangesNothing) {
     cluster.elapse(3s);
     EXPECT_EQ(cluster.status(1).voter_list.size(), 3U);
     EXPECT_EQ(cluster.status(1).change,
-              "waits until a majority of the voters has a file with these ones: not so n2, n3");
+              "waits until a majority of the voters has the new voter list; it is missing on n2, n3");
 }
 
 TEST(ChangingVoters, NeitherADrainNorAPriorityOfZeroHoldsItUp) {
