@@ -13,39 +13,27 @@ install(TARGETS bellwetherd bellwether RUNTIME COMPONENT programs)
 install(FILES packaging/completion.bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions
         RENAME bellwether COMPONENT programs)
 
-# man_page(SECTION NAME PROGRAM [SUBCOMMAND]): creates a man page from --help, if help2man is installed.
 find_program(HELP2MAN help2man)
 mark_as_advanced(HELP2MAN)
-function(man_page section name program)
-    if(NOT HELP2MAN)
-        return()
-    endif()
-    set(page ${PROJECT_BINARY_DIR}/man/${name}.${section})
+if(HELP2MAN)
     add_custom_command(
-        OUTPUT ${page}.gz
-        COMMAND ${HELP2MAN} --no-info --section=${section} --version-string=${PROJECT_VERSION}
-                "--name=${PROJECT_DESCRIPTION}" --output=${page} "$<TARGET_FILE:${program}> ${ARGN}"
-        COMMAND gzip -9nf ${page}
-        DEPENDS ${program}
+        OUTPUT man/man8/bellwetherd.8.gz
+        COMMAND ${PROJECT_SOURCE_DIR}/packaging/man_pages.sh ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} ${PROJECT_VERSION} man
+        DEPENDS bellwether bellwetherd packaging/man_pages.sh
         VERBATIM)
-    set_property(GLOBAL APPEND PROPERTY bellwether_man_pages ${page}.gz)
-    install(FILES ${page}.gz DESTINATION ${CMAKE_INSTALL_MANDIR}/man${section} COMPONENT programs OPTIONAL)
-endfunction()
-man_page(8 bellwetherd bellwetherd)
-man_page(1 bellwether bellwether)
-foreach(subcommand IN ITEMS bench check drain history init is-leader keygen leader reload run status stepdown transfer undrain watch why)
-    man_page(1 bellwether-${subcommand} bellwether ${subcommand})
-endforeach()
-get_property(man_pages GLOBAL PROPERTY bellwether_man_pages)
-add_custom_target(man_pages ALL DEPENDS ${man_pages})
+    add_custom_target(man_pages ALL DEPENDS man/man8/bellwetherd.8.gz)
+    install(DIRECTORY ${PROJECT_BINARY_DIR}/man/man1 ${PROJECT_BINARY_DIR}/man/man8 TYPE MAN COMPONENT programs OPTIONAL)
+endif()
 
-# --- The systemd service ---
+# --- The systemd units ---
 
-install(
-    CODE "file(READ \"${PROJECT_SOURCE_DIR}/packaging/bellwetherd@.service\" unit)
+foreach(name IN ITEMS bellwetherd@.service bellwether-run@.service bellwether.target)
+    install(
+        CODE "file(READ \"${PROJECT_SOURCE_DIR}/packaging/${name}\" unit)
 string(REPLACE /usr/bin/ \"\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_BINDIR}/\" unit \"\${unit}\")
-file(WRITE \"${PROJECT_BINARY_DIR}/generated/bellwetherd@.service\" \"\${unit}\")" COMPONENT service)
-install(FILES ${PROJECT_BINARY_DIR}/generated/bellwetherd@.service DESTINATION lib/systemd/system COMPONENT service)
+file(WRITE \"${PROJECT_BINARY_DIR}/generated/${name}\" \"\${unit}\")" COMPONENT service)
+    install(FILES ${PROJECT_BINARY_DIR}/generated/${name} DESTINATION lib/systemd/system COMPONENT service)
+endforeach()
 install(FILES packaging/bellwether.sysusers DESTINATION lib/sysusers.d RENAME bellwether.conf COMPONENT service)
 
 # --- Scripts that test a mesh ---
@@ -61,7 +49,11 @@ install(DIRECTORY tools/chaos DESTINATION ${CMAKE_INSTALL_DATADIR}/bellwether/to
 install(FILES README.md CHANGELOG.md DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT docs)
 install(FILES LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright COMPONENT docs)
 install(DIRECTORY docs configs DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT docs)
-install(DIRECTORY client/examples DESTINATION ${CMAKE_INSTALL_DOCDIR}/client COMPONENT docs)
+install(DIRECTORY client/examples DESTINATION ${CMAKE_INSTALL_DOCDIR}/client USE_SOURCE_PERMISSIONS COMPONENT docs
+        PATTERN "__pycache__" EXCLUDE)
+foreach(language IN ITEMS go node python)
+    install(FILES client/${language}/README.md DESTINATION ${CMAKE_INSTALL_DOCDIR}/client/${language} COMPONENT docs)
+endforeach()
 
 # --- The client library ---
 

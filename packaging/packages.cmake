@@ -4,10 +4,15 @@ set(CPACK_GENERATOR DEB)
 set(CPACK_VERBATIM_VARIABLES ON)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_SET_DESTDIR ON)  # The systemd unit contains the installed paths of the programs.
-set(CPACK_PACKAGE_CONTACT "The bellwether developers")
+set(CPACK_PACKAGE_CONTACT "The bellwether developers <developers@bellwether.invalid>")
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION net)
+# A package fits only the libraries of the distribution that built it, so its version and file name say which.
+cmake_host_system_information(RESULT distribution QUERY DISTRIB_INFO)
+string(REGEX REPLACE "[^a-z0-9.+]" "" CPACK_DEBIAN_PACKAGE_RELEASE "1+${distribution_ID}${distribution_VERSION_ID}")
+set(CPACK_DEBIAN_PACKAGE_GENERATE_SHLIBS ON)
+set(CPACK_DEBIAN_PACKAGE_GENERATE_SHLIBS_POLICY ">=")
 
 set(CPACK_DEBIAN_HOST_PACKAGE_NAME bellwether)
 set(CPACK_DEBIAN_HOST_DESCRIPTION
@@ -18,8 +23,8 @@ without a central server. Can run a command on the leader only.
 set(CPACK_DEBIAN_HOST_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_HOST_PACKAGE_DEPENDS "systemd-standalone-sysusers | systemd")  # Either creates the user.
 set(CPACK_DEBIAN_HOST_PACKAGE_SUGGESTS "python3")  # For the scripts that test a mesh.
-set(CPACK_DEBIAN_HOST_PACKAGE_CONTROL_EXTRA
-    "${PROJECT_SOURCE_DIR}/packaging/debian/postinst;${PROJECT_SOURCE_DIR}/packaging/debian/prerm;${PROJECT_SOURCE_DIR}/packaging/debian/postrm")
+set(CPACK_DEBIAN_HOST_PACKAGE_CONTROL_EXTRA postinst prerm postrm triggers)
+list(TRANSFORM CPACK_DEBIAN_HOST_PACKAGE_CONTROL_EXTRA PREPEND ${PROJECT_SOURCE_DIR}/packaging/debian/)
 set(CPACK_DEBIAN_HOST_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libbellwether-dev)
@@ -28,6 +33,16 @@ set(CPACK_DEBIAN_DEVELOPMENT_DESCRIPTION
     "Headers and libraries for C++ and C programs that follow the leader or become
 the leader, with a CMake package and files for pkg-config.")
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "bellwether, cppzmq-dev, libzmq3-dev")  # The first has the library.
+
+# What Debian asks of each package. `cmake --install` leaves it out.
+string(TIMESTAMP today "%a, %d %b %Y %H:%M:%S +0000" UTC)
+set(changelog ${PROJECT_BINARY_DIR}/generated/changelog.Debian)
+configure_file(packaging/debian/changelog.in ${changelog} @ONLY)
+execute_process(COMMAND gzip -9nf ${changelog})
+set(development_docs ${CMAKE_INSTALL_DATAROOTDIR}/doc/libbellwether-dev)
+install(FILES ${changelog}.gz TYPE DOC COMPONENT docs EXCLUDE_FROM_ALL)
+install(FILES ${changelog}.gz DESTINATION ${development_docs} COMPONENT development EXCLUDE_FROM_ALL)
+install(FILES LICENSE DESTINATION ${development_docs} RENAME copyright COMPONENT development EXCLUDE_FROM_ALL)
 
 set(host programs service chaos docs library)
 set(CPACK_COMPONENTS_ALL ${host} development)

@@ -4,12 +4,12 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-if (($# > 0)); then
+if (($# > 1)) || [[ ! -d ${1:-.} ]]; then
     cat <<'EOT'
-Usage: tests/package_test.sh
+Usage: tests/package_test.sh [DIR]
 
-Makes the packages, and a Debian root with debootstrap in a directory that it deletes. Needs root, and takes a few
-minutes: most of them are Debian's.
+Makes the packages, unless DIR has them, and a Debian root with debootstrap in a directory that it deletes. Needs root,
+and takes a few minutes: most of them are Debian's.
 EOT
     [[ $1 == -h || $1 == --help ]] && exit 0 || exit 2
 fi
@@ -47,9 +47,11 @@ traces() {
 }
 
 echo "== Making the package, and the same one as the next version"
-tools/package.sh >/dev/null
+packages=${1:-build/package}
+(($# == 1)) || tools/package.sh >/dev/null
+lintian --fail-on error "$packages"/*.deb >"$work/log" 2>&1 || fail "lintian says: $(<"$work/log")"
 mkdir -p "$root/packages"
-cp build/package/bellwether_*.deb "$root/packages/now.deb"
+cp "$packages"/bellwether_*.deb "$root/packages/now.deb"
 dpkg-deb --raw-extract "$root/packages/now.deb" "$work/next"
 sed -i 's/^Version: .*/Version: 99.0.0/' "$work/next/DEBIAN/control"
 dpkg-deb --build --root-owner-group "$work/next" "$root/packages/next.deb" >/dev/null

@@ -40,7 +40,7 @@ ci_packages=(
     chromium                                                   # Shows the page.
     default-jdk-headless golang-go jq nodejs                   # Run the clients and examples.
     haproxy iputils-arping nginx-light postgresql              # Run the recipes.
-    debootstrap                                                # Creates a clean system for tests/package_test.sh.
+    debootstrap lintian                                        # Test the packages.
     systemd                                                    # Checks the unit files; it need not run.
 )
 package_packages=(dpkg-dev file help2man) # For the dependencies of a package, the types of files, and the man pages.
