@@ -1,0 +1,11 @@
+#!/bin/bash
+# The job of these tests. It writes "MICROSECONDS TOKEN NODE" to the journal that all boxes share, or "taken" if
+# another copy holds the lock. Its arguments are a service to run beside it.
+exec >>/share/journal
+flock --nonblock 1 || echo taken
+(($# == 0)) || "$@" >&2 &
+exec {silence}<> <(exec >&-)
+while :; do
+    echo "${EPOCHREALTIME/./} $BELLWETHER_TOKEN $BELLWETHER_NODE"
+    read -rt 0.02 -u "$silence" # A sleep that starts no process.
+done

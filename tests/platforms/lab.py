@@ -1,0 +1,91 @@
+"""What the tests of the platforms share: boxes, the commands of the docs, and the journal of job.sh. See run.sh."""
+
+import os
+import re
+import time
+import unittest
+from contextlib import contextmanager
+from itertools import pairwise
+from pathlib import Path
+
+import harness
+
+LAB = Path(os.environ["BELLWETHER_LAB"])
+SHARE = LAB / "share"
+JOURNAL = SHARE / "journal"
+VERSION = harness.run("dpkg-deb", "--field", SHARE / "new.deb", "Version").out.split("-")[0]
+LEASE = 1.0  # Seconds, as `bellwether init` writes it.
+PATIENCE = 600
+
+needs_old_package = unittest.skipUnless((SHARE / "old.deb").exists(), "run.sh got no --old-package")
+
+
+def printed(page, words):
+    """The one block of commands on that page that has these words."""
+    blocks = re.findall(r"(?ms)^```\w*\n(.*?)^```", (harness.ROOT / "docs" / page).read_text())
+    (block,) = [each for each in blocks if words in each]
+    return block
+
+
+class Box:
+    def __init__(self, name):
+        self.name = name
+        self.profile = ""  # Runs before each script.
+
+    def do(self, verb, *words, status=0):
+        script = Path(__file__).with_name("box.sh")
+        return harness.run(script, LAB, verb, self.name, *words, status=status, timeout=PATIENCE)
+
+    def sh(self, script, status=0):
+        return self.do("in", "bash", "-ec", f"{self.profile}\n{script}", status=status).text
+
+    def until(self, condition):
+        self.sh(f"until {condition}; do ((SECONDS < 180)); sleep 1; done")
+
+
+def acts():
+    """One for each start of the job."""
+    found = {}
+    for line in JOURNAL.read_text().split("\n")[:-1]:
+        assert line != "taken", "UNSAFE: two copies of the job ran at once"
+        microseconds, token, node = line.split()
+        at = 1000 * int(microseconds)
+        found.setdefault((int(token), node), [at, at])[1] = at
+    return sorted(harness.Act(*span, *leader) for leader, span in found.items())
+
+
+def working(after=None):
+    """Waits for new work, with a higher token than that act."""
+    since, token = time.time_ns(), after.token if after else 0
+    return harness.until(lambda: [act for act in acts() if act.end > since and act.token > token],
+                         "the job works", 90)[-1]
+
+
+class TestCase(unittest.TestCase):
+    def setUp(self):
+        JOURNAL.write_text("")
+        JOURNAL.chmod(0o666)
+        self.addCleanup(lambda: harness.assert_never_two(acts(), "the journal"))
+
+    def box(self, name, kind, folder=".", logs=":"):
+        """With a copy of the repository, in whose `folder` scripts run. The lab keeps what the script `logs` prints."""
+        box = Box(name)
+        self.addCleanup(box.do, "down")
+        box.do("up", kind)
+        self.addCleanup(lambda: (LAB / f"{self.id()}.{name}.log").write_text(box.sh(f"set +e; {logs}", status=None)))
+        box.sh("cp -r /share/source/. /srv")
+        box.profile = f"cd /srv/{folder}"
+        return box
+
+    @contextmanager
+    def step(self, what, longest_gap=None, restarts=True):
+        """Gives the act before the step. The job must work after it, under a new token if it `restarts`."""
+        before = working()
+        yield before
+        working(after=before if restarts else None)
+        gaps = [(new.begin - old.end) / 1e9 for old, new in pairwise(acts()) if new.token > before.token]
+        times = ", ".join(f"{gap:.2f} s" for gap in gaps) or "no time"
+        print(f"\n  {what}: {times} without the job", end=" ", flush=True)
+        if longest_gap is not None:
+            with self.subTest(what):
+                self.assertLessEqual(max(gaps, default=0), longest_gap)

@@ -1,0 +1,107 @@
+#!/usr/bin/env bash
+# The units, images and manifests on real systemd, Compose and Kubernetes, each inside the namespaces of box.sh.
+set -euo pipefail
+here=$(dirname "$(realpath "${BASH_SOURCE[0]}")")
+root=$here/../..
+
+usage() {
+    cat <<'EOT'
+Usage: tests/platforms/run.sh [OPTIONS] [systemd] [compose] [kubernetes]
+
+  --package FILE      test this package; default: build one with tools/package.sh
+  --old-package FILE  the package of commit 2b569dc; without it, the upgrades are skipped
+  --lab DIR           keep the Debian root in this directory for the next run, and the logs
+
+Runs the commands of docs/install.md and docs/containers.md on these platforms, or on all three. Needs root on Debian
+12, 4 GB of disk and about half an hour. The engines were tried only on a host with cgroups version 1.
+
+Compose and Kubernetes come from conda-forge. Add DIR/bin to the end of PATH after:
+  micromamba create -p DIR -c conda-forge kubernetes-{server,client}=1.34 etcd coredns docker-compose
+EOT
+}
+
+fail() {
+    echo "platforms: $1" >&2
+    exit 2
+}
+
+package='' old_package='' kept_lab='' platforms=()
+while (($# > 0)); do
+    case $1 in
+        systemd | compose | kubernetes) platforms+=("$1") ;;
+        --package) package=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
+        --old-package) old_package=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
+        --lab) kept_lab=$(realpath -m "${2:?$1 needs a directory}") && shift ;;
+        -h | --help) usage && exit 0 ;;
+        *) usage >&2 && exit 2 ;;
+    esac
+    shift
+done
+((${#platforms[@]} > 0)) || platforms=(systemd compose kubernetes)
+
+((EUID == 0)) || fail "only root can create the namespaces"
+lent=() # The boxes get a copy of these programs.
+[[ ${platforms[*]} != *compose* ]] || lent+=(docker-compose)
+[[ ${platforms[*]} != *kubernetes* ]] || lent+=(kube{ctl,let,-apiserver,-controller-manager,-scheduler} etcd coredns)
+for program in debootstrap ip pgrep git /usr/bin/python3; do
+    command -v "$program" >/dev/null || fail "$program is missing: run tools/install-dependencies.sh --ci"
+done
+for program in "${lent[@]}"; do
+    command -v "$program" >/dev/null || fail "$program is missing: --help says how to get it from conda-forge"
+done
+[[ $package ]] || package=$root/$("$root/tools/package.sh" | grep /bellwether_)
+
+# Runs a command in a PID namespace, so that all its processes end with this script, even after SIGKILL.
+confined() {
+    setpriv --pdeathsig KILL unshare --pid --fork --kill-child --mount-proc bash -c '"$@"; exit' - "$@" &
+    wait $!
+}
+
+remove_boxes() {
+    for box in "$lab"/boxes/*/; do
+        [[ -d $box ]] || continue
+        rm -f "$box/pid" # Of a namespace that is gone.
+        "$here/box.sh" "$lab" down "$(basename "$box")"
+    done
+}
+
+clean_up() {
+    jobs -pr | xargs --no-run-if-empty kill -KILL
+    remove_boxes
+    [[ $kept_lab ]] || rm -rf --one-file-system "$lab"
+}
+
+# What the boxes need of the repository. Its package.sh has nothing left to do.
+share() {
+    local share=$lab/share
+    rm -rf "${share:?}"/{source,bin,old.deb}
+    mkdir -p "$share"/{bin,source/{tools,build/package}}
+    tar -C "$root" --exclude mesh.toml --exclude keys -c packaging client/examples tests/platforms | tar -C "$share/source" -x
+    echo '#!/bin/sh' | install /dev/stdin "$share/source/tools/package.sh"
+    cp "$package" "$share/source/build/package/bellwether_new.deb"
+    cp "$package" "$share/new.deb"
+    [[ -z $old_package ]] || cp "$old_package" "$share/old.deb"
+    cp "$here/docker.sh" "$share/bin/docker"
+    for program in "${lent[@]}"; do cp "$(command -v "$program")" "$share/bin/"; done
+}
+
+run_tests() {
+    BELLWETHER_LAB=$lab PYTHONPATH=$here:$root/tests confined /usr/bin/python3 -B -m unittest --verbose "$@"
+}
+
+umask 022
+lab=${kept_lab:-$(mktemp -d /var/tmp/bellwether-platforms.XXXXXX)}
+[[ ! -e $lab || -e $lab/lab.lock || -z $(ls -A "$lab") ]] || fail "$lab has other files: name a new directory"
+mkdir -p "$lab"
+exec {lock}>"$lab/lab.lock"
+flock --nonblock "$lock" || fail "another run uses $lab"
+trap clean_up EXIT
+remove_boxes
+share
+if [[ ! -e $lab/root-is-complete ]]; then
+    echo "Making a Debian root"
+    rm -rf --one-file-system "${lab:?}/root"
+    confined "$here/roots.sh" "$lab" || fail "no Debian root: $(tail "$lab/roots.log")"
+fi
+((${#lent[@]} == 0)) || run_tests images
+run_tests "${platforms[@]/#/on_}"
