@@ -36,7 +36,14 @@ constexpr const char* history_tables = R"(
         number INTEGER PRIMARY KEY, node INTEGER, election TEXT, previous_term INTEGER, position INTEGER, account BLOB,
         UNIQUE(node, election, previous_term));
     CREATE INDEX IF NOT EXISTS account_position ON account(node, position);
+    CREATE INDEX IF NOT EXISTS account_election ON account(election);
     PRAGMA user_version = 1;
+)";
+
+// The oldest of the election that has most. A job that runs each minute would else push out all others within a day.
+constexpr const char* drop_one_account = R"(
+    DELETE FROM account WHERE number =
+        (SELECT min(number) AS oldest FROM account GROUP BY election ORDER BY count(*) DESC, oldest LIMIT 1)
 )";
 
 // The column `previous_term`. A term has one end, but may have many replacements: theirs is the token, negated.
@@ -95,9 +102,9 @@ void AccountFile::add(const std::vector<Account>& accounts, std::uint64_t positi
                 .bind(bytes)
                 .run();
         }
-        Statement{*database_, "DELETE FROM account WHERE number <= (SELECT max(number) FROM account) - ?"}
-            .bind(std::uint64_t{max_accounts})
-            .run();
+        while (std::cmp_greater(database_->number("SELECT count(*) FROM account"), max_accounts)) {
+            database_->execute(drop_one_account);
+        }
         database_->execute("COMMIT");
     } catch (const DatabaseError&) {
         try {

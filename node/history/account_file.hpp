@@ -1,6 +1,6 @@
 // The accounts of changes of leader that this node knows, its own and those of others, in a database. It has at most
-// `max_accounts`; the oldest ones go first. Waits for the disk, but never for it to sync a write: a power failure may
-// take the last accounts.
+// `max_accounts`; the oldest ones of the busiest election go first. Waits for the disk, but never for it to sync a
+// write: a power failure may take the last accounts.
 #pragma once
 
 #include <cstddef>

@@ -93,6 +93,16 @@ TEST_F(AnAccountFile, KeepsOnlyTheNewest) {
     file.tidy();
 }
 
+TEST_F(AnAccountFile, ABusyElectionPushesOutNoQuietOne) {
+    AccountFile file{path_};
+    std::vector<Account> all{account_of(own_node, 1)};
+    for (std::uint64_t term = 1; term <= AccountFile::max_accounts; ++term) {
+        all.push_back(account_of(own_node, term, "minutely"));
+    }
+    file.add(all, all.size());
+    EXPECT_EQ(file.newest(all.size()).back().election.view(), "default");
+}
+
 TEST_F(AnAccountFile, IsReplacedWhenItIsDamaged) {
     std::ofstream{path_} << std::string(10'000, 'x');
     AccountFile file{path_};
