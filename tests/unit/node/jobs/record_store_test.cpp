@@ -19,13 +19,13 @@ bool store_a_record(const std::filesystem::path& directory) {
 }
 
 TEST(RecordStore, SaysWhenAWriteIsOnDisk) {
-    const tests::TemporaryDirectory directory;
+    const testing::TemporaryDirectory directory;
     EXPECT_TRUE(store_a_record(directory.path()));
     EXPECT_EQ(RecordStore{directory.path()}.read().size(), 1U);
 }
 
 TEST(RecordStore, ThrowsTheErrorOfAWriteInTheLoop) {
-    const tests::TemporaryDirectory directory;
+    const testing::TemporaryDirectory directory;
     EXPECT_THROW(store_a_record(directory.path() / "missing"), DatabaseError);
 }
 
