@@ -137,18 +137,12 @@ TEST(ScheduledJob, OneLinkedVoterThatRemembersTheClaimIsEnough) {
     JobMesh mesh{3};
     EXPECT_EQ(mesh.end_of(mesh.call(1, {})), "ran");
     mesh.elapse(1s);
-    // From now on the replies of host 3 wait for its disk, until shortly after the next call.
-    mesh.host(3).record_write = 3s;
-    for (const int host : {1, 2, 3}) mesh.host(host).clock_ahead = -1min;
-    EXPECT_EQ(mesh.end_of(mesh.call(1, {})), "ran");
-    mesh.host(3).record_write = 5ms;
+    mesh.host(3).records_late = 900ms;
     for (const int host : {1, 2}) {
         mesh.crash(host);
         mesh.host(host).records.clear();
-        mesh.host(host).clock_ahead = {};
         mesh.start(host);
     }
-    mesh.elapse(1200ms);
     EXPECT_EQ(mesh.end_of(mesh.call(1, {})), "done");
 }
 

@@ -196,8 +196,9 @@ void JobMesh::send(int from, int to, const protocol::Message& message) {
     };
     const bool is_of_jobs =
         std::holds_alternative<protocol::JobsRequest>(message) || std::holds_alternative<protocol::JobsReply>(message);
-    if (is_of_jobs && dice_.once_in(20)) after(dice_.between(10ms, 3s), deliver);
-    if (!is_of_jobs || !dice_.once_in(50)) after(dice_.between(100us, 900us), deliver);
+    const Duration late = is_of_jobs ? host(from).records_late : Duration{};
+    if (is_of_jobs && dice_.once_in(20)) after(late + dice_.between(10ms, 3s), deliver);
+    if (!is_of_jobs || !dice_.once_in(50)) after(late + dice_.between(100us, 900us), deliver);
 }
 
 // --- Processes ---

@@ -34,6 +34,7 @@ public:
         // What a test may change at any time:
         Duration clock_ahead{};
         Duration record_write = std::chrono::milliseconds{5};
+        Duration records_late{};  // Added to the way of the records that it sends.
         bool is_cut_off{};
         bool is_old{};  // Of a version without jobs.
     };
