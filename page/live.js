@@ -140,6 +140,8 @@ async function follow() {
       const silence = `No answer for ${length((Date.now() - heardAt) * millisecond)}: ${error.message}`;
       document.querySelector('.silence')?.remove();
       document.querySelector('main').prepend(html('p', { class: 'silence', role: 'alert' }, silence));
+      document.querySelector('header')?.replaceWith(
+        verdict({ verdict: 'bad', title: 'This node does not answer', text: 'Below is what it said last.' }));
     }
     await new Promise((resolve) => { setTimeout(resolve, askEvery); });
     while (document.hidden) {

@@ -159,6 +159,9 @@ class Live(_Page):
         self.assertIn("needs 2 of its 3 voters", self.browser.run("document.body.innerText"))
         bravo.kill()
         self.browser.wait_for("document.querySelector('[role=alert]')?.innerText.startsWith('No answer for ')")
+        self.assertEqual(self.browser.run("document.title"), "This node does not answer")
+        bravo.start()
+        self.browser.wait_for("document.querySelector('h1').innerText === 'bravo is linked to no majority'")
 
     def test_what_a_check_prints_is_text(self):
         mesh = self.mesh("alpha", http=True)
