@@ -94,7 +94,7 @@ struct SessionRevoked {  // It acts with this token no more.
 };
 struct SessionResign {
     bool late{};  // For the history: its work was killed, because the lease was not extended in time.
-    std::optional<std::uint8_t> exit_status{};  // Of its scheduled job.
+    std::optional<std::uint8_t> exit_status{};  // Of its job, if that has ended by itself.
 };
 struct SessionLost {  // Its process is dead or out of sight; those that it named may act on.
     enum class Why : std::uint8_t { died, closed, dismissed };

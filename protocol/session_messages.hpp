@@ -69,7 +69,7 @@ struct Revoked {
 // The session ends by its own wish: it acts no more, and stands no more.
 struct Resign {
     bool late{};  // Its work was killed, because the lease was not extended in time.
-    std::optional<std::uint8_t> exit_status{};  // Of its scheduled job, if that has ended by itself.
+    std::optional<std::uint8_t> exit_status{};  // Of its job, if that has ended by itself.
     friend bool operator==(const Resign&, const Resign&) = default;
 };
 

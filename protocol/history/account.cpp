@@ -38,7 +38,7 @@ Cause read_cause(MsgpackReader& in) { return read_word(in, cause_count, Cause::u
 void put(Packer& out, const Account& account) {
     using protocol::put;
     const auto code = [&](auto word) { put(out, static_cast<std::uint8_t>(word)); };
-    out.pack_array(19);
+    out.pack_array(20);
     put(out, account.election);
     put(out, account.previous);
     put(out, account.previous_term);
@@ -69,6 +69,7 @@ void put(Packer& out, const Account& account) {
     put(out, account.lost_ms);
     code(account.session_end);
     put(out, number_of(account.session_silence));
+    put(out, account.exit_status);
 }
 
 void read(MsgpackReader& in, Account& account) {
@@ -107,6 +108,7 @@ void read(MsgpackReader& in, Account& account) {
         if (in.has_more()) account.lost_ms = in.number(max_span);
         if (in.has_more()) account.session_end = read_cause(in);
         if (in.has_more()) account.session_silence = read_span(in);
+        if (in.has_more()) account.exit_status = static_cast<std::uint8_t>(in.number(UINT8_MAX));
     });
 }
 

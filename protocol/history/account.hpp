@@ -62,6 +62,7 @@ struct Account {
     // leadership ended. `cause` stays session_ended, which all versions know.
     Cause session_end{};
     std::optional<Duration> session_silence{};
+    std::uint8_t exit_status{};  // With job_failed.
 
     [[nodiscard]] Term term() const { return term_of(token); }
     // The leadership went on; this node did not hear of it for a while.

@@ -24,7 +24,8 @@ std::string_view to_string(Cause cause) {
         "preempted",     "health",         "session_ended", "ended",          "silent",         "crashed",
         "out_of_memory", "host_restarted", "disk_failed",   "disk_slow",      "stopped",        "paused",
         "busy",          "swapped",        "suspended",     "cut_off",        "unheard",        "clock",
-        "no_majority",   "removed",        "lease_late",    "session_silent", "session_closed", "session_dismissed"};
+        "no_majority",   "removed",        "lease_late",    "session_silent", "session_closed", "session_dismissed",
+        "job_failed"};
     return names.at(static_cast<std::size_t>(cause));
 }
 

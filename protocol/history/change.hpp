@@ -48,8 +48,9 @@ enum class Cause : std::uint8_t {
     session_silent,  // The process froze.
     session_closed,  // Its connection closed.
     session_dismissed,  // The daemon ended the session.
+    job_failed,  // The process reported that its job crashed, or ended with an error.
 };
-inline constexpr std::uint8_t cause_count = 30;
+inline constexpr std::uint8_t cause_count = 31;
 [[nodiscard]] std::string_view to_string(Cause cause);
 
 struct Vote {

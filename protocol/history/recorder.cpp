@@ -166,6 +166,7 @@ void Recorder::lose(Time now, const Announcement& said, Track& track) {
     if (wish == Cause::session_ended && track.leader == setup_.self && track.session_end) {
         account.session_end = track.session_end->cause;
         account.session_silence = now - track.session_end->last_sign;
+        account.exit_status = track.session_end->exit_status;
     }
     if (track.leader == nobody) {
         account.cause = Cause::first;
@@ -230,7 +231,8 @@ void Recorder::note_grant(Time now, const Decision& grant, Track& track) {
                     .cause = Cause::session_ended,
                     .gap = Duration{},
                     .session_end = end->cause,
-                    .session_silence = now - end->last_sign};
+                    .session_silence = now - end->last_sign,
+                    .exit_status = end->exit_status};
     add_own_part(now, track, account);
     told_.push_back(std::move(account));
 }

@@ -79,6 +79,8 @@ std::string cause(const Change& change, const Circumstances& circumstances) {
         case Cause::lease_late:
             return "the job on " + node + " was killed, because its lease was not extended in time" +
                    (circumstances.daemon.cause == Cause::unknown ? "" : "; " + fate(circumstances.daemon));
+        case Cause::job_failed:
+            return "the job on " + node + " ended with status " + std::to_string(circumstances.exit_status);
         case Cause::session_silent: return process + " froze: it was silent for longer than session_timeout";
         case Cause::session_closed: return "the connection of " + process + " closed";
         case Cause::session_dismissed:

@@ -1,6 +1,7 @@
 // Says in one sentence what happened and why.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,7 @@ struct Circumstances {
     bool is_being_elected{};             // The next leader, at this moment.
     bool is_process_known{};  // The leader before has told what became of its process.
     Fate daemon{};  // What held up its daemon meanwhile.
+    std::uint8_t exit_status{};  // Of its job, if that has failed.
 };
 
 [[nodiscard]] std::string sentence(const Change& change, const Circumstances& circumstances);

@@ -4,6 +4,17 @@
 
 namespace bellwether::protocol {
 
+namespace {
+
+// A job that ends by SIGINT or SIGTERM was stopped by a person or a service manager.
+bool is_failure(std::uint8_t exit_status) {
+    constexpr int by_sigint = 130;
+    constexpr int by_sigterm = 143;
+    return exit_status != 0 && exit_status != by_sigint && exit_status != by_sigterm;
+}
+
+}  // namespace
+
 void SessionWitness::see(Time now, const SessionEvent& event) {
     const auto found = sessions_.find(event.session);
     if (found == sessions_.end()) return;
@@ -14,17 +25,19 @@ void SessionWitness::see(Time now, const SessionEvent& event) {
         if (seen.cause != Cause::unknown) return;
         seen.cause = lost->why == SessionLost::Why::closed ? Cause::session_closed : Cause::session_dismissed;
     } else if (lost != nullptr || resign != nullptr || std::holds_alternative<SessionGone>(event.news)) {
-        note_end(now, seen, resign != nullptr && resign->late);
+        note_end(now, seen, resign == nullptr ? SessionResign{} : *resign);
     } else if (std::holds_alternative<SessionAlive>(event.news) && seen.cause == Cause::unknown) {
         seen.last_sign = now;
     }
 }
 
 // The first cause counts, except that the connection of a process that ends may close before its end is seen.
-void SessionWitness::note_end(Time now, Seen& seen, bool was_late) const {
+void SessionWitness::note_end(Time now, Seen& seen, const SessionResign& report) const {
     if (seen.cause != Cause::unknown && seen.cause != Cause::session_closed) return;
-    if (was_late || now < seen.killed_at + lease_) {
+    if (report.late || now < seen.killed_at + lease_) {
         seen.cause = Cause::lease_late;
+    } else if (const std::uint8_t status = report.exit_status.value_or(0); is_failure(status)) {
+        seen = {.cause = Cause::job_failed, .last_sign = now, .exit_status = status};
     } else {
         seen = {.cause = Cause::session_ended, .last_sign = now};
     }
@@ -43,7 +56,8 @@ std::optional<SessionWitness::End> SessionWitness::see(Time now, const Decision&
     } else if (decision.rule == Rule::session_silent) {
         seen.cause = Cause::session_silent;
     } else if (decision.rule == Rule::session_left) {
-        const End end{seen.cause == Cause::unknown ? Cause::session_ended : seen.cause, seen.last_sign};
+        const End end{seen.cause == Cause::unknown ? Cause::session_ended : seen.cause, seen.last_sign,
+                      seen.exit_status};
         sessions_.erase(found);
         const auto leader = leaders_.find(decision.election);
         if (leader == leaders_.end() || leader->second != decision.session) return std::nullopt;

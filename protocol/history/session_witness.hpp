@@ -1,6 +1,7 @@
 // Follows the sessions of this host, and knows how the one that led an election has ended.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <optional>
 
@@ -17,6 +18,7 @@ public:
     struct End {
         Cause cause{};
         Time last_sign{};  // Of the process.
+        std::uint8_t exit_status{};
     };
 
     explicit SessionWitness(Duration lease) : lease_{lease} {}
@@ -30,9 +32,10 @@ private:
         Cause cause{};  // unknown: the session goes on.
         Time last_sign{};
         Time killed_at = long_ago;  // Its time was nearly over then.
+        std::uint8_t exit_status{};
     };
 
-    void note_end(Time now, Seen& seen, bool was_late) const;
+    void note_end(Time now, Seen& seen, const SessionResign& report) const;
 
     Duration lease_;
     std::map<SessionId, Seen> sessions_;

@@ -119,6 +119,7 @@ private:
             all.previous.span = witness.own_span;
             all.previous.text = witness.own_text;
             all.is_process_known = witness.session_end != Cause::unknown;
+            all.exit_status = witness.exit_status;
             all.daemon = fate_of(witness, all.previous.node);
         }
         for (const Account::Absence& absence : witness.absent) {

@@ -40,12 +40,31 @@ Finding finding_of(const Status& status, const Loss& loss) {
         case LossKind::job_froze:
             return {Severity::warning, "job_froze", "the job of " + which + " froze " + when,
                     "find out what has stopped or blocked that process"};
+        case LossKind::job_failed:
+            return {Severity::warning, "job_failed", "the job of " + which + " failed " + when,
+                    "the output of the job on that host says why"};
         case LossKind::lease_lost:
             return {Severity::warning, "lease_lost", "the leader of " + which + " lost its lease " + when, steadier};
         case LossKind::leader_died: break;
     }
     return {is_plain_failover(status, loss) ? Severity::info : Severity::warning, "leader_died",
             "the leader of " + which + " died " + when, "the logs of that host say why"};
+}
+
+Finding failed_run(const JobStatus& job) {
+    const std::string how =
+        job.result == "failed" ? " ended with status " + std::to_string(job.exit_status) : " was interrupted";
+    return {Severity::warning, "last_run_failed",
+            "the run of " + job.election.str() + " for " + job.slot_text + how + " on " + job.host,
+            "it is not repeated: do its work by hand if it cannot wait for the next slot"};
+}
+
+bool is_told_by_last_runs(const Status& status, const Loss& loss) {
+    const auto has_failed = [&](const ElectionName& name) {
+        return std::any_of(status.jobs.begin(), status.jobs.end(),
+                           [&](const JobStatus& job) { return job.election == name && job.result == "failed"; });
+    };
+    return loss.kind == LossKind::job_failed && std::all_of(loss.elections.begin(), loss.elections.end(), has_failed);
 }
 
 }  // namespace
@@ -64,6 +83,7 @@ void look_at_job_checks(Findings& found, const Status& status) {
 
 void look_at_schedules(Findings& found, const Status& status) {
     for (const JobStatus& job : status.jobs) {
+        if (job.result == "failed" || job.result == "interrupted") found.push_back(failed_run(job));
         if (job.disagreement.empty()) continue;
         found.push_back({Severity::warning, "job_schedules_differ",
                          "the job " + job.election.str() + " is called " + job.disagreement,
@@ -72,7 +92,9 @@ void look_at_schedules(Findings& found, const Status& status) {
 }
 
 void look_at_losses(Findings& found, const Status& status) {
-    for (const Loss& loss : status.losses) found.push_back(finding_of(status, loss));
+    for (const Loss& loss : status.losses) {
+        if (!is_told_by_last_runs(status, loss)) found.push_back(finding_of(status, loss));
+    }
 }
 
 }  // namespace bellwether::protocol

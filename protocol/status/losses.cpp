@@ -10,11 +10,12 @@ namespace bellwether::protocol {
 
 namespace {
 
-// Nothing if a person, a check or the process itself has ended the leadership.
+// Nothing if a person, a check or a process in good order has ended the leadership.
 std::optional<LossKind> loss_by(Cause cause) {
     switch (cause) {
         case Cause::lease_late: return LossKind::job_killed;
         case Cause::session_silent: return LossKind::job_froze;
+        case Cause::job_failed: return LossKind::job_failed;
         case Cause::disk_slow:
         case Cause::stopped:
         case Cause::paused:

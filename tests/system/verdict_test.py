@@ -96,6 +96,14 @@ class Healthy(harness.TestCase):
     def test_after_an_orderly_restart_of_the_leader(mesh, a, b, c):
         a.restart()
 
+    @finds("info", "", "a leads")
+    def test_after_a_service_was_told_to_stop(mesh, a, b, c):
+        service = "trap 'exit 1' TERM; echo serving; sleep 3600 & wait"
+        run = a.spawn("bellwether", "run", "--election", "jobs", "--", "sh", "-c", service)
+        run.until_says("serving")
+        run.terminate()
+        run.wait()
+
     @finds("info", "", "jobs .* no process stands", DECLARED)
     def test_without_a_process_that_is_not_required(mesh, a, b, c):
         job, _ = working_on_a(mesh)
@@ -210,6 +218,22 @@ class Interruptions(harness.TestCase):
     def test_a_process_froze(mesh, a, b, c):
         job, _ = working_on_a(mesh)
         job.runs["a"].send_signal(signal.SIGSTOP)
+
+
+class Failures(harness.TestCase):
+    @finds("warning", "job_failed", "the job of jobs failed .*the job on a ended with status 137")
+    def test_a_service_was_killed_and_runs_again(mesh, a, b, c):
+        job, first = working_on_a(mesh)
+        os.kill(first.pid, signal.SIGKILL)
+        job.working(after=first)
+
+    @finds("warning", "job_failed", "the job of jobs failed .*the job on b ended with status 3")
+    def test_the_only_replica_gave_up(mesh, a, b, c):
+        b.cli("run", "--election", "jobs", "--", "sh", "-c", "exit 3", status=3)
+
+    @finds("warning", "last_run_failed", "the run of backup for .* ended with status 1 on b")
+    def test_a_scheduled_job_failed(mesh, a, b, c):
+        b.cli("run", "--election", "backup", "--once-per", "24h", "--", "false", status=1)
 
 
 class Deployment(harness.TestCase):

@@ -125,8 +125,8 @@ std::string Attempt::what_is_left(Time gone) const {
 }
 
 void Attempt::finish(Outcome outcome) {
-    // Do this first, because the next leader waits for it.
-    if (plan_.once && outcome.kind == Outcome::Kind::ended && phase_ == Phase::leading) {
+    // Do this first, because the next leader waits for it. A service that was told to end may give any status.
+    if ((plan_.once || !told_to_end_) && outcome.kind == Outcome::Kind::ended && phase_ == Phase::leading) {
         session_.ended(static_cast<std::uint8_t>(as_a_shell_says(outcome.wait_status)));
     }
     if (phase_ == Phase::stopping) session_.revoked();

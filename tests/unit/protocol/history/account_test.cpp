@@ -27,7 +27,8 @@ Account full() {
             .ballots = {{{3}, {2}, {5}, Verdict::granted, 900us}, {{4}, {2}, {5}, Verdict::bound}},
             .lost_ms = 1'789'999'000'000,
             .session_end = Cause::session_silent,
-            .session_silence = 11s};
+            .session_silence = 11s,
+            .exit_status = 139};
 }
 
 TEST(AccountBytes, AreReadAsTheyWereWritten) {
@@ -50,7 +51,7 @@ TEST(AccountBytes, OfAnOlderVersionSayNothingOfSessions) {
     const std::vector<Account> accounts{{.cause = Cause::session_ended}};
     AccountBytes bytes = encode(accounts);
     bytes.at(3) = 17;  // The number of fields.
-    bytes.resize(bytes.size() - 2);
+    bytes.resize(bytes.size() - 3);
     EXPECT_EQ(decode_accounts(bytes), accounts);
 }
 

@@ -60,6 +60,16 @@ TEST_F(ASessionWitness, KnowsThatTheNodeKilledTheWork) {
     expect_end(Cause::lease_late, 1s);
 }
 
+TEST_F(ASessionWitness, KnowsThatAJobFailed) {
+    hear(SessionResign{.exit_status = 139});
+    expect_end(Cause::job_failed, 0s);
+}
+
+TEST_F(ASessionWitness, DoesNotBlameAJobThatWasToldToStop) {
+    hear(SessionResign{.exit_status = 143});
+    expect_end(Cause::session_ended, 0s);
+}
+
 TEST_F(ASessionWitness, ForgetsALateLeaseThatTheProcessSurvived) {
     decide(Rule::session_killed);
     now += 300ms;

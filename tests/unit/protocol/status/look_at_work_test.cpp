@@ -33,5 +33,17 @@ TEST(LookingAtWork, WarnsOfADeadLeaderIfItHadAJobOrDiesAgain) {
     EXPECT_EQ(codes_found(status), "warning leader_died");
 }
 
+TEST(LookingAtWork, WarnsOnceOfAScheduledJobUntilItsNextRun) {
+    Status status = seen_mesh();
+    status.jobs = {{.result = "failed"}};
+    status.losses = {{.kind = LossKind::job_failed, .elections = {ElectionName{}}, .times = 1}};
+    EXPECT_EQ(codes_found(as_received(status)), "warning last_run_failed");
+    status.losses.clear();
+    status.jobs[0].result = "interrupted";
+    EXPECT_EQ(codes_found(status), "warning last_run_failed");
+    status.jobs[0].result = "succeeded";
+    EXPECT_EQ(codes_found(status), "");
+}
+
 }  // namespace
 }  // namespace bellwether::protocol
