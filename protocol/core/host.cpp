@@ -67,9 +67,12 @@ void Host::note_metadata() {
 
 Duration Host::with_round_trip(Duration timeout) const {
     if (!params().timeout_follows_network) return timeout;
+    // When a host dies, a voter is asked in all elections at once, and answers one after the other.
+    constexpr Duration time_for_a_vote = 250us;
     Duration slowest{};
     for (const auto& [id, peer] : liveness.peers()) {
-        if (liveness.is_linked(peer, now)) slowest = std::max(slowest, peer.round_trip);
+        if (!liveness.is_linked(peer, now)) continue;
+        slowest = std::max(slowest, peer.round_trip + std::ssize(peer.last.elections) * time_for_a_vote);
     }
     return std::min(timeout + slowest, params().lease);
 }
