@@ -1,5 +1,5 @@
 # An image with the Debian package; docs/containers.md shows how to run it. Build it in the root of the repository:
-#     docker build -f packaging/container/Dockerfile -t bellwether .
+#     docker build -f packaging/container/Dockerfile -t bellwether:0.2.0 .
 FROM debian:12-slim AS build
 COPY . /source
 RUN /source/tools/package.sh
@@ -9,6 +9,8 @@ RUN --mount=type=bind,from=build,source=/source/build/package,target=/packages \
     apt-get update && \
     apt-get install --yes --no-install-recommends /packages/bellwether_*.deb && \
     rm -rf /var/lib/apt/lists/* && \
+    # For images that need `bellwether run`, such as web/Dockerfile.
+    cp /packages/bellwether_*.deb /opt/bellwether.deb && \
     # Any user can create its directories here. New volumes start as copies of these directories.
     install -d -m 1777 /var/lib/bellwether /run/bellwether && \
     # Keys are mounted here, each with its own owner and mode.

@@ -1,39 +1,55 @@
-# Three nodes in containers on one host, for trials: docs/containers.md. `a` leads.
-x-node: &node
-  image: bellwether
-  build:
-    context: ../..
-    dockerfile: packaging/container/Dockerfile
-  # The owner of the key files on the host, because a file secret keeps its owner and mode.
+# Three nodes on one host, and with `--profile web` a service that runs beside one of them: docs/containers.md.
+x-container: &container
+  # The owner of the key files on the host, because a mount keeps their owner and mode.
   user: "${KEY_OWNER:-1000}"
+  pull_policy: never
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  restart: on-failure
+  restart: unless-stopped
   # A leader hands over before it stops; handover_timeout is 10 s.
   stop_grace_period: 30s
 
+x-node: &node
+  <<: *container
+  image: bellwether:0.2.0
+  build:
+    context: ../..
+    dockerfile: packaging/container/Dockerfile
+  environment:
+    BELLWETHERD_AUTO_RELOAD: "true"
+
+x-web: &web
+  <<: *container
+  image: bellwether-web:0.2.0
+  profiles: [web]
+
+# The nodes mount the directory of mesh.toml and keys/. A mount of one file would keep a key that was replaced.
 services:
   a:
     <<: *node
     hostname: a
-    volumes: ["./mesh.toml:/etc/bellwether/mesh.toml:ro", "state-a:/var/lib/bellwether", "run-a:/run/bellwether"]
-    secrets: [{source: a, target: /etc/bellwether/keys/a.secret}]
+    volumes: [".:/etc/bellwether:ro", "state-a:/var/lib/bellwether", "run-a:/run/bellwether"]
   b:
     <<: *node
     hostname: b
-    volumes: ["./mesh.toml:/etc/bellwether/mesh.toml:ro", "state-b:/var/lib/bellwether", "run-b:/run/bellwether"]
-    secrets: [{source: b, target: /etc/bellwether/keys/b.secret}]
+    volumes: [".:/etc/bellwether:ro", "state-b:/var/lib/bellwether", "run-b:/run/bellwether"]
   c:
     <<: *node
     hostname: c
-    volumes: ["./mesh.toml:/etc/bellwether/mesh.toml:ro", "state-c:/var/lib/bellwether", "run-c:/run/bellwether"]
-    secrets: [{source: c, target: /etc/bellwether/keys/c.secret}]
-
-secrets:
-  a: {file: ./keys/a.secret}
-  b: {file: ./keys/b.secret}
-  c: {file: ./keys/c.secret}
+    volumes: [".:/etc/bellwether:ro", "state-c:/var/lib/bellwether", "run-c:/run/bellwether"]
+  web-a:
+    <<: *web
+    depends_on: [a]
+    volumes: ["run-a:/run/bellwether"]
+  web-b:
+    <<: *web
+    depends_on: [b]
+    volumes: ["run-b:/run/bellwether"]
+  web-c:
+    <<: *web
+    depends_on: [c]
+    volumes: ["run-c:/run/bellwether"]
 
 volumes:
   state-a:

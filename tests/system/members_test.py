@@ -71,9 +71,9 @@ class Files(harness.TestCase):
 
     def test_the_commands_of_the_container_page_grow_and_shrink_a_mesh(self):
         page = (harness.ROOT / "docs/containers.md").read_text()
-        grow, shrink = re.findall(r"`bellwether (member \w+ [^`]+)`", page)
+        grow, shrink, drop = re.findall(r"(?m)^bellwether (member [^#\n]+)", page)
         self.init(",".join(f"bellwether-{number}.bellwether" for number in range(3)))
-        for line, result in ((grow, "5 voters,"), (shrink, "3 voters, 2 observers"), (shrink, "3 voters, quorum")):
+        for line, result in ((grow, "5 voters,"), (shrink, "3 voters, 2 observers"), (drop, "3 voters, quorum")):
             self.cli(line)
             self.assertIn(result, self.check())
 
