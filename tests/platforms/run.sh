@@ -13,7 +13,7 @@ Usage: tests/platforms/run.sh [OPTIONS] [systemd] [compose] [kubernetes]
   --lab DIR           keep the Debian root in this directory for the next run, and the logs
 
 Runs the commands of docs/install.md and docs/containers.md on these platforms, or on all three. Needs root on Debian
-12, 4 GB of disk and about half an hour. The engines were tried only on a host with cgroups version 1.
+12, 4 GB of disk and about 20 minutes. The engines were tried only on a host with cgroups version 1.
 
 Compose and Kubernetes come from conda-forge. Add DIR/bin to the end of PATH after:
   micromamba create -p DIR -c conda-forge kubernetes-{server,client}=1.34 etcd coredns docker-compose

@@ -1,0 +1,87 @@
+"""docs/containers.md with Docker Compose, on the Docker API of podman."""
+
+import re
+
+import harness
+import lab
+
+
+def printed(words):
+    return lab.printed("containers.md", words)
+
+
+class Compose(lab.TestCase):
+    def setUp(self):
+        super().setUp()
+        self.host = self.box("compose", "engine", "packaging/container", logs="docker compose --profile web logs")
+        mounts = ", ".join(f"web-{node}: {{volumes: [/share/journal:/share/journal]}}" for node in "abc")
+        self.host.sh(f"""podman load --input /share/images.tar
+            setsid --fork podman system service --time 0 unix:///run/docker.sock </dev/null &>/run/podman.log
+            echo 'services: {{{mounts}}}' >compose.override.yaml
+            chown 1000 .; install -o 1000 -m 644 /dev/null mesh.toml""")
+        self.host.until("test -S /run/docker.sock")
+        # The containers run as for the user 1000.
+        self.host.profile += "\nid() { echo 1000; }\n" + printed("bellwether()")
+
+    def test_a_new_mesh(self):
+        self.install()
+        with self.step("the container of the job is killed") as act:
+            self.host.sh(f"docker compose kill web-{act.node}")
+        self.start_again(act.node)
+        with self.step("job and daemon are killed") as act:
+            self.host.sh(f"docker compose kill {act.node} web-{act.node}")
+        self.start_again(act.node)
+        with self.step("all restart"):
+            self.host.sh(printed("--force-recreate"))
+        self.check_revoked_key()
+        self.check_orphans()
+        self.host.sh("docker compose --profile web down")
+        self.check_replicas()
+
+    @lab.needs_old_package
+    def test_an_upgrade(self):
+        self.tag(lab.VERSION, "new")
+        self.tag("old", lab.VERSION)
+        self.install()
+        self.assertNotIn(lab.VERSION, self.versions())
+        with self.step("the upgrade"):
+            self.tag("new", lab.VERSION)
+            self.host.sh(printed("--force-recreate"))
+        self.assertEqual(self.versions().count(lab.VERSION), 6)
+
+    def install(self):
+        self.host.sh(printed("KEY_OWNER"))
+        self.host.until("docker compose exec a bellwether status --check | grep survivable_failures=1")
+
+    def tag(self, source, target):
+        for name in "docker.io/library/bellwether", "docker.io/library/bellwether-web":
+            self.host.sh(f"docker tag {name}:{source} {name}:{target}")
+
+    def versions(self):
+        return self.host.sh("for each in {,web-}{a,b,c}; do docker compose exec $each bellwether --version; done")
+
+    def start_again(self, node):
+        self.host.sh("docker compose --profile web start")
+        self.host.until(f"docker compose exec {node} bellwether status --ready")
+
+    def check_revoked_key(self):
+        self.host.sh("for step in new use-new drop-old; do bellwether keygen --mesh mesh.toml --$step-key a; done")
+        self.host.until("docker compose logs a 2>&1 | grep 'has a new secret key'")
+        for node in "bc":
+            self.host.until(f"docker compose logs {node} 2>&1 | grep 'public keys of a have changed'")
+            self.host.sh(f"docker compose exec {node} cat /etc/bellwether/mesh.toml | cmp mesh.toml")
+        self.host.until("docker compose exec a bellwether status --ready")
+
+    def check_orphans(self):
+        orphan = int(self.host.sh("docker compose exec a sh -c '(sleep 1 >/dev/null & echo $!)'"))
+        self.host.until(f"docker compose exec a test ! -e /proc/{orphan}")
+
+    def check_replicas(self):
+        file = "client/examples/http/replicas/compose.yaml"
+        start, call = re.findall(r"(?m)^#     (.*)", (harness.ROOT / file).read_text())
+        self.host.sh(f"cd /srv; {start}")
+        self.host.until(f"{call} --fail && curl --fail http://localhost:8081 | grep -v ask")
+        before = self.host.sh(f"{call} --silent --fail --retry 30")
+        self.host.sh(f"docker compose -f /srv/{file} kill tickets-a")
+        after = self.host.sh(f"{call} --silent --fail --retry 30 --retry-all-errors")
+        self.assertGreater(int(after.split("-")[0]), int(before.split("-")[0]))

@@ -1,0 +1,124 @@
+"""docs/containers.md on a Kubernetes of one node, with a DNS cache of 30 s."""
+
+import json
+import time
+
+import harness
+import lab
+
+LOGS = "tail -n 500 /var/log/containers/*; timeout 10 kubectl get events,pods"
+ROLLOUT = "kubectl rollout status statefulset/bellwether"
+JOURNAL = {"name": "journal", "mountPath": "/share/journal"}
+
+
+def printed(words):
+    return lab.printed("containers.md", words)
+
+
+def patch(*containers):
+    """Gives the pods the journal as a volume."""
+    pod = {"containers": containers, "volumes": [{"name": "journal", "hostPath": {"path": "/share/journal"}}]}
+    return json.dumps({"apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"name": "bellwether"},
+                       "spec": {"template": {"spec": pod}}})
+
+
+class Kubernetes(lab.TestCase):
+    def setUp(self):
+        super().setUp()
+        self.node = self.box("kubernetes", "engine", "packaging/container/kubernetes", logs=LOGS)
+        self.node.sh(f"""/srv/tests/platforms/cluster.sh
+            echo '{patch({"name": "web", "volumeMounts": [JOURNAL]})}' >journal.json
+            sed -i '1a patches: [{{path: journal.json}}]' kustomization.yaml""")
+
+    def test_a_new_mesh(self):
+        self.check_pod_security()
+        self.node.sh("apt install /share/new.deb\n" + printed("settings.toml"))
+        self.check_callers()
+        self.check_disruption_budget()
+        for _ in range(3):
+            with self.step("a rolling restart", lab.LEASE):
+                self.node.sh(printed("rollout restart"))
+        self.check_scaling()
+        with self.step("the job is killed", lab.LEASE) as act:
+            self.kill(act.node, "web")
+        with self.step("the pod is killed") as act:
+            self.kill(act.node, "")
+        with self.step("all pods are deleted"):
+            self.node.sh("kubectl delete pods --all")
+        self.until_well(voters=3)
+        self.check_stopped_api_server()
+
+    @lab.needs_old_package
+    def test_an_upgrade(self):
+        manifest = harness.run("git", "-C", harness.ROOT, "show", "2b569dc:packaging/container/kubernetes.yaml").out
+        (lab.SHARE / "old.yaml").write_text(manifest)
+        job = {"name": "web", "image": "bellwether-web:old",
+               "volumeMounts": [JOURNAL, {"name": "run", "mountPath": "/run/bellwether"}]}
+        self.node.sh(f"""apt install /share/old.deb
+            {printed("settings.toml").splitlines()[0]}
+            bellwether keygen --mesh mesh.toml
+            kubectl create configmap bellwether --from-file=mesh.toml
+            kubectl create secret generic bellwether-keys --from-file=keys
+            cd "$(mktemp -d)"; cp /share/old.yaml .
+            echo '{patch(job, {"name": "bellwetherd", "image": "bellwether:old"})}' >job.json
+            echo '{{resources: [old.yaml], patches: [{{path: job.json}}]}}' >kustomization.yaml
+            kubectl apply -k .""")
+        self.until_well(voters=3)
+        with self.step("the upgrade"):
+            self.node.sh(f"grep -v ^names settings.toml >>mesh.toml; kubectl apply -k .; {ROLLOUT}")
+        self.until_well(voters=3)
+        self.assertNotIn(":old", self.node.sh("kubectl get pods --output yaml"))
+
+    def until_well(self, voters):
+        for number in range(voters):
+            self.node.until(f"kubectl exec bellwether-{number} -c web -- bellwether status --check | "
+                            f"grep 'voters_up={voters} voters={voters}'")
+        self.node.sh(ROLLOUT)
+
+    def kill(self, pod, container):
+        """Sends SIGKILL to all its processes, without the API server. With the container "" to the whole pod."""
+        wanted = f'"io.kubernetes.container.name"=={container}' if container else '"io.cri-containerd.kind"==sandbox'
+        self.node.sh(f"""export CONTAINERD_NAMESPACE=k8s.io
+            ctr containers list --quiet 'labels."io.kubernetes.pod.name"=={pod},labels.{wanted}' |
+                grep --file <(ctr tasks list --quiet) | xargs ctr tasks kill --all --signal KILL""")
+
+    def check_pod_security(self):
+        self.node.sh("""kubectl create namespace strict
+            kubectl label namespace strict pod-security.kubernetes.io/warn=restricted
+            kubectl apply --namespace strict --dry-run=server --warnings-as-errors -f statefulset.yaml""")
+
+    def check_callers(self):
+        self.node.until("curl http://bellwether:8080/")
+        act = lab.working()
+        answer, url = self.node.sh(printed("curl")).splitlines()
+        self.assertEqual(answer, f"{act.node} has token {act.token}")
+        self.assertEqual(self.node.sh(f"curl --silent {url}"), answer)
+
+    def check_disruption_budget(self):
+        def evict(pod, status):
+            eviction = json.dumps({"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": pod}})
+            path = f"/api/v1/namespaces/default/pods/{pod}/eviction"
+            return self.node.sh(f"echo '{eviction}' | kubectl create --raw {path} -f -", status)
+
+        self.node.sh("kubectl wait pdb/bellwether --for 'jsonpath={.status.disruptionsAllowed}=1' --timeout 2m")
+        with self.step("two evictions at once", lab.LEASE) as act:
+            evict(act.node, 0)
+            self.assertIn("disruption budget", evict(min({"bellwether-0", "bellwether-1"} - {act.node}), 1))
+        self.until_well(voters=3)
+
+    def check_scaling(self):
+        with self.step("from 3 to 5", lab.LEASE, restarts=False):
+            self.node.sh(printed("member add"))
+            self.until_well(voters=5)
+        self.node.sh("kubectl exec bellwether-0 -c web -- bellwether transfer bellwether-4 --election web")
+        with self.step("from 5 to 3, without the pod that led", lab.LEASE):
+            self.node.sh(printed("member remove"))
+            self.until_well(voters=3)
+
+    def check_stopped_api_server(self):
+        with self.step("the API server is stopped", longest_gap=0, restarts=False):
+            self.node.sh("kill -STOP $(</k/kube-apiserver.pid)")
+            time.sleep(35)  # Longer than DNS caches a name.
+        with self.step("the job is killed meanwhile", lab.LEASE) as act:
+            self.kill(act.node, "web")
+        self.assertNotEqual(lab.working().node, act.node)
