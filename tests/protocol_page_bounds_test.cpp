@@ -12,7 +12,7 @@ namespace {
 using namespace protocol;
 
 constexpr Duration lease = 300ms;            // D
-constexpr Duration round_trip = 2 * 200us;   // The default link delay of a Cluster.
+constexpr Duration one_round_trip = 2 * 200us;   // The default link delay of a Cluster.
 constexpr Duration fsync = 1ms;              // Its default write latency.
 
 // How long it takes until the condition holds.
@@ -34,7 +34,7 @@ TEST(Bounds, ALeaderIsThereSoonAfterTheOldOnesDeath) {
             cluster.elapse(1s + moment);
             cluster.kill(nodes);
             const Id next = static_cast<Id>(nodes - 1);
-            EXPECT_LE(time_until(cluster, leads(next), 1s), lease + lease / 100 + 2 * round_trip + fsync + 2ms);
+            EXPECT_LE(time_until(cluster, leads(next), 1s), lease + lease / 100 + 2 * one_round_trip + fsync + 2ms);
         }
     }
 }
@@ -47,7 +47,7 @@ TEST(Bounds, PlusAStaggerForEachBetterRankedNodeThatDiedWithIt) {
         cluster.elapse(1s + moment);
         cluster.pause(4);  // Silent, and no connection breaks.
         cluster.pause(5);
-        EXPECT_LE(time_until(cluster, leads(3), 1s), lease + lease / 100 + 2 * round_trip + fsync + 2ms + 50ms);
+        EXPECT_LE(time_until(cluster, leads(3), 1s), lease + lease / 100 + 2 * one_round_trip + fsync + 2ms + 50ms);
     }
 }
 
@@ -124,7 +124,7 @@ TEST(Bounds, TheGapOfAHandOverIsAFewRoundTripsAndAWrite) {
         cluster.stepdown(3);
         cluster.elapse_until(leads(2), 1s);
         ASSERT_EQ(cluster.leaderships().size(), 2U);
-        EXPECT_LE(cluster.leaderships()[1].since - cluster.leaderships()[0].until, 2 * round_trip + fsync + 1ms);
+        EXPECT_LE(cluster.leaderships()[1].since - cluster.leaderships()[0].until, 2 * one_round_trip + fsync + 1ms);
     }
 }
 

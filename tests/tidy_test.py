@@ -76,6 +76,8 @@ TESTED_BY = {
     "protocol/core/node_receive.cpp": "tests/attacks_test.cpp",
     "protocol/core/recovery.cpp": "tests/protocol_page_new_state_test.cpp",
     "protocol/core/state_machine.cpp": "tests/protocol_page_mesh_test.cpp",
+    "protocol/jobs/calls.cpp": "tests/protocol_page_jobs_test.cpp",
+    "protocol/jobs/jobs.cpp": "tests/protocol_page_jobs_test.cpp",
     # Only a Config as a whole shows what its tables were read as.
     "node/config/reader.cpp": "tests/unit/node/config/config_test.cpp",
     # What a connection needs.
