@@ -104,7 +104,7 @@ class Healthy(harness.TestCase):
         run.terminate()
         run.wait()
 
-    @finds("info", "", "jobs .* no process stands", DECLARED)
+    @finds("info", "", "jobs .* no candidate", DECLARED)
     def test_without_a_process_that_is_not_required(mesh, a, b, c):
         job, _ = working_on_a(mesh)
         for run in job.runs.values():

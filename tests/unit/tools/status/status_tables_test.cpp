@@ -35,7 +35,7 @@ TEST(StatusTables, SayThatAnElectionHasNoLeaderOrNoCandidate) {
     EXPECT_EQ(elections_of(status),
               "ELECTION  LEADER  IF IT FAILS  TOKEN  REASON\n"
               "default   none    -            -      unknown\n"
-              "jobs      -       -            -      no process stands\n");
+              "jobs      -       -            -      no candidate\n");
 }
 
 TEST(StatusTables, SayHowLongTheLeaderIsHeldAndToWhichNodeItHandsOver) {
