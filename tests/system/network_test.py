@@ -72,6 +72,7 @@ class Chaos(harness.TestCase):
         sessions = {each.session for each in living_processes() if each.parent == script.pid}
         self.assertGreater(len(sessions), 9)
         self.assertEqual(script.stop(signal.SIGINT), 130)
+        self.assertIn("nodes observed", script.output())
         harness.until(lambda: not any(each.session in sessions for each in living_processes()), "all have ended")
         self.assertEqual(list(self.scratch.iterdir()), [])
 

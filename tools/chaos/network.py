@@ -56,12 +56,13 @@ def advice(mesh: Mesh) -> str:
 
 def run(stack: ExitStack, options: argparse.Namespace) -> int:
     programs = Path(os.environ["BELLWETHER_BIN"])
-    call([programs / "bellwether", "check", options.config])
+    folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="bw-")))
+    # With these directories, a real mesh of the same name on this host has no say.
+    call([programs / "bellwether", "check", options.config, "--state-dir", folder, "--run-dir", folder])
     config = tomllib.loads(options.config.read_text(encoding="utf-8-sig"))
     require_namespaces()
     if options.report:
         options.report.write_text("")  # A wrong path shows now, and not at the end.
-    folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="bw-")))
     lan = Lan(stack, [node["name"] for node in config["node"]], options.fault.delay)
     mesh = Mesh(stack, lan, folder, config, programs)
     first = mesh.await_run()
@@ -74,9 +75,11 @@ def run(stack: ExitStack, options: argparse.Namespace) -> int:
         print(words, file=observer.stdin, flush=True)
         print(f"network: {words}", flush=True)
 
-    outcome = faults.Trial(mesh, options.fault, mark).run(options.length, options.every)
-    observer.terminate()
-    print(observer.communicate()[0], end="")
+    try:
+        outcome = faults.Trial(mesh, options.fault, mark).run(options.length, options.every)
+    finally:  # Also a run that ends early may have seen two leaders.
+        observer.terminate()
+        print(observer.communicate()[0], end="")
     print(f"  the job ran {outcome.running_percent:.1f} % of the time; kills: {outcome.kills}, "
           f"needless: {outcome.needless_kills}")
     if not options.fault.partition:  # That lasts longer than any lease.
