@@ -54,10 +54,11 @@ function drawLanes(plot, drawing, election, view) {
     }, svg('title', {}, words(gap)))),
     ...drawing.nodes.flatMap((node) => lives(node, away, view)).map((time) => bar('lives', 2, time, time.node)),
     ...led.map((time) => bar('leads', 16, time, `${time.node} led${time.token ? ` with token ${time.token}` : ''}`)),
-    // Its process is dead, and its last deadline runs on.
+    // It is away, and its last deadline runs on.
     ...away.flatMap((gone) => led.filter(({ node, from, until }) =>
       node === gone.node && from < gone.from && until > gone.from).map(({ node, until }) =>
-      bar('believed', 16, { node, from: gone.from, until }, `${node} could be believed until here`))),
+      bar('believed', 16, { node, from: gone.from, until: Math.min(until, gone.until) },
+        `${node} could be believed until here`))),
     ...marks.map((mark) => sign(mark, x(mark.at), y(mark.node), marks.length * narrowestSign > width)),
     ...(view.told ?? []).map(({ node, at }) => svg('circle', { class: 'told', cx: x(at), cy: y(node), r: 4 },
       svg('title', {}, `${node} ${view.word ?? 'knows'}`))),
