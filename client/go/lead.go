@@ -18,6 +18,8 @@ var (
 	ErrInterrupted = errors.New("the leadership ended while the job ran")
 )
 
+const notBegun = "this process has claimed the slot, but could not begin"
+
 // Work is what the leader does. Its context ends when the process shall stop, at the latest shortly before its
 // deadline. Work must return only when all its goroutines and child processes have stopped, because the next leader
 // may then begin at once. If it panics, the next leader waits for the last deadline or the end of this process.
@@ -72,6 +74,9 @@ func (e Election) Once(ctx context.Context, per time.Duration, job Work) (ran bo
 	defer s.close()
 	reason, err := s.hold(ctx, grant, func(ctx context.Context, lead *Leadership) error {
 		s.report("started", lead.Token, url.Values{})
+		if ran = lead.MayAct(); !ran { // The report may have outlasted the deadline.
+			return errors.New(notBegun)
+		}
 		return job(ctx, lead)
 	})
 	outcome := url.Values{}
@@ -88,7 +93,7 @@ func (e Election) Once(ctx context.Context, per time.Duration, job Work) (ran bo
 		outcome.Set("status", "0")
 	}
 	s.report("stopped", s.token, outcome)
-	return true, err
+	return ran, err
 }
 
 // unlessTaken returns nil if err only says that another call has the slot.
@@ -125,7 +130,7 @@ func (e Election) campaign(ctx context.Context, query url.Values) (s *session, g
 		}
 		s.close()
 		if s.token != 0 && s.joined.Slot != 0 {
-			return &RefusedError{"interrupted", "this process has claimed the slot, but could not begin: " + err.Error()}
+			return &RefusedError{"interrupted", notBegun + ": " + err.Error()}
 		}
 		return err
 	})

@@ -274,6 +274,16 @@ class _Conformance:
         self.assert_ends(driver, 1, "could not begin")
         self.assertFalse(node.has_started(token))
 
+    def test_a_job_does_not_begin_if_its_deadline_passes_while_it_reports_the_start(self):
+        node = self.enterContext(_Node())
+        node._start = lambda *_: time.sleep(1)
+        driver = self.start(node, "once", 60)
+        order(driver, "return")
+        token = node.grant(1)
+        node.lose()
+        self.assert_ends(driver, 1, "could not begin")
+        self.assertNotIn(f"leads {token}", driver.output())
+
     def test_asks_for_the_same_slot_after_a_restart_of_the_daemon(self):
         node = self.enterContext(_Node())
         driver = self.start(node, "once", 60, TZ="Asia/Kolkata")

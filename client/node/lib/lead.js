@@ -77,6 +77,10 @@ async function once(election, per, job, { timeout = 60000, ...options } = {}) {
 async function runJob(session, job, signal) {
   const { ended, failed, error } = await session.hold(async (leadership) => {
     await session.report('started');
+    if (!leadership.mayAct()) { // The report may have outlasted the deadline.
+      const { code } = leadership.signal.reason;
+      throw new BellwetherError('interrupted', `this process has claimed the slot, but could not begin: ${code}`);
+    }
     await job({ ...leadership, slot: new Date(1000 * session.joined.slot) });
   }, signal);
   await session.report('stopped', ended ? {} : { status: Number(failed) });

@@ -63,6 +63,9 @@ class Job(Lead):
     def _await_grant(self, session: Session, give_up_at: float) -> None:
         try:
             super()._await_grant(session, give_up_at)
+            if not self._is_over.is_set():
+                session.report("started")
+                super()._await_grant(session, give_up_at)  # The report may have outlasted the deadline.
         except OSError as error:
             if self.token:
                 raise Interrupted(f"this process has claimed the slot, but could not begin: {error}") from error
@@ -71,8 +74,6 @@ class Job(Lead):
             if str(error).endswith(OLD_REFUSAL):
                 raise Error(TOO_OLD) from None
             raise
-        if not self._is_over.is_set():
-            session.report("started")
 
     def _hear_as_candidate(self, heard: dict[str, Any]) -> None:
         event = heard["event"]
