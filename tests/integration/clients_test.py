@@ -279,8 +279,9 @@ class _Conformance:
         node._start = lambda *_: time.sleep(1)
         driver = self.start(node, "once", 60)
         order(driver, "return")
-        token = node.grant(1)
-        node.lose()
+        with node._changed:  # The driver must not leave between the two.
+            token = node.grant(1)
+            node.lose()
         self.assert_ends(driver, 1, "could not begin")
         self.assertNotIn(f"leads {token}", driver.output())
 
