@@ -230,8 +230,8 @@ void FakeNode::answer(const FromProcess& message) {
     }
     if (std::holds_alternative<Revoked>(message) || std::holds_alternative<Resign>(message)) granted_.reset();
     if (std::holds_alternative<Resign>(message)) stands_in_.reset();
-    if (const auto* resign = std::get_if<Resign>(&message); resign != nullptr && resign->exit_status) {
-        reply(Refused{.reason = "unknown", .text = "the session has ended"});  // Session::ended() waits for it.
+    if (const auto* resign = std::get_if<Resign>(&message); resign != nullptr && *resign != Resign{}) {
+        reply(Refused{.reason = "unknown", .text = "the session has ended"});  // The session waits for it.
     }
     if (const auto* holds = std::get_if<Holds>(&message))
         reply(HeldProcess{.pid = holds->pid, .killable = holds->kill});

@@ -92,6 +92,7 @@ public:
     // Ends the session: the process neither acts nor stands any more, and another one may lead at once.
     void resign();
     // The same after the work was killed, because its lease was not extended in time. `bellwether why` then says so.
+    // Waits until the daemon has read that, for 2 s at most.
     void resign_late();
 
     // With Campaign::once, call started() when the job has begun: the calls on other hosts wait for that. Call ended()
