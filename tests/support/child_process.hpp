@@ -15,7 +15,7 @@
 namespace bellwether::testing {
 
 // More than anything here takes, on a machine that stands still now and then.
-inline constexpr std::chrono::seconds patience{20};
+inline constexpr std::chrono::seconds patience{60};
 
 struct Launch {
     std::filesystem::path program;

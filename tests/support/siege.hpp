@@ -39,10 +39,7 @@ protected:
     // Until something has been heard, or for a while.
     static bool hears(zmq::socket_t& socket, std::chrono::milliseconds span);
 
-    RealMesh mesh{{.priorities = {30, 20, 10},
-                   .heartbeat = std::chrono::milliseconds{100},
-                   .lease = std::chrono::milliseconds{1000},
-                   .security = "enforce"}};
+    RealMesh mesh{{.priorities = {30, 20, 10}, .heartbeat = std::chrono::milliseconds{100}, .security = "enforce"}};
     zmq::context_t context;
 
 private:

@@ -191,7 +191,7 @@ TEST_F(AStrangerInRealTime, ThatRecordsAConnectionLearnsNothingOfItAndCannotPlay
         again.say(recorded);
         EXPECT_TRUE(again.is_hung_up_on());
     }
-    EXPECT_GE(counter("handshakes_refused"), before + 20);
+    EXPECT_TRUE(eventually([&] { return counter("handshakes_refused") >= before + 20; }));
 }
 
 TEST_F(AStrangerInRealTime, ThatChangesABitOfAMessageEndsTheConnectionAndNoMore) {

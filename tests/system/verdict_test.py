@@ -8,7 +8,7 @@ import os
 import re
 import shutil
 import signal
-from typing import NamedTuple
+from dataclasses import dataclass
 
 import harness
 from harness import holds, until
@@ -20,7 +20,8 @@ EXIT_STATUS = {"info": 0, "warning": 1, "critical": 2}
 HEADLINES = ["demo is well", "demo is degraded", "demo (lacks a leader|is in danger)"]
 
 
-class Expected(NamedTuple):
+@dataclass(frozen=True)
+class Expected:
     severity: str  # Of this finding, and no other is worse.
     code: str
     cause: str  # A pattern for its sentence.
