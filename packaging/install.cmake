@@ -80,7 +80,8 @@ endforeach()
 
 # pip, npm and the container tools work without CMake, so these files repeat the version of project().
 foreach(manifest IN ITEMS client/python/pyproject.toml client/node/package.json packaging/container/compose.yaml
-                          packaging/container/web/Dockerfile packaging/container/kubernetes/kustomization.yaml)
+                          packaging/container/web/Dockerfile packaging/container/kubernetes/kustomization.yaml
+                          packaging/container/kubernetes/statefulset.yaml)
     file(STRINGS ${PROJECT_SOURCE_DIR}/${manifest} same REGEX "(version|bellwether).*${PROJECT_VERSION}")
     if(NOT same)
         message(SEND_ERROR "${manifest} must have the version of CMakeLists.txt, ${PROJECT_VERSION}")
