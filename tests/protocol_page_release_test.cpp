@@ -114,18 +114,18 @@ TEST(Release, WhenTheLastSessionOfAHostDiesTheNextHostLeadsInAFewRoundTrips) {
     led.cluster.elapse_until(acts(led.heir), 4ms);
     EXPECT_EQ(led.cluster.election(2).reason, Reason::session_ended);
     led.cluster.expect(R"(
-        [   0] 3 > session 1 is dead -> it stands no more
-        [   0] 3 > no session stands here any more, the last deadline has passed -> let go of term 1
+        [   0] 3 > session 1 is dead -> drop it
+        [   0] 3 > no candidate is left here, the last deadline has passed -> let go of term 1
         [   0] 1 > 3 let go -> free
-        [   0] 1 > 3 names 2 as its heir -> wait 50 ms for it
+        [   0] 1 > 3 names 2 as its successor -> wait 50 ms for it
         [   0] 2 > 3 let go -> free
-        [   0] 2 > 3 names me as its heir -> campaign for term 2
+        [   0] 2 > 3 names me as its successor -> campaign for term 2
         [   0] 1 > vote request from 2, term 2: free -> grant
         [   0] 3 > vote request from 2, term 2: free -> grant
         [   1] 2 > own vote for term 2 on disk -> counts
         [   1] 2 > reply of 1, term 2: granted, 2 of 2 -> count
         [   1] 2 > 2 grants of 2, lease running for 292 ms -> lead term 2
-        [   1] 2 > session 2 stands first, no other process may act here -> grant token 2001 for 292 ms
+        [   1] 2 > session 2 is first, no other process may act here -> grant token 2001 for 292 ms
     )");
 }
 
