@@ -88,7 +88,9 @@ void NodeRules::check(const Store& store) {
     require(record.incarnation == asked_for_.incarnation ||
                 (record.incarnation > asked_for_.incarnation && record.new_state),
             "the incarnation changes within a life");
-    require(record.membership == asked_for_.membership, "the voters change within a life");
+    Membership expected = asked_for_.membership;
+    if (expected.mesh == MeshId{}) expected.mesh = record.membership.mesh;  // It learns the identity once (14.10).
+    require(record.membership == expected, "the voters or the identity change within a life");
     require(record.largest_promise >= setup_->params.lease, "the largest promise is less than the own D");
     require(record.elections.size() <= max_elections, "more elections on disk than anyone may know");
     const auto before = [](const ElectionRecord& a, const ElectionRecord& b) { return a.name < b.name; };
