@@ -162,6 +162,7 @@ void Node::change_voters() {
     if (!election->leads_without_handover() || coming_list_) {
         return;  // Another list now would make that hand-over fail.
     }
+    wake(*election);  // No announcement wakes it, and the lease of a single voter moves with each step.
     const Membership& list = host_.membership;
     const std::uint64_t first = first_generation(election->term());
     const std::uint64_t first_of_next = first_generation({election->term().value + 1});
@@ -178,8 +179,7 @@ void Node::change_voters() {
     if (host_.may_change_voters && list.generation + 2 < first_of_next) {
         return take_step();
     }
-    wake(*election);  // It is done, or the files say something else now, or it goes on in another term.
-    election->give_up();
+    election->give_up();  // It is done, or the files say something else now, or it goes on in another term.
 }
 
 void Node::take_step() {
