@@ -5,7 +5,8 @@ The series begins at $BELLWETHER_BASE. Without it, it begins where this branch l
 as in a fresh clone, at the last release of tests/releases.txt. Without that commit all files are checked.
 
 Most of the time for a file goes into the headers of libraries. So the files of one target are checked together, as they
-are compiled, and the static analyser follows only short calls.
+are compiled, and the static analyser follows only short calls. Two checks that would double the time are left to
+--full.
 """
 
 import argparse
@@ -19,6 +20,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 ALSO_IN_INCLUDED_SOURCES = r"--header-filter=/(protocol|node|client|tools|tests)/[^:]*\.[ch]pp$"
+WITHOUT_SLOW_CHECKS = "--checks=-performance-unnecessary-value-param,-bugprone-reserved-identifier"
 SHALLOW = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow"]
 
 
@@ -75,7 +77,7 @@ def joined_calls(build: Path, commands: dict[Path, tuple[str, ...]]) -> list[lis
         # The static analyser looks into included sources only if the including file has this name.
         joined = build / f"UnifiedSource{number}.cpp"
         joined.write_text("".join(f'#include "{path}"  // NOLINT(bugprone-suspicious-include)\n' for path in sources))
-        calls.append([ALSO_IN_INCLUDED_SOURCES, str(joined), "--", *command[1:], *SHALLOW])
+        calls.append([ALSO_IN_INCLUDED_SOURCES, WITHOUT_SLOW_CHECKS, str(joined), "--", *command[1:], *SHALLOW])
     return calls
 
 
