@@ -63,6 +63,7 @@ struct Held {
     Time lease_until{};
 };
 
+// NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): new members go to the end.
 struct PeerStatus {
     NodeId id{};
     std::string name{};
@@ -127,6 +128,7 @@ struct Counter {
     friend bool operator==(const Counter&, const Counter&) = default;
 };
 
+// NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): new members go to the end.
 struct Status {
     std::string cluster{};
     NodeId self{};

@@ -32,7 +32,8 @@ constexpr int most_local = 256;  // Half of the descriptors that alpha may have.
 void raise_own_limit() {
     rlimit limit{};
     ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &limit), 0);
-    limit.rlim_cur = std::max<rlim_t>(limit.rlim_cur, std::min<rlim_t>(limit.rlim_max, 4 * too_many_connections));
+    limit.rlim_cur =
+        std::max<rlim_t>(limit.rlim_cur, std::min<rlim_t>(limit.rlim_max, rlim_t{4} * too_many_connections));
     ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &limit), 0);
 }
 

@@ -159,9 +159,11 @@ TEST_F(AStrangerInRealTime, WithFifteenHundredHalfOpenConnectionsKeepsNobodyOut)
 TEST_F(AStrangerInRealTime, WithMoreConnectionsThanThereMayBeDoesNotKeepAMemberOut) {
     // Renewed all the time, as each is given up after a while.
     std::vector<RawPeer> silent;
+    silent.reserve(2200);
     for (int i = 0; i < 2200; ++i) silent.push_back(RawPeer::at_port(mesh.ports("alpha").vote));
     (void)mesh.terminate("bravo");
     mesh.start("bravo");
+    silent.reserve(2200);
     for (int i = 0; i < 2200; ++i) silent[static_cast<std::size_t>(i)] = RawPeer::at_port(mesh.ports("alpha").vote);
     mesh.await_links("alpha", 3);
 }

@@ -17,7 +17,7 @@ using ::testing::StartsWith;
 
 json forecast_by(const RealMesh& mesh, const std::string& node) {
     const Finished told = mesh.order(node, {"forecast", "--json"});
-    const json forecast = json::parse(told.output);
+    json forecast = json::parse(told.output);
     EXPECT_EQ(told.status, forecast.at("survivable_failures") > 0 ? 0 : 1);
     return forecast;
 }

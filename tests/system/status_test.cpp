@@ -45,7 +45,7 @@ protected:
         const std::size_t at = text.find(before);
         EXPECT_NE(at, std::string::npos);
         text.replace(at, before.size(), after);
-        const auto file = mesh->directory() / "changed.toml";
+        auto file = mesh->directory() / "changed.toml";
         std::ofstream{file} << text;
         return file;
     }

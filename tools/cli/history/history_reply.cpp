@@ -52,7 +52,7 @@ HistoryReply ask_history(const std::filesystem::path& run_dir, const std::option
 }
 
 std::string why_empty(const HistoryReply& reply, const std::optional<protocol::ElectionName>& election) {
-    const std::string none = "no change of leader is on record";
+    std::string none = "no change of leader is on record";
     if (!election || reply.elections.empty()) return none;
     return none + " for election " + election->str() + "; there are some for " + protocol::joined(reply.elections);
 }

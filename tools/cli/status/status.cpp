@@ -186,7 +186,8 @@ int run_ready(const std::vector<Account>& accounts) {
         if (none != nullptr && none->why == client::NoReply::Why::no_daemon) continue;
         const std::string why = none != nullptr ? none->text : why_not_ready(*account.status());
         const std::string& name = none != nullptr ? account.node : account.status()->name;
-        (void)print_line(node::printable(name + (why.empty() ? " is ready" : " is not ready: " + why)));
+        const std::string readiness = why.empty() ? " is ready" : " is not ready: " + why;
+        (void)print_line(node::printable(name + readiness));
         are_all_ready = are_all_ready && why.empty();
     }
     return are_all_ready ? exit_done : exit_no;

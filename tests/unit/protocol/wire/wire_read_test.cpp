@@ -106,7 +106,7 @@ TEST(WireRead, WhatIsIgnoredStillKeepsTheLimits) {
 }
 
 TEST(WireRead, AMissingElementIsRefusedAtEveryLevel) {
-    for (const std::size_t code : {2, 4, 5, 6}) EXPECT_EQ(Tree{code}.with_fewer({}), DecodeError::missing);
+    for (const std::size_t code : {2U, 4U, 5U, 6U}) EXPECT_EQ(Tree{code}.with_fewer({}), DecodeError::missing);
     Tree heartbeat{1};
     EXPECT_EQ(heartbeat.with_fewer({membership}), DecodeError::missing);
     EXPECT_EQ(heartbeat.with_fewer({acks, 0}), DecodeError::missing);
