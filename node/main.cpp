@@ -139,7 +139,8 @@ std::optional<Config> read_config(const std::filesystem::path& file) {
     auto* config = std::get_if<Config>(&result);
     const Mistakes mistakes = config == nullptr ? std::get<Mistakes>(result) : mistakes_on_this_host(*config);
     for (const Mistake& mistake : mistakes) std::cerr << to_line(file, mistake) << '\n';
-    return mistakes.empty() ? std::optional{std::move(*config)} : std::nullopt;
+    if (config == nullptr || !mistakes.empty()) return std::nullopt;
+    return std::move(*config);
 }
 
 const NodeConfig& choose_node(const Config& config, const std::string& name) {

@@ -75,6 +75,7 @@ TEST_F(AViolation, IsStatus1AndALineThatReplaysIt) {
     std::istringstream replay{text.substr(line + start.size(), text.find('\n', line) - line - start.size())};
     const std::vector<std::string> words{std::istream_iterator<std::string>{replay}, {}};
     std::vector<const char*> arguments;
+    arguments.reserve(words.size());
     for (const std::string& word : words) arguments.push_back(word.c_str());
     const Called again{arguments};
     EXPECT_EQ(again.status, 1) << again.err.str();

@@ -44,7 +44,7 @@ std::optional<protocol::Announcement> LoneDaemon::leadership() {
     zmq::message_t topic;
     zmq::message_t body;
     while (watch.recv(topic) && watch.recv(body)) {
-        const auto announcement = protocol::decode_announcement(frame_of(body));
+        auto announcement = protocol::decode_announcement(frame_of(body));
         if (announcement && announcement->is_leader) return announcement;
     }
     return std::nullopt;

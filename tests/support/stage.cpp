@@ -45,7 +45,7 @@ Durable stored_of(const StageOptions& options, const Setup& setup) {
 
 }  // namespace
 
-Stage::Stage(StageOptions options)
+Stage::Stage(const StageOptions& options)
     : setup_{setup_of(options)},
       now_{Time{1h}},
       disk_{stored_of(options, setup_)},

@@ -49,7 +49,7 @@ inline StageOptions just_started(Id self = 1, Id nodes = 3) {
 
 class Stage {
 public:
-    explicit Stage(StageOptions options = {});
+    explicit Stage(const StageOptions& options = {});
     Stage(const Stage&) = delete;
     Stage& operator=(const Stage&) = delete;
 
