@@ -51,7 +51,7 @@ public:
     // It has missed the election of a leader that it hears: it stores the vote that it would have given.
     void catch_up(Host& host, const Others& others);
 
-// The first rule that stands in the way of the vote names the verdict.
+    // The first rule that stands in the way of the vote names the verdict.
     [[nodiscard]] Verdict judge(const Host& host, const Others& others, const VoteRequest& request) const;
     // Sends the verdict, or, of a vote, the grant once it is on disk.
     void answer(const Context& context, const VoteRequest& request, Route route, Verdict verdict);
