@@ -43,6 +43,11 @@ class Result:
         reasons = re.findall(r"(?m)(?:^SKIPPED |: Skipped\n)(.+)$", self.output)
         return [f"{self.name}: {reason}" for reason in reasons or (["no reason given"] if self.skipped else [])]
 
+    def cause(self) -> str:
+        """The first complaint of GoogleTest or unittest."""
+        found = re.search(r"(?m)[^/\n]*: Failure\n.*|^[\w.]+(Error|Expired): .*", self.output)
+        return " ".join(found[0].split())[:300] if found else "see its output above"
+
     def only_missed_a_time_limit(self) -> bool:
         """GoogleTest came to its regular end, and its one failure was a MissedTimeLimit."""
         failures = re.findall(r"(?m): Failure\n(.*)$", self.output)
@@ -57,7 +62,7 @@ class Summary:
     second_tries: list[str] = field(default_factory=list)
 
     def failures(self) -> list[str]:
-        return [result.name for result in self.results if result.failed]
+        return [f"{result.name}: {result.cause()}" for result in self.results if result.failed]
 
     def __str__(self) -> str:
         skips = [skip for result in self.results for skip in result.skips()]
@@ -65,7 +70,7 @@ class Summary:
         return "\n".join([
             *(f"skipped: {skip}" for skip in skips),
             *(f"second try: {name}" for name in self.second_tries),
-            *(f"FAILED: {name}" for name in self.failures()),
+            *(f"FAILED: {failure}" for failure in self.failures()),
             f"{passed} passed, {len(self.failures())} failed, {len(skips)} skipped"])
 
 

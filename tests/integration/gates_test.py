@@ -136,6 +136,12 @@ class TestCommand(_SmallProject):
                 self.assertNotIn("second try", self.expect(1, "tools/test.sh", f"FAILED: node_tests.{kind}"))
                 self.script(f"tests/{kind}", "true")
 
+    def test_the_summary_repeats_why_a_test_failed(self):
+        self.script("tests/unit", r"printf '/src/x.cpp:1: Failure\nalpha crashed\n'; " + FAILED)
+        self.script("tests/system", "python3 -c 'assert False, 42'")
+        self.expect(1, "tools/test.sh", "FAILED: node_tests.unit: x.cpp:1: Failure alpha crashed",
+                    "FAILED: node_tests.system: AssertionError: 42")
+
     def test_skips_are_counted_and_named(self):
         self.script("tests/unit", "exit 77")
         self.script("tests/system", "seq 10000; echo 'SKIPPED the Go example: go is missing'")
