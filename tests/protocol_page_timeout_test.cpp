@@ -203,6 +203,23 @@ TEST(TheTimeout, FollowsTheNetworkSoThatTheFirstCampaignWins) {
 
 TEST(TheTimeout, StaysAsTheFileSetsIt) { EXPECT_GT(campaigns_of_a_failover(with_round_trip_of(80ms, false)), 1U); }
 
+// "plus 0.25 ms for each election of that voter"
+TEST(TheTimeout, AllowsAVoterMoreTimeForManyElections) {
+    const auto late_campaigns = [](int elections) {
+        ClusterOptions options = with_round_trip_of(1ms);
+        for (int i = 1; i < elections; ++i) options.more_elections.push_back("shard-" + std::to_string(i));
+        Cluster cluster{options};
+        cluster.elapse_until(all_follow(3));
+        cluster.elapse(200ms);
+        cluster.write_slowly(1, 55ms);
+        cluster.kill(3);
+        cluster.elapse_until(leads(2));
+        return cluster.decisions(Rule::campaign_late);
+    };
+    EXPECT_GT(late_campaigns(1), 0U);
+    EXPECT_EQ(late_campaigns(300), 0U);
+}
+
 TEST(TheTimeout, LetsAFarSuccessorLeadWithinTwoRoundTrips) {
     for (const Duration round_trip : {80ms, 150ms, 400ms}) {
         Cluster cluster{with_round_trip_of(round_trip)};
