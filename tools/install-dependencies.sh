@@ -28,7 +28,7 @@ build_packages=(
 )
 test_packages=(
     curl libgmock-dev libgtest-dev procps
-    iproute2 nftables            # Creates networks in which hosts can be cut off.
+    iproute2                     # Creates networks in which hosts can be cut off.
     python3-msgpack python3-zmq  # For a second, small implementation of the wire.
 )
 ci_packages=(
@@ -40,6 +40,7 @@ ci_packages=(
     chromium                                                   # Shows the page.
     default-jdk-headless golang-go jq nodejs                   # Run the clients and examples.
     haproxy iputils-arping nginx-light postgresql              # Run the recipes.
+    nftables                                                   # Drops packets.
     debootstrap lintian                                        # Test the packages.
     systemd                                                    # Checks the unit files; it need not run.
 )
