@@ -68,7 +68,9 @@ bool HttpClient::read_more() {
 }
 
 std::string HttpClient::hear(std::string_view words) {
-    while (heard_.find(words) == std::string::npos && read_more()) {
+    for (std::size_t from = 0; heard_.find(words, from) == std::string::npos;) {
+        from = heard_.size() - std::min(heard_.size(), words.size());  // A long answer is searched only once.
+        if (!read_more()) break;
     }
     return heard_;
 }
