@@ -211,7 +211,7 @@ TEST(TheTimeout, AllowsAVoterMoreTimeForManyElections) {
         Cluster cluster{options};
         cluster.elapse_until(all_follow(3));
         cluster.elapse(200ms);
-        cluster.write_slowly(1, 55ms);
+        cluster.write_slowly(1, 110ms);
         cluster.kill(3);
         cluster.elapse_until(leads(2));
         return cluster.decisions(Rule::campaign_late);
