@@ -197,6 +197,8 @@ void SessionDesk::on(Caller caller, Hearsay hearsay, Time now) {
         lease.is_final = true;
         running_out_.insert(known->second);
     } else {
+        // Its process may be a curl, which ends with the stream while the script that started it still acts.
+        sessions_.at(known->second).works_unseen = true;
         expel(caller, "stopped", hearsay_text);
     }
 }

@@ -1,6 +1,7 @@
 """Which process can end a leadership, and what a closed connection does."""
 
 import json
+import re
 
 import harness
 from harness import until
@@ -53,6 +54,18 @@ class Stopped(_Leading):
         self.assertEqual(self.leader.until("lost")["reason"], "stopped")
         self.assert_waited_for_the_deadline()
         self.assert_cause("session_dismissed")
+
+    def test_a_curl_that_ends_with_its_stream_is_waited_for_all_the_same(self):
+        curl = self.a.spawn("curl", "--silent", "--no-buffer", "--request", "POST", "--unix-socket",
+                            self.a.run_dir / "http.sock", "http://localhost/lead/jobs")
+        curl.until_says("joined")
+        self.a.http(self.stopped, "POST")
+        self.leader.close()
+        curl.until_says("granted")
+        self.a.http(f"/lead/jobs/stopped?token={self.a.election('jobs')['token']}", "POST")
+        curl.wait()
+        last_deadline = max(map(int, re.findall(r'"valid_until_ns":(\d+)', curl.output())))
+        self.assertGreaterEqual(self.successor.until("granted")["clock_ns"], last_deadline)
 
     def test_a_script_that_answers_revoke_without_the_secret_remains_a_candidate(self):
         transfer = self.a.spawn("bellwether", "transfer", "b", "--election", "jobs")
