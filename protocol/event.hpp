@@ -94,7 +94,10 @@ struct SessionRevoked {  // It acts with this token no more.
 };
 struct SessionResign {
     bool late{};  // For the history: its work was killed, because the lease was not extended in time.
-    std::optional<std::uint8_t> exit_status{};  // Of its job, if that has ended by itself.
+    std::optional<std::uint8_t> exit_status{};  // Of its job, as a shell has it.
+
+    // A job that ends by SIGINT or SIGTERM was stopped by a person or a service manager.
+    [[nodiscard]] bool was_stopped() const { return exit_status == 130 || exit_status == 143; }
 };
 struct SessionLost {  // Its process is dead or out of sight; those that it named may act on.
     enum class Why : std::uint8_t { died, closed, dismissed };

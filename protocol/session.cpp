@@ -75,6 +75,7 @@ Holder& Sessions::grant(Token token, Time valid_until, Time now) {
         holder_ = Holder{.session = *first};
         queue_.erase(first);
     }
+    was_stopped_ = false;
     holder_->token = token;
     holder_->valid_until = valid_until;
     holder_->told_at = now;

@@ -84,12 +84,17 @@ public:
     // It acts no more: it waits again, in front, or if it stands no more it has left.
     void release();
 
+    // The holder has resigned because its job was stopped in order. This holds until the next grant.
+    void note_stop() { was_stopped_ = true; }
+    [[nodiscard]] bool was_stopped() const { return was_stopped_; }
+
 private:
     [[nodiscard]] std::deque<Session>::const_iterator next() const;
 
     std::deque<Session> queue_;  // Waiting, in the order in which they joined.
     std::optional<Holder> holder_;
     Time heard_since_ = never;
+    bool was_stopped_ = false;
 
     friend struct Inspector;
 };

@@ -7,13 +7,14 @@ namespace bellwether::protocol {
 
 namespace {
 
-// An operator has stopped or drained the sender, or has moved its leadership. A daemon that ends because its disk has
-// failed is leaving, too, but gives the reason `health`.
+// An operator has stopped the sender or its job, has drained it, or has moved its leadership. A daemon that ends
+// because its disk has failed is leaving, too, but gives the reason `health`.
 bool has_made_room(const Heartbeat& news, const ElectionView& view, const ElectionView& before) {
     const bool was_asked =
         before.stands == Stands::leading && (view.reason == Reason::stepdown || view.reason == Reason::transfer);
     const bool is_stopped = news.leaving && view.reason != Reason::health;
-    return view.stands == Stands::none && (was_asked || is_stopped || news.draining);
+    const bool is_job_stopped = view.remarks.job_stopped && !before.remarks.job_stopped;
+    return is_job_stopped || (view.stands == Stands::none && (was_asked || is_stopped || news.draining));
 }
 
 }  // namespace

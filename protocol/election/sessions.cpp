@@ -50,6 +50,7 @@ void Election::on_session(const SessionEvent& event) {
     } else if (is_holder && !resigns) {
         end_holder(*holder, event);
     } else if (is_holder) {
+        if (std::get<SessionResign>(event.news).was_stopped()) sessions_.note_stop();
         holder->end = SessionEnd::gone;  // By its own word.
         release_holder("resigned");
     } else if (sessions_.leave(event.session)) {

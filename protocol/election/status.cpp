@@ -127,7 +127,7 @@ std::vector<NodeId> Election::candidates(Time now) const {
 }
 
 Remarks Election::remarks() const {
-    Remarks own{.fallen_from = tokens_.fallen_from(host_, others_)};
+    Remarks own{.fallen_from = tokens_.fallen_from(host_, others_), .job_stopped = sessions_.was_stopped()};
     if (sessions_.failing() != nullptr) {
         own.hindered = Hindered::by_check;
     } else if (sessions_.front() != nullptr && shown_.eligible == Eligible::no) {

@@ -4,17 +4,6 @@
 
 namespace bellwether::protocol {
 
-namespace {
-
-// A job that ends by SIGINT or SIGTERM was stopped by a person or a service manager.
-bool is_failure(std::uint8_t exit_status) {
-    constexpr int by_sigint = 130;
-    constexpr int by_sigterm = 143;
-    return exit_status != 0 && exit_status != by_sigint && exit_status != by_sigterm;
-}
-
-}  // namespace
-
 void SessionWitness::see(Time now, const SessionEvent& event) {
     const auto found = sessions_.find(event.session);
     if (found == sessions_.end()) return;
@@ -36,7 +25,7 @@ void SessionWitness::note_end(Time now, Seen& seen, const SessionResign& report)
     if (seen.cause != Cause::unknown && seen.cause != Cause::session_closed) return;
     if (report.late || now < seen.killed_at + lease_) {
         seen.cause = Cause::lease_late;
-    } else if (const std::uint8_t status = report.exit_status.value_or(0); is_failure(status)) {
+    } else if (const std::uint8_t status = report.exit_status.value_or(0); status != 0 && !report.was_stopped()) {
         seen = {.cause = Cause::job_failed, .last_sign = now, .exit_status = status};
     } else {
         seen = {.cause = Cause::session_ended, .last_sign = now};

@@ -132,7 +132,7 @@ void look_at_waits(Findings& found, const Status& status) {
         if (election.waiting_node == nobody) continue;
         const std::string node = status.name_of(election.waiting_node);
         found.push_back({Severity::info, "preemption_waits",
-                         node + " has failed before, so it waits" + for_more(election.preemption_wait) +
+                         node + " has lost the lead before, so it waits" + for_more(election.preemption_wait) +
                              " before it takes over " + election.name.str(),
                          "`bellwether transfer " + node + " --election " + election.name.str() + "` ends the wait"});
     }

@@ -95,6 +95,7 @@ Remarks remarks(MsgpackReader& in) {
         said.waiting = node_or_nobody(in);
         said.wait_s = number32(in);
         said.fallen_from = {in.number(token_of(max_term, max_holder).value)};
+        said.job_stopped = in.boolean();
     });
     return said;
 }

@@ -61,7 +61,7 @@ void put(Packer& out, const Ack& ack) {
 }
 
 void put(Packer& out, const Remarks& remarks) {
-    pack_fields(out, remarks.hindered, remarks.waiting, remarks.wait_s, remarks.fallen_from);
+    pack_fields(out, remarks.hindered, remarks.waiting, remarks.wait_s, remarks.fallen_from, remarks.job_stopped);
 }
 
 void put(Packer& out, const ElectionView& view) {

@@ -117,7 +117,7 @@ public:
 
     // Local processes. They do what they are told as the options say.
     protocol::SessionId campaign(Id node, ProcessOptions options = {});
-    void resign(protocol::SessionId session);
+    void resign(protocol::SessionId session, protocol::SessionResign words = {});
     void revoked(protocol::SessionId session, protocol::Token token);  // It says so by itself.
     void kill_process(protocol::SessionId session);
     void hush(protocol::SessionId session) { processes_.at(session).is_hushed = true; }

@@ -64,10 +64,10 @@ void Cluster::stops(Process& process) {
     invariants_.session_stopped(host(process.node).instance(), process.election, process.id, host(process.node).clock);
 }
 
-void Cluster::resign(SessionId session) {
+void Cluster::resign(SessionId session, SessionResign words) {
     tell("session " + std::to_string(session.value) + " resigns");
     stops(processes_.at(session));
-    say(session, saying_takes, SessionResign{});
+    say(session, saying_takes, words);
 }
 
 void Cluster::revoked(SessionId session, Token token) {

@@ -98,6 +98,16 @@ class Failures(harness.TestCase):
 
 
 class Stops(harness.TestCase):
+    def test_restarts_of_run_add_no_wait(self):
+        a, b = mesh = self.mesh("a b", '[election]\npreempt_delay = "200ms"')
+        job = mesh.job().run_on(b)
+        for _ in range(4):
+            job.working(on=b)
+            job.run_on(a)
+            until(lambda: self.assertFalse(b.election("jobs")["waiting_node"]) or a.leads("jobs"), "a takes over")
+            job.working(on=a)
+            job.runs["a"].stop()
+
     def test_a_shutdown_of_the_host_sends_one_sigterm_in_any_order(self):
         for daemon_first in (True, False):
             a, = self.mesh("a", '[election]\nhandover_timeout = "2m"')

@@ -126,8 +126,9 @@ std::string Attempt::what_is_left(Time gone) const {
 
 void Attempt::finish(Outcome outcome) {
     // Do this first, because the next leader waits for it. A service that was told to end may give any status.
-    if ((plan_.once || !told_to_end_) && outcome.kind == Outcome::Kind::ended && phase_ == Phase::leading) {
-        session_.ended(static_cast<std::uint8_t>(as_a_shell_says(outcome.wait_status)));
+    if (outcome.kind == Outcome::Kind::ended && phase_ == Phase::leading) {
+        const int reported = told_to_end_ && !plan_.once ? W_EXITCODE(0, SIGTERM) : outcome.wait_status;
+        session_.ended(static_cast<std::uint8_t>(as_a_shell_says(reported)));
     }
     if (phase_ == Phase::stopping) session_.revoked();
     session_.resign();
