@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 namespace bellwether::protocol {
 
@@ -38,7 +39,8 @@ bool belongs_rather_to(const Host& host, MeshId other) {
             return last.mesh == mesh && (last.votes || !last.new_state);
         });
     };
-    return (!host.is_voter || host.recovery.is_new()) && voters_of(other) > voters_of(host.membership.mesh);
+    const auto ours = voters_of(host.membership.mesh);
+    return (!host.is_voter || host.recovery.is_new()) && std::cmp_less(ours, host.quorum) && voters_of(other) > ours;
 }
 
 }  // namespace bellwether::protocol

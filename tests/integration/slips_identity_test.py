@@ -119,6 +119,23 @@ class ForeignState(harness.TestCase):
         trial.until_voters("d e")
         self.add_host_from(trial)
 
+    def test_an_observer_stays_with_its_mesh_although_the_other_has_more_voters(self):
+        trial = self.trial()
+        trial.stop()
+        mesh = self.mesh("a", lease=2, judged=False)  # d and e elect a leader of their own.
+        observer = mesh["o"]
+        mesh.reload(mesh.file("a", observers="o"))
+        observer.start(file=mesh.file("a", observers="o"))
+        mesh.until_leads("a")
+        for node in trial:
+            mesh[node.name].settings["id"] = node.settings["id"]
+            shutil.copytree(node.state_dir, mesh[node.name].state_dir)
+        file = mesh.file("a d e f", observers="o", top="established = true")
+        mesh.reload(file)
+        mesh.start("d e", file=file)
+        observer.until_finding("other_mesh")
+        holds(lambda: observer.status()["voter_list"] == ["a"], "the observer keeps its list", 2 * mesh.lease)
+
     def test_the_first_list_of_another_mesh_changes_nothing(self):
         self.add_host_from(self.trial())
 
