@@ -93,10 +93,13 @@ void look_at_leaders(Findings& found, const Status& status) {
     }
     const std::size_t linked = status.voter ? status.linked : status.voters_up();
     if (linked < status.quorum) {
+        const bool is_only_starting =
+            status.voter && status.quarantine_left > Duration{} && status.voters_up() + 1 >= status.quorum;
         found.push_back({follows_all_leaders(status) ? Severity::warning : Severity::critical, "no_majority",
                          status.name + " is linked to no majority: " + amount(linked, "voter") + " of " +
                              text(status.voters) + ", and " + text(status.quorum) + " are needed",
-                         "start the missing voters, or repair the network between them"});
+                         is_only_starting ? "wait until this node votes"
+                                          : "start the missing voters, or repair the network between them"});
         return;
     }
     for (const ElectionStatus& election : status.elections) {

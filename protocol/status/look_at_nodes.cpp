@@ -46,7 +46,7 @@ Finding new_disk(const std::string& name, const Status& status) {
                 name +
                     " does not vote: all disks are new, and either the file says established = true, or a voter that "
                     "runs refuses this node",
-                "if this is the first start of the mesh, take that line out and reload"};
+                "if the mesh runs on other hosts, reload them with this file. If this is its first start, take that line out and reload"};
     }
     std::size_t new_disks = status.new_state ? 1 : 0;
     bool is_first_start = status.new_state;

@@ -13,13 +13,15 @@ Finding of_other_mesh(const Status& status, const PeerStatus& peer) {
             peer.name + " has the state of another mesh than " + status.name + ": both are named " + status.cluster +
                 ", and they ignore each other, so each may have a leader",
             "stop the daemon whose state came from elsewhere or is the younger one, delete its state directory, and "
-            "start it again; if resources have seen its tokens, add --tokens-above the highest",
+            "start it again. If resources have seen its tokens, add --tokens-above the highest, and then restart the "
+            "other daemons one by one, so that each leader gets a higher token",
             /*is_unsafe=*/true};
 }
 
 constexpr const char* remedy_for_rivals =
     "choose the side that stays; stop the daemons of the other, delete their state directories, and start them "
-    "with the present file and --tokens-above the highest token of both sides";
+    "with the present file and --tokens-above the highest token of both sides. When they vote, restart the others "
+    "one by one, so that each leader gets a higher token";
 
 Finding of_rival_list(const Status& status, const PeerStatus& peer) {
     const std::string theirs = peer.voter_list.empty() ? "other voters" : joined(status.names_of(peer.voter_list));
@@ -58,7 +60,7 @@ Finding of_fallen_token(const Status& status, const ElectionStatus& election) {
             "the token of " + election.name.str() + " has fallen: " + claim + ", and a voter knew " +
                 text(election.fallen_from) + " before",
             "run `bellwether stepdown --election " + election.name.str() + "` on " + leader +
-                ": the next token is above both",
+                ", or restart the job if no other host has one: the next token is above both",
             /*is_unsafe=*/true};
 }
 

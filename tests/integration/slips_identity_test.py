@@ -169,6 +169,21 @@ class Survivors(harness.TestCase):
         mesh.until_voters("a b c")
         mesh.settle()
 
+    def test_the_remedy_for_rivals_ends_with_a_token_above_those_of_both_sides(self):
+        a, b, c = mesh = self.scale_down(keys=True, judged=False)
+        mesh.start("b c", "--tokens-above", 48003)
+        highest = mesh.leader(among="b c", above=48003).token
+        self.assertRegex(b.until_finding("rival_voters")["remedy"], "delete their state.*--tokens-above.*restart the")
+        mesh.stop("b c")
+        a.reload(mesh.file(top="established = true"))
+        for node in (b, c):
+            node.wipe()
+            node.start("--tokens-above", highest, file=a.file.read_text())
+        mesh.until_voters("a b c")
+        mesh.until_linked()
+        a.restart()
+        mesh.leader(above=highest)
+
     def test_two_survivors_that_each_adopted_a_list_become_one_mesh_when_they_meet(self):
         mesh = self.mesh("a b", lease=1, judged=False)
         mesh.stop()
