@@ -161,6 +161,16 @@ TEST(ScheduledJob, NoHandOverInterruptsIt) {
     EXPECT_EQ(mesh.end_of(next), "ran");
 }
 
+TEST(ScheduledJob, AHostThatWasDrainedMeanwhileBeginsNoFurtherOne) {
+    JobMesh mesh{3};
+    const auto& job = mesh.call(3, {.per = 1s, .takes = 5s});
+    mesh.elapse(2s);
+    EXPECT_EQ(mesh.command(3, {.kind = CommandKind::drain, .hold = 1h}).reason, "job_runs");
+    const auto& next = mesh.call(3, {.per = 1s, .wait = 10s});
+    EXPECT_EQ(mesh.end_of(job), "ran");
+    EXPECT_EQ(mesh.end_of(next), "not_leading");
+}
+
 TEST(ScheduledJob, AStopOfTheDaemonOrALostLeaseEndsIt) {
     for (const bool is_stopped : {true, false}) {
         JobMesh mesh{3};

@@ -238,6 +238,7 @@ private:
     void drive_sessions();
     void end_silent_sessions();
     void drive_holder(Holder& holder);
+    [[nodiscard]] bool has_work() const;
     void drive_holding(Leader& leader);
     [[nodiscard]] bool holds(const Holder& holder) const;
     [[nodiscard]] bool may_be_extended(const Holder& holder) const;

@@ -129,7 +129,7 @@ void Election::drive_handover(Leader& leader) {
         return;
     }
     if (handover.reason == Reason::session_ended) {
-        if (sessions_.front() != nullptr && leader.holder < max_holder) {
+        if (has_work() && leader.holder < max_holder) {
             leader.handover.reset();  // One stands again.
             return;
         }

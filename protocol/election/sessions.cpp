@@ -162,10 +162,15 @@ void Election::kill_held(Holder& holder) {
 
 // --- Leading through a session ---
 
+// A drained host begins no scheduled job, because no hand-over would interrupt it (19.7).
+bool Election::has_work() const {
+    const Session* first = sessions_.front();
+    return first != nullptr && !(first->is_job && sessions_.holder() == nullptr && is_drained());
+}
+
 // The first that stands has the token; without any, leadership goes where one does.
 void Election::drive_holding(Leader& leader) {
-    const Session* first = sessions_.front();
-    if (first == nullptr) {
+    if (!has_work()) {
         // It has no session for which to lead on if the heir were unable, so it does not ask that one first.
         leader.handover = HandOver{.reason = Reason::session_ended, .phase = HandOver::Phase::expiring};
         drive_handover(leader);
