@@ -51,9 +51,22 @@ Finding finding_of(const Status& status, const Loss& loss) {
             "the leader of " + which + " died " + when, "the logs of that host say why"};
 }
 
-Finding failed_run(const JobStatus& job) {
-    const std::string how =
-        job.result == "failed" ? " ended with status " + std::to_string(job.exit_status) : " was interrupted";
+// Empty if the run has succeeded or goes on. An observer learns of an end only after some seconds.
+std::string failure_of(const Status& status, const JobStatus& job) {
+    if (job.result == "failed") return " ended with status " + std::to_string(job.exit_status);
+    if (job.result == "interrupted") return " was interrupted";
+    if (job.result == "unknown" && status.voter) return " has lost its process or daemon";
+    if (job.result == "claimed" && status.voter) return " was claimed, and is not known to have started";
+    return "";
+}
+
+bool delays_handover(const Status& status, const JobStatus& job) {
+    const ElectionStatus* election = status.find(job.election);
+    return job.result == "running" && election != nullptr && election->leader == status.self &&
+           (election->challenger != nobody || election->eligible != Eligible::yes);
+}
+
+Finding failed_run(const JobStatus& job, const std::string& how) {
     return {Severity::warning, "last_run_failed",
             "the run of " + job.election.str() + " for " + job.slot_text + how + " on " + job.host,
             "it is not repeated: do its work by hand if it cannot wait for the next slot"};
@@ -83,7 +96,11 @@ void look_at_job_checks(Findings& found, const Status& status) {
 
 void look_at_schedules(Findings& found, const Status& status) {
     for (const JobStatus& job : status.jobs) {
-        if (job.result == "failed" || job.result == "interrupted") found.push_back(failed_run(job));
+        if (const std::string how = failure_of(status, job); !how.empty()) found.push_back(failed_run(job, how));
+        if (delays_handover(status, job)) {
+            found.push_back({Severity::info, "handover_waits",
+                             status.name + " hands " + job.election.str() + " over only when its job has ended"});
+        }
         if (job.disagreement.empty()) continue;
         found.push_back({Severity::warning, "job_schedules_differ",
                          "the job " + job.election.str() + " is called " + job.disagreement,

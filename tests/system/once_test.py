@@ -89,6 +89,7 @@ class AJobThatRuns(harness.TestCase):
         self.assertIn("still runs on c", a.run(*line("true", "--wait", "5s", per="1s"), status=124).text)
 
         self.assertIn("drained, but not free yet", c.cli("drain", "--timeout", "3s", status=1).text)
+        c.until_finding("handover_waits")
         orders = [c.spawn("bellwether", "drain"), c.spawn("bellwether", "stepdown", "--election", "backups"),
                   b.spawn("bellwether", "transfer", "a", "--election", "backups")]
         for order in orders:
@@ -114,6 +115,7 @@ class AJobThatRuns(harness.TestCase):
         job_of(a, "running")
         job.stop(signal.SIGKILL)
         job_of(a, "unknown")
+        a.until_finding("last_run_failed")
         self.assertEqual(a.run(*line("echo again"), env=NOON).text, "")
 
 

@@ -39,8 +39,10 @@ TEST(LookingAtWork, WarnsOnceOfAScheduledJobUntilItsNextRun) {
     status.losses = {{.kind = LossKind::job_failed, .elections = {ElectionName{}}, .times = 1}};
     EXPECT_EQ(codes_found(as_received(status)), "warning last_run_failed");
     status.losses.clear();
-    status.jobs[0].result = "interrupted";
-    EXPECT_EQ(codes_found(status), "warning last_run_failed");
+    for (const char* result : {"interrupted", "unknown", "claimed"}) {
+        status.jobs[0].result = result;
+        EXPECT_EQ(codes_found(status), "warning last_run_failed") << result;
+    }
     status.jobs[0].result = "succeeded";
     EXPECT_EQ(codes_found(status), "");
 }
