@@ -9,6 +9,8 @@
 #include <ctime>
 #include <system_error>
 
+#include "protocol/jobs/slot.hpp"
+
 namespace bellwether::node {
 
 using protocol::Duration;
@@ -46,6 +48,12 @@ std::chrono::seconds utc_offset_at(std::chrono::sys_seconds time) {
     std::tm local{};
     ::localtime_r(&seconds, &local);
     return std::chrono::seconds{local.tm_gmtoff};
+}
+
+std::chrono::sys_seconds local_beginning(std::chrono::sys_seconds begin, const protocol::session::Once& call) {
+    const bool is_local = protocol::jobs::Slot{.period = call.per}.is_local();
+    if (!is_local || call.utc_offset != utc_offset_at(*call.time)) return begin;
+    return begin + *call.utc_offset - utc_offset_at(begin);
 }
 
 Duration time_worked() {

@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "node/config/descriptor.hpp"
+#include "protocol/session_messages.hpp"
 #include "protocol/time.hpp"
 
 namespace bellwether::node {
@@ -17,6 +18,11 @@ namespace bellwether::node {
 // For the slots of scheduled jobs: the time of day, and by how much the local time of this host is ahead of UTC.
 [[nodiscard]] std::chrono::sys_seconds time_of_day();
 [[nodiscard]] std::chrono::seconds utc_offset_at(std::chrono::sys_seconds time);
+
+// The moment at which the local clock showed the beginning of a call's slot. `begin` assumes the offset at the call,
+// which is an hour off if daylight saving time has begun or ended since. A call from another zone keeps it.
+[[nodiscard]] std::chrono::sys_seconds local_beginning(std::chrono::sys_seconds begin,
+                                                       const protocol::session::Once& call);
 
 // The processor time that the calling thread has used.
 [[nodiscard]] protocol::Duration time_worked();

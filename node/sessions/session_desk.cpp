@@ -122,6 +122,7 @@ void SessionDesk::join(Caller caller, const Newcomer& newcomer) {
     Session& joined = sessions_[id];
     joined = {.election = newcomer.campaign.election,
               .wants_news = newcomer.campaign.news,
+              .once = in_time_of_this_host(newcomer.campaign.once),
               .who = newcomer.who,
               .caller = caller};
     if (newcomer.process != 0) {
@@ -132,7 +133,7 @@ void SessionDesk::join(Caller caller, const Newcomer& newcomer) {
     Room& room = rooms_[joined.election];
     room.sessions.insert(id);
     const auto& [election, metadata, priority, forks, news, condition, once] = newcomer.campaign;
-    report_({id, protocol::SessionJoin{election, metadata, priority, forks, condition, in_time_of_this_host(once)}});
+    report_({id, protocol::SessionJoin{election, metadata, priority, forks, condition, joined.once}});
 }
 
 void SessionDesk::forget_newcomer(Caller caller) {
@@ -281,14 +282,19 @@ void SessionDesk::perform(const protocol::TellSession& tell) {
     const Caller caller = *found->second.caller;
     if (found->second.lease.is_final && std::holds_alternative<session::Extended>(tell.message)) return;
     note_lease(tell.session, tell.message);
+    if (const auto* joined = std::get_if<session::Joined>(&tell.message)) return welcome(found->second, *joined);
     tell_(caller, tell.message);
     if (std::holds_alternative<session::Refused>(tell.message)) {
         of_caller_.erase(caller);
         found->second.caller.reset();
     }
-    if (!std::holds_alternative<session::Joined>(tell.message) || !found->second.wants_news) return;
-    const auto& last = rooms_.at(found->second.election).last;
-    if (last) tell_(caller, *last);
+}
+
+void SessionDesk::welcome(const Session& session, session::Joined joined) {
+    if (joined.slot && session.once) joined.slot = local_beginning(*joined.slot, *session.once);
+    tell_(*session.caller, joined);
+    const auto& last = rooms_.at(session.election).last;
+    if (last && session.wants_news) tell_(*session.caller, *last);
 }
 
 void SessionDesk::note_lease(SessionId id, const session::FromNode& message) {

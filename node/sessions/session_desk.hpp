@@ -91,6 +91,7 @@ private:
     struct Session {
         protocol::ElectionName election;
         bool wants_news{};
+        std::optional<protocol::session::Once> once;
         PeerProcess who;
         std::optional<Caller> caller;  // Set while the process is connected.
         std::optional<Process> process;  // Set while the process is alive and visible to us.
@@ -111,6 +112,7 @@ private:
     void hold(protocol::SessionId id, const protocol::session::Holds& holds);
 
     void join(Caller caller, const Newcomer& newcomer);
+    void welcome(const Session& session, protocol::session::Joined joined);
     void note_lease(protocol::SessionId id, const protocol::session::FromNode& message);
     void kill_named(const Session& session) const;
     void forget_newcomer(Caller caller);

@@ -142,6 +142,12 @@ class Clocks(harness.TestCase):
             a.start(env=berlin)
             self.assertEqual(a.run(*line("echo ran"), env=berlin).text, output, moment)
             self.assertEqual(a.status()["jobs"][0]["disagreement"], "", moment)
+            day = a.cli("run", "--election", f"at{int(datetime.fromisoformat(moment).timestamp())}", "--once-per", "1d",
+                        "--", "sh", "-c", "date -d @$BELLWETHER_SLOT +%FT%R", env=berlin)
+            self.assertEqual(day.text, moment[:11] + "00:00")
+            call = a.stream("/lead/backups?once_per=1d")
+            told = a.run("date", "-d", f"@{call.until('joined')['slot']}", "+%FT%R", env=berlin)
+            self.assertEqual(told.text, day.text)
 
 
 class OverHttp(harness.TestCase):

@@ -19,6 +19,7 @@
 
 #include "client/clock.hpp"
 #include "client/control.hpp"
+#include "node/clock.hpp"
 #include "node/config/descriptor.hpp"
 #include "protocol/jobs/slot.hpp"
 #include "protocol/wording.hpp"
@@ -117,7 +118,8 @@ run::Program program_of(const RunOptions& options, const std::filesystem::path& 
                                          {"BELLWETHER_RUN_DIR", run_dir.string()}}};
     if (const auto& once = options.session.once) {
         const auto slot = protocol::jobs::Slot::at(*once->time, once->per, *once->utc_offset);
-        program.environment.emplace_back("BELLWETHER_SLOT", std::to_string(slot.begin.time_since_epoch().count()));
+        const auto begin = node::local_beginning(slot.begin, *once);
+        program.environment.emplace_back("BELLWETHER_SLOT", std::to_string(begin.time_since_epoch().count()));
     }
     return program;
 }
