@@ -97,6 +97,10 @@ class Once:
     def __init__(self, job: Job) -> None:
         self._job = job
 
+    def __bool__(self) -> bool:
+        """`if once(...):` would be true on every host."""
+        raise TypeError("once() decides only in a block: write `with bellwether.once(...) as job:` and then `if job:`")
+
     def __enter__(self) -> Job | None:
         try:
             self._job.__enter__()
