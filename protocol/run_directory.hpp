@@ -27,11 +27,12 @@ inline constexpr std::string_view system_run_base = "/run/bellwether";
 [[nodiscard]] inline std::string dev_base(std::uint32_t uid) { return "/tmp/bellwether-dev-" + std::to_string(uid); }
 
 // Programs look below dev_base() only if none of these paths exists. That node always leads, so it must not take the
-// place of a real daemon that is down.
-[[nodiscard]] inline std::array<std::string, 4> signs_of_real_mesh(std::uint32_t uid,
+// place of a real daemon that is down, or that cron does not find because it sets no $XDG_RUNTIME_DIR.
+[[nodiscard]] inline std::array<std::string, 6> signs_of_real_mesh(std::uint32_t uid,
                                                                    std::string_view xdg_runtime_dir) {
     return {"/etc/bellwether/mesh.toml", "/etc/bellwether.toml", std::string{system_run_base},
-            default_run_base(uid, xdg_runtime_dir)};
+            default_run_base(uid, xdg_runtime_dir), default_run_base(uid, ""),
+            default_run_base(uid, "/run/user/" + std::to_string(uid))};
 }
 
 [[nodiscard]] inline std::string run_directory(std::string_view base, std::string_view cluster, std::string_view node) {

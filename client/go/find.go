@@ -62,7 +62,9 @@ func defaultBases() []string {
 // take the place of a real daemon that is down.
 func trialBases() []string {
 	bases := []string{fmt.Sprint("/tmp/bellwether-mesh-", os.Geteuid())}
-	for _, sign := range append(defaultBases(), "/etc/bellwether/mesh.toml", "/etc/bellwether.toml") {
+	signs := append(defaultBases(), "/etc/bellwether/mesh.toml", "/etc/bellwether.toml",
+		fmt.Sprint("/tmp/bellwether-", os.Geteuid()), fmt.Sprintf("/run/user/%d/bellwether", os.Geteuid()))
+	for _, sign := range signs {
 		if _, err := os.Stat(sign); !errors.Is(err, fs.ErrNotExist) {
 			return bases
 		}

@@ -62,6 +62,7 @@ class DevNode(harness.TestCase):
         until(lambda: '"node":"a"' in user.run("bellwether", "status", "--json", status=None).out, "a answers")
         real.stop()
         user.run("bellwether", "is-leader", status=4)
+        user.run("env", f"XDG_RUNTIME_DIR={user.home}", "bellwether", "is-leader", status=4)
 
         dev.stop(signal.SIGKILL)
         advice = re.search(r"export .*", user.start_dev_node().output())[0]

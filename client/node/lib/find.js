@@ -28,7 +28,8 @@ const mayExist = (file) => fs.stat(file).then(() => true, (error) => error.code 
 // Where tools/mesh.sh and `bellwetherd --dev` run their nodes. The latter always leads, so it must not take the place
 // of a real daemon that is down.
 async function trialBases() {
-  const signs = [...await defaultBases(), '/etc/bellwether/mesh.toml', '/etc/bellwether.toml'];
+  const signs = [...await defaultBases(), '/etc/bellwether/mesh.toml', '/etc/bellwether.toml',
+    `/tmp/bellwether-${process.geteuid()}`, `/run/user/${process.geteuid()}/bellwether`];
   const hasRealMesh = (await Promise.all(signs.map(mayExist))).includes(true);
   const kinds = hasRealMesh ? ['mesh'] : ['mesh', 'dev'];
   const bases = kinds.map((kind) => `/tmp/bellwether-${kind}-${process.geteuid()}`);

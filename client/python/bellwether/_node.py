@@ -13,7 +13,8 @@ Folder = Union[str, "os.PathLike[str]", None]
 SYSTEM_BASE = Path("/run/bellwether")
 MESHES = Path(f"/tmp/bellwether-mesh-{os.geteuid()}")  # Where tools/mesh.sh runs its nodes.
 DEV = Path(f"/tmp/bellwether-dev-{os.geteuid()}")  # Where `bellwetherd --dev` runs.
-CONFIGS = [Path("/etc/bellwether/mesh.toml"), Path("/etc/bellwether.toml")]
+SIGNS_OF_REAL_MESH = [Path("/etc/bellwether/mesh.toml"), Path("/etc/bellwether.toml"),
+                      Path(f"/tmp/bellwether-{os.geteuid()}"), Path(f"/run/user/{os.geteuid()}/bellwether")]
 SOCKET = "http.sock"
 DEEPEST = 4  # A limit in case that a large folder is searched.
 
@@ -65,7 +66,7 @@ def _default_bases() -> list[Path]:
 
 def _trial_bases() -> list[Path]:
     """The node of --dev always leads, so it must not take the place of a real daemon that is down."""
-    return [MESHES] if any(map(_may_exist, _default_bases() + CONFIGS)) else [MESHES, DEV]
+    return [MESHES] if any(map(_may_exist, _default_bases() + SIGNS_OF_REAL_MESH)) else [MESHES, DEV]
 
 
 def _may_exist(path: Path) -> bool:
