@@ -1,5 +1,6 @@
 #include "node/config/known_ids.hpp"
 
+#include <algorithm>
 #include <fstream>
 #include <map>
 #include <sstream>

@@ -66,6 +66,11 @@ class TheSameLineOnAllHosts(harness.TestCase):
         self.assertEqual(hourly.out, "")
         self.assertIn("use one duration", hourly.err)
 
+    def test_a_daemon_that_hangs_is_named(self):
+        a, = self.mesh("a")
+        a.pause()
+        self.assertIn("does not answer", a.run(*line("true", "--wait", "1s"), status=124).text)
+
     def test_wrong_options_are_refused(self):
         self.assertIn("leave out --restart", harness.run(*line("true", "--restart"), status=125).text)
         self.assertIn("must divide an hour", harness.run(*line("true", per="7m"), status=125).text)

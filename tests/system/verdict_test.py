@@ -300,7 +300,7 @@ class Remedies(harness.TestCase):
         mesh.leader()
         mesh["a"].start()
         mesh.until_linked()
-        self.repair(mesh, Expected("info", "preemption_waits", "a has failed before, so it waits"))
+        self.repair(mesh, Expected("info", "preemption_waits", "a has lost the lead before, so it waits"))
         mesh.until_leads("a")
 
 

@@ -181,6 +181,7 @@ void Attempt::take_checks() {
 }
 
 void Attempt::on(const client::Joined& /*joined*/) {
+    has_joined_ = true;
     command_held_ = false;
     waits_for_.clear();
     // If this process is killed, the guardian still has to end what the command leaves behind.
@@ -260,6 +261,7 @@ std::string Attempt::why_not_led() const {
     std::string text =
         plan_.once ? "the command was not started within --wait" : "this host did not lead within --wait";
     if (awaits_check_) text += ": the check " + words(around_.check->condition());
+    if (!has_joined_ && waits_for_.empty()) return text + ": the daemon does not answer";
     if (plan_.once && !waits_for_.empty()) text += (awaits_check_ ? "; " : ": ") + waits_for_;
     return text;
 }

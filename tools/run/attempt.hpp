@@ -118,6 +118,7 @@ private:
     client::Session session_;
     Phase phase_{};
     std::optional<pid_t> command_;  // The pid that the guardian has reported.
+    bool has_joined_ = false;
     bool command_held_{};
     protocol::Duration lease_{};  // The longest lease that was granted so far.
     protocol::Time valid_until_{protocol::never};

@@ -25,6 +25,10 @@ class OnceTest(unittest.IsolatedAsyncioTestCase):
             self.assertFalse(self.node.has_stopped(job.token))
         self.assertEqual(self.node.status(job.token), 0)
 
+    def test_it_cannot_be_mistaken_for_its_answer(self):
+        with self.assertRaisesRegex(TypeError, "with bellwether.once"):
+            bool(bellwether.once("report", per="1d"))
+
     def test_an_exception_is_a_failure(self):
         with self.assertRaises(ZeroDivisionError), self.once(self.node.grant) as job:
             raise ZeroDivisionError
