@@ -67,7 +67,7 @@ groups:
       - alert: BellwetherWorkInterrupted
         expr: |
           group by (job, code) (bellwether_finding{severity="warning",
-            code=~"job_killed|job_froze|job_failed|last_run_failed|lease_lost|leader_died"})
+            code=~"job_killed|job_froze|job_failed|job_died|last_run_failed|lease_lost|leader_died"})
         labels: {severity: warning}
         annotations:
           summary: "A fault has interrupted the work of {{ $labels.job }}: {{ $labels.code }}"

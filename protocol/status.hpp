@@ -102,7 +102,7 @@ struct PeerStatus {
     [[nodiscard]] bool holds_back(const ElectionName& election) const;
 };
 
-enum class LossKind : std::uint8_t { job_killed, job_froze, job_failed, lease_lost, leader_died };
+enum class LossKind : std::uint8_t { job_killed, job_froze, job_failed, lease_lost, leader_died, job_died };
 [[nodiscard]] std::string_view to_string(LossKind kind);
 
 // The leaderships that one kind of fault has ended in the last minutes (status/losses.hpp).

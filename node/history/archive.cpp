@@ -11,6 +11,7 @@
 #include "protocol/history/history_codec.hpp"
 #include "protocol/history/sentence.hpp"
 #include "protocol/history/telling.hpp"
+#include "protocol/status/losses.hpp"
 
 namespace bellwether::node {
 
@@ -26,11 +27,24 @@ constexpr protocol::Duration peer_patience = 1s;
 constexpr protocol::Duration settled_after = 10s;
 constexpr std::size_t most_unsettled = 500;
 constexpr std::size_t accounts_to_show = 600;
+constexpr std::size_t most_with_losses = 3 * RecentChanges::most;
 constexpr std::size_t max_clients = 256;
 
 // Nothing better can come to be known.
 bool is_final(protocol::Cause cause) {
     return cause != protocol::Cause::unknown && cause != protocol::Cause::ended && cause != protocol::Cause::silent;
+}
+
+// The status reports a loss for some minutes, however many changes follow it.
+void keep_losses(const std::vector<Change>& before, std::vector<Change>& changes) {
+    const auto end_of = [](const Change& change) { return std::pair{change.election, change.previous_term}; };
+    std::set<std::pair<protocol::ElectionName, protocol::Term>> told;
+    for (const Change& change : changes) told.insert(end_of(change));
+    const std::uint64_t now = time_of_day_ms();
+    for (const Change& change : before) {
+        if (changes.size() == most_with_losses) return;
+        if (protocol::is_recent_loss(change, now) && !told.contains(end_of(change))) changes.push_back(change);
+    }
 }
 
 void log(const Change& change, std::string_view beginning) {
@@ -231,6 +245,7 @@ void Archive::show() {
         if (now != changes.end() && now->cause != before.cause && is_final(now->cause))
             log(*now, "more is known now: ");
     }
+    keep_losses(*shown_.shown(), changes);
     shown_.show(std::move(changes));
 }
 

@@ -30,7 +30,7 @@ public:
 
     using Shown = std::shared_ptr<const std::vector<protocol::Change>>;
 
-    // All of them, without a copy.
+    // All of them, and after them older losses that still count, without a copy.
     [[nodiscard]] Shown shown() const {
         const std::lock_guard lock{mutex_};
         return changes_;

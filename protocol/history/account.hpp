@@ -63,6 +63,7 @@ struct Account {
     Cause session_end{};
     std::optional<Duration> session_silence{};
     std::uint8_t exit_status{};  // With job_failed.
+    bool process_died{};  // With session_ended: it has not resigned.
 
     [[nodiscard]] Term term() const { return term_of(token); }
     // The leadership went on; this node did not hear of it for a while.

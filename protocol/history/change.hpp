@@ -81,6 +81,7 @@ struct Change {
     std::vector<Vote> votes{};  // Refusals included.
     // As `gap`, but from the last sign of the process that led, if its session has ended.
     std::optional<Duration> process_gap{};
+    bool process_died{};  // With session_ended: it has not resigned. Only for the status.
     friend bool operator==(const Change&, const Change&) = default;
 };
 

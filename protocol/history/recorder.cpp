@@ -63,6 +63,7 @@ void Recorder::see(Time now, const Event& event) {
         if (heartbeat == nullptr || voter == voters_.end()) return;
         voter->second.has_history = !heartbeat->version.empty();
         has_returned_ |= now >= voter->second.heard + setup_.params.lease;
+        has_returned_ |= !std::exchange(voter->second.votes, heartbeat->votes) && heartbeat->votes;
         voter->second.heard = now;
     } else if (const auto* down = std::get_if<LinkDown>(&event)) {
         const auto voter = voters_.find(down->peer);
@@ -167,6 +168,7 @@ void Recorder::lose(Time now, const Announcement& said, Track& track) {
         account.session_end = track.session_end->cause;
         account.session_silence = now - track.session_end->last_sign;
         account.exit_status = track.session_end->exit_status;
+        account.process_died = track.session_end->has_died;
     }
     if (track.leader == nobody) {
         account.cause = Cause::first;

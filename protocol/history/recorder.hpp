@@ -60,6 +60,7 @@ private:
         Time heard = long_ago;
         Time broke = long_ago;  // Its connection.
         bool has_history{};  // The first release has none.
+        bool votes{};  // After a restart, it has written its account of the last run by then.
     };
     struct Pause {
         Time end = long_ago;

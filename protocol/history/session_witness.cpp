@@ -14,7 +14,9 @@ void SessionWitness::see(Time now, const SessionEvent& event) {
         if (seen.cause != Cause::unknown) return;
         seen.cause = lost->why == SessionLost::Why::closed ? Cause::session_closed : Cause::session_dismissed;
     } else if (lost != nullptr || resign != nullptr || std::holds_alternative<SessionGone>(event.news)) {
+        const bool has_ended = seen.cause == Cause::session_ended;
         note_end(now, seen, resign == nullptr ? SessionResign{} : *resign);
+        if (!has_ended) seen.has_died = resign == nullptr && seen.cause == Cause::session_ended;
     } else if (std::holds_alternative<SessionAlive>(event.news) && seen.cause == Cause::unknown) {
         seen.last_sign = now;
     }
@@ -46,7 +48,7 @@ std::optional<SessionWitness::End> SessionWitness::see(Time now, const Decision&
         seen.cause = Cause::session_silent;
     } else if (decision.rule == Rule::session_left) {
         const End end{seen.cause == Cause::unknown ? Cause::session_ended : seen.cause, seen.last_sign,
-                      seen.exit_status};
+                      seen.exit_status, seen.has_died};
         sessions_.erase(found);
         const auto leader = leaders_.find(decision.election);
         if (leader == leaders_.end() || leader->second != decision.session) return std::nullopt;

@@ -19,6 +19,7 @@ public:
         Cause cause{};
         Time last_sign{};  // Of the process.
         std::uint8_t exit_status{};
+        bool has_died{};  // The process has ended without a word.
     };
 
     explicit SessionWitness(Duration lease) : lease_{lease} {}
@@ -33,6 +34,7 @@ private:
         Time last_sign{};
         Time killed_at = long_ago;  // Its time was nearly over then.
         std::uint8_t exit_status{};
+        bool has_died{};  // The process has ended without a word.
     };
 
     void note_end(Time now, Seen& seen, const SessionResign& report) const;

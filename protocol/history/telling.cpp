@@ -55,6 +55,7 @@ public:
             std::any_of(all.lost.begin(), all.lost.end(), [](const Fate& f) { return f.cause != Cause::unknown; });
         change.cause = witness.cause == Cause::cut_off && have_others_ended ? Cause::no_majority : witness.cause;
         if (change.cause == Cause::session_ended && all.is_process_known) change.cause = witness.session_end;
+        change.process_died = change.cause == Cause::session_ended && witness.process_died;
         if (change.gap && witness.session_silence) change.process_gap = *change.gap + *witness.session_silence;
         change.sentence = sentence(change, all);
         return change;

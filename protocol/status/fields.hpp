@@ -110,7 +110,7 @@ void status_fields(auto& map, MaybeConst<PeerStatus> auto& peer) {
 }
 
 void status_fields(auto& map, MaybeConst<Loss> auto& loss) {
-    map.word("kind", loss.kind, LossKind::leader_died);
+    map.word("kind", loss.kind, LossKind::job_died);
     map.field("elections", loss.elections);
     map.field("times", loss.times);
     map.time("ago_ms", loss.ago, 1ms);

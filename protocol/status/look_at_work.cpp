@@ -43,6 +43,9 @@ Finding finding_of(const Status& status, const Loss& loss) {
         case LossKind::job_failed:
             return {Severity::warning, "job_failed", "the job of " + which + " failed " + when,
                     "the output of the job on that host says why"};
+        case LossKind::job_died:  // A deployment may end one or two like that.
+            return {loss.times < 3 ? Severity::info : Severity::warning, "job_died",
+                    "the job of " + which + " died " + when, "the log of that process, or of the kernel, says why"};
         case LossKind::lease_lost:
             return {Severity::warning, "lease_lost", "the leader of " + which + " lost its lease " + when, steadier};
         case LossKind::leader_died: break;

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <map>
 #include <optional>
+#include <string>
 #include <utility>
 
 namespace bellwether::protocol {
@@ -11,8 +12,9 @@ namespace bellwether::protocol {
 namespace {
 
 // Nothing if a person, a check or a process in good order has ended the leadership.
-std::optional<LossKind> loss_by(Cause cause) {
-    switch (cause) {
+std::optional<LossKind> loss_by(const Change& change) {
+    if (change.process_died) return LossKind::job_died;
+    switch (change.cause) {
         case Cause::lease_late: return LossKind::job_killed;
         case Cause::session_silent: return LossKind::job_froze;
         case Cause::job_failed: return LossKind::job_failed;
@@ -42,25 +44,37 @@ std::uint64_t time_of_loss(const Change& change) {
     return change.unix_ms - std::min(change.unix_ms, static_cast<std::uint64_t>(*change.gap / 1ms));
 }
 
+// A change lies in the future if the clock was set back.
+std::uint64_t apart(std::uint64_t a, std::uint64_t b) { return std::max(a, b) - std::min(a, b); }
+
 }  // namespace
 
+bool is_recent_loss(const Change& change, std::uint64_t unix_ms) {
+    return loss_by(change) && std::cmp_less(apart(unix_ms, time_of_loss(change)), loss_memory / 1ms);
+}
+
+// Elections are named together if one host has lost them last.
 std::vector<Loss> recent_losses(const std::vector<Change>& changes, std::uint64_t unix_ms) {
+    struct Tally {
+        std::size_t loss{};
+        std::size_t times{};
+    };
     std::vector<Loss> losses;
-    std::map<std::pair<LossKind, ElectionName>, std::size_t> counts;
+    std::map<std::pair<LossKind, std::string>, std::size_t> of_host;
+    std::map<std::pair<LossKind, ElectionName>, Tally> of_election;
     for (const Change& change : changes) {
-        const auto kind = loss_by(change.cause);
-        const std::uint64_t lost_at = time_of_loss(change);
-        // A change lies in the future if the clock was set back.
-        const std::uint64_t distance = std::max(unix_ms, lost_at) - std::min(unix_ms, lost_at);
-        if (!kind || std::cmp_greater_equal(distance, loss_memory / 1ms)) continue;
-        auto loss = std::find_if(losses.begin(), losses.end(), [&](const Loss& each) { return each.kind == *kind; });
-        if (loss == losses.end()) {
-            const std::chrono::milliseconds ago{lost_at < unix_ms ? distance : 0};
-            loss = losses.insert(loss, {.kind = *kind, .ago = ago, .sentence = change.sentence});
+        if (!is_recent_loss(change, unix_ms)) continue;
+        const LossKind kind = *loss_by(change);
+        Tally& tally = of_election[{kind, change.election}];
+        if (++tally.times == 1) {
+            tally.loss = of_host.try_emplace({kind, change.previous}, losses.size()).first->second;
+            if (tally.loss == losses.size()) {
+                const std::chrono::milliseconds ago{unix_ms - std::min(unix_ms, time_of_loss(change))};
+                losses.push_back({.kind = kind, .ago = ago, .sentence = change.sentence});
+            }
+            losses[tally.loss].elections.push_back(change.election);
         }
-        const std::size_t count = ++counts[{*kind, change.election}];
-        if (count == 1) loss->elections.push_back(change.election);
-        loss->times = std::max(loss->times, count);
+        losses[tally.loss].times = std::max(losses[tally.loss].times, tally.times);
     }
     return losses;
 }

@@ -228,9 +228,22 @@ class Failures(harness.TestCase):
         os.kill(first.pid, signal.SIGKILL)
         job.working(after=first)
 
+    @finds("warning", "job_died", "the job of jobs died 3 times")
+    def test_the_process_that_leads_is_killed_again_and_again(mesh, a, b, c):
+        job, _ = working_on_a(mesh)
+        for node in mesh:
+            job.working(on=node)
+            job.runs[node.name].stop(signal.SIGKILL)
+
     @finds("warning", "job_failed", "the job of jobs failed .*the job on b ended with status 3")
     def test_the_only_replica_gave_up(mesh, a, b, c):
         b.cli("run", "--election", "jobs", "--", "sh", "-c", "exit 3", status=3)
+
+    @finds("warning", "job_failed", "the job of jobs failed")
+    def test_many_other_changes_have_followed(mesh, a, b, c):
+        b.cli("run", "--election", "jobs", "--", "false", status=1)
+        for _ in range(110):
+            a.cli("run", "--election", "short", "--", "true")
 
     @finds("warning", "last_run_failed", "the run of backup for .* ended with status 1 on b")
     def test_a_scheduled_job_failed(mesh, a, b, c):

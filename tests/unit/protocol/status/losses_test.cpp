@@ -23,6 +23,19 @@ TEST(RecentLosses, AreCountedByKindWithTheNewestSentence) {
     EXPECT_EQ(losses[1].kind, LossKind::job_killed);
 }
 
+TEST(RecentLosses, OfDifferentHostsAreToldApartAndCountedTogether) {
+    const ElectionName other = *ElectionName::parse("other");
+    const auto losses = recent_losses({{.previous = "a", .unix_ms = 9'000, .cause = Cause::crashed},
+                                       {.election = other, .previous = "c", .unix_ms = 5'000, .cause = Cause::crashed},
+                                       {.previous = "c", .unix_ms = 5'000, .cause = Cause::crashed}},
+                                      10'000);
+    ASSERT_EQ(losses.size(), 2U);
+    EXPECT_EQ(losses[0].elections, std::vector{ElectionName{}});
+    EXPECT_EQ(losses[0].times, 2U);
+    EXPECT_EQ(losses[1].elections, std::vector{other});
+    EXPECT_EQ(losses[1].ago, 5s);
+}
+
 TEST(RecentLosses, AreForgottenAfterFiveMinutesOrAStepOfTheClock) {
     const std::vector<Change> changes{{.unix_ms = 1'000'000, .cause = Cause::stopped}};
     EXPECT_EQ(recent_losses(changes, 1'299'999).size(), 1U);
