@@ -23,7 +23,7 @@ function drawingOf(mesh) {
   return {
     isLive: true,
     verdict: { critical: 'bad', warning: 'risk' }[worst?.severity] ?? 'good',
-    title: worst ? worst.sentence.split(':')[0] : leaders,
+    title: worst ? worst.sentence.split(': ')[0] : leaders,
     text: `${opening}The mesh ${status.cluster} ${outlook}.`,
     findings: mesh.findings,
     leaders: status.elections.map((election) => ({

@@ -76,7 +76,7 @@ Finding without_leader(const Status& status, const ElectionStatus& election) {
     }
     const bool knows_why = status.voter && !election.hindrance.empty();
     return {Severity::critical, "no_leader",
-            lack + (knows_why ? "; " + status.name + " says: " + election.hindrance : ""),
+            lack + (knows_why ? ": " + status.name + " says that " + election.hindrance : ""),
             "if this lasts, `bellwether status` on the other hosts says what keeps them from leading"};
 }
 

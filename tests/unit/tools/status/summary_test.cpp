@@ -94,7 +94,7 @@ TEST(ASummary, SaysWhyAnElectionHasNoLeader) {
     status.elections[0] = {};
     status.elections[0].hindrance = "it is drained";
     status.elections[0].candidates = {{2}};
-    EXPECT_THAT(shown(status), HasSubstr("- default has no leader; alpha says: it is drained\n"));
+    EXPECT_THAT(shown(status), HasSubstr("- default has no leader: alpha says that it is drained\n"));
 }
 
 TEST(ASummary, RemarksThatThisNodeStaysOut) {
