@@ -55,6 +55,9 @@ std::string why_none_follows(const std::filesystem::path& run_dir, const protoco
 int explain(const WhyOptions& options) {
     const auto run_dir = locate_any_daemon(options.daemon);
     HistoryReply reply = ask_history(run_dir, options.election, protocol::Term{options.term});
+    if (reply.changes.empty() && options.term != 0) {  // It may be a token.
+        reply = ask_history(run_dir, options.election, protocol::Term{options.term / 1000});
+    }
     if (reply.changes.empty()) reply = ask_history(run_dir, options.election);  // To say what there is instead.
     const Json* change = options.term != 0       ? change_to(reply.changes, options.term)
                          : reply.changes.empty() ? nullptr
