@@ -286,6 +286,7 @@ protocol::Status Loop::status() const {
     status.jobs = parts_.jobs.status(time_of_day_);
     status.namesakes = notes.namesakes(status.self, now_);
     status.waiting_for_restart = parts_.reload.waiting_for_restart();
+    status.refused_reload = parts_.reload.unseen_refusal();
     status.losses = protocol::recent_losses(*parts_.local_api.changes().shown(), time_of_day_ms());
     // Observers with endpoints are only listened to in case they know of newer voters.
     std::erase_if(status.peers, [&](const protocol::PeerStatus& peer) {

@@ -179,6 +179,7 @@ void Reload::take(const Hands& hands) {
     if (results.empty()) return;
     if (thread_.joinable()) thread_.join();
     protocol::ControlReply reply = finish(results.front(), hands);
+    unseen_refusal_ = !reply.done && served_.empty() ? reply.text.substr(0, reply.text.find('\n')) : "";
     for (const Asking& asking : std::exchange(served_, {})) {
         reply.id = asking.request;
         hands.answer(asking.caller, reply);

@@ -55,6 +55,8 @@ public:
 
     // The settings of the file, as it was last read, that a restart would bring into effect: "timing.lease".
     [[nodiscard]] const std::vector<std::string>& waiting_for_restart() const { return waiting_for_restart_; }
+    // Why the last reload was refused, if a signal or a changed file began it, so that no client got that answer.
+    [[nodiscard]] const std::string& unseen_refusal() const { return unseen_refusal_; }
 
     // Readable when take() has something to do.
     [[nodiscard]] int event_fd() const { return results_.fd(); }
@@ -96,6 +98,7 @@ private:
     const StartedNode self_;
     std::string own_;
     std::vector<std::string> waiting_for_restart_;
+    std::string unseen_refusal_;
     std::vector<protocol::NodeId> voters_;
     IdFile* ids_;  // Written by the thread that reads the file.
     std::vector<NodeConfig> gone_;  // Nodes of earlier files that are not in this one, as they were there.

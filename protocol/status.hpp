@@ -169,6 +169,7 @@ struct Status {
     bool is_of_first_release{};  // That daemon tells neither of checks nor of candidates.
     LeaseUse lease_use{};
     std::vector<JobStatus> jobs{};
+    std::string refused_reload{};  // The first mistake, if the last reload was refused and no person has seen that.
 
     // "" for `nobody`. A node without a name in the configuration is shown by its number.
     [[nodiscard]] std::string name_of(NodeId id) const;

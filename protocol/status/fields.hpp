@@ -157,6 +157,7 @@ void status_fields(auto& map, MaybeConst<Status> auto& status) {
     map.field("refused_messages", status.refused_messages);
     map.field("namesakes", status.namesakes);
     map.field("waiting_for_restart", status.waiting_for_restart);
+    map.field("refused_reload", status.refused_reload);
     map.field("stays_drained", status.stays_drained);
     map.derived("unfit", status.condition.health != Health::passes);
     status_fields(map, status.condition);

@@ -159,6 +159,11 @@ void look_at_self(Findings& found, const Status& status) {
                          name + " must be restarted for new settings: " + joined(status.waiting_for_restart),
                          "`bellwether reload` says in which order"});
     }
+    if (!status.refused_reload.empty()) {
+        found.push_back({Severity::warning, "reload_refused",
+                         name + " has refused its changed files, and keeps its old settings and keys: " + status.refused_reload,
+                         "correct that before the daemon restarts, and reload"});
+    }
     if (status.condition.health != Health::passes) found.push_back(unfit_host(name, status.condition.text));
     if (status.leaving) found.push_back({Severity::info, "shutting_down", name + " is shutting down"});
     for (const ElectionStatus& election : status.elections) {

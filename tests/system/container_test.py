@@ -16,7 +16,10 @@ class Container(harness.TestCase):
         mesh.give(mesh.file())
         a.daemon.until_says("this node has a new secret key")
         (a.home / "keys/a.secret").write_text("no key")
-        a.daemon.until_says("is refused")
+        self.assertIn("a.secret", a.until_finding("reload_refused")["sentence"])
+        a.new_key()
+        a.file.write_text(mesh.file())
+        harness.until(lambda: not a.status()["refused_reload"], "the finding ends")
         self.assertNotIn("read again", b.log())
 
     def test_a_daemon_without_a_check_reaps_the_children_that_it_inherits(self):

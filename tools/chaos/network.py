@@ -51,7 +51,7 @@ def advice(mesh: Mesh) -> str:
     for finding in status["findings"]:
         if finding["code"] == "lease_tight":
             return f"  {finding['sentence']}\n  > {finding['remedy']}\n"
-    return f"  a leader used at most {used} ms of its lease\n"
+    return f"  a leader used at most {used} ms of its lease, apart from long outages\n"
 
 
 def run(stack: ExitStack, options: argparse.Namespace) -> int:

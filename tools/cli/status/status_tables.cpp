@@ -145,7 +145,7 @@ std::string details(const Status& status, const Screen& screen, bool all_counter
     std::string text =
         status.name + ": heartbeat " + protocol::text(status.heartbeat) + ", lease " + protocol::text(status.lease);
     if (const auto& used = status.lease_use.used)
-        text += ", at most " + protocol::text(*used) + " of it used in the last hour";
+        text += ", at most " + protocol::text(*used) + " of it used in the last hour, apart from outages";
     text += '\n';
     for (const std::string& part : {own_table(status, screen), link_table(status, screen), peer_table(status, screen),
                                     counter_table(status, screen, all_counters)}) {
