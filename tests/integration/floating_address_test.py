@@ -84,6 +84,15 @@ class OneHost(harness.TestCase):
             self.assertIn(f"{own} is an address of this host", self.refusal(f"{own}/24"))
             self.assertRegex(has(self.a, own), r"valid_lft (forever|\d{4}sec)")
 
+    def test_an_address_that_the_host_gets_later_stays(self):
+        self.a.run(*"ip address flush dev eth1".split())
+        self.a.run("sh", "-c", "cd /proc/sys/net/ipv4/conf; echo 0 | tee */promote_secondaries")
+        run = install(self.a)
+        until(lambda: has(self.a), "a has the address")
+        self.a.run(*"ip address add 192.0.2.1/24 dev eth1".split())
+        run.stop()
+        self.assertTrue(has(self.a, "192.0.2.1"))
+
     def test_ipv6_and_a_wrong_interface_are_refused(self):
         self.assertIn("is not an IPv4 address", self.refusal("2001:db8::10/64"))
         self.assertIn("eth7 has no link", self.refusal(f"{FLOATING}/24", "eth7"))

@@ -27,6 +27,9 @@ is_own_address() {
 command -v arping >/dev/null || refuse "arping is missing: install iputils-arping"
 if is_own_address; then refuse "${address%/*} is an address of this host: choose one that no host has"; fi
 
+# If the host gets an address of the same network later, Linux would otherwise remove that together with this one.
+{ echo 1 >"/proc/sys/net/ipv4/conf/$interface/promote_secondaries"; } 2>/dev/null || true
+
 release() { ip address delete "$address" dev "$interface" 2>/dev/null || true; }
 trap release EXIT
 trap 'exit 0' TERM INT
