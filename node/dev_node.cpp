@@ -65,11 +65,15 @@ DevNode::DevNode(const Surroundings& surroundings)
 }
 
 std::string DevNode::welcome() const {
-    std::string text = "This is one node for development; it knows no other host. It leads within 4 s; Ctrl-C stops it.\n";
+    std::string text =
+        "This is one node for development; it knows no other host. It leads within 4 s; Ctrl-C stops it.\n";
     std::string first_step;
     for (const std::string& sign : protocol::signs_of_real_mesh(surroundings_.uid, surroundings_.xdg_runtime_dir)) {
         if (std::error_code error; !std::filesystem::exists(sign, error) && !error) continue;
-        text += fmt::format("Programs do not find it by themselves, because {} belongs to a real mesh. Remove that if the mesh is gone.\n", sign);
+        text += fmt::format(
+            "Programs do not find it by themselves, because {} belongs to a real mesh. Remove that if the mesh is "
+            "gone.\n",
+            sign);
         first_step = fmt::format("  export BELLWETHER_RUN_DIR={}\n", bases().run.string());
         break;
     }

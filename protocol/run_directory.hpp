@@ -30,9 +30,9 @@ inline constexpr std::string_view system_run_base = "/run/bellwether";
 // place of a real daemon that is down, or that cron does not find because it sets no $XDG_RUNTIME_DIR.
 [[nodiscard]] inline std::array<std::string, 6> signs_of_real_mesh(std::uint32_t uid,
                                                                    std::string_view xdg_runtime_dir) {
-    return {"/etc/bellwether/mesh.toml", "/etc/bellwether.toml", std::string{system_run_base},
-            default_run_base(uid, xdg_runtime_dir), default_run_base(uid, ""),
-            default_run_base(uid, "/run/user/" + std::to_string(uid))};
+    return {"/etc/bellwether/mesh.toml",  "/etc/bellwether.toml",
+            std::string{system_run_base}, default_run_base(uid, xdg_runtime_dir),
+            default_run_base(uid, ""),    default_run_base(uid, "/run/user/" + std::to_string(uid))};
 }
 
 [[nodiscard]] inline std::string run_directory(std::string_view base, std::string_view cluster, std::string_view node) {

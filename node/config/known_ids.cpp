@@ -71,7 +71,10 @@ std::optional<std::string> KnownIds::objection(const Config& config, const NodeC
         mistake = self.name + " has the id " + std::to_string(own.value) + " in its state, and " +
                   std::to_string(self.id.value) + " in the file: nodes recognise each other by their ids";
         if (std::ranges::none_of(config.nodes, [&](const NodeConfig& node) { return node.id == own; })) {
-            return *mistake + ". If `bellwether member add` has added this host anew, delete its state directory. Otherwise restore the old file. " + renumbering;
+            return *mistake +
+                   ". If `bellwether member add` has added this host anew, delete its state directory. Otherwise "
+                   "restore the old file. " +
+                   renumbering;
         }
     }
     if (!mistake) return std::nullopt;

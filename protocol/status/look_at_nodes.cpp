@@ -46,7 +46,8 @@ Finding new_disk(const std::string& name, const Status& status) {
                 name +
                     " does not vote: all disks are new, and either the file says established = true, or a voter that "
                     "runs refuses this node",
-                "if the mesh runs on other hosts, reload them with this file. If this is its first start, take that line out and reload"};
+                "if the mesh runs on other hosts, reload them with this file. If this is its first start, take that "
+                "line out and reload"};
     }
     std::size_t new_disks = status.new_state ? 1 : 0;
     bool is_first_start = status.new_state;
@@ -160,9 +161,10 @@ void look_at_self(Findings& found, const Status& status) {
                          "`bellwether reload` says in which order"});
     }
     if (!status.refused_reload.empty()) {
-        found.push_back({Severity::warning, "reload_refused",
-                         name + " has refused its changed files, and keeps its old settings and keys: " + status.refused_reload,
-                         "correct that before the daemon restarts, and reload"});
+        found.push_back(
+            {Severity::warning, "reload_refused",
+             name + " has refused its changed files, and keeps its old settings and keys: " + status.refused_reload,
+             "correct that before the daemon restarts, and reload"});
     }
     if (status.condition.health != Health::passes) found.push_back(unfit_host(name, status.condition.text));
     if (status.leaving) found.push_back({Severity::info, "shutting_down", name + " is shutting down"});
