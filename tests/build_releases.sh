@@ -15,10 +15,10 @@ for commit in "${commits[@]}"; do
     echo "building release $commit"
     mkdir -p "$work/$commit" "$directory/$commit"
     git archive "$commit" | tar -x -C "$work/$commit"
-    # Without optimisation, which takes half the time.
+    # With clang and without optimisation, which takes a third of the time.
     {
         cmake -G Ninja -S "$work/$commit" -B "$work/$commit/build" -DCMAKE_BUILD_TYPE=None -DBUILD_TESTING=OFF \
-            -DBELLWETHER_UNITY=ON &&
+            -DBELLWETHER_UNITY=ON -DCMAKE_CXX_COMPILER=clang++-16 -DCMAKE_CXX_FLAGS=-w &&
             cmake --build "$work/$commit/build" --parallel "$(nproc)" --target bellwetherd bellwether
     } >"$work/log" 2>&1 || { cat "$work/log" && exit 1; }
     mv "$work/$commit/build/bin" "$directory/$commit/"

@@ -15,7 +15,7 @@ take() {
     local how=$1 installed
     shift
     echo "== $how"
-    cmake -G Ninja -S "$root/tests/host_project" -B "$work/$how" -DCMAKE_BUILD_TYPE=Release -DTAKE="$how" "$@" >"$work/log" ||
+    cmake -G Ninja -S "$root/tests/host_project" -B "$work/$how" -DTAKE="$how" "$@" >"$work/log" ||
         { cat "$work/log" && fail "not configured"; }
     cmake --build "$work/$how" >"$work/log" || { cat "$work/log" && fail "not built"; }
     (cd "$work/$how" && ctest --output-on-failure)
@@ -24,7 +24,7 @@ take() {
     [[ $installed == ./bin/stands ]] || fail "installing the host project installs more than its own: $installed"
 }
 
-take subdirectory -DBELLWETHER="$root"
+take subdirectory -DBELLWETHER="$root" -DCMAKE_BUILD_TYPE=Release
 # What is in hand, committed or not, as a repository of its own.
 git -C "$root" ls-files -z --cached --others --exclude-standard | (cd "$root" && xargs -0 ls -d 2>/dev/null) |
     tar -C "$root" -c -T - | (mkdir "$work/repository" && tar -C "$work/repository" -x)

@@ -83,7 +83,7 @@ class Linters(_SmallProject):
     def test_tidy_reads_what_any_commit_of_a_series_changed(self):
         self.expect(0, "git init -q")
         self.commit()
-        self.expect(0, "git rev-parse HEAD >tests/releases.txt")
+        self.expect(0, "git rev-parse HEAD >tools/lint/tidy_base.txt")
         self.write("node/one.cpp", "int one() {\n    int* none = nullptr;\n    return *none;\n}\n")
         self.write("node/shared.hpp", "#pragma once\n\ntypedef int Number;\n")
         self.commit()

@@ -2,7 +2,8 @@
 """Runs clang-tidy on the C++ files that a series of commits has changed, and on those with uncommitted changes.
 
 The series begins at $BELLWETHER_BASE. Without it, it begins where this branch leaves its upstream, and if it does not,
-as in a fresh clone, at the last release of tests/releases.txt. Without that commit all files are checked.
+as in a fresh clone, at the commit that tools/lint/tidy_base.txt names. Without that commit all files are checked. When
+this check has passed, you may write the present commit into that file.
 
 Most of the time for a file goes into the headers of libraries. So the files of one target are checked together, as they
 are compiled, and the static analyser follows only short calls. Two checks that would double the time are left to
@@ -35,7 +36,7 @@ def base_of_series() -> str:
     fork = git("merge-base", "HEAD", "@{upstream}")
     if fork and fork != git("rev-parse", "HEAD"):
         return fork[0]
-    return (ROOT / "tests/releases.txt").read_text().split()[-1]
+    return (ROOT / "tools/lint/tidy_base.txt").read_text().strip()
 
 
 def changed_sources(sources: set[Path]) -> set[Path]:
