@@ -82,8 +82,10 @@ endforeach()
 foreach(manifest IN ITEMS client/python/pyproject.toml client/node/package.json packaging/container/compose.yaml
                           packaging/container/web/Dockerfile packaging/container/kubernetes/kustomization.yaml
                           packaging/container/kubernetes/statefulset.yaml)
-    file(STRINGS ${PROJECT_SOURCE_DIR}/${manifest} same REGEX "(version|bellwether).*${PROJECT_VERSION}")
-    if(NOT same)
+    file(STRINGS ${PROJECT_SOURCE_DIR}/${manifest} lines REGEX "(version|bellwether).*[0-9]+\\.[0-9]+\\.[0-9]+")
+    string(REGEX MATCHALL "[0-9]+\\.[0-9]+\\.[0-9]+" versions "${lines}")
+    list(REMOVE_DUPLICATES versions)
+    if(NOT versions STREQUAL PROJECT_VERSION)
         message(SEND_ERROR "${manifest} must have the version of CMakeLists.txt, ${PROJECT_VERSION}")
     endif()
 endforeach()
