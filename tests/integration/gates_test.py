@@ -80,6 +80,16 @@ class Linters(_SmallProject):
                 self.write(name, text)
                 self.expect(1, f"tools/lint/run.sh {check} clients", name, f"{check} +FAILED", "clients +passed")
 
+    def test_each_linter_of_the_clients_finds_its_fault(self):
+        (self.root / "tests/integration").unlink()
+        for folder in ("client/go", "client/node", "client/examples/http", "tests/integration/clients"):
+            shutil.copytree(ROOT / folder, self.root / folder)
+        shutil.copy(ROOT / "tools/lint/clients.sh", self.root / "tools/lint")
+        self.write("client/go/bad.go", 'package bellwether\nimport "fmt"\nfunc bad() { fmt.Printf("%d") }\n')
+        self.write("client/node/lib/bad.js", "missing();\n")
+        self.write("tests/integration/clients/types.ts", "const count: number = '';\n")
+        self.expect(1, "tools/lint/run.sh clients", "gofmt failed", "Printf", "bad.js.*no-undef", "types.ts.*TS2322")
+
     def test_tidy_reads_what_any_commit_of_a_series_changed(self):
         self.expect(0, "git init -q")
         self.commit()
