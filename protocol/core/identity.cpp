@@ -40,7 +40,8 @@ bool belongs_rather_to(const Host& host, MeshId other) {
         });
     };
     const auto ours = voters_of(host.membership.mesh);
-    return (!host.is_voter || host.recovery.is_new()) && std::cmp_less(ours, host.quorum) && voters_of(other) > ours;
+    return (!host.is_voter || host.recovery.is_new()) && std::cmp_less(ours, host.quorum.needed()) &&
+           voters_of(other) > ours;
 }
 
 }  // namespace bellwether::protocol

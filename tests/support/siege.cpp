@@ -43,9 +43,9 @@ bool Siege::hears(zmq::socket_t& socket, std::chrono::milliseconds span) {
     return zmq::poll(&item, 1, span) > 0;
 }
 
-std::string encoded(const protocol::Message& message, std::string_view cluster) {
+std::string encoded(const protocol::Message& message, std::string_view cluster_name) {
     std::vector<std::byte> frame;
-    protocol::Codec{cluster}.encode(message, frame);
+    protocol::Codec{cluster_name}.encode(message, frame);
     return {reinterpret_cast<const char*>(frame.data()), frame.size()};
 }
 
