@@ -19,7 +19,6 @@
 
 #include "client/clock.hpp"
 #include "client/control.hpp"
-#include "node/clock.hpp"
 #include "node/config/descriptor.hpp"
 #include "protocol/jobs/slot.hpp"
 #include "protocol/wording.hpp"
@@ -118,7 +117,9 @@ run::Program program_of(const RunOptions& options, const std::filesystem::path& 
                                          {"BELLWETHER_RUN_DIR", run_dir.string()}}};
     if (const auto& once = options.session.once) {
         const auto slot = protocol::jobs::Slot::at(*once->time, once->per, *once->utc_offset);
-        const auto begin = node::local_beginning(slot.begin, *once);
+        // Daylight saving time may have begun or ended since the slot began.
+        const auto offset_then = *client::once_per(once->per, slot.begin).utc_offset;
+        const auto begin = slot.is_local() ? slot.begin + slot.utc_offset - offset_then : slot.begin;
         program.environment.emplace_back("BELLWETHER_SLOT", std::to_string(begin.time_since_epoch().count()));
     }
     return program;

@@ -21,7 +21,7 @@ TEST(WireWrite, AHeartbeatIsTheseBytes) {
               "fe ed ce 00 c0 ff ee 15 03 08 ce 1d cd 65 00 92 94 02 16 cd 03 e7 07 95 "
               "03 21 cd 03 e8 08 c3 91 9f a4 6a 6f 62 73 02 08 02 92 01 cf 00 00 00 12 34 "
               "56 78 90 c3 08 0a 02 01 04 cd ea 60 ce ab cd ef 01 "
-              "ce 0e 4e 1c 00 94 02 02 10 cd 23 29 a3 31 2e 32 92 01 02 91 03 ce 00 ab cd ef");
+              "ce 0e 4e 1c 00 95 02 02 10 cd 23 29 c2 a3 31 2e 32 92 01 02 91 03 ce 00 ab cd ef");
 }
 
 TEST(WireWrite, AVoteRequestIsTheseBytes) {
