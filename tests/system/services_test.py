@@ -104,7 +104,7 @@ class Stops(harness.TestCase):
         for _ in range(4):
             job.working(on=b)
             job.run_on(a)
-            until(lambda: self.assertFalse(b.election("jobs")["waiting_node"]) or a.leads("jobs"), "a takes over")
+            harness.until(lambda: self.assertFalse(b.election("jobs")["waiting_node"]) or a.leads("jobs"), "a leads")
             job.working(on=a)
             job.runs["a"].stop()
 

@@ -239,11 +239,13 @@ class Failures(harness.TestCase):
     def test_the_only_replica_gave_up(mesh, a, b, c):
         b.cli("run", "--election", "jobs", "--", "sh", "-c", "exit 3", status=3)
 
-    @finds("warning", "job_failed", "the job of jobs failed")
+    @finds("warning", "job_failed", "the job of jobs failed", "".join(f"[elections.e{i}]\n" for i in range(110)))
     def test_many_other_changes_have_followed(mesh, a, b, c):
         b.cli("run", "--election", "jobs", "--", "false", status=1)
-        for _ in range(110):
-            a.cli("run", "--election", "short", "--", "true")
+        b.until_finding("job_failed")
+        a.cli("drain")
+        until(lambda: b.http("/mesh").json["changes"][-1]["cause"] == "drain", "these changes fill the list")
+        a.cli("undrain")
 
     @finds("warning", "last_run_failed", "the run of backup for .* ended with status 1 on b")
     def test_a_scheduled_job_failed(mesh, a, b, c):
