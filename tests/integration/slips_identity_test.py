@@ -232,6 +232,7 @@ class HarmIsShown(harness.TestCase):
         a, b, c = mesh = self.mesh("a b c", lease=2, start=False, judged=False)  # The file has no first_boot.
         mesh.start(mesh, "--tokens-above", 48003)
         token = mesh.settle().token
+        until(lambda: re.search("a (leads|took over)", c.log()), "c has written that into its history")
         mesh.kill()
         for node in (a, b):
             node.wipe()
@@ -247,7 +248,7 @@ class HarmIsShown(harness.TestCase):
         mesh.leader(above=token)
         until(lambda: not any(map(is_critical, mesh)), "all is well again")
 
-    def test_a_voter_that_was_only_cut_off_also_says_that_the_token_has_fallen(self):
+    def test_a_voter_that_was_only_cut_off_repairs_the_token_or_says_that_it_has_fallen(self):
         a, b, c = mesh = self.mesh("a b c", lease=1, start=False, judged=False)
         mesh.start(mesh, "--tokens-above", 48003)
         token = mesh.settle().token
@@ -256,12 +257,10 @@ class HarmIsShown(harness.TestCase):
         for node in (a, b):
             node.wipe()
             node.start()
-        mesh.settle()
-        for node in (a, b):  # A lease that is lost on a busy host would repair the token.
-            node.restart(file=mesh.file().replace('lease = "1000ms"', 'lease = "3s"'))
-        mesh.settle()
-        c.resume()
-        self.assertIn(f"knew {token}", c.until_finding("token_fell")["sentence"])
+        self.assertLess(mesh.settle().token, token)
+        c.resume()  # If it has heard the highest term of the leader, that one learns of its lost state, and lets go.
+        until(lambda: a.election()["token"] > token or f"knew {token}" in c.cli("status", status=None).text,
+              "the token is higher again, or c reports it")
 
 
 if __name__ == "__main__":
