@@ -1,8 +1,8 @@
 #!/usr/bin/python3 -B
 """Kills the node that leads all elections of a mesh of three, and measures until the last one has a new leader.
 
-Each round has a new mesh on loopback, with keys and the default timing. The times come from the history afterwards, so
-nothing disturbs the failover.
+Each round has a new mesh on loopback, with keys. The times come from the history afterwards, so nothing disturbs the
+failover.
 """
 
 import argparse
@@ -28,11 +28,12 @@ def peak_megabytes(pid: int) -> float:
     return int(re.findall(r"VmHWM:\s*(\d+)", Path(f"/proc/{pid}/status").read_text())[0]) / 1024
 
 
-def fail_over(stack: ExitStack, tool: Path, elections: int, port: int) -> tuple[float, float]:
+def fail_over(stack: ExitStack, tool: Path, elections: int, port: int, network: str) -> tuple[float, float]:
     """Returns the milliseconds, and the memory of the largest daemon."""
     folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="bw-")))
     file = folder / "mesh.toml"
-    file.write_text(call([tool, "init", "--hosts", "localhost,localhost,localhost", "--base-port", str(port)])
+    file.write_text(call([tool, "init", "--hosts", "localhost,localhost,localhost", "--base-port", str(port),
+                          "--network", network])
                     + "".join(f"[elections.shard-{i}]\n" for i in range(1, elections)))
     call([tool, "keygen", "--mesh", file])
     daemons = [stack.enter_context(running([f"{tool}d", file, "--node", node, "--state-dir", folder / "state",
@@ -69,6 +70,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("elections", type=int, nargs="*", default=[1, 1000], help="default: 1 1000")
     parser.add_argument("--rounds", type=int, default=5, help="default: 5")
+    parser.add_argument("--network", default="lan", help="the timing, as for `bellwether init` (default: lan)")
     parser.add_argument("--base-port", type=int, default=7701, help="the first of six ports (default 7701)")
     parser.add_argument("--bellwether", type=Path, default=ROOT / "build/release/bin/bellwether", metavar="PATH")
     options = parser.parse_args()
@@ -78,7 +80,7 @@ def main() -> None:
         rounds = []
         for _ in range(options.rounds):
             with cleaning_up() as stack:
-                rounds.append(fail_over(stack, options.bellwether, elections, options.base_port))
+                rounds.append(fail_over(stack, options.bellwether, elections, options.base_port, options.network))
         times, memories = zip(*rounds)
         print(f"{elections:5} elections: median {statistics.median(times):.0f} ms, worst {max(times):.0f} ms, "
               f"at most {max(memories):.1f} MB", flush=True)

@@ -7,7 +7,7 @@
 namespace bellwether::node {
 namespace {
 
-constexpr int answers_per_turn = 64;
+constexpr int answers_per_turn = protocol::max_elections;  // As many as the voter takes requests.
 constexpr int heartbeats_per_turn = 4;
 // How long only one port of a peer may be unreachable before the log says so: a connection may be opened again.
 constexpr std::chrono::seconds time_to_recover{3};

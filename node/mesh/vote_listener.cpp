@@ -6,7 +6,8 @@
 namespace bellwether::node {
 namespace {
 
-constexpr int votes_per_turn = 64;
+// When a host dies, all its elections ask at once. Each turn also costs a write and a heartbeat, whatever it has read.
+constexpr int votes_per_turn = protocol::max_elections;
 constexpr std::size_t vote_frame_overhead = 9;
 constexpr std::size_t encryption_overhead = 33;
 // The unread bytes of a connection, in the kernel and in a partial message. As empty message parts they take 32 times

@@ -9,7 +9,7 @@ usage() {
 Usage: tests/platforms/run.sh [OPTIONS] [systemd] [compose] [kubernetes]
 
   --package FILE      test this package; default: build one with tools/package.sh
-  --old-package FILE  the package of commit 2b569dc; without it, the upgrades are skipped
+  --old-package FILE  from tools/package.sh in a checkout of 2b569dc; without it, the upgrades are skipped
   --lab DIR           keep the Debian root in this directory for the next run, and the logs
 
 Runs the commands of docs/install.md and docs/containers.md on these platforms, or on all three. Needs root on Debian
