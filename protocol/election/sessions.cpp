@@ -165,7 +165,8 @@ void Election::kill_held(Holder& holder) {
 // A drained host begins no scheduled job, because no hand-over would interrupt it (19.7).
 bool Election::has_work() const {
     const Session* first = sessions_.front();
-    return first != nullptr && !(first->is_job && sessions_.holder() == nullptr && is_drained());
+    if (first == nullptr) return false;
+    return !first->is_job || sessions_.holder() != nullptr || !is_drained();
 }
 
 // The first that stands has the token; without any, leadership goes where one does.

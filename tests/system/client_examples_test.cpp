@@ -42,8 +42,8 @@ private:
     Installation() {
         const fs::path build = tests::bin_dir().parent_path();
         cmake({"--install", build, "--prefix", prefix_});
-        cmake({"-S", examples(), "-B", directory_.path() / "build", "-DCMAKE_PREFIX_PATH=" + prefix_.string(),
-               "-DCMAKE_CXX_FLAGS=-Wall -Wextra -Werror"});
+        cmake({"-G", "Ninja", "-S", examples(), "-B", directory_.path() / "build",
+               "-DCMAKE_PREFIX_PATH=" + prefix_.string(), "-DCMAKE_CXX_FLAGS=-Wall -Wextra -Werror"});
         cmake({"--build", directory_.path() / "build"});
     }
 

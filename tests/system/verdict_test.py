@@ -109,7 +109,7 @@ class Healthy(harness.TestCase):
     def test_without_a_process_that_is_not_required(mesh, a, b, c):
         job, _ = working_on_a(mesh)
         for run in job.runs.values():
-            run.kill()
+            run.terminate()
 
 
 class Hosts(harness.TestCase):

@@ -57,12 +57,15 @@ TEST_F(WatchExecInRealTime, RunsTheCommandForThePresentStateAndForEachChange) {
 
 TEST_F(WatchExecInRealTime, TellsASlowCommandOnlyTheNewestAndNeverRunsTwoAtATime) {
     // The line of a second command would come between the two of the first.
-    ChildProcess watching{watch("echo begin $BELLWETHER_LEADER; sleep 3; echo end $BELLWETHER_LEADER")};
+    const std::filesystem::path go_on = mesh.directory() / "go_on";
+    ChildProcess watching{watch("echo begin $BELLWETHER_LEADER; until [ -e " + go_on.string() +
+                                " ]; do sleep 0.1; done; sleep 1; echo end $BELLWETHER_LEADER")};
     await_lines(1);
     for (const std::string next : {"bravo", "alpha", "charlie"}) {
         EXPECT_EQ(mesh.order("alpha", {"transfer", next}).status, 0);
         (void)mesh.await_leader(next);
     }
+    std::filesystem::create_directory(go_on);
     await_lines(4);
     EXPECT_THAT(lines(), ElementsAre("begin alpha", "end alpha", "begin charlie", "end charlie"));
 }

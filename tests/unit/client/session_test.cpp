@@ -337,20 +337,22 @@ TEST_F(SessionInRealTime, OneDescriptorIsAllThatAnEventLoopNeeds) {
 // A sanitizer needs more address space all the time.
 #if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
 TEST_F(SessionInRealTime, LeavesNoDescriptorBehindIfThereIsNoMemory) {
-    const auto before = open_descriptors();
-    rlimit usual{};
-    ASSERT_EQ(::getrlimit(RLIMIT_AS, &usual), 0);
-    const rlimit none{.rlim_cur = 0, .rlim_max = usual.rlim_max};
-    ASSERT_EQ(::setrlimit(RLIMIT_AS, &none), 0);
-    bool has_failed = false;
-    try {
-        (void)new_session();
-    } catch (const std::bad_alloc&) {
-        has_failed = true;
-    }
-    ::setrlimit(RLIMIT_AS, &usual);
-    EXPECT_TRUE(has_failed);
-    EXPECT_EQ(open_descriptors(), before);
+    const auto fails_cleanly = [this] {
+        const auto before = open_descriptors();
+        rlimit usual{};
+        ::getrlimit(RLIMIT_AS, &usual);
+        const rlimit none{.rlim_cur = 0, .rlim_max = usual.rlim_max};
+        ::setrlimit(RLIMIT_AS, &none);
+        try {
+            (void)new_session();
+        } catch (const std::bad_alloc&) {
+            ::setrlimit(RLIMIT_AS, &usual);
+            return open_descriptors() == before;
+        }
+        return false;
+    };
+    // In a child, which lacks the threads of libzmq: they abort if they get no memory.
+    EXPECT_EXIT(::_exit(fails_cleanly() ? 0 : 1), ::testing::ExitedWithCode(0), "");
 }
 #endif
 
