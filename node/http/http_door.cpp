@@ -95,7 +95,7 @@ HttpServer::Answer HttpDoor::answer(const HttpRequest& request) {
         refusal.allow = is_read ? "GET, HEAD, OPTIONS" : "POST";
         return refusal;
     }
-    if (is_of_node) return tell_of_node(word);
+    if (is_of_node) return tell_of_node(word, request.has_waited);
     if (word == "elections" && path.empty()) return list();
     const auto election = path.empty() ? std::optional{ElectionName{}} : ElectionName::parse(path);
     if (!election) return error(404, "the name of an election has 1 to 64 of [a-zA-Z0-9_-]");
@@ -113,16 +113,16 @@ HttpServer::Answer HttpDoor::answer(const HttpRequest& request) {
     return tell_leader(*election, word == "leader");
 }
 
-HttpServer::Answer HttpDoor::tell_of_node(std::string_view word) {
+HttpServer::Answer HttpDoor::tell_of_node(std::string_view word, bool has_waited) {
     const protocol::Time now = clock_now();
     if (word.empty()) return live_page();
-    if (word == "mesh") return overview_.tell(Overview::Form::json, now);
-    if (word == "metrics") return overview_.tell(Overview::Form::metrics, now);
+    if (word == "mesh") return overview_.tell(Overview::Form::json, now, has_waited);
+    if (word == "metrics") return overview_.tell(Overview::Form::metrics, now, has_waited);
     // The loop vouches in each turn, and makes one at least for each announcement.
     const std::string_view trouble = now - longest_silence < vouched_until_.load() ? "" : "its main loop hangs";
     if (word == "live") return probe_reply("live", trouble);
     if (!trouble.empty()) return probe_reply("ready", trouble);
-    return overview_.tell(Overview::Form::readiness, now);
+    return overview_.tell(Overview::Form::readiness, now, has_waited);
 }
 
 bool HttpDoor::is_meant_for_us(const HttpRequest& request) const {

@@ -51,7 +51,7 @@ private:
     };
 
     HttpServer::Answer answer(const HttpRequest& request);
-    HttpServer::Answer tell_of_node(std::string_view word);
+    HttpServer::Answer tell_of_node(std::string_view word, bool has_waited);
     HttpServer::Answer tell_leader(const protocol::ElectionName& election, bool must_lead);
     HttpServer::Answer follow(const protocol::ElectionName& election);
     [[nodiscard]] HttpReply list() const;

@@ -29,9 +29,9 @@ struct Overview::Seen {
     std::array<std::shared_ptr<const std::string>, 2> texts;
 };
 
-HttpServer::Answer Overview::tell(Form form, protocol::Time now) {
+HttpServer::Answer Overview::tell(Form form, protocol::Time now, bool has_waited) {
     std::unique_lock lock{mutex_};
-    if (const auto seen = seen_; seen != nullptr && now - seen->at < fresh_for) {
+    if (const auto seen = seen_; seen != nullptr && (now - seen->at < fresh_for || (has_waited && !asked_at_))) {
         lock.unlock();
         return reply(form, *seen);
     }

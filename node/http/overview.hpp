@@ -28,8 +28,9 @@ public:
     // `ask` makes the node call show() soon. `changes` must outlive this object.
     Overview(const RecentChanges& changes, std::function<void()> ask) : changes_{changes}, ask_{std::move(ask)} {}
 
-    // Called on a thread of the server.
-    HttpServer::Answer tell(Form form, protocol::Time now);
+    // Called on a thread of the server. A request that has waited gets the status that came, however long the requests
+    // before it have taken.
+    HttpServer::Answer tell(Form form, protocol::Time now, bool has_waited = false);
 
     // From any thread.
     void show(protocol::Status status, std::vector<protocol::Counter> counters, protocol::Time now);

@@ -127,7 +127,8 @@ struct HttpServer::Callbacks {
                             .body = exchange.body,
                             .connection = descriptor_of(connection),
                             .connected_at = beginning_of(connection),
-                            .is_local = listener.is_local};
+                            .is_local = listener.is_local,
+                            .has_waited = exchange.pause != nullptr};
         MHD_get_connection_values(connection, MHD_GET_ARGUMENT_KIND, add_to_query, &request.query);
         split_absolute_target(request);
         HttpServer& server = *listener.server;

@@ -35,6 +35,7 @@ struct HttpRequest {
     int connection = -1;  // The descriptor, valid until the answer is returned.
     protocol::Time connected_at{};
     bool is_local{};  // It came over a Unix socket.
+    bool has_waited{};  // It is handled again, after a pause.
 };
 
 struct HttpReply {
