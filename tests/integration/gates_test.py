@@ -175,12 +175,13 @@ class WholeRun(_SmallProject):
                                   ("more tests", "tests/integration", "false"),
                                   ("host project", "tests/host_project_test.sh", "false"),
                                   ("lint", "tools/lint/run.sh", "false"),
-                                  ("asan", "tests/unit", "pwd -P | grep -v /asan$"),
-                                  ("tsan", "tests/unit", "pwd -P | grep -v /tsan$")):
+                                  ("asan", "tests/unit", "pwd -P | grep -v /asan$")):
             with self.subTest(name):
                 self.script(name, fault)
                 self.expect(1, ".ci/run", f"(?m)^{step} +FAILED")
                 self.script(name, "true")
+        self.script("tests/unit", "pwd -P | grep -v /tsan$")
+        self.expect(1, ".ci/run --full", "(?m)^tsan +FAILED")
 
     def test_each_test_of_the_project_is_of_one_kind_that_is_run(self):
         # From a directory of its own, as ctest would overwrite the log of the run that this test is part of.
