@@ -5,7 +5,6 @@ The hosts are 127.0.0.1 to 127.0.0.3, and the ports of the examples are replaced
 
 import queue
 import re
-import signal
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -94,9 +93,9 @@ class _Balancer(harness.TestCase):
 class HAProxy(_Balancer):
     NEEDS = ["haproxy"]
 
-    def start_haproxy(self, node):
+    def start_haproxy(self, node, *options):
         (node.home / "haproxy.cfg").write_text(self.adapted((EXAMPLES / "http/haproxy.cfg").read_text(), node))
-        return node.spawn("haproxy", "-W", "-db", "-f", "haproxy.cfg")
+        return node.spawn("haproxy", "-db", "-f", "haproxy.cfg", *options)
 
     def boot_with_slow_checks(self):
         """b leads. The checks pass a relay, which delays one for each time that is put into the queue of its node."""
@@ -126,8 +125,9 @@ class HAProxy(_Balancer):
         a, _, c = self.hosts
         for follower in [a, c] * 2:
             delays[follower].put(1)
-        haproxy.send_signal(signal.SIGUSR2)
-        haproxy.until_says("Former worker")
+        # Not with SIGUSR2 to a master process, which ignores that signal for an unknown time after its start.
+        self.start_haproxy(a, "-sf", haproxy.pid)
+        haproxy.wait()
         with ThreadPoolExecutor(6) as callers:
             self.assertEqual(set(callers.map(self.call, [a] * 12)), {"b"})
 
