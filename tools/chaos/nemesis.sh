@@ -143,17 +143,18 @@ choose_victim() {
 
 half_of() { LC_ALL=C awk -v whole="$1" 'BEGIN { print whole / 2 }'; }
 
-# torment leader|random
+# torment leader|random: strikes at least once, or the verdict would mean nothing.
 torment() {
     local pause victim deadline=$((SECONDS + ${length%.*}))
     pause=$(half_of "$every")
-    while ((SECONDS < deadline)); do
+    while true; do
         await_leader
         choose_victim "$1"
         strike "$victim"
         sleep "$pause"
         revive
         sleep "$pause"
+        ((SECONDS < deadline)) || break
     done
 }
 
