@@ -106,6 +106,7 @@ class HistoryFile(harness.TestCase):
             self.assertEqual(self.a.control("history", election="jobs", term=asked)["changes"], [whole[term]])
         self.assertEqual(why(self.a), whole[1667])
         self.assertIn("ask for term 800", self.a.cli("why", 800001, "--election", "jobs", status=1).text)
+        self.assertIn("no change to term 1700 is", self.a.cli("why", 1700, "--election", "jobs", status=1).text)
         self.assertIn("term must be", self.a.control("history", term="last")["text"])
 
     def test_a_file_with_a_damaged_index_is_set_aside(self):

@@ -58,7 +58,9 @@ int explain(const WhyOptions& options) {
     if (reply.changes.empty() && options.term != 0) {  // It may be a token.
         reply = ask_history(run_dir, options.election, protocol::Term{options.term / 1000});
     }
-    if (reply.changes.empty()) reply = ask_history(run_dir, options.election);  // To say what there is instead.
+    // To say what there is instead: other terms, or else other elections, for which the daemon reads all that it has.
+    if (reply.changes.empty() && options.term != 0) reply = ask_history(run_dir, options.election, protocol::Term{});
+    if (reply.changes.empty()) reply = ask_history(run_dir, options.election);
     const Json* change = options.term != 0       ? change_to(reply.changes, options.term)
                          : reply.changes.empty() ? nullptr
                                                  : &reply.changes.back();
