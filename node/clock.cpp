@@ -51,9 +51,8 @@ std::chrono::seconds utc_offset_at(std::chrono::sys_seconds time) {
 }
 
 std::chrono::sys_seconds local_beginning(std::chrono::sys_seconds begin, const protocol::session::Once& call) {
-    const bool is_local = protocol::jobs::Slot{.period = call.per}.is_local();
-    if (!is_local || call.utc_offset != utc_offset_at(*call.time)) return begin;
-    return begin + *call.utc_offset - utc_offset_at(begin);
+    if (call.utc_offset != utc_offset_at(*call.time)) return begin;
+    return protocol::jobs::Slot{begin, call.per, *call.utc_offset}.local_begin(utc_offset_at(begin));
 }
 
 Duration time_worked() {

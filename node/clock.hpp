@@ -19,8 +19,7 @@ namespace bellwether::node {
 [[nodiscard]] std::chrono::sys_seconds time_of_day();
 [[nodiscard]] std::chrono::seconds utc_offset_at(std::chrono::sys_seconds time);
 
-// The moment at which the local clock showed the beginning of a call's slot. `begin` assumes the offset at the call,
-// which is an hour off if daylight saving time has begun or ended since. A call from another zone keeps it.
+// Slot::local_begin() in the zone of this host. A call from another zone keeps `begin`.
 [[nodiscard]] std::chrono::sys_seconds local_beginning(std::chrono::sys_seconds begin,
                                                        const protocol::session::Once& call);
 

@@ -101,6 +101,15 @@ TEST(ScheduledJob, AWrongClockFailsLoudlyAndBlocksNoLaterSlot) {
     EXPECT_EQ(mesh.end_of(mesh.call(2, {})), "ran");
 }
 
+TEST(ScheduledJob, AHostThatIsJustOneSlotBehindFailsLoudly) {
+    JobMesh mesh{3};
+    EXPECT_EQ(mesh.end_of(mesh.call(1, {})), "ran");
+    mesh.host(1).clock_ahead = 1h;
+    mesh.host(2).clock_ahead = 1h;
+    EXPECT_EQ(mesh.end_of(mesh.call(3, {})), "clock");
+    EXPECT_EQ(mesh.end_of(mesh.call(3, {.per = 24h})), "overlap") << "all clocks are within this slot";
+}
+
 TEST(ScheduledJob, ACallThatOutlastsItsSlotSaysWhatItHasWaitedFor) {
     JobMesh mesh{1};
     mesh.call(1, {.per = 1s, .takes = 1h});

@@ -71,7 +71,7 @@ Poll Jobs::poll(const Call& call, std::uint64_t position) const {
     const Exchange::Partner own{.keeps_jobs = true,
                                 .has_new_state = has_new_state_,
                                 .receipt = {now_.steady, ledger_.is_stored(position) ? position : 0, now_.time_of_day}};
-    Poll result{call.slot, call.called_at, position};
+    Poll result{call.slot, now_.time_of_day, call.called_at, position};
     for (const NodeId voter : voters_) {
         result.count(voter, voter == self_.node ? &own : exchange_.find(voter, now_.steady));
     }

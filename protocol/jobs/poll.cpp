@@ -24,11 +24,17 @@ std::string host_name(const Setup& setup, NodeId node) {
 }
 
 std::string too_far_text(const Slot& slot, const std::string& hosts) {
-    return "the slot of " + slot.text() + " is more than " + text(clock_tolerance) + " away from the time on " + hosts +
-           ": check the clocks";
+    return "the call for the slot of " + slot.text() + " is more than " + text(clock_tolerance) +
+           " away from the time on " + hosts + ": check the clocks";
 }
 
-// 19.3 and 19.5.
+// 19.5. A host that is just one slot behind calls at the end of its slot, and must not pass for a call that is late.
+bool Poll::is_accepted_at(TimeOfDay voters_time) const {
+    const bool clocks_agree = std::chrono::abs(voters_time - own_time_) <= clock_tolerance;
+    return clocks_agree ? slot_.is_near(voters_time) : slot_.contains(voters_time);
+}
+
+// 19.3
 void Poll::count(NodeId voter, const Exchange::Partner* partner) {
     ++voters_;
     if (partner == nullptr || partner->has_new_state) {
@@ -38,7 +44,7 @@ void Poll::count(NodeId voter, const Exchange::Partner* partner) {
     } else if (partner->receipt.asked_at < since_ || partner->receipt.stored < position_) {
         missing_.push_back(voter);
         ++awaited_;
-    } else if (!slot_.is_near(partner->receipt.time_of_day)) {
+    } else if (!is_accepted_at(partner->receipt.time_of_day)) {
         other_time_.push_back(voter);
     } else {
         ++agreed_;

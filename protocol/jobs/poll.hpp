@@ -22,7 +22,8 @@ struct Hindrance {
 class Poll {
 public:
     // Counts receipts for requests that were sent `since` then, and that brought the ledger up to `position`.
-    Poll(const Slot& slot, Time since, std::uint64_t position) : slot_{slot}, since_{since}, position_{position} {}
+    Poll(const Slot& slot, TimeOfDay own_time, Time since, std::uint64_t position)
+        : slot_{slot}, own_time_{own_time}, since_{since}, position_{position} {}
 
     // Once for each voter, with nullptr for one that is not heard.
     void count(NodeId voter, const Exchange::Partner* partner);
@@ -34,7 +35,10 @@ public:
     [[nodiscard]] std::optional<Hindrance> hindrance(const Setup& setup) const;
 
 private:
+    [[nodiscard]] bool is_accepted_at(TimeOfDay voters_time) const;
+
     Slot slot_;
+    TimeOfDay own_time_;
     Time since_;
     std::uint64_t position_;
 

@@ -45,10 +45,15 @@ struct Slot {
     [[nodiscard]] static Slot at(TimeOfDay time, Seconds period, Seconds utc_offset);
 
     [[nodiscard]] TimeOfDay end() const { return begin + period; }
+    // When the local clock showed the beginning. That is not `begin` if daylight saving time has begun or ended since.
+    [[nodiscard]] TimeOfDay local_begin(Seconds offset_then) const {
+        return is_local() ? begin + utc_offset - offset_then : begin;
+    }
     [[nodiscard]] bool is_local() const { return period > std::chrono::hours{1}; }
     // Whether a run in one of the two rules out a run in the other.
     [[nodiscard]] bool collides_with(const Slot& other) const;
-    // Whether a voter with this time of day accepts the slot.
+    [[nodiscard]] bool contains(TimeOfDay time) const { return begin <= time && time < end(); }
+    // Whether a voter with this time of day may accept the slot.
     [[nodiscard]] bool is_near(TimeOfDay time) const;
     [[nodiscard]] std::string text() const { return time_text(begin, utc_offset); }
 

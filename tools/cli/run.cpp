@@ -117,9 +117,7 @@ run::Program program_of(const RunOptions& options, const std::filesystem::path& 
                                          {"BELLWETHER_RUN_DIR", run_dir.string()}}};
     if (const auto& once = options.session.once) {
         const auto slot = protocol::jobs::Slot::at(*once->time, once->per, *once->utc_offset);
-        // Daylight saving time may have begun or ended since the slot began.
-        const auto offset_then = *client::once_per(once->per, slot.begin).utc_offset;
-        const auto begin = slot.is_local() ? slot.begin + slot.utc_offset - offset_then : slot.begin;
+        const auto begin = slot.local_begin(*client::once_per(once->per, slot.begin).utc_offset);
         program.environment.emplace_back("BELLWETHER_SLOT", std::to_string(begin.time_since_epoch().count()));
     }
     return program;

@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 // The reason for which a voter that agrees and these two are no majority.
 std::string poll_of(const Exchange::Partner* second, const Exchange::Partner* third) {
     const Exchange::Partner first{.keeps_jobs = true, .receipt{{}, 5, tests::new_year}};
-    Poll poll{{tests::new_year, 1s}, {}, 5};
+    Poll poll{{tests::new_year, 1s}, tests::new_year, {}, 5};
     poll.count({1}, &first);
     poll.count({2}, second);
     poll.count({3}, third);
