@@ -207,7 +207,7 @@ class Mesh:
                          if (lines := process.output().splitlines()))
 
     def close(self) -> None:
-        """Ends all processes. Fails if a daemon has ended by itself, or if there were two leaders."""
+        """Ends all processes. Fails if one has crashed, if a daemon has ended by itself, or after two leaders."""
         if self not in open_meshes:
             return
         open_meshes.remove(self)
@@ -231,3 +231,5 @@ class Mesh:
         for node in self._hosts.values():
             if node.daemon:
                 node.living_daemon()
+            for process in node.processes:
+                assert not process.has_crashed(), f"{process.log.name} of {node} crashed: {process.returncode}"

@@ -68,6 +68,9 @@ class Process(subprocess.Popen[str]):
     def output(self) -> str:
         return self.log.read_text(errors="replace")
 
+    def has_crashed(self) -> bool:
+        return -(self.poll() or 0) in (signal.SIGABRT, signal.SIGBUS, signal.SIGFPE, signal.SIGILL, signal.SIGSEGV)
+
     def until_says(self, text: str) -> None:
         until(lambda: text in self.output(), f"{self.log.name} has {text!r}")
 

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <grp.h>
+#include <gtest/gtest.h>
 #include <poll.h>
 #include <sched.h>
 #include <sys/prctl.h>
@@ -10,6 +11,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <csignal>
 #include <fstream>
@@ -113,6 +115,11 @@ pid_t start(const Launch& launch) {
 
 int as_shell_says(int status) { return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status); }
 
+bool has_crashed(int status) {
+    constexpr std::array crashes{SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV};
+    return WIFSIGNALED(status) && std::ranges::count(crashes, WTERMSIG(status)) > 0;
+}
+
 // "VmRSS:     11300 kB"
 std::size_t megabytes_in(const std::string& status, const std::string& key) {
     const std::size_t place = status.find("\n" + key + ":");
@@ -123,7 +130,7 @@ std::size_t megabytes_in(const std::string& status, const std::string& key) {
 }  // namespace
 
 ChildProcess::ChildProcess(const Launch& launch)
-    : pid_{start(launch)}, pidfd_{static_cast<int>(::syscall(SYS_pidfd_open, pid_, 0))} {
+    : program_{launch.program}, pid_{start(launch)}, pidfd_{static_cast<int>(::syscall(SYS_pidfd_open, pid_, 0))} {
     if (!pidfd_) throw std::system_error(errno, std::generic_category(), "pidfd_open");
 }
 
@@ -139,6 +146,7 @@ std::optional<int> ChildProcess::await_end(std::chrono::milliseconds span) {
     if (::poll(&ended, 1, static_cast<int>(span.count())) <= 0) return std::nullopt;
     int status = 0;
     if (::waitpid(pid_, &status, 0) == pid_) status_ = as_shell_says(status);
+    EXPECT_FALSE(has_crashed(status)) << program_ << " has crashed, with signal " << WTERMSIG(status);
     return status_;
 }
 

@@ -33,7 +33,8 @@ struct Memory {
     std::size_t peak_mb{};  // The most that was ever resident.
 };
 
-// Start and wait in the thread that runs the tests: with the thread that started it, a process ends.
+// Start and wait in the thread that runs the tests: with the thread that started it, a process ends. If it crashes, the
+// test fails.
 class ChildProcess {
 public:
     explicit ChildProcess(const Launch& launch);
@@ -54,6 +55,7 @@ public:
     [[nodiscard]] Memory memory() const;
 
 private:
+    std::filesystem::path program_;
     pid_t pid_;
     node::Descriptor pidfd_;
     std::optional<int> status_;

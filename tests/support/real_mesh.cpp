@@ -64,7 +64,7 @@ RealMesh::RealMesh(MeshPlan plan) : plan_{std::move(plan)}, listener_{plan_.topi
 }
 
 RealMesh::~RealMesh() {
-    for (const std::string& name : names_) expect_no_crash(name);
+    for (const std::string& name : names_) expect_no_own_end(name);
     const Record record = listener_.record();
     const chaos::Report report = chaos::make_report(record.history);
     EXPECT_TRUE(report.is_safe()) << chaos::summary(record.history, report);
@@ -76,10 +76,10 @@ RealMesh::~RealMesh() {
     }
 }
 
-void RealMesh::expect_no_crash(const std::string& name) {
+void RealMesh::expect_no_own_end(const std::string& name) {
     const auto& daemon = nodes_.at(name).process;
-    const int signal = daemon == nullptr ? 0 : daemon->await_end(0ms).value_or(0) - 128;
-    for (const int crash : {SIGABRT, SIGBUS, SIGFPE, SIGILL, SIGSEGV}) EXPECT_NE(signal, crash) << name << " crashed";
+    if (daemon == nullptr || daemon->runs()) return;
+    EXPECT_EQ(daemon->await_end(), 128 + SIGKILL) << "the daemon of " << name << " has ended by itself";
 }
 
 void RealMesh::write_config() const {
@@ -178,7 +178,7 @@ void RealMesh::give_old_state(const std::string& node) const {
 void RealMesh::start(const std::string& name, const Launch& launch) {
     if (!plan_.first_boot && !launch.user) give_old_state(name);
     listen();
-    expect_no_crash(name);
+    expect_no_own_end(name);
     listener_.mark("restart " + name);
     Node& node = nodes_.at(name);
     node.since = client::now();
@@ -203,17 +203,19 @@ Leadership RealMesh::start_all_behind(const std::string& leader) {
 
 void RealMesh::kill(const std::string& name) {
     listener_.mark("kill " + name);
-    expect_no_crash(name);
+    expect_no_own_end(name);
     nodes_.at(name) = {};
 }
 
 int RealMesh::terminate(const std::string& name) {
     listener_.mark("term " + name);
-    ChildProcess& ending = process(name);
-    ending.send(SIGTERM);
-    const auto status = ending.await_end();
-    if (!status) throw std::runtime_error(name + " does not end after SIGTERM");
-    expect_no_crash(name);
+    process(name).send(SIGTERM);
+    return await_end(name);
+}
+
+int RealMesh::await_end(const std::string& name) {
+    const auto status = process(name).await_end();
+    if (!status) throw std::runtime_error("the daemon of " + name + " does not end");
     nodes_.at(name) = {};
     return *status;
 }

@@ -7,7 +7,7 @@
 //     EXPECT_GT(mesh.await_leader("bravo").token, first.token);
 //
 // Waiting in vain throws, which ends the test; the end of each log is shown then. Whatever the test was about, at its
-// end no daemon may have crashed, no two leaders may have been believed in, and tokens may only have grown.
+// end no daemon may have ended unasked, no two leaders may have been believed in, and tokens may only have grown.
 #pragma once
 
 #include <chrono>
@@ -106,6 +106,7 @@ public:
     Leadership start_all_behind(const std::string& leader);
     void kill(const std::string& name);  // kill -9
     [[nodiscard]] int terminate(const std::string& name);  // SIGTERM; its exit status.
+    [[nodiscard]] int await_end(const std::string& name);  // For a daemon that is to end by itself; the same.
     void pause(const std::string& name);  // SIGSTOP
     void resume(const std::string& name);
     void unplug(const std::string& name);  // Only on a Lan.
@@ -146,7 +147,7 @@ private:
     void write_config() const;
     void give_old_state(const std::string& node) const;
     void listen();
-    void expect_no_crash(const std::string& name);
+    void expect_no_own_end(const std::string& name);
     [[nodiscard]] std::size_t number_of(const std::string& node) const;  // As on the Lan.
     [[nodiscard]] std::string endpoint(const std::string& node, std::uint16_t port) const;
     [[nodiscard]] const Heard* newest_of(const Record& record, const std::string& name) const;

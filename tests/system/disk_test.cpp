@@ -25,11 +25,8 @@ using ::testing::HasSubstr;
 // Bravo cannot write any more, and alpha's death makes it try.
 void expect_that_bravo_ends_and_the_others_go_on(RealMesh& mesh, const Leadership& before) {
     mesh.kill("alpha");
-    const auto status = mesh.process("bravo").await_end();
-    ASSERT_TRUE(status) << "it runs on";
-    EXPECT_EQ(*status, 1);
+    EXPECT_EQ(mesh.await_end("bravo"), 1);
     EXPECT_THAT(last_lines_of(mesh.log("bravo"), 1), HasSubstr(" error " + mesh.state_dir("bravo").string()));
-    mesh.kill("bravo");
     EXPECT_GT(mesh.await_leader("charlie").token, before.token);
 
     mesh.start("alpha");
@@ -66,8 +63,7 @@ TEST(FullDiskInRealTime, ALeaderHandsOverBeforeItEnds) {
         const std::string at = mesh.run_dir("charlie");
         EXPECT_EQ(mesh.order("charlie", {"run", "--election", election, "--run-dir", at, "--", "true"}).status, 0);
     }
-    EXPECT_EQ(mesh.process("alpha").await_end(), 1);
-    mesh.kill("alpha");
+    EXPECT_EQ(mesh.await_end("alpha"), 1);
     EXPECT_GT(mesh.await_leader("bravo").token, before.token);
     EXPECT_EQ(mesh.listener().record().newest_of("charlie")->said.reason, protocol::Reason::health);
 }

@@ -74,6 +74,11 @@ class PlantedFaults(harness.TestCase):
         mesh["a"].daemon.stop(signal.SIGKILL)
         self.assertRaisesRegex(AssertionError, "the daemon of a ended by itself", mesh.close)
 
+    def test_a_crash_in_the_background_fails_the_test(self):
+        mesh = self.mesh("a", start=False)
+        mesh["a"].spawn("sh", "-c", "ulimit -c 0; kill -SEGV $$").wait()
+        self.assertRaisesRegex(AssertionError, "sh.log of a crashed", mesh.close)
+
     def test_a_command_that_dies_fails_the_test(self):
         self.assertRaisesRegex(AssertionError, "status -9", harness.run, "sh", "-c", "kill -KILL $$", status=None)
 

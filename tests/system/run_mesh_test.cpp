@@ -102,11 +102,11 @@ protected:
                 if (line.word == "start" && line.token > above) return line;
             }
         }
-        ADD_FAILURE() << "nobody starts after token " << above << '\n' << account();
-        return {};
+        throw MissedTimeLimit("no command starts after token " + std::to_string(above) + '\n' + account());
     }
 
-    void expect_never_two() const {
+    // Never two, also in a test that has missed a time limit.
+    void TearDown() override {
         std::uint64_t last = 0;
         for (const Line& line : lines()) {
             EXPECT_NE(line.word, "taken") << "UNSAFE: " << line.node << " with token " << line.token << '\n'
@@ -164,7 +164,6 @@ TEST_F(RunOnFiveHosts, TheNextCommandStartsWithoutWaitingForALease) {
         // Anew: after each command that ends it waits longer before it stands again.
         start_run(node);
     }
-    expect_never_two();
     std::sort(waits.begin(), waits.end());
     std::cout << "from the death to the next start: median " << waits[waits.size() / 2] << " ms, most " << waits.back()
               << " ms of " << waits.size() << '\n';
@@ -195,7 +194,6 @@ TEST_F(RunOnFiveHosts, TheCommandIsGoneBeforeItsLeaseIsOverWhenTheDaemonIsKilled
         if (i % 2 == 1) mesh_.resume(last.node);
         mesh_.await_whole();
     }
-    expect_never_two();
     std::sort(margins.begin(), margins.end());
     std::cout << "left before the lease is over: least " << margins.front() << " ms, median "
               << margins[margins.size() / 2] << " ms of " << margins.size() << '\n';
@@ -261,7 +259,6 @@ TEST_F(RunOnFiveHostsOfALan, NeverTwoThroughMixedFaults) {
         }
         ASSERT_FALSE(::testing::Test::HasFailure()) << "after fault " << i << " of seed " << seed;
     }
-    expect_never_two();
     const auto all = lines();
     const auto is_start = [](const Line& line) { return line.word == "start"; };
     std::cout << faults << " faults, " << cuts << " of them a host cut off, "

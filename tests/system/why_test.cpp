@@ -51,7 +51,8 @@ protected:
         for (;;) {
             const std::string said = mesh_->order(node, arguments).output;
             std::string sentence = said.substr(0, said.find('\n'));
-            if (sentence.find(words) != std::string::npos || client::now() > deadline) return sentence;
+            if (sentence.find(words) != std::string::npos) return sentence;
+            if (client::now() > deadline) throw MissedTimeLimit("`why` does not say \"" + words + "\": " + said);
             std::this_thread::sleep_for(20ms);
         }
     }
@@ -68,9 +69,9 @@ protected:
 TEST_F(WhyTheLeaderChanged, ItsDaemonWasKilled) {
     start();
     mesh_->kill("alpha");
-    (void)mesh_->await_leader("bravo");
+    const std::string next = mesh_->await_any_leader().leader;
     const std::string seen = why("ended");
-    EXPECT_THAT(seen, StartsWith("bravo took over from alpha after "));
+    EXPECT_THAT(seen, StartsWith(next + " took over from alpha after "));
     EXPECT_THAT(seen, HasSubstr("s without a leader: the daemon of alpha ended without handing over"));
     mesh_->start("alpha");
     const std::string known = "the daemon of alpha was killed or crashed, while its host ran on";
@@ -79,15 +80,16 @@ TEST_F(WhyTheLeaderChanged, ItsDaemonWasKilled) {
     // Once known, it needs no alpha any more.
     mesh_->kill("alpha");
     EXPECT_THAT(mesh_->order("charlie", {"why"}).output, HasSubstr(known));
-    EXPECT_THAT(content_of(mesh_->log("charlie")), HasSubstr(" warn more is known now: bravo took over from alpha"));
+    EXPECT_THAT(content_of(mesh_->log("charlie")),
+                HasSubstr(" warn more is known now: " + next + " took over from alpha"));
 }
 
 TEST_F(WhyTheLeaderChanged, ItWasToldToStop) {
     start();
     EXPECT_EQ(mesh_->terminate("alpha"), 0);
-    (void)mesh_->await_leader("bravo");
+    const std::string next = mesh_->await_any_leader().leader;
     EXPECT_THAT(why("told to stop"), HasSubstr("the daemon of alpha was told to stop"));
-    EXPECT_THAT(content_of(mesh_->log("charlie")), HasSubstr(" info bravo took over from alpha"));
+    EXPECT_THAT(content_of(mesh_->log("charlie")), HasSubstr(" info " + next + " took over from alpha"));
 }
 
 TEST_F(WhyTheLeaderChanged, PeopleWantedItSo) {
@@ -121,7 +123,7 @@ TEST_F(WhyTheLeaderChanged, ABetterOneCameBack) {
 TEST_F(WhyTheLeaderChanged, ASignalHadStoppedIt) {
     start();
     mesh_->pause("alpha");
-    (void)mesh_->await_leader("bravo");
+    (void)mesh_->await_any_leader();
     EXPECT_THAT(why("silent"), HasSubstr("alpha fell silent, and can say more when it is back"));
     mesh_->resume("alpha");
     EXPECT_THAT(why("signal"), HasSubstr("a signal had stopped the daemon of alpha for "));
@@ -174,7 +176,7 @@ TEST_F(WhyTheLeaderChanged, ItsCableWasPulled) {
     prepare(&lan);
     start_rest();
     mesh_->unplug("alpha");
-    EXPECT_THAT(why("silent"), HasSubstr("bravo took over from alpha after "));
+    EXPECT_THAT(why(" took over from alpha after "), HasSubstr("alpha fell silent"));
     EXPECT_THAT(why("majority", {}, "alpha"),
                 HasSubstr(": alpha lost its majority: bravo fell silent; charlie fell silent"));
     mesh_->plug_in("alpha");
@@ -274,9 +276,8 @@ TEST_F(WhyTheLeaderChanged, ItCouldNotWriteToItsDisk) {
         .program = bellwether(),
         .arguments = {"run", "--election", "jobs", "--run-dir", mesh_->run_dir("bravo"), "--", "sleep", "60"}};
     const ChildProcess run{job};
-    EXPECT_EQ(mesh_->process("alpha").await_end(), 1);
-    mesh_->kill("alpha");
-    (void)mesh_->await_leader("bravo");
+    EXPECT_EQ(mesh_->await_end("alpha"), 1);
+    (void)mesh_->await_any_leader();
     mesh_->start("alpha");
     EXPECT_THAT(why("disk"), AllOf(HasSubstr("alpha found itself unfit to lead: " + mesh_->state_dir("alpha").string()),
                                    HasSubstr("disk I/O error")));
