@@ -21,7 +21,10 @@ sources() {
 }
 
 lint_format() { sources -name '*.[ch]pp' | xargs -0 clang-format-16 --dry-run --Werror; }
-lint_shell() { sources -name '*.sh' -o -path ./.ci/run | xargs -0 shellcheck --external-sources; }
+lint_shell() {
+    sources -name '*.sh' -o -path ./.ci/run -o -name postinst -o -name prerm -o -name postrm |
+        xargs -0 shellcheck --external-sources
+}
 lint_python() { sources -name '*.py' | xargs -0 flake8 --max-line-length 120; }
 # Tests need no types; the code that runs them does.
 lint_types() {
