@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#ifdef BELLWETHER_SANITIZED
 #include <sanitizer/common_interface_defs.h>
 #endif
 
@@ -58,7 +58,7 @@ void listen_for_the_end() {
     for (const int signal : {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGALRM}) {
         (void)std::signal(signal, on_signal);
     }
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#ifdef BELLWETHER_SANITIZED
     __sanitizer_set_death_callback(last_words);
 #endif
 }

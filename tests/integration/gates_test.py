@@ -181,7 +181,10 @@ class WholeRun(_SmallProject):
                 self.expect(1, ".ci/run", f"(?m)^{step} +FAILED")
                 self.script(name, "true")
         self.script("tests/unit", "pwd -P | grep -v /tsan$")
-        self.expect(1, ".ci/run --full", "(?m)^tsan +FAILED")
+        self.write("tests/tidy_test.py", "exit(1)")
+        self.script("tests/package_test.sh", "false")
+        self.expect(1, ".ci/run --full", "(?m)^asan +passed", "(?m)^tsan +FAILED", "(?m)^headers +FAILED",
+                    "(?m)^packages +FAILED")
 
     def test_each_test_of_the_project_is_of_one_kind_that_is_run(self):
         # From a directory of its own, as ctest would overwrite the log of the run that this test is part of.

@@ -11,7 +11,7 @@
 #include "tests/sim/campaign.hpp"
 #include "tests/sim/scenarios.hpp"
 
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#ifdef BELLWETHER_SANITIZED
 #define BELLWETHER_SLOW 1
 #else
 #define BELLWETHER_SLOW 0

@@ -12,7 +12,7 @@
 namespace bellwether::testing {
 
 // The sanitizers keep freed memory, and much of their own.
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#ifdef BELLWETHER_SANITIZED
 inline constexpr bool memory_can_be_measured = false;
 #else
 inline constexpr bool memory_can_be_measured = true;

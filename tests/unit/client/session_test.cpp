@@ -335,7 +335,7 @@ TEST_F(SessionInRealTime, OneDescriptorIsAllThatAnEventLoopNeeds) {
 }
 
 // A sanitizer needs more address space all the time.
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+#ifndef BELLWETHER_SANITIZED
 TEST_F(SessionInRealTime, LeavesNoDescriptorBehindIfThereIsNoMemory) {
     const auto fails_cleanly = [this] {
         const auto before = open_descriptors();

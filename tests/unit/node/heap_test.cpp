@@ -13,7 +13,7 @@
 namespace bellwether::node {
 namespace {
 
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#ifdef BELLWETHER_SANITIZED
 constexpr bool has_own_allocator = true;
 #else
 constexpr bool has_own_allocator = false;
@@ -54,7 +54,7 @@ TEST(Heap, WhatAFloodHasLeftInHolesIsGivenBack) {
 }
 
 TEST(Heap, WaitsWhileNoThreadCanStart) {
-    if (has_own_allocator) return;
+    if (has_own_allocator) GTEST_SKIP() << "a sanitizer has its own allocator";
     const Flood flood;
     Heap heap;
     {
