@@ -93,8 +93,8 @@ TEST_F(MeshScriptInRealTime, RotatesKeysOnHostsThatACommandReaches) {
 }
 
 TEST_F(MeshScriptInRealTime, WhatIsStartedByManyAtOnceIsStartedOnceAndEnded) {
-    std::vector<std::unique_ptr<ChildProcess>> scripts;
-    for (int i = 0; i < 4; ++i) scripts.push_back(std::make_unique<ChildProcess>(launch_of("up")));
+    std::vector<std::unique_ptr<ChildProcess>> scripts(4);
+    for (auto& each : scripts) each = std::make_unique<ChildProcess>(launch_of("up"));
     for (auto& each : scripts) EXPECT_EQ(each->await_end(), 0);
     EXPECT_EQ(script("status").status, 0);
     EXPECT_EQ(script("down").status, 0);

@@ -52,7 +52,7 @@ protected:
             const std::string said = mesh_->order(node, arguments).output;
             std::string sentence = said.substr(0, said.find('\n'));
             if (sentence.find(words) != std::string::npos) return sentence;
-            if (client::now() > deadline) throw MissedTimeLimit("`why` does not say \"" + words + "\": " + said);
+            if (client::now() > deadline) throw MissedTimeLimit("`why` still says: " + said);
             std::this_thread::sleep_for(20ms);
         }
     }
