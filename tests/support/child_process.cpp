@@ -70,6 +70,9 @@ public:
     }
 
     [[noreturn]] void become() const {
+        // Linux shares the processors among sessions first. In that of ctest, all daemons of all tests would together
+        // get as much time as a single process of a test in Python.
+        ::setsid();
         set_streams();
         if (launch_.ignores_file_size_signal) std::signal(SIGXFSZ, SIG_IGN);
         change_user();
