@@ -3,7 +3,8 @@
 On each host a worker leads the election "jobs", over HTTP (client/python) or under `bellwether run`, and a follower
 acts on the deadlines of the leader topic. Each writes down when its acts begin and end. One after another, a daemon, a
 worker or both are killed, ended or stopped for a while, the leader steps down, or a host is flooded with requests.
-Processes with different tokens must never act at the same time, tokens must rise, and work must go on.
+Processes with different tokens must never act at the same time, tokens must rise, and work must go on. The exception is
+that of rule 17.6: a follower may have the next token of a term before the worker of its host has heard of it.
 
 BELLWETHER_FAULTS sets the number of faults, and BELLWETHER_SEED repeats those of an earlier run.
 """
@@ -16,6 +17,7 @@ import time
 from contextlib import ExitStack
 
 import harness
+from harness.judge import assert_never_two
 
 FAULTS = int(os.environ.get("BELLWETHER_FAULTS", 50))
 SEED = int(os.environ.get("BELLWETHER_SEED", random.randrange(10**6)))
@@ -96,7 +98,17 @@ def flood(node):
 
 class Torment(harness.TestCase):
     def program(self, name):
-        return [harness.PYTHON, "-c", COMMON + PROGRAMS[name], self.job.journal]
+        job = self.following if name == "follower" else self.job
+        return [harness.PYTHON, "-c", COMMON + PROGRAMS[name], job.journal]
+
+    def judge_both_journals(self):
+        """The mesh judges each by itself."""
+        work, followed = self.job.acts(), self.following.acts()
+        self.assertTrue(followed)
+        assert_never_two((act._replace(token=act.token // 1000) for act in work + followed), "the terms of both")
+        for first in {act.token: act for act in reversed(work)}.values():
+            late = [act for act in followed if act.token < first.token and act.end > first.begin]
+            self.assertEqual(late, [], f"UNSAFE: these followers still acted at the beginning of {first}")
 
     def start_worker(self, node):
         under_run = ["bellwether", "run", "--election", "jobs", "--restart", "--", *self.program("command")]
@@ -128,6 +140,7 @@ class Torment(harness.TestCase):
         print(f"BELLWETHER_SEED={SEED}")
         mesh = self.mesh("a b c", TIMEOUTS, lease=LEASE)
         self.job, self.workers, self.dice = mesh.job("jobs"), {}, random.Random(SEED)
+        self.following = mesh.job("following")
         for node in mesh:
             self.start_worker(node)
             node.spawn(*self.program("follower"))
@@ -143,6 +156,7 @@ class Torment(harness.TestCase):
                 self.strike(node, self.dice.choice([signal.SIGKILL, signal.SIGTERM, signal.SIGSTOP]))
             time.sleep(self.dice.choice([0, 0.1, 0.3]))
         self.job.working()
+        self.judge_both_journals()
         acts = self.job.acts()
         print(f"{FAULTS} faults, {len(acts)} acts with {len({act.token for act in acts})} tokens")
 
