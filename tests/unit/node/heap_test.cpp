@@ -43,7 +43,7 @@ struct Flood {
 };
 
 TEST(Heap, WhatAFloodHasLeftInHolesIsGivenBack) {
-    if (has_own_allocator) return;  // A sanitizer's allocator has no such holes to look at.
+    if (has_own_allocator) GTEST_SKIP() << "a sanitizer has its own allocator";
     const Flood flood;
     {
         Heap heap;
