@@ -28,7 +28,8 @@ std::string too_far_text(const Slot& slot, const std::string& hosts) {
            " away from the time on " + hosts + ": check the clocks";
 }
 
-// 19.5. A host that is just one slot behind calls at the end of its slot, and must not pass for a call that is late.
+// 19.5. If a host is exactly one slot behind, its slot has just ended for the voters. Only its clock tells such a call
+// from one that is a little late.
 bool Poll::is_accepted_at(TimeOfDay voters_time) const {
     const bool clocks_agree = std::chrono::abs(voters_time - own_time_) <= clock_tolerance;
     return clocks_agree ? slot_.is_near(voters_time) : slot_.contains(voters_time);

@@ -70,8 +70,8 @@ public:
     }
 
     [[noreturn]] void become() const {
-        // Linux shares the processors among sessions first. In that of ctest, all daemons of all tests would together
-        // get as much time as a single process of a test in Python.
+        // Linux gives each session an equal share of the processors. Without a session of its own, this process would
+        // split one share with the processes of all other tests, and miss its deadlines.
         ::setsid();
         set_streams();
         if (launch_.ignores_file_size_signal) std::signal(SIGXFSZ, SIG_IGN);

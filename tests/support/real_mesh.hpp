@@ -106,7 +106,7 @@ public:
     Leadership start_all_behind(const std::string& leader);
     void kill(const std::string& name);  // kill -9
     [[nodiscard]] int terminate(const std::string& name);  // SIGTERM; its exit status.
-    [[nodiscard]] int await_end(const std::string& name);  // For a daemon that is to end by itself; the same.
+    [[nodiscard]] int await_end(const std::string& name);  // Waits until it ends by itself; its exit status.
     void pause(const std::string& name);  // SIGSTOP
     void resume(const std::string& name);
     void unplug(const std::string& name);  // Only on a Lan.

@@ -102,7 +102,7 @@ class Torment(harness.TestCase):
         return [harness.PYTHON, "-c", COMMON + PROGRAMS[name], job.journal]
 
     def judge_both_journals(self):
-        """The mesh judges each by itself."""
+        """Compares the workers with the followers. Each journal by itself is judged when the mesh closes."""
         work, followed = self.job.acts(), self.following.acts()
         self.assertTrue(followed)
         assert_never_two((act._replace(token=act.token // 1000) for act in work + followed), "the terms of both")
