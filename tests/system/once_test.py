@@ -135,6 +135,17 @@ class Clocks(harness.TestCase):
             self.assertIn("away from the time on b, c: check the clocks", refused.text)
             self.assertEqual(b.run(*line("echo ran", per="1s")).text, "ran")
 
+    def test_an_hourly_call_from_a_host_that_is_an_hour_behind_fails_loudly(self):
+        a, b, c = mesh = self.mesh()
+        to_next_hour = 3601 - int(time.time()) % 3600
+        right, behind = clock_ahead(to_next_hour), clock_ahead(to_next_hour - 3600)
+        mesh.stop()
+        for node, clock in ((a, behind), (b, right), (c, right)):
+            node.start(env=clock)
+        mesh.until_linked()
+        self.assertIn("check the clocks", a.run(*line("echo ran", per="1h"), env=behind, status=124).text)
+        self.assertEqual(b.run(*line("echo ran", per="1h"), env=right).text, "ran")
+
     def test_a_day_with_a_change_of_daylight_saving_time_is_one_slot(self):
         a, = self.mesh("a", lease=2)
         for moment, output in (("2037-03-28T23:50+01:00", "ran"), ("2037-03-29T01:30+01:00", "ran"),
