@@ -11,6 +11,7 @@
 
 #include <arpa/inet.h>
 #include <poll.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -83,6 +84,13 @@ bool eventually(const std::function<bool()>& condition, std::chrono::millisecond
 std::size_t open_descriptors(pid_t pid) {
     const std::filesystem::directory_iterator directory{"/proc/" + std::to_string(pid) + "/fd"};
     return static_cast<std::size_t>(std::distance(begin(directory), end(directory)));
+}
+
+void raise_descriptor_limit() {
+    rlimit limit{};
+    ::getrlimit(RLIMIT_NOFILE, &limit);
+    limit.rlim_cur = limit.rlim_max;
+    if (::setrlimit(RLIMIT_NOFILE, &limit) != 0) throw std::runtime_error("cannot raise the limit of descriptors");
 }
 
 std::size_t resident_mb() {

@@ -32,6 +32,9 @@ namespace bellwether::testing {
 // Of a process.
 [[nodiscard]] std::size_t open_descriptors(pid_t pid);
 
+// Lets this process open as many as its user may. A login shell begins with 1,024.
+void raise_descriptor_limit();
+
 // What a transport delivers, copied.
 [[nodiscard]] std::vector<protocol::Event> take(node::Transport& transport);
 

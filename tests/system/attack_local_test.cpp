@@ -2,7 +2,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -29,16 +28,8 @@ using ::testing::HasSubstr;
 constexpr int too_many_connections = 1500;
 constexpr int most_local = 256;  // Half of the descriptors that alpha may have.
 
-void raise_own_limit() {
-    rlimit limit{};
-    ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &limit), 0);
-    limit.rlim_cur =
-        std::max<rlim_t>(limit.rlim_cur, std::min<rlim_t>(limit.rlim_max, rlim_t{4} * too_many_connections));
-    ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &limit), 0);
-}
-
 TEST(LocalProcessesInRealTime, ThatConnectMoreOftenThanThereAreDescriptorsEndNoDaemon) {
-    raise_own_limit();
+    raise_descriptor_limit();
     RealMesh mesh{{.priorities = {30, 20, 10}, .heartbeat = 100ms, .security = "enforce"}};
     Launch few = mesh.launch_of("alpha");
     few.arguments.insert(few.arguments.begin(), {"--nofile=512:512", few.program});

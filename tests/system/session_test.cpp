@@ -11,8 +11,6 @@
 #include <string>
 #include <vector>
 
-#include <sys/resource.h>
-
 #include "client/clock.hpp"
 #include "client/connection.hpp"
 #include "protocol/session_codec.hpp"
@@ -135,10 +133,7 @@ TEST_F(SessionsInRealTime, WhoIsNotKnownIsToldSoAndGarbageHarmsNobody) {
 TEST_F(SessionsInRealTime, AThousandComeAndGoAndLeaveNothingBehind) {
     constexpr std::size_t many = 1000;
     constexpr std::size_t elections = 50;
-    rlimit limit{};
-    ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &limit), 0);
-    limit.rlim_cur = limit.rlim_max;
-    ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &limit), 0);
+    raise_descriptor_limit();
     const pid_t daemon = mesh.process("alpha").pid();
     const std::size_t descriptors_before = open_descriptors(daemon);
     const std::size_t resident_before = mesh.process("alpha").memory().resident_mb;

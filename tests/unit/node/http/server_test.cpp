@@ -5,7 +5,6 @@
 #include <vector>
 
 #include <gtest/gtest.h>
-#include <sys/resource.h>
 
 #include "node/http/listener.hpp"
 #include "tests/support/http_client.hpp"
@@ -122,10 +121,7 @@ TEST_F(AnHttpServer, RefusesWhatIsTooLongOrNoHttp) {
 }
 
 TEST_F(AnHttpServer, ClosesConnectionsThatAreTooMany) {
-    rlimit descriptors{};  // A login shell has 1,024, which are too few for both ends of the connections.
-    ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &descriptors), 0);
-    descriptors.rlim_cur = descriptors.rlim_max;
-    ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &descriptors), 0);
+    testing::raise_descriptor_limit();
     std::vector<std::unique_ptr<HttpClient>> clients;
     for (std::size_t i = 0; i < max_http_connections; ++i) clients.push_back(std::make_unique<HttpClient>(path));
     EXPECT_EQ(status_in(clients.back()->get("/")), 200U);
