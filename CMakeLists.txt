@@ -48,8 +48,6 @@ add_compile_definitions(_GLIBCXX_ASSERTIONS)
 if(BELLWETHER_SANITIZE)
     string(REPLACE "fuzzer-no-link," "" link_sanitize "${BELLWETHER_SANITIZE}")
     add_compile_options(-fsanitize=${BELLWETHER_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer -g1)
-    # This check needs a free descriptor, so it would raise false alarms in the tests that use up all.
-    add_compile_options(-fno-sanitize=vptr)
     # GCC takes its own instrumentation for uses of what is not set.
     add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
     add_compile_definitions(BELLWETHER_SANITIZED)

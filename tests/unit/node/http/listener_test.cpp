@@ -2,6 +2,7 @@
 
 #include <stdexcept>
 #include <string>
+#include <system_error>
 
 #include <gtest/gtest.h>
 #include <sys/resource.h>
@@ -37,6 +38,9 @@ TEST(AnHttpListener, AtAPortThatIsTakenNamesIt) {
 class NoDescriptors {
 public:
     NoDescriptors() {
+        // UBSan needs a pipe when it first checks a call through a virtual table, such as that for the text of an
+        // error.
+        (void)std::generic_category().message(EMFILE);
         ::getrlimit(RLIMIT_NOFILE, &before_);
         const rlimit none{.rlim_cur = 0, .rlim_max = before_.rlim_max};
         ::setrlimit(RLIMIT_NOFILE, &none);
