@@ -145,6 +145,7 @@ TEST_F(AStrangerInRealTime, ThatShakesHandsByteByByteIsHungUpOn) {
 }
 
 TEST_F(AStrangerInRealTime, WithFifteenHundredHalfOpenConnectionsKeepsNobodyOut) {
+    raise_descriptor_limit();
     std::vector<RawPeer> silent;
     for (int i = 0; i < 1500; ++i) {
         RawPeer& peer = silent.emplace_back(RawPeer::at_port(mesh.ports("alpha").vote));
@@ -157,6 +158,7 @@ TEST_F(AStrangerInRealTime, WithFifteenHundredHalfOpenConnectionsKeepsNobodyOut)
 }
 
 TEST_F(AStrangerInRealTime, WithMoreConnectionsThanThereMayBeDoesNotKeepAMemberOut) {
+    raise_descriptor_limit();
     // Renewed all the time, as each is given up after a while.
     std::vector<RawPeer> silent;
     silent.reserve(2200);

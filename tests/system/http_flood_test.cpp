@@ -10,6 +10,7 @@
 #include "tests/support/composure.hpp"
 #include "tests/support/flooder.hpp"
 #include "tests/support/http_client.hpp"
+#include "tests/support/mesh_sockets.hpp"
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/stander.hpp"
 
@@ -23,6 +24,7 @@ protected:
     using Clients = std::vector<std::unique_ptr<HttpClient>>;
 
     HttpInRealTime() {
+        raise_descriptor_limit();
         mesh.start_all();
         composure.emplace(mesh);
         worker.emplace(mesh, "alpha", "jobs");
