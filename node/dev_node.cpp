@@ -4,14 +4,13 @@
 #include <sys/socket.h>
 
 #include <cerrno>
-#include <cstdint>
 #include <fstream>
 #include <stdexcept>
 #include <system_error>
+#include <utility>
 
 #include <fmt/format.h>
 
-#include "node/config/descriptor.hpp"
 #include "node/socket_address.hpp"
 #include "protocol/run_directory.hpp"
 
@@ -20,8 +19,8 @@ namespace bellwether::node {
 namespace {
 
 // Above the ports that `init` writes, and below those of outgoing connections.
-constexpr int first_dev_port = 7901;
-constexpr int last_dev_port = 7999;
+constexpr std::uint16_t first_dev_port = 7901;
+constexpr std::uint16_t last_dev_port = 7999;
 
 // The lease is long enough for a laptop that compiles meanwhile.
 constexpr const char* dev_config = R"(# bellwetherd --dev writes this file at each start.
@@ -37,16 +36,6 @@ heartbeat = "tcp://127.0.0.1:{}"
 vote = "tcp://127.0.0.1:{}"
 )";
 
-int free_dev_port(int from) {
-    for (int port = from; port <= last_dev_port; ++port) {
-        const auto address = socket_address({"127.0.0.1", static_cast<std::uint16_t>(port)}, SOCK_STREAM);
-        const Descriptor probe{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
-        if (address && ::bind(probe.get(), address->ai_addr, address->ai_addrlen) == 0) return port;
-    }
-    throw std::runtime_error(
-        fmt::format("--dev needs two free ports from {} to {} on 127.0.0.1", first_dev_port, last_dev_port));
-}
-
 DirectoryLock lock_dev_base(const std::filesystem::path& base, unsigned uid) {
     claim_private_directory(base, uid, "remove it");
     return {base, "a node runs with --dev already:"};
@@ -54,13 +43,30 @@ DirectoryLock lock_dev_base(const std::filesystem::path& base, unsigned uid) {
 
 }  // namespace
 
+// The socket is bound without SO_REUSEADDR, which fails if any other socket has the port. It gets the option
+// afterwards, so that the node can listen there.
+DevNode::HeldPort DevNode::hold_free_port() {
+    for (std::uint16_t port = first_dev_port; port <= last_dev_port; ++port) {
+        const auto address = socket_address({"127.0.0.1", port}, SOCK_STREAM);
+        Descriptor holder{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+        const int yes = 1;
+        if (address && ::bind(holder.get(), address->ai_addr, address->ai_addrlen) == 0 &&
+            ::setsockopt(holder.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) == 0) {
+            return {.number = port, .holder = std::move(holder)};
+        }
+    }
+    throw std::runtime_error(
+        fmt::format("--dev needs two free ports from {} to {} on 127.0.0.1", first_dev_port, last_dev_port));
+}
+
 DevNode::DevNode(const Surroundings& surroundings)
     : surroundings_{surroundings},
       base_{protocol::dev_base(surroundings.uid)},
-      lock_{lock_dev_base(base_, surroundings.uid)} {
-    const int heartbeat_port = free_dev_port(first_dev_port);
+      lock_{lock_dev_base(base_, surroundings.uid)},
+      heartbeat_{hold_free_port()},
+      vote_{hold_free_port()} {
     std::ofstream file{config()};
-    file << fmt::format(dev_config, heartbeat_port, free_dev_port(heartbeat_port + 1)) << std::flush;
+    file << fmt::format(dev_config, heartbeat_.number, vote_.number) << std::flush;
     if (!file) throw std::system_error(errno, std::generic_category(), "cannot write " + config().string());
 }
 

@@ -2,9 +2,11 @@
 // private directory, so it shares nothing with a real mesh.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <string>
 
+#include "node/config/descriptor.hpp"
 #include "node/directories.hpp"
 #include "node/state/directory_lock.hpp"
 
@@ -12,7 +14,7 @@ namespace bellwether::node {
 
 class DevNode {
 public:
-    // Locks the directory and writes the configuration. Throws std::runtime_error with a sentence.
+    // Locks the directory, takes two ports and writes the configuration. Throws std::runtime_error with a sentence.
     explicit DevNode(const Surroundings& surroundings);
 
     [[nodiscard]] std::filesystem::path config() const { return base_ / "mesh.toml"; }
@@ -22,9 +24,18 @@ public:
     [[nodiscard]] std::string welcome() const;
 
 private:
+    // The nodes of several users may start at once, so each keeps the ports that it has found.
+    struct HeldPort {
+        std::uint16_t number{};
+        Descriptor holder;
+    };
+    [[nodiscard]] static HeldPort hold_free_port();
+
     Surroundings surroundings_;
     std::filesystem::path base_;
     DirectoryLock lock_;
+    HeldPort heartbeat_;
+    HeldPort vote_;
 };
 
 }  // namespace bellwether::node

@@ -68,6 +68,12 @@ class DevNode(harness.TestCase):
         advice = re.search(r"export .*", user.start_dev_node().output())[0]
         self.assertEqual(user.run("sh", "-c", f"{advice}; bellwether leader --wait 30s").text, "dev")
 
+    def test_the_nodes_of_several_users_can_start_at_once(self):
+        users = [NewUser(self) for _ in range(4)]
+        for node in [user.spawn("bellwetherd", "--dev") for user in users]:
+            node.until_says("role=leader")
+            self.assertNotIn("the port is taken", node.output())
+
     def test_it_is_not_found_on_a_host_with_a_configuration(self):
         user = NewUser(self)
         user.start_dev_node()
