@@ -1,16 +1,15 @@
 #!/usr/bin/env bash
-# Usage: tests/build_releases.sh DIRECTORY
+# Usage: tests/build_releases.sh DIRECTORY COMMIT...
 #
-# Builds the programs of each commit of tests/releases.txt into DIRECTORY/COMMIT/bin, unless they are there. The tests of
-# upgrades find them through BELLWETHER_RELEASES=DIRECTORY.
+# Builds the programs of each commit into DIRECTORY/COMMIT/bin, unless they are there. The tests of upgrades find them
+# through BELLWETHER_RELEASES=DIRECTORY.
 set -euo pipefail
 directory=$(realpath -m "${1:?name the directory for the programs}")
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-mapfile -t commits <tests/releases.txt
-for commit in "${commits[@]}"; do
+for commit in "${@:2}"; do
     [[ ! -d $directory/$commit/bin ]] || continue
     echo "building release $commit"
     mkdir -p "$work/$commit" "$directory/$commit"

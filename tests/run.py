@@ -84,12 +84,12 @@ def result_of(case: ElementTree.Element) -> Result:
     return Result(case.get("name", ""), output, failed, skipped)
 
 
-def run(preset: str, kind: str, names: str) -> list[Result]:
+def run(preset: str, kind: str, names: str, left_out: str = "^$") -> list[Result]:
     with tempfile.TemporaryDirectory() as directory:
         report = Path(directory, "report.xml")
         done = subprocess.run(
             ["ctest", "--preset", preset, "--label-regex", f"^{kind}$", "--tests-regex", names, "--no-label-summary",
-             "--parallel", str(AT_A_TIME[kind]), "--output-junit", str(report),
+             "--exclude-regex", left_out, "--parallel", str(AT_A_TIME[kind]), "--output-junit", str(report),
              "--test-output-size-passed", MOST_OUTPUT, "--test-output-size-failed", MOST_OUTPUT],
             env=os.environ | ({"BELLWETHER_BENCHMARK": "1"} if kind == "benchmark" else {}),
             stdin=subprocess.DEVNULL, check=False)
@@ -109,13 +109,14 @@ def main() -> int:
     parser.add_argument("preset", help="of CMakePresets.json; it must be built")
     parser.add_argument("kinds", nargs="+", choices=AT_A_TIME)
     parser.add_argument("--only", default=".", metavar="REGEX", help="only tests with such a name")
+    parser.add_argument("--without", default="^$", metavar="REGEX", help="no tests with such a name")
     parser.add_argument("--no-second-try", action="store_true")
     options = parser.parse_args()
     os.chdir(Path(__file__).resolve().parents[1])
 
     summary = Summary()
     for kind in options.kinds:
-        for result in run(options.preset, kind, options.only):
+        for result in run(options.preset, kind, options.only, options.without):
             if (result.failed and not options.no_second_try and result.only_missed_a_time_limit()
                     and result.name in listed_for_second_try(options.preset)):
                 summary.second_tries.append(result.name)

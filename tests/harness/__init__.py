@@ -24,13 +24,13 @@ from .job import Job
 from .judge import Act, assert_never_two
 from .mesh import Leader, Mesh
 from .node import Node
-from .places import BIN, PYTHON, RELEASES, ROOT, need, need_root, release
+from .places import BIN, PYTHON, ROOT, need, need_root, release
 from .ports import free_port
 from .process import Process, Result, run
 from .systemd import Systemd
 from .waiting import PATIENCE, holds, now, until
 from .web import Response, Stream, request
 
-__all__ = ["Act", "BIN", "Job", "Leader", "Mesh", "Node", "PATIENCE", "PYTHON", "Process", "RELEASES", "ROOT",
+__all__ = ["Act", "BIN", "Job", "Leader", "Mesh", "Node", "PATIENCE", "PYTHON", "Process", "ROOT",
            "Response", "Result", "Stream", "Systemd", "TestCase", "assert_never_two", "free_port", "holds", "main",
            "need", "need_root", "now", "release", "request", "run", "until"]

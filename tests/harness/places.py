@@ -9,7 +9,6 @@ from unittest import SkipTest
 ROOT = Path(__file__).resolve().parents[2]
 BIN = Path(os.environ.get("BELLWETHER_BIN", ROOT / "build/dev/bin")).resolve()
 PYTHON = sys.executable
-RELEASES = ("70c10ed", "2b569dc")  # The oldest is first.
 
 
 def environment(programs: Path = BIN) -> dict[str, str]:
