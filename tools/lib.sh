@@ -60,7 +60,8 @@ find_start_time() {
     # bracket.
     { IFS= read -r -d '' stat <"/proc/$1/stat"; } 2>/dev/null || [[ -n $stat ]] || return 1
     read -r -d '' -a fields <<<"${stat##*) }" || true
-    [[ ${fields[0]} != Z ]] || return 1
+    # The state is that of the first thread. While there is another one, the process holds its locks and ports.
+    [[ ${fields[0]} != Z || ${fields[17]} -gt 1 ]] || return 1
     start_time=${fields[19]}
 }
 
