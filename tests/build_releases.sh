@@ -5,6 +5,7 @@
 # through BELLWETHER_RELEASES=DIRECTORY.
 set -euo pipefail
 directory=$(realpath -m "${1:?name the directory for the programs}")
+: "${2:?name the commits of the releases}"
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

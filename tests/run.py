@@ -58,6 +58,7 @@ class Result:
 
 @dataclass
 class Summary:
+    left_out: str
     results: list[Result] = field(default_factory=list)
     second_tries: list[str] = field(default_factory=list)
 
@@ -68,6 +69,7 @@ class Summary:
         skips = [skip for result in self.results for skip in result.skips()]
         passed = sum(not result.failed and not result.skipped for result in self.results)
         return "\n".join([
+            *([f"left out: the tests that match {self.left_out}"] if self.left_out else []),
             *(f"skipped: {skip}" for skip in skips),
             *(f"second try: {name}" for name in self.second_tries),
             *(f"FAILED: {failure}" for failure in self.failures()),
@@ -84,12 +86,12 @@ def result_of(case: ElementTree.Element) -> Result:
     return Result(case.get("name", ""), output, failed, skipped)
 
 
-def run(preset: str, kind: str, names: str, left_out: str = "^$") -> list[Result]:
+def run(preset: str, kind: str, names: str, left_out: str = "") -> list[Result]:
     with tempfile.TemporaryDirectory() as directory:
         report = Path(directory, "report.xml")
         done = subprocess.run(
             ["ctest", "--preset", preset, "--label-regex", f"^{kind}$", "--tests-regex", names, "--no-label-summary",
-             "--exclude-regex", left_out, "--parallel", str(AT_A_TIME[kind]), "--output-junit", str(report),
+             "--exclude-regex", left_out or "^$", "--parallel", str(AT_A_TIME[kind]), "--output-junit", str(report),
              "--test-output-size-passed", MOST_OUTPUT, "--test-output-size-failed", MOST_OUTPUT],
             env=os.environ | ({"BELLWETHER_BENCHMARK": "1"} if kind == "benchmark" else {}),
             stdin=subprocess.DEVNULL, check=False)
@@ -109,12 +111,12 @@ def main() -> int:
     parser.add_argument("preset", help="of CMakePresets.json; it must be built")
     parser.add_argument("kinds", nargs="+", choices=AT_A_TIME)
     parser.add_argument("--only", default=".", metavar="REGEX", help="only tests with such a name")
-    parser.add_argument("--without", default="^$", metavar="REGEX", help="no tests with such a name")
+    parser.add_argument("--without", default="", metavar="REGEX", help="no tests with such a name")
     parser.add_argument("--no-second-try", action="store_true")
     options = parser.parse_args()
     os.chdir(Path(__file__).resolve().parents[1])
 
-    summary = Summary()
+    summary = Summary(options.without)
     for kind in options.kinds:
         for result in run(options.preset, kind, options.only, options.without):
             if (result.failed and not options.no_second_try and result.only_missed_a_time_limit()

@@ -167,7 +167,7 @@ class TestCommand(_SmallProject):
 class WholeRun(_SmallProject):
     def test_each_step_that_fails_makes_it_fail(self):
         self.script("tools/lint/run.sh", "true")
-        self.expect(0, ".ci/run")
+        self.expect(0, ".ci/run", "left out: .*70c10ed")
         for step, name, fault in (("tests", "tests/system", "false"),
                                   ("releases", "tests/build_releases.sh", "false"),
                                   ("more tests", "tests/long", "false"),
@@ -183,8 +183,9 @@ class WholeRun(_SmallProject):
         self.script("tests/unit", "pwd -P | grep -v /tsan$")
         self.write("tests/tidy_test.py", "exit(1)")
         self.script("tests/package_test.sh", "false")
-        self.expect(1, ".ci/run --full", "(?m)^asan +passed", "(?m)^tsan +FAILED", "(?m)^headers +FAILED",
-                    "(?m)^packages +FAILED")
+        said = self.expect(1, ".ci/run --full", "(?m)^asan +passed", "(?m)^tsan +FAILED", "(?m)^headers +FAILED",
+                           "(?m)^packages +FAILED")
+        self.assertNotIn("left out", said)
 
     def test_each_test_of_the_project_is_of_one_kind_that_is_run(self):
         # From a directory of its own, as ctest would overwrite the log of the run that this test is part of.
