@@ -30,9 +30,9 @@ int status_of_child(const Life& life) {
 
 // Starts several generations of processes, each in a session of its own and ignoring signals.
 [[noreturn]] void start_a_dynasty(int generations) {
-    ::setsid();
     std::signal(SIGTERM, SIG_IGN);
-    if (generations > 0 && ::fork() == 0) start_a_dynasty(generations - 1);
+    ::setsid();
+    for (int born = 0; born < generations && ::fork() == 0; ++born) ::setsid();
     for (;;) ::pause();
 }
 
