@@ -29,7 +29,9 @@ class FollowLeader(harness.TestCase):
         self.assertEqual(harness.run("systemd-analyze", "verify", "--man=no", *folder.iterdir()).text, "")
 
     def test_the_units_follow_the_leader_and_end_with_a_clean_stop(self):
-        a, b, _ = mesh = self.mesh("a b c")
+        a, b, _ = mesh = self.mesh("a b c", start=False)
+        mesh.give(mesh.file(c={"priority": 0}))  # If c were quicker than a, the hold would keep it.
+        mesh.boot()
         starts = mesh.folder / "starts"
         on_a, on_b = (follow(node, f"ExecStartPre=/bin/sh -c 'echo {node} >>{starts}'") for node in (a, b))
         until_work_is(on_a, "active")

@@ -39,7 +39,7 @@ TEST(HoldsInRealTime, ADrainLastsOverKillsOfTheDaemonUntilItIsEnded) {
 }
 
 TEST(HoldsInRealTime, AHoldOutlivesItsLeader) {
-    RealMesh mesh{of_three()};
+    RealMesh mesh{{.priorities = {30, 20, 0}}};  // If charlie were quicker than bravo, the hold would keep it.
     (void)mesh.start_all_behind("alpha");
     EXPECT_EQ(mesh.order("charlie", {"transfer", "alpha", "--for", "2h"}).output,
               "alpha leads already; for 2 h no node preempts it, nor the one that follows if it fails\n");

@@ -70,6 +70,11 @@ std::string text_of(const protocol::Frame& frame) {
 
 class SessionIdentityInRealTime : public ::testing::Test {
 protected:
+    explicit SessionIdentityInRealTime(const std::string& timeout = "2s")
+        : mesh{{.priorities = {30, 20, 10},
+                .more_tables = "[local]\nsession_timeout = \"" + timeout + "\"\n",
+                .topic = client::Topic::view}} {}
+
     void SetUp() override {
         if (::geteuid() != 0) GTEST_SKIP() << "needs root, for pid namespaces and numbers of its choice";
         const Finished trial = run(in_its_own_pid_namespace({.program = "/bin/true"}));
@@ -93,9 +98,13 @@ protected:
         return granted.heard - death;
     }
 
-    RealMesh mesh{{.priorities = {30, 20, 10},
-                   .more_tables = "[local]\nsession_timeout = \"2s\"\n",
-                   .topic = client::Topic::view}};
+    RealMesh mesh;
+};
+
+// A test that waits for the timeout fails.
+class PatientSessionIdentityInRealTime : public SessionIdentityInRealTime {
+protected:
+    PatientSessionIdentityInRealTime() : SessionIdentityInRealTime{"1h"} {}
 };
 
 TEST_F(SessionIdentityInRealTime, AProcessThatTheDaemonCannotSeeLivesByWhatItSays) {
@@ -115,14 +124,14 @@ TEST_F(SessionIdentityInRealTime, AProcessThatTheDaemonCannotSeeLivesByWhatItSay
     EXPECT_GT(from_death_to_grant(unseen, first, next), session_timeout - 1200ms) << "nobody could have known of it";
 }
 
-TEST_F(SessionIdentityInRealTime, AProcessInAPidNamespaceThatTheDaemonSeesIsSeenToDie) {
+TEST_F(PatientSessionIdentityInRealTime, AProcessInAPidNamespaceThatTheDaemonSeesIsSeenToDie) {
     start(mesh.launch_of("alpha"));
     Stander nested{mesh, "alpha", "jobs", false, in_its_own_pid_namespace};
     const Grant first = nested.await_grant();
     EXPECT_EQ(counter("watched_processes"), 1U);
     Stander next{mesh, "bravo", "jobs"};
     ASSERT_TRUE(next.has_said("joined"));
-    EXPECT_LT(from_death_to_grant(nested, first, next), session_timeout - 1200ms) << "it was waited for";
+    (void)from_death_to_grant(nested, first, next);
 }
 
 TEST_F(SessionIdentityInRealTime, TheNumberOfAChildInAPidNamespaceMeansNobodyHere) {

@@ -54,8 +54,10 @@ TEST_F(SessionsInRealTime, WhenAProcessIsKilledTheOneOnTheNextHostLeads) {
     EXPECT_GT(after.token, before.token);
 }
 
-TEST_F(SessionsInRealTime, TheNextHostDoesNotWaitForTheLease) {
+TEST(SessionsWithoutPreemptionInRealTime, TheNextHostDoesNotWaitForTheLease) {
     constexpr int trials = 50;
+    RealMesh mesh{{.priorities = {30, 20, 10}, .preempt = false, .topic = client::Topic::view}};
+    (void)mesh.start_all_behind("alpha");
     auto holder = std::make_unique<Stander>(mesh, "alpha", "jobs");
     (void)holder->await_grant();
     std::vector<double> milliseconds;

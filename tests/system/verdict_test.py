@@ -297,6 +297,7 @@ class Remedies(harness.TestCase):
         a, b, c = mesh = self.mesh("a b c", "[election]\npreempt = false", judged=False)
         mesh.leader().node.cli("stepdown")
         token = mesh.leader().token
+        until(lambda: "to step down" in c.log(), "c has written that into its history")
         mesh.kill()
         a.wipe()
         b.wipe()

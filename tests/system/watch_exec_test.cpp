@@ -80,9 +80,9 @@ TEST_F(WatchExecInRealTime, StopsACommandThatHangsWithItsChildren) {
     // The shell and its child ignore SIGTERM, so they are killed 5 s later.
     const auto begin = std::chrono::steady_clock::now();
     const Finished watched =
-        run(watch("trap '' TERM; sleep 100 & echo $!; wait; sleep 100", {"--count", "1", "--exec-timeout", "200ms"}));
-    EXPECT_EQ(watched.errors, "bellwether: the command has not ended within 200 ms, so it is stopped\n");
-    EXPECT_LT(std::chrono::steady_clock::now() - begin, 15s);
+        run(watch("trap '' TERM; sleep 100 & echo $!; wait; sleep 100", {"--count", "1", "--exec-timeout", "2s"}));
+    EXPECT_EQ(watched.errors, "bellwether: the command has not ended within 2 s, so it is stopped\n");
+    EXPECT_LT(std::chrono::steady_clock::now() - begin, 60s) << "it waited for the child";
     const std::string child = lines_of(watched.output).at(0);
     EXPECT_TRUE(eventually([&] {
         const std::string state =

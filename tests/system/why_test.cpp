@@ -94,6 +94,8 @@ TEST_F(WhyTheLeaderChanged, ItWasToldToStop) {
 
 TEST_F(WhyTheLeaderChanged, PeopleWantedItSo) {
     start();
+    (void)why("alpha");
+    const std::size_t lines_before = lines_of(mesh_->order("bravo", {"history"}).output).size();
     EXPECT_EQ(mesh_->order("alpha", {"transfer", "charlie"}).status, 0);
     (void)mesh_->await_leader("charlie");
     EXPECT_THAT(why("charlie took over"), HasSubstr("a person or a script asked for this transfer"));
@@ -106,7 +108,7 @@ TEST_F(WhyTheLeaderChanged, PeopleWantedItSo) {
 
     const Finished history = mesh_->order("bravo", {"history"});
     EXPECT_THAT(history.output, HasSubstr("charlie  alpha "));
-    EXPECT_EQ(lines_of(history.output).size(), 3U + 4U) << history.output;
+    EXPECT_EQ(lines_of(history.output).size(), lines_before + 3) << history.output;
 }
 
 TEST_F(WhyTheLeaderChanged, ABetterOneCameBack) {
