@@ -41,6 +41,11 @@ target_compile_options(bellwether_precompiled PRIVATE ${flags_of_tests})
 target_precompile_headers(bellwether_precompiled PRIVATE <gmock/gmock.h> <gtest/gtest.h> <nlohmann/json.hpp> <zmq.hpp>
                           <chrono> <filesystem> <fstream> <future> <random> <regex>)
 
+set(seconds_a_test 120)
+if(BELLWETHER_SANITIZE)
+    set(seconds_a_test 600)
+endif()
+
 # bellwether_test_program(NAME SOURCES... LINK... PROPERTIES...), the properties those of each of its tests.
 function(bellwether_test_program name)
     cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;LINK;PROPERTIES")
@@ -63,7 +68,7 @@ function(bellwether_test_program name)
         DISCOVERY_MODE PRE_TEST
         DISCOVERY_TIMEOUT 60
         WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
-        PROPERTIES TIMEOUT 120 ${arg_PROPERTIES})
+        PROPERTIES TIMEOUT ${seconds_a_test} ${arg_PROPERTIES})
     set_property(GLOBAL APPEND PROPERTY bellwether_test_programs ${name})
 endfunction()
 
