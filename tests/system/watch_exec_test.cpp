@@ -82,7 +82,7 @@ TEST_F(WatchExecInRealTime, StopsACommandThatHangsWithItsChildren) {
     const Finished watched =
         run(watch("trap '' TERM; sleep 100 & echo $!; wait; sleep 100", {"--count", "1", "--exec-timeout", "2s"}));
     EXPECT_EQ(watched.errors, "bellwether: the command has not ended within 2 s, so it is stopped\n");
-    EXPECT_LT(std::chrono::steady_clock::now() - begin, 60s) << "it waited for the child";
+    EXPECT_LT(std::chrono::steady_clock::now() - begin, 17s);
     const std::string child = lines_of(watched.output).at(0);
     EXPECT_TRUE(eventually([&] {
         const std::string state =
