@@ -42,7 +42,8 @@ class Page(harness.TestCase):
         for commands, node in ((UP, "alpha"), (KILL, "bravo")):
             print(commands, file=shell.stdin, flush=True)
             until(lambda: re.findall(r"working on (\w+)", shell.output())[-1:] == [node], f"{node} works")
-        user.run("bellwether", "leader", "--node", "bravo", "--wait", "30s")  # `status` also asks for this election.
+        # `status` fails while the election `default` has no leader.
+        user.run("bellwether", "leader", "--node", "bravo", "--wait", "30s")
         print(DOWN, "exit", file=shell.stdin, flush=True)
         self.assertEqual(shell.wait(), 0, shell.output())
         self.assertRegex(shell.output(), "(?s)took over from.*2 of 3 voters")

@@ -101,7 +101,7 @@ protected:
     RealMesh mesh;
 };
 
-// A test that waits for the timeout fails.
+// Sessions time out only after an hour, so the next process leads only if the daemon has seen the death.
 class PatientSessionIdentityInRealTime : public SessionIdentityInRealTime {
 protected:
     PatientSessionIdentityInRealTime() : SessionIdentityInRealTime{"1h"} {}
