@@ -146,10 +146,10 @@ bellwether_sources(sources node/config/*.cpp)
 bellwether_library(bellwether_config SOURCES ${sources} LINK bellwether_protocol cppzmq tomlplusplus::tomlplusplus)
 
 # For `bellwether run` as well.
-bellwether_sources(sources node/health/*.cpp node/clock.cpp)
+bellwether_sources(sources node/health/*.cpp node/os/*.cpp)
 bellwether_library(bellwether_health SOURCES ${sources} LINK bellwether_config bellwether_protocol Threads::Threads)
 
-bellwether_sources(sources node/*.cpp node/*/*.cpp EXCEPT "/node/((config|health)/[^/]*|clock|main)\\.cpp$")
+bellwether_sources(sources node/*.cpp node/*/*.cpp EXCEPT "/node/((config|health|os)/[^/]*|main)\\.cpp$")
 bellwether_library(
     bellwether_node
     SOURCES ${sources}

@@ -10,10 +10,10 @@
 #include <spdlog/spdlog.h>
 
 #include "build_version.hpp"
-#include "node/clock.hpp"
 #include "node/config/setup.hpp"
 #include "node/history/account_file.hpp"
 #include "node/local/run_directory.hpp"
+#include "node/os/clock.hpp"
 #include "node/state/life.hpp"
 #include "node/state/state_directory.hpp"
 #include "node/state/state_file.hpp"

@@ -16,7 +16,7 @@
 #include "node/local_api.hpp"
 #include "node/loop.hpp"
 #include "node/mesh/transport.hpp"
-#include "node/reload.hpp"
+#include "node/reload/reload.hpp"
 #include "node/service.hpp"
 #include "node/state/directory_lock.hpp"
 #include "node/state/id_file.hpp"

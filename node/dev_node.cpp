@@ -11,7 +11,7 @@
 
 #include <fmt/format.h>
 
-#include "node/socket_address.hpp"
+#include "node/config/socket_address.hpp"
 #include "protocol/run_directory.hpp"
 
 namespace bellwether::node {

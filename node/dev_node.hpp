@@ -6,8 +6,8 @@
 #include <filesystem>
 #include <string>
 
-#include "node/config/descriptor.hpp"
 #include "node/directories.hpp"
+#include "node/os/descriptor.hpp"
 #include "node/state/directory_lock.hpp"
 
 namespace bellwether::node {

@@ -13,9 +13,9 @@
 
 #include <spdlog/spdlog.h>
 
-#include "node/clock.hpp"
 #include "node/http/listener.hpp"
-#include "node/narrow_umask.hpp"
+#include "node/os/clock.hpp"
+#include "node/os/narrow_umask.hpp"
 #include "protocol/run_directory.hpp"
 
 namespace bellwether::node {

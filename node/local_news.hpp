@@ -4,7 +4,7 @@
 #include <optional>
 #include <variant>
 
-#include "node/reload.hpp"
+#include "node/reload/reload.hpp"
 #include "node/sessions/caller.hpp"
 #include "protocol/event.hpp"
 

@@ -11,7 +11,7 @@
 #include <spdlog/spdlog.h>
 
 #include "node/config/setup.hpp"
-#include "node/restart_order.hpp"
+#include "node/reload/restart_order.hpp"
 #include "protocol/status/losses.hpp"
 
 namespace bellwether::node {

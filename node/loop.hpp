@@ -7,17 +7,17 @@
 #include <optional>
 #include <vector>
 
-#include "node/clock.hpp"
 #include "node/health/health_watch.hpp"
-#include "node/heap.hpp"
 #include "node/history/history.hpp"
 #include "node/jobs/record_store.hpp"
 #include "node/local_api.hpp"
-#include "node/log.hpp"
+#include "node/log/log.hpp"
 #include "node/loop_times.hpp"
 #include "node/mesh/transport.hpp"
-#include "node/poller.hpp"
-#include "node/reload.hpp"
+#include "node/os/clock.hpp"
+#include "node/os/heap.hpp"
+#include "node/os/poller.hpp"
+#include "node/reload/reload.hpp"
 #include "node/service.hpp"
 #include "node/state/store.hpp"
 #include "protocol/core/state_machine.hpp"

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "protocol/time.hpp"
 
 namespace bellwether::node {

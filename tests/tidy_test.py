@@ -26,7 +26,7 @@ LAYERS = {
     "protocol": r"protocol/",
     "node": r"(node|protocol)/|(build_version|page)\.hpp$",
     "client": r"(client|protocol)/",
-    "tools": r"(tools|client|protocol)/|node/(config|health)/\w+\.hpp$|(build_version|page)\.hpp$",
+    "tools": r"(tools|client|protocol)/|node/(config|health|os)/\w+\.hpp$|(build_version|page)\.hpp$",
     "tests": r"(tests|tools|client|node|protocol)/|build_version\.hpp$",
 }
 

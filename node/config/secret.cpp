@@ -14,7 +14,7 @@
 #include <optional>
 #include <utility>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 
 namespace bellwether::node {
 

@@ -8,9 +8,9 @@
 
 #include <zmq.hpp>
 
-#include "node/config/descriptor.hpp"
 #include "node/guard/curve_keyring.hpp"
 #include "node/guard/refusals.hpp"
+#include "node/os/descriptor.hpp"
 
 namespace bellwether::node {
 

@@ -11,8 +11,8 @@
 #include <atomic>
 #include <cerrno>
 
-#include "node/config/descriptor.hpp"
 #include "node/guard/intake.hpp"
+#include "node/os/descriptor.hpp"
 
 namespace bellwether::node {
 

@@ -18,11 +18,11 @@
 
 #include <zmq.hpp>
 
-#include "node/config/descriptor.hpp"
 #include "node/guard/curve.hpp"
 #include "node/guard/intake.hpp"
 #include "node/guard/monitor.hpp"
 #include "node/guard/refusals.hpp"
+#include "node/os/descriptor.hpp"
 #include "protocol/params.hpp"
 #include "protocol/types.hpp"
 

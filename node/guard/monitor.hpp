@@ -6,7 +6,7 @@
 
 #include <zmq.hpp>
 
-#include "node/doorbell.hpp"
+#include "node/os/doorbell.hpp"
 
 namespace bellwether::node {
 

@@ -17,11 +17,11 @@
 #include <utility>
 #include <vector>
 
-#include "node/clock.hpp"
-#include "node/config/descriptor.hpp"
 #include "node/config/mistake.hpp"
 #include "node/config/values.hpp"
 #include "node/health/check_script.hpp"
+#include "node/os/clock.hpp"
+#include "node/os/descriptor.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::node {

@@ -6,9 +6,9 @@
 #include <chrono>
 #include <csignal>
 
-#include "node/clock.hpp"
 #include "node/health/check_run.hpp"
 #include "node/health/verdict.hpp"
+#include "node/os/clock.hpp"
 
 namespace bellwether::node {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "node/config/health_check.hpp"
-#include "node/mailbox.hpp"
+#include "node/os/mailbox.hpp"
 #include "protocol/health.hpp"
 
 namespace bellwether::node {

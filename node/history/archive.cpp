@@ -7,7 +7,7 @@
 
 #include <spdlog/spdlog.h>
 
-#include "node/clock.hpp"
+#include "node/os/clock.hpp"
 #include "protocol/history/history_codec.hpp"
 #include "protocol/history/sentence.hpp"
 #include "protocol/history/telling.hpp"

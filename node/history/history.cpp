@@ -5,7 +5,7 @@
 #include <utility>
 #include <variant>
 
-#include "node/clock.hpp"
+#include "node/os/clock.hpp"
 
 namespace bellwether::node {
 

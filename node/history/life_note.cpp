@@ -12,7 +12,7 @@
 
 #include <fmt/format.h>
 
-#include "node/clock.hpp"
+#include "node/os/clock.hpp"
 #include "protocol/history/account.hpp"
 
 namespace bellwether::node {

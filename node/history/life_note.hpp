@@ -11,7 +11,7 @@
 
 #include <sys/types.h>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "protocol/history/change.hpp"
 
 namespace bellwether::node {

@@ -11,7 +11,7 @@
 #include <ctime>
 #include <utility>
 
-#include "node/clock.hpp"
+#include "node/os/clock.hpp"
 
 namespace bellwether::node {
 

@@ -1,7 +1,7 @@
 // Explains why a thread did not run for a while, as far as the kernel tells.
 #pragma once
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "protocol/history/change.hpp"
 #include "protocol/time.hpp"
 

@@ -6,9 +6,9 @@
 #include <optional>
 #include <utility>
 
-#include "node/clock.hpp"
 #include "node/config/values.hpp"
 #include "node/http/lines.hpp"
+#include "node/os/clock.hpp"
 #include "page.hpp"
 #include "protocol/params.hpp"
 

@@ -14,11 +14,11 @@
 #include <utility>
 #include <vector>
 
-#include "node/config/descriptor.hpp"
 #include "node/history/recent_changes.hpp"
 #include "node/http/http_sessions.hpp"
 #include "node/http/overview.hpp"
 #include "node/http/server.hpp"
+#include "node/os/descriptor.hpp"
 #include "node/sessions/commanders.hpp"
 #include "protocol/local_codec.hpp"
 #include "protocol/local_messages.hpp"

@@ -15,8 +15,8 @@
 #include <fmt/ranges.h>
 #include <unistd.h>
 
-#include "node/clock.hpp"
 #include "node/http/lines.hpp"
+#include "node/os/clock.hpp"
 
 namespace bellwether::node {
 

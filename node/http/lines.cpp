@@ -7,7 +7,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "node/clock.hpp"
+#include "node/os/clock.hpp"
 #include "protocol/jobs/slot.hpp"
 #include "protocol/metadata.hpp"
 #include "protocol/params.hpp"

@@ -11,9 +11,9 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#include "node/config/socket_address.hpp"
 #include "node/guard/intake.hpp"
-#include "node/narrow_umask.hpp"
-#include "node/socket_address.hpp"
+#include "node/os/narrow_umask.hpp"
 
 namespace bellwether::node {
 namespace {

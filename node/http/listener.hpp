@@ -3,8 +3,8 @@
 
 #include <filesystem>
 
-#include "node/config/descriptor.hpp"
 #include "node/config/values.hpp"
+#include "node/os/descriptor.hpp"
 
 namespace bellwether::node {
 

@@ -8,7 +8,7 @@
 #include <microhttpd.h>
 #include <sys/socket.h>
 
-#include "node/clock.hpp"
+#include "node/os/clock.hpp"
 
 namespace bellwether::node {
 namespace {

@@ -14,8 +14,8 @@
 #include <variant>
 #include <vector>
 
-#include "node/config/descriptor.hpp"
 #include "node/http/stream.hpp"
+#include "node/os/descriptor.hpp"
 #include "protocol/time.hpp"
 
 struct MHD_Daemon;

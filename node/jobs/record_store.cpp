@@ -5,7 +5,7 @@
 
 #include <spdlog/spdlog.h>
 
-#include "node/clock.hpp"
+#include "node/os/clock.hpp"
 
 namespace bellwether::node {
 

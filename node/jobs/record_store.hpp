@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "node/jobs/record_file.hpp"
-#include "node/mailbox.hpp"
-#include "node/worker.hpp"
+#include "node/os/mailbox.hpp"
+#include "node/os/worker.hpp"
 #include "protocol/jobs/ledger.hpp"
 
 namespace bellwether::node {

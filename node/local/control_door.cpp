@@ -7,7 +7,7 @@
 #include <poll.h>
 
 #include "build_version.hpp"
-#include "node/clock.hpp"
+#include "node/os/clock.hpp"
 #include "protocol/session_codec.hpp"
 
 namespace bellwether::node {

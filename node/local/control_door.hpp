@@ -13,7 +13,7 @@
 #include "node/local/control_desk.hpp"
 #include "node/local/control_socket.hpp"
 #include "node/local_news.hpp"
-#include "node/mailbox.hpp"
+#include "node/os/mailbox.hpp"
 #include "node/sessions/commanders.hpp"
 #include "node/sessions/session_desk.hpp"
 #include "protocol/action.hpp"

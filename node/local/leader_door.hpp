@@ -12,7 +12,7 @@
 #include "node/guard/gate.hpp"
 #include "node/guard/refusals.hpp"
 #include "node/local/announcer.hpp"
-#include "node/worker.hpp"
+#include "node/os/worker.hpp"
 #include "protocol/action.hpp"
 #include "protocol/event.hpp"
 

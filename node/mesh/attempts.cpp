@@ -6,8 +6,8 @@
 
 #include <sys/socket.h>
 
-#include "node/config/descriptor.hpp"
-#include "node/socket_address.hpp"
+#include "node/config/socket_address.hpp"
+#include "node/os/descriptor.hpp"
 
 namespace bellwether::node {
 namespace {

@@ -6,11 +6,11 @@
 
 #include <sys/socket.h>
 
-#include "node/clock.hpp"
-#include "node/config/descriptor.hpp"
+#include "node/config/socket_address.hpp"
 #include "node/guard/intake.hpp"
 #include "node/mesh/socket_options.hpp"
-#include "node/socket_address.hpp"
+#include "node/os/clock.hpp"
+#include "node/os/descriptor.hpp"
 #include "protocol/status/findings.hpp"
 
 namespace bellwether::node {

@@ -19,7 +19,7 @@
 #include "node/mesh/connection.hpp"
 #include "node/mesh/resolver.hpp"
 #include "node/mesh/socket_options.hpp"
-#include "node/poller.hpp"
+#include "node/os/poller.hpp"
 
 namespace bellwether::node {
 

@@ -12,7 +12,7 @@
 #include <sys/socket.h>
 
 #include "node/config/values.hpp"
-#include "node/mailbox.hpp"
+#include "node/os/mailbox.hpp"
 
 namespace bellwether::node {
 namespace {

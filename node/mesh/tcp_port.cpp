@@ -19,7 +19,7 @@
 
 #include <spdlog/spdlog.h>
 
-#include "node/socket_address.hpp"
+#include "node/config/socket_address.hpp"
 
 namespace bellwether::node {
 namespace {

@@ -8,9 +8,9 @@
 
 #include <zmq.hpp>
 
-#include "node/config/descriptor.hpp"
 #include "node/config/values.hpp"
 #include "node/mesh/socket_options.hpp"
+#include "node/os/descriptor.hpp"
 
 namespace bellwether::node {
 

@@ -9,7 +9,6 @@
 
 #include <spdlog/spdlog.h>
 
-#include "node/clock.hpp"
 #include "node/guard/curve_doorkeeper.hpp"
 #include "node/guard/curve_keyring.hpp"
 #include "node/guard/gate.hpp"
@@ -18,6 +17,7 @@
 #include "node/mesh/resolver.hpp"
 #include "node/mesh/tcp_port.hpp"
 #include "node/mesh/vote_listener.hpp"
+#include "node/os/clock.hpp"
 
 namespace bellwether::node {
 

@@ -15,7 +15,7 @@
 #include "node/guard/inbox.hpp"
 #include "node/mesh/peer_link.hpp"
 #include "node/mesh/peer_notes.hpp"
-#include "node/poller.hpp"
+#include "node/os/poller.hpp"
 #include "protocol/codec.hpp"
 #include "protocol/event.hpp"
 #include "protocol/local_codec.hpp"

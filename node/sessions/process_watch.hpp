@@ -7,7 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 
 namespace bellwether::node {
 

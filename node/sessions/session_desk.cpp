@@ -8,7 +8,7 @@
 #include <fmt/format.h>
 #include <sys/random.h>
 
-#include "node/clock.hpp"
+#include "node/os/clock.hpp"
 
 namespace bellwether::node {
 

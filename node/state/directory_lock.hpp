@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <string_view>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 
 namespace bellwether::node {
 

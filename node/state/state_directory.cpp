@@ -8,7 +8,7 @@
 #include <string>
 #include <system_error>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "node/state/other_owner.hpp"
 
 namespace bellwether::node {

@@ -14,7 +14,7 @@
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "node/state/crash_point.hpp"
 #include "node/state/state_directory.hpp"
 

@@ -9,7 +9,7 @@
 #include <system_error>
 #include <utility>
 
-#include "node/clock.hpp"
+#include "node/os/clock.hpp"
 
 namespace bellwether::node {
 

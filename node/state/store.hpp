@@ -9,7 +9,7 @@
 #include <thread>
 #include <vector>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "node/state/state_file.hpp"
 #include "protocol/durable.hpp"
 #include "protocol/local_codec.hpp"

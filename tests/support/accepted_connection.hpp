@@ -12,8 +12,8 @@
 
 #include <gtest/gtest.h>
 
-#include "node/config/descriptor.hpp"
 #include "node/guard/descriptor_limit.hpp"
+#include "node/os/descriptor.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::testing {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 
 namespace bellwether::testing {
 

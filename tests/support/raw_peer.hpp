@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 
 namespace bellwether::testing {
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <thread>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 
 namespace bellwether::testing {
 

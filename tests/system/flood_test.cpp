@@ -15,7 +15,7 @@
 
 #include <zmq.hpp>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "tests/support/composure.hpp"
 #include "tests/support/flooder.hpp"
 #include "tests/support/raw_peer.hpp"

@@ -12,7 +12,7 @@
 
 #include "client/clock.hpp"
 #include "client/fake_node.hpp"
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "tests/support/child_process.hpp"
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/temporary_directory.hpp"

@@ -19,7 +19,7 @@
 
 #include "client/clock.hpp"
 #include "client/connection.hpp"
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "protocol/run_directory.hpp"
 #include "protocol/session_codec.hpp"
 #include "tests/support/raw_peer.hpp"

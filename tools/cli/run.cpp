@@ -19,7 +19,7 @@
 
 #include "client/clock.hpp"
 #include "client/control.hpp"
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "protocol/jobs/slot.hpp"
 #include "protocol/wording.hpp"
 #include "tools/cli/exit_status.hpp"

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <system_error>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 
 namespace bellwether::run {
 

@@ -6,8 +6,8 @@
 #include <span>
 #include <string>
 
-#include "node/config/descriptor.hpp"
 #include "node/config/health_check.hpp"
+#include "node/os/descriptor.hpp"
 #include "protocol/health.hpp"
 
 namespace bellwether::run {

@@ -20,7 +20,7 @@
 #include <system_error>
 #include <utility>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "protocol/time.hpp"
 #include "tools/run/say.hpp"
 

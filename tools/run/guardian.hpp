@@ -14,7 +14,7 @@
 #include <optional>
 #include <string>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "protocol/time.hpp"
 #include "protocol/types.hpp"
 #include "tools/run/cgroup.hpp"

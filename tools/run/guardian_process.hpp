@@ -5,7 +5,7 @@
 #include <memory>
 #include <optional>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "protocol/time.hpp"
 #include "tools/run/cgroup.hpp"
 #include "tools/run/guardian.hpp"

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "tools/run/signals.hpp"
 
 namespace bellwether::run {

@@ -4,7 +4,7 @@
 #include <csignal>
 #include <optional>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 
 namespace bellwether::run {
 

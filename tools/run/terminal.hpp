@@ -5,7 +5,7 @@
 #include <sys/types.h>
 #include <termios.h>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 
 namespace bellwether::run {
 

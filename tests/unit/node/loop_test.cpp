@@ -13,7 +13,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "tests/support/lone_daemon.hpp"
 
 namespace bellwether::node {

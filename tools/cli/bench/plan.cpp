@@ -7,8 +7,8 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "node/config/descriptor.hpp"
 #include "node/config/values.hpp"
+#include "node/os/descriptor.hpp"
 
 namespace bellwether::bench {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 
 namespace bellwether::bench {
 

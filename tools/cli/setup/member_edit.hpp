@@ -7,7 +7,7 @@
 #include <string>
 
 #include "node/config/config.hpp"
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "tools/cli/keys/keyed_mesh.hpp"
 #include "tools/cli/keys/new_secrets.hpp"
 

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "client/access.hpp"
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "tools/cli/exit_status.hpp"
 
 namespace bellwether::cli {

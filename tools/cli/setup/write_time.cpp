@@ -7,7 +7,7 @@
 #include <array>
 #include <cerrno>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 
 namespace bellwether::cli {
 

@@ -14,8 +14,8 @@
 #include <utility>
 #include <vector>
 
-#include "node/config/descriptor.hpp"
 #include "node/guard/intake.hpp"
+#include "node/os/descriptor.hpp"
 #include "tests/support/accepted_connection.hpp"
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/raw_peer.hpp"

@@ -20,10 +20,10 @@
 #include <gtest/gtest.h>
 #include <zmq.hpp>
 
-#include "node/config/descriptor.hpp"
 #include "node/guard/descriptor_limit.hpp"
 #include "node/guard/gate.hpp"
 #include "node/mesh/transport.hpp"
+#include "node/os/descriptor.hpp"
 #include "tests/support/benchmark.hpp"
 #include "tests/support/flooder.hpp"
 #include "tests/support/mesh_sockets.hpp"

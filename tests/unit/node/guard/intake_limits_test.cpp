@@ -10,7 +10,7 @@
 
 #include <gtest/gtest.h>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "tests/support/accepted_connection.hpp"
 #include "tests/support/raw_peer.hpp"
 

@@ -12,7 +12,7 @@
 #include <gtest/gtest.h>
 #include <zmq.hpp>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "tests/support/accepted_connection.hpp"
 #include "tests/support/raw_peer.hpp"
 #include "tests/support/temporary_directory.hpp"

@@ -12,8 +12,8 @@
 #include <fstream>
 #include <string>
 
-#include "node/clock.hpp"
-#include "node/config/descriptor.hpp"
+#include "node/os/clock.hpp"
+#include "node/os/descriptor.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::node {

@@ -5,7 +5,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "node/clock.hpp"
+#include "node/os/clock.hpp"
 
 #include "tests/support/temporary_directory.hpp"
 

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <optional>
 
-#include "node/clock.hpp"
+#include "node/os/clock.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::node {

@@ -7,8 +7,8 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
-#include "node/clock.hpp"
 #include "node/http/listener.hpp"
+#include "node/os/clock.hpp"
 #include "tests/support/http_client.hpp"
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/temporary_directory.hpp"

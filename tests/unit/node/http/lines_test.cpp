@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "node/clock.hpp"
+#include "node/os/clock.hpp"
 
 namespace bellwether::node {
 namespace {

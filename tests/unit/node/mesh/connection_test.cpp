@@ -1,7 +1,7 @@
 // In real time, with real sockets on loopback.
 #include "node/mesh/connection.hpp"
 
-#include "node/clock.hpp"
+#include "node/os/clock.hpp"
 
 #include <memory>
 #include <mutex>

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "node/clock.hpp"
+#include "node/os/clock.hpp"
 #include "tests/support/mesh_messages.hpp"
 #include "tests/support/mesh_sockets.hpp"
 

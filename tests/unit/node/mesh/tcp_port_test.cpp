@@ -15,8 +15,8 @@
 #include <thread>
 #include <utility>
 
-#include "node/config/descriptor.hpp"
 #include "node/guard/monitor.hpp"
+#include "node/os/descriptor.hpp"
 #include "tests/support/mesh_sockets.hpp"
 
 namespace bellwether::node {

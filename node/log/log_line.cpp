@@ -1,4 +1,4 @@
-#include "node/log_line.hpp"
+#include "node/log/log_line.hpp"
 
 #include <sys/stat.h>
 

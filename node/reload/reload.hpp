@@ -14,7 +14,7 @@
 #include "node/config/difference.hpp"
 #include "node/config/next_voters.hpp"
 #include "node/config/secret.hpp"
-#include "node/mailbox.hpp"
+#include "node/os/mailbox.hpp"
 #include "node/state/id_file.hpp"
 #include "protocol/local_messages.hpp"
 #include "protocol/types.hpp"

@@ -1,4 +1,4 @@
-#include "node/file_watch.hpp"
+#include "node/os/file_watch.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -6,7 +6,7 @@
 
 #include <sys/stat.h>
 
-#include "node/clock.hpp"
+#include "node/os/clock.hpp"
 
 namespace bellwether::node {
 

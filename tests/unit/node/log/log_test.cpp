@@ -1,4 +1,4 @@
-#include "node/log.hpp"
+#include "node/log/log.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -14,8 +14,8 @@
 #include <nlohmann/json.hpp>
 #include <spdlog/spdlog.h>
 
-#include "node/clock.hpp"
-#include "node/config/descriptor.hpp"
+#include "node/os/clock.hpp"
+#include "node/os/descriptor.hpp"
 #include "tests/support/benchmark.hpp"
 #include "tests/support/temporary_directory.hpp"
 

@@ -1,4 +1,4 @@
-#include "node/doorbell.hpp"
+#include "node/os/doorbell.hpp"
 
 #include <gtest/gtest.h>
 

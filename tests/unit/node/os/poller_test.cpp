@@ -1,10 +1,10 @@
-#include "node/poller.hpp"
+#include "node/os/poller.hpp"
 
 #include <gtest/gtest.h>
 
 #include <zmq.hpp>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "tests/support/mesh_sockets.hpp"
 
 #include <sys/eventfd.h>

@@ -7,7 +7,7 @@
 #include <functional>
 #include <vector>
 
-#include "node/worker.hpp"
+#include "node/os/worker.hpp"
 
 namespace bellwether::node {
 

@@ -1,4 +1,4 @@
-#include "node/heap.hpp"
+#include "node/os/heap.hpp"
 
 #include <malloc.h>
 

@@ -10,7 +10,7 @@
 
 #include <sys/eventfd.h>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 
 namespace bellwether::node {
 

@@ -1,4 +1,4 @@
-#include "node/restart_order.hpp"
+#include "node/reload/restart_order.hpp"
 
 #include <gtest/gtest.h>
 

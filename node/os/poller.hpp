@@ -6,8 +6,8 @@
 
 #include <sys/epoll.h>
 
-#include "node/config/descriptor.hpp"
-#include "node/doorbell.hpp"
+#include "node/os/descriptor.hpp"
+#include "node/os/doorbell.hpp"
 
 namespace bellwether::node {
 

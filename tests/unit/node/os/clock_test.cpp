@@ -1,4 +1,4 @@
-#include "node/clock.hpp"
+#include "node/os/clock.hpp"
 
 #include <poll.h>
 

@@ -4,9 +4,9 @@
 #include <functional>
 #include <thread>
 
-#include "node/clock.hpp"
-#include "node/mailbox.hpp"
-#include "node/poller.hpp"
+#include "node/os/clock.hpp"
+#include "node/os/mailbox.hpp"
+#include "node/os/poller.hpp"
 #include "protocol/time.hpp"
 
 namespace bellwether::node {

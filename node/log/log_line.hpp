@@ -7,7 +7,7 @@
 
 #include <spdlog/formatter.h>
 
-#include "node/log.hpp"
+#include "node/log/log.hpp"
 
 namespace bellwether::node {
 

@@ -1,4 +1,4 @@
-#include "node/poller.hpp"
+#include "node/os/poller.hpp"
 
 #include <cerrno>
 #include <system_error>

@@ -1,4 +1,4 @@
-#include "node/reload.hpp"
+#include "node/reload/reload.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

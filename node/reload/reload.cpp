@@ -1,4 +1,4 @@
-#include "node/reload.hpp"
+#include "node/reload/reload.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -13,7 +13,7 @@
 #include <spdlog/spdlog.h>
 
 #include "node/config/setup.hpp"
-#include "node/restart_order.hpp"
+#include "node/reload/restart_order.hpp"
 
 namespace bellwether::node {
 namespace {

@@ -4,7 +4,7 @@
 #include <chrono>
 #include <cstdint>
 
-#include "node/config/descriptor.hpp"
+#include "node/os/descriptor.hpp"
 #include "protocol/session_messages.hpp"
 #include "protocol/time.hpp"
 

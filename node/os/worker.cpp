@@ -1,4 +1,4 @@
-#include "node/worker.hpp"
+#include "node/os/worker.hpp"
 
 #include <utility>
 

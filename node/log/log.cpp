@@ -1,4 +1,4 @@
-#include "node/log.hpp"
+#include "node/log/log.hpp"
 
 #include <poll.h>
 #include <unistd.h>
@@ -16,8 +16,8 @@
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 
-#include "node/clock.hpp"
-#include "node/log_line.hpp"
+#include "node/log/log_line.hpp"
+#include "node/os/clock.hpp"
 
 namespace bellwether::node {
 

@@ -1,4 +1,4 @@
-#include "node/file_watch.hpp"
+#include "node/os/file_watch.hpp"
 
 #include <filesystem>
 #include <fstream>
