@@ -82,7 +82,7 @@ bellwether_sources(sources tests/scenarios/*.cpp)
 bellwether_test_program(scenario_tests SOURCES ${sources})
 
 # The rules of the protocol page, and the attacks on them.
-bellwether_sources(sources tests/*_test.cpp)
+bellwether_sources(sources tests/rules/*_test.cpp)
 bellwether_test_program(rule_tests SOURCES ${sources})
 
 # The simulator and the explorer: a library each, its tests, its programs
