@@ -2,15 +2,15 @@
 
 #include <charconv>
 
-#include "node/guard/curve_doorkeeper.hpp"
+#include "node/guard/zap_handler.hpp"
 
 namespace bellwether::node {
 namespace {
 
 constexpr std::string_view key_name = "X-Key";
 
-// This option is built into Debian's libzmq as a draft. With it, an encrypted listener without a doorkeeper refuses all
-// clients instead of accepting all.
+// This option is built into Debian's libzmq as a draft. With it, an encrypted listener without a ZAP handler refuses
+// all clients instead of accepting all.
 constexpr int zap_enforce_domain = 93;
 
 // Includes the final zero. Otherwise libzmq would make a copy of the key and leave it in freed memory.

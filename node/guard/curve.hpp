@@ -25,7 +25,7 @@ struct Way {
 
 [[nodiscard]] constexpr bool listens_encrypted(SecurityMode mode) { return mode >= SecurityMode::serve; }
 
-// Endpoints that are bound from now on accept only clients that the doorkeeper admits.
+// Endpoints that are bound from now on accept only clients that the ZAP handler admits.
 void listen_encrypted(zmq::socket_t& listener, const KeyPair& own);
 
 // The key of this node for encrypted connections that the socket opens from now on.
@@ -41,7 +41,7 @@ struct Proof {
 // Pass the last part: libzmq forgets the properties of the first one when the socket was polled.
 [[nodiscard]] Proof proof_of(const zmq::message_t& payload);
 
-// The doorkeeper's reply that makes libzmq attach the key to each message.
+// The ZAP handler's reply that makes libzmq attach the key to each message.
 [[nodiscard]] std::string key_property(std::string_view key);
 
 }  // namespace bellwether::node

@@ -9,10 +9,10 @@
 
 #include <spdlog/spdlog.h>
 
-#include "node/guard/curve_doorkeeper.hpp"
 #include "node/guard/curve_keyring.hpp"
 #include "node/guard/gate.hpp"
 #include "node/guard/refusals.hpp"
+#include "node/guard/zap_handler.hpp"
 #include "node/mesh/heartbeat_publisher.hpp"
 #include "node/mesh/resolver.hpp"
 #include "node/mesh/tcp_port.hpp"
@@ -97,12 +97,12 @@ public:
         keys_.take(config, self);
         const bool has_new_key = own != nullptr && std::exchange(own_key_, own->public_key) != own->public_key;
         // First, so that the peers can connect again at once.
-        if (has_new_key && doorkeeper_) {
+        if (has_new_key && zap_handler_) {
             publisher_->change_key(*own);
             listener_->change_key(*own);
         }
         if (listener_) listener_->set_peers(config, self);
-        if (doorkeeper_) gate_->shut_revoked();
+        if (zap_handler_) gate_->shut_revoked();
         change_links(config, self, own, has_new_key);
         set_alarm();
     }
@@ -181,11 +181,11 @@ private:
     void listen(const Config& config, const NodeConfig& self, const KeyPair* own) {
         await_port(self.listener(self.heartbeat), "heartbeats", longest_wait_for_port);
         await_port(self.listener(self.vote), "votes", longest_wait_for_port);
-        if (own != nullptr) doorkeeper_.emplace(context_, keys_, refusals_);
+        if (own != nullptr) zap_handler_.emplace(context_, keys_, refusals_);
         publisher_.emplace(context_, waits_, refusals_);
         listener_.emplace(context_, config, self, waits_, Decoder{codec_, refusals_}, refusals_);
         gate_.emplace(context_, refusals_, Strangers::hosts,
-                      [this](const Proof& proof) { return !doorkeeper_ || is_listed(proof); });
+                      [this](const Proof& proof) { return !zap_handler_ || is_listed(proof); });
         listener_->set_clerk([this](const auto& message, protocol::Route route, const std::string& address) {
             return answer_note(message, route, address);
         });
@@ -228,7 +228,7 @@ private:
     std::string own_key_;  // The public key of this node; empty without encryption.
     protocol::Codec codec_;
     Resolver resolver_;
-    std::optional<Doorkeeper> doorkeeper_;  // For encrypted listeners. Must start before them and end after them.
+    std::optional<ZapHandler> zap_handler_;  // For encrypted listeners. Must start before them and end after them.
     std::optional<HeartbeatPublisher> publisher_;  // Voters only.
     std::optional<VoteListener> listener_;         // Voters only.
     std::optional<Gate> gate_;  // Must end before the listeners that it watches.

@@ -37,7 +37,7 @@ using testing::three;
 using testing::two;
 using testing::value_of;
 
-// A node with the context that it has in a process of its own: there is one doorkeeper in each.
+// A node with the context that it has in a process of its own: there is one ZAP handler in each.
 struct Node {
     Node(const Config& config, NodeId id, const Keys& keys) : self{id} {
         const KeyPair own = testing::pair_of(keys);

@@ -3,9 +3,9 @@
 
 #include <gtest/gtest.h>
 
-#include "node/guard/curve_doorkeeper.hpp"
 #include "node/guard/curve_keyring.hpp"
 #include "node/guard/descriptor_limit.hpp"
+#include "node/guard/zap_handler.hpp"
 #include "tests/support/mesh_keys.hpp"
 #include "tests/support/mesh_messages.hpp"
 #include "tests/support/mesh_sockets.hpp"
@@ -170,7 +170,7 @@ protected:
     Refusals refusals;
     protocol::Codec codec{config.cluster};
     KeyRing ring{config, config.nodes.front()};
-    Doorkeeper doorkeeper{context, ring, refusals};
+    ZapHandler zap_handler{context, ring, refusals};
     VoteListener listener{context, config, config.nodes.front(), link_waits(config.params), Decoder{codec, refusals},
                           refusals};
     Gate gate{context, refusals, Strangers::hosts,

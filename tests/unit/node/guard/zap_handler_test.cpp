@@ -1,5 +1,5 @@
 // In real time, with real sockets on loopback.
-#include "node/guard/curve_doorkeeper.hpp"
+#include "node/guard/zap_handler.hpp"
 
 #include <gtest/gtest.h>
 
@@ -21,9 +21,9 @@ using protocol::NodeId;
 using testing::eventually;
 using testing::Keys;
 
-class ADoorkeeperInRealTime : public ::testing::Test {
+class AZapHandlerInRealTime : public ::testing::Test {
 protected:
-    ADoorkeeperInRealTime() {
+    AZapHandlerInRealTime() {
         listen_encrypted(listener, testing::pair_of(keys[0]));
         listener.set(zmq::sockopt::linger, 0);
         listener.bind("tcp://127.0.0.1:*");
@@ -52,11 +52,11 @@ protected:
     KeyRing ring{config, config.nodes[0]};
     Refusals refusals;
     zmq::context_t context;
-    Doorkeeper doorkeeper{context, ring, refusals};
+    ZapHandler zap_handler{context, ring, refusals};
     zmq::socket_t listener{context, zmq::socket_type::router};
 };
 
-TEST_F(ADoorkeeperInRealTime, AdmitsTheNodesOfTheMeshAndTellsWhoSentAMessage) {
+TEST_F(AZapHandlerInRealTime, AdmitsTheNodesOfTheMeshAndTellsWhoSentAMessage) {
     for (const std::uint16_t id : std::array<std::uint16_t, 2>{2, 3}) {
         const Keys& own = keys[id - 1U];
         zmq::socket_t peer = client(own);
@@ -68,7 +68,7 @@ TEST_F(ADoorkeeperInRealTime, AdmitsTheNodesOfTheMeshAndTellsWhoSentAMessage) {
     EXPECT_EQ(refusals.of("keys_refused"), 0U);
 }
 
-TEST_F(ADoorkeeperInRealTime, RefusesEveryOtherKeyAndItsOwn) {
+TEST_F(AZapHandlerInRealTime, RefusesEveryOtherKeyAndItsOwn) {
     zmq::socket_t stranger = client(testing::new_keys());
     EXPECT_TRUE(eventually([&] { return refusals.of("keys_refused") == 1; }));
     zmq::socket_t mirror = client(keys[0]);
@@ -79,7 +79,7 @@ TEST_F(ADoorkeeperInRealTime, RefusesEveryOtherKeyAndItsOwn) {
     EXPECT_EQ(proof_of(payload).sender, NodeId{2});  // And nothing came of those before it.
 }
 
-TEST_F(ADoorkeeperInRealTime, IsNotPassedInPlainText) {
+TEST_F(AZapHandlerInRealTime, IsNotPassedInPlainText) {
     zmq::socket_t plain{context, zmq::socket_type::dealer};
     plain.set(zmq::sockopt::linger, 0);
     plain.connect(listener.get(zmq::sockopt::last_endpoint));
@@ -90,7 +90,7 @@ TEST_F(ADoorkeeperInRealTime, IsNotPassedInPlainText) {
     EXPECT_EQ(proof_of(payload).sender, NodeId{3});
 }
 
-TEST_F(ADoorkeeperInRealTime, AdmitsAndRefusesByTheNewestReading) {
+TEST_F(AZapHandlerInRealTime, AdmitsAndRefusesByTheNewestReading) {
     const Keys other = testing::new_keys();
     config.nodes[1].public_keys = {other.public_key};
     ring.take(config, config.nodes[0]);
@@ -102,7 +102,7 @@ TEST_F(ADoorkeeperInRealTime, AdmitsAndRefusesByTheNewestReading) {
     EXPECT_EQ(proof_of(payload).key, other.public_key);
 }
 
-TEST(WithoutADoorkeeperInRealTime, AnEncryptedListenerAdmitsNobody) {
+TEST(WithoutAZapHandlerInRealTime, AnEncryptedListenerAdmitsNobody) {
     Config config = testing::mesh_of(2);
     const auto keys = testing::encrypt(config, SecurityMode::enforce);
     zmq::context_t context;

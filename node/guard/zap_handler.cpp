@@ -1,4 +1,4 @@
-#include "node/guard/curve_doorkeeper.hpp"
+#include "node/guard/zap_handler.hpp"
 
 #include <array>
 #include <cerrno>
@@ -70,7 +70,7 @@ bool is_readable(zmq::socket_t& socket, std::chrono::milliseconds patience) {
 
 }  // namespace
 
-Doorkeeper::Doorkeeper(zmq::context_t& context, const KeyRing& keys, Refusals& refusals)
+ZapHandler::ZapHandler(zmq::context_t& context, const KeyRing& keys, Refusals& refusals)
     : keys_{keys}, refusals_{refusals}, stop_{::eventfd(0, EFD_CLOEXEC)}, socket_{context, zmq::socket_type::rep} {
     if (!stop_) throw std::system_error{errno, std::generic_category(), "eventfd"};
     socket_.set(zmq::sockopt::linger, 0);
@@ -86,12 +86,12 @@ Doorkeeper::Doorkeeper(zmq::context_t& context, const KeyRing& keys, Refusals& r
     }
 }
 
-Doorkeeper::~Doorkeeper() {
+ZapHandler::~ZapHandler() {
     ::eventfd_write(stop_.get(), 1);
     thread_.join();
 }
 
-void Doorkeeper::run() {
+void ZapHandler::run() {
     std::array<zmq::pollitem_t, 2> items{{{socket_.handle(), 0, ZMQ_POLLIN, 0}, {nullptr, stop_.get(), ZMQ_POLLIN, 0}}};
     while (items[1].revents == 0) {
         if (zmq_poll(items.data(), static_cast<int>(items.size()), -1) < 0 && zmq_errno() != EINTR) return;
@@ -99,7 +99,7 @@ void Doorkeeper::run() {
     }
 }
 
-void Doorkeeper::answer(const std::vector<zmq::message_t>& request) {
+void ZapHandler::answer(const std::vector<zmq::message_t>& request) {
     const bool is_whole = request.size() == request_parts && request[zap_mechanism].to_string_view() == "CURVE";
     const std::string key = is_whole ? key_in(request[zap_credentials]) : "";
     const protocol::NodeId holder = keys_.holder_of(key);
@@ -117,7 +117,7 @@ void Doorkeeper::answer(const std::vector<zmq::message_t>& request) {
 }
 
 // Checks that a key of no node is refused. The same code admits the keys of nodes.
-void Doorkeeper::test_itself(zmq::context_t& context) const {
+void ZapHandler::test_itself(zmq::context_t& context) const {
     zmq::socket_t asker{context, zmq::socket_type::req};
     asker.set(zmq::sockopt::linger, 0);
     asker.connect(zap_endpoint);

@@ -1,5 +1,6 @@
-// libzmq asks the doorkeeper about each client of an encrypted listener. It admits the keys of nodes, which libzmq then
-// attaches to every message of the connection, and refuses all others. Without a doorkeeper libzmq would admit any key.
+// libzmq asks the ZAP handler about each client of an encrypted listener. It admits the keys of nodes, which libzmq
+// then attaches to every message of the connection, and refuses all others. Without a ZAP handler libzmq would admit
+// any key.
 #pragma once
 
 #include <string>
@@ -14,18 +15,18 @@
 
 namespace bellwether::node {
 
-// The domain that a listener must set so that libzmq asks the doorkeeper.
+// The domain that a listener must set so that libzmq asks the ZAP handler.
 inline constexpr const char* mesh_domain = "mesh";
 
 // Answers on its own thread, because handshakes wait for the answer.
-class Doorkeeper {
+class ZapHandler {
 public:
     // One per context. It must exist before the first encrypted listener is bound and until the last one has ended.
     // Throws std::runtime_error if its self-test fails.
-    Doorkeeper(zmq::context_t& context, const KeyRing& keys, Refusals& refusals);
-    ~Doorkeeper();
-    Doorkeeper(const Doorkeeper&) = delete;
-    Doorkeeper& operator=(const Doorkeeper&) = delete;
+    ZapHandler(zmq::context_t& context, const KeyRing& keys, Refusals& refusals);
+    ~ZapHandler();
+    ZapHandler(const ZapHandler&) = delete;
+    ZapHandler& operator=(const ZapHandler&) = delete;
 
 private:
     void run();
