@@ -97,7 +97,7 @@ LocalApi::LocalApi(const Config& config, const NodeConfig& self, const protocol:
     // Last, because their threads use the members above, and what fails before must not find them running.
     gate_.start();
     leader_.start();
-    worker_.poller().watch(control_.doorbell());
+    worker_.poller().watch(control_.readiness());
     worker_.poller().watch(sessions_.fd());
     worker_.start([this] { return turn(); });
 }

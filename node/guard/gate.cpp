@@ -105,7 +105,7 @@ Gate::Gate(zmq::context_t& context, Refusals& refusals, Strangers strangers, IsG
       stop_{must(eventfd(0, EFD_CLOEXEC), "eventfd")},
       epoll_{must(epoll_create1(EPOLL_CLOEXEC), "epoll_create1")} {
     watch(epoll_.get(), stop_.get(), EPOLLIN);
-    watch(epoll_.get(), full_bell(), EPOLLIN | EPOLLET);
+    watch(epoll_.get(), full_event(), EPOLLIN | EPOLLET);
 }
 
 Gate::~Gate() {
@@ -207,7 +207,7 @@ void Gate::run() {
         for (int i = 0; i < count; ++i) {
             const int fd = events.at(static_cast<std::size_t>(i)).data.fd;
             if (fd == stop_.get()) return;
-            if (fd == full_bell()) shut_full();
+            if (fd == full_event()) shut_full();
             for (Listener& listener : listeners_) {
                 if (listener.monitor.fd() == fd) drain(listener);
             }
@@ -289,7 +289,7 @@ void Gate::admit(Listener& listener, int fd) {
             return found == listener.connections.end() || found->second.number != each.second;
         });
     }
-    if (is_full(fd)) ring_full_bell();  // It reached its limit before we knew the connection.
+    if (is_full(fd)) signal_full();  // It reached its limit before we knew the connection.
 }
 
 // The oldest connection that has not sent a valid message.

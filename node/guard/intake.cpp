@@ -31,14 +31,14 @@ struct Queue {
     // Writes to the eventfd first, so that `waits` is never true without it.
     void wait_for_use() {
         if (waits) return;
-        (void)::eventfd_write(waiting_bell(), 1);
+        (void)::eventfd_write(waiting_event(), 1);
         waits = true;
     }
 
     void go_on() {
         taken_in = 0;
         eventfd_t rung = 0;
-        if (waits.exchange(false)) (void)::eventfd_read(waiting_bell(), &rung);
+        if (waits.exchange(false)) (void)::eventfd_read(waiting_event(), &rung);
     }
 };
 
@@ -106,7 +106,7 @@ public:
     [[nodiscard]] int objection(Time now) {
         if (ended_) return objection_of_ended();
         if (is_full(now)) {
-            if (!found_full_.exchange(true)) ring_full_bell();
+            if (!found_full_.exchange(true)) signal_full();
             if (may_wait()) queue.end_waits = true;
             return EAGAIN;
         }
@@ -242,23 +242,23 @@ void end_intake(int fd) {
     if (auto* intake = intake_of(fd)) intake->refuse_more();
 }
 
-int full_bell() {
-    static const int bell = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    return bell;
+int full_event() {
+    static const int event = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    return event;
 }
 
-void ring_full_bell() { (void)::eventfd_write(full_bell(), 1); }
+void signal_full() { (void)::eventfd_write(full_event(), 1); }
 
-int waiting_bell() {
-    static const int bell = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    return bell;
+int waiting_event() {
+    static const int event = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    return event;
 }
 
 void intake_is_used_up() { queue.go_on(); }
 
 void intake_is_crowded(bool crowded) {
     if (queue.crowded.exchange(crowded) || !crowded) return;
-    ring_full_bell();  // Some connections may be full because of that, without any event of their own.
+    signal_full();  // Some connections may be full because of that, without any event of their own.
 }
 
 ssize_t receive_watched(int fd, void* to, std::size_t size, int flags) {

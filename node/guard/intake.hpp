@@ -65,14 +65,14 @@ void end_intake(int fd);
 
 // An eventfd that is written to whenever a connection becomes full. It is never closed. Several threads may wait for it
 // with EPOLLET.
-[[nodiscard]] int full_bell();
-void ring_full_bell();
+[[nodiscard]] int full_event();
+void signal_full();
 
 // Call this when everything that was read from the waiting connections has been processed.
 void intake_is_used_up();
 
 // An eventfd that is readable while a connection waits for intake_is_used_up(). It is never closed.
-[[nodiscard]] int waiting_bell();
+[[nodiscard]] int waiting_event();
 
 // While crowded, connections with an `at_once` limit are full much sooner, which ends those that have sent most.
 void intake_is_crowded(bool crowded);

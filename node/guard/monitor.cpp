@@ -17,7 +17,7 @@ std::string next_name() {
 bool is_handshake_failure(const MonitorEvent& event) { return (event.what & handshake_failures) != 0; }
 
 Monitor::Monitor(zmq::context_t& context, zmq::socket_t& watched, int events)
-    : watched_{&watched}, pair_{context, ZMQ_PAIR}, doorbell_{pair_} {
+    : watched_{&watched}, pair_{context, ZMQ_PAIR}, readiness_{pair_} {
     const std::string name = next_name();
     if (zmq_socket_monitor(watched.handle(), name.c_str(), events) != 0) throw zmq::error_t{};
     pair_.set(zmq::sockopt::linger, 0);
@@ -33,11 +33,11 @@ Monitor::~Monitor() {
 }
 
 std::optional<MonitorEvent> Monitor::next() {
-    if (!doorbell_.rings()) return std::nullopt;
+    if (!readiness_.may_be_readable()) return std::nullopt;
     zmq::message_t event;
     zmq::message_t address;
     if (!pair_.recv(event, zmq::recv_flags::dontwait)) {
-        doorbell_.drained();
+        readiness_.drained();
         return std::nullopt;
     }
     if (event.more()) (void)pair_.recv(address, zmq::recv_flags::dontwait);

@@ -6,7 +6,7 @@
 
 #include <zmq.hpp>
 
-#include "node/os/doorbell.hpp"
+#include "node/os/socket_readiness.hpp"
 
 namespace bellwether::node {
 
@@ -28,14 +28,14 @@ public:
     Monitor& operator=(const Monitor&) = delete;
 
     [[nodiscard]] std::optional<MonitorEvent> next();
-    [[nodiscard]] Doorbell& doorbell() { return doorbell_; }
+    [[nodiscard]] SocketReadiness& readiness() { return readiness_; }
     // Readable when there may be another event, once next() has returned nothing.
-    [[nodiscard]] int fd() const { return doorbell_.fd(); }
+    [[nodiscard]] int fd() const { return readiness_.fd(); }
 
 private:
     zmq::socket_t* watched_;
     zmq::socket_t pair_;
-    Doorbell doorbell_;
+    SocketReadiness readiness_;
 };
 
 }  // namespace bellwether::node

@@ -17,13 +17,13 @@ Read PartReader::read(std::span<zmq::message_t> parts, std::size_t& count) {
         skip();
         return Read::skipped;
     }
-    if (!doorbell_.rings()) return Read::nothing;
+    if (!readiness_.may_be_readable()) return Read::nothing;
     // ZeroMQ delivers whole messages, so after the first part all others are available.
     while (count < parts.size() && take(*socket_, parts[count])) {
         if (!parts[count++].more()) return Read::message;
     }
     if (count == 0) {
-        doorbell_.drained();
+        readiness_.drained();
         return Read::nothing;
     }
     skipping_ = true;

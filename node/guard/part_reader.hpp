@@ -7,7 +7,7 @@
 
 #include <zmq.hpp>
 
-#include "node/os/doorbell.hpp"
+#include "node/os/socket_readiness.hpp"
 
 namespace bellwether::node {
 
@@ -20,22 +20,22 @@ enum class Read : std::uint8_t {
 
 class PartReader {
 public:
-    explicit PartReader(zmq::socket_t& socket) : socket_{&socket}, doorbell_{socket} {}
+    explicit PartReader(zmq::socket_t& socket) : socket_{&socket}, readiness_{socket} {}
 
     // Reads a message of at most parts.size() parts and sets `count`. A longer message is skipped over several calls,
     // so that no call takes long.
     [[nodiscard]] Read read(std::span<zmq::message_t> parts, std::size_t& count);
 
     // Call this after sending on the same socket.
-    void touch() { doorbell_.touch(); }
+    void touch() { readiness_.touch(); }
 
-    [[nodiscard]] Doorbell& doorbell() { return doorbell_; }
+    [[nodiscard]] SocketReadiness& readiness() { return readiness_; }
 
 private:
     void skip();
 
     zmq::socket_t* socket_;
-    Doorbell doorbell_;
+    SocketReadiness readiness_;
     bool skipping_ = false;
 };
 

@@ -50,7 +50,7 @@ public:
     // `endpoint` is in ZeroMQ's notation. Throws zmq::error_t.
     void bind(const std::string& endpoint) { socket_.bind(endpoint); }
 
-    [[nodiscard]] Doorbell& doorbell() { return reader_.doorbell(); }
+    [[nodiscard]] SocketReadiness& readiness() { return reader_.readiness(); }
 
     // Sends new subscribers the state of every election that they subscribe to. Returns whether there is more to do.
     [[nodiscard]] bool receive();

@@ -36,7 +36,7 @@ public:
     void bind(const std::string& endpoint) { socket_.bind(endpoint); }
 
     // When it rings, call receive(), which serves some messages and returns whether more may wait.
-    [[nodiscard]] Doorbell& doorbell() { return socket_.doorbell(); }
+    [[nodiscard]] SocketReadiness& readiness() { return socket_.readiness(); }
     [[nodiscard]] bool receive();
 
     // After a reload: other nodes.

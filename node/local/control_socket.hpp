@@ -37,7 +37,7 @@ public:
     // `endpoint` is in ZeroMQ's notation. Throws zmq::error_t.
     void bind(const std::string& endpoint) { socket_.bind(endpoint); }
 
-    [[nodiscard]] Doorbell& doorbell() { return reader_.doorbell(); }
+    [[nodiscard]] SocketReadiness& readiness() { return reader_.readiness(); }
 
     // Reads messages. Refuses at once, with a sentence, what is not a valid request, and commands and new sessions of
     // processes that may only read. Returns whether it stopped at the limit of a turn.

@@ -8,8 +8,8 @@ LeaderDoor::LeaderDoor(zmq::context_t& context, Refusals& refusals, Tell tell)
     : tell_{std::move(tell)}, announcer_{context, refusals} {}
 
 void LeaderDoor::start() {
-    worker_.poller().watch(announcer_.doorbell());
-    worker_.poller().watch(waiting_bell());
+    worker_.poller().watch(announcer_.readiness());
+    worker_.poller().watch(waiting_event());
     worker_.start([this] {
         const bool has_more = announcer_.receive();
         tell_listened();

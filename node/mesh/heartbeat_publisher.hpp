@@ -31,7 +31,7 @@ public:
     // Listens with a new key of this node; the peers connect again.
     void change_key(const KeyPair& own);
 
-    [[nodiscard]] Doorbell& doorbell() { return reader_.doorbell(); }
+    [[nodiscard]] SocketReadiness& readiness() { return reader_.readiness(); }
 
     // Checks new subscriptions. Returns whether it stopped at the limit of a turn.
     [[nodiscard]] bool receive();

@@ -42,13 +42,13 @@ PeerLink::PeerLink(zmq::context_t& context, const NodeConfig& peer, SecurityMode
 }
 
 void PeerLink::watch_with(Poller& poller) {
-    for (PartReader* reader : {&heartbeat_reader_, &vote_reader_}) poller.watch(reader->doorbell());
-    for (Connection* connection : {&heartbeats_, &votes_}) poller.watch(connection->monitor().doorbell());
+    for (PartReader* reader : {&heartbeat_reader_, &vote_reader_}) poller.watch(reader->readiness());
+    for (Connection* connection : {&heartbeats_, &votes_}) poller.watch(connection->monitor().readiness());
 }
 
 void PeerLink::leave(Poller& poller) {
-    for (PartReader* reader : {&heartbeat_reader_, &vote_reader_}) poller.forget(reader->doorbell());
-    for (Connection* connection : {&heartbeats_, &votes_}) poller.forget(connection->monitor().doorbell());
+    for (PartReader* reader : {&heartbeat_reader_, &vote_reader_}) poller.forget(reader->readiness());
+    for (Connection* connection : {&heartbeats_, &votes_}) poller.forget(connection->monitor().readiness());
 }
 
 bool PeerLink::receive(Inbox& inbox) {

@@ -54,8 +54,8 @@ public:
         poller_ = &poller;
         poller.watch(resolver_.fd());
         poller.watch(alarm_.fd());
-        if (publisher_) poller.watch(publisher_->doorbell());
-        if (listener_) poller.watch(listener_->doorbell());
+        if (publisher_) poller.watch(publisher_->readiness());
+        if (listener_) poller.watch(listener_->readiness());
         for (auto& [id, link] : links_) link.watch_with(poller);
     }
 

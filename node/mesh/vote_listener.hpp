@@ -41,7 +41,7 @@ public:
     // Listens with a new key of this node; the peers connect again.
     void change_key(const KeyPair& own);
 
-    [[nodiscard]] Doorbell& doorbell() { return reader_.doorbell(); }
+    [[nodiscard]] SocketReadiness& readiness() { return reader_.readiness(); }
 
     // Sees each valid question first. If it returns true, the question is answered and does not get into the inbox.
     using Clerk = std::function<bool(const protocol::Message&, protocol::Route, const std::string& address)>;

@@ -10,22 +10,22 @@ Poller::Poller() : epoll_{::epoll_create1(EPOLL_CLOEXEC)} {
 
 void Poller::watch(int fd) { watch(fd, nullptr); }
 
-void Poller::watch(Doorbell& bell) {
-    watch(bell.fd(), &bell);
-    bell.is_rung_by_poller();
-    bells_.push_back(&bell);
+void Poller::watch(SocketReadiness& readiness) {
+    watch(readiness.fd(), &readiness);
+    readiness.leave_to_poller();
+    sockets_.push_back(&readiness);
 }
 
-void Poller::forget(Doorbell& bell) {
-    if (std::erase(bells_, &bell) == 0) return;
-    ::epoll_ctl(epoll_.get(), EPOLL_CTL_DEL, bell.fd(), nullptr);
+void Poller::forget(SocketReadiness& readiness) {
+    if (std::erase(sockets_, &readiness) == 0) return;
+    ::epoll_ctl(epoll_.get(), EPOLL_CTL_DEL, readiness.fd(), nullptr);
     ready_.pop_back();
 }
 
-void Poller::watch(int fd, Doorbell* bell) {
+void Poller::watch(int fd, SocketReadiness* readiness) {
     epoll_event event{};
     event.events = EPOLLIN;
-    event.data.ptr = bell;
+    event.data.ptr = readiness;
     if (::epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, fd, &event) != 0) {
         throw std::system_error{errno, std::generic_category(), "epoll_ctl"};
     }
@@ -33,8 +33,8 @@ void Poller::watch(int fd, Doorbell* bell) {
 }
 
 void Poller::wait(bool at_once) {
-    for (Doorbell* bell : bells_) {
-        if (bell->has_more()) at_once = true;
+    for (SocketReadiness* readiness : sockets_) {
+        if (readiness->has_more()) at_once = true;
     }
     look_for(at_once ? 0 : -1);
 }
@@ -43,7 +43,8 @@ void Poller::look_for(int timeout) {
     const int count = ::epoll_wait(epoll_.get(), ready_.data(), static_cast<int>(ready_.size()), timeout);
     if (count < 0 && errno != EINTR) throw std::system_error{errno, std::generic_category(), "epoll_wait"};
     for (int i = 0; i < count; ++i) {
-        if (auto* bell = static_cast<Doorbell*>(ready_[static_cast<std::size_t>(i)].data.ptr)) bell->touch();
+        if (auto* readiness = static_cast<SocketReadiness*>(ready_[static_cast<std::size_t>(i)].data.ptr))
+            readiness->touch();
     }
 }
 

@@ -7,7 +7,7 @@
 #include <sys/epoll.h>
 
 #include "node/os/descriptor.hpp"
-#include "node/os/doorbell.hpp"
+#include "node/os/socket_readiness.hpp"
 
 namespace bellwether::node {
 
@@ -15,25 +15,25 @@ class Poller {
 public:
     Poller();  // Throws std::system_error.
 
-    // Descriptors and doorbells must stay valid and in place as long as the Poller is used, or until forget().
+    // Descriptors and sockets must stay valid and in place as long as the Poller is used, or until forget().
     // Only wakes the loop. The owner of the descriptor must check whether there is something to read.
     void watch(int fd);
-    void watch(Doorbell& bell);
-    void forget(Doorbell& bell);
+    void watch(SocketReadiness& readiness);
+    void forget(SocketReadiness& readiness);
 
-    // Waits until a descriptor is readable or a doorbell has something to read. With `at_once` it only looks and does
+    // Waits until a descriptor is readable or a socket has something to read. With `at_once` it only looks and does
     // not wait.
     void wait(bool at_once);
 
-    // Updates the doorbells without waiting.
+    // Updates the readiness of the sockets without waiting.
     void look() { look_for(0); }
 
 private:
-    void watch(int fd, Doorbell* bell);
+    void watch(int fd, SocketReadiness* readiness);
     void look_for(int timeout);
 
     Descriptor epoll_;
-    std::vector<Doorbell*> bells_;
+    std::vector<SocketReadiness*> sockets_;
     std::vector<epoll_event> ready_;  // One entry for each descriptor.
 };
 

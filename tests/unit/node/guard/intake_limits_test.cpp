@@ -54,19 +54,19 @@ protected:
         return size;
     }
 
-    [[nodiscard]] static bool rings(const Descriptor& bell) {
+    [[nodiscard]] static bool rings(const Descriptor& event) {
         epoll_event event{};
-        return ::epoll_wait(bell.get(), &event, 1, 0) == 1;
+        return ::epoll_wait(event.get(), &event, 1, 0) == 1;
     }
     [[nodiscard]] static bool is_readable(int fd) {
         pollfd readable{.fd = fd, .events = POLLIN, .revents = 0};
         return ::poll(&readable, 1, 0) == 1;
     }
-    [[nodiscard]] static Descriptor bell() {
+    [[nodiscard]] static Descriptor event() {
         Descriptor epoll{::epoll_create1(EPOLL_CLOEXEC)};
         epoll_event event{};
         event.events = EPOLLIN | EPOLLET;
-        EXPECT_EQ(::epoll_ctl(epoll.get(), EPOLL_CTL_ADD, full_bell(), &event), 0);
+        EXPECT_EQ(::epoll_ctl(epoll.get(), EPOLL_CTL_ADD, full_event(), &event), 0);
         (void)rings(epoll);  // What was before.
         return epoll;
     }
@@ -77,7 +77,7 @@ protected:
 
 TEST_F(AConnectionWithLimits, IsReadNoFurtherWhenItIsFullAndRingsOnce) {
     limit({.unaccounted = borne});
-    const Descriptor ear = bell();
+    const Descriptor ear = event();
     RawPeer peer = RawPeer::at_path(path);
     const Descriptor connection = accepted();
     introduce(peer, connection);
@@ -109,7 +109,7 @@ TEST_F(AConnectionWithLimits, IsHeardNoMoreWhenItsIntakeEnds) {
 
 TEST_F(AConnectionWithLimits, RingsAgainWhenItIsFullAgain) {
     limit({.unaccounted = borne});
-    const Descriptor ear = bell();
+    const Descriptor ear = event();
     RawPeer peer = RawPeer::at_path(path);
     const Descriptor connection = accepted();
     introduce(peer, connection);
@@ -202,11 +202,11 @@ TEST_F(AConnectionWithLimits, ThatWaitsRingsUntilWhatCameIsUsedUp) {
     introduce(peer, connection);
     peer.say(words + "more");
     EXPECT_EQ(heard(connection, words.size()), words);
-    EXPECT_FALSE(is_readable(waiting_bell()));
+    EXPECT_FALSE(is_readable(waiting_event()));
     EXPECT_EQ(heard(connection), later);
-    EXPECT_TRUE(is_readable(waiting_bell()));
+    EXPECT_TRUE(is_readable(waiting_event()));
     intake_is_used_up();
-    EXPECT_FALSE(is_readable(waiting_bell()));
+    EXPECT_FALSE(is_readable(waiting_event()));
 }
 
 TEST_F(OneOfTwoThatWait, ThatEndsGoesBeforeThoseThatAreToBeRead) {
@@ -242,10 +242,10 @@ TEST_F(OneOfTwoThatWait, WaitsWhenAnotherHasEnded) {
     EXPECT_EQ(heard(from_other), "hello");
 }
 
-// One that is silent is full as well, so the bell tells whoever ends those that are.
+// One that is silent is full as well, so the event wakes the thread that ends those that are.
 TEST_F(AConnectionWithLimits, RingsWhenACrowdBegins) {
     limit({.unaccounted = 100 * borne, .at_once = 100 * borne});
-    const Descriptor ear = bell();
+    const Descriptor ear = event();
     RawPeer peer = RawPeer::at_path(path);
     const Descriptor connection = accepted();
     introduce(peer, connection);

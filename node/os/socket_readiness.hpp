@@ -6,18 +6,18 @@
 
 namespace bellwether::node {
 
-class Doorbell {
+class SocketReadiness {
 public:
-    explicit Doorbell(zmq::socket_t& socket) : socket_{&socket}, fd_{socket.get(zmq::sockopt::fd)} {}
-    Doorbell(const Doorbell&) = delete;
-    Doorbell& operator=(const Doorbell&) = delete;
+    explicit SocketReadiness(zmq::socket_t& socket) : socket_{&socket}, fd_{socket.get(zmq::sockopt::fd)} {}
+    SocketReadiness(const SocketReadiness&) = delete;
+    SocketReadiness& operator=(const SocketReadiness&) = delete;
 
     // Call this after each send. Sending makes the socket process incoming events too, after which its descriptor no
     // longer reports them.
     void touch() { touched_ = true; }
 
     // Whether the socket may have something to read. Stays true until drained() is called.
-    [[nodiscard]] bool rings();
+    [[nodiscard]] bool may_be_readable();
 
     // Call this when a read found nothing: from then on the descriptor reports the next message.
     void drained() { touched_ = false; }
@@ -26,9 +26,9 @@ public:
     // not report.
     [[nodiscard]] bool has_more();
 
-    // From now on a Poller calls touch() when the descriptor is readable. Without a Poller, rings() polls the
+    // From now on a Poller calls touch() when the descriptor is readable. Without a Poller, may_be_readable() polls the
     // descriptor.
-    void is_rung_by_poller() { looks_itself_ = false; }
+    void leave_to_poller() { looks_itself_ = false; }
 
     [[nodiscard]] int fd() const { return fd_; }
 

@@ -1,4 +1,4 @@
-#include "node/os/doorbell.hpp"
+#include "node/os/socket_readiness.hpp"
 
 #include <gtest/gtest.h>
 
@@ -9,22 +9,22 @@ namespace {
 
 using testing::eventually;
 
-class Doorbells : public ::testing::Test {
+class ReadinessOfSockets : public ::testing::Test {
 protected:
-    Doorbells() {
-        near.bind("inproc://door");
-        far.connect("inproc://door");
+    ReadinessOfSockets() {
+        near.bind("inproc://pair");
+        far.connect("inproc://pair");
     }
 
     // Until nothing is left, as after each wake-up.
     int read_all() {
         int count = 0;
         zmq::message_t message;
-        while (bell.rings()) {
+        while (readiness.may_be_readable()) {
             if (near.recv(message, zmq::recv_flags::dontwait)) {
                 ++count;
             } else {
-                bell.drained();
+                readiness.drained();
             }
         }
         return count;
@@ -33,16 +33,16 @@ protected:
     zmq::context_t context;
     zmq::socket_t near{context, zmq::socket_type::pair};
     zmq::socket_t far{context, zmq::socket_type::pair};
-    Doorbell bell{near};
+    SocketReadiness readiness{near};
 };
 
-TEST_F(Doorbells, RingUntilTheSocketHasBeenLookedThrough) {
-    EXPECT_TRUE(bell.rings());
+TEST_F(ReadinessOfSockets, RingUntilTheSocketHasBeenLookedThrough) {
+    EXPECT_TRUE(readiness.may_be_readable());
     EXPECT_EQ(read_all(), 0);
-    EXPECT_FALSE(bell.rings());
+    EXPECT_FALSE(readiness.may_be_readable());
 }
 
-TEST_F(Doorbells, RingForWhatComesAfterTheLastLook) {
+TEST_F(ReadinessOfSockets, RingForWhatComesAfterTheLastLook) {
     (void)read_all();
     for (int round = 0; round < 100; ++round) {
         far.send(zmq::str_buffer("a"), zmq::send_flags::none);
@@ -53,25 +53,25 @@ TEST_F(Doorbells, RingForWhatComesAfterTheLastLook) {
 }
 
 // A send looks through the mailbox of the socket, and what it finds there rings no more.
-TEST_F(Doorbells, RingAfterASendThatMayHaveSwallowedTheRing) {
+TEST_F(ReadinessOfSockets, RingAfterASendThatMayHaveSwallowedTheRing) {
     (void)read_all();
     far.send(zmq::str_buffer("a"), zmq::send_flags::none);
     near.send(zmq::str_buffer("b"), zmq::send_flags::none);
-    bell.touch();
+    readiness.touch();
     EXPECT_EQ(read_all(), 1);
 }
 
-TEST_F(Doorbells, SayBeforeAWaitWhatTheDescriptorDoesNotTellOf) {
+TEST_F(ReadinessOfSockets, SayBeforeAWaitWhatTheDescriptorDoesNotTellOf) {
     (void)read_all();
-    EXPECT_FALSE(bell.has_more());
+    EXPECT_FALSE(readiness.has_more());
     far.send(zmq::str_buffer("a"), zmq::send_flags::none);
     near.send(zmq::str_buffer("b"), zmq::send_flags::none);
-    EXPECT_FALSE(bell.has_more()) << "nobody has said that something was sent";
-    bell.touch();
-    EXPECT_TRUE(bell.has_more());
+    EXPECT_FALSE(readiness.has_more()) << "nobody has said that something was sent";
+    readiness.touch();
+    EXPECT_TRUE(readiness.has_more());
     EXPECT_EQ(read_all(), 1);
-    bell.touch();
-    EXPECT_FALSE(bell.has_more());
+    readiness.touch();
+    EXPECT_FALSE(readiness.has_more());
 }
 
 }  // namespace
