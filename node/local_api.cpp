@@ -21,20 +21,20 @@
 namespace bellwether::node {
 namespace {
 
-void bind_ipc(auto& door, const RunDirectory& directory, std::string_view name) {
+void bind_ipc(auto& server, const RunDirectory& directory, std::string_view name) {
     const std::filesystem::path path = directory.socket(name);
     try {
         const NarrowUmask umask;
-        door.bind("ipc://" + path.string());
+        server.bind("ipc://" + path.string());
     } catch (const zmq::error_t& error) {
         throw std::runtime_error{"cannot listen on " + path.string() + ": " + error.what()};
     }
     directory.admit(path);
 }
 
-void bind_loopback(LeaderDoor& door, const Endpoint& endpoint) {
+void bind_loopback(LeaderPublisher& server, const Endpoint& endpoint) {
     try {
-        door.bind(endpoint.str());
+        server.bind(endpoint.str());
     } catch (const zmq::error_t& error) {
         throw std::runtime_error{"cannot listen on " + endpoint.str() + " for the leader topic: " + error.what()};
     }
@@ -42,10 +42,10 @@ void bind_loopback(LeaderDoor& door, const Endpoint& endpoint) {
 
 // Keeps the old listener, because closing it would close all its connections. After a failure the directory is still
 // not whole, so stay_reachable() tries again.
-Worker::Job binding_again(auto& door, const RunDirectory& directory, std::string_view name) {
-    return [&door, directory, name] {
+Worker::Job binding_again(auto& server, const RunDirectory& directory, std::string_view name) {
+    return [&server, directory, name] {
         try {
-            bind_ipc(door, directory, name);
+            bind_ipc(server, directory, name);
         } catch (const std::runtime_error& error) {
             spdlog::error("{}", error.what());
         }
@@ -141,7 +141,7 @@ void LocalApi::perform(const protocol::Answer& answer) {
 
 void LocalApi::perform(const protocol::Announce& announce) {
     leader_.announce(announce.announcement);
-    // Not on this thread, which is the loop's: a lock of the HTTP door may have to be waited for.
+    // Not on this thread, which is the loop's: a lock of the HTTP API may have to be waited for.
     worker_.post([this, announcement = announce.announcement] {
         sessions_.announce(announcement);
         http_.announce(announcement);

@@ -14,9 +14,9 @@
 #include "node/guard/gate.hpp"
 #include "node/guard/refusals.hpp"
 #include "node/history/recent_changes.hpp"
-#include "node/http/http_door.hpp"
-#include "node/local/control_door.hpp"
-#include "node/local/leader_door.hpp"
+#include "node/http/http_api.hpp"
+#include "node/local/control_server.hpp"
+#include "node/local/leader_publisher.hpp"
 #include "node/local/run_directory.hpp"
 #include "node/local_news.hpp"
 #include "node/os/mailbox.hpp"
@@ -45,7 +45,7 @@ public:
     [[nodiscard]] int event_fd() const { return news_.fd(); }
     [[nodiscard]] std::vector<LocalNews> take() { return news_.take(); }
 
-    // None of these waits for a client or for a door.
+    // None of these waits for a client or for an interface.
     void change(const protocol::Setup& setup);
     void perform(const protocol::Announce& announce);
     void perform(const protocol::HideDeadline& hide) { leader_.hide(hide); }
@@ -66,7 +66,7 @@ public:
 
     [[nodiscard]] std::vector<protocol::Counter> counters() const;
 
-    // What the doors tell of changes of leader.
+    // What the interfaces tell of changes of leader.
     [[nodiscard]] RecentChanges& changes() { return changes_; }
 
 private:
@@ -86,14 +86,14 @@ private:
     const Commanders commanders_;
     // The lock of a directory that was created again. The daemon holds the lock of the first one.
     std::optional<DirectoryLock> lock_;
-    zmq::context_t context_{2};  // Two I/O threads, as there are two doors.
+    zmq::context_t context_{2};  // Two I/O threads, as there are two sockets.
     Mailbox<LocalNews> news_;
     RecentChanges changes_;
-    LeaderDoor leader_;
+    LeaderPublisher leader_;
     Worker worker_;  // The thread of the next two. HTTP posts to it for as long as it has connections.
     SessionDesk sessions_;
-    ControlDoor control_;
-    HttpDoor http_;
+    ControlServer control_;
+    HttpApi http_;
     std::optional<Endpoint> http_port_;  // Not served yet.
     Gate gate_;  // Must end before the sockets that it watches.
 };

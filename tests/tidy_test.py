@@ -81,7 +81,7 @@ TESTED_BY = {
     # Only a Config as a whole shows what its tables were read as.
     "node/config/reader.cpp": "tests/unit/node/config/config_test.cpp",
     # What a connection needs.
-    "node/http/http_sessions.cpp": "tests/unit/node/http/http_door_test.cpp",
+    "node/http/http_sessions.cpp": "tests/unit/node/http/http_api_test.cpp",
     "node/http/stream.cpp": "tests/unit/node/http/server_test.cpp",
     # A program's arguments need the program.
     "node/main.cpp": "tests/system/command_line_test.cpp",

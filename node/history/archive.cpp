@@ -57,8 +57,8 @@ void log(const Change& change, std::string_view beginning) {
 }  // namespace
 
 Archive::Archive(const std::filesystem::path& file, protocol::Setup setup, protocol::Incarnation incarnation,
-                 RecentChanges& shown, Doors doors)
-    : setup_{std::move(setup)}, incarnation_{incarnation}, shown_{shown}, doors_{std::move(doors)} {
+                 RecentChanges& shown, Interfaces interfaces)
+    : setup_{std::move(setup)}, incarnation_{incarnation}, shown_{shown}, interfaces_{std::move(interfaces)} {
     try {
         file_.emplace(file);
     } catch (const DatabaseError& error) {
@@ -127,7 +127,7 @@ void Archive::ask_for_client(Time now, const HistoryAsked& client, const std::ve
     if (clients_.size() >= max_clients) {
         const protocol::ControlReply refusal{
             .id = client.asking.request, .reason = "limit", .text = "too many clients wait for the history: ask later"};
-        return doors_.answer(client.asking.caller, protocol::encode_reply(refusal));
+        return interfaces_.answer(client.asking.caller, protocol::encode_reply(refusal));
     }
     clients_.push_back(client);
     if (questions_.empty()) ask(now, reachable);
@@ -144,7 +144,7 @@ void Archive::ask(Time now, const std::vector<NodeId>& nodes) {
 void Archive::ask(NodeId node) {
     Question& question = questions_[node];
     use([&](AccountFile& file) { question = {.number = ++last_question_, .after = file.last_position(node)}; });
-    doors_.send(
+    interfaces_.send(
         {.to = node,
          .message = protocol::HistoryRequest{
              .sender = setup_.self, .incarnation = incarnation_, .request = question.number, .after = question.after}});
@@ -155,15 +155,15 @@ void Archive::serve(const protocol::HistoryRequest& request, protocol::Route rou
     // A position beyond the last one is of a history that was lost here.
     const std::uint64_t after = request.after > position_ ? 0 : request.after;
     use([&](AccountFile& file) { page = file.page(setup_.self, after); });
-    doors_.send({.to = request.sender,
-                 .message = protocol::HistoryReply{.sender = setup_.self,
-                                                   .request = request.request,
-                                                   .incarnation = request.incarnation,
-                                                   .unix_ms = time_of_day_ms(),
-                                                   .upto = page.upto,
-                                                   .has_more = page.has_more,
-                                                   .accounts = protocol::encode(page.accounts)},
-                 .route = route});
+    interfaces_.send({.to = request.sender,
+                      .message = protocol::HistoryReply{.sender = setup_.self,
+                                                        .request = request.request,
+                                                        .incarnation = request.incarnation,
+                                                        .unix_ms = time_of_day_ms(),
+                                                        .upto = page.upto,
+                                                        .has_more = page.has_more,
+                                                        .accounts = protocol::encode(page.accounts)},
+                      .route = route});
 }
 
 void Archive::hear(const protocol::HistoryReply& reply) {
@@ -227,7 +227,7 @@ void Archive::answer_clients(Time now) {
     const std::vector<Change> all = is_all_wanted ? all_changes(now) : std::vector<Change>{};
     for (const auto& [client, election, term] : std::exchange(clients_, {})) {
         const std::vector<Change> changes = term ? one_change(now, election, *term) : all;
-        doors_.answer(client.caller, protocol::encode_history(client.request, changes, silent));
+        interfaces_.answer(client.caller, protocol::encode_history(client.request, changes, silent));
     }
 }
 

@@ -28,7 +28,7 @@ namespace bellwether::node {
 
 class Archive {
 public:
-    struct Doors {
+    struct Interfaces {
         std::function<void(protocol::Send)> send;  // To another node.
         std::function<void(std::uint64_t caller, const protocol::Frame&)> answer;  // To a client.
     };
@@ -36,7 +36,7 @@ public:
     // `shown` must outlive this object. If the disk fails, now or later, the history lives on in memory,
     // and the log says so once.
     Archive(const std::filesystem::path& file, protocol::Setup setup, protocol::Incarnation incarnation,
-            RecentChanges& shown, Doors doors);
+            RecentChanges& shown, Interfaces interfaces);
 
     // After a reload: other nodes. Those that are gone keep their names here.
     void change(protocol::Setup setup);
@@ -84,7 +84,7 @@ private:
     protocol::Setup setup_;
     const protocol::Incarnation incarnation_;
     RecentChanges& shown_;
-    const Doors doors_;
+    const Interfaces interfaces_;
     std::optional<AccountFile> file_;
     bool is_in_memory_ = false;
     std::uint64_t position_ = 0;  // Of the last own account.

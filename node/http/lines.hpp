@@ -1,4 +1,4 @@
-// The JSON of the HTTP door: what it answers, and what a process says when it begins to lead.
+// The JSON of the HTTP API: what it answers, and what a process says when it begins to lead.
 #pragma once
 
 #include <cstdint>

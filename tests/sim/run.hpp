@@ -1,4 +1,4 @@
-// The door to the simulator, for programs and tests.
+// The entry to the simulator, for programs and tests.
 //
 //     Outcome outcome = run({.seed = 7, .mix = Mix::handover});
 //     if (outcome.violation) ... outcome.violation->number ...

@@ -31,11 +31,11 @@ protected:
         grant = worker->await_grant();
     }
 
-    [[nodiscard]] std::filesystem::path door() const { return mesh.run_dir("alpha") / "http.sock"; }
+    [[nodiscard]] std::filesystem::path http_socket() const { return mesh.run_dir("alpha") / "http.sock"; }
 
     Clients connect(int count) const {
         Clients clients;
-        for (int i = 0; i < count; ++i) clients.push_back(std::make_unique<HttpClient>(door()));
+        for (int i = 0; i < count; ++i) clients.push_back(std::make_unique<HttpClient>(http_socket()));
         return clients;
     }
 
@@ -44,7 +44,7 @@ protected:
     }
 
     void expect_as_before() {
-        EXPECT_EQ(status_in(HttpClient{door()}.get("/leader/default")), 200U);
+        EXPECT_EQ(status_in(HttpClient{http_socket()}.get("/leader/default")), 200U);
         EXPECT_EQ(worker->granted()->token, grant.token) << worker->said();
         EXPECT_EQ(worker->said().find("revoke"), std::string::npos) << "a process leads on";
         if (memory_can_be_measured) composure->expect_kept();
@@ -61,7 +61,7 @@ TEST_F(HttpInRealTime, AThousandStreamsThatAreNotReadCostNothing) {
         const Clients clients = connect(1000);
         for (const auto& client : clients) client->ask("GET", "/events/default");
         pass_time(3s);
-        EXPECT_EQ(status_in(HttpClient{door()}.get("/leader/default")), 200U);
+        EXPECT_EQ(status_in(HttpClient{http_socket()}.get("/leader/default")), 200U);
     }
     expect_as_before();
 }
@@ -73,7 +73,7 @@ TEST_F(HttpInRealTime, AThousandPagesThatAreNotReadCostNothing) {
             for (const auto& client : clients) client->ask("GET", round % 2 == 0 ? "/" : "/mesh");
         }
         pass_time(3s);
-        EXPECT_EQ(status_in(HttpClient{door()}.get("/leader/default")), 200U);
+        EXPECT_EQ(status_in(HttpClient{http_socket()}.get("/leader/default")), 200U);
     }
     expect_as_before();
 }
@@ -82,7 +82,7 @@ TEST_F(HttpInRealTime, TwoThousandSilentConnectionsLeaveRoomForOthers) {
     {
         const Clients clients = connect(2000);
         for (const auto& client : clients) client->say("GET /leader HT");
-        EXPECT_EQ(status_in(HttpClient{door()}.get("/leader/default")), 200U);
+        EXPECT_EQ(status_in(HttpClient{http_socket()}.get("/leader/default")), 200U);
     }
     expect_as_before();
 }
@@ -94,11 +94,11 @@ TEST_F(HttpInRealTime, ClientsThatPollAndSendNonsenseWithoutEndDelayNothing) {
     requests += "GET /last HTTP/1.1\r\nHost: x\r\n\r\n";
     const std::string nonsense(1000, '\xff');
     for (int round = 0; round < 1000; ++round) {
-        HttpClient client{door()};
+        HttpClient client{http_socket()};
         client.say(requests);
         ASSERT_NE(client.hear("there are /elections").find("there are /elections"), std::string::npos);
-        HttpClient{door()}.say(nonsense);
-        HttpClient{door()}.ask("POST", "/lead/default?priority=9999", nonsense);
+        HttpClient{http_socket()}.say(nonsense);
+        HttpClient{http_socket()}.ask("POST", "/lead/default?priority=9999", nonsense);
     }
     expect_as_before();
 }

@@ -19,7 +19,7 @@
 #include <zmq.hpp>
 
 #include "tests/support/flooder.hpp"
-#include "tests/support/local_doors.hpp"
+#include "tests/support/local_api.hpp"
 
 namespace bellwether::node {
 namespace {

@@ -102,7 +102,7 @@ TEST_F(ASecretFile, ThatThisUserMayNotReadIsRefusedWithWhoseItIs) {
                   "owner and root can read it");
 }
 
-TEST_F(ASecretFile, BehindAClosedDoorIsRefusedWithWhoMustBeLetIn) {
+TEST_F(ASecretFile, InAClosedDirectoryIsRefusedWithWhoMustBeLetIn) {
     const std::filesystem::path closed = directory.path() / "keys";
     std::filesystem::create_directory(closed);
     file = closed / "alpha.secret";

@@ -43,7 +43,7 @@ TEST(TheLinesOfALead, TellTheDeadlineByBothClocks) {
     EXPECT_EQ(line->back(), '\n');
 }
 
-TEST(TheLinesOfALead, LeaveOutWhatOnlyTheDoorNeedsToKnow) {
+TEST(TheLinesOfALead, LeaveOutWhatOnlyTheServerNeedsToKnow) {
     EXPECT_FALSE(line_of(session::Challenge{1}, "5ec7e7"));
     EXPECT_FALSE(line_of(session::HeldProcess{}, "5ec7e7"));
 }

@@ -289,7 +289,7 @@ TEST_F(KeygenSteps, DropTheOldKeyWhereTheSecretsAreNot) {
     EXPECT_EQ(keys_of("alpha"), Keys{newest});
 }
 
-TEST_F(KeygenSteps, SayWhoMayTakeThemIfTheSecretsAreBehindAClosedDoor) {
+TEST_F(KeygenSteps, SayWhoMayTakeThemIfTheSecretsAreInAClosedDirectory) {
     static_cast<void>(make_missing());
     const testing::LockedOut locked{directory.path(), keys};
     try {

@@ -1,4 +1,4 @@
-// The doors of a daemon for local processes, with real sockets in a directory of their own.
+// The interfaces of a daemon for local processes, with real sockets in a directory of their own.
 #pragma once
 
 #include <array>

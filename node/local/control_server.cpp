@@ -1,4 +1,4 @@
-#include "node/local/control_door.hpp"
+#include "node/local/control_server.hpp"
 
 #include <cstddef>
 #include <utility>
@@ -16,7 +16,7 @@ namespace {
 using protocol::ControlReply;
 
 // Each event is a step of the state machine, which delays messages of other nodes. While the loop has so many to do,
-// the door reads no more.
+// the server reads no more.
 constexpr std::size_t most_for_loop = 16;
 constexpr int time_for_loop_ms = 1;
 
@@ -24,16 +24,16 @@ constexpr std::size_t most_want_status = 1024;
 
 }  // namespace
 
-ControlDoor::ControlDoor(zmq::context_t& context, Refusals& refusals, Commanders commanders,
-                         const protocol::Setup& setup, protocol::Incarnation incarnation, Mailbox<LocalNews>& loop,
-                         SessionDesk& sessions)
+ControlServer::ControlServer(zmq::context_t& context, Refusals& refusals, Commanders commanders,
+                             const protocol::Setup& setup, protocol::Incarnation incarnation, Mailbox<LocalNews>& loop,
+                             SessionDesk& sessions)
     : incarnation_{incarnation},
       loop_{loop},
       sessions_{sessions},
       socket_{context, refusals, std::move(commanders)},
       desk_{setup} {}
 
-bool ControlDoor::receive() {
+bool ControlServer::receive() {
     if (loop_.size() >= most_for_loop) {
         (void)::poll(nullptr, 0, time_for_loop_ms);  // What waits in the socket would wake the thread at once.
         return true;
@@ -43,7 +43,7 @@ bool ControlDoor::receive() {
     return has_more;
 }
 
-void ControlDoor::serve(const ControlSocket::Asked& asked) {
+void ControlServer::serve(const ControlSocket::Asked& asked) {
     const Asking asking{asked.caller, asked.request.id};
     if (asked.request.type == "status") {
         if (want_status_.size() >= most_want_status) {
@@ -65,28 +65,28 @@ void ControlDoor::serve(const ControlSocket::Asked& asked) {
     }
 }
 
-void ControlDoor::serve(const ControlSocket::Spoken& spoken) {
+void ControlServer::serve(const ControlSocket::Spoken& spoken) {
     sessions_.hear(clock_now(), {Interface::control, spoken.caller}, spoken.process, spoken.words);
 }
 
-void ControlDoor::tell(std::uint64_t caller, const protocol::session::FromNode& message) {
+void ControlServer::tell(std::uint64_t caller, const protocol::session::FromNode& message) {
     socket_.reply(caller, protocol::session::encode(message, incarnation_));
 }
 
-void ControlDoor::perform(const protocol::Answer& answer) {
+void ControlServer::perform(const protocol::Answer& answer) {
     if (const auto delivery = desk_.answer(answer)) {
         socket_.reply(delivery->caller, protocol::encode_reply(delivery->reply));
     }
 }
 
 // One answer of the loop serves all clients that asked before it was asked.
-void ControlDoor::ask_for_status() {
+void ControlServer::ask_for_status() {
     if (!get_status_.empty() || want_status_.empty()) return;
     get_status_ = std::exchange(want_status_, {});
     loop_.post(StatusAsked{Interface::control});
 }
 
-void ControlDoor::show(const protocol::Status& status, std::vector<protocol::Counter> counters) {
+void ControlServer::show(const protocol::Status& status, std::vector<protocol::Counter> counters) {
     for (const protocol::Counter& counter : sessions_.counters()) counters.push_back(counter);
     for (const Asking& asking : std::exchange(get_status_, {})) {
         socket_.reply(asking.caller, protocol::encode_status(asking.request, status, counters, version));

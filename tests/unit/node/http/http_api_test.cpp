@@ -1,4 +1,4 @@
-#include "node/http/http_door.hpp"
+#include "node/http/http_api.hpp"
 
 #include <atomic>
 #include <optional>
@@ -22,11 +22,11 @@ using testing::HttpClient;
 using testing::status_in;
 namespace session = protocol::session;
 
-class AnHttpDoor : public ::testing::Test {
+class AnHttpApi : public ::testing::Test {
 protected:
-    AnHttpDoor() {
-        door.serve(listen_at(path), true);
-        door.serve(listen_at(Endpoint{"127.0.0.1", port}), false);
+    AnHttpApi() {
+        server.serve(listen_at(path), true);
+        server.serve(listen_at(Endpoint{"127.0.0.1", port}), false);
     }
 
     void announce(const std::string& leader, protocol::Duration age = {}) {
@@ -37,7 +37,7 @@ protected:
         if (news.is_leader) news.valid_until = now + 1h;
         news.clock = now;
         news.seq = ++seq;
-        door.announce(news);
+        server.announce(news);
     }
     [[nodiscard]] unsigned status_of(const char* target) const { return status_in(HttpClient{path}.get(target)); }
 
@@ -58,7 +58,7 @@ protected:
         });
         return caller;
     }
-    void tell(std::uint64_t caller, const session::FromNode& message) { door.tell(caller, message); }
+    void tell(std::uint64_t caller, const session::FromNode& message) { server.tell(caller, message); }
     void grant(std::uint64_t caller) {
         tell(caller, session::Granted{.token = {1001}, .valid_until = clock_now() + 1s, .clock = clock_now()});
     }
@@ -76,32 +76,32 @@ protected:
     const std::filesystem::path path = temporary.path() / "http.sock";
     RecentChanges changes;
     std::atomic<int> asked{0};  // For the status.
-    HttpDoor door{protocol::Announcement{.cluster = "test", .node = "n1"},
-                  {::geteuid(), ::getegid(), ""},
-                  {"n1"},
-                  {.hear =
-                       [this](std::uint64_t caller, const PeerProcess&, const SessionDesk::Said& message) {
-                           const std::lock_guard lock{mutex};
-                           said.push_back({caller, std::get<session::FromProcess>(message)});
-                       },
-                   .lose =
-                       [this](std::uint64_t caller) {
-                           const std::lock_guard lock{mutex};
-                           lost.push_back(caller);
-                       }},
-                  changes,
-                  [this] { ++asked; }};
+    HttpApi server{protocol::Announcement{.cluster = "test", .node = "n1"},
+                   {::geteuid(), ::getegid(), ""},
+                   {"n1"},
+                   {.hear =
+                        [this](std::uint64_t caller, const PeerProcess&, const SessionDesk::Said& message) {
+                            const std::lock_guard lock{mutex};
+                            said.push_back({caller, std::get<session::FromProcess>(message)});
+                        },
+                    .lose =
+                        [this](std::uint64_t caller) {
+                            const std::lock_guard lock{mutex};
+                            lost.push_back(caller);
+                        }},
+                   changes,
+                   [this] { ++asked; }};
 };
 
-TEST_F(AnHttpDoor, IsNeitherLiveNorReadyWhileTheLoopHangs) {
-    door.vouch_until(clock_now() + 1h);
+TEST_F(AnHttpApi, IsNeitherLiveNorReadyWhileTheLoopHangs) {
+    server.vouch_until(clock_now() + 1h);
     EXPECT_EQ(status_of("/live"), 200U);
-    door.vouch_until(clock_now() - 2s);
+    server.vouch_until(clock_now() - 2s);
     EXPECT_EQ(status_of("/live"), 503U);
     EXPECT_EQ(status_of("/ready"), 503U);
 }
 
-TEST_F(AnHttpDoor, TellsWhichNodeLeadsAndWhetherItIsThisOne) {
+TEST_F(AnHttpApi, TellsWhichNodeLeadsAndWhetherItIsThisOne) {
     announce("n1");
     EXPECT_NE(HttpClient{path}.get("/elections/default").find(R"("leader":"n1")"), std::string::npos);
     EXPECT_EQ(status_of("/leader"), 200U);
@@ -110,7 +110,7 @@ TEST_F(AnHttpDoor, TellsWhichNodeLeadsAndWhetherItIsThisOne) {
     EXPECT_EQ(status_of("/elections/default"), 200U);
 }
 
-TEST_F(AnHttpDoor, SaysThatItDoesNotKnowRatherThanAnOldAnswer) {
+TEST_F(AnHttpApi, SaysThatItDoesNotKnowRatherThanAnOldAnswer) {
     announce("n1", 4s);
     const std::string answer = HttpClient{path}.get("/elections/default");
     EXPECT_EQ(status_in(answer), 503U);
@@ -119,7 +119,7 @@ TEST_F(AnHttpDoor, SaysThatItDoesNotKnowRatherThanAnOldAnswer) {
     EXPECT_EQ(status_of("/elections/other"), 404U);
 }
 
-TEST_F(AnHttpDoor, StreamsThePresentStateAndThenEachChange) {
+TEST_F(AnHttpApi, StreamsThePresentStateAndThenEachChange) {
     announce("n1");
     HttpClient client{path};
     client.ask("GET", "/events/default");
@@ -130,7 +130,7 @@ TEST_F(AnHttpDoor, StreamsThePresentStateAndThenEachChange) {
     EXPECT_EQ(all.find("event: leader", all.find("event: leader") + 1), all.rfind("event: leader")) << all;
 }
 
-TEST_F(AnHttpDoor, RefusesAPathAMethodOrAHostThatThereIsNot) {
+TEST_F(AnHttpApi, RefusesAPathAMethodOrAHostThatThereIsNot) {
     announce("n1");
     EXPECT_EQ(status_of("/metrics/default"), 404U);
     EXPECT_EQ(status_of("/elections/a%2fb"), 404U);
@@ -145,7 +145,7 @@ TEST_F(AnHttpDoor, RefusesAPathAMethodOrAHostThatThereIsNot) {
     EXPECT_EQ(status_in(right_host.hear("}\n")), 200U);
 }
 
-TEST_F(AnHttpDoor, ServesAPageThatMayAskThisNodeOnly) {
+TEST_F(AnHttpApi, ServesAPageThatMayAskThisNodeOnly) {
     const std::string answer = HttpClient{path}.get("/");
     EXPECT_NE(answer.find("Content-Security-Policy: default-src 'none'; "), std::string::npos) << answer;
     EXPECT_NE(answer.find("connect-src 'self'; "), std::string::npos);
@@ -153,19 +153,19 @@ TEST_F(AnHttpDoor, ServesAPageThatMayAskThisNodeOnly) {
 }
 
 // More than a stream may leave unread.
-TEST_F(AnHttpDoor, ShowsALargeMeshToAllThatWaitWithOneQuestion) {
+TEST_F(AnHttpApi, ShowsALargeMeshToAllThatWaitWithOneQuestion) {
     std::vector<std::unique_ptr<HttpClient>> clients;
     for (int i = 0; i < 20; ++i) {
         clients.push_back(std::make_unique<HttpClient>(path));
         clients.back()->ask("GET", i % 2 == 0 ? "/mesh" : "/metrics");
     }
     ASSERT_TRUE(eventually([&] { return asked == 1; }));
-    EXPECT_EQ(status_of("/"), 200U);  // By now the door has read the other requests, too.
+    EXPECT_EQ(status_of("/"), 200U);  // By now the server has read the other requests, too.
     protocol::Status status{.cluster = "test", .self = {1}, .name = "n1"};
     for (std::uint16_t id = 2; id < 400; ++id) {
         status.peers.push_back({.id = {id}, .name = "n" + std::to_string(id), .voter = true});
     }
-    door.show(status, {});
+    server.show(status, {});
     for (std::size_t i = 0; i < clients.size(); ++i) {
         const std::string last = i % 2 == 0 ? "\"changes\":[]}\n" : "bellwether_commit_seconds_count 0\n";
         EXPECT_NE(clients[i]->hear(last).find(last), std::string::npos);
@@ -173,19 +173,19 @@ TEST_F(AnHttpDoor, ShowsALargeMeshToAllThatWaitWithOneQuestion) {
     EXPECT_EQ(asked, 1);
 }
 
-TEST_F(AnHttpDoor, LetsOnlyProcessesOfThisHostLead) {
+TEST_F(AnHttpApi, LetsOnlyProcessesOfThisHostLead) {
     HttpClient client{port};
     client.ask("POST", "/lead/jobs");
     EXPECT_EQ(status_in(client.hear("}\n")), 403U);
 }
 
-TEST_F(AnHttpDoor, TakesAProcessThroughItsWholeLead) {
+TEST_F(AnHttpApi, TakesAProcessThroughItsWholeLead) {
     HttpClient client{path};
     client.ask("POST", "/lead/jobs?priority=3", R"({"a":1})");
     const auto caller = caller_of<session::Campaign>();
     ASSERT_TRUE(caller);
     tell(*caller, session::Challenge{42});
-    ASSERT_EQ(caller_of<session::Answer>(), caller) << "the door answers: it knows the process by its connection";
+    ASSERT_EQ(caller_of<session::Answer>(), caller) << "the server answers: it knows the process by its connection";
     tell(*caller, session::Joined{1});
     grant(*caller);
     EXPECT_NE(client.hear("granted").find("joined"), std::string::npos);
@@ -209,7 +209,7 @@ TEST_F(AnHttpDoor, TakesAProcessThroughItsWholeLead) {
 }
 
 // A deadline that was not read yet is followed by a newer one, and a process that reads now and then is alive.
-TEST_F(AnHttpDoor, TellsASlowProcessTheNewestDeadlineOnly) {
+TEST_F(AnHttpApi, TellsASlowProcessTheNewestDeadlineOnly) {
     HttpClient client{path};
     client.ask("POST", "/lead/jobs");
     const auto caller = caller_of<session::Campaign>();
@@ -225,7 +225,7 @@ TEST_F(AnHttpDoor, TellsASlowProcessTheNewestDeadlineOnly) {
     EXPECT_NE(client.hear("extended").find("extended"), std::string::npos);
 }
 
-TEST_F(AnHttpDoor, TakesStoppedWithoutARevokeForTheEndOfTheSession) {
+TEST_F(AnHttpApi, TakesStoppedWithoutARevokeForTheEndOfTheSession) {
     HttpClient client{path};
     client.ask("POST", "/lead/jobs");
     const auto caller = caller_of<session::Campaign>();

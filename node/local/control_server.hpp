@@ -24,11 +24,11 @@
 
 namespace bellwether::node {
 
-class ControlDoor {
+class ControlServer {
 public:
     // `loop` and `sessions` must outlive this object.
-    ControlDoor(zmq::context_t& context, Refusals& refusals, Commanders commanders, const protocol::Setup& setup,
-                protocol::Incarnation incarnation, Mailbox<LocalNews>& loop, SessionDesk& sessions);
+    ControlServer(zmq::context_t& context, Refusals& refusals, Commanders commanders, const protocol::Setup& setup,
+                  protocol::Incarnation incarnation, Mailbox<LocalNews>& loop, SessionDesk& sessions);
 
     // Call this once, before bind(). The gate must end before this object does.
     void guard_with(Gate& gate) { socket_.guard_with(gate); }

@@ -1,13 +1,13 @@
-#include "node/local/leader_door.hpp"
+#include "node/local/leader_publisher.hpp"
 
-#include "tests/support/local_doors.hpp"
+#include "tests/support/local_api.hpp"
 
 namespace bellwether::node {
 namespace {
 
 using testing::eventually;
 
-class ALeaderDoor : public LocalApiInRealTime {
+class ALeaderPublisher : public LocalApiInRealTime {
 protected:
     // Whether a process listens, as the node is told next.
     [[nodiscard]] std::optional<bool> next_listened() const {
@@ -18,7 +18,7 @@ protected:
     }
 };
 
-TEST_F(ALeaderDoor, ANewSubscriberIsToldThePresentStateAtOnce) {
+TEST_F(ALeaderPublisher, ANewSubscriberIsToldThePresentStateAtOnce) {
     start();
     announce("default");
     announce("other");
@@ -33,7 +33,7 @@ TEST_F(ALeaderDoor, ANewSubscriberIsToldThePresentStateAtOnce) {
 
 // Without listeners a node that leads gives no deadlines. A process that comes then is not told that it has none: the
 // node is, and what it announces next goes to that process.
-TEST_F(ALeaderDoor, ANewSubscriberIsToldADeadlineThatTheNodeHadNotGiven) {
+TEST_F(ALeaderPublisher, ANewSubscriberIsToldADeadlineThatTheNodeHadNotGiven) {
     start();
     announce("default");
     EXPECT_EQ(next_listened(), false);
@@ -50,7 +50,7 @@ TEST_F(ALeaderDoor, ANewSubscriberIsToldADeadlineThatTheNodeHadNotGiven) {
 }
 
 // Such as after the host has slept.
-TEST_F(ALeaderDoor, AProcessThatComesAfterALongSilenceIsToldDeadlinesToo) {
+TEST_F(ALeaderPublisher, AProcessThatComesAfterALongSilenceIsToldDeadlinesToo) {
     start();
     announce("default");
     EXPECT_EQ(next_listened(), false);
@@ -62,7 +62,7 @@ TEST_F(ALeaderDoor, AProcessThatComesAfterALongSilenceIsToldDeadlinesToo) {
     EXPECT_EQ(next_listened(), true);
 }
 
-TEST_F(ALeaderDoor, AHiddenDeadlineIsShownToNoSubscriber) {
+TEST_F(ALeaderPublisher, AHiddenDeadlineIsShownToNoSubscriber) {
     start();
     announce("default");
     EXPECT_EQ(shown("default"), protocol::long_ago);
@@ -76,7 +76,7 @@ TEST_F(ALeaderDoor, AHiddenDeadlineIsShownToNoSubscriber) {
     EXPECT_EQ(shown("default"), deadline);
 }
 
-TEST_F(ALeaderDoor, TheViewTellsTheSameWithoutADeadline) {
+TEST_F(ALeaderPublisher, TheViewTellsTheSameWithoutADeadline) {
     start();
     announce("default");
     auto socket = subscriber("view/");
@@ -89,7 +89,7 @@ TEST_F(ALeaderDoor, TheViewTellsTheSameWithoutADeadline) {
     EXPECT_EQ(shown("default"), protocol::long_ago);
 }
 
-TEST_F(ALeaderDoor, AnEmptyPrefixIsToldEverything) {
+TEST_F(ALeaderPublisher, AnEmptyPrefixIsToldEverything) {
     start();
     announce("default");
     auto socket = subscriber("");
@@ -102,7 +102,7 @@ TEST_F(ALeaderDoor, AnEmptyPrefixIsToldEverything) {
 }
 
 // However the race between a subscription and an announcement ends.
-TEST_F(ALeaderDoor, EachDeadlineThatIsHeardCountsAsShown) {
+TEST_F(ALeaderPublisher, EachDeadlineThatIsHeardCountsAsShown) {
     start();
     for (int round = 1; round <= 200; ++round) {
         const protocol::Time until = deadline + std::chrono::milliseconds{round};
@@ -118,7 +118,7 @@ TEST_F(ALeaderDoor, EachDeadlineThatIsHeardCountsAsShown) {
     }
 }
 
-TEST_F(ALeaderDoor, ASubscriberThatVanishesIsNoticed) {
+TEST_F(ALeaderPublisher, ASubscriberThatVanishesIsNoticed) {
     start();
     std::optional<zmq::socket_t> socket = subscriber("leader/default/");
     await_topics(1);
@@ -128,7 +128,7 @@ TEST_F(ALeaderDoor, ASubscriberThatVanishesIsNoticed) {
     EXPECT_EQ(shown("default"), protocol::long_ago);
 }
 
-TEST_F(ALeaderDoor, EveryOneOfAStormOfSubscribersIsTold) {
+TEST_F(ALeaderPublisher, EveryOneOfAStormOfSubscribersIsTold) {
     start();
     announce("default");
     std::vector<zmq::socket_t> sockets;
@@ -136,7 +136,7 @@ TEST_F(ALeaderDoor, EveryOneOfAStormOfSubscribersIsTold) {
     for (zmq::socket_t& socket : sockets) ASSERT_TRUE(hear(socket));
 }
 
-TEST_F(ALeaderDoor, ASubscriberThatComesWhileOthersAreGreetedIsGreetedToo) {
+TEST_F(ALeaderPublisher, ASubscriberThatComesWhileOthersAreGreetedIsGreetedToo) {
     start();
     for (int i = 0; i < 50; ++i) announce("a" + std::to_string(i));
     for (int i = 0; i < 200; ++i) announce("b" + std::to_string(i));

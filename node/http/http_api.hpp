@@ -1,6 +1,6 @@
 // What the daemon answers over HTTP: who leads and how the mesh is, to any client; and to lead, to processes of this
 // host. docs/http.md has the requests. Its listeners have threads of their own, so requests delay neither the loop nor
-// the other doors.
+// the other interfaces.
 #pragma once
 
 #include <atomic>
@@ -26,13 +26,13 @@
 
 namespace bellwether::node {
 
-class HttpDoor {
+class HttpApi {
 public:
     // `blank` has the names of the cluster and of this node, and no leader. `names` are the host names by which this
     // host may be asked, beside addresses and "localhost"; "*" is any. `ask_for_status` makes the node call show()
     // soon. `changes` must outlive this object.
-    HttpDoor(protocol::Announcement blank, Commanders commanders, std::set<std::string> names, HttpSessions::Desk desk,
-             const RecentChanges& changes, std::function<void()> ask_for_status);
+    HttpApi(protocol::Announcement blank, Commanders commanders, std::set<std::string> names, HttpSessions::Desk desk,
+            const RecentChanges& changes, std::function<void()> ask_for_status);
 
     // Throws std::runtime_error.
     void serve(Descriptor listener, bool is_local) { server_.serve(std::move(listener), is_local); }

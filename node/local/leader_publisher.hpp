@@ -18,11 +18,11 @@
 
 namespace bellwether::node {
 
-class LeaderDoor {
+class LeaderPublisher {
 public:
-    using Tell = std::function<void(const protocol::Event&)>;  // Called on the thread of the door.
+    using Tell = std::function<void(const protocol::Event&)>;  // Called on the thread of the publisher.
 
-    LeaderDoor(zmq::context_t& context, Refusals& refusals, Tell tell);
+    LeaderPublisher(zmq::context_t& context, Refusals& refusals, Tell tell);
 
     // Call these once, in this order. The gate must end after stop(), and before this object does.
     void guard_with(Gate& gate) { announcer_.guard_with(gate); }
@@ -32,7 +32,7 @@ public:
     // Throws zmq::error_t. After start() only in a job.
     void bind(const std::string& endpoint) { announcer_.bind(endpoint); }
 
-    // From any thread. Nothing here waits for the door.
+    // From any thread. Nothing here waits for its thread.
     void post(Worker::Job job) { worker_.post(std::move(job)); }
     void announce(const protocol::Announcement& announcement);
     void hide(const protocol::HideDeadline& deadline);

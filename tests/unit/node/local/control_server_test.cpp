@@ -1,17 +1,17 @@
-#include "node/local/control_door.hpp"
+#include "node/local/control_server.hpp"
 
 #include <ctime>
 
 #include <poll.h>
 
-#include "tests/support/local_doors.hpp"
+#include "tests/support/local_api.hpp"
 
 namespace bellwether::node {
 namespace {
 
 using testing::eventually;
 
-class AControlDoor : public LocalApiInRealTime {
+class AControlServer : public LocalApiInRealTime {
 protected:
     void ask(std::uint64_t id, const std::string& type) {
         zmq::socket_t& socket = clients.emplace_back(context, zmq::socket_type::dealer);
@@ -29,7 +29,7 @@ protected:
 };
 
 // While the loop has not answered, it is not asked again, however many clients ask.
-TEST_F(AControlDoor, AsksTheLoopForTheStatusOnceForAllThatWait) {
+TEST_F(AControlServer, AsksTheLoopForTheStatusOnceForAllThatWait) {
     start();
     ask(1, "status");
     ASSERT_TRUE(told<StatusAsked>());
@@ -43,7 +43,7 @@ TEST_F(AControlDoor, AsksTheLoopForTheStatusOnceForAllThatWait) {
     EXPECT_TRUE(is_answered(1));
 }
 
-TEST_F(AControlDoor, TakesACommandToTheLoopAndItsAnswerToTheClient) {
+TEST_F(AControlServer, TakesACommandToTheLoopAndItsAnswerToTheClient) {
     start();
     ask(5, "drain");
     const auto event = told<protocol::Event>();
@@ -55,7 +55,7 @@ TEST_F(AControlDoor, TakesACommandToTheLoopAndItsAnswerToTheClient) {
 }
 
 // What the loop has no time for stays in the sockets, and must not keep a processor busy there.
-TEST_F(AControlDoor, SleepsWhileTheLoopHasEnoughToDo) {
+TEST_F(AControlServer, SleepsWhileTheLoopHasEnoughToDo) {
     start();
     ask(1, "drain");
     for (int i = 0; i < 64; ++i)

@@ -1,4 +1,4 @@
-#include "node/http/http_door.hpp"
+#include "node/http/http_api.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -51,8 +51,8 @@ std::string host_in(const std::string& header) {
 
 }  // namespace
 
-HttpDoor::HttpDoor(Announcement blank, Commanders commanders, std::set<std::string> names, HttpSessions::Desk desk,
-                   const RecentChanges& changes, std::function<void()> ask_for_status)
+HttpApi::HttpApi(Announcement blank, Commanders commanders, std::set<std::string> names, HttpSessions::Desk desk,
+                 const RecentChanges& changes, std::function<void()> ask_for_status)
     : blank_{std::move(blank)},
       names_{std::move(names)},
       sessions_{std::move(commanders), std::move(desk)},
@@ -60,7 +60,7 @@ HttpDoor::HttpDoor(Announcement blank, Commanders commanders, std::set<std::stri
       server_{[this](const HttpRequest& request) { return answer(request); }} {}
 
 // /WORD/ELECTION, where the election may be left out.
-HttpServer::Answer HttpDoor::answer(const HttpRequest& request) {
+HttpServer::Answer HttpApi::answer(const HttpRequest& request) {
     if (!is_meant_for_us(request)) {
         return error(
             421,
@@ -113,7 +113,7 @@ HttpServer::Answer HttpDoor::answer(const HttpRequest& request) {
     return tell_leader(*election, word == "leader");
 }
 
-HttpServer::Answer HttpDoor::tell_of_node(std::string_view word, bool has_waited) {
+HttpServer::Answer HttpApi::tell_of_node(std::string_view word, bool has_waited) {
     const protocol::Time now = clock_now();
     if (word.empty()) return live_page();
     if (word == "mesh") return overview_.tell(Overview::Form::json, now, has_waited);
@@ -125,19 +125,19 @@ HttpServer::Answer HttpDoor::tell_of_node(std::string_view word, bool has_waited
     return overview_.tell(Overview::Form::readiness, now, has_waited);
 }
 
-bool HttpDoor::is_meant_for_us(const HttpRequest& request) const {
+bool HttpApi::is_meant_for_us(const HttpRequest& request) const {
     if (request.is_local || request.host.empty()) return true;
     const std::string host = host_in(request.host);
     return is_address(host) || host == "localhost" || names_.contains(host) || names_.contains("*");
 }
 
 // A deadline may have passed, or the node may have stood still, since it announced this.
-bool HttpDoor::is_old(const Announcement& announcement, protocol::Time now) const {
+bool HttpApi::is_old(const Announcement& announcement, protocol::Time now) const {
     return now - announcement.clock > longest_silence || (announcement.is_leader && now >= vouched_until_.load()) ||
            (announcement.valid_until && now >= *announcement.valid_until);
 }
 
-HttpReply HttpDoor::list() const {
+HttpReply HttpApi::list() const {
     const std::lock_guard lock{mutex_};
     std::vector<std::string> names;
     for (const auto& [name, announcement] : elections_) {
@@ -146,14 +146,14 @@ HttpReply HttpDoor::list() const {
     return {.text = list_line(names)};
 }
 
-Announcement HttpDoor::unknown(const ElectionName& election) const {
+Announcement HttpApi::unknown(const ElectionName& election) const {
     Announcement unknown = blank_;
     unknown.election = election;
     unknown.clock = clock_now();
     return unknown;
 }
 
-HttpServer::Answer HttpDoor::tell_leader(const ElectionName& election, bool must_lead) {
+HttpServer::Answer HttpApi::tell_leader(const ElectionName& election, bool must_lead) {
     const std::lock_guard lock{mutex_};
     const auto found = elections_.find(election);
     if (found == elections_.end())
@@ -163,7 +163,7 @@ HttpServer::Answer HttpDoor::tell_leader(const ElectionName& election, bool must
     return HttpReply{.status = !must_lead || known.is_leader ? 200U : 503U, .text = json_of(known)};
 }
 
-HttpServer::Answer HttpDoor::follow(const ElectionName& election) {
+HttpServer::Answer HttpApi::follow(const ElectionName& election) {
     const std::lock_guard lock{mutex_};
     const std::uint64_t number = ++last_watcher_;
     auto stream = std::make_shared<HttpStream>("text/event-stream", [this, election, number] {
@@ -179,7 +179,7 @@ HttpServer::Answer HttpDoor::follow(const ElectionName& election) {
     return stream;
 }
 
-void HttpDoor::announce(const Announcement& announcement) {
+void HttpApi::announce(const Announcement& announcement) {
     overview_.hear(announcement);
     const std::lock_guard lock{mutex_};
     Announcement& known = elections_[announcement.election];
@@ -199,11 +199,11 @@ void HttpDoor::announce(const Announcement& announcement) {
     sessions_.keep_awake(announcement.clock);
 }
 
-void HttpDoor::show(protocol::Status status, std::vector<protocol::Counter> counters) {
+void HttpApi::show(protocol::Status status, std::vector<protocol::Counter> counters) {
     overview_.show(std::move(status), std::move(counters), clock_now());
 }
 
-void HttpDoor::keep_awake(protocol::Time now) {
+void HttpApi::keep_awake(protocol::Time now) {
     for (auto& [election, watchers] : watchers_) {
         for (auto& [number, watcher] : watchers) {
             if (now < watcher.wrote_at + line_every) continue;

@@ -1,13 +1,13 @@
-#include "node/local/leader_door.hpp"
+#include "node/local/leader_publisher.hpp"
 
 #include "node/guard/intake.hpp"
 
 namespace bellwether::node {
 
-LeaderDoor::LeaderDoor(zmq::context_t& context, Refusals& refusals, Tell tell)
+LeaderPublisher::LeaderPublisher(zmq::context_t& context, Refusals& refusals, Tell tell)
     : tell_{std::move(tell)}, announcer_{context, refusals} {}
 
-void LeaderDoor::start() {
+void LeaderPublisher::start() {
     worker_.poller().watch(announcer_.readiness());
     worker_.poller().watch(waiting_event());
     worker_.start([this] {
@@ -18,18 +18,18 @@ void LeaderDoor::start() {
     });
 }
 
-void LeaderDoor::announce(const protocol::Announcement& announcement) {
+void LeaderPublisher::announce(const protocol::Announcement& announcement) {
     post([this, announcement] {
         announcer_.announce(announcement);
         tell_listened();
     });
 }
 
-void LeaderDoor::tell_listened() {
+void LeaderPublisher::tell_listened() {
     for (const protocol::Listened& listened : announcer_.take_listened()) tell_(listened);
 }
 
-void LeaderDoor::hide(const protocol::HideDeadline& deadline) {
+void LeaderPublisher::hide(const protocol::HideDeadline& deadline) {
     post([this, deadline] { tell_(announcer_.hide(deadline)); });
 }
 
