@@ -82,7 +82,7 @@ LocalApi::LocalApi(const Config& config, const NodeConfig& self, const protocol:
       http_{protocol::Announcement{.cluster = config.cluster, .node = self.name},
             commanders_,
             names_of(config, self),
-            desk_for_http(),
+            registry_for_http(),
             changes_,
             [this] { news_.post(StatusAsked{Interface::http}); }},
       http_port_{self.http ? self.http : config.http},
@@ -114,8 +114,8 @@ Worker::Rest LocalApi::turn() {
     return {.has_more = has_more, .until = sessions_.next_deadline()};
 }
 
-HttpSessions::Desk LocalApi::desk_for_http() {
-    const auto hear = [this](std::uint64_t caller, const PeerProcess& process, const SessionDesk::Said& said) {
+HttpSessions::Registry LocalApi::registry_for_http() {
+    const auto hear = [this](std::uint64_t caller, const PeerProcess& process, const SessionRegistry::Said& said) {
         worker_.post([=, this] { sessions_.hear(clock_now(), {Interface::http, caller}, process, said); });
     };
     const auto lose = [this](std::uint64_t caller) {

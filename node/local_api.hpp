@@ -1,6 +1,6 @@
 // The local interfaces of the daemon: leader.sock (announcements), control.sock (people, scripts and sessions) and
-// HTTP, and the session desk behind the last two. Each has a thread of its own, so none can keep another one or the
-// loop waiting. The desk shares the thread of control.sock.
+// HTTP, and the session registry behind the last two. Each has a thread of its own, so none can keep another one or the
+// loop waiting. The registry shares the thread of control.sock.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +21,7 @@
 #include "node/local_news.hpp"
 #include "node/os/mailbox.hpp"
 #include "node/os/worker.hpp"
-#include "node/sessions/session_desk.hpp"
+#include "node/sessions/session_registry.hpp"
 #include "node/state/directory_lock.hpp"
 #include "protocol/action.hpp"
 #include "protocol/local_codec.hpp"
@@ -71,7 +71,7 @@ public:
 
 private:
     [[nodiscard]] Worker::Rest turn();
-    [[nodiscard]] HttpSessions::Desk desk_for_http();
+    [[nodiscard]] HttpSessions::Registry registry_for_http();
     void tell_process(Caller caller, const protocol::session::FromNode& message);
     void pass_to_sessions(const auto& action) {
         worker_.post([this, action] { sessions_.perform(action); });
@@ -91,7 +91,7 @@ private:
     RecentChanges changes_;
     LeaderPublisher leader_;
     Worker worker_;  // The thread of the next two. HTTP posts to it for as long as it has connections.
-    SessionDesk sessions_;
+    SessionRegistry sessions_;
     ControlServer control_;
     HttpApi http_;
     std::optional<Endpoint> http_port_;  // Not served yet.

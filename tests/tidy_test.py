@@ -130,7 +130,7 @@ def matches(rules, code, path):
 
 
 def is_other_interface(path, target):
-    """The two local interfaces know the session desk, but not each other; the desk knows neither."""
+    """The two local interfaces know the session registry, but not each other; the registry knows neither."""
     own, other = os.path.dirname(path), os.path.dirname(target)
     return own in ("node/http", "node/local", "node/sessions") and other in {"node/http", "node/local"} - {own}
 

@@ -31,8 +31,8 @@ public:
     // `blank` has the names of the cluster and of this node, and no leader. `names` are the host names by which this
     // host may be asked, beside addresses and "localhost"; "*" is any. `ask_for_status` makes the node call show()
     // soon. `changes` must outlive this object.
-    HttpApi(protocol::Announcement blank, Commanders commanders, std::set<std::string> names, HttpSessions::Desk desk,
-            const RecentChanges& changes, std::function<void()> ask_for_status);
+    HttpApi(protocol::Announcement blank, Commanders commanders, std::set<std::string> names,
+            HttpSessions::Registry registry, const RecentChanges& changes, std::function<void()> ask_for_status);
 
     // Throws std::runtime_error.
     void serve(Descriptor listener, bool is_local) { server_.serve(std::move(listener), is_local); }

@@ -72,7 +72,7 @@ HttpServer::Answer HttpSessions::lead(const HttpRequest& request, const Election
             const std::lock_guard ending{mutex_};
             leads_.erase(caller);
         }
-        desk_.lose(caller);
+        registry_.lose(caller);
     });
     const protocol::Time now = clock_now();
     leads_.emplace(caller, Lead{.stream = stream,
@@ -81,7 +81,7 @@ HttpServer::Answer HttpSessions::lead(const HttpRequest& request, const Election
                                 .secret = new_session_secret(),
                                 .connected_at = request.connected_at,
                                 .wrote_at = now});
-    desk_.hear(caller, process, campaign);
+    registry_.hear(caller, process, campaign);
     return stream;
 }
 
@@ -106,7 +106,7 @@ HttpServer::Answer HttpSessions::start(const HttpRequest& request, const Electio
     if (!is_same_secret(parameter_of(request, "secret"), holder.secret) && !holder.is_of_process(sender.pid)) {
         return error(403, "add &secret= and the secret of the line `joined`");
     }
-    desk_.hear(caller, holder.process, session::Alive{.has_started = true});
+    registry_.hear(caller, holder.process, session::Alive{.has_started = true});
     return HttpReply{.text = started_line(holder.token)};
 }
 
@@ -126,15 +126,15 @@ HttpServer::Answer HttpSessions::stop(const HttpRequest& request, const Election
     }
     auto& [caller, lead] = *found;
     if (!has_secret && !lead.is_of_process(sender.pid)) {
-        desk_.hear(caller, lead.process, Hearsay{lead.token});
+        registry_.hear(caller, lead.process, Hearsay{lead.token});
         return HttpReply{.text = hearsay_line(lead.token)};
     }
     if (std::exchange(lead.is_revoked, false) && !status) {
-        desk_.hear(caller, lead.process, session::Revoked{lead.token});
+        registry_.hear(caller, lead.process, session::Revoked{lead.token});
     } else {
         session::Resign resign;
         if (status) resign.exit_status = static_cast<std::uint8_t>(*status);
-        desk_.hear(caller, lead.process, resign);
+        registry_.hear(caller, lead.process, resign);
         lead.stream->end();
     }
     return HttpReply{.text = stopped_line(std::exchange(lead.token, {}))};
@@ -146,8 +146,9 @@ void HttpSessions::tell(std::uint64_t caller, const session::FromNode& message) 
     if (found == leads_.end()) return;
     Lead& lead = found->second;
     if (const auto* challenge = std::get_if<session::Challenge>(&message)) {
-        // The desk has opened a pidfd, and asks whether it is that of the process that connected.
-        if (lead.is_of_process(lead.process.pid)) desk_.hear(caller, lead.process, session::Answer{challenge->nonce});
+        // The registry has opened a pidfd, and asks whether it is that of the process that connected.
+        if (lead.is_of_process(lead.process.pid))
+            registry_.hear(caller, lead.process, session::Answer{challenge->nonce});
         return;
     }
     if (const auto* granted = std::get_if<session::Granted>(&message)) {
@@ -168,7 +169,7 @@ bool HttpSessions::look_whether_it_reads(std::pair<const std::uint64_t, Lead>& e
     auto& [caller, lead] = entry;
     if (!lead.stream->is_read()) return false;
     if (now >= lead.alive_at + line_every) {
-        desk_.hear(caller, lead.process, session::Alive{});
+        registry_.hear(caller, lead.process, session::Alive{});
         lead.alive_at = now;
     }
     return true;

@@ -12,7 +12,7 @@
 #include "node/http/server.hpp"
 #include "node/sessions/commanders.hpp"
 #include "node/sessions/process_status.hpp"
-#include "node/sessions/session_desk.hpp"
+#include "node/sessions/session_registry.hpp"
 #include "protocol/session_messages.hpp"
 #include "protocol/time.hpp"
 #include "protocol/types.hpp"
@@ -22,12 +22,13 @@ namespace bellwether::node {
 class HttpSessions {
 public:
     // Where the messages of sessions go. Called from several threads.
-    struct Desk {
-        std::function<void(std::uint64_t caller, const PeerProcess&, const SessionDesk::Said&)> hear;
+    struct Registry {
+        std::function<void(std::uint64_t caller, const PeerProcess&, const SessionRegistry::Said&)> hear;
         std::function<void(std::uint64_t caller)> lose;  // The connection has ended.
     };
 
-    HttpSessions(Commanders commanders, Desk desk) : commanders_{std::move(commanders)}, desk_{std::move(desk)} {}
+    HttpSessions(Commanders commanders, Registry registry)
+        : commanders_{std::move(commanders)}, registry_{std::move(registry)} {}
 
     // Answers to /lead/ELECTION, /lead/ELECTION/started and /lead/ELECTION/stopped.
     HttpServer::Answer lead(const HttpRequest& request, const protocol::ElectionName& election);
@@ -60,7 +61,7 @@ private:
     bool look_whether_it_reads(std::pair<const std::uint64_t, Lead>& entry, protocol::Time now);
 
     const Commanders commanders_;
-    const Desk desk_;
+    const Registry registry_;
     std::mutex mutex_;
     Leads leads_;
     std::uint64_t last_caller_ = 0;

@@ -26,12 +26,12 @@ constexpr std::size_t most_want_status = 1024;
 
 ControlServer::ControlServer(zmq::context_t& context, Refusals& refusals, Commanders commanders,
                              const protocol::Setup& setup, protocol::Incarnation incarnation, Mailbox<LocalNews>& loop,
-                             SessionDesk& sessions)
+                             SessionRegistry& sessions)
     : incarnation_{incarnation},
       loop_{loop},
       sessions_{sessions},
       socket_{context, refusals, std::move(commanders)},
-      desk_{setup} {}
+      dispatcher_{setup} {}
 
 bool ControlServer::receive() {
     if (loop_.size() >= most_for_loop) {
@@ -57,7 +57,7 @@ void ControlServer::serve(const ControlSocket::Asked& asked) {
     if (asked.request.type == "reload") return loop_.post(asking);
     if (asked.request.type == "history")
         return loop_.post(HistoryAsked{asking, asked.request.election, asked.request.term});
-    const auto outcome = desk_.accept(asked.caller, asked.request);
+    const auto outcome = dispatcher_.accept(asked.caller, asked.request);
     if (const auto* refusal = std::get_if<ControlReply>(&outcome)) {
         socket_.reply(asked.caller, protocol::encode_reply(*refusal));
     } else {
@@ -74,7 +74,7 @@ void ControlServer::tell(std::uint64_t caller, const protocol::session::FromNode
 }
 
 void ControlServer::perform(const protocol::Answer& answer) {
-    if (const auto delivery = desk_.answer(answer)) {
+    if (const auto delivery = dispatcher_.answer(answer)) {
         socket_.reply(delivery->caller, protocol::encode_reply(delivery->reply));
     }
 }

@@ -1,4 +1,4 @@
-// control.sock: passes the requests of people and scripts to the loop, and the messages of sessions to their desk.
+// control.sock: passes the requests of people and scripts to the loop, and the messages of sessions to their registry.
 // Used by one thread.
 #pragma once
 
@@ -10,12 +10,12 @@
 
 #include "node/guard/gate.hpp"
 #include "node/guard/refusals.hpp"
-#include "node/local/control_desk.hpp"
+#include "node/local/command_dispatcher.hpp"
 #include "node/local/control_socket.hpp"
 #include "node/local_news.hpp"
 #include "node/os/mailbox.hpp"
 #include "node/sessions/commanders.hpp"
-#include "node/sessions/session_desk.hpp"
+#include "node/sessions/session_registry.hpp"
 #include "protocol/action.hpp"
 #include "protocol/local_codec.hpp"
 #include "protocol/local_messages.hpp"
@@ -28,7 +28,7 @@ class ControlServer {
 public:
     // `loop` and `sessions` must outlive this object.
     ControlServer(zmq::context_t& context, Refusals& refusals, Commanders commanders, const protocol::Setup& setup,
-                  protocol::Incarnation incarnation, Mailbox<LocalNews>& loop, SessionDesk& sessions);
+                  protocol::Incarnation incarnation, Mailbox<LocalNews>& loop, SessionRegistry& sessions);
 
     // Call this once, before bind(). The gate must end before this object does.
     void guard_with(Gate& gate) { socket_.guard_with(gate); }
@@ -40,7 +40,7 @@ public:
     [[nodiscard]] bool receive();
 
     // After a reload: other nodes.
-    void change(const std::vector<protocol::Member>& members) { desk_.change(members); }
+    void change(const std::vector<protocol::Member>& members) { dispatcher_.change(members); }
 
     void perform(const protocol::Answer& answer);
     void show(const protocol::Status& status, std::vector<protocol::Counter> counters);
@@ -55,9 +55,9 @@ private:
 
     const protocol::Incarnation incarnation_;
     Mailbox<LocalNews>& loop_;
-    SessionDesk& sessions_;
+    SessionRegistry& sessions_;
     ControlSocket socket_;
-    ControlDesk desk_;
+    CommandDispatcher dispatcher_;
     std::vector<Asking> want_status_;  // The next one.
     std::vector<Asking> get_status_;  // The one for which the loop was asked.
 };

@@ -20,7 +20,7 @@
 #include "node/guard/refusals.hpp"
 #include "node/sessions/commanders.hpp"
 #include "node/sessions/process_status.hpp"
-#include "node/sessions/session_desk.hpp"
+#include "node/sessions/session_registry.hpp"
 #include "protocol/local_codec.hpp"
 #include "protocol/local_messages.hpp"
 #include "protocol/session_messages.hpp"
@@ -48,7 +48,7 @@ public:
         protocol::ControlRequest request;
     };
     // A message of a session, or what is wrong with it, or that the process may not have a session.
-    using Words = SessionDesk::Said;
+    using Words = SessionRegistry::Said;
     struct Spoken {
         std::uint64_t caller{};
         PeerProcess process;

@@ -7,8 +7,8 @@
 #include <variant>
 #include <vector>
 
-#include "node/local/control_desk.hpp"
-#include "node/sessions/session_desk.hpp"
+#include "node/local/command_dispatcher.hpp"
+#include "node/sessions/session_registry.hpp"
 #include "protocol/core/state_machine.hpp"
 #include "protocol/local_codec.hpp"
 #include "protocol/session_codec.hpp"
@@ -36,10 +36,10 @@ protocol::Setup setup_of(std::uint16_t voters) {
     return setup;
 }
 
-// A node, its desk and its disk, which writes at once.
+// A node, its dispatcher and its disk, which writes at once.
 class Office {
 public:
-    explicit Office(const protocol::Setup& setup) : desk_{setup}, machine_{setup, state_of(setup), now_} {
+    explicit Office(const protocol::Setup& setup) : dispatcher_{setup}, machine_{setup, state_of(setup), now_} {
         // Past the quarantine, the campaign and the first lease: alone it leads.
         for (int turns = 0; turns < 8; ++turns) pass_time();
     }
@@ -75,7 +75,7 @@ private:
         return state;
     }
 
-    void hear(const node::SessionDesk::Said& words) {
+    void hear(const node::SessionRegistry::Said& words) {
         sessions_.hear(now_, {node::Interface::control, caller}, unseen, words);
         for (const protocol::Event& event : std::exchange(reported_, {})) step(event);
     }
@@ -99,7 +99,7 @@ private:
             fuzz::require(protocol::to_json(status).has_value(), "a status that cannot be shown");
             return;
         }
-        const auto outcome = desk_.accept(caller, request);
+        const auto outcome = dispatcher_.accept(caller, request);
         if (const auto* refusal = std::get_if<ControlReply>(&outcome)) {
             fuzz::require(refusal->id == request.id && !refusal->done, "a refusal that is none");
             reply(*refusal);
@@ -128,7 +128,7 @@ private:
     }
 
     void deliver(const protocol::Answer& answer) {
-        const auto delivery = desk_.answer(answer);
+        const auto delivery = dispatcher_.answer(answer);
         fuzz::require(delivery && delivery->caller == caller, "an answer to nobody");
         const auto asked = waiting_.find(delivery->reply.id);
         fuzz::require(asked != waiting_.end(), "an answer to what was not asked");
@@ -145,10 +145,10 @@ private:
     static constexpr node::PeerProcess unseen{};
 
     protocol::Time now_{std::chrono::seconds{1}};
-    node::ControlDesk desk_;
+    node::CommandDispatcher dispatcher_;
     std::vector<protocol::Event> reported_;
-    node::SessionDesk sessions_{[this](node::Caller, const auto& message) { post(message); },
-                                [this](const protocol::SessionEvent& event) { reported_.emplace_back(event); }};
+    node::SessionRegistry sessions_{[this](node::Caller, const auto& message) { post(message); },
+                                    [this](const protocol::SessionEvent& event) { reported_.emplace_back(event); }};
     protocol::StateMachine machine_;
     protocol::Token token_;  // Granted last.
     std::optional<std::uint64_t> written_;

@@ -35,8 +35,8 @@ Account account(Cause cause) {
 }
 
 // An archive, and what it sends to nodes and clients.
-struct Desk {
-    explicit Desk(NodeId self, const std::filesystem::path& file)
+struct ArchiveOfNode {
+    explicit ArchiveOfNode(NodeId self, const std::filesystem::path& file)
         : setup{setup_for(self)},
           archive{file,
                   setup,
@@ -66,8 +66,8 @@ protected:
     }
 
     testing::TemporaryDirectory directory;
-    Desk alpha{first_node, directory.path() / "a"};
-    Desk bravo{second_node, directory.path() / "b"};
+    ArchiveOfNode alpha{first_node, directory.path() / "a"};
+    ArchiveOfNode bravo{second_node, directory.path() / "b"};
     Time now{1h};
 };
 
@@ -168,11 +168,11 @@ TEST_F(AnArchive, CorrectsTheTimesOfAHostWithAnotherTimeOfDay) {
 }
 
 TEST_F(AnArchive, LivesOnInMemoryWithoutADisk) {
-    Desk desk{first_node, "/nowhere/history.sqlite3"};
-    desk.archive.add({account(Cause::crashed)});
-    (void)desk.archive.keep_deadlines(now);
-    EXPECT_EQ(desk.shown.newest().size(), 1U);
-    EXPECT_EQ(desk.archive.last_accounts().size(), 1U);
+    ArchiveOfNode node{first_node, "/nowhere/history.sqlite3"};
+    node.archive.add({account(Cause::crashed)});
+    (void)node.archive.keep_deadlines(now);
+    EXPECT_EQ(node.shown.newest().size(), 1U);
+    EXPECT_EQ(node.archive.last_accounts().size(), 1U);
 }
 
 }  // namespace

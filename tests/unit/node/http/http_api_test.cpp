@@ -80,7 +80,7 @@ protected:
                    {::geteuid(), ::getegid(), ""},
                    {"n1"},
                    {.hear =
-                        [this](std::uint64_t caller, const PeerProcess&, const SessionDesk::Said& message) {
+                        [this](std::uint64_t caller, const PeerProcess&, const SessionRegistry::Said& message) {
                             const std::lock_guard lock{mutex};
                             said.push_back({caller, std::get<session::FromProcess>(message)});
                         },

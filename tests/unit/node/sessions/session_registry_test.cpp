@@ -1,4 +1,4 @@
-#include "node/sessions/session_desk.hpp"
+#include "node/sessions/session_registry.hpp"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 
 #include <unistd.h>
 
-#include "tests/support/session_desk.hpp"
+#include "tests/support/session_registry.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -18,12 +18,12 @@ namespace session = protocol::session;
 using protocol::Announcement;
 using protocol::SessionEvent;
 using protocol::SessionId;
-using testing::ASessionDesk;
+using testing::ASessionRegistry;
 using testing::Sleeper;
 
 // --- Who it is ---
 
-TEST_F(ASessionDesk, WhoAnswersTheChallengeJoins) {
+TEST_F(ASessionRegistry, WhoAnswersTheChallengeJoins) {
     const session::Campaign campaign{.election = *protocol::ElectionName::parse("jobs"),
                                      .metadata = {0x81, 0xa1, 'a', 0x01},
                                      .priority = protocol::Priority{5},
@@ -39,7 +39,7 @@ TEST_F(ASessionDesk, WhoAnswersTheChallengeJoins) {
     EXPECT_TRUE(join.forks);
 }
 
-TEST_F(ASessionDesk, AWrongNonceIsRefusedAndForgotten) {
+TEST_F(ASessionRegistry, AWrongNonceIsRefusedAndForgotten) {
     say(alice, ourselves(), session::Campaign{});
     const std::uint64_t nonce = last_told<session::Challenge>(alice).nonce;
     say(alice, ourselves(), session::Answer{nonce + 1});
@@ -50,21 +50,21 @@ TEST_F(ASessionDesk, AWrongNonceIsRefusedAndForgotten) {
     EXPECT_EQ(counter("watched_processes"), 0U);
 }
 
-TEST_F(ASessionDesk, NoAnswerInTimeIsRefusedAndForgotten) {
+TEST_F(ASessionRegistry, NoAnswerInTimeIsRefusedAndForgotten) {
     say(alice, ourselves(), session::Campaign{});
     const std::uint64_t nonce = last_told<session::Challenge>(alice).nonce;
-    EXPECT_EQ(desk.next_deadline(), now + time_to_answer);
-    desk.expire(now + time_to_answer - 1ns);
+    EXPECT_EQ(registry.next_deadline(), now + time_to_answer);
+    registry.expire(now + time_to_answer - 1ns);
     EXPECT_TRUE(told(alice).empty());
-    desk.expire(now + time_to_answer);
+    registry.expire(now + time_to_answer);
     EXPECT_EQ(refusal(alice), "unknown");
-    EXPECT_EQ(desk.next_deadline(), protocol::never);
+    EXPECT_EQ(registry.next_deadline(), protocol::never);
     say(alice, ourselves(), session::Answer{nonce});
     EXPECT_EQ(refusal(alice), "unknown");
     EXPECT_EQ(counter("watched_processes"), 0U);
 }
 
-TEST_F(ASessionDesk, APidThatWasReusedFoolsNobody) {
+TEST_F(ASessionRegistry, APidThatWasReusedFoolsNobody) {
     // The process that connected is dead, its number another's: the latter has no connection to answer through, and
     // the answer of a child that inherited the connection is too late once the death is seen.
     Sleeper sleeper;
@@ -77,7 +77,7 @@ TEST_F(ASessionDesk, APidThatWasReusedFoolsNobody) {
     EXPECT_TRUE(events.empty());
 }
 
-TEST_F(ASessionDesk, AProcessThatIsDeadAlreadyIsRefused) {
+TEST_F(ASessionRegistry, AProcessThatIsDeadAlreadyIsRefused) {
     Sleeper sleeper;
     sleeper.kill();
     sleeper.reap();
@@ -85,14 +85,14 @@ TEST_F(ASessionDesk, AProcessThatIsDeadAlreadyIsRefused) {
     EXPECT_EQ(refusal(alice), "unknown");
 }
 
-TEST_F(ASessionDesk, WhoCannotBeSeenJoinsAtOnceAndLivesByWhatItSays) {
+TEST_F(ASessionRegistry, WhoCannotBeSeenJoinsAtOnceAndLivesByWhatItSays) {
     const SessionId id = join(alice, out_of_sight);
     say(alice, out_of_sight, session::Alive{});
     EXPECT_TRUE(is_told<protocol::SessionAlive>(id));
     EXPECT_EQ(counter("watched_processes"), 0U);
 }
 
-TEST_F(ASessionDesk, NoTwoSessionsHaveOneNumberOrOneConnection) {
+TEST_F(ASessionRegistry, NoTwoSessionsHaveOneNumberOrOneConnection) {
     const SessionId first = join(alice, ourselves());
     const SessionId second = join(bob, ourselves());
     EXPECT_NE(first, second);
@@ -104,7 +104,7 @@ TEST_F(ASessionDesk, NoTwoSessionsHaveOneNumberOrOneConnection) {
 
 // --- What it says ---
 
-TEST_F(ASessionDesk, WhoIsNoSessionIsToldSo) {
+TEST_F(ASessionRegistry, WhoIsNoSessionIsToldSo) {
     for (const session::FromProcess& message :
          std::vector<session::FromProcess>{session::Alive{}, session::Revoked{.token = {1001}}, session::Resign{},
                                            session::Holds{.pid = 1}, session::Answer{.nonce = 1}}) {
@@ -114,7 +114,7 @@ TEST_F(ASessionDesk, WhoIsNoSessionIsToldSo) {
     EXPECT_TRUE(events.empty());
 }
 
-TEST_F(ASessionDesk, HandsOnWhatASessionSays) {
+TEST_F(ASessionRegistry, HandsOnWhatASessionSays) {
     const SessionId id = join(alice, ourselves());
     say(alice, ourselves(), session::Alive{});
     EXPECT_TRUE(is_told<protocol::SessionAlive>(id));
@@ -126,51 +126,51 @@ TEST_F(ASessionDesk, HandsOnWhatASessionSays) {
     EXPECT_TRUE(is_told<protocol::SessionResign>(id));
 }
 
-TEST_F(ASessionDesk, WhoHasResignedMayCampaignAgainAtOnce) {
+TEST_F(ASessionRegistry, WhoHasResignedMayCampaignAgainAtOnce) {
     const SessionId first = join(alice, ourselves());
     say(alice, ourselves(), session::Resign{});
     events.clear();
     const SessionId second = join(alice, ourselves());
     EXPECT_NE(first, second);
-    desk.perform(protocol::SessionOver{first});
+    registry.perform(protocol::SessionOver{first});
     say(alice, ourselves(), session::Alive{});
     EXPECT_TRUE(is_told<protocol::SessionAlive>(second));
 }
 
-TEST_F(ASessionDesk, WhoMayNotHaveASessionIsToldSo) {
-    desk.hear(now, alice, ourselves(), Forbidden{"user 1000 may only watch"});
+TEST_F(ASessionRegistry, WhoMayNotHaveASessionIsToldSo) {
+    registry.hear(now, alice, ourselves(), Forbidden{"user 1000 may only watch"});
     EXPECT_EQ(refusal(alice), "forbidden");
     EXPECT_TRUE(events.empty());
 }
 
-TEST_F(ASessionDesk, WhoSpeaksNonsenseIsASessionNoMore) {
+TEST_F(ASessionRegistry, WhoSpeaksNonsenseIsASessionNoMore) {
     const SessionId id = join(alice, ourselves());
-    desk.hear(now, alice, ourselves(), protocol::BadRequest{0, "pid must be a number"});
+    registry.hear(now, alice, ourselves(), protocol::BadRequest{0, "pid must be a number"});
     EXPECT_EQ(last_told<session::Refused>(alice).text, "pid must be a number");
     EXPECT_TRUE(is_told<protocol::SessionLost>(id));
     say(alice, ourselves(), session::Alive{});
     EXPECT_EQ(refusal(alice), "unknown");
 }
 
-TEST_F(ASessionDesk, WhoWasRefusedIsToldNothingMoreAndIsWatchedUntilItIsOver) {
+TEST_F(ASessionRegistry, WhoWasRefusedIsToldNothingMoreAndIsWatchedUntilItIsOver) {
     Sleeper sleeper;
     const SessionId id = join(alice, itself(sleeper));
-    desk.perform(protocol::TellSession{id, session::Refused{"silent", "nothing was heard"}});
+    registry.perform(protocol::TellSession{id, session::Refused{"silent", "nothing was heard"}});
     EXPECT_EQ(refusal(alice), "silent");
-    desk.perform(protocol::TellSession{id, session::Extended{}});
+    registry.perform(protocol::TellSession{id, session::Extended{}});
     EXPECT_TRUE(told(alice).empty());
     sleeper.kill();
     EXPECT_TRUE(is_told<protocol::SessionGone>(id));
 }
 
-TEST_F(ASessionDesk, NothingIsLeftOfASessionThatIsOver) {
+TEST_F(ASessionRegistry, NothingIsLeftOfASessionThatIsOver) {
     Sleeper sleeper;
     const SessionId id = join(alice, ourselves());
     say(alice, ourselves(), session::Holds{sleeper.pid()});
     (void)told(alice);
     EXPECT_EQ(counter("sessions"), 1U);
     EXPECT_EQ(counter("watched_processes"), 2U);
-    desk.perform(protocol::SessionOver{id});
+    registry.perform(protocol::SessionOver{id});
     EXPECT_EQ(counter("sessions"), 0U);
     EXPECT_EQ(counter("watched_processes"), 0U);
     EXPECT_TRUE(sleeper.is_running());
@@ -178,7 +178,7 @@ TEST_F(ASessionDesk, NothingIsLeftOfASessionThatIsOver) {
     EXPECT_EQ(refusal(alice), "unknown");
 }
 
-TEST_F(ASessionDesk, MoreSessionsThanThereMayBeAreRefused) {
+TEST_F(ASessionRegistry, MoreSessionsThanThereMayBeAreRefused) {
     for (std::uint64_t i = 0; i < max_sessions; ++i) say({Interface::control, i}, out_of_sight, session::Campaign{});
     EXPECT_EQ(events.size(), max_sessions);
     say(bob, out_of_sight, session::Campaign{});
@@ -187,14 +187,14 @@ TEST_F(ASessionDesk, MoreSessionsThanThereMayBeAreRefused) {
 
 // --- What others say of it ---
 
-class ASessionThatLeads : public ASessionDesk {
+class ASessionThatLeads : public ASessionRegistry {
 protected:
     ASessionThatLeads() {
         tell(session::Granted{token, now + 1s, now});
         tell(session::Extended{token, last_deadline, now});
     }
-    void tell(const session::FromNode& message) { desk.perform(protocol::TellSession{id, message}); }
-    void say_that_it_has_stopped() { desk.hear(now, alice, out_of_sight, Hearsay{token}); }
+    void tell(const session::FromNode& message) { registry.perform(protocol::TellSession{id, message}); }
+    void say_that_it_has_stopped() { registry.hear(now, alice, out_of_sight, Hearsay{token}); }
 
     const protocol::Token token{1001};
     const protocol::Time last_deadline = now + 2s;
@@ -211,14 +211,14 @@ TEST_F(ASessionThatLeads, HasStoppedAtItsLastDeadlineIfAnotherProcessAnswersTheR
     tell(session::Revoke{.token = token, .deadline = now + 10s});
     say_that_it_has_stopped();
     tell(session::Extended{token, now + 3s, now});
-    EXPECT_EQ(desk.next_deadline(), last_deadline);
-    desk.expire(last_deadline - 1ns);
+    EXPECT_EQ(registry.next_deadline(), last_deadline);
+    registry.expire(last_deadline - 1ns);
     EXPECT_TRUE(events.empty());
-    desk.expire(last_deadline);
+    registry.expire(last_deadline);
     EXPECT_TRUE(is_told<protocol::SessionRevoked>(id));
     tell(session::Extended{token, now + 4s, now});  // It was on its way from the loop.
     EXPECT_EQ(last_told<session::Revoke>(alice).token, token) << "no later deadline";
-    EXPECT_EQ(desk.next_deadline(), protocol::never);
+    EXPECT_EQ(registry.next_deadline(), protocol::never);
 }
 
 TEST_F(ASessionThatLeads, EndsIfTheHandOverWouldNotWaitForItsLastDeadline) {
@@ -234,43 +234,43 @@ TEST_F(ASessionThatLeads, KeepsItsNextTokenWhateverIsSaidOfTheLastOne) {
     say_that_it_has_stopped();
     tell(session::Extended{{1002}, now + 4s, now});
     EXPECT_EQ(last_told<session::Extended>(alice).valid_until, now + 4s);
-    desk.expire(now + 1h);
+    registry.expire(now + 1h);
     EXPECT_TRUE(events.empty());
 }
 
 // --- Announcements ---
 
-TEST_F(ASessionDesk, AnnouncesOnlyWhatIsNewToTheSessionsOfItsElection) {
+TEST_F(ASessionRegistry, AnnouncesOnlyWhatIsNewToTheSessionsOfItsElection) {
     join(alice, ourselves());
     join(bob, ourselves(), {.election = *protocol::ElectionName::parse("jobs")});
     Announcement announcement{.cluster = "mesh", .node = "a", .incarnation = life, .seq = 1};
-    desk.announce(announcement);
+    registry.announce(announcement);
     EXPECT_EQ(last_told<Announcement>(alice), announcement);
     announcement.seq = 2;
     announcement.clock = now;
-    desk.announce(announcement);
+    registry.announce(announcement);
     EXPECT_TRUE(told(alice).empty());
     announcement.leader = "b";
     announcement.leader_id = {2};
-    desk.announce(announcement);
+    registry.announce(announcement);
     EXPECT_EQ(last_told<Announcement>(alice), announcement);
     EXPECT_TRUE(told(bob).empty());
 }
 
-TEST_F(ASessionDesk, TellsALaterSessionOfTheElectionWhatTheOthersKnow) {
+TEST_F(ASessionRegistry, TellsALaterSessionOfTheElectionWhatTheOthersKnow) {
     join(alice, ourselves());
     const Announcement announcement{.cluster = "mesh", .node = "a", .incarnation = life, .seq = 1};
-    desk.announce(announcement);
+    registry.announce(announcement);
     say(bob, out_of_sight, session::Campaign{});
     const SessionId id = std::get<SessionEvent>(events.back()).session;
-    desk.perform(protocol::TellSession{id, session::Joined{id.value}});
+    registry.perform(protocol::TellSession{id, session::Joined{id.value}});
     EXPECT_EQ(last_told<Announcement>(bob), announcement);
 }
 
-TEST_F(ASessionDesk, SendsNoNewsToWhoWantsNone) {
+TEST_F(ASessionRegistry, SendsNoNewsToWhoWantsNone) {
     join(alice, ourselves(), {.news = false});
     join(bob, ourselves());
-    desk.announce({.cluster = "mesh", .node = "a", .incarnation = life, .seq = 1});
+    registry.announce({.cluster = "mesh", .node = "a", .incarnation = life, .seq = 1});
     EXPECT_FALSE(told(bob).empty());
     EXPECT_TRUE(told(alice).empty());
 }

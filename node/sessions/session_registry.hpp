@@ -1,5 +1,5 @@
 // Knows the local processes that campaign for leadership: their connection, whether they are alive and which processes
-// work for them. The state machine decides what their sessions may do. The desk serves control.sock and HTTP alike,
+// work for them. The state machine decides what their sessions may do. The registry serves control.sock and HTTP alike,
 // and knows the encoding of neither.
 #pragma once
 
@@ -34,13 +34,13 @@ struct Hearsay {
     protocol::Token token{};
 };
 
-class SessionDesk {
+class SessionRegistry {
 public:
     using Tell = std::function<void(Caller, const protocol::session::FromNode&)>;  // To a process.
     using Report = std::function<void(protocol::SessionEvent)>;  // To the state machine.
     using Said = std::variant<protocol::session::FromProcess, protocol::BadRequest, Forbidden, Hearsay>;
 
-    SessionDesk(Tell tell, Report report);
+    SessionRegistry(Tell tell, Report report);
 
     // Handles a message of a connection. Each has at most one session.
     void hear(protocol::Time now, Caller caller, const PeerProcess& process, const Said& said);

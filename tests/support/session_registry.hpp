@@ -1,4 +1,4 @@
-// A session desk without a daemon: what its connections say and are told.
+// A session registry without a daemon: what its connections say and are told.
 #pragma once
 
 #include <chrono>
@@ -13,13 +13,13 @@
 
 #include <gtest/gtest.h>
 
-#include "node/sessions/session_desk.hpp"
+#include "node/sessions/session_registry.hpp"
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/sleeper.hpp"
 
 namespace bellwether::testing {
 
-class ASessionDesk : public ::testing::Test {
+class ASessionRegistry : public ::testing::Test {
 protected:
     static constexpr protocol::Incarnation life{77};
     static constexpr node::Caller alice{node::Interface::control, 1};
@@ -27,7 +27,7 @@ protected:
     static constexpr node::PeerProcess out_of_sight{};
 
     void say(node::Caller caller, const node::PeerProcess& who, const protocol::session::FromProcess& message) {
-        desk.hear(now, caller, who, message);
+        registry.hear(now, caller, who, message);
     }
 
     // What the connection was told since it was last asked; empty if nothing.
@@ -55,7 +55,7 @@ protected:
         }
         const protocol::SessionId id = std::get<protocol::SessionEvent>(events.back()).session;
         events.clear();
-        desk.perform(protocol::TellSession{id, protocol::session::Joined{id.value}});
+        registry.perform(protocol::TellSession{id, protocol::session::Joined{id.value}});
         EXPECT_EQ(last_told<protocol::session::Joined>(caller).session, id.value);
         return id;
     }
@@ -64,7 +64,7 @@ protected:
     template <class News>
     bool is_told(protocol::SessionId id) {
         if (!eventually([&] {
-                desk.take_dead();
+                registry.take_dead();
                 return !events.empty();
             })) {
             return false;
@@ -76,13 +76,14 @@ protected:
 
     static node::PeerProcess itself(const Sleeper& sleeper) { return {.pid = sleeper.pid(), .uid = ::getuid()}; }
     static node::PeerProcess ourselves() { return {.pid = static_cast<std::uint32_t>(::getpid()), .uid = ::getuid()}; }
-    [[nodiscard]] std::uint64_t counter(const std::string& name) const { return value_of(desk.counters(), name); }
+    [[nodiscard]] std::uint64_t counter(const std::string& name) const { return value_of(registry.counters(), name); }
 
     protocol::Time now{std::chrono::seconds{1}};
     std::vector<protocol::Event> events;
     std::map<node::Caller, std::vector<protocol::session::FromNode>> told_;
-    node::SessionDesk desk{[this](node::Caller caller, const auto& message) { told_[caller].push_back(message); },
-                           [this](const protocol::SessionEvent& event) { events.emplace_back(event); }};
+    node::SessionRegistry registry{
+        [this](node::Caller caller, const auto& message) { told_[caller].push_back(message); },
+        [this](const protocol::SessionEvent& event) { events.emplace_back(event); }};
 };
 
 }  // namespace bellwether::testing

@@ -16,9 +16,9 @@
 
 namespace bellwether::node {
 
-class ControlDesk {
+class CommandDispatcher {
 public:
-    explicit ControlDesk(const protocol::Setup& setup) : members_(setup.members) {}
+    explicit CommandDispatcher(const protocol::Setup& setup) : members_(setup.members) {}
 
     // After a reload: other nodes.
     void change(std::vector<protocol::Member> members) { members_ = std::move(members); }

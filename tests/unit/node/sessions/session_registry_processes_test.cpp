@@ -9,7 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "tests/support/session_desk.hpp"
+#include "tests/support/session_registry.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -18,7 +18,7 @@ using namespace std::chrono_literals;
 namespace session = protocol::session;
 
 using protocol::SessionId;
-using testing::ASessionDesk;
+using testing::ASessionRegistry;
 using testing::eventually;
 using testing::Sleeper;
 
@@ -52,14 +52,14 @@ private:
     pid_t child_{};
 };
 
-TEST_F(ASessionDesk, AProcessThatDiesIsGone) {
+TEST_F(ASessionRegistry, AProcessThatDiesIsGone) {
     Sleeper sleeper;
     const SessionId id = join(alice, itself(sleeper));
     sleeper.kill();
     EXPECT_TRUE(is_told<protocol::SessionGone>(id));
 }
 
-TEST_F(ASessionDesk, WhatADeadProcessWorkedThroughIsKilledAndWaitedFor) {
+TEST_F(ASessionRegistry, WhatADeadProcessWorkedThroughIsKilledAndWaitedFor) {
     const Family family;
     const SessionId id = join(alice, {.pid = family.parent(), .uid = ::getuid()});
     say(alice, {}, session::Holds{family.child()});
@@ -67,10 +67,10 @@ TEST_F(ASessionDesk, WhatADeadProcessWorkedThroughIsKilledAndWaitedFor) {
     events.clear();
     ::kill(static_cast<pid_t>(family.parent()), SIGKILL);
     EXPECT_TRUE(is_told<protocol::SessionLost>(id));
-    EXPECT_TRUE(is_told<protocol::SessionGone>(id)) << "nobody but the desk has killed the child";
+    EXPECT_TRUE(is_told<protocol::SessionGone>(id)) << "nobody but the registry has killed the child";
 }
 
-TEST_F(ASessionDesk, WhoIsOnlyToBeWaitedForIsNotKilled) {
+TEST_F(ASessionRegistry, WhoIsOnlyToBeWaitedForIsNotKilled) {
     const Family family;
     const SessionId id = join(alice, {.pid = family.parent(), .uid = ::getuid()});
     say(alice, {}, session::Holds{.pid = family.child(), .kill = false});
@@ -78,15 +78,15 @@ TEST_F(ASessionDesk, WhoIsOnlyToBeWaitedForIsNotKilled) {
     events.clear();
     ::kill(static_cast<pid_t>(family.parent()), SIGKILL);
     EXPECT_TRUE(is_told<protocol::SessionLost>(id));
-    desk.perform(protocol::KillHeld{id});
-    desk.take_dead();
+    registry.perform(protocol::KillHeld{id});
+    registry.take_dead();
     EXPECT_TRUE(events.empty()) << "it lives";
     EXPECT_EQ(counter("watched_processes"), 1U);
     ::kill(static_cast<pid_t>(family.child()), SIGKILL);
     EXPECT_TRUE(is_told<protocol::SessionGone>(id));
 }
 
-TEST_F(ASessionDesk, WhatASessionNamedIsKilledWhenItsTimeIsOver) {
+TEST_F(ASessionRegistry, WhatASessionNamedIsKilledWhenItsTimeIsOver) {
     Sleeper sleeper;
     const SessionId ours = join(alice, ourselves());
     say(alice, ourselves(), session::Holds{sleeper.pid()});
@@ -94,14 +94,14 @@ TEST_F(ASessionDesk, WhatASessionNamedIsKilledWhenItsTimeIsOver) {
     EXPECT_EQ(held.pid, sleeper.pid());
     EXPECT_TRUE(held.killable);
     events.clear();
-    desk.perform(protocol::KillHeld{ours});
+    registry.perform(protocol::KillHeld{ours});
     EXPECT_TRUE(eventually([&] { return !sleeper.is_running(); }));
-    desk.take_dead();
+    registry.take_dead();
     EXPECT_TRUE(events.empty()) << "its process lives on";
     EXPECT_EQ(counter("watched_processes"), 1U);
 }
 
-TEST_F(ASessionDesk, ADescendantAloneMayBeNamed) {
+TEST_F(ASessionRegistry, ADescendantAloneMayBeNamed) {
     Sleeper sleeper;
     for (const std::uint32_t pid : {1U, static_cast<std::uint32_t>(::getpid()), sleeper.pid()}) {
         const Sleeper other;
@@ -109,13 +109,13 @@ TEST_F(ASessionDesk, ADescendantAloneMayBeNamed) {
         say(alice, itself(other), session::Holds{pid});
         EXPECT_EQ(refusal(alice), "forbidden") << pid;
         EXPECT_TRUE(is_told<protocol::SessionLost>(id));
-        desk.perform(protocol::SessionOver{id});
+        registry.perform(protocol::SessionOver{id});
         EXPECT_EQ(counter("watched_processes"), 0U);
     }
     EXPECT_TRUE(sleeper.is_running());
 }
 
-TEST_F(ASessionDesk, AChildUnderAnotherUserIsNotTakenForItsOwn) {
+TEST_F(ASessionRegistry, AChildUnderAnotherUserIsNotTakenForItsOwn) {
     const Sleeper sleeper;
     const PeerProcess somebody{.pid = static_cast<std::uint32_t>(::getpid()), .uid = ::getuid() + 1};
     join(alice, somebody);
@@ -123,7 +123,7 @@ TEST_F(ASessionDesk, AChildUnderAnotherUserIsNotTakenForItsOwn) {
     EXPECT_EQ(refusal(alice), "forbidden");
 }
 
-TEST_F(ASessionDesk, AFewProcessesMayBeNamed) {
+TEST_F(ASessionRegistry, AFewProcessesMayBeNamed) {
     const Sleeper sleeper;
     join(alice, ourselves());
     for (std::size_t i = 0; i < max_named; ++i) {
@@ -134,7 +134,7 @@ TEST_F(ASessionDesk, AFewProcessesMayBeNamed) {
     EXPECT_EQ(refusal(alice), "limit");
 }
 
-TEST_F(ASessionDesk, WhoCannotBeSeenNamesNobodyThatCanBeKilled) {
+TEST_F(ASessionRegistry, WhoCannotBeSeenNamesNobodyThatCanBeKilled) {
     const Sleeper sleeper;
     join(alice, out_of_sight);
     say(alice, out_of_sight, session::Holds{sleeper.pid()});

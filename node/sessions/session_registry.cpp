@@ -1,4 +1,4 @@
-#include "node/sessions/session_desk.hpp"
+#include "node/sessions/session_registry.hpp"
 
 #include <algorithm>
 #include <cerrno>
@@ -49,9 +49,9 @@ std::optional<session::Once> in_time_of_this_host(std::optional<session::Once> o
 
 }  // namespace
 
-SessionDesk::SessionDesk(Tell tell, Report report) : tell_{std::move(tell)}, report_{std::move(report)} {}
+SessionRegistry::SessionRegistry(Tell tell, Report report) : tell_{std::move(tell)}, report_{std::move(report)} {}
 
-void SessionDesk::hear(Time now, Caller caller, const PeerProcess& process, const Said& said) {
+void SessionRegistry::hear(Time now, Caller caller, const PeerProcess& process, const Said& said) {
     if (const auto* bad = std::get_if<protocol::BadRequest>(&said)) {
         expel(caller, "bad_request", bad->text);
         return;
@@ -75,7 +75,7 @@ void SessionDesk::hear(Time now, Caller caller, const PeerProcess& process, cons
 
 // Opens the pidfd before sending the challenge. The process that answers was alive after that, so the pidfd belongs to
 // the process that connected and not to one that reused its pid.
-void SessionDesk::on(Caller caller, const PeerProcess& process, const session::Campaign& campaign, Time now) {
+void SessionRegistry::on(Caller caller, const PeerProcess& process, const session::Campaign& campaign, Time now) {
     if (of_caller_.contains(caller) || newcomers_.contains(caller)) {
         expel(caller, "exists", "this connection has a session; another one takes another connection");
         return;
@@ -104,7 +104,7 @@ void SessionDesk::on(Caller caller, const PeerProcess& process, const session::C
     newcomers_.emplace(caller, std::move(newcomer));
 }
 
-void SessionDesk::on_newcomer(Caller caller, const session::FromProcess& message) {
+void SessionRegistry::on_newcomer(Caller caller, const session::FromProcess& message) {
     const Newcomer& newcomer = newcomers_.at(caller);
     const auto* answer = std::get_if<session::Answer>(&message);
     if (std::holds_alternative<session::Alive>(message)) return;
@@ -117,7 +117,7 @@ void SessionDesk::on_newcomer(Caller caller, const session::FromProcess& message
     }
 }
 
-void SessionDesk::join(Caller caller, const Newcomer& newcomer) {
+void SessionRegistry::join(Caller caller, const Newcomer& newcomer) {
     const SessionId id{++last_id_.value};
     Session& joined = sessions_[id];
     joined = {.election = newcomer.campaign.election,
@@ -136,21 +136,21 @@ void SessionDesk::join(Caller caller, const Newcomer& newcomer) {
     report_({id, protocol::SessionJoin{election, metadata, priority, forks, condition, joined.once}});
 }
 
-void SessionDesk::forget_newcomer(Caller caller) {
+void SessionRegistry::forget_newcomer(Caller caller) {
     const auto found = newcomers_.find(caller);
     if (found == newcomers_.end()) return;
     watch_.forget(found->second.process);
     newcomers_.erase(found);
 }
 
-Time SessionDesk::next_deadline() const {
+Time SessionRegistry::next_deadline() const {
     Time next = protocol::never;
     for (const auto& [caller, newcomer] : newcomers_) next = std::min(next, newcomer.deadline);
     for (const SessionId id : running_out_) next = std::min(next, sessions_.at(id).lease.valid_until);
     return next;
 }
 
-void SessionDesk::expire(Time now) {
+void SessionRegistry::expire(Time now) {
     for (auto each = newcomers_.begin(); each != newcomers_.end();) {
         const auto& [caller, newcomer] = *each++;
         if (now < newcomer.deadline) continue;
@@ -168,7 +168,7 @@ void SessionDesk::expire(Time now) {
 
 // --- What a session says ---
 
-void SessionDesk::on(SessionId id, const session::FromProcess& message) {
+void SessionRegistry::on(SessionId id, const session::FromProcess& message) {
     if (const auto* holds = std::get_if<session::Holds>(&message)) {
         hold(id, *holds);
     } else if (const auto* revoked = std::get_if<session::Revoked>(&message)) {
@@ -189,7 +189,7 @@ void SessionDesk::on(SessionId id, const session::FromProcess& message) {
 // The process may act on until the last deadline that it was told, so it is told no later one. If it was asked to stop,
 // that deadline is its answer, and it remains a candidate. Otherwise, or if the hand-over would not wait so long, its
 // session ends.
-void SessionDesk::on(Caller caller, Hearsay hearsay, Time now) {
+void SessionRegistry::on(Caller caller, Hearsay hearsay, Time now) {
     const auto known = of_caller_.find(caller);
     if (known == of_caller_.end()) return;
     Lease& lease = sessions_.at(known->second).lease;
@@ -206,7 +206,7 @@ void SessionDesk::on(Caller caller, Hearsay hearsay, Time now) {
 
 // Processes in another pid namespace cannot be looked up, so it is never known that the session's work has ended, and
 // its time must expire. The same holds for a process that we may not kill.
-void SessionDesk::hold(SessionId id, const session::Holds& holds) {
+void SessionRegistry::hold(SessionId id, const session::Holds& holds) {
     Session& holder = sessions_.at(id);
     const std::uint32_t pid = holds.pid;
     const Caller caller = *holder.caller;
@@ -245,7 +245,7 @@ void SessionDesk::hold(SessionId id, const session::Holds& holds) {
 
 // --- Death ---
 
-void SessionDesk::take_dead() {
+void SessionRegistry::take_dead() {
     for (const Process dead : watch_.take_dead()) {
         const auto owner = of_process_.find(dead);
         if (owner == of_process_.end()) continue;  // A process that has not answered its challenge.
@@ -268,7 +268,7 @@ void SessionDesk::take_dead() {
     }
 }
 
-void SessionDesk::kill_named(const Session& session) const {
+void SessionRegistry::kill_named(const Session& session) const {
     for (const auto& [process, fate] : session.named) {
         if (fate == Named::to_be_killed) watch_.kill(process);
     }
@@ -276,7 +276,7 @@ void SessionDesk::kill_named(const Session& session) const {
 
 // --- What the state machine wants ---
 
-void SessionDesk::perform(const protocol::TellSession& tell) {
+void SessionRegistry::perform(const protocol::TellSession& tell) {
     const auto found = sessions_.find(tell.session);
     if (found == sessions_.end() || !found->second.caller) return;
     const Caller caller = *found->second.caller;
@@ -290,14 +290,14 @@ void SessionDesk::perform(const protocol::TellSession& tell) {
     }
 }
 
-void SessionDesk::welcome(const Session& session, session::Joined joined) {
+void SessionRegistry::welcome(const Session& session, session::Joined joined) {
     if (joined.slot && session.once) joined.slot = local_beginning(*joined.slot, *session.once);
     tell_(*session.caller, joined);
     const auto& last = rooms_.at(session.election).last;
     if (last && session.wants_news) tell_(*session.caller, *last);
 }
 
-void SessionDesk::note_lease(SessionId id, const session::FromNode& message) {
+void SessionRegistry::note_lease(SessionId id, const session::FromNode& message) {
     Lease& lease = sessions_.at(id).lease;
     if (const auto* granted = std::get_if<session::Granted>(&message)) {
         lease = {.token = granted->token, .valid_until = granted->valid_until};
@@ -309,12 +309,12 @@ void SessionDesk::note_lease(SessionId id, const session::FromNode& message) {
     }
 }
 
-void SessionDesk::perform(const protocol::KillHeld& kill) {
+void SessionRegistry::perform(const protocol::KillHeld& kill) {
     const auto found = sessions_.find(kill.session);
     if (found != sessions_.end()) kill_named(found->second);
 }
 
-void SessionDesk::perform(const protocol::SessionOver& over) {
+void SessionRegistry::perform(const protocol::SessionOver& over) {
     const auto found = sessions_.find(over.session);
     if (found == sessions_.end()) return;
     const Session& ended = found->second;
@@ -332,7 +332,7 @@ void SessionDesk::perform(const protocol::SessionOver& over) {
     sessions_.erase(found);
 }
 
-void SessionDesk::announce(const protocol::Announcement& announcement) {
+void SessionRegistry::announce(const protocol::Announcement& announcement) {
     const auto found = rooms_.find(announcement.election);
     if (found == rooms_.end()) return;
     Room& room = found->second;
@@ -348,12 +348,12 @@ void SessionDesk::announce(const protocol::Announcement& announcement) {
 
 // --- Words ---
 
-void SessionDesk::expel(Caller caller, std::string reason, std::string text) {
+void SessionRegistry::expel(Caller caller, std::string reason, std::string text) {
     refuse(caller, std::move(reason), std::move(text));
     part_from(caller, protocol::SessionLost::Why::dismissed);
 }
 
-void SessionDesk::part_from(Caller caller, protocol::SessionLost::Why why) {
+void SessionRegistry::part_from(Caller caller, protocol::SessionLost::Why why) {
     forget_newcomer(caller);
     const auto known = of_caller_.find(caller);
     if (known == of_caller_.end()) return;
@@ -362,11 +362,11 @@ void SessionDesk::part_from(Caller caller, protocol::SessionLost::Why why) {
     of_caller_.erase(known);
 }
 
-void SessionDesk::refuse(Caller caller, std::string reason, std::string text) {
+void SessionRegistry::refuse(Caller caller, std::string reason, std::string text) {
     tell_(caller, session::Refused{std::move(reason), std::move(text)});
 }
 
-std::vector<protocol::Counter> SessionDesk::counters() const {
+std::vector<protocol::Counter> SessionRegistry::counters() const {
     return {{"sessions", sessions_.size()}, {"watched_processes", watch_.size()}};
 }
 

@@ -1,4 +1,4 @@
-#include "node/local/control_desk.hpp"
+#include "node/local/command_dispatcher.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -38,7 +38,7 @@ ControlReply refuse(const ControlRequest& request, std::string reason, std::stri
 
 }  // namespace
 
-ControlDesk::Outcome ControlDesk::accept(std::uint64_t caller, const ControlRequest& request) {
+CommandDispatcher::Outcome CommandDispatcher::accept(std::uint64_t caller, const ControlRequest& request) {
     if (auto refusal = mistake_in(request)) return *std::move(refusal);
     if (waiting_.size() >= max_waiting) {
         return refuse(request, "limit", fmt::format("{} requests are waiting for an answer already", max_waiting));
@@ -54,7 +54,7 @@ ControlDesk::Outcome ControlDesk::accept(std::uint64_t caller, const ControlRequ
                    .keep = request.keep};
 }
 
-std::optional<ControlDesk::Delivery> ControlDesk::answer(const protocol::Answer& answer) {
+std::optional<CommandDispatcher::Delivery> CommandDispatcher::answer(const protocol::Answer& answer) {
     const auto place = waiting_.find(answer.id);
     if (place == waiting_.end()) return std::nullopt;
     const Waiting waiting = place->second;
@@ -63,7 +63,7 @@ std::optional<ControlDesk::Delivery> ControlDesk::answer(const protocol::Answer&
                     {.id = waiting.request, .done = answer.done, .reason = answer.reason, .text = answer.text}};
 }
 
-std::string ControlDesk::names_of_nodes() const {
+std::string CommandDispatcher::names_of_nodes() const {
     std::string names;
     for (const protocol::Member& member : members_) {
         names += (names.empty() ? "" : ", ") + member.name;
@@ -71,7 +71,7 @@ std::string ControlDesk::names_of_nodes() const {
     return names;
 }
 
-std::optional<ControlReply> ControlDesk::mistake_in(const ControlRequest& request) const {
+std::optional<ControlReply> CommandDispatcher::mistake_in(const ControlRequest& request) const {
     const auto kind = kind_of(request.type);
     if (!kind) {
         return refuse(request, "unknown_type",

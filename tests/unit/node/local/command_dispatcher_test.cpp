@@ -1,4 +1,4 @@
-#include "node/local/control_desk.hpp"
+#include "node/local/command_dispatcher.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -28,25 +28,25 @@ ControlRequest request_of(const char* type, const char* target = "") {
     return request;
 }
 
-class TheControlDesk : public ::testing::Test {
+class TheCommandDispatcher : public ::testing::Test {
 protected:
     [[nodiscard]] Command accepted(const ControlRequest& request) {
-        const auto outcome = desk_.accept(caller, request);
+        const auto outcome = registry_.accept(caller, request);
         EXPECT_TRUE(std::holds_alternative<Command>(outcome));
         return std::holds_alternative<Command>(outcome) ? std::get<Command>(outcome) : Command{};
     }
     [[nodiscard]] ControlReply refused(const ControlRequest& request) {
-        const auto outcome = desk_.accept(caller, request);
+        const auto outcome = registry_.accept(caller, request);
         EXPECT_TRUE(std::holds_alternative<ControlReply>(outcome));
         return std::holds_alternative<ControlReply>(outcome) ? std::get<ControlReply>(outcome) : ControlReply{};
     }
 
     static constexpr std::uint64_t caller = 99;
     protocol::Setup setup_ = alpha_and_bravo();
-    ControlDesk desk_{setup_};
+    CommandDispatcher registry_{setup_};
 };
 
-TEST_F(TheControlDesk, TurnsARequestIntoACommandForAMinuteUnlessTold) {
+TEST_F(TheCommandDispatcher, TurnsARequestIntoACommandForAMinuteUnlessTold) {
     const Command command = accepted(request_of("transfer", "bravo"));
     EXPECT_EQ(command.kind, CommandKind::transfer);
     EXPECT_EQ(command.target.value, 2);
@@ -57,7 +57,7 @@ TEST_F(TheControlDesk, TurnsARequestIntoACommandForAMinuteUnlessTold) {
     EXPECT_EQ(accepted(longer).hold, 1h);
 }
 
-TEST_F(TheControlDesk, KeepsNothingButADrainWithoutAnEnd) {
+TEST_F(TheCommandDispatcher, KeepsNothingButADrainWithoutAnEnd) {
     ControlRequest drain = request_of("drain");
     drain.keep = true;
     EXPECT_TRUE(accepted(drain).keep);
@@ -68,34 +68,34 @@ TEST_F(TheControlDesk, KeepsNothingButADrainWithoutAnEnd) {
     EXPECT_EQ(refused(undrain).text, "keep is for a drain without for_ms");
 }
 
-TEST_F(TheControlDesk, DrainsForADayUnlessTold) { EXPECT_EQ(accepted(request_of("drain")).hold, 24h); }
+TEST_F(TheCommandDispatcher, DrainsForADayUnlessTold) { EXPECT_EQ(accepted(request_of("drain")).hold, 24h); }
 
-TEST_F(TheControlDesk, CarriesAnAnswerToItsCallerOnce) {
+TEST_F(TheCommandDispatcher, CarriesAnAnswerToItsCallerOnce) {
     const Command first = accepted(request_of("stepdown"));
     const Command second = accepted(request_of("undrain"));
     EXPECT_NE(first.id, second.id);
     const protocol::Answer answer{.id = first.id, .done = false, .reason = "not_leader", .text = "I do not lead"};
-    const auto delivery = desk_.answer(answer);
+    const auto delivery = registry_.answer(answer);
     ASSERT_TRUE(delivery.has_value());
     EXPECT_EQ(delivery->caller, caller);
     EXPECT_EQ(delivery->reply, (ControlReply{.id = 7, .done = false, .reason = "not_leader", .text = "I do not lead"}));
-    EXPECT_FALSE(desk_.answer(answer).has_value());
+    EXPECT_FALSE(registry_.answer(answer).has_value());
 }
 
-TEST_F(TheControlDesk, HasNoCallerForTheCommandOfASignal) { EXPECT_FALSE(desk_.answer({}).has_value()); }
+TEST_F(TheCommandDispatcher, HasNoCallerForTheCommandOfASignal) { EXPECT_FALSE(registry_.answer({}).has_value()); }
 
-TEST_F(TheControlDesk, RefusesAnUnknownNodeAndNamesTheKnownOnes) {
+TEST_F(TheCommandDispatcher, RefusesAnUnknownNodeAndNamesTheKnownOnes) {
     const ControlReply reply = refused(request_of("stepdown", "zulu"));
     EXPECT_EQ(reply.id, 7U);
     EXPECT_EQ(reply.reason, "unknown_node");
     EXPECT_THAT(reply.text, HasSubstr("alpha, bravo"));
 }
 
-TEST_F(TheControlDesk, RefusesATransferToNobody) {
+TEST_F(TheCommandDispatcher, RefusesATransferToNobody) {
     EXPECT_THAT(refused(request_of("transfer")).text, HasSubstr("alpha, bravo"));
 }
 
-TEST_F(TheControlDesk, RefusesTimesThatAreNotBetweenNothingAndADay) {
+TEST_F(TheCommandDispatcher, RefusesTimesThatAreNotBetweenNothingAndADay) {
     for (const protocol::Duration hold :
          {protocol::Duration{0}, protocol::Duration{24h + 1ns}, protocol::Duration{-1s}}) {
         ControlRequest request = request_of("stepdown");
@@ -104,9 +104,11 @@ TEST_F(TheControlDesk, RefusesTimesThatAreNotBetweenNothingAndADay) {
     }
 }
 
-TEST_F(TheControlDesk, RefusesWhatItDoesNotKnow) { EXPECT_THAT(refused(request_of("dance")).text, HasSubstr("dance")); }
+TEST_F(TheCommandDispatcher, RefusesWhatItDoesNotKnow) {
+    EXPECT_THAT(refused(request_of("dance")).text, HasSubstr("dance"));
+}
 
-TEST_F(TheControlDesk, RefusesMoreThanItCanRemember) {
+TEST_F(TheCommandDispatcher, RefusesMoreThanItCanRemember) {
     for (int i = 0; i < 1024; ++i) static_cast<void>(accepted(request_of("undrain")));
     EXPECT_EQ(refused(request_of("undrain")).reason, "limit");
 }
