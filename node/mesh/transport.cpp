@@ -186,7 +186,7 @@ private:
         listener_.emplace(context_, config, self, waits_, Decoder{codec_, refusals_}, refusals_);
         gate_.emplace(context_, refusals_, Strangers::hosts,
                       [this](const Proof& proof) { return !zap_handler_ || is_listed(proof); });
-        listener_->set_clerk([this](const auto& message, protocol::Route route, const std::string& address) {
+        listener_->set_filter([this](const auto& message, protocol::Route route, const std::string& address) {
             return answer_note(message, route, address);
         });
         publisher_->listen(self.listener(self.heartbeat), *gate_, own);

@@ -97,7 +97,7 @@ void VoteListener::take(std::size_t count, Inbox& inbox) {
     }
     protocol::Message& message = inbox.draft();
     if (!decoder_.decode(payload, message, address) || !is_from_a_peer(message, payload, address)) return;
-    if (clerk_(message, protocol::Route{*route}, address)) return;
+    if (filter_(message, protocol::Route{*route}, address)) return;
     if (is_question(message)) {
         inbox.keep(sender_of(message), protocol::Route{*route});
     } else {

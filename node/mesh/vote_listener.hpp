@@ -44,8 +44,8 @@ public:
     [[nodiscard]] SocketReadiness& readiness() { return reader_.readiness(); }
 
     // Sees each valid question first. If it returns true, the question is answered and does not get into the inbox.
-    using Clerk = std::function<bool(const protocol::Message&, protocol::Route, const std::string& address)>;
-    void set_clerk(Clerk clerk) { clerk_ = std::move(clerk); }
+    using Filter = std::function<bool(const protocol::Message&, protocol::Route, const std::string& address)>;
+    void set_filter(Filter filter) { filter_ = std::move(filter); }
 
     // Reads requests into the inbox. Returns whether it stopped at the limit of a turn.
     [[nodiscard]] bool receive(Inbox& inbox);
@@ -66,7 +66,7 @@ private:
     TcpPorts ports_;
     Gate* gate_ = nullptr;
     Refusals& refusals_;
-    Clerk clerk_ = [](const auto&...) { return false; };
+    Filter filter_ = [](const auto&...) { return false; };
     std::map<protocol::NodeId, std::string> peers_;  // The names of all other nodes in the log.
     std::array<zmq::message_t, 3> parts_;
 };
