@@ -86,16 +86,16 @@ LocalApi::LocalApi(const Config& config, const NodeConfig& self, const protocol:
             changes_,
             [this] { news_.post(StatusAsked{Interface::http}); }},
       http_port_{self.http ? self.http : config.http},
-      gate_{context_, refusals_, Strangers::processes} {
-    leader_.guard_with(gate_);
-    control_.guard_with(gate_);
+      limiter_{context_, refusals_, Strangers::processes} {
+    leader_.guard_with(limiter_);
+    control_.guard_with(limiter_);
     bind_ipc(leader_, directory_, protocol::leader_socket);
     bind_ipc(control_, directory_, protocol::control_socket);
     if (config.local.tcp) bind_loopback(leader_, *config.local.tcp);
     serve_http();
     serve_http_port();
     // Last, because their threads use the members above, and what fails before must not find them running.
-    gate_.start();
+    limiter_.start();
     leader_.start();
     worker_.poller().watch(control_.readiness());
     worker_.poller().watch(sessions_.fd());

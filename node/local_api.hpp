@@ -11,7 +11,7 @@
 #include <zmq.hpp>
 
 #include "node/config/config.hpp"
-#include "node/guard/gate.hpp"
+#include "node/guard/connection_limiter.hpp"
 #include "node/guard/refusals.hpp"
 #include "node/history/recent_changes.hpp"
 #include "node/http/http_api.hpp"
@@ -95,7 +95,7 @@ private:
     ControlServer control_;
     HttpApi http_;
     std::optional<Endpoint> http_port_;  // Not served yet.
-    Gate gate_;  // Must end before the sockets that it watches.
+    ConnectionLimiter limiter_;  // Must end before the sockets that it watches.
 };
 
 }  // namespace bellwether::node

@@ -7,7 +7,7 @@
 
 # They use up processors, memory or descriptors, so each runs alone.
 set(flood
-    Flood "\\.GateInRealTime" "\\.HttpInRealTime" LocalProcessesInRealTime AThousandComeAndGo
+    Flood "\\.ConnectionLimiterInRealTime" "\\.HttpInRealTime" LocalProcessesInRealTime AThousandComeAndGo
     "(AStranger|AMember)InRealTime.*(Hundred|MoreConnections|WithoutEnd)"
     "BenchInRealTime\\.(MeasuresEverything|DoesNotCallAMeshQuiet)" ACheckThatHangsOnAllHosts ItsDaemonGotNoProcessor)
 
@@ -24,7 +24,7 @@ set(unit ".")
 
 # They have limits for speed, which count only with `tests/run.py PRESET benchmark`.
 set(benchmark
-    "/FloodInRealTime" "\\.(Gate|Http|LocalProcesses|OtherUsers|AStranger|AMember|AnImpostor|ThievesOfRoutingIds)InRealTime"
+    "/FloodInRealTime" "\\.(ConnectionLimiter|Http|LocalProcesses|OtherUsers|AStranger|AMember|AnImpostor|ThievesOfRoutingIds)InRealTime"
     AThousandComeAndGo TheNextHostDoesNotWaitForTheLease TheNextCommandStartsWithoutWaitingForALease
     AnswersAboutAsFastAsTheClock ThatNobodyReadsStallsNobody)
 

@@ -72,9 +72,9 @@ Announcer::Announcer(zmq::context_t& context, Refusals& refusals)
     socket_.set(zmq::sockopt::backlog, 1024);
 }
 
-void Announcer::guard_with(Gate& gate) {
-    gate_ = &gate;
-    gate.guard(socket_, {{unaccounted_topic_bytes, topic_bytes_at_once}, max_local_connections}, "the leader topic");
+void Announcer::guard_with(ConnectionLimiter& limiter) {
+    limiter_ = &limiter;
+    limiter.guard(socket_, {{unaccounted_topic_bytes, topic_bytes_at_once}, max_local_connections}, "the leader topic");
 }
 
 bool Announcer::receive() {
@@ -103,7 +103,7 @@ void Announcer::look_at(const zmq::message_t& subscription) {
     if (!is_subscription(frame)) return;
     if (subscriptions_.crowded()) {
         refusals_.report("local_subscribers_shut", "leader topic", "more topics are subscribed to than there can be");
-        gate_->shut(subscription);
+        limiter_->shut(subscription);
     } else if (may_match(frame.substr(1))) {
         newcomers_.emplace(frame.substr(1));
     }

@@ -14,7 +14,7 @@
 
 #include <zmq.hpp>
 
-#include "node/guard/gate.hpp"
+#include "node/guard/connection_limiter.hpp"
 #include "node/guard/part_reader.hpp"
 #include "node/guard/refusals.hpp"
 #include "protocol/action.hpp"
@@ -44,8 +44,8 @@ class Announcer {
 public:
     Announcer(zmq::context_t& context, Refusals& refusals);
 
-    // Call this once, before bind(). The gate must end before this object does.
-    void guard_with(Gate& gate);
+    // Call this once, before bind(). The limiter must end before this object does.
+    void guard_with(ConnectionLimiter& limiter);
 
     // `endpoint` is in ZeroMQ's notation. Throws zmq::error_t.
     void bind(const std::string& endpoint) { socket_.bind(endpoint); }
@@ -89,7 +89,7 @@ private:
 
     zmq::socket_t socket_;
     PartReader reader_;
-    Gate* gate_ = nullptr;
+    ConnectionLimiter* limiter_ = nullptr;
     Refusals& refusals_;
     zmq::message_t frame_;
     Subscriptions subscriptions_;

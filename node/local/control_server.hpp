@@ -8,7 +8,7 @@
 
 #include <zmq.hpp>
 
-#include "node/guard/gate.hpp"
+#include "node/guard/connection_limiter.hpp"
 #include "node/guard/refusals.hpp"
 #include "node/local/command_dispatcher.hpp"
 #include "node/local/control_socket.hpp"
@@ -30,8 +30,8 @@ public:
     ControlServer(zmq::context_t& context, Refusals& refusals, Commanders commanders, const protocol::Setup& setup,
                   protocol::Incarnation incarnation, Mailbox<LocalNews>& loop, SessionRegistry& sessions);
 
-    // Call this once, before bind(). The gate must end before this object does.
-    void guard_with(Gate& gate) { socket_.guard_with(gate); }
+    // Call this once, before bind(). The limiter must end before this object does.
+    void guard_with(ConnectionLimiter& limiter) { socket_.guard_with(limiter); }
     // Throws zmq::error_t.
     void bind(const std::string& endpoint) { socket_.bind(endpoint); }
 

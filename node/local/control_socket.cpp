@@ -38,9 +38,9 @@ ControlSocket::ControlSocket(zmq::context_t& context, Refusals& refusals, Comman
     socket_.set(zmq::sockopt::router_mandatory, true);
 }
 
-void ControlSocket::guard_with(Gate& gate) {
-    gate_ = &gate;
-    gate.guard(socket_, {{unaccounted_request_bytes}, max_local_connections}, "control.sock");
+void ControlSocket::guard_with(ConnectionLimiter& limiter) {
+    limiter_ = &limiter;
+    limiter.guard(socket_, {{unaccounted_request_bytes}, max_local_connections}, "control.sock");
 }
 
 bool ControlSocket::receive() {
@@ -54,7 +54,7 @@ bool ControlSocket::receive() {
         if (read == Read::message) take(count);
         if (read == Read::too_many) {
             refusals_.report("local_parts_refused", who, "a request of many parts is refused: connection shut");
-            gate_->shut(parts_.back());
+            limiter_->shut(parts_.back());
         }
     }
     return true;
@@ -62,7 +62,7 @@ bool ControlSocket::receive() {
 
 void ControlSocket::take(std::size_t count) {
     const zmq::message_t& payload = parts_[count - 1];
-    gate_->credit(payload, payload.size() + frame_overhead);
+    limiter_->credit(payload, payload.size() + frame_overhead);
     const auto id = pack_routing_id(parts_.front());
     if (!id || count < 2 || (count == 3 && !parts_[1].empty())) {
         refusals_.report("local_parts_refused", who, wrong_form);

@@ -15,7 +15,7 @@
 
 #include <zmq.hpp>
 
-#include "node/guard/gate.hpp"
+#include "node/guard/connection_limiter.hpp"
 #include "node/guard/part_reader.hpp"
 #include "node/guard/refusals.hpp"
 #include "node/sessions/commanders.hpp"
@@ -31,8 +31,8 @@ class ControlSocket {
 public:
     ControlSocket(zmq::context_t& context, Refusals& refusals, Commanders commanders);
 
-    // Call this once, before bind(). The gate must end before this object does.
-    void guard_with(Gate& gate);
+    // Call this once, before bind(). The limiter must end before this object does.
+    void guard_with(ConnectionLimiter& limiter);
 
     // `endpoint` is in ZeroMQ's notation. Throws zmq::error_t.
     void bind(const std::string& endpoint) { socket_.bind(endpoint); }
@@ -77,7 +77,7 @@ private:
 
     zmq::socket_t socket_;
     PartReader reader_;
-    Gate* gate_ = nullptr;
+    ConnectionLimiter* limiter_ = nullptr;
     Refusals& refusals_;
     Commanders commanders_;
     std::array<zmq::message_t, 3> parts_;

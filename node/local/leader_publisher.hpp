@@ -9,7 +9,7 @@
 
 #include <zmq.hpp>
 
-#include "node/guard/gate.hpp"
+#include "node/guard/connection_limiter.hpp"
 #include "node/guard/refusals.hpp"
 #include "node/local/announcer.hpp"
 #include "node/os/worker.hpp"
@@ -24,8 +24,8 @@ public:
 
     LeaderPublisher(zmq::context_t& context, Refusals& refusals, Tell tell);
 
-    // Call these once, in this order. The gate must end after stop(), and before this object does.
-    void guard_with(Gate& gate) { announcer_.guard_with(gate); }
+    // Call these once, in this order. The limiter must end after stop(), and before this object does.
+    void guard_with(ConnectionLimiter& limiter) { announcer_.guard_with(limiter); }
     void start();
     void stop() { worker_.stop(); }
 

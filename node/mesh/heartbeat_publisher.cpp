@@ -28,11 +28,11 @@ HeartbeatPublisher::HeartbeatPublisher(zmq::context_t& context, const LinkWaits&
     set_publisher_options(socket_, waits);
 }
 
-void HeartbeatPublisher::listen(const Endpoint& endpoint, Gate& gate, const KeyPair* own) {
+void HeartbeatPublisher::listen(const Endpoint& endpoint, ConnectionLimiter& limiter, const KeyPair* own) {
     ports_.open(endpoint);
-    gate_ = &gate;
+    limiter_ = &limiter;
     if (own != nullptr) listen_encrypted(socket_, *own);
-    gate.guard(socket_, {{unaccounted_subscription_bytes}, max_mesh_connections}, "heartbeats");
+    limiter.guard(socket_, {{unaccounted_subscription_bytes}, max_mesh_connections}, "heartbeats");
     ports_.serve();
 }
 
@@ -60,7 +60,7 @@ bool HeartbeatPublisher::receive() {
 void HeartbeatPublisher::look_at(const zmq::message_t& subscription) {
     if (is_an_end(subscription)) return;
     const Proof proof = proof_of(subscription);
-    if (!gate_->admits(subscription, proof)) {
+    if (!limiter_->admits(subscription, proof)) {
         refusals_.report("keys_refused", "listener for heartbeats",
                          "node " + std::to_string(proof.sender.value) +
                              " subscribed with a key that is no longer in the configuration: connection shut");
@@ -69,7 +69,7 @@ void HeartbeatPublisher::look_at(const zmq::message_t& subscription) {
     if (is_to_everything(subscription)) return;
     refusals_.report("subscriptions_refused", "listener for heartbeats",
                      "a client subscribed to a topic, which no node does: connection shut");
-    gate_->shut(subscription);
+    limiter_->shut(subscription);
 }
 
 void HeartbeatPublisher::publish(std::span<const std::byte> frame) {

@@ -8,8 +8,8 @@
 #include <zmq.hpp>
 
 #include "node/config/values.hpp"
+#include "node/guard/connection_limiter.hpp"
 #include "node/guard/curve.hpp"
-#include "node/guard/gate.hpp"
 #include "node/guard/part_reader.hpp"
 #include "node/guard/refusals.hpp"
 #include "node/mesh/socket_options.hpp"
@@ -21,9 +21,9 @@ class HeartbeatPublisher {
 public:
     HeartbeatPublisher(zmq::context_t& context, const LinkWaits& waits, Refusals& refusals);
 
-    // Call this once, before the other functions. The gate must end before this object does. `own` is null without
+    // Call this once, before the other functions. The limiter must end before this object does. `own` is null without
     // encryption.
-    void listen(const Endpoint& endpoint, Gate& gate, const KeyPair* own);
+    void listen(const Endpoint& endpoint, ConnectionLimiter& limiter, const KeyPair* own);
 
     // At a second endpoint, in place of the one of the last call. Throws std::runtime_error as TcpPort does.
     void listen_also(const Endpoint& endpoint);
@@ -44,7 +44,7 @@ private:
     zmq::socket_t socket_;
     PartReader reader_;
     TcpPorts ports_;
-    Gate* gate_ = nullptr;
+    ConnectionLimiter* limiter_ = nullptr;
     Refusals& refusals_;
     zmq::message_t frame_;
 };

@@ -9,8 +9,8 @@
 
 #include <spdlog/spdlog.h>
 
+#include "node/guard/connection_limiter.hpp"
 #include "node/guard/curve_keyring.hpp"
-#include "node/guard/gate.hpp"
 #include "node/guard/refusals.hpp"
 #include "node/guard/zap_handler.hpp"
 #include "node/mesh/heartbeat_publisher.hpp"
@@ -102,7 +102,7 @@ public:
             listener_->change_key(*own);
         }
         if (listener_) listener_->set_peers(config, self);
-        if (zap_handler_) gate_->shut_revoked();
+        if (zap_handler_) limiter_->shut_revoked();
         change_links(config, self, own, has_new_key);
         set_alarm();
     }
@@ -184,14 +184,14 @@ private:
         if (own != nullptr) zap_handler_.emplace(context_, keys_, refusals_);
         publisher_.emplace(context_, waits_, refusals_);
         listener_.emplace(context_, config, self, waits_, Decoder{codec_, refusals_}, refusals_);
-        gate_.emplace(context_, refusals_, Strangers::hosts,
-                      [this](const Proof& proof) { return !zap_handler_ || is_listed(proof); });
+        limiter_.emplace(context_, refusals_, Strangers::hosts,
+                         [this](const Proof& proof) { return !zap_handler_ || is_listed(proof); });
         listener_->set_filter([this](const auto& message, protocol::Route route, const std::string& address) {
             return answer_note(message, route, address);
         });
-        publisher_->listen(self.listener(self.heartbeat), *gate_, own);
-        listener_->listen(self.listener(self.vote), *gate_, own);
-        gate_->start();
+        publisher_->listen(self.listener(self.heartbeat), *limiter_, own);
+        listener_->listen(self.listener(self.vote), *limiter_, own);
+        limiter_->start();
     }
 
     // A key only counts for the node that has it now, not for a node that had it before.
@@ -231,7 +231,7 @@ private:
     std::optional<ZapHandler> zap_handler_;  // For encrypted listeners. Must start before them and end after them.
     std::optional<HeartbeatPublisher> publisher_;  // Voters only.
     std::optional<VoteListener> listener_;         // Voters only.
-    std::optional<Gate> gate_;  // Must end before the listeners that it watches.
+    std::optional<ConnectionLimiter> limiter_;  // Must end before the listeners that it watches.
     std::map<NodeId, PeerLink> links_;
     Poller* poller_ = nullptr;
     Alarm alarm_;  // For the next attempt to connect.

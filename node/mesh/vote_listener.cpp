@@ -47,12 +47,12 @@ void VoteListener::set_peers(const Config& config, const NodeConfig& self) {
     }
 }
 
-void VoteListener::listen(const Endpoint& endpoint, Gate& gate, const KeyPair* own) {
+void VoteListener::listen(const Endpoint& endpoint, ConnectionLimiter& limiter, const KeyPair* own) {
     ports_.open(endpoint);
-    gate_ = &gate;
+    limiter_ = &limiter;
     encrypted_ = own != nullptr;
     if (encrypted_) listen_encrypted(socket_, *own);
-    gate.guard(socket_, {{unaccounted_vote_bytes}, max_mesh_connections}, "votes");
+    limiter.guard(socket_, {{unaccounted_vote_bytes}, max_mesh_connections}, "votes");
     ports_.serve();
 }
 
@@ -76,7 +76,7 @@ bool VoteListener::receive(Inbox& inbox) {
             case Read::too_many:
                 refusals_.report("parts_refused", address_of_sender(parts_.back()),
                                  "sent a message of many parts: connection shut");
-                gate_->shut(parts_.back());
+                limiter_->shut(parts_.back());
                 break;
             case Read::skipped: break;
         }
@@ -86,7 +86,7 @@ bool VoteListener::receive(Inbox& inbox) {
 
 void VoteListener::take(std::size_t count, Inbox& inbox) {
     const zmq::message_t& payload = parts_[count - 1];
-    gate_->credit(payload, payload.size() + vote_frame_overhead + (encrypted_ ? encryption_overhead : 0));
+    limiter_->credit(payload, payload.size() + vote_frame_overhead + (encrypted_ ? encryption_overhead : 0));
     if (payload.empty()) return;  // Some clients send an empty message when they connect.
     const std::string address = address_of_sender(payload);
     if (encrypted_ && !may_speak(payload, address)) return;
@@ -109,7 +109,7 @@ void VoteListener::take(std::size_t count, Inbox& inbox) {
 // Checked for each message, because the key may have been removed after the connection was accepted.
 bool VoteListener::may_speak(const zmq::message_t& payload, const std::string& address) {
     const Proof proof = proof_of(payload);
-    if (gate_->admits(payload, proof)) return true;
+    if (limiter_->admits(payload, proof)) return true;
     const auto peer = peers_.find(proof.sender);
     refusals_.report("keys_refused", peer == peers_.end() ? address : peer->second,
                      "sent a request with a key that is no longer in the configuration: connection shut");
@@ -123,7 +123,7 @@ bool VoteListener::is_from_a_peer(const protocol::Message& message, const zmq::m
     if (sender != proven) {
         refusals_.report("sender_forged", peers_.at(proven),
                          "sent a request in the name of node " + std::to_string(sender.value) + ": connection shut");
-        gate_->shut(payload);
+        limiter_->shut(payload);
         return false;
     }
     if (peers_.contains(sender)) return true;

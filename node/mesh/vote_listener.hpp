@@ -13,8 +13,8 @@
 #include <zmq.hpp>
 
 #include "node/config/config.hpp"
+#include "node/guard/connection_limiter.hpp"
 #include "node/guard/curve.hpp"
-#include "node/guard/gate.hpp"
 #include "node/guard/inbox.hpp"
 #include "node/guard/part_reader.hpp"
 #include "node/guard/refusals.hpp"
@@ -31,9 +31,9 @@ public:
     // Other nodes are refused, as strangers.
     void set_peers(const Config& config, const NodeConfig& self);
 
-    // Call this once, before the other functions. The gate must end before this object does. `own` is null without
+    // Call this once, before the other functions. The limiter must end before this object does. `own` is null without
     // encryption.
-    void listen(const Endpoint& endpoint, Gate& gate, const KeyPair* own);
+    void listen(const Endpoint& endpoint, ConnectionLimiter& limiter, const KeyPair* own);
 
     // At a second endpoint, in place of the one of the last call. Throws std::runtime_error as TcpPort does.
     void listen_also(const Endpoint& endpoint);
@@ -64,7 +64,7 @@ private:
     Decoder decoder_;
     bool encrypted_ = false;
     TcpPorts ports_;
-    Gate* gate_ = nullptr;
+    ConnectionLimiter* limiter_ = nullptr;
     Refusals& refusals_;
     Filter filter_ = [](const auto&...) { return false; };
     std::map<protocol::NodeId, std::string> peers_;  // The names of all other nodes in the log.

@@ -19,7 +19,7 @@ using testing::eventually;
 class ControlSocketInItsDirectory : public ::testing::Test {
 protected:
     ControlSocketInItsDirectory() {
-        control.guard_with(gate);
+        control.guard_with(limiter);
         control.bind(endpoint);
     }
 
@@ -55,7 +55,7 @@ protected:
     zmq::context_t context;
     Refusals refusals;
     ControlSocket control{context, refusals, {::geteuid(), ::getegid(), ""}};
-    Gate gate{context, refusals};
+    ConnectionLimiter limiter{context, refusals};
     std::vector<ControlSocket::Asked> requests;
     std::vector<ControlSocket::Spoken> words;
     std::size_t words_at_close = 0;

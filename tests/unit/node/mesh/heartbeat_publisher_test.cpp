@@ -17,8 +17,8 @@ using testing::eventually;
 class HeartbeatPublisherInRealTime : public ::testing::Test {
 protected:
     HeartbeatPublisherInRealTime() {
-        publisher.listen(endpoint, gate, nullptr);
-        gate.start();
+        publisher.listen(endpoint, limiter, nullptr);
+        limiter.start();
     }
 
     zmq::socket_t subscriber(const std::string& topic) {
@@ -43,7 +43,7 @@ protected:
     Refusals refusals;
     const Endpoint endpoint{"127.0.0.1", testing::free_port()};
     HeartbeatPublisher publisher{context, link_waits({}), refusals};
-    Gate gate{context, refusals};
+    ConnectionLimiter limiter{context, refusals};
 };
 
 TEST_F(HeartbeatPublisherInRealTime, ReachesEverySubscriber) {

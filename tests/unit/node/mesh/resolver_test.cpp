@@ -81,27 +81,27 @@ TEST(Resolving, IsNotDelayedByANameWhoseServerDoesNotAnswer) {
 
 TEST(Resolving, DoesNotHoldUpItsEnd) {
     // Held by the lookup too, which outlives the test's wish to end.
-    struct Gate {
+    struct ConnectionLimiter {
         std::mutex mutex;
         std::condition_variable opened;
         bool open = false;
         std::atomic<bool> entered{false};
     };
-    const auto gate = std::make_shared<Gate>();
+    const auto limiter = std::make_shared<ConnectionLimiter>();
     {
-        Resolver resolver{[gate](const std::string&) {
-                              gate->entered = true;
-                              std::unique_lock lock{gate->mutex};
-                              gate->opened.wait(lock, [&] { return gate->open; });
+        Resolver resolver{[limiter](const std::string&) {
+                              limiter->entered = true;
+                              std::unique_lock lock{limiter->mutex};
+                              limiter->opened.wait(lock, [&] { return limiter->open; });
                               return std::vector<std::string>{};
                           },
                           1h};
         resolver.watch(1, "a name whose server does not answer");
-        ASSERT_TRUE(eventually([&] { return gate->entered.load(); }));
+        ASSERT_TRUE(eventually([&] { return limiter->entered.load(); }));
     }
-    const std::lock_guard lock{gate->mutex};
-    gate->open = true;
-    gate->opened.notify_all();
+    const std::lock_guard lock{limiter->mutex};
+    limiter->open = true;
+    limiter->opened.notify_all();
 }
 
 }  // namespace

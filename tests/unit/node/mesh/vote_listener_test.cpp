@@ -25,7 +25,7 @@ class VoteListenerInRealTime : public ::testing::Test {
 protected:
     VoteListenerInRealTime() {
         limit_descriptors();
-        listener.listen(config.nodes.front().vote, gate, nullptr);
+        listener.listen(config.nodes.front().vote, limiter, nullptr);
     }
 
     zmq::socket_t asker() {
@@ -66,7 +66,7 @@ protected:
     protocol::Codec codec{config.cluster};
     VoteListener listener{context, config, config.nodes.front(), link_waits(config.params), Decoder{codec, refusals},
                           refusals};
-    Gate gate{context, refusals};
+    ConnectionLimiter limiter{context, refusals};
     Inbox inbox;
 };
 
@@ -127,9 +127,10 @@ TEST_F(VoteListenerInRealTime, RefusesARoutingIdThatTheSenderChose) {
 }
 
 TEST_F(VoteListenerInRealTime, ShutsTheConnectionOfWhoSendsManyPartsAndHearsTheOthers) {
-    gate.start();
+    limiter.start();
     auto noisy = asker();
-    // The gate may learn of a connection a moment after the first message came over it, and then shuts it at the next.
+    // The limiter may learn of a connection a moment after the first message came over it, and then shuts it at the
+    // next.
     EXPECT_TRUE(eventually([&] {
         for (int i = 0; i < 1000; ++i) noisy.send(zmq::str_buffer("x"), zmq::send_flags::sndmore);
         noisy.send(zmq::str_buffer("x"));
@@ -146,8 +147,8 @@ class EncryptedVoteListenerInRealTime : public ::testing::Test {
 protected:
     EncryptedVoteListenerInRealTime() {
         const KeyPair own = testing::pair_of(keys[0]);
-        listener.listen(config.nodes.front().vote, gate, &own);
-        gate.start();
+        listener.listen(config.nodes.front().vote, limiter, &own);
+        limiter.start();
     }
 
     // True: it comes in, false: it is refused.
@@ -173,8 +174,8 @@ protected:
     ZapHandler zap_handler{context, ring, refusals};
     VoteListener listener{context, config, config.nodes.front(), link_waits(config.params), Decoder{codec, refusals},
                           refusals};
-    Gate gate{context, refusals, Strangers::hosts,
-              [this](const Proof& proof) { return ring.holder_of(proof.key) == proof.sender; }};
+    ConnectionLimiter limiter{context, refusals, Strangers::hosts,
+                              [this](const Proof& proof) { return ring.holder_of(proof.key) == proof.sender; }};
     Inbox inbox;
 };
 

@@ -1,4 +1,4 @@
-#include "node/guard/gate.hpp"
+#include "node/guard/connection_limiter.hpp"
 
 #include <algorithm>
 #include <array>
@@ -90,12 +90,13 @@ int source_of(const zmq::message_t& message) { return zmq_msg_get(message.handle
 
 }  // namespace
 
-Gate::Listener::Listener(zmq::context_t& context, zmq::socket_t& guarded, const Allowance& allowed, std::string name)
+ConnectionLimiter::Listener::Listener(zmq::context_t& context, zmq::socket_t& guarded, const Allowance& allowed,
+                                      std::string name)
     : monitor{context, guarded, ZMQ_EVENT_LISTENING | ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_DISCONNECTED | handshake_failures},
       allowance{allowed},
       what{std::move(name)} {}
 
-Gate::Gate(zmq::context_t& context, Refusals& refusals, Strangers strangers, IsGood is_good)
+ConnectionLimiter::ConnectionLimiter(zmq::context_t& context, Refusals& refusals, Strangers strangers, IsGood is_good)
     : context_{context},
       refusals_{refusals},
       strangers_{strangers},
@@ -108,25 +109,25 @@ Gate::Gate(zmq::context_t& context, Refusals& refusals, Strangers strangers, IsG
     watch(epoll_.get(), full_event(), EPOLLIN | EPOLLET);
 }
 
-Gate::~Gate() {
+ConnectionLimiter::~ConnectionLimiter() {
     if (!thread_.joinable()) return;
     eventfd_write(stop_.get(), 1);
     thread_.join();
 }
 
-void Gate::guard(zmq::socket_t& listener, const Allowance& allowance, const std::string& what) {
+void ConnectionLimiter::guard(zmq::socket_t& listener, const Allowance& allowance, const std::string& what) {
     assert(!thread_.joinable());
     watch(epoll_.get(), listeners_.emplace_back(context_, listener, allowance, what).monitor.fd(), EPOLLIN);
 }
 
 // Reads the first events before the thread starts: they concern the listeners, whose connections then have their limits
 // from the first byte. A monitor's descriptor only reports events after a first read.
-void Gate::start() {
+void ConnectionLimiter::start() {
     for (Listener& listener : listeners_) drain(listener);
     thread_ = std::thread{[this] { run(); }};
 }
 
-void Gate::credit(const zmq::message_t& message, std::size_t bytes) {
+void ConnectionLimiter::credit(const zmq::message_t& message, std::size_t bytes) {
     const int fd = source_of(message);
     account_for_intake(fd, static_cast<std::int64_t>(bytes));
     const std::lock_guard lock{mutex_};
@@ -137,7 +138,7 @@ void Gate::credit(const zmq::message_t& message, std::size_t bytes) {
     }
 }
 
-void Gate::shut(const zmq::message_t& message) {
+void ConnectionLimiter::shut(const zmq::message_t& message) {
     const int fd = source_of(message);
     const std::lock_guard lock{mutex_};
     for (Listener& listener : listeners_) {
@@ -150,7 +151,7 @@ void Gate::shut(const zmq::message_t& message) {
     if (Early* told = early(fd)) told->shut = true;
 }
 
-bool Gate::admits(const zmq::message_t& message, const Proof& proof) {
+bool ConnectionLimiter::admits(const zmq::message_t& message, const Proof& proof) {
     if (!is_good_(proof)) {
         shut(message);
         return false;
@@ -170,7 +171,7 @@ bool Gate::admits(const zmq::message_t& message, const Proof& proof) {
 }
 
 // If the connection has ended, the message is late and not early; then it has no addresses any more.
-Gate::Early* Gate::early(int fd) {
+ConnectionLimiter::Early* ConnectionLimiter::early(int fd) {
     const std::string ends = ends_of(fd);
     if (ends.empty()) return nullptr;
     Early& early = early_[fd];
@@ -178,7 +179,7 @@ Gate::Early* Gate::early(int fd) {
     return &early;
 }
 
-void Gate::shut_revoked() {
+void ConnectionLimiter::shut_revoked() {
     const std::lock_guard lock{mutex_};
     for (Listener& listener : listeners_) {
         std::erase_if(listener.connections, [&](const auto& entry) {
@@ -192,14 +193,14 @@ void Gate::shut_revoked() {
 
 // Descriptors are reused, so this must not end another connection or a listener. A listener has the address of its
 // connections, and closes them without an event when it is bound again.
-bool Gate::end_if_same(int fd, const Connection& connection) {
+bool ConnectionLimiter::end_if_same(int fd, const Connection& connection) {
     const std::string ends = ends_of(fd);
     // A connection that was reset has no addresses, but may still have bytes to read.
     if (ends.empty()) end_intake(fd);
     return !ends.empty() && ends == connection.ends && end(fd);
 }
 
-void Gate::run() {
+void ConnectionLimiter::run() {
     std::array<epoll_event, 64> events{};
     for (;;) {
         const int count = epoll_wait(epoll_.get(), events.data(), static_cast<int>(events.size()), -1);
@@ -215,7 +216,7 @@ void Gate::run() {
     }
 }
 
-void Gate::shut_full() {
+void ConnectionLimiter::shut_full() {
     const std::lock_guard lock{mutex_};
     for (Listener& listener : listeners_) {
         std::erase_if(listener.connections, [&](const auto& entry) {
@@ -231,7 +232,7 @@ void Gate::shut_full() {
     }
 }
 
-void Gate::drain(Listener& listener) {
+void ConnectionLimiter::drain(Listener& listener) {
     while (const auto event = listener.monitor.next()) {
         const int fd = static_cast<int>(event->value);
         if (is_handshake_failure(*event)) {
@@ -252,7 +253,7 @@ void Gate::drain(Listener& listener) {
     }
 }
 
-void Gate::catch_up(Listener& listener, int fd) {
+void ConnectionLimiter::catch_up(Listener& listener, int fd) {
     const auto told = early_.extract(fd);
     const auto found = listener.connections.find(fd);
     if (told.empty() || found == listener.connections.end() || told.mapped().ends != found->second.ends) return;
@@ -266,7 +267,7 @@ void Gate::catch_up(Listener& listener, int fd) {
     }
 }
 
-void Gate::admit(Listener& listener, int fd) {
+void ConnectionLimiter::admit(Listener& listener, int fd) {
     const auto newcomer = oldest_newcomer(listener);
     if (listener.connections.size() >= listener.allowance.connections) {
         refusals_.report(connections_shut_, "listener for " + listener.what, "too many connections at once");
@@ -293,7 +294,7 @@ void Gate::admit(Listener& listener, int fd) {
 }
 
 // The oldest connection that has not sent a valid message.
-std::optional<int> Gate::oldest_newcomer(Listener& listener) {
+std::optional<int> ConnectionLimiter::oldest_newcomer(Listener& listener) {
     while (!listener.newcomers.empty()) {
         const auto& [fd, number] = listener.newcomers.front();
         const auto found = listener.connections.find(fd);

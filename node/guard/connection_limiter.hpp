@@ -1,6 +1,6 @@
 // Protects memory and time against clients that send too much: libzmq queues a message of any number of parts until the
-// last one has arrived, and processes all subscriptions on the thread that uses the socket. The gate limits how much is
-// read from each connection (node/guard/intake.hpp) and closes connections that send more than pings and accepted
+// last one has arrived, and processes all subscriptions on the thread that uses the socket. The limiter limits how much
+// is read from each connection (node/guard/intake.hpp) and closes connections that send more than pings and accepted
 // messages explain.
 #pragma once
 
@@ -48,14 +48,15 @@ using IsGood = std::function<bool(const Proof& proof)>;
 
 // Works on its own thread, because a flood keeps the reading threads busy. The thread wakes when a connection begins,
 // ends or reaches its limit.
-class Gate {
+class ConnectionLimiter {
 public:
     // Without `is_good` clients need no key.
-    Gate(zmq::context_t& context, Refusals& refusals, Strangers strangers = Strangers::hosts, IsGood is_good = {});
+    ConnectionLimiter(zmq::context_t& context, Refusals& refusals, Strangers strangers = Strangers::hosts,
+                      IsGood is_good = {});
     // Must end before the guarded sockets.
-    ~Gate();
-    Gate(const Gate&) = delete;
-    Gate& operator=(const Gate&) = delete;
+    ~ConnectionLimiter();
+    ConnectionLimiter(const ConnectionLimiter&) = delete;
+    ConnectionLimiter& operator=(const ConnectionLimiter&) = delete;
 
     // Call this before start() and before `listener` is bound. `what` is the purpose of the listener, for the log.
     void guard(zmq::socket_t& listener, const Allowance& allowance, const std::string& what);

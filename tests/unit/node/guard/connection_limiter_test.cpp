@@ -20,8 +20,8 @@
 #include <gtest/gtest.h>
 #include <zmq.hpp>
 
+#include "node/guard/connection_limiter.hpp"
 #include "node/guard/descriptor_limit.hpp"
-#include "node/guard/gate.hpp"
 #include "node/mesh/transport.hpp"
 #include "node/os/descriptor.hpp"
 #include "tests/support/benchmark.hpp"
@@ -39,7 +39,7 @@ using testing::resident_mb;
 using testing::value_of;
 
 constexpr std::size_t allowed_mb = 256;
-constexpr auto allowed_turn = std::chrono::milliseconds{500};  // Without a gate it is seconds, with one about 1 ms.
+constexpr auto allowed_turn = std::chrono::milliseconds{500};  // Without a limiter it is seconds, with one about 1 ms.
 
 // By hand, as libzmq sends nothing of a message before its last part is there.
 int connect_as_dealer(const Endpoint& target) {
@@ -74,7 +74,7 @@ void send_parts_without_end(const Endpoint& target) {
     }
 }
 
-class GateInRealTime : public ::testing::Test {
+class ConnectionLimiterInRealTime : public ::testing::Test {
 protected:
     void SetUp() override {
         if (!testing::memory_can_be_measured) GTEST_SKIP() << "memory cannot be measured under a sanitizer";
@@ -120,7 +120,7 @@ protected:
     std::chrono::steady_clock::duration longest_turn{};
 };
 
-TEST_F(GateInRealTime, AMillionEmptyParts) {
+TEST_F(ConnectionLimiterInRealTime, AMillionEmptyParts) {
     endure(
         [&] {
             testing::flood(zmq::socket_type::dealer, votes.str(),
@@ -129,7 +129,7 @@ TEST_F(GateInRealTime, AMillionEmptyParts) {
         1);
 }
 
-TEST_F(GateInRealTime, AMillionPartsOfAKilobyte) {
+TEST_F(ConnectionLimiterInRealTime, AMillionPartsOfAKilobyte) {
     endure(
         [&] {
             testing::flood(zmq::socket_type::dealer, votes.str(),
@@ -138,11 +138,11 @@ TEST_F(GateInRealTime, AMillionPartsOfAKilobyte) {
         1);
 }
 
-TEST_F(GateInRealTime, PartsWithoutEndAgainAndAgain) {
+TEST_F(ConnectionLimiterInRealTime, PartsWithoutEndAgainAndAgain) {
     endure([&] { send_parts_without_end(votes); }, 10);
 }
 
-TEST_F(GateInRealTime, AMillionShortTopics) {
+TEST_F(ConnectionLimiterInRealTime, AMillionShortTopics) {
     endure(
         [&] {
             testing::flood(zmq::socket_type::xsub, heartbeats.str(),
@@ -151,7 +151,7 @@ TEST_F(GateInRealTime, AMillionShortTopics) {
         1);
 }
 
-TEST_F(GateInRealTime, AMillionLongTopicsAgainAndAgain) {
+TEST_F(ConnectionLimiterInRealTime, AMillionLongTopicsAgainAndAgain) {
     endure(
         [&] {
             testing::flood(zmq::socket_type::xsub, heartbeats.str(),
@@ -164,16 +164,16 @@ class AGuardedListenerInRealTime : public ::testing::Test {
 protected:
     AGuardedListenerInRealTime() {
         limit_descriptors();
-        gate.guard(listener, {{1 << 20}, 3}, "a test");
+        limiter.guard(listener, {{1 << 20}, 3}, "a test");
         listener.bind(endpoint.str());
-        gate.start();
+        limiter.start();
     }
 
     const Endpoint endpoint{"127.0.0.1", testing::free_port()};
     zmq::context_t context;
     Refusals refusals;
     zmq::socket_t listener{context, zmq::socket_type::router};
-    Gate gate{context, refusals};
+    ConnectionLimiter limiter{context, refusals};
 };
 
 // libzmq names a connection that is gone by its descriptor, in what it has still to tell of it.
@@ -191,7 +191,7 @@ TEST_F(AGuardedListenerInRealTime, HoldsAgainstNobodyWhatWasSaidByWhoIsGone) {
     (void)listener.recv(part);
     (void)listener.recv(part);
     ASSERT_EQ(part.to_string_view(), "bad");
-    gate.shut(part);
+    limiter.shut(part);
     next.say(std::string{"\0\4good", 6});
     EXPECT_TRUE(eventually([&] { return listener.recv(part, zmq::recv_flags::dontwait).has_value(); }));
     EXPECT_EQ(refusals.of("connections_shut"), 0U);
@@ -203,7 +203,7 @@ TEST_F(AGuardedListenerInRealTime, MakesRoomForNewOnesByThoseOfWhomNothingWasHea
         zmq::message_t part;
         const bool heard = eventually([&] { return listener.recv(part, zmq::recv_flags::dontwait).has_value(); });
         if (heard) (void)listener.recv(part);
-        if (heard) gate.credit(part, part.size());
+        if (heard) limiter.credit(part, part.size());
         return heard;
     };
     zmq::socket_t known{context, zmq::socket_type::dealer};
@@ -224,17 +224,17 @@ class SubscribersThatWaitInRealTime : public ::testing::Test {
 protected:
     void SetUp() override {
         intake_is_crowded(false);
-        gate.guard(listener, {{.unaccounted = 8192, .at_once = 4096}, 50}, "a test");
+        limiter.guard(listener, {{.unaccounted = 8192, .at_once = 4096}, 50}, "a test");
         listener.set(zmq::sockopt::rcvtimeo, 1);
         listener.bind(endpoint.str());
-        gate.start();
+        limiter.start();
         loop = std::jthread{[this](const std::stop_token& stop) {
             zmq::message_t frame;
             while (!stop.stop_requested()) {
                 if (listener.recv(frame)) {
                     const std::lock_guard lock{mutex};
                     wanted.insert(frame.to_string());
-                    if (frame.to_string_view() == "\1bad") gate.shut(frame);
+                    if (frame.to_string_view() == "\1bad") limiter.shut(frame);
                 }
                 intake_is_used_up();
             }
@@ -269,7 +269,7 @@ protected:
     zmq::context_t context;
     Refusals refusals;
     zmq::socket_t listener{context, zmq::socket_type::xpub};
-    Gate gate{context, refusals};
+    ConnectionLimiter limiter{context, refusals};
     std::mutex mutex;
     std::set<std::string> wanted;
     std::jthread loop;
@@ -300,10 +300,10 @@ TEST_F(SubscribersThatWaitInRealTime, DoNotWaitForOneThatIsFullAndSilent) {
 }
 
 // libzmq hands a message over in one thread and tells of its connection in another one.
-class AGateThatLearnsLateInRealTime : public ::testing::Test {
+class ALimiterThatLearnsLateInRealTime : public ::testing::Test {
 protected:
     void SetUp() override {
-        gate.guard(listener, {{1 << 20}, 3}, "a test");
+        limiter.guard(listener, {{1 << 20}, 3}, "a test");
         listener.bind(endpoint.str());
         stranger.set(zmq::sockopt::reconnect_ivl, -1);  // Or it takes the descriptor.
         stranger.connect(endpoint.str());
@@ -311,11 +311,11 @@ protected:
         ASSERT_TRUE(eventually([&] { return listener.recv(message, zmq::recv_flags::dontwait).has_value(); }));
     }
 
-    // Then the gate knows who made the connection.
+    // Then the limiter knows who made the connection.
     void await_being_asked() {
         const int before = asked;
         EXPECT_TRUE(eventually([&] {
-            gate.shut_revoked();
+            limiter.shut_revoked();
             return asked > before + 1;  // Once may be for what came early.
         }));
     }
@@ -329,47 +329,47 @@ protected:
     zmq::socket_t listener{context, zmq::socket_type::router};
     zmq::socket_t stranger{context, zmq::socket_type::dealer};
     zmq::message_t message;
-    Gate gate{context, refusals, Strangers::hosts, [this](const Proof& shown) {
-                  ++asked;
-                  return is_good && shown.key == proof.key;
-              }};
+    ConnectionLimiter limiter{context, refusals, Strangers::hosts, [this](const Proof& shown) {
+                                  ++asked;
+                                  return is_good && shown.key == proof.key;
+                              }};
 };
 
-TEST_F(AGateThatLearnsLateInRealTime, ShutsWhomItWasToShut) {
-    gate.shut(message);
+TEST_F(ALimiterThatLearnsLateInRealTime, ShutsWhomItWasToShut) {
+    limiter.shut(message);
     EXPECT_EQ(refusals.of("connections_shut"), 0U);
-    gate.start();
+    limiter.start();
     EXPECT_TRUE(eventually([&] { return refusals.of("connections_shut") == 1; }));
 }
 
-TEST_F(AGateThatLearnsLateInRealTime, KnowsTheKeyOfWhoIsRevokedAfterwards) {
-    EXPECT_TRUE(gate.admits(message, proof));
-    gate.start();
+TEST_F(ALimiterThatLearnsLateInRealTime, KnowsTheKeyOfWhoIsRevokedAfterwards) {
+    EXPECT_TRUE(limiter.admits(message, proof));
+    limiter.start();
     await_being_asked();
     is_good = false;
-    gate.shut_revoked();
+    limiter.shut_revoked();
     EXPECT_EQ(refusals.of("connections_shut"), 1U);
 }
 
-TEST_F(AGateThatLearnsLateInRealTime, ShutsWhoWasRevokedInTheMeantime) {
-    EXPECT_TRUE(gate.admits(message, proof));
+TEST_F(ALimiterThatLearnsLateInRealTime, ShutsWhoWasRevokedInTheMeantime) {
+    EXPECT_TRUE(limiter.admits(message, proof));
     is_good = false;
-    gate.shut_revoked();
-    gate.start();
+    limiter.shut_revoked();
+    limiter.start();
     EXPECT_TRUE(eventually([&] { return refusals.of("connections_shut") == 1; }));
 }
 
-TEST_F(AGateThatLearnsLateInRealTime, ShutsWhoseKeyIsNotGoodWhenAMessageTellsOfIt) {
+TEST_F(ALimiterThatLearnsLateInRealTime, ShutsWhoseKeyIsNotGoodWhenAMessageTellsOfIt) {
     is_good = false;
-    EXPECT_FALSE(gate.admits(message, proof));
-    gate.start();
+    EXPECT_FALSE(limiter.admits(message, proof));
+    limiter.start();
     EXPECT_TRUE(eventually([&] { return refusals.of("connections_shut") == 1; }));
 }
 
 // It is bound anew when a node has a new key, and all its connections end.
-TEST_F(AGateThatLearnsLateInRealTime, LeavesAListenerAloneThatHasTheDescriptorOfAnEndedConnection) {
-    gate.start();
-    EXPECT_TRUE(gate.admits(message, proof));
+TEST_F(ALimiterThatLearnsLateInRealTime, LeavesAListenerAloneThatHasTheDescriptorOfAnEndedConnection) {
+    limiter.start();
+    EXPECT_TRUE(limiter.admits(message, proof));
     await_being_asked();
     const int fd = zmq_msg_get(message.handle(), ZMQ_SRCFD);
     listener.unbind(endpoint.str());
@@ -389,7 +389,7 @@ TEST_F(AGateThatLearnsLateInRealTime, LeavesAListenerAloneThatHasTheDescriptorOf
     ASSERT_EQ(bind(fd, reinterpret_cast<const sockaddr*>(&address), sizeof(address)), 0);
     ASSERT_EQ(listen(fd, 1), 0);
     is_good = false;
-    gate.shut_revoked();
+    limiter.shut_revoked();
     int listens = 0;
     socklen_t size = sizeof(listens);
     EXPECT_EQ(getsockopt(fd, SOL_SOCKET, SO_ACCEPTCONN, &listens, &size), 0);
