@@ -14,7 +14,7 @@
 #include <sys/eventfd.h>
 #include <sys/socket.h>
 
-#include "node/guard/intake.hpp"
+#include "node/guard/read_limit.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -63,7 +63,7 @@ std::string remote_address(int fd) {
 // libzmq then sees the end of the connection and closes it. With a linger of 0 that resets the connection, which tells
 // the sender that nothing is read any more.
 bool end(int fd) {
-    end_intake(fd);
+    end_reads(fd);
     const linger reset{.l_onoff = 1, .l_linger = 0};
     (void)setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
     return shutdown(fd, SHUT_RDWR) == 0;
@@ -129,7 +129,7 @@ void ConnectionLimiter::start() {
 
 void ConnectionLimiter::credit(const zmq::message_t& message, std::size_t bytes) {
     const int fd = source_of(message);
-    account_for_intake(fd, static_cast<std::int64_t>(bytes));
+    account_for_reads(fd, static_cast<std::int64_t>(bytes));
     const std::lock_guard lock{mutex_};
     for (Listener& listener : listeners_) {
         const auto found = listener.connections.find(fd);
@@ -196,7 +196,7 @@ void ConnectionLimiter::shut_revoked() {
 bool ConnectionLimiter::end_if_same(int fd, const Connection& connection) {
     const std::string ends = ends_of(fd);
     // A connection that was reset has no addresses, but may still have bytes to read.
-    if (ends.empty()) end_intake(fd);
+    if (ends.empty()) end_reads(fd);
     return !ends.empty() && ends == connection.ends && end(fd);
 }
 
@@ -239,7 +239,7 @@ void ConnectionLimiter::drain(Listener& listener) {
             if (!matters(*event, strangers_)) continue;
             refusals_.report(handshakes_refused_, "listener for " + listener.what, fault_of(*event));
         } else if (event->what == ZMQ_EVENT_LISTENING) {
-            limit_intake_of_listener(fd, listener.allowance.intake);
+            limit_reads_of_listener(fd, listener.allowance.reads);
         } else {
             const std::lock_guard lock{mutex_};
             listener.connections.erase(fd);
@@ -279,7 +279,7 @@ void ConnectionLimiter::admit(Listener& listener, int fd) {
         (void)end_if_same(*newcomer, listener.connections.at(*newcomer));
         listener.connections.erase(*newcomer);
     }
-    limit_intake(fd, listener.allowance.intake);
+    limit_reads(fd, listener.allowance.reads);
     const std::uint64_t number = ++listener.last_number;
     listener.connections.emplace(fd, Connection{.number = number, .ends = ends_of(fd)});
     listener.newcomers.emplace_back(fd, number);

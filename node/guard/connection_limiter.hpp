@@ -1,7 +1,7 @@
 // Protects memory and time against clients that send too much: libzmq queues a message of any number of parts until the
 // last one has arrived, and processes all subscriptions on the thread that uses the socket. The limiter limits how much
-// is read from each connection (node/guard/intake.hpp) and closes connections that send more than pings and accepted
-// messages explain.
+// is read from each connection (node/guard/read_limit.hpp) and closes connections that send more than pings and
+// accepted messages explain.
 #pragma once
 
 #include <cstddef>
@@ -19,8 +19,8 @@
 #include <zmq.hpp>
 
 #include "node/guard/curve.hpp"
-#include "node/guard/intake.hpp"
 #include "node/guard/monitor.hpp"
+#include "node/guard/read_limit.hpp"
 #include "node/guard/refusals.hpp"
 #include "node/os/descriptor.hpp"
 #include "protocol/params.hpp"
@@ -37,7 +37,7 @@ enum class Strangers { hosts, processes };
 
 // The limits of one listener.
 struct Allowance {
-    IntakeLimits intake;
+    ReadLimits reads;
     // The number of connections. More could use up all descriptors, and then libzmq aborts. At the limit, a new
     // connection replaces the oldest one that has not sent a valid message.
     std::size_t connections{};

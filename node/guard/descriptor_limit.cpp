@@ -11,7 +11,7 @@
 #include <atomic>
 #include <cerrno>
 
-#include "node/guard/intake.hpp"
+#include "node/guard/read_limit.hpp"
 #include "node/os/descriptor.hpp"
 
 namespace bellwether::node {
@@ -83,7 +83,7 @@ int accept_limited(int fd, sockaddr* address, socklen_t* size, int flags) {
         return -1;
     }
     const int connection = known_limit == 0 ? accepted : renumber(accepted);
-    watch_intake(connection, fd);
+    watch_reads(connection, fd);
     return connection;
 }
 

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "node/guard/descriptor_limit.hpp"
-#include "node/guard/intake.hpp"
+#include "node/guard/read_limit.hpp"
 
 extern "C" int accept4(int fd, sockaddr* addr, socklen_t* addr_len, int flags) noexcept(false) {
     return bellwether::node::accept_limited(fd, addr, addr_len, flags);
@@ -20,6 +20,6 @@ extern "C" ssize_t recv(int fd, void* buf, std::size_t n, int flags) {
 }
 
 extern "C" int close(int fd) {
-    bellwether::node::forget_intake(fd);
+    bellwether::node::forget_reads(fd);
     return static_cast<int>(::syscall(SYS_close, fd));
 }

@@ -12,7 +12,7 @@
 #include <sys/un.h>
 
 #include "node/config/socket_address.hpp"
-#include "node/guard/intake.hpp"
+#include "node/guard/read_limit.hpp"
 #include "node/os/narrow_umask.hpp"
 
 namespace bellwether::node {

@@ -79,8 +79,8 @@ void Announcer::guard_with(ConnectionLimiter& limiter) {
 
 bool Announcer::receive() {
     const bool more = read_subscriptions(subscriptions_per_turn);
-    intake_is_crowded(subscriptions_.crowded());
-    if (!more) intake_is_used_up();
+    set_crowded(subscriptions_.crowded());
+    if (!more) reads_are_processed();
     greet();
     return more || !newcomers_.empty();
 }

@@ -1,6 +1,6 @@
 #include "node/local/leader_publisher.hpp"
 
-#include "node/guard/intake.hpp"
+#include "node/guard/read_limit.hpp"
 
 namespace bellwether::node {
 

@@ -7,7 +7,7 @@
 #include <sys/socket.h>
 
 #include "node/config/socket_address.hpp"
-#include "node/guard/intake.hpp"
+#include "node/guard/read_limit.hpp"
 #include "node/mesh/socket_options.hpp"
 #include "node/os/clock.hpp"
 #include "node/os/descriptor.hpp"
@@ -105,7 +105,7 @@ void Connection::credit(const zmq::message_t& message) const {
     constexpr std::size_t sealed = 33;  // Bytes that encryption adds.
     const std::size_t size = message.size() + (is_plain() ? 0 : sealed);
     const std::size_t head = size < 256 ? 2 : 9;
-    account_for_intake(fd_, static_cast<std::int64_t>(head + size));
+    account_for_reads(fd_, static_cast<std::int64_t>(head + size));
 }
 
 void Connection::shut_if_full() {
@@ -125,7 +125,7 @@ bool Connection::observe() {
             retransmit_early(static_cast<int>(event->value), retransmit_);
             if (max_unread_ == 0) continue;
             fd_ = static_cast<int>(event->value);
-            watch_own_intake(fd_, max_unread_);
+            watch_own_reads(fd_, max_unread_);
         } else if (event->what == ZMQ_EVENT_HANDSHAKE_SUCCEEDED) {
             went_up();
         } else if (event->what == ZMQ_EVENT_CONNECT_RETRIED) {

@@ -16,7 +16,7 @@ constexpr std::int64_t max_subscription_bytes = 1024;
 constexpr std::int64_t max_request_bytes = std::int64_t{64} << 10U;
 constexpr std::int64_t max_answer_bytes = std::int64_t{256} << 10U;  // Enough for a heartbeat in a full mesh, too.
 // With a limit, libzmq stops reading from a connection at the limit. If that connection then breaks, the next ping
-// aborts the process (its issues 4364 and 4841). node/guard/intake.hpp limits the queues instead.
+// aborts the process (its issues 4364 and 4841). node/guard/read_limit.hpp limits the queues instead.
 constexpr int unlimited = 0;
 
 // When a host dies, the next one asks for votes in all its elections at once.

@@ -223,7 +223,7 @@ TEST_F(AGuardedListenerInRealTime, MakesRoomForNewOnesByThoseOfWhomNothingWasHea
 class SubscribersThatWaitInRealTime : public ::testing::Test {
 protected:
     void SetUp() override {
-        intake_is_crowded(false);
+        set_crowded(false);
         limiter.guard(listener, {{.unaccounted = 8192, .at_once = 4096}, 50}, "a test");
         listener.set(zmq::sockopt::rcvtimeo, 1);
         listener.bind(endpoint.str());
@@ -236,13 +236,13 @@ protected:
                     wanted.insert(frame.to_string());
                     if (frame.to_string_view() == "\1bad") limiter.shut(frame);
                 }
-                intake_is_used_up();
+                reads_are_processed();
             }
         }};
     }
     void TearDown() override {
         loop = {};
-        intake_is_crowded(false);
+        set_crowded(false);
     }
 
     [[nodiscard]] bool is_wanted(const std::string& topic) {
@@ -293,7 +293,7 @@ TEST_F(SubscribersThatWaitInRealTime, DoNotWaitForOneThatIsFullAndSilent) {
     for (int i = 0; i < 200; ++i) topics += std::string{"\0\2\1x", 4};
     silent.say(topics);
     EXPECT_TRUE(is_wanted("x"));
-    intake_is_crowded(true);
+    set_crowded(true);
     EXPECT_TRUE(silent.is_hung_up_on());
     EXPECT_TRUE(eventually([&] { return refusals.of("connections_shut") == 1; }));
     expect_to_hear("after that");

@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "node/guard/intake.hpp"
+#include "node/guard/read_limit.hpp"
 #include "node/os/descriptor.hpp"
 #include "tests/support/accepted_connection.hpp"
 #include "tests/support/mesh_sockets.hpp"

@@ -5,7 +5,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "node/guard/intake.hpp"
+#include "node/guard/read_limit.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -14,7 +14,7 @@ namespace {
 TEST(TheFunctionsOfTheCLibrary, AreReplacedForEveryCaller) {
     std::array<int, 2> pair{};
     ASSERT_EQ(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, pair.data()), 0);
-    watch_own_intake(pair[0], 10);
+    watch_own_reads(pair[0], 10);
     std::array<char, 100> text{};
     ASSERT_EQ(::send(pair[1], text.data(), text.size(), 0), 100);
     ssize_t all = 0;

@@ -1,5 +1,5 @@
-// How much is read of a connection, and when: node/guard/intake.hpp.
-#include "node/guard/intake.hpp"
+// How much is read of a connection, and when: node/guard/read_limit.hpp.
+#include "node/guard/read_limit.hpp"
 
 #include <optional>
 #include <string>
@@ -28,17 +28,17 @@ protected:
 
     void SetUp() override {
         AnAcceptedConnection::SetUp();
-        intake_is_used_up();
-        intake_is_crowded(false);
+        reads_are_processed();
+        set_crowded(false);
     }
-    void TearDown() override { intake_is_crowded(false); }
-    void limit(const IntakeLimits& limits) const { limit_intake_of_listener(listener.get(), limits); }
+    void TearDown() override { set_crowded(false); }
+    void limit(const ReadLimits& limits) const { limit_reads_of_listener(listener.get(), limits); }
 
     static std::string introduction() { return zmtp_greeting() + zmtp_ready("SUB"); }
     static void introduce(RawPeer& peer, const Descriptor& connection) {
         peer.say(introduction());
         EXPECT_EQ(heard(connection), introduction());
-        intake_is_used_up();
+        reads_are_processed();
     }
 
     // Says the words, and hears what is read of them until it is full: a byte or so more, if that takes a while.
@@ -94,16 +94,16 @@ TEST_F(AConnectionWithLimits, IsReadOnWhenWhatItSaidIsAccountedFor) {
     const Descriptor connection = accepted();
     introduce(peer, connection);
     const std::size_t size = fill(peer, connection);
-    account_for_intake(connection.get(), 2 * borne);
+    account_for_reads(connection.get(), 2 * borne);
     EXPECT_FALSE(is_full(connection.get()));
     EXPECT_EQ(heard(connection), words.substr(size));
 }
 
-TEST_F(AConnectionWithLimits, IsHeardNoMoreWhenItsIntakeEnds) {
+TEST_F(AConnectionWithLimits, IsHeardNoMoreWhenItsReadsAreEnded) {
     RawPeer peer = RawPeer::at_path(path);
     const Descriptor connection = accepted();
     peer.say(zmtp_greeting());
-    end_intake(connection.get());
+    end_reads(connection.get());
     EXPECT_EQ(heard(connection), std::strerror(ECONNRESET));
 }
 
@@ -115,14 +115,14 @@ TEST_F(AConnectionWithLimits, RingsAgainWhenItIsFullAgain) {
     introduce(peer, connection);
     const std::size_t size = fill(peer, connection);
     EXPECT_TRUE(rings(ear));
-    account_for_intake(connection.get(), 2 * borne);
+    account_for_reads(connection.get(), 2 * borne);
     EXPECT_EQ(heard(connection), words.substr(size));
-    account_for_intake(connection.get(), 2 * borne);
+    account_for_reads(connection.get(), 2 * borne);
     peer.say(introduction());
     EXPECT_EQ(heard(connection), introduction());
     (void)fill(peer, connection);
     EXPECT_TRUE(rings(ear));
-    end_intake(connection.get());
+    end_reads(connection.get());
     EXPECT_EQ(heard(connection), std::strerror(ECONNRESET));
 }
 
@@ -130,7 +130,7 @@ TEST_F(AConnectionWithLimits, HasTheLimitsOfItsListenerAndNoOthers) {
     limit({.unaccounted = borne});
     RawPeer peer = RawPeer::at_path(path);
     const Descriptor connection = accepted();
-    limit_intake(connection.get(), {.unaccounted = 100 * borne});
+    limit_reads(connection.get(), {.unaccounted = 100 * borne});
     introduce(peer, connection);
     (void)fill(peer, connection);
 }
@@ -142,7 +142,7 @@ TEST_F(AConnectionWithLimits, OfAListenerThatHadNoneIsGivenThemLater) {
     peer.say(words);
     EXPECT_EQ(heard(connection), words);
     EXPECT_FALSE(is_full(connection.get()));
-    limit_intake(connection.get(), {.unaccounted = borne});  // With its greeting it has said more.
+    limit_reads(connection.get(), {.unaccounted = borne});  // With its greeting it has said more.
     EXPECT_TRUE(is_full(connection.get()));
 }
 
@@ -161,7 +161,7 @@ TEST_F(AConnectionWithLimits, LeavesNoneToTheNextOneOfItsDescriptor) {
     const Descriptor given = accepted();
     const Descriptor connection{::fcntl(given.get(), F_DUPFD_CLOEXEC, number)};
     ASSERT_EQ(connection.get(), number);
-    watch_intake(number, listener.get());
+    watch_reads(number, listener.get());
     introduce(peer, connection);
 }
 
@@ -190,7 +190,7 @@ TEST_F(OneOfTwoThatWait, WaitsForTheOthersUntilWhatTheySaidIsUsedUp) {
     EXPECT_EQ(heard(from_one, words.size()), words);
     EXPECT_EQ(heard(from_one), later);
     EXPECT_EQ(heard(from_other), later);
-    intake_is_used_up();
+    reads_are_processed();
     EXPECT_EQ(heard(from_other), "hello");
     EXPECT_EQ(heard(from_one), "more");
 }
@@ -205,7 +205,7 @@ TEST_F(AConnectionWithLimits, ThatWaitsRingsUntilWhatCameIsUsedUp) {
     EXPECT_FALSE(is_readable(waiting_event()));
     EXPECT_EQ(heard(connection), later);
     EXPECT_TRUE(is_readable(waiting_event()));
-    intake_is_used_up();
+    reads_are_processed();
     EXPECT_FALSE(is_readable(waiting_event()));
 }
 
@@ -213,22 +213,22 @@ TEST_F(OneOfTwoThatWait, ThatEndsGoesBeforeThoseThatAreToBeRead) {
     one->say(words);
     EXPECT_EQ(heard(from_one), words);
     other->say("hello");
-    end_intake(from_one.get());
+    end_reads(from_one.get());
     EXPECT_EQ(heard(from_one), later);
-    intake_is_used_up();
+    reads_are_processed();
     EXPECT_EQ(heard(from_other), later);
     EXPECT_EQ(heard(from_one), std::strerror(ECONNRESET));
-    intake_is_used_up();
+    reads_are_processed();
     EXPECT_EQ(heard(from_other), "hello");
 }
 
 TEST_F(OneOfTwoThatWait, ThatEndsInTheMiddleOfItLetsTheOthersGoOn) {
     one->say(words);
     EXPECT_EQ(heard(from_one), words);
-    end_intake(from_one.get());
+    end_reads(from_one.get());
     EXPECT_EQ(heard(from_one), later);
     from_one = Descriptor{};
-    intake_is_used_up();
+    reads_are_processed();
     other->say("hello");
     EXPECT_EQ(heard(from_other), "hello");
 }
@@ -238,7 +238,7 @@ TEST_F(OneOfTwoThatWait, WaitsWhenAnotherHasEnded) {
     EXPECT_EQ(heard(from_one), "");
     other->say("hello");
     EXPECT_EQ(heard(from_other), later);
-    intake_is_used_up();
+    reads_are_processed();
     EXPECT_EQ(heard(from_other), "hello");
 }
 
@@ -252,10 +252,10 @@ TEST_F(AConnectionWithLimits, RingsWhenACrowdBegins) {
     peer.say(words.substr(0, 1000));
     EXPECT_EQ(heard(connection).size(), 1000U);
     EXPECT_FALSE(rings(ear));
-    intake_is_crowded(true);
+    set_crowded(true);
     EXPECT_TRUE(rings(ear));
     EXPECT_TRUE(is_full(connection.get()));
-    intake_is_crowded(true);
+    set_crowded(true);
     EXPECT_FALSE(rings(ear));
 }
 
@@ -264,7 +264,7 @@ TEST_F(AConnectionWithLimits, IsFullWithLessInACrowd) {
     RawPeer peer = RawPeer::at_path(path);
     const Descriptor connection = accepted();
     introduce(peer, connection);
-    intake_is_crowded(true);
+    set_crowded(true);
     EXPECT_FALSE(is_full(connection.get()));
     peer.say(words);
     std::size_t size = 0;

@@ -1,5 +1,5 @@
 // With real sockets, and with libzmq's, which call our recv() and close().
-#include "node/guard/intake.hpp"
+#include "node/guard/read_limit.hpp"
 
 #include <array>
 #include <cstring>

@@ -1,4 +1,4 @@
-#include "node/guard/intake.hpp"
+#include "node/guard/read_limit.hpp"
 
 #include <algorithm>
 #include <array>
@@ -23,7 +23,7 @@ constexpr std::int64_t borne_in_a_crowd = 256;  // Enough for a greeting and a f
 
 // The state shared by all connections with an `at_once` limit.
 struct Queue {
-    std::atomic<std::int64_t> taken_in{0};  // Since the last intake_is_used_up().
+    std::atomic<std::int64_t> taken_in{0};  // Since the last reads_are_processed().
     std::atomic<bool> waits{false};  // A connection waits, and the eventfd says so.
     std::atomic<bool> end_waits{false};  // A connection that is full or must end waits; these come before others.
     std::atomic<bool> crowded{false};
@@ -45,11 +45,11 @@ struct Queue {
 Queue queue;
 std::atomic<std::size_t> watched_now{0};
 
-class Intake {
+class Reads {
 public:
     using Time = ByteAccount::Time;
 
-    void begin(const Intake& listener, Time now) {
+    void begin(const Reads& listener, Time now) {
         // Orders the writes for the previous connection before those for this one.
         if (!watched_.exchange(false)) ++watched_now;
         unaccounted_ = listener.unaccounted_.load();
@@ -82,7 +82,7 @@ public:
     void leave_alone() { is_left_alone_ = true; }
     [[nodiscard]] bool is_left_alone() const { return is_left_alone_; }
 
-    void limit(const IntakeLimits& limits) {
+    void limit(const ReadLimits& limits) {
         unaccounted_ = limits.unaccounted;
         at_once_ = limits.at_once;
     }
@@ -189,57 +189,57 @@ private:
 };
 
 // Indexed by descriptor. Never destroyed, because libraries may still close descriptors when the process ends.
-std::array<Intake, max_descriptors> intakes{};
+std::array<Reads, max_descriptors> all_reads{};
 
-Intake* intake_of(int fd) {
+Reads* reads_of(int fd) {
     const auto index = static_cast<std::size_t>(fd);
-    return fd >= 0 && index < intakes.size() ? &intakes.at(index) : nullptr;
+    return fd >= 0 && index < all_reads.size() ? &all_reads.at(index) : nullptr;
 }
 
 }  // namespace
 
-void limit_intake_of_listener(int fd, const IntakeLimits& limits) {
-    auto* intake = intake_of(fd);
-    if (intake != nullptr && !intake->is_watched()) intake->limit(limits);
+void limit_reads_of_listener(int fd, const ReadLimits& limits) {
+    auto* reads = reads_of(fd);
+    if (reads != nullptr && !reads->is_watched()) reads->limit(limits);
 }
 
 void leave_listener_alone(int fd) {
-    if (auto* intake = intake_of(fd)) intake->leave_alone();
+    if (auto* reads = reads_of(fd)) reads->leave_alone();
 }
 
-void limit_intake(int fd, const IntakeLimits& limits) {
-    auto* intake = intake_of(fd);
-    if (intake != nullptr && intake->is_watched() && !intake->has_limits()) intake->limit(limits);
+void limit_reads(int fd, const ReadLimits& limits) {
+    auto* reads = reads_of(fd);
+    if (reads != nullptr && reads->is_watched() && !reads->has_limits()) reads->limit(limits);
 }
 
-void watch_intake(int fd, int listener) {
-    auto* intake = intake_of(fd);
-    const auto* from = intake_of(listener);
-    if (intake != nullptr && from != nullptr && !from->is_left_alone()) intake->begin(*from, ByteAccount::Clock::now());
+void watch_reads(int fd, int listener) {
+    auto* reads = reads_of(fd);
+    const auto* from = reads_of(listener);
+    if (reads != nullptr && from != nullptr && !from->is_left_alone()) reads->begin(*from, ByteAccount::Clock::now());
 }
 
-void watch_own_intake(int fd, std::int64_t unaccounted) {
-    auto* intake = intake_of(fd);
-    if (intake != nullptr && !intake->is_watched()) intake->begin_own(unaccounted, ByteAccount::Clock::now());
+void watch_own_reads(int fd, std::int64_t unaccounted) {
+    auto* reads = reads_of(fd);
+    if (reads != nullptr && !reads->is_watched()) reads->begin_own(unaccounted, ByteAccount::Clock::now());
 }
 
 std::size_t watched_from(int fd) {
-    const auto end = intakes.begin() + std::min<std::ptrdiff_t>(fd, max_descriptors);
-    const auto lower = std::count_if(intakes.begin(), end, [](const Intake& each) { return each.is_watched(); });
+    const auto end = all_reads.begin() + std::min<std::ptrdiff_t>(fd, max_descriptors);
+    const auto lower = std::count_if(all_reads.begin(), end, [](const Reads& each) { return each.is_watched(); });
     return watched_now - static_cast<std::size_t>(lower);
 }
 
-void account_for_intake(int fd, std::int64_t bytes) {
-    if (auto* intake = intake_of(fd)) intake->account_for(bytes, ByteAccount::Clock::now());
+void account_for_reads(int fd, std::int64_t bytes) {
+    if (auto* reads = reads_of(fd)) reads->account_for(bytes, ByteAccount::Clock::now());
 }
 
 bool is_full(int fd) {
-    const auto* intake = intake_of(fd);
-    return intake != nullptr && intake->is_full(ByteAccount::Clock::now());
+    const auto* reads = reads_of(fd);
+    return reads != nullptr && reads->is_full(ByteAccount::Clock::now());
 }
 
-void end_intake(int fd) {
-    if (auto* intake = intake_of(fd)) intake->refuse_more();
+void end_reads(int fd) {
+    if (auto* reads = reads_of(fd)) reads->refuse_more();
 }
 
 int full_event() {
@@ -254,31 +254,31 @@ int waiting_event() {
     return event;
 }
 
-void intake_is_used_up() { queue.go_on(); }
+void reads_are_processed() { queue.go_on(); }
 
-void intake_is_crowded(bool crowded) {
+void set_crowded(bool crowded) {
     if (queue.crowded.exchange(crowded) || !crowded) return;
     signal_full();  // Some connections may be full because of that, without any event of their own.
 }
 
 ssize_t receive_watched(int fd, void* to, std::size_t size, int flags) {
-    auto* intake = intake_of(fd);
-    if (intake == nullptr || !intake->is_watched()) return ::recvfrom(fd, to, size, flags, nullptr, nullptr);
+    auto* reads = reads_of(fd);
+    if (reads == nullptr || !reads->is_watched()) return ::recvfrom(fd, to, size, flags, nullptr, nullptr);
     const auto now = ByteAccount::Clock::now();
-    if (const int error = intake->objection(now); error != 0) {
+    if (const int error = reads->objection(now); error != 0) {
         errno = error;
         return -1;
     }
-    const ssize_t got = ::recvfrom(fd, to, std::min(size, intake->room(now)), flags, nullptr, nullptr);
+    const ssize_t got = ::recvfrom(fd, to, std::min(size, reads->room(now)), flags, nullptr, nullptr);
     if (got < 0 && errno == EAGAIN) return got;
-    if (got <= 0) intake->take_end();
-    if (got <= 0 || intake->take(to, static_cast<std::size_t>(got), now)) return got;
+    if (got <= 0) reads->take_end();
+    if (got <= 0 || reads->take(to, static_cast<std::size_t>(got), now)) return got;
     errno = greeting_refused;
     return -1;
 }
 
-void forget_intake(int fd) {
-    if (auto* intake = intake_of(fd)) intake->end();
+void forget_reads(int fd) {
+    if (auto* reads = reads_of(fd)) reads->end();
 }
 
 }  // namespace bellwether::node
