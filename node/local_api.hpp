@@ -83,7 +83,7 @@ private:
     const std::filesystem::path run_dir_;
     const Local local_;
     RunDirectory directory_;
-    const Commanders commanders_;
+    const CommandAccess access_;
     // The lock of a directory that was created again. The daemon holds the lock of the first one.
     std::optional<DirectoryLock> lock_;
     zmq::context_t context_{2};  // Two I/O threads, as there are two sockets.

@@ -51,11 +51,11 @@ std::string host_in(const std::string& header) {
 
 }  // namespace
 
-HttpApi::HttpApi(Announcement blank, Commanders commanders, std::set<std::string> names,
-                 HttpSessions::Registry registry, const RecentChanges& changes, std::function<void()> ask_for_status)
+HttpApi::HttpApi(Announcement blank, CommandAccess access, std::set<std::string> names, HttpSessions::Registry registry,
+                 const RecentChanges& changes, std::function<void()> ask_for_status)
     : blank_{std::move(blank)},
       names_{std::move(names)},
-      sessions_{std::move(commanders), std::move(registry)},
+      sessions_{std::move(access), std::move(registry)},
       overview_{changes, std::move(ask_for_status)},
       server_{[this](const HttpRequest& request) { return answer(request); }} {}
 

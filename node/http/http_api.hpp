@@ -19,7 +19,7 @@
 #include "node/http/overview.hpp"
 #include "node/http/server.hpp"
 #include "node/os/descriptor.hpp"
-#include "node/sessions/commanders.hpp"
+#include "node/sessions/command_access.hpp"
 #include "protocol/local_codec.hpp"
 #include "protocol/local_messages.hpp"
 #include "protocol/status.hpp"
@@ -31,7 +31,7 @@ public:
     // `blank` has the names of the cluster and of this node, and no leader. `names` are the host names by which this
     // host may be asked, beside addresses and "localhost"; "*" is any. `ask_for_status` makes the node call show()
     // soon. `changes` must outlive this object.
-    HttpApi(protocol::Announcement blank, Commanders commanders, std::set<std::string> names,
+    HttpApi(protocol::Announcement blank, CommandAccess access, std::set<std::string> names,
             HttpSessions::Registry registry, const RecentChanges& changes, std::function<void()> ask_for_status);
 
     // Throws std::runtime_error.

@@ -56,8 +56,8 @@ bool HttpSessions::Lead::is_of_process(std::uint32_t pid) const {
 
 HttpServer::Answer HttpSessions::lead(const HttpRequest& request, const ElectionName& election) {
     PeerProcess process = process_at(request.connection);
-    if (!commanders_.include(process, [&] { return groups_at(request.connection); })) {
-        return error(403, commanders_.objection_to(process).text);
+    if (!access_.allows(process, [&] { return groups_at(request.connection); })) {
+        return error(403, access_.objection_to(process).text);
     }
     auto wish = read_campaign(request.query, request.body);
     if (const auto* mistake = std::get_if<std::string>(&wish)) return error(400, *mistake);

@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "node/http/server.hpp"
-#include "node/sessions/commanders.hpp"
+#include "node/sessions/command_access.hpp"
 #include "node/sessions/process_status.hpp"
 #include "node/sessions/session_registry.hpp"
 #include "protocol/session_messages.hpp"
@@ -27,8 +27,8 @@ public:
         std::function<void(std::uint64_t caller)> lose;  // The connection has ended.
     };
 
-    HttpSessions(Commanders commanders, Registry registry)
-        : commanders_{std::move(commanders)}, registry_{std::move(registry)} {}
+    HttpSessions(CommandAccess access, Registry registry)
+        : access_{std::move(access)}, registry_{std::move(registry)} {}
 
     // Answers to /lead/ELECTION, /lead/ELECTION/started and /lead/ELECTION/stopped.
     HttpServer::Answer lead(const HttpRequest& request, const protocol::ElectionName& election);
@@ -60,7 +60,7 @@ private:
     [[nodiscard]] Leads::iterator holder_of(const HttpRequest& request, const protocol::ElectionName& election);
     bool look_whether_it_reads(std::pair<const std::uint64_t, Lead>& entry, protocol::Time now);
 
-    const Commanders commanders_;
+    const CommandAccess access_;
     const Registry registry_;
     std::mutex mutex_;
     Leads leads_;

@@ -24,13 +24,13 @@ constexpr std::size_t most_want_status = 1024;
 
 }  // namespace
 
-ControlServer::ControlServer(zmq::context_t& context, Refusals& refusals, Commanders commanders,
+ControlServer::ControlServer(zmq::context_t& context, Refusals& refusals, CommandAccess access,
                              const protocol::Setup& setup, protocol::Incarnation incarnation, Mailbox<LocalNews>& loop,
                              SessionRegistry& sessions)
     : incarnation_{incarnation},
       loop_{loop},
       sessions_{sessions},
-      socket_{context, refusals, std::move(commanders)},
+      socket_{context, refusals, std::move(access)},
       dispatcher_{setup} {}
 
 bool ControlServer::receive() {

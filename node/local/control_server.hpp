@@ -14,7 +14,7 @@
 #include "node/local/control_socket.hpp"
 #include "node/local_news.hpp"
 #include "node/os/mailbox.hpp"
-#include "node/sessions/commanders.hpp"
+#include "node/sessions/command_access.hpp"
 #include "node/sessions/session_registry.hpp"
 #include "protocol/action.hpp"
 #include "protocol/local_codec.hpp"
@@ -27,7 +27,7 @@ namespace bellwether::node {
 class ControlServer {
 public:
     // `loop` and `sessions` must outlive this object.
-    ControlServer(zmq::context_t& context, Refusals& refusals, Commanders commanders, const protocol::Setup& setup,
+    ControlServer(zmq::context_t& context, Refusals& refusals, CommandAccess access, const protocol::Setup& setup,
                   protocol::Incarnation incarnation, Mailbox<LocalNews>& loop, SessionRegistry& sessions);
 
     // Call this once, before bind(). The limiter must end before this object does.

@@ -25,11 +25,8 @@ constexpr std::uint64_t asked_as_req = std::uint64_t{1} << 32U;
 
 }  // namespace
 
-ControlSocket::ControlSocket(zmq::context_t& context, Refusals& refusals, Commanders commanders)
-    : socket_{context, zmq::socket_type::router},
-      reader_{socket_},
-      refusals_{refusals},
-      commanders_{std::move(commanders)} {
+ControlSocket::ControlSocket(zmq::context_t& context, Refusals& refusals, CommandAccess access)
+    : socket_{context, zmq::socket_type::router}, reader_{socket_}, refusals_{refusals}, access_{std::move(access)} {
     socket_.set(zmq::sockopt::linger, 100);  // The answer to the last request can still be sent when the daemon ends.
     socket_.set(zmq::sockopt::sndhwm, 64);
     socket_.set(zmq::sockopt::rcvhwm, 0);  // No limit, for the reason given in socket_options.cpp at `unlimited`.
@@ -123,8 +120,8 @@ void ControlSocket::take_request(std::uint64_t caller, const zmq::message_t& pay
 
 std::optional<Forbidden> ControlSocket::objection_to(const zmq::message_t& payload) {
     const PeerProcess sender = sender_of(payload);
-    if (commanders_.include(sender, [&] { return groups_of_sender(payload); })) return std::nullopt;
-    Forbidden objection = commanders_.objection_to(sender);
+    if (access_.allows(sender, [&] { return groups_of_sender(payload); })) return std::nullopt;
+    Forbidden objection = access_.objection_to(sender);
     refusals_.report("commands_forbidden", who, objection.text);
     return objection;
 }

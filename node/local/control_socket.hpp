@@ -18,7 +18,7 @@
 #include "node/guard/connection_limiter.hpp"
 #include "node/guard/part_reader.hpp"
 #include "node/guard/refusals.hpp"
-#include "node/sessions/commanders.hpp"
+#include "node/sessions/command_access.hpp"
 #include "node/sessions/process_status.hpp"
 #include "node/sessions/session_registry.hpp"
 #include "protocol/local_codec.hpp"
@@ -29,7 +29,7 @@ namespace bellwether::node {
 
 class ControlSocket {
 public:
-    ControlSocket(zmq::context_t& context, Refusals& refusals, Commanders commanders);
+    ControlSocket(zmq::context_t& context, Refusals& refusals, CommandAccess access);
 
     // Call this once, before bind(). The limiter must end before this object does.
     void guard_with(ConnectionLimiter& limiter);
@@ -79,7 +79,7 @@ private:
     PartReader reader_;
     ConnectionLimiter* limiter_ = nullptr;
     Refusals& refusals_;
-    Commanders commanders_;
+    CommandAccess access_;
     std::array<zmq::message_t, 3> parts_;
     std::vector<Heard> heard_;
     std::set<std::uint64_t> closed_;  // Their last messages may still wait in the socket.

@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "node/sessions/caller.hpp"
-#include "node/sessions/commanders.hpp"
+#include "node/sessions/command_access.hpp"
 #include "node/sessions/process_status.hpp"
 #include "node/sessions/process_watch.hpp"
 #include "protocol/action.hpp"

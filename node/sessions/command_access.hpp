@@ -18,13 +18,13 @@ struct Forbidden {
 
 // Commands are for root, the user of the daemon and one group. The permissions of the sockets ensure the same; this
 // check matters if they were changed.
-class Commanders {
+class CommandAccess {
 public:
     // `group_name` is the name in the configuration; empty if there is none.
-    Commanders(uid_t user, gid_t group, std::string group_name);
+    CommandAccess(uid_t user, gid_t group, std::string group_name);
 
     // Whether the process may give commands. `groups` returns all groups of the process and is only called if needed.
-    [[nodiscard]] bool include(const PeerProcess& process, const std::function<std::vector<gid_t>()>& groups) const;
+    [[nodiscard]] bool allows(const PeerProcess& process, const std::function<std::vector<gid_t>()>& groups) const;
 
     // The reason for a refusal, and what would be right.
     [[nodiscard]] Forbidden objection_to(const PeerProcess& process) const;
