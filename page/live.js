@@ -14,7 +14,7 @@ function drawingOf(mesh) {
     ...electionOf(election, mesh.changes, until), isIdle: !isWanted(election),
   }));
   const failures = mesh.forecast.survivable_failures;
-  const outlook = isCut ? `needs ${status.quorum} of its ${status.voters} voters` :
+  const forecast = isCut ? `needs ${status.quorum} of its ${status.voters} voters` :
     failures === 0 ? 'may not survive the next failure' :
       `survives the failure of any ${failures === 1 ? 'host' : `${failures} hosts`}`;
   const leaders = leadersOf(wanted, without, elections.length);
@@ -24,7 +24,7 @@ function drawingOf(mesh) {
     isLive: true,
     verdict: { critical: 'bad', warning: 'risk' }[worst?.severity] ?? 'good',
     title: worst ? worst.sentence.split(': ')[0] : leaders,
-    text: `${opening}The mesh ${status.cluster} ${outlook}.`,
+    text: `${opening}The mesh ${status.cluster} ${forecast}.`,
     findings: mesh.findings,
     leaders: status.elections.map((election) => ({
       name: election.name,

@@ -13,7 +13,7 @@
 #include "protocol/params.hpp"
 #include "protocol/status/codec.hpp"
 #include "protocol/status/findings.hpp"
-#include "protocol/status/outlook.hpp"
+#include "protocol/status/mesh_forecast.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -134,7 +134,7 @@ std::string mesh_line(const protocol::Status& status, const std::vector<protocol
     write_status_reply(map, 0, status);
     map.field("unix_ms", static_cast<std::uint64_t>(unix_ms_at(status.now)));
     protocol::MapWriter forecast = map.map("forecast");
-    write(forecast, outlook_of(status).value_or(protocol::Outlook{}));
+    write(forecast, forecast_of(status).value_or(protocol::MeshForecast{}));
     write_findings(map, findings(status));
     map.maps("changes", changes, write);
     return protocol::to_json(frame).value_or("{}") + "\n";

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "protocol/status/looks.hpp"
-#include "protocol/status/outlook.hpp"
+#include "protocol/status/mesh_forecast.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
@@ -112,13 +112,13 @@ void look_at_leaders(Findings& found, const Status& status) {
 
 // Elections that only one node may lead. If the majority is at risk, other findings say why.
 void look_at_successors(Findings& found, const Status& status) {
-    const auto outlook = outlook_of(status);
-    if (!outlook) return;
+    const auto forecast = forecast_of(status);
+    if (!forecast) return;
     std::set<std::string> scheduled;
     for (const ElectionStatus& election : status.elections) {
         if (status.is_scheduled(election)) scheduled.insert(election.name.str());
     }
-    for (const HostDeath& death : outlook->deaths) {
+    for (const HostDeath& death : forecast->deaths) {
         std::vector<std::string> elections;
         for (const Succession& change : death.changes) {
             if (scheduled.contains(change.election)) continue;

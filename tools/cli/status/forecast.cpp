@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "protocol/status/findings.hpp"
-#include "protocol/status/outlook.hpp"
+#include "protocol/status/mesh_forecast.hpp"
 #include "protocol/wording.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/daemon_options.hpp"
@@ -23,7 +23,7 @@
 namespace bellwether::cli {
 
 using protocol::HostDeath;
-using protocol::Outlook;
+using protocol::MeshForecast;
 using protocol::Status;
 using protocol::Succession;
 
@@ -35,12 +35,12 @@ struct ForecastOptions : ElectionOptions {
     bool json{};
 };
 
-std::string as_json(const Status& status, const Outlook& outlook, const protocol::Findings& faults) {
+std::string as_json(const Status& status, const MeshForecast& forecast, const protocol::Findings& faults) {
     protocol::Frame frame;
     protocol::MapWriter map{frame};
     map.field("cluster", status.cluster);
     map.field("node", status.name);
-    write_fields(map, outlook);
+    write_fields(map, forecast);
     write_findings(map, faults);
     return protocol::to_json(frame).value_or("{}");
 }
@@ -60,16 +60,16 @@ Cell consequence(const HostDeath& death, const std::vector<std::string>& without
     return {text + (death.has_quorum ? "" : ", as no majority is left"), Colour::bad};
 }
 
-std::string as_text(const Status& status, const Outlook& outlook, const protocol::Findings& faults,
+std::string as_text(const Status& status, const MeshForecast& forecast, const protocol::Findings& faults,
                     const Screen& screen) {
-    const std::vector<std::string>& without_leader = outlook.without_leader;
-    const bool survives = without_leader.empty() && outlook.survivable_failures > 0;
+    const std::vector<std::string>& without_leader = forecast.without_leader;
+    const bool survives = without_leader.empty() && forecast.survivable_failures > 0;
     const std::string sentence =
         !without_leader.empty() ? ": no node leads " + protocol::joined(without_leader) + " now"
-        : survives ? " survives the failure of any " + protocol::amount(outlook.survivable_failures, "host")
+        : survives ? " survives the failure of any " + protocol::amount(forecast.survivable_failures, "host")
                    : " may not survive the next failure";
     std::vector<Row> rows{heading({"IF IT FAILS", "THEN"})};
-    for (const HostDeath& death : outlook.deaths) rows.push_back({death.host, consequence(death, without_leader)});
+    for (const HostDeath& death : forecast.deaths) rows.push_back({death.host, consequence(death, without_leader)});
     return screen.show(status.cluster + sentence, survives ? Colour::good : Colour::bad) + "\n" +
            finding_lines(faults, screen, /*all=*/false) + "\n" + table(rows, screen);
 }
@@ -86,17 +86,17 @@ int run_forecast(const ForecastOptions& options) {
         }
         std::erase_if(status.elections, [&](const auto& election) { return election.name != options.election; });
     }
-    const auto outlook = outlook_of(status);
-    if (!outlook) {
+    const auto forecast = forecast_of(status);
+    if (!forecast) {
         throw Failure{exit_unknown, "the daemon of version " + status.version +
                                         " does not say which nodes may lead: install a newer one"};
     }
     if (options.json) {
-        (void)print_line(as_json(status, *outlook, faults));
+        (void)print_line(as_json(status, *forecast, faults));
     } else {
-        (void)print_shown(as_text(status, *outlook, faults, Screen::of_output()));
+        (void)print_shown(as_text(status, *forecast, faults, Screen::of_output()));
     }
-    return outlook->without_leader.empty() && outlook->survivable_failures > 0 ? exit_done : exit_no;
+    return forecast->without_leader.empty() && forecast->survivable_failures > 0 ? exit_done : exit_no;
 }
 
 }  // namespace

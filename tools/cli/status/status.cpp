@@ -88,8 +88,8 @@ std::string report(const std::vector<Account>& accounts, const StatusOptions& op
     const bool verbose = options.verbose || options.all;
     const protocol::Status* best = best_status(accounts);
     if (best == nullptr) return mesh_table(accounts, screen, verbose);
-    const auto outlook = outlook_of(*best);
-    const protocol::Outlook* next = outlook ? &*outlook : nullptr;
+    const auto forecast = forecast_of(*best);
+    const protocol::MeshForecast* next = forecast ? &*forecast : nullptr;
     std::string text = headline(best->cluster, summary_of(accounts, next), screen, verbose) + "\n" +
                        mesh_table(accounts, screen, verbose);
     if (const std::string elections = election_table(*best, next, screen, verbose); !elections.empty()) {
@@ -120,8 +120,8 @@ int show(const std::vector<Account>& accounts, const StatusOptions& options) {
 Verdict check(const std::vector<Account>& accounts) {
     const protocol::Status* best = best_status(accounts);
     if (best == nullptr) return verdict(std::get<client::NoReply>(accounts.front().answer));
-    const auto outlook = outlook_of(*best);
-    return verdict(best->cluster, summary_of(accounts, outlook ? &*outlook : nullptr));
+    const auto forecast = forecast_of(*best);
+    return verdict(best->cluster, summary_of(accounts, forecast ? &*forecast : nullptr));
 }
 
 std::vector<Account> accounts_of_file(const StatusOptions& options) {

@@ -14,7 +14,7 @@ namespace bellwether::cli {
 
 using protocol::Duration;
 using protocol::ElectionStatus;
-using protocol::Outlook;
+using protocol::MeshForecast;
 using protocol::PeerStatus;
 using protocol::Status;
 
@@ -37,9 +37,9 @@ std::string how_it_is_led(const Status& status, const ElectionStatus& election) 
     return protocol::text(election.reason) + (hold > Duration{} ? ", held for " + protocol::text(hold) : "");
 }
 
-Cell next_leader(const std::string& leader, const std::string& election, const Outlook* outlook) {
-    if (leader.empty() || outlook == nullptr) return "-";
-    const std::string heir = outlook->heir_of(leader, election);
+Cell next_leader(const std::string& leader, const std::string& election, const MeshForecast* forecast) {
+    if (leader.empty() || forecast == nullptr) return "-";
+    const std::string heir = forecast->heir_of(leader, election);
     return heir.empty() ? Cell{"no leader", Colour::doubtful} : Cell{heir};
 }
 
@@ -79,7 +79,7 @@ Cell hearing(const Listener& listener, protocol::NodeId speaker) {
 
 }  // namespace
 
-std::string election_table(const Status& status, const Outlook* outlook, const Screen& screen, bool all) {
+std::string election_table(const Status& status, const MeshForecast* forecast, const Screen& screen, bool all) {
     const auto& elections = status.elections;
     const bool is_short = !all && elections.size() > most_elections;
     std::vector<Row> rows{heading({"ELECTION", "LEADER", "IF IT FAILS", "TOKEN", "REASON"})};
@@ -93,7 +93,7 @@ std::string election_table(const Status& status, const Outlook* outlook, const S
             continue;
         }
         rows.push_back({name, lacks_leader ? Cell{"none", Colour::bad} : Cell{or_dash(leader)},
-                        next_leader(leader, name, outlook), leader.empty() ? "-" : protocol::text(election.token),
+                        next_leader(leader, name, forecast), leader.empty() ? "-" : protocol::text(election.token),
                         how_it_is_led(status, election)});
     }
     return (rows.size() > 1 ? table(rows, screen) : "") +

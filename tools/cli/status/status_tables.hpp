@@ -4,13 +4,13 @@
 #include <string>
 
 #include "protocol/status.hpp"
-#include "protocol/status/outlook.hpp"
+#include "protocol/status/mesh_forecast.hpp"
 #include "tools/cli/text/screen.hpp"
 
 namespace bellwether::cli {
 
-// `outlook` may be null. Many elections are shortened to those without a leader, unless `all`.
-[[nodiscard]] std::string election_table(const protocol::Status& status, const protocol::Outlook* outlook,
+// `forecast` may be null. Many elections are shortened to those without a leader, unless `all`.
+[[nodiscard]] std::string election_table(const protocol::Status& status, const protocol::MeshForecast* forecast,
                                          const Screen& screen, bool all);
 
 // All below, with blank lines between them.

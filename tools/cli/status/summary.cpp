@@ -12,7 +12,7 @@ namespace bellwether::cli {
 
 using protocol::ElectionStatus;
 using protocol::Finding;
-using protocol::Outlook;
+using protocol::MeshForecast;
 using protocol::Severity;
 using protocol::Status;
 
@@ -60,18 +60,18 @@ std::string leadership(const Status& status) {
     return std::to_string(leaders.size()) + " nodes lead " + all + " elections";
 }
 
-std::string facts_of(const Status& status, const Outlook* outlook) {
+std::string facts_of(const Status& status, const MeshForecast* forecast) {
     const std::size_t up = status.voters_up();
     std::string facts = leadership(status) + ", " + std::to_string(up) + " of " + std::to_string(status.voters) +
                         " voters " + (up == 1 ? "is" : "are") + " up";
-    if (outlook == nullptr) return facts;
-    const std::size_t survivable = outlook->survivable_failures;
+    if (forecast == nullptr) return facts;
+    const std::size_t survivable = forecast->survivable_failures;
     return facts + (survivable == 0 ? ", none may fail" : ", any " + std::to_string(survivable) + " may fail");
 }
 
-std::string numbers_of(const Status& status, const Outlook* outlook) {
+std::string numbers_of(const Status& status, const MeshForecast* forecast) {
     return "voters_up=" + std::to_string(status.voters_up()) + " voters=" + std::to_string(status.voters) +
-           (outlook == nullptr ? "" : " survivable_failures=" + std::to_string(outlook->survivable_failures));
+           (forecast == nullptr ? "" : " survivable_failures=" + std::to_string(forecast->survivable_failures));
 }
 
 // Without the indent of all lines but the first.
@@ -81,12 +81,12 @@ std::size_t text_width(const Screen& screen, std::size_t indent) {
 
 }  // namespace
 
-Summary summary_of(const std::vector<Account>& accounts, const Outlook* outlook) {
+Summary summary_of(const std::vector<Account>& accounts, const MeshForecast* forecast) {
     const Status& best = *best_status(accounts);
     std::vector<const Status*> others = statuses_of(accounts);
     std::erase(others, &best);
     Summary summary{
-        .facts = facts_of(best, outlook), .findings = findings(best, others), .numbers = numbers_of(best, outlook)};
+        .facts = facts_of(best, forecast), .findings = findings(best, others), .numbers = numbers_of(best, forecast)};
     if (!summary.findings.empty()) summary.severity = summary.findings.front().severity;
     for (const ElectionStatus& election : best.elections) {
         if (best.is_idle(election) && !best.is_scheduled(election)) summary.idle.push_back(election.name.str());

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "protocol/status/findings.hpp"
-#include "protocol/status/outlook.hpp"
+#include "protocol/status/mesh_forecast.hpp"
 #include "tools/cli/status/mesh_table.hpp"
 
 namespace bellwether::cli {
@@ -19,7 +19,7 @@ struct Summary {
 };
 
 // At least one node answered.
-[[nodiscard]] Summary summary_of(const std::vector<Account>& accounts, const protocol::Outlook* outlook);
+[[nodiscard]] Summary summary_of(const std::vector<Account>& accounts, const protocol::MeshForecast* forecast);
 
 // "demo is degraded: alpha leads, ...", and each finding with its remedy, for the worst ones only unless `all`.
 [[nodiscard]] std::string headline(const std::string& cluster, const Summary& summary, const Screen& screen, bool all);

@@ -15,8 +15,8 @@ using protocol::Status;
 
 std::string elections_of(const Status& status) {
     const Status seen = as_received(status);
-    const auto outlook = outlook_of(seen);
-    return election_table(seen, &*outlook, {}, false);
+    const auto forecast = forecast_of(seen);
+    return election_table(seen, &*forecast, {}, false);
 }
 
 TEST(StatusTables, SayWhichNodeLeadsAndWhichOneWouldNext) {

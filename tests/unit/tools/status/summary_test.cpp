@@ -19,8 +19,8 @@ using ::testing::Not;
 
 Summary summary_of_one(const Status& status, const std::vector<protocol::Counter>& counters = {}) {
     const Status seen = as_received(status, counters);
-    const auto outlook = outlook_of(seen);
-    return summary_of({{status.name, StatusReply{seen}}}, &*outlook);
+    const auto forecast = forecast_of(seen);
+    return summary_of({{status.name, StatusReply{seen}}}, &*forecast);
 }
 
 std::string shown(const Status& status) { return headline(status.cluster, summary_of_one(status), {}, false); }

@@ -23,7 +23,7 @@ struct HostDeath {
     std::vector<Succession> changes;
 };
 
-struct Outlook {
+struct MeshForecast {
     std::size_t survivable_failures{};
     std::vector<std::string> without_leader;  // The elections that lack one now.
     std::vector<HostDeath> deaths;  // One for each voter.
@@ -33,9 +33,9 @@ struct Outlook {
 };
 
 // Nothing if the daemon is of the first release, which does not say which nodes may lead.
-[[nodiscard]] std::optional<Outlook> outlook_of(const Status& status);
+[[nodiscard]] std::optional<MeshForecast> forecast_of(const Status& status);
 
 // As `bellwether forecast --json` and /mesh have it.
-void write_fields(MapWriter& map, const Outlook& outlook);
+void write_fields(MapWriter& map, const MeshForecast& forecast);
 
 }  // namespace bellwether::protocol

@@ -1,4 +1,4 @@
-#include "protocol/status/outlook.hpp"
+#include "protocol/status/mesh_forecast.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -7,7 +7,7 @@
 
 namespace bellwether::protocol {
 
-std::string Outlook::heir_of(const std::string& leader, const std::string& election) const {
+std::string MeshForecast::heir_of(const std::string& leader, const std::string& election) const {
     for (const HostDeath& death : deaths) {
         if (death.host != leader) continue;
         const auto change = std::find_if(death.changes.begin(), death.changes.end(),
@@ -17,12 +17,12 @@ std::string Outlook::heir_of(const std::string& leader, const std::string& elect
     return "";
 }
 
-std::optional<Outlook> outlook_of(const Status& status) {
+std::optional<MeshForecast> forecast_of(const Status& status) {
     if (status.is_of_first_release) return std::nullopt;
     const Forecast expected = forecast(status);
-    Outlook outlook{.survivable_failures = expected.survivable_failures, .without_leader = {}, .deaths = {}};
+    MeshForecast forecast{.survivable_failures = expected.survivable_failures, .without_leader = {}, .deaths = {}};
     for (const ElectionStatus& election : status.elections) {
-        if (status.lacks_leader(election)) outlook.without_leader.push_back(election.name.str());
+        if (status.lacks_leader(election)) forecast.without_leader.push_back(election.name.str());
     }
     for (const Death& death : expected.deaths) {
         HostDeath of_host{.host = status.name_of(death.voter), .has_quorum = death.has_quorum, .changes = {}};
@@ -32,16 +32,16 @@ std::optional<Outlook> outlook_of(const Status& status) {
             of_host.changes.push_back(
                 {election.name.str(), status.name_of(election.leader), status.name_of(death.leaders[i])});
         }
-        outlook.deaths.push_back(std::move(of_host));
+        forecast.deaths.push_back(std::move(of_host));
     }
-    return outlook;
+    return forecast;
 }
 
-void write_fields(MapWriter& map, const Outlook& outlook) {
-    map.field("survivable_failures", outlook.survivable_failures);
-    map.list("without_leader", outlook.without_leader);
+void write_fields(MapWriter& map, const MeshForecast& forecast) {
+    map.field("survivable_failures", forecast.survivable_failures);
+    map.list("without_leader", forecast.without_leader);
     MapWriter deaths = map.map("if_it_fails");
-    for (const HostDeath& death : outlook.deaths) {
+    for (const HostDeath& death : forecast.deaths) {
         deaths.maps(death.host, death.changes, [](MapWriter& entry, const Succession& change) {
             entry.field("election", change.election);
             entry.name_or_nil("leader", change.leader);
