@@ -5,7 +5,7 @@
 #include <variant>
 
 #include "tools/cli/exit_status.hpp"
-#include "tools/cli/leader/prospect.hpp"
+#include "tools/cli/leader/leader_check.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/options/duration_option.hpp"
 #include "tools/cli/status/status_reply.hpp"
@@ -24,7 +24,7 @@ struct IsLeaderOptions : ElectionOptions {
     bool quiet{};
 };
 
-void tell(const Prospect& found, const protocol::Status& status, const IsLeaderOptions& options) {
+void tell(const LeaderCheck& found, const protocol::Status& status, const IsLeaderOptions& options) {
     if (options.json) {
         const protocol::ElectionStatus* election = status.find(options.election);
         const std::uint64_t token = election != nullptr ? election->token.value : 0;
@@ -46,7 +46,7 @@ int run_is_leader(const IsLeaderOptions& options) {
         throw Failure{none->was_asked() ? exit_unknown : exit_no_daemon, none->text};
     }
     const protocol::Status& status = std::get<StatusReply>(answer).status;
-    const Prospect found = prospect(status, options.election, options.span);
+    const LeaderCheck found = check_leader(status, options.election, options.span);
     tell(found, status, options);
     return found.leads ? exit_done : exit_no;
 }

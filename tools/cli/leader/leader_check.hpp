@@ -9,13 +9,13 @@
 
 namespace bellwether::cli {
 
-struct Prospect {
+struct LeaderCheck {
     bool leads{};  // It leads, and no change is expected within the given time.
     std::string why{};  // Why `leads` is false, as a sentence; "" if it is true.
 };
 
 // With a span of 0, only the present counts. This is an expectation and no promise: the host may still lose power.
-[[nodiscard]] Prospect prospect(const protocol::Status& status, const protocol::ElectionName& election,
-                                protocol::Duration span);
+[[nodiscard]] LeaderCheck check_leader(const protocol::Status& status, const protocol::ElectionName& election,
+                                       protocol::Duration span);
 
 }  // namespace bellwether::cli

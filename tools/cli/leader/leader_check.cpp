@@ -1,4 +1,4 @@
-#include "tools/cli/leader/prospect.hpp"
+#include "tools/cli/leader/leader_check.hpp"
 
 #include "tools/cli/status/status_reply.hpp"
 
@@ -45,7 +45,7 @@ std::string why_not_for(const Status& status, const ElectionStatus& election, Du
 
 }  // namespace
 
-Prospect prospect(const Status& status, const protocol::ElectionName& election, protocol::Duration span) {
+LeaderCheck check_leader(const Status& status, const protocol::ElectionName& election, protocol::Duration span) {
     const ElectionStatus* found = status.find(election);
     if (found == nullptr) return {.why = why_unknown({&status}, election)};
     std::string why = why_not_now(status, *found);

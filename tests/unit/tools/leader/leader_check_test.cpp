@@ -1,4 +1,4 @@
-#include "tools/cli/leader/prospect.hpp"
+#include "tools/cli/leader/leader_check.hpp"
 
 #include <gtest/gtest.h>
 
@@ -11,7 +11,7 @@ using namespace std::chrono_literals;
 
 class AskingIfItLeads : public ::testing::Test {
 protected:
-    [[nodiscard]] std::string why(protocol::Duration span) const { return prospect(status_, {}, span).why; }
+    [[nodiscard]] std::string why(protocol::Duration span) const { return check_leader(status_, {}, span).why; }
 
     AskingIfItLeads() {
         election().preempts = true;
@@ -26,8 +26,8 @@ protected:
 };
 
 TEST_F(AskingIfItLeads, YesIfItDoes) {
-    EXPECT_TRUE(prospect(status_, {}, 0s).leads);
-    EXPECT_TRUE(prospect(status_, {}, 30s).leads);
+    EXPECT_TRUE(check_leader(status_, {}, 0s).leads);
+    EXPECT_TRUE(check_leader(status_, {}, 30s).leads);
 }
 
 TEST_F(AskingIfItLeads, NoIfAnotherDoesOrNobody) {
