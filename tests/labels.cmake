@@ -30,7 +30,7 @@ set(benchmark
 
 # They need the short lease, which a busy host can use up again and again. tests/run.py runs them once more if they only
 # missed a time limit.
-set(second_try TormentInRealTime NeverTwoThroughMixedFaults ItsDaemonGotNoProcessor)
+set(second_try FaultInjectionInRealTime NeverTwoThroughMixedFaults ItsDaemonGotNoProcessor)
 
 foreach(program IN LISTS programs)
     # A program that was not built has one test, which fails.

@@ -1,4 +1,4 @@
-"""Torments three daemons and the processes that lead through them, and judges what these did.
+"""Injects faults into three daemons and the processes that lead through them, and judges what these did.
 
 On each host a worker leads the election "jobs", over HTTP (client/python) or under `bellwether run`, and a follower
 acts on the deadlines of the leader topic. Each writes down when its acts begin and end. One after another, a daemon, a
@@ -96,7 +96,7 @@ def flood(node):
         time.sleep(LEASE)
 
 
-class Torment(harness.TestCase):
+class FaultInjection(harness.TestCase):
     def program(self, name):
         job = self.following if name == "follower" else self.job
         return [harness.PYTHON, "-c", COMMON + PROGRAMS[name], job.journal]

@@ -130,7 +130,8 @@ TEST_F(MeshScriptInRealTime, ADaemonWhoseRecordIsLostIsLeftAloneAndTold) {
 class NemesisInRealTime : public ::testing::Test {
 protected:
     // `record` is what the node's file says after the pid.
-    [[nodiscard]] Finished torment(const std::string& signal, const std::string& record, const std::string& what) {
+    [[nodiscard]] Finished inject_faults(const std::string& signal, const std::string& record,
+                                         const std::string& what) {
         fs::create_directories(base_.path() / "pid");
         std::ofstream{base_.path() / "pid/alpha"} << process.pid() << ' ' << record << '\n';
         return run({.program = "/bin/bash",
@@ -158,26 +159,26 @@ private:
 };
 
 TEST_F(NemesisInRealTime, StrikesTheProcessOnRecord) {
-    EXPECT_EQ(torment("KILL", start_time(), "strike alpha").status, 0);
+    EXPECT_EQ(inject_faults("KILL", start_time(), "strike alpha").status, 0);
     EXPECT_EQ(process.await_end(), 128 + SIGKILL);
 }
 
 TEST_F(NemesisInRealTime, LeavesAProcessAloneThatHasThePidButStartedLater) {
-    const Finished strike = torment("KILL", "1", "strike alpha");
+    const Finished strike = inject_faults("KILL", "1", "strike alpha");
     EXPECT_EQ(strike.status, 1);
     EXPECT_THAT(strike.errors, HasSubstr("alpha does not run"));
     EXPECT_TRUE(process.runs());
     // Nor does the record of a node whose start time nobody could read name a process.
-    EXPECT_EQ(torment("KILL", "", "strike alpha").status, 1);
+    EXPECT_EQ(inject_faults("KILL", "", "strike alpha").status, 1);
     EXPECT_TRUE(process.runs());
 }
 
 TEST_F(NemesisInRealTime, WakesOnlyWhatItHasStopped) {
     process.send(SIGSTOP);
     ASSERT_TRUE(eventually([&] { return is_stopped(); }, patience));
-    EXPECT_EQ(torment("STOP", "1", "struck=alpha struck_start=1\nrevive").status, 0);
+    EXPECT_EQ(inject_faults("STOP", "1", "struck=alpha struck_start=1\nrevive").status, 0);
     EXPECT_TRUE(is_stopped());
-    EXPECT_EQ(torment("STOP", "1", "struck=alpha struck_start=" + start_time() + "revive").status, 0);
+    EXPECT_EQ(inject_faults("STOP", "1", "struck=alpha struck_start=" + start_time() + "revive").status, 0);
     EXPECT_TRUE(eventually([&] { return !is_stopped(); }, patience));
 }
 

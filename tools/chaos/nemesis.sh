@@ -143,8 +143,8 @@ choose_victim() {
 
 half_of() { LC_ALL=C awk -v whole="$1" 'BEGIN { print whole / 2 }'; }
 
-# torment leader|random: strikes at least once, or the verdict would mean nothing.
-torment() {
+# inject_faults leader|random: strikes at least once, or the verdict would mean nothing.
+inject_faults() {
     local pause victim deadline=$((SECONDS + ${length%.*}))
     pause=$(half_of "$every")
     while true; do
@@ -197,6 +197,6 @@ main() {
     shift
     parse_arguments "$@"
     begin
-    torment "$whom"
+    inject_faults "$whom"
     report
 }

@@ -25,9 +25,9 @@ unsigned number_of_environment(const char* name, unsigned otherwise) {
     return value == nullptr ? otherwise : static_cast<unsigned>(std::stoul(value));
 }
 
-class Tormentor {
+class FaultInjector {
 public:
-    Tormentor(RealMesh& mesh, unsigned seed) : mesh_{mesh}, dice_{seed} {}
+    FaultInjector(RealMesh& mesh, unsigned seed) : mesh_{mesh}, dice_{seed} {}
 
     // Whoever is up is struck, whoever is not is brought back; then the mesh is left alone for a while.
     void strike() {
@@ -77,16 +77,16 @@ private:
     unsigned faults_{};
 };
 
-TEST(TormentInRealTime, NeverAreTwoLeadersBelievedInAndTokensOnlyGrow) {
+TEST(FaultInjectionInRealTime, NeverAreTwoLeadersBelievedInAndTokensOnlyGrow) {
     const unsigned faults = number_of_environment("BELLWETHER_FAULTS", 30);
     const unsigned seed = number_of_environment("BELLWETHER_SEED", 1);
     RealMesh mesh{{.lease = short_lease}};
     mesh.start_all();
     (void)mesh.await_leader("alpha");
     const protocol::Time begin = client::now();
-    Tormentor tormentor{mesh, seed};
-    while (tormentor.faults() < faults) tormentor.strike();
-    tormentor.revive_all();
+    FaultInjector injector{mesh, seed};
+    while (injector.faults() < faults) injector.strike();
+    injector.revive_all();
     (void)mesh.await_leader("alpha");
 
     const Record record = mesh.listener().record();
