@@ -10,12 +10,12 @@ using namespace std::chrono_literals;
 
 Siege::Siege() {
     mesh.start_all();
-    composure_.emplace(mesh);
+    steady_.emplace(mesh);
 }
 
 void Siege::TearDown() {
     mesh.await_links("alpha", linked_);
-    composure_->expect_kept({"bravo", "charlie"});
+    steady_->expect_kept({"bravo", "charlie"});
 }
 
 zmq::socket_t Siege::plain_dealer() {

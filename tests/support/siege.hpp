@@ -1,4 +1,4 @@
-// An encrypted mesh of three under attack, that keeps its composure whatever a test does to it.
+// An encrypted mesh of three under attack, that stays steady whatever a test does to it.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -13,9 +13,9 @@
 #include <zmq.hpp>
 
 #include "protocol/messages.hpp"
-#include "tests/support/composure.hpp"
 #include "tests/support/mesh_keys.hpp"
 #include "tests/support/real_mesh.hpp"
+#include "tests/support/steady_mesh.hpp"
 
 namespace bellwether::testing {
 
@@ -25,8 +25,8 @@ protected:
     void TearDown() override;
 
     // Throws, which ends the test, if it never grows beyond what it was before.
-    void await_more(const std::string& counter) const { composure_->await_more(counter); }
-    [[nodiscard]] std::uint64_t counter(const std::string& name) const { return composure_->counter(name); }
+    void await_more(const std::string& counter) const { steady_->await_more(counter); }
+    [[nodiscard]] std::uint64_t counter(const std::string& name) const { return steady_->counter(name); }
     // For tests that take a node away: only these are looked at in the end.
     void expect_links(std::uint64_t linked) { linked_ = linked; }
 
@@ -43,7 +43,7 @@ protected:
     zmq::context_t context;
 
 private:
-    std::optional<Composure> composure_;
+    std::optional<SteadyMesh> steady_;
     std::uint64_t linked_ = 3;
 };
 

@@ -13,10 +13,10 @@
 #include <utility>
 #include <vector>
 
-#include "tests/support/composure.hpp"
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/raw_peer.hpp"
 #include "tests/support/real_mesh.hpp"
+#include "tests/support/steady_mesh.hpp"
 
 namespace bellwether::testing {
 namespace {
@@ -36,7 +36,7 @@ TEST(LocalProcessesInRealTime, ThatConnectMoreOftenThanThereAreDescriptorsEndNoD
     few.program = "/usr/bin/prlimit";
     mesh.start("alpha", few);
     mesh.start_all();
-    const Composure composure{mesh};
+    const SteadyMesh steady{mesh};
     {
         std::vector<RawPeer> crowd;
         for (int i = 0; i < too_many_connections; ++i) {
@@ -57,7 +57,7 @@ TEST(LocalProcessesInRealTime, ThatConnectMoreOftenThanThereAreDescriptorsEndNoD
         mesh.start("charlie");
         mesh.await_links("charlie", 3);
     }
-    composure.expect_kept({"charlie"});
+    steady.expect_kept({"charlie"});
 }
 
 // A mesh whose daemons run as root, and what other users of its host come to.
@@ -78,7 +78,7 @@ protected:
         fs::copy_file(bellwether(), mesh->directory() / "bellwether");
         fs::permissions(mesh->directory() / "bellwether", fs::perms{0755});
         (void)mesh->start_all_behind("alpha");
-        composure.emplace(*mesh);
+        steady.emplace(*mesh);
     }
 
     // bellwether WORDS..., asked of alpha by nobody, who is in `groups` besides.
@@ -93,11 +93,11 @@ protected:
         return run({.program = "/usr/bin/setpriv", .arguments = std::move(arguments)});
     }
 
-    [[nodiscard]] std::uint64_t refused() const { return composure->counter("commands_forbidden"); }
+    [[nodiscard]] std::uint64_t refused() const { return steady->counter("commands_forbidden"); }
 
     const std::string daemon_group = "1";  // On every Debian.
     std::optional<RealMesh> mesh;
-    std::optional<Composure> composure;
+    std::optional<SteadyMesh> steady;
 };
 
 TEST_F(OtherUsersInRealTime, ThatMayWatchCommandNothing) {
@@ -121,7 +121,7 @@ TEST_F(OtherUsersInRealTime, ThatMayWatchCommandNothing) {
     const std::size_t told = log.find("user 65534 may only watch");
     ASSERT_NE(told, std::string::npos);
     EXPECT_EQ(log.find("user 65534 may only watch", told + 1), std::string::npos);
-    composure->expect_kept();
+    steady->expect_kept();
 }
 
 TEST_F(OtherUsersInRealTime, WithoutTheGroupDoNotEvenConnectWhereOnlyTheGroupMayWatch) {
@@ -131,7 +131,7 @@ TEST_F(OtherUsersInRealTime, WithoutTheGroupDoNotEvenConnectWhereOnlyTheGroupMay
         EXPECT_NE(asked.status, 0) << word;
         EXPECT_THAT(asked.output + asked.errors, HasSubstr("Permission denied")) << word;
     }
-    composure->expect_kept();
+    steady->expect_kept();
 }
 
 // As a service account is, whose first group is its own.

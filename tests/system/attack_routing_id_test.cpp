@@ -10,10 +10,10 @@
 #include <string>
 #include <vector>
 
-#include "tests/support/composure.hpp"
 #include "tests/support/raw_peer.hpp"
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/siege.hpp"
+#include "tests/support/steady_mesh.hpp"
 
 namespace bellwether::testing {
 namespace {
@@ -42,10 +42,10 @@ class ThievesOfRoutingIdsInRealTime : public ::testing::Test {
 protected:
     ThievesOfRoutingIdsInRealTime() {
         mesh.start_all();
-        composure.emplace(mesh);
+        steady.emplace(mesh);
     }
 
-    void TearDown() override { composure->expect_kept(); }
+    void TearDown() override { steady->expect_kept(); }
 
     // All of them, and holds what is not taken away again.
     void claim(const std::function<RawPeer()>& connect) {
@@ -65,7 +65,7 @@ protected:
     RealMesh mesh{{.priorities = {30, 20, 10}, .heartbeat = 100ms}};
     std::vector<RawPeer> thieves;
     zmq::context_t context;
-    std::optional<Composure> composure;
+    std::optional<SteadyMesh> steady;
 };
 
 TEST_F(ThievesOfRoutingIdsInRealTime, AtControlSockAreHungUpOnAndTheNextTwentyAreServed) {

@@ -16,11 +16,11 @@
 #include <zmq.hpp>
 
 #include "node/os/descriptor.hpp"
-#include "tests/support/composure.hpp"
 #include "tests/support/flooder.hpp"
 #include "tests/support/raw_peer.hpp"
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/stander.hpp"
+#include "tests/support/steady_mesh.hpp"
 
 namespace bellwether::testing {
 namespace {
@@ -32,7 +32,7 @@ class FloodInRealTime : public ::testing::TestWithParam<const char*> {
 protected:
     void start() {
         mesh.start_all();
-        composure.emplace(mesh);
+        steady.emplace(mesh);
         worker.emplace(mesh, "alpha", "jobs");
         grant = worker->await_grant();
     }
@@ -50,7 +50,7 @@ protected:
             }};
             start();
             ::eventfd_write(gun.get(), 1);
-            composure->await_more(counter);
+            steady->await_more(counter);
             (void)mesh.listener().await([](const Record&) { return false; }, 2s);
         }
         expect_as_before();
@@ -61,7 +61,7 @@ protected:
         EXPECT_EQ(worker->granted()->token, grant.token) << worker->said();
         EXPECT_EQ(worker->said().find("revoke"), std::string::npos) << "a process leads on";
         // A sanitizer's allocator keeps what is freed, and is slower than a lease allows.
-        if (memory_can_be_measured) composure->expect_kept();
+        if (memory_can_be_measured) steady->expect_kept();
     }
 
     // Far more than a queue holds, a PING in between, and gone before it is read.
@@ -89,7 +89,7 @@ protected:
     }
 
     RealMesh mesh{{.priorities = {30, 20, 10}, .heartbeat = 100ms, .lease = 1000ms, .security = GetParam()}};
-    std::optional<Composure> composure;
+    std::optional<SteadyMesh> steady;
     std::optional<Stander> worker;  // Leads through a session of alpha, whatever floods it.
     Grant grant;
 };

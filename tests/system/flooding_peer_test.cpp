@@ -6,10 +6,10 @@
 
 #include <zmq.hpp>
 
-#include "tests/support/composure.hpp"
 #include "tests/support/mesh_keys.hpp"
 #include "tests/support/raw_peer.hpp"
 #include "tests/support/real_mesh.hpp"
+#include "tests/support/steady_mesh.hpp"
 
 namespace bellwether::testing {
 namespace {

@@ -7,12 +7,12 @@
 #include <string>
 #include <vector>
 
-#include "tests/support/composure.hpp"
 #include "tests/support/flooder.hpp"
 #include "tests/support/http_client.hpp"
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/stander.hpp"
+#include "tests/support/steady_mesh.hpp"
 
 namespace bellwether::testing {
 namespace {
@@ -26,7 +26,7 @@ protected:
     HttpInRealTime() {
         raise_descriptor_limit();
         mesh.start_all();
-        composure.emplace(mesh);
+        steady.emplace(mesh);
         worker.emplace(mesh, "alpha", "jobs");
         grant = worker->await_grant();
     }
@@ -47,11 +47,11 @@ protected:
         EXPECT_EQ(status_in(HttpClient{http_socket()}.get("/leader/default")), 200U);
         EXPECT_EQ(worker->granted()->token, grant.token) << worker->said();
         EXPECT_EQ(worker->said().find("revoke"), std::string::npos) << "a process leads on";
-        if (memory_can_be_measured) composure->expect_kept();
+        if (memory_can_be_measured) steady->expect_kept();
     }
 
     RealMesh mesh{{.priorities = {30, 20, 10}, .heartbeat = 100ms, .lease = 1000ms}};
-    std::optional<Composure> composure;
+    std::optional<SteadyMesh> steady;
     std::optional<Stander> worker;
     Grant grant;
 };

@@ -1,9 +1,9 @@
 // What must still be so after an attack on alpha, which leads a mesh: it leads on in its term, the others follow it,
 // its memory stays bounded and comes back, and its loop does not stand still.
 //
-//     const Composure composure{mesh};  // Of a mesh that runs.
+//     const SteadyMesh steady{mesh};  // Of a mesh that runs.
 //     ...
-//     composure.expect_kept();
+//     steady.expect_kept();
 #pragma once
 
 #include <chrono>
@@ -17,10 +17,10 @@
 
 namespace bellwether::testing {
 
-class Composure {
+class SteadyMesh {
 public:
     // Waits until alpha leads, and every node is linked to every other and votes.
-    explicit Composure(RealMesh& mesh);
+    explicit SteadyMesh(RealMesh& mesh);
 
     // Those in `excused` were restarted. In a benchmark, no turn of the loop may have had more than 10 ms of a
 // processor.

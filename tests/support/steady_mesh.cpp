@@ -1,4 +1,4 @@
-#include "tests/support/composure.hpp"
+#include "tests/support/steady_mesh.hpp"
 
 #include <gtest/gtest.h>
 
@@ -20,14 +20,14 @@ constexpr std::uint64_t most_work_us = 10'000;
 
 }  // namespace
 
-Composure::Composure(RealMesh& mesh) : mesh_{&mesh}, leadership_{mesh.await_leader("alpha")} {
+SteadyMesh::SteadyMesh(RealMesh& mesh) : mesh_{&mesh}, leadership_{mesh.await_leader("alpha")} {
     mesh.await_whole();
     before_ = mesh.status("alpha").at("counters");
     before_mb_ = mesh.process("alpha").memory().resident_mb;
     begin_ = client::now();
 }
 
-void Composure::expect_kept(const std::set<std::string>& excused) const {
+void SteadyMesh::expect_kept(const std::set<std::string>& excused) const {
     ChildProcess& alpha = mesh_->process("alpha");
     ASSERT_TRUE(alpha.runs()) << "it ended with " << alpha.await_end().value_or(0);
     EXPECT_EQ(mesh_->await_leader("alpha"), leadership_);
@@ -46,11 +46,11 @@ void Composure::expect_kept(const std::set<std::string>& excused) const {
     EXPECT_TRUE(eventually([&] { return alpha.memory().resident_mb <= before_mb_ + kept_mb; }, patience));
 }
 
-std::uint64_t Composure::counter(const std::string& name) const {
+std::uint64_t SteadyMesh::counter(const std::string& name) const {
     return cli::number_of(mesh_->status("alpha").at("counters"), name);
 }
 
-void Composure::await_more(const std::string& name) const {
+void SteadyMesh::await_more(const std::string& name) const {
     const std::uint64_t before = cli::number_of(before_, name);
     mesh_->await_status("alpha", name + " above " + std::to_string(before),
                         [&](const cli::Json& status) { return cli::number_of(status.at("counters"), name) > before; });
