@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "node/guard/monitor.hpp"
+#include "tests/support/attacked_mesh.hpp"
 #include "tests/support/mesh_sockets.hpp"
-#include "tests/support/siege.hpp"
 #include "tests/support/wire_messages.hpp"
 
 namespace bellwether::testing {
@@ -18,7 +18,7 @@ namespace {
 using namespace std::chrono_literals;
 
 // Beside the real charlie, with its key.
-class AMemberInRealTime : public Siege {
+class AMemberInRealTime : public AttackedMesh {
 protected:
     zmq::socket_t charlie = dealer_as(mesh.keys("charlie"));
 };

@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
+#include "tests/support/attacked_mesh.hpp"
 #include "tests/support/raw_peer.hpp"
 #include "tests/support/real_mesh.hpp"
-#include "tests/support/siege.hpp"
 #include "tests/support/steady_mesh.hpp"
 
 namespace bellwether::testing {

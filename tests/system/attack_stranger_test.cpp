@@ -12,10 +12,10 @@
 #include <utility>
 #include <vector>
 
+#include "tests/support/attacked_mesh.hpp"
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/raw_peer.hpp"
 #include "tests/support/relay.hpp"
-#include "tests/support/siege.hpp"
 
 namespace bellwether::testing {
 namespace {
@@ -39,7 +39,7 @@ std::string random_bytes(std::size_t size) {
 // The HELLO of CURVE, of which only the form is right.
 std::string hello() { return std::string{"\4\xc8\5HELLO\1\0", 10} + std::string(72, '\0') + random_bytes(120); }
 
-class AStrangerInRealTime : public Siege {};
+class AStrangerInRealTime : public AttackedMesh {};
 
 // --- Without any key ---
 
@@ -229,7 +229,7 @@ TEST_F(AStrangerInRealTime, ThatTalksTwoMembersOutOfEncryptionIsRefused) {
 
 // --- In the place of a member that is down ---
 
-class AnImpostorInRealTime : public Siege {
+class AnImpostorInRealTime : public AttackedMesh {
 protected:
     // Where bravo listens, there is somebody else now.
     void take_the_place_of_bravo(const std::function<void(zmq::socket_t&)>& prepare) {

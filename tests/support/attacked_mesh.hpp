@@ -19,9 +19,9 @@
 
 namespace bellwether::testing {
 
-class Siege : public ::testing::Test {
+class AttackedMesh : public ::testing::Test {
 protected:
-    Siege();
+    AttackedMesh();
     void TearDown() override;
 
     // Throws, which ends the test, if it never grows beyond what it was before.

@@ -1,4 +1,4 @@
-#include "tests/support/siege.hpp"
+#include "tests/support/attacked_mesh.hpp"
 
 #include "client/clock.hpp"
 #include "protocol/codec.hpp"
@@ -8,24 +8,24 @@ namespace bellwether::testing {
 
 using namespace std::chrono_literals;
 
-Siege::Siege() {
+AttackedMesh::AttackedMesh() {
     mesh.start_all();
     steady_.emplace(mesh);
 }
 
-void Siege::TearDown() {
+void AttackedMesh::TearDown() {
     mesh.await_links("alpha", linked_);
     steady_->expect_kept({"bravo", "charlie"});
 }
 
-zmq::socket_t Siege::plain_dealer() {
+zmq::socket_t AttackedMesh::plain_dealer() {
     zmq::socket_t socket{context, zmq::socket_type::dealer};
     socket.set(zmq::sockopt::linger, 0);
     socket.connect(mesh.vote_endpoint("alpha"));
     return socket;
 }
 
-zmq::socket_t Siege::dealer_at(const std::string& endpoint, const Keys& own) {
+zmq::socket_t AttackedMesh::dealer_at(const std::string& endpoint, const Keys& own) {
     zmq::socket_t socket{context, zmq::socket_type::dealer};
     socket.set(zmq::sockopt::linger, 0);
     socket.set(zmq::sockopt::sndhwm, 0);
@@ -34,11 +34,11 @@ zmq::socket_t Siege::dealer_at(const std::string& endpoint, const Keys& own) {
     return socket;
 }
 
-void Siege::send(zmq::socket_t& socket, std::string_view frame) {
+void AttackedMesh::send(zmq::socket_t& socket, std::string_view frame) {
     (void)socket.send(zmq::buffer(frame), zmq::send_flags::dontwait);
 }
 
-bool Siege::hears(zmq::socket_t& socket, std::chrono::milliseconds span) {
+bool AttackedMesh::hears(zmq::socket_t& socket, std::chrono::milliseconds span) {
     zmq::pollitem_t item{socket.handle(), 0, ZMQ_POLLIN, 0};
     return zmq::poll(&item, 1, span) > 0;
 }
