@@ -5,8 +5,8 @@
 #include <gtest/gtest.h>
 
 #include "protocol/wording.hpp"
-#include "tests/support/historians.hpp"
 #include "tests/support/led_by_session.hpp"
+#include "tests/support/recorders.hpp"
 
 namespace bellwether::tests {
 namespace {
@@ -19,27 +19,27 @@ protected:
     History() { cluster.elapse_until(all_follow(3)); }
 
     void expect_newest(Cause cause, const std::string& leader, const std::string& previous, Id at = 1) const {
-        const Change change = historians.newest(at);
+        const Change change = recorders.newest(at);
         EXPECT_EQ(to_string(change.cause), to_string(cause)) << change.sentence;
         EXPECT_EQ(change.leader, leader) << change.sentence;
         EXPECT_EQ(change.previous, previous) << change.sentence;
     }
 
     Cluster cluster{{.election = {.preempt_delay = 300ms}}};
-    Historians historians{cluster};
+    Recorders recorders{cluster};
 };
 
 TEST_F(History, BeginsWithTheFirstLeader) {
     expect_newest(Cause::first, "n3", "");
-    EXPECT_EQ(historians.newest().sentence, "n3 leads: no leader before it is on record");
-    EXPECT_EQ(historians.changes().size(), 1U);
+    EXPECT_EQ(recorders.newest().sentence, "n3 leads: no leader before it is on record");
+    EXPECT_EQ(recorders.changes().size(), 1U);
 }
 
 TEST_F(History, OfALeaderThatDiedIsCompletedWhenItIsBack) {
     cluster.kill(3);
     cluster.elapse_until(all_follow(2));
     expect_newest(Cause::ended, "n2", "n3");
-    const Change change = historians.newest();
+    const Change change = recorders.newest();
     EXPECT_GE(change.gap, Duration{250ms});
     EXPECT_LE(change.gap, Duration{360ms});
     EXPECT_LE(*change.vote, 5ms);
@@ -53,14 +53,14 @@ TEST_F(History, OfALeaderThatDiedIsCompletedWhenItIsBack) {
     cluster.start(3);
     cluster.elapse_until(all_follow(3));
     expect_newest(Cause::preempted, "n3", "n2");
-    const Change completed = historians.changes().at(1);
+    const Change completed = recorders.changes().at(1);
     EXPECT_EQ(completed.cause, Cause::crashed);
     EXPECT_THAT(completed.sentence, HasSubstr("was killed or crashed, while its host ran on"));
     EXPECT_EQ(completed.gap, change.gap);
 }
 
 TEST_F(History, KnowsFromAHostThatWentDownWhatItsDiskSays) {
-    historians.end_of_life = Cause::host_restarted;
+    recorders.end_of_life = Cause::host_restarted;
     cluster.stepdown(3);  // So that the history has an older change, too.
     cluster.elapse_until(all_follow(2));
     cluster.kill(2);
@@ -68,15 +68,15 @@ TEST_F(History, KnowsFromAHostThatWentDownWhatItsDiskSays) {
     expect_newest(Cause::ended, "n1", "n2");
     cluster.start(2);
     cluster.elapse(200ms);
-    EXPECT_EQ(historians.changes().at(0).cause, Cause::host_restarted);
-    EXPECT_EQ(historians.changes().at(1).cause, Cause::stepdown);
+    EXPECT_EQ(recorders.changes().at(0).cause, Cause::host_restarted);
+    EXPECT_EQ(recorders.changes().at(1).cause, Cause::stepdown);
 }
 
 TEST_F(History, NamesTheWishesOfPeople) {
     cluster.stepdown(3, 60s);
     cluster.elapse_until(all_follow(2));
     expect_newest(Cause::stepdown, "n2", "n3");
-    EXPECT_LE(*historians.newest().gap, 10ms);
+    EXPECT_LE(*recorders.newest().gap, 10ms);
 
     cluster.transfer(2, 1);
     cluster.elapse_until(all_follow(1));
@@ -98,7 +98,7 @@ TEST_F(History, KnowsFromTheOthersThatTheirNewFileRemovedTheLeader) {
     }
     cluster.elapse_until(all_follow(2));
     expect_newest(Cause::removed, "n2", "n3");
-    EXPECT_THAT(historians.newest().sentence, HasSubstr(": n3 was removed from the voters"));
+    EXPECT_THAT(recorders.newest().sentence, HasSubstr(": n3 was removed from the voters"));
 }
 
 TEST_F(History, KnowsThatALeaderStoodStillWhenItRunsAgain) {
@@ -108,8 +108,8 @@ TEST_F(History, KnowsThatALeaderStoodStillWhenItRunsAgain) {
     expect_newest(Cause::silent, "n2", "n3");
     cluster.resume(3);
     cluster.elapse_until(all_follow(3));
-    EXPECT_EQ(historians.changes().at(1).cause, Cause::stopped);
-    EXPECT_THAT(historians.changes().at(1).sentence, HasSubstr("a signal had stopped the daemon of n3 for "));
+    EXPECT_EQ(recorders.changes().at(1).cause, Cause::stopped);
+    EXPECT_THAT(recorders.changes().at(1).sentence, HasSubstr("a signal had stopped the daemon of n3 for "));
 }
 
 TEST_F(History, KnowsThatALeaderWasCutOffWhenItIsHeardAgain) {
@@ -120,7 +120,7 @@ TEST_F(History, KnowsThatALeaderWasCutOffWhenItIsHeardAgain) {
     cluster.elapse(2s);
     cluster.heal();
     cluster.elapse_until(all_follow(3));
-    const Change change = historians.changes().at(1);
+    const Change change = recorders.changes().at(1);
     EXPECT_EQ(change.cause, Cause::cut_off);
     EXPECT_THAT(change.sentence, HasSubstr("n3 was cut off from n1 and n2, and all of them ran on"));
 }
@@ -130,7 +130,7 @@ TEST_F(History, KnowsThatALeaderWasNotHeard) {
     cluster.cut_one_way(3, 2);
     cluster.elapse_until(leads(2));
     cluster.elapse(100ms);
-    EXPECT_EQ(historians.newest().cause, Cause::unheard) << historians.newest().sentence;
+    EXPECT_EQ(recorders.newest().cause, Cause::unheard) << recorders.newest().sentence;
 }
 
 TEST_F(History, TellsWhyNoNodeLeads) {
@@ -138,26 +138,26 @@ TEST_F(History, TellsWhyNoNodeLeads) {
     cluster.kill(2);
     cluster.elapse(3s);
     expect_newest(Cause::no_majority, "", "n3", 3);
-    EXPECT_THAT(historians.newest(3).sentence,
+    EXPECT_THAT(recorders.newest(3).sentence,
                 HasSubstr("n3 knows no leader: n3 lost its majority: the daemon of n1 ended without handing over; "));
     cluster.start(2);
     cluster.elapse_until(leads(3));
     cluster.elapse(100ms);
     expect_newest(Cause::no_majority, "n3", "n3", 3);
-    EXPECT_THAT(historians.newest(3).sentence, HasSubstr("the daemon of n2 was killed or crashed"));
-    EXPECT_EQ(historians.changes(3).size(), 2U);
+    EXPECT_THAT(recorders.newest(3).sentence, HasSubstr("the daemon of n2 was killed or crashed"));
+    EXPECT_EQ(recorders.changes(3).size(), 2U);
 }
 
 TEST(HistoryOfSessions, KnowsThatAProcessGaveUpAsNoMajorityWasLeft) {
     Led mesh{{}};
-    Historians historians{mesh.cluster};
+    Recorders recorders{mesh.cluster};
     mesh.cluster.elapse(100ms);
     mesh.cluster.kill(1);
     mesh.cluster.kill(2);
     mesh.cluster.elapse(200ms);
     mesh.cluster.resign(mesh.session);
     mesh.cluster.elapse(3s);
-    EXPECT_EQ(to_string(historians.newest(3).cause), to_string(Cause::no_majority)) << historians.newest(3).sentence;
+    EXPECT_EQ(to_string(recorders.newest(3).cause), to_string(Cause::no_majority)) << recorders.newest(3).sentence;
 }
 
 TEST_F(History, SaysThatNoHostWasFitForALongTime) {
@@ -167,8 +167,8 @@ TEST_F(History, SaysThatNoHostWasFitForALongTime) {
     cluster.kill(3);
     cluster.elapse_until(all_follow(2));
     cluster.elapse(100ms);
-    EXPECT_GE(historians.newest().gap, Duration{1s});
-    EXPECT_THAT(historians.newest().sentence, HasSubstr("; the health checks of n1 and n2 failed, so it took longer"));
+    EXPECT_GE(recorders.newest().gap, Duration{1s});
+    EXPECT_THAT(recorders.newest().sentence, HasSubstr("; the health checks of n1 and n2 failed, so it took longer"));
 }
 
 TEST_F(History, TellsWhichVotersAreMissingForANewLeader) {
@@ -176,7 +176,7 @@ TEST_F(History, TellsWhichVotersAreMissingForANewLeader) {
     cluster.elapse(100ms);
     cluster.kill(3);
     cluster.elapse(3s);
-    EXPECT_THAT(historians.newest(2).sentence, HasSubstr("; without n1 and n3 there is no majority"));
+    EXPECT_THAT(recorders.newest(2).sentence, HasSubstr("; without n1 and n3 there is no majority"));
 }
 
 TEST_F(History, SaysNothingOfFollowersThatGoAndComeBack) {
@@ -188,7 +188,7 @@ TEST_F(History, SaysNothingOfFollowersThatGoAndComeBack) {
     cluster.elapse(5s);
     cluster.heal();
     cluster.elapse_until(all_follow(3));
-    EXPECT_EQ(historians.changes().size(), 1U);
+    EXPECT_EQ(recorders.changes().size(), 1U);
 }
 
 TEST(ARecorder, AsksNoNodeOfTheFirstReleaseForItsHistory) {
@@ -224,13 +224,13 @@ TEST(ARecorder, KeepsTheLastLeadersOfSoManyElectionsOnly) {
 
 TEST(HistoryOfFive, NamesACandidateWhoseDiskWasTooSlow) {
     Cluster cluster{{.nodes = 5}};
-    const Historians historians{cluster};
+    const Recorders recorders{cluster};
     cluster.elapse_until(all_follow(5));
     cluster.write_slowly(4, 2s);
     cluster.kill(5);
     cluster.elapse_until(all_follow(3));
-    EXPECT_THAT(historians.newest().sentence, HasSubstr("n3 took over from n5 after "));
-    EXPECT_THAT(historians.newest().sentence, HasSubstr("; n4 campaigned, too, but the disk of n4 took longer than"));
+    EXPECT_THAT(recorders.newest().sentence, HasSubstr("n3 took over from n5 after "));
+    EXPECT_THAT(recorders.newest().sentence, HasSubstr("; n4 campaigned, too, but the disk of n4 took longer than"));
 }
 
 TEST_F(History, RemembersTheLeaderOfBeforeWhenAllWereDown) {
@@ -239,7 +239,7 @@ TEST_F(History, RemembersTheLeaderOfBeforeWhenAllWereDown) {
     for (const Id id : cluster.nodes()) cluster.start(id);
     cluster.elapse_until(all_follow(3));
     expect_newest(Cause::crashed, "n3", "n3");
-    EXPECT_THAT(historians.newest().sentence,
+    EXPECT_THAT(recorders.newest().sentence,
                 HasSubstr("n3 leads again after 10 min without a leader: the daemon of n3 was killed"));
 }
 
@@ -250,10 +250,10 @@ TEST_F(History, KnowsHowLongAllWereDownWhenTheLastLeaderIsBack) {
     cluster.start(2);
     cluster.elapse_until(leads(2));
     cluster.elapse(1min);
-    EXPECT_EQ(historians.newest().gap, std::nullopt);
+    EXPECT_EQ(recorders.newest().gap, std::nullopt);
     cluster.start(3);
     cluster.elapse_until(all_follow(3));
-    const Change change = historians.changes().at(1);
+    const Change change = recorders.changes().at(1);
     EXPECT_EQ(change.leader, "n2");
     EXPECT_EQ(text(change.gap.value()), "10 min");
 }
@@ -263,13 +263,13 @@ TEST_F(History, KnowsHowLongNoNodeLedAfterAllWereStopped) {
     cluster.elapse(10min);
     for (const Id id : cluster.nodes()) cluster.start(id);
     cluster.elapse_until(all_follow(3));
-    EXPECT_EQ(text(historians.newest().gap.value()), "10 min") << historians.newest().sentence;
+    EXPECT_EQ(text(recorders.newest().gap.value()), "10 min") << recorders.newest().sentence;
 }
 
 TEST(HistoryOfTwo, BelievesTheNodeThatRanOnAndNotTheNoteOfTheOther) {
     Cluster cluster{{.nodes = 2}};
-    Historians historians{cluster};
-    historians.age_of_note = 30s;
+    Recorders recorders{cluster};
+    recorders.age_of_note = 30s;
     cluster.elapse_until(all_follow(2));
     cluster.elapse(1min);
     cluster.kill(2);
@@ -277,7 +277,7 @@ TEST(HistoryOfTwo, BelievesTheNodeThatRanOnAndNotTheNoteOfTheOther) {
     cluster.start(2);
     cluster.elapse_until(all_follow(2));
     cluster.elapse(100ms);
-    const Change change = historians.newest(2);
+    const Change change = recorders.newest(2);
     EXPECT_EQ(change.leader, "n2");
     EXPECT_GE(change.gap, Duration{2s});
     EXPECT_LE(change.gap, Duration{5s});
@@ -287,7 +287,7 @@ TEST_F(History, SaysWhatTheCheckOfALeaderSaid) {
     cluster.check(3, Health::fails);
     cluster.elapse_until(leads(2));
     cluster.elapse(100ms);
-    EXPECT_THAT(historians.newest().sentence, HasSubstr("n3 found itself unfit to lead: no space left"));
+    EXPECT_THAT(recorders.newest().sentence, HasSubstr("n3 found itself unfit to lead: no space left"));
 }
 
 }  // namespace

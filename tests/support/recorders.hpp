@@ -1,11 +1,11 @@
 // The histories that the nodes of a Cluster would keep, and what they tell together.
 //
 //     Cluster cluster;
-//     Historians historians{cluster};
+//     Recorders recorders{cluster};
 //     cluster.elapse_until(all_follow(3));
 //     cluster.kill(3);
 //     cluster.elapse_until(all_follow(2));
-//     historians.newest().cause    // ended
+//     recorders.newest().cause    // ended
 #pragma once
 
 #include <map>
@@ -21,10 +21,10 @@
 
 namespace bellwether::tests {
 
-class Historians {
+class Recorders {
 public:
     // `cluster` must outlive this object, or not run any more.
-    explicit Historians(Cluster& cluster) : cluster_{cluster} {
+    explicit Recorders(Cluster& cluster) : cluster_{cluster} {
         cluster.be_witnessed([this](const Host& host, protocol::Time now, protocol::Time due,
                                     const protocol::Event& event,
                                     const protocol::Actions& actions) { see(host, now, due, event, actions); });
@@ -42,16 +42,16 @@ public:
         std::vector<protocol::Account> all;
         all.reserve(accounts_.size());
         for (const auto& [key, account] : accounts_) all.push_back(account);
-        return protocol::tell(historians_.at(at).setup, all);
+        return protocol::tell(recorders_.at(at).setup, all);
     }
     [[nodiscard]] protocol::Change newest(Id at = 1) const {
         const auto all = changes(at);
         return all.empty() ? protocol::Change{} : all.front();
     }
-    [[nodiscard]] const protocol::Account& newest_account(Id node) const { return historians_.at(node).newest; }
+    [[nodiscard]] const protocol::Account& newest_account(Id node) const { return recorders_.at(node).newest; }
 
 private:
-    struct Historian {
+    struct NodeHistory {
         protocol::Setup setup;
         std::uint64_t life = 0;
         bool has_left = false;
@@ -63,9 +63,9 @@ private:
 
     void see(const Host& host, protocol::Time now, protocol::Time due, const protocol::Event& event,
              const protocol::Actions& actions) {
-        Historian& historian = historians_[host.id().value];
-        if (historian.life != host.life) begin_life(historian, host);
-        protocol::Recorder& recorder = *historian.recorder;
+        NodeHistory& history = recorders_[host.id().value];
+        if (history.life != host.life) begin_life(history, host);
+        protocol::Recorder& recorder = *history.recorder;
         if (now > due + 50ms) recorder.see_pause(now, now - due, pause);
         recorder.see(now, event);
         bool has_left = false;
@@ -74,27 +74,27 @@ private:
             if (const auto* announce = std::get_if<protocol::Announce>(&action)) recorder.see(now, *announce);
             has_left |= std::holds_alternative<protocol::Left>(action);
         }
-        historian.has_left = has_left;
-        historian.last_seen_ms = time_of_day_ms();
+        history.has_left = has_left;
+        history.last_seen_ms = time_of_day_ms();
         for (protocol::Account& account : has_left ? recorder.take_last() : recorder.take()) {
             account.node = host.id();
             account.unix_ms = time_of_day_ms();
-            historian.newest = historian.last[account.election] = account;
+            history.newest = history.last[account.election] = account;
             accounts_[{account.node, account.election, account.previous_term}] = account;
         }
     }
 
-    void begin_life(Historian& historian, const Host& host) const {
+    void begin_life(NodeHistory& history, const Host& host) const {
         protocol::Recorder::Past past;
-        if (historian.life != 0) {
-            past.end = historian.has_left ? protocol::Cause::shutdown : end_of_life;
-            past.last_seen_ms = historian.last_seen_ms - static_cast<std::uint64_t>(age_of_note / 1ms);
+        if (history.life != 0) {
+            past.end = history.has_left ? protocol::Cause::shutdown : end_of_life;
+            past.last_seen_ms = history.last_seen_ms - static_cast<std::uint64_t>(age_of_note / 1ms);
         }
-        for (const auto& [election, account] : historian.last) past.accounts.push_back(account);
-        historian.life = host.life;
-        historian.setup = host.setup;
-        historian.has_left = false;
-        historian.recorder = std::make_unique<protocol::Recorder>(historian.setup, std::move(past));
+        for (const auto& [election, account] : history.last) past.accounts.push_back(account);
+        history.life = host.life;
+        history.setup = host.setup;
+        history.has_left = false;
+        history.recorder = std::make_unique<protocol::Recorder>(history.setup, std::move(past));
     }
 
     [[nodiscard]] std::uint64_t time_of_day_ms() const {
@@ -102,7 +102,7 @@ private:
     }
 
     const Cluster& cluster_;
-    std::map<Id, Historian> historians_;
+    std::map<Id, NodeHistory> recorders_;
     std::map<std::tuple<protocol::NodeId, protocol::ElectionName, protocol::Term>, protocol::Account> accounts_;
 };
 
