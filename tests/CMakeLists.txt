@@ -112,7 +112,7 @@ if(NOT BELLWETHER_SANITIZE)
 endif()
 bellwether_sources(sources tests/system/*_test.cpp)
 bellwether_test_program(system_tests SOURCES ${sources} LINK bellwether_real_mesh PROPERTIES TIMEOUT 300)
-add_dependencies(system_tests bellwetherd bellwether bellwether-observe bellwether_c stander only-one)
+add_dependencies(system_tests bellwetherd bellwether bellwether-observe bellwether_c candidate-process only-one)
 
 # All that the unit tests and the system tests need.
 add_custom_target(quick_tests)

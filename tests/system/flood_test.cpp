@@ -16,10 +16,10 @@
 #include <zmq.hpp>
 
 #include "node/os/descriptor.hpp"
+#include "tests/support/candidate_process.hpp"
 #include "tests/support/flooder.hpp"
 #include "tests/support/raw_peer.hpp"
 #include "tests/support/real_mesh.hpp"
-#include "tests/support/stander.hpp"
 #include "tests/support/steady_mesh.hpp"
 
 namespace bellwether::testing {
@@ -90,7 +90,7 @@ protected:
 
     RealMesh mesh{{.priorities = {30, 20, 10}, .heartbeat = 100ms, .lease = 1000ms, .security = GetParam()}};
     std::optional<SteadyMesh> steady;
-    std::optional<Stander> worker;  // Leads through a session of alpha, whatever floods it.
+    std::optional<CandidateProcess> worker;  // Leads through a session of alpha, whatever floods it.
     Grant grant;
 };
 

@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
+#include "tests/support/candidate_process.hpp"
 #include "tests/support/flooder.hpp"
 #include "tests/support/http_client.hpp"
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/real_mesh.hpp"
-#include "tests/support/stander.hpp"
 #include "tests/support/steady_mesh.hpp"
 
 namespace bellwether::testing {
@@ -52,7 +52,7 @@ protected:
 
     RealMesh mesh{{.priorities = {30, 20, 10}, .heartbeat = 100ms, .lease = 1000ms}};
     std::optional<SteadyMesh> steady;
-    std::optional<Stander> worker;
+    std::optional<CandidateProcess> worker;
     Grant grant;
 };
 

@@ -22,9 +22,9 @@
 #include "node/os/descriptor.hpp"
 #include "protocol/run_directory.hpp"
 #include "protocol/session_codec.hpp"
+#include "tests/support/candidate_process.hpp"
 #include "tests/support/raw_peer.hpp"
 #include "tests/support/real_mesh.hpp"
-#include "tests/support/stander.hpp"
 
 namespace bellwether::testing {
 namespace {
@@ -90,7 +90,8 @@ protected:
     [[nodiscard]] std::uint64_t counter(const std::string& name) const {
         return cli::number_of(mesh.status("alpha").at("counters"), name);
     }
-    [[nodiscard]] static protocol::Duration from_death_to_grant(Stander& holder, const Grant& held, Stander& next) {
+    [[nodiscard]] static protocol::Duration from_death_to_grant(CandidateProcess& holder, const Grant& held,
+                                                                CandidateProcess& next) {
         const protocol::Time death = client::now();
         holder.process().kill();
         const Grant granted = next.await_grant();
@@ -109,10 +110,10 @@ protected:
 
 TEST_F(SessionIdentityInRealTime, AProcessThatTheDaemonCannotSeeLivesByWhatItSays) {
     start(in_its_own_pid_namespace(mesh.launch_of("alpha")));
-    Stander unseen{mesh, "alpha", "jobs"};
+    CandidateProcess unseen{mesh, "alpha", "jobs"};
     const Grant first = unseen.await_grant();
     EXPECT_EQ(counter("watched_processes"), 0U);
-    Stander next{mesh, "bravo", "jobs"};
+    CandidateProcess next{mesh, "bravo", "jobs"};
     ASSERT_TRUE(next.has_said("joined"));
 
     // It says that it is alive, and keeps what it was granted.
@@ -126,17 +127,17 @@ TEST_F(SessionIdentityInRealTime, AProcessThatTheDaemonCannotSeeLivesByWhatItSay
 
 TEST_F(PatientSessionIdentityInRealTime, AProcessInAPidNamespaceThatTheDaemonSeesIsSeenToDie) {
     start(mesh.launch_of("alpha"));
-    Stander nested{mesh, "alpha", "jobs", false, in_its_own_pid_namespace};
+    CandidateProcess nested{mesh, "alpha", "jobs", false, in_its_own_pid_namespace};
     const Grant first = nested.await_grant();
     EXPECT_EQ(counter("watched_processes"), 1U);
-    Stander next{mesh, "bravo", "jobs"};
+    CandidateProcess next{mesh, "bravo", "jobs"};
     ASSERT_TRUE(next.has_said("joined"));
     (void)from_death_to_grant(nested, first, next);
 }
 
 TEST_F(SessionIdentityInRealTime, TheNumberOfAChildInAPidNamespaceMeansNobodyHere) {
     start(mesh.launch_of("alpha"));
-    Stander nested{mesh, "alpha", "jobs", true, in_its_own_pid_namespace};
+    CandidateProcess nested{mesh, "alpha", "jobs", true, in_its_own_pid_namespace};
     const pid_t child = nested.await_held();
     // As it knows it: on this host that is another process, or none.
     EXPECT_THAT(nested.said(), HasSubstr("held " + std::to_string(child) + " 0"));
@@ -171,7 +172,7 @@ TEST_F(SessionIdentityInRealTime, WhoGotTheNumberOfADeadProcessIsNotTakenForIt) 
 
 TEST_F(SessionIdentityInRealTime, WhoNamesAProcessThatIsNoneOfItsOwnIsForbiddenAndHarmsNobody) {
     start(mesh.launch_of("alpha"));
-    Stander victim{mesh, "alpha", "other"};
+    CandidateProcess victim{mesh, "alpha", "other"};
     (void)victim.await_grant();
     zmq::context_t context;
     client::Connection forger{context, mesh.run_dir("alpha")};

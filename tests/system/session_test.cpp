@@ -15,9 +15,9 @@
 #include "client/connection.hpp"
 #include "protocol/session_codec.hpp"
 #include "tests/support/benchmark.hpp"
+#include "tests/support/candidate_process.hpp"
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/real_mesh.hpp"
-#include "tests/support/stander.hpp"
 
 namespace bellwether::testing {
 namespace {
@@ -44,9 +44,9 @@ protected:
 };
 
 TEST_F(SessionsInRealTime, WhenAProcessIsKilledTheOneOnTheNextHostLeads) {
-    Stander first{mesh, "alpha", "jobs"};
+    CandidateProcess first{mesh, "alpha", "jobs"};
     const Grant before = first.await_grant();
-    Stander second{mesh, "bravo", "jobs"};
+    CandidateProcess second{mesh, "bravo", "jobs"};
     ASSERT_TRUE(second.has_said("joined"));
     EXPECT_TRUE(second.has_said("announcement alpha"));
     first.process().kill();
@@ -58,11 +58,11 @@ TEST(SessionsWithoutPreemptionInRealTime, TheNextHostDoesNotWaitForTheLease) {
     constexpr int trials = 50;
     RealMesh mesh{{.priorities = {30, 20, 10}, .preempt = false, .topic = client::Topic::view}};
     (void)mesh.start_all_behind("alpha");
-    auto holder = std::make_unique<Stander>(mesh, "alpha", "jobs");
+    auto holder = std::make_unique<CandidateProcess>(mesh, "alpha", "jobs");
     (void)holder->await_grant();
     std::vector<double> milliseconds;
     for (int i = 0; i < trials; ++i) {
-        auto next = std::make_unique<Stander>(mesh, i % 2 == 0 ? "bravo" : "alpha", "jobs");
+        auto next = std::make_unique<CandidateProcess>(mesh, i % 2 == 0 ? "bravo" : "alpha", "jobs");
         ASSERT_TRUE(next->has_said("joined"));
         ASSERT_FALSE(next->granted());
         const protocol::Time death = client::now();
@@ -79,9 +79,9 @@ TEST(SessionsWithoutPreemptionInRealTime, TheNextHostDoesNotWaitForTheLease) {
 }
 
 TEST_F(SessionsInRealTime, TwoOnOneHostLeadOneAfterTheOther) {
-    Stander first{mesh, "alpha", "jobs"};
+    CandidateProcess first{mesh, "alpha", "jobs"};
     const Grant before = first.await_grant();
-    Stander second{mesh, "alpha", "jobs"};
+    CandidateProcess second{mesh, "alpha", "jobs"};
     ASSERT_TRUE(second.has_said("joined"));
     EXPECT_FALSE(second.granted());
     first.process().kill();
@@ -90,11 +90,11 @@ TEST_F(SessionsInRealTime, TwoOnOneHostLeadOneAfterTheOther) {
 
 TEST_F(SessionsInRealTime, TheChildOfADeadProcessIsKilledBeforeAnotherLeads) {
     for (int i = 0; i < 5; ++i) {
-        Stander first{mesh, "alpha", "jobs" + std::to_string(i), true};
+        CandidateProcess first{mesh, "alpha", "jobs" + std::to_string(i), true};
         const pid_t child = first.await_held();
         (void)first.await_grant();
         EXPECT_THAT(first.said(), HasSubstr("held " + std::to_string(child) + " 1"));
-        Stander second{mesh, "bravo", "jobs" + std::to_string(i)};
+        CandidateProcess second{mesh, "bravo", "jobs" + std::to_string(i)};
         ASSERT_TRUE(second.has_said("joined"));
         EXPECT_TRUE(is_running(child));
         first.process().send(SIGKILL);
@@ -104,12 +104,12 @@ TEST_F(SessionsInRealTime, TheChildOfADeadProcessIsKilledBeforeAnotherLeads) {
 }
 
 TEST_F(SessionsInRealTime, ARestartedDaemonKnowsNoSessionAndIsAskedAgain) {
-    Stander stander{mesh, "alpha", "jobs"};
-    const Grant before = stander.await_grant();
+    CandidateProcess candidate{mesh, "alpha", "jobs"};
+    const Grant before = candidate.await_grant();
     mesh.kill("alpha");
-    ASSERT_TRUE(stander.has_said("lost " + std::to_string(before.token)));
+    ASSERT_TRUE(candidate.has_said("lost " + std::to_string(before.token)));
     mesh.start("alpha");
-    EXPECT_TRUE(eventually([&] { return stander.granted()->token > before.token; }, patience)) << stander.said();
+    EXPECT_TRUE(eventually([&] { return candidate.granted()->token > before.token; }, patience)) << candidate.said();
 }
 
 TEST_F(SessionsInRealTime, WhoIsNotKnownIsToldSoAndGarbageHarmsNobody) {

@@ -1,5 +1,5 @@
 // A process that stands for leadership through the daemon of a node, to be killed; its program is
-// tests/system/stander_main.cpp.
+// tests/system/candidate_process_main.cpp.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -27,11 +27,11 @@ struct Grant {
 };
 
 // A process on the host of a node.
-class Stander {
+class CandidateProcess {
 public:
-    Stander(const RealMesh& mesh, const std::string& node, const std::string& election, bool with_child = false,
-            const std::function<Launch(Launch)>& placed = {})
-        : output_{mesh.directory() / ("stander-" + std::to_string(++started_) + ".log")},
+    CandidateProcess(const RealMesh& mesh, const std::string& node, const std::string& election,
+                     bool with_child = false, const std::function<Launch(Launch)>& placed = {})
+        : output_{mesh.directory() / ("candidate-process-" + std::to_string(++started_) + ".log")},
           process_{launch(arguments(mesh.run_dir(node), election, with_child), placed)} {}
 
     [[nodiscard]] std::string said() const { return content_of(output_); }
@@ -69,7 +69,8 @@ public:
 
 private:
     [[nodiscard]] Launch launch(std::vector<std::string> words, const std::function<Launch(Launch)>& placed) const {
-        Launch plain{.program = tests::bin_dir() / "stander", .arguments = std::move(words), .output = output_};
+        Launch plain{
+            .program = tests::bin_dir() / "candidate-process", .arguments = std::move(words), .output = output_};
         return placed ? placed(std::move(plain)) : plain;
     }
     static std::vector<std::string> arguments(const std::filesystem::path& run_dir, const std::string& election,

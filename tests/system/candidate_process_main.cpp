@@ -1,6 +1,6 @@
 // A process that stands for leadership and says what it is told, for tests that kill it.
 //
-//     stander RUN_DIR ELECTION [child]    With `child` it works through one, which only others end.
+//     candidate RUN_DIR ELECTION [child]    With `child` it works through one, which only others end.
 #include <array>
 #include <chrono>
 #include <csignal>
