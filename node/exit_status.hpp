@@ -11,7 +11,7 @@ enum class ExitStatus : int {
     wrong_call = 2,  // The call or the configuration is wrong, so the node did not start.
 };
 
-// A mistake of the operator, described in one sentence.
+// An error of the operator, described in one sentence.
 class WrongCall : public std::runtime_error {
     using std::runtime_error::runtime_error;
 };

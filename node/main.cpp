@@ -133,13 +133,13 @@ std::string host_name() {
     return ::uname(&host) == 0 ? host.nodename : "";
 }
 
-// Prints every mistake. Returns nothing if there is one.
+// Prints every error. Returns nothing if there is one.
 std::optional<Config> read_config(const std::filesystem::path& file) {
     auto result = load(file);
     auto* config = std::get_if<Config>(&result);
-    const Mistakes mistakes = config == nullptr ? std::get<Mistakes>(result) : mistakes_on_this_host(*config);
-    for (const Mistake& mistake : mistakes) std::cerr << to_line(file, mistake) << '\n';
-    if (config == nullptr || !mistakes.empty()) return std::nullopt;
+    const ConfigErrors errors = config == nullptr ? std::get<ConfigErrors>(result) : errors_on_this_host(*config);
+    for (const ConfigError& error : errors) std::cerr << to_line(file, error) << '\n';
+    if (config == nullptr || !errors.empty()) return std::nullopt;
     return std::move(*config);
 }
 
@@ -179,7 +179,7 @@ ExitStatus run_daemon(const Options& options, const Config& config, const NodeCo
     const Log log{log_options(options)};
     try {
         warn_of_few_descriptors(config);
-        for (const Mistake& warning : config.warnings) spdlog::warn("{}", to_line(config.file, warning));
+        for (const ConfigError& warning : config.warnings) spdlog::warn("{}", to_line(config.file, warning));
         std::optional<FileWatch> watch;
         if (options.auto_reload) {
             watch.emplace(std::vector{config.file, secret_file(config, self)}, [] { ::kill(::getpid(), SIGHUP); });
@@ -193,8 +193,8 @@ ExitStatus run_daemon(const Options& options, const Config& config, const NodeCo
             next = daemon.config();
         }
         return *status;
-    } catch (const WrongCall& mistake) {
-        spdlog::error("{}", mistake.what());
+    } catch (const WrongCall& error) {
+        spdlog::error("{}", error.what());
         return ExitStatus::wrong_call;
     } catch (const DatabaseError& failure) {
         spdlog::error("{}: the node stops, because it may only vote if it can store its votes", failure.what());
@@ -242,8 +242,8 @@ int main(int argc, char** argv) {
     }
     try {
         return static_cast<int>(options.dev ? run_dev(options) : run(options));
-    } catch (const WrongCall& mistake) {
-        std::cerr << "bellwetherd: " << mistake.what() << '\n';
+    } catch (const WrongCall& error) {
+        std::cerr << "bellwetherd: " << error.what() << '\n';
         return static_cast<int>(ExitStatus::wrong_call);
     } catch (const std::exception& failure) {
         std::cerr << "bellwetherd: " << failure.what() << '\n';

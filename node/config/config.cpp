@@ -148,20 +148,20 @@ std::optional<PortRange> ephemeral_ports() {
     return file >> range.first >> range.last ? std::optional{range} : std::nullopt;
 }
 
-std::variant<Config, Mistakes> parse(std::string_view text, const std::filesystem::path& file,
-                                     std::optional<PortRange> ephemeral, Keys keys) {
+std::variant<Config, ConfigErrors> parse(std::string_view text, const std::filesystem::path& file,
+                                         std::optional<PortRange> ephemeral, Keys keys) {
     const auto document = parse_document(text);
-    if (const auto* syntax_error = std::get_if<Mistake>(&document)) {
-        return Mistakes{*syntax_error};
+    if (const auto* syntax_error = std::get_if<ConfigError>(&document)) {
+        return ConfigErrors{*syntax_error};
     }
-    Mistakes mistakes;
-    Draft draft = read_sections(std::get<Table>(document), mistakes);
-    check_rules(draft, keys, mistakes);
-    if (!mistakes.empty()) {
-        sort_by_place(mistakes);
-        return mistakes;
+    ConfigErrors errors;
+    Draft draft = read_sections(std::get<Table>(document), errors);
+    check_rules(draft, keys, errors);
+    if (!errors.empty()) {
+        sort_by_place(errors);
+        return errors;
     }
-    Mistakes warnings = warnings_about(draft, ephemeral);
+    ConfigErrors warnings = warnings_about(draft, ephemeral);
     draft.config.advice = advice_about(draft);
     Collisions collisions = collisions_in(draft);
     Config config = std::move(draft.config);
@@ -173,27 +173,27 @@ std::variant<Config, Mistakes> parse(std::string_view text, const std::filesyste
     return config;
 }
 
-std::variant<std::string, Mistake> read_file(const std::filesystem::path& file) {
+std::variant<std::string, ConfigError> read_file(const std::filesystem::path& file) {
     const std::unique_ptr<std::FILE, int (*)(std::FILE*)> stream{std::fopen(file.c_str(), "rb"), &std::fclose};
     if (!stream) {
-        return Mistake{0, 0, std::string{"cannot be opened: "} + std::strerror(errno)};
+        return ConfigError{0, 0, std::string{"cannot be opened: "} + std::strerror(errno)};
     }
     // Reads one byte more than allowed, to detect a file that is too large.
     std::string text(max_file_bytes + 1, '\0');
     text.resize(std::fread(text.data(), 1, text.size(), stream.get()));
     if (std::ferror(stream.get()) != 0) {
-        return Mistake{0, 0, std::string{"cannot be read: "} + std::strerror(errno)};
+        return ConfigError{0, 0, std::string{"cannot be read: "} + std::strerror(errno)};
     }
     if (text.size() > max_file_bytes) {
-        return Mistake{0, 0, "is larger than 4 MiB, too large for a configuration"};
+        return ConfigError{0, 0, "is larger than 4 MiB, too large for a configuration"};
     }
     return text;
 }
 
-std::variant<Config, Mistakes> load(const std::filesystem::path& file) {
+std::variant<Config, ConfigErrors> load(const std::filesystem::path& file) {
     const auto text = read_file(file);
-    if (const auto* unreadable = std::get_if<Mistake>(&text)) {
-        return Mistakes{*unreadable};
+    if (const auto* unreadable = std::get_if<ConfigError>(&text)) {
+        return ConfigErrors{*unreadable};
     }
     return parse(std::get<std::string>(text), file);
 }

@@ -1,4 +1,4 @@
-// The configuration file, which describes the whole mesh and is the same on every host. Reading it reports all mistakes
+// The configuration file, which describes the whole mesh and is the same on every host. Reading it reports all errors
 // at once, each with its place; a Config has passed all checks.
 #pragma once
 
@@ -12,8 +12,8 @@
 #include <variant>
 #include <vector>
 
+#include "node/config/config_error.hpp"
 #include "node/config/health_check.hpp"
-#include "node/config/mistake.hpp"
 #include "node/config/values.hpp"
 #include "protocol/params.hpp"
 #include "protocol/setup.hpp"
@@ -51,7 +51,7 @@ enum class Watchers : std::uint8_t { group, everybody };
 
 struct Local {
     std::string group;  // Owns the run directory and its sockets; empty: the group of the daemon.
-    Place group_place;  // mistakes_on_this_host() reports here that the group does not exist.
+    Place group_place;  // errors_on_this_host() reports here that the group does not exist.
     Watchers watch = Watchers::group;
     std::optional<Endpoint> tcp;  // Publishes the leader topic on this port too; loopback only.
     protocol::Duration session_timeout = std::chrono::seconds{10};
@@ -96,10 +96,10 @@ struct Config {
     // Nodes that still vote, though the file names them no more: as in the last file that did. Empty in a file.
     std::vector<NodeConfig> departing;
     std::vector<protocol::NodeId> present_voters;  // Those that vote now, whatever their role. Empty in a file.
-    Mistakes warnings;  // Valid settings that are probably not intended.
-    Mistakes advice;  // The same, but only `bellwether check` mentions them.
+    ConfigErrors warnings;  // Valid settings that are probably not intended.
+    ConfigErrors advice;  // The same, but only `bellwether check` mentions them.
     // Listeners that need the same port. `bellwether check` refuses them; the nodes that get their ports still start.
-    Mistakes collisions;
+    ConfigErrors collisions;
 
     // The settings of any election. In an election that the file does not name, only sessions can lead.
     [[nodiscard]] protocol::ElectionSettings settings_of(const protocol::ElectionName& name) const;
@@ -128,20 +128,20 @@ struct PortRange {
 // The range from which this host takes the ports of outgoing connections; nothing if it cannot be read.
 [[nodiscard]] std::optional<PortRange> ephemeral_ports();
 
-// Whether the file must contain its keys already. If they are made next, it is no mistake that they are missing or that
+// Whether the file must contain its keys already. If they are made next, it is no error that they are missing or that
 // the network is open without them.
 enum class Keys : std::uint8_t { needed, to_come };
 
-// Never throws, whatever the text contains. `file` is not read: mistakes name it, and relative paths start from its
+// Never throws, whatever the text contains. `file` is not read: errors name it, and relative paths start from its
 // folder.
-[[nodiscard]] std::variant<Config, Mistakes> parse(std::string_view text, const std::filesystem::path& file,
-                                                   std::optional<PortRange> ephemeral = ephemeral_ports(),
-                                                   Keys keys = Keys::needed);
+[[nodiscard]] std::variant<Config, ConfigErrors> parse(std::string_view text, const std::filesystem::path& file,
+                                                       std::optional<PortRange> ephemeral = ephemeral_ports(),
+                                                       Keys keys = Keys::needed);
 
 // The text of the file, or the reason why it cannot be read.
-[[nodiscard]] std::variant<std::string, Mistake> read_file(const std::filesystem::path& file);
+[[nodiscard]] std::variant<std::string, ConfigError> read_file(const std::filesystem::path& file);
 
-// A file that cannot be read is one mistake without a place.
-[[nodiscard]] std::variant<Config, Mistakes> load(const std::filesystem::path& file);
+// A file that cannot be read is one error without a place.
+[[nodiscard]] std::variant<Config, ConfigErrors> load(const std::filesystem::path& file);
 
 }  // namespace bellwether::node

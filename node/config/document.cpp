@@ -31,7 +31,7 @@ Stumble stumble_at(std::string_view text, Place error) {
 
 bool is_one_of(char c, std::string_view characters) { return characters.find(c) != std::string_view::npos; }
 
-// For text without quotes, toml++ reports a malformed number or boolean. This names the likely mistake instead.
+// For text without quotes, toml++ reports a malformed number or boolean. This names the likely error instead.
 std::optional<std::string> wrong_with_value(std::string_view value, bool ends_line) {
     constexpr std::array<std::string_view, 8> booleans{"yes", "no", "on", "off", "True", "False", "TRUE", "FALSE"};
     const std::string_view word = value.substr(0, value.find_first_of(" \t,]}#"));
@@ -110,7 +110,7 @@ std::size_t skip(std::string_view text, std::size_t i) {
     return text[i] == '#' ? std::min(text.find('\n', i), text.size()) : i + 1;
 }
 
-std::optional<Mistake> find_too_deep_key(std::string_view text) {
+std::optional<ConfigError> find_too_deep_key(std::string_view text) {
     std::vector<std::size_t> depths{0};  // The depth at which values begin, for each open bracket.
     std::size_t depth = 0;
     for (std::size_t i = 0; i < text.size(); i = skip(text, i)) {
@@ -128,9 +128,9 @@ std::optional<Mistake> find_too_deep_key(std::string_view text) {
         }
         if (depth > max_depth) {
             const auto line = 1 + std::count(text.begin(), text.begin() + static_cast<std::ptrdiff_t>(i), '\n');
-            return Mistake{static_cast<int>(line), 1,
-                           "nested deeper than " + std::to_string(max_depth) +
-                               " levels: each dot of a key and each open bracket is one"};
+            return ConfigError{static_cast<int>(line), 1,
+                               "nested deeper than " + std::to_string(max_depth) +
+                                   " levels: each dot of a key and each open bracket is one"};
         }
     }
     return std::nullopt;
@@ -181,7 +181,7 @@ std::string_view Value::type() const {
     return foreign == nullptr ? names.at(data.index()) : foreign->type;
 }
 
-std::variant<Table, Mistake> parse_document(std::string_view text) {
+std::variant<Table, ConfigError> parse_document(std::string_view text) {
     if (auto too_deep = find_too_deep_key(text)) {
         return std::move(*too_deep);
     }
@@ -189,7 +189,8 @@ std::variant<Table, Mistake> parse_document(std::string_view text) {
         return convert_table(toml::parse(text));
     } catch (const toml::parse_error& error) {
         const Place place = place_of(error.source());
-        return Mistake{place.line, place.column, "not TOML: " + explain_syntax_error(text, place, error.description())};
+        return ConfigError{place.line, place.column,
+                           "not TOML: " + explain_syntax_error(text, place, error.description())};
     }
 }
 

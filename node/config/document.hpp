@@ -7,7 +7,7 @@
 #include <variant>
 #include <vector>
 
-#include "node/config/mistake.hpp"
+#include "node/config/config_error.hpp"
 
 namespace bellwether::node {
 
@@ -45,6 +45,6 @@ struct Entry {
 
 // Never throws, whatever the text contains. Reports the first syntax error only, because the text behind it has no
 // clear meaning.
-[[nodiscard]] std::variant<Table, Mistake> parse_document(std::string_view text);
+[[nodiscard]] std::variant<Table, ConfigError> parse_document(std::string_view text);
 
 }  // namespace bellwether::node

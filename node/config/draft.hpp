@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "node/config/config.hpp"
-#include "node/config/mistake.hpp"
+#include "node/config/config_error.hpp"
 
 namespace bellwether::node {
 

@@ -66,19 +66,19 @@ std::optional<std::string> KnownIds::objection(const Config& config, const NodeC
     constexpr auto renumbering =
         "To renumber on purpose, stop every daemon of the mesh, also on hosts that have left the file, and start each "
         "once with --adopt-voters";
-    std::optional<std::string> mistake = reused_id(config, nodes);
+    std::optional<std::string> error = reused_id(config, nodes);
     if (own != protocol::NodeId{} && own != self.id) {
-        mistake = self.name + " has the id " + std::to_string(own.value) + " in its state, and " +
-                  std::to_string(self.id.value) + " in the file: nodes recognise each other by their ids";
+        error = self.name + " has the id " + std::to_string(own.value) + " in its state, and " +
+                std::to_string(self.id.value) + " in the file: nodes recognise each other by their ids";
         if (std::ranges::none_of(config.nodes, [&](const NodeConfig& node) { return node.id == own; })) {
-            return *mistake +
+            return *error +
                    ". If `bellwether member add` has added this host anew, delete its state directory. Otherwise "
                    "restore the old file. " +
                    renumbering;
         }
     }
-    if (!mistake) return std::nullopt;
-    return *mistake + ". Restore the old file, and change its hosts with `bellwether member add` and `remove`. " +
+    if (!error) return std::nullopt;
+    return *error + ". Restore the old file, and change its hosts with `bellwether member add` and `remove`. " +
            renumbering;
 }
 

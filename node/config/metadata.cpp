@@ -12,7 +12,7 @@ namespace {
 
 class Encoder {
 public:
-    explicit Encoder(Mistakes& mistakes) : mistakes_(mistakes) {}
+    explicit Encoder(ConfigErrors& errors) : errors_(errors) {}
 
     void encode(const Table& table, std::size_t depth) {
         packer_.pack_map(static_cast<std::uint32_t>(table.entries.size()));
@@ -37,7 +37,7 @@ private:
         } else if (const auto* boolean = std::get_if<bool>(&value.data)) {
             packer_.pack(*boolean);
         } else {
-            report(mistakes_, value.place,
+            report(errors_, value.place,
                    "node.metadata: " + std::string{value.type()} + " cannot be sent to other nodes: write a string");
         }
     }
@@ -53,33 +53,33 @@ private:
         if (depth < max_metadata_depth) {
             return true;
         }
-        report(mistakes_, value.place,
+        report(errors_, value.place,
                "node.metadata: nested deeper than " + std::to_string(max_metadata_depth) + " tables and arrays");
         return false;
     }
 
-    Mistakes& mistakes_;
+    ConfigErrors& errors_;
     msgpack::sbuffer buffer_;
     msgpack::packer<msgpack::sbuffer> packer_{buffer_};
 };
 
 }  // namespace
 
-std::vector<std::uint8_t> encode_metadata(const Table& table, Place place, Mistakes& mistakes) {
+std::vector<std::uint8_t> encode_metadata(const Table& table, Place place, ConfigErrors& errors) {
     if (table.entries.empty()) {
         return {};
     }
-    const std::size_t mistakes_before = mistakes.size();
-    Encoder encoder{mistakes};
+    const std::size_t errors_before = errors.size();
+    Encoder encoder{errors};
     encoder.encode(table, 1);
     std::vector<std::uint8_t> bytes = encoder.bytes();
     if (bytes.size() > protocol::max_metadata) {
-        report(mistakes, place,
+        report(errors, place,
                "node.metadata: " + std::to_string(bytes.size()) + " bytes encoded, at most " +
                    std::to_string(protocol::max_metadata) +
                    ": every subscriber receives all of it, so keep only links to larger data");
     }
-    return mistakes.size() == mistakes_before ? bytes : std::vector<std::uint8_t>{};
+    return errors.size() == errors_before ? bytes : std::vector<std::uint8_t>{};
 }
 
 }  // namespace bellwether::node

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <variant>
 
+#include "node/config/config_error.hpp"
 #include "node/config/metadata.hpp"
-#include "node/config/mistake.hpp"
 #include "node/config/values.hpp"
 
 namespace bellwether::node {
@@ -39,7 +39,7 @@ std::string TableReader::path_of(std::string_view key) const {
 }
 
 void TableReader::report_at(Place place, std::string_view key, const std::string& text) {
-    report(mistakes_, place, path_of(key) + ": " + text);
+    report(errors_, place, path_of(key) + ": " + text);
 }
 
 const Value* TableReader::find(std::string_view key) {
@@ -217,7 +217,7 @@ std::optional<Place> TableReader::metadata(std::string_view key, std::vector<std
     if (entry == nullptr) {
         return std::nullopt;
     }
-    into = encode_metadata(std::get<Table>(entry->value.data), entry->place, mistakes_);
+    into = encode_metadata(std::get<Table>(entry->value.data), entry->place, errors_);
     return entry->place;
 }
 
@@ -288,7 +288,7 @@ void TableReader::refuse_unknown_keys(std::string (*advice)(std::string_view key
     for (const Entry& entry : table_.entries) {
         if (std::find(read_keys_.begin(), read_keys_.end(), entry.key) == read_keys_.end()) {
             const std::string home = advice(entry.key);
-            report(mistakes_, entry.place,
+            report(errors_, entry.place,
                    (path_.empty() ? "" : path_ + ": ") + "no such key " + quote(entry.key) + "; " +
                        (home.empty() ? suggestion(entry.key, read_keys_) : home));
         }

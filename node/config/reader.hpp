@@ -1,4 +1,4 @@
-// Reads typed values from one table and reports mistakes in them. Every key that is read counts as known, so there is
+// Reads typed values from one table and reports errors in them. Every key that is read counts as known, so there is
 // no separate list of known keys.
 #pragma once
 
@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
+#include "node/config/config_error.hpp"
 #include "node/config/document.hpp"
-#include "node/config/mistake.hpp"
 #include "node/config/values.hpp"
 #include "protocol/time.hpp"
 
@@ -23,9 +23,9 @@ namespace bellwether::node {
 // returns nothing and `into` keeps its default; an invalid value is reported.
 class TableReader {
 public:
-    // `path` is the table's name in mistakes: "timing", or "" for the top of the file.
-    TableReader(const Table& table, Place place, std::string path, Mistakes& mistakes)
-        : table_(table), place_(place), path_(std::move(path)), mistakes_(mistakes) {}
+    // `path` is the table's name in errors: "timing", or "" for the top of the file.
+    TableReader(const Table& table, Place place, std::string path, ConfigErrors& errors)
+        : table_(table), place_(place), path_(std::move(path)), errors_(errors) {}
 
     std::optional<Place> text(std::string_view key, std::string& into, std::size_t max_size);
     // Also accepts line breaks and tabs.
@@ -100,7 +100,7 @@ private:
     const Table& table_;
     Place place_;
     std::string path_;
-    Mistakes& mistakes_;
+    ConfigErrors& errors_;
     std::vector<std::string_view> read_keys_;
 };
 

@@ -19,26 +19,26 @@ namespace {
 
 // Timing
 
-void check_lease(const protocol::Params& params, const Places& places, Mistakes& mistakes) {
+void check_lease(const protocol::Params& params, const Places& places, ConfigErrors& errors) {
     if (params.lease >= 4 * params.heartbeat) {
         return;
     }
     const std::string at_least = to_text(4 * params.heartbeat);
     if (places.lease) {
-        report(mistakes, *places.lease,
+        report(errors, *places.lease,
                "timing.lease: " + to_text(params.lease) + " is less than 4 heartbeats of " + to_text(params.heartbeat) +
                    ": at least " + at_least);
     } else {
-        report(mistakes, places.heartbeat.value_or(Place{}),
+        report(errors, places.heartbeat.value_or(Place{}),
                "timing.heartbeat: 4 heartbeats of " + to_text(params.heartbeat) +
                    " are longer than the default lease of " + to_text(params.lease) +
                    ": write lease = " + quote(at_least) + " or more as well");
     }
 }
 
-void check_campaign_timeout(const protocol::Params& params, const Places& places, Mistakes& mistakes) {
+void check_campaign_timeout(const protocol::Params& params, const Places& places, ConfigErrors& errors) {
     if (params.campaign_timeout < params.heartbeat || params.campaign_timeout > params.lease) {
-        report(mistakes, places.campaign_timeout.value_or(Place{}),
+        report(errors, places.campaign_timeout.value_or(Place{}),
                "timing.campaign_timeout: must be from one heartbeat, " + to_text(params.heartbeat) +
                    ", to one lease, " + to_text(params.lease) + ", not " + to_text(params.campaign_timeout));
     }
@@ -46,7 +46,7 @@ void check_campaign_timeout(const protocol::Params& params, const Places& places
 
 // The range of each value has been checked before. Together with these two checks, that covers all rules of
 // Params::validate().
-void check_timing(Draft& draft, Mistakes& mistakes) {
+void check_timing(Draft& draft, ConfigErrors& errors) {
     protocol::Params& params = draft.config.params;
     if (!draft.places.timing_is_good) {
         return;
@@ -55,9 +55,9 @@ void check_timing(Draft& draft, Mistakes& mistakes) {
         params.campaign_timeout = protocol::default_campaign_timeout(params.heartbeat, params.lease);
         params.timeout_follows_network = true;
     }
-    check_lease(params, draft.places, mistakes);
+    check_lease(params, draft.places, errors);
     if (draft.places.campaign_timeout) {
-        check_campaign_timeout(params, draft.places, mistakes);
+        check_campaign_timeout(params, draft.places, errors);
     }
 }
 
@@ -71,13 +71,13 @@ struct Claim {
 };
 
 // Reports a duplicate at its second occurrence.
-void report_duplicates(std::vector<Claim> claims, Mistakes& mistakes) {
+void report_duplicates(std::vector<Claim> claims, ConfigErrors& errors) {
     std::stable_sort(claims.begin(), claims.end(), [](const Claim& a, const Claim& b) { return a.place < b.place; });
     std::map<std::string_view, const Claim*> firsts;
     for (const Claim& claim : claims) {
         const auto [first, is_new] = firsts.try_emplace(claim.text, &claim);
         if (!is_new) {
-            report(mistakes, claim.place,
+            report(errors, claim.place,
                    claim.key + ": " + claim.text + " is already the " + first->second->key + " on line " +
                        std::to_string(first->second->place.line) + ", each needs its own");
         }
@@ -90,7 +90,7 @@ void claim(std::vector<Claim>& claims, ValuePlace place, const char* key, std::s
     }
 }
 
-void check_duplicate_names(const Draft& draft, Mistakes& mistakes) {
+void check_duplicate_names(const Draft& draft, ConfigErrors& errors) {
     std::vector<Claim> names;
     std::vector<Claim> ids;
     std::vector<Claim> keys;
@@ -103,9 +103,9 @@ void check_duplicate_names(const Draft& draft, Mistakes& mistakes) {
             claim(keys, places.public_key, "node.public_key", quote(key));
         }
     }
-    report_duplicates(std::move(names), mistakes);
-    report_duplicates(std::move(ids), mistakes);
-    report_duplicates(std::move(keys), mistakes);
+    report_duplicates(std::move(names), errors);
+    report_duplicates(std::move(ids), errors);
+    report_duplicates(std::move(keys), errors);
 }
 
 // Treats localhost and 127.0.0.1 as the same address.
@@ -113,7 +113,7 @@ std::string canonical(const Endpoint& endpoint) {
     return Endpoint{endpoint.host == "localhost" ? "127.0.0.1" : endpoint.host, endpoint.port}.str();
 }
 
-void check_duplicate_endpoints(const Draft& draft, Mistakes& mistakes) {
+void check_duplicate_endpoints(const Draft& draft, ConfigErrors& errors) {
     std::vector<Claim> endpoints;
     if (draft.config.local.tcp) {
         claim(endpoints, draft.places.local_tcp, "local.tcp", canonical(*draft.config.local.tcp));
@@ -126,17 +126,17 @@ void check_duplicate_endpoints(const Draft& draft, Mistakes& mistakes) {
             claim(endpoints, places.vote, "node.vote", canonical(node.vote));
         }
     }
-    report_duplicates(std::move(endpoints), mistakes);
+    report_duplicates(std::move(endpoints), errors);
 }
 
 // A node that serves HTTP where a node listens for others would keep that one from starting.
-void check_http(const Draft& draft, Mistakes& mistakes) {
+void check_http(const Draft& draft, ConfigErrors& errors) {
     const auto check = [&](ValuePlace place, const char* key, const std::optional<Endpoint>& http) {
         for (const NodeConfig& node : draft.config.nodes) {
             if (!http || !node.is_voter()) continue;
             for (const Endpoint& taken : {node.heartbeat, node.vote}) {
                 if (canonical(taken) != canonical(*http)) continue;
-                report(mistakes, *place,
+                report(errors, *place,
                        std::string{key} + ": the node " + quote(node.name) +
                            " uses this port for other nodes: choose another one");
                 return;
@@ -156,7 +156,7 @@ bool some_voter_may_lead(const Config& config) {
                        [](const NodeConfig& n) { return n.is_voter() && n.priority.value > 0; });
 }
 
-void check_voters(const Draft& draft, Mistakes& mistakes) {
+void check_voters(const Draft& draft, ConfigErrors& errors) {
     const std::vector<NodeConfig>& nodes = draft.config.nodes;
     const Place list = draft.places.node_list;
     const auto voter = std::find_if(nodes.begin(), nodes.end(), [](const NodeConfig& n) { return n.is_voter(); });
@@ -164,23 +164,23 @@ void check_voters(const Draft& draft, Mistakes& mistakes) {
         return;
     }
     if (nodes.empty()) {
-        report(mistakes, list, "no node: write a [[node]] table for each node of the mesh");
+        report(errors, list, "no node: write a [[node]] table for each node of the mesh");
     } else if (voter == nodes.end()) {
-        report(mistakes, draft.places.nodes.front().role.value_or(list),
+        report(errors, draft.places.nodes.front().role.value_or(list),
                "node.role: no node is a voter: at least one must have role = \"voter\"");
     } else if (!some_voter_may_lead(draft.config)) {
         const NodePlaces& places = draft.places.nodes[static_cast<std::size_t>(voter - nodes.begin())];
-        report(mistakes, places.priority.value_or(places.table),
+        report(errors, places.priority.value_or(places.table),
                "node.priority: all voters have priority 0, so no node may lead: give one of them 1 or more");
     }
     if (nodes.size() > protocol::max_nodes) {
-        report(mistakes, draft.places.nodes[protocol::max_nodes].table,
+        report(errors, draft.places.nodes[protocol::max_nodes].table,
                std::to_string(nodes.size()) + " nodes: at most " + std::to_string(protocol::max_nodes));
     }
 }
 
 // Gives each node its priority in the elections where it has another one.
-void check_priorities(Draft& draft, Mistakes& mistakes) {
+void check_priorities(Draft& draft, ConfigErrors& errors) {
     std::vector<std::string_view> names;
     names.reserve(draft.config.nodes.size());
     for (const NodeConfig& node : draft.config.nodes) names.push_back(node.name);
@@ -188,13 +188,13 @@ void check_priorities(Draft& draft, Mistakes& mistakes) {
         const auto node = std::find(names.begin(), names.end(), entry.node);
         const std::string path = "elections." + entry.election.str() + ".priority: ";
         if (node == names.end()) {
-            report(mistakes, entry.place,
+            report(errors, entry.place,
                    path + "no such node " + quote(entry.node) + "; " + suggestion(entry.node, names));
             continue;
         }
         NodeConfig& owner = draft.config.nodes[static_cast<std::size_t>(node - names.begin())];
         if (!owner.is_voter() && !owner.has_address()) {
-            report(mistakes, entry.place, path + quote(entry.node) + " is an observer, which never leads");
+            report(errors, entry.place, path + quote(entry.node) + " is an observer, which never leads");
         }
         owner.priorities[entry.election] = entry.priority;
     }
@@ -203,7 +203,7 @@ void check_priorities(Draft& draft, Mistakes& mistakes) {
             draft.config.nodes.begin(), draft.config.nodes.end(),
             [&](const NodeConfig& each) { return each.is_voter() && each.priority_in(entry.election).value > 0; });
         if (!one_may_lead) {
-            report(mistakes, entry.place,
+            report(errors, entry.place,
                    "elections." + entry.election.str() +
                        ".priority: all voters have priority 0 here, so no node may lead: give one of them 1 or more");
             return;
@@ -212,12 +212,12 @@ void check_priorities(Draft& draft, Mistakes& mistakes) {
 }
 
 // The others notice within an interval and a timeout that their check fails, too.
-void check_health(Draft& draft, Mistakes& mistakes) {
+void check_health(Draft& draft, ConfigErrors& errors) {
     HealthCheck& health = draft.config.health;
     if (!draft.places.health_timeout) {
         health.timeout = std::min(health.timeout, health.interval);
     } else if (health.timeout > health.interval) {
-        report(mistakes, *draft.places.health_timeout,
+        report(errors, *draft.places.health_timeout,
                "health.timeout: " + to_text(health.timeout) + " is longer than the interval of " +
                    to_text(health.interval) + ": at most as long");
     }
@@ -231,21 +231,21 @@ bool is_key(const std::string& text) {
     return text.size() == 40 && text.find('\0') == std::string::npos && zmq_z85_decode(key.data(), text.c_str());
 }
 
-void check_keys(const NodeConfig& node, const NodePlaces& places, Mistakes& mistakes) {
+void check_keys(const NodeConfig& node, const NodePlaces& places, ConfigErrors& errors) {
     for (const std::string& key : node.public_keys) {
         if (!is_key(key)) {
-            report(mistakes, places.public_key.value_or(places.table),
+            report(errors, places.public_key.value_or(places.table),
                    "node.public_key: " + quote(key) + " is not a key: 40 characters of Z85");
         }
     }
 }
 
 // Observers need a public key too: an encrypted listener only accepts keys that are in the file.
-void check_keys_are_there(const Draft& draft, Mistakes& mistakes) {
+void check_keys_are_there(const Draft& draft, ConfigErrors& errors) {
     const SecurityMode mode = draft.config.security.mode;
     for (const NodePlaces& places : draft.places.nodes) {
         if (mode != SecurityMode::off && !places.has_public_key) {
-            report(mistakes, places.table,
+            report(errors, places.table,
                    "node.public_key: missing: with mode = " + quote(to_string(mode)) +
                        " each node needs one: `bellwether keygen --mesh FILE` makes those that are missing");
         }
@@ -281,54 +281,54 @@ std::vector<OpenAddress> open_addresses(const Draft& draft) {
 }
 
 // Reports the first address only, because one line in the file solves it for all.
-void check_plaintext(const Draft& draft, Mistakes& mistakes) {
+void check_plaintext(const Draft& draft, ConfigErrors& errors) {
     const Security& security = draft.config.security;
     const std::vector<OpenAddress> open = open_addresses(draft);
     if (security.mode != SecurityMode::off || security.allow_plaintext || open.empty()) {
         return;
     }
     const std::string others = open.size() == 1 ? "" : " (and " + std::to_string(open.size() - 1) + " more)";
-    report(mistakes, open.front().place,
+    report(errors, open.front().place,
            open.front().key + ": " + quote(open.front().host) + others +
                " may be reached from other hosts, in plain text: `bellwether keygen --mesh FILE` makes keys and turns "
                "encryption on; if only trusted hosts are on that network, write allow_plaintext = true in [security]");
 }
 
 // Peers can connect to a host name, but it does not say on which address the host itself should listen.
-void check_listener(ValuePlace place, const std::string& key, const std::string& host, Mistakes& mistakes) {
+void check_listener(ValuePlace place, const std::string& key, const std::string& host, ConfigErrors& errors) {
     if (place && host != "localhost" && !is_address(host)) {
-        report(mistakes, *place,
+        report(errors, *place,
                key + ": a node cannot listen on a name such as " + quote(host) +
                    ": write bind = \"0.0.0.0\" in this node, or an address instead of the name");
     }
 }
 
-void check_nodes(const Draft& draft, Mistakes& mistakes) {
+void check_nodes(const Draft& draft, ConfigErrors& errors) {
     for (std::size_t i = 0; i < draft.config.nodes.size(); ++i) {
         const NodeConfig& node = draft.config.nodes[i];
         const NodePlaces& places = draft.places.nodes[i];
-        check_keys(node, places, mistakes);
+        check_keys(node, places, errors);
         if (node.is_voter() && !node.bind) {
-            check_listener(places.heartbeat, "node.heartbeat", node.heartbeat.host, mistakes);
-            check_listener(places.vote, "node.vote", node.vote.host, mistakes);
+            check_listener(places.heartbeat, "node.heartbeat", node.heartbeat.host, errors);
+            check_listener(places.vote, "node.vote", node.vote.host, errors);
         }
     }
 }
 
 }  // namespace
 
-void check_rules(Draft& draft, Keys keys, Mistakes& mistakes) {
-    check_timing(draft, mistakes);
-    check_voters(draft, mistakes);
-    check_duplicate_names(draft, mistakes);
-    check_duplicate_endpoints(draft, mistakes);
-    check_http(draft, mistakes);
-    check_nodes(draft, mistakes);
-    check_priorities(draft, mistakes);
-    check_health(draft, mistakes);
+void check_rules(Draft& draft, Keys keys, ConfigErrors& errors) {
+    check_timing(draft, errors);
+    check_voters(draft, errors);
+    check_duplicate_names(draft, errors);
+    check_duplicate_endpoints(draft, errors);
+    check_http(draft, errors);
+    check_nodes(draft, errors);
+    check_priorities(draft, errors);
+    check_health(draft, errors);
     if (keys == Keys::needed) {
-        check_keys_are_there(draft, mistakes);
-        check_plaintext(draft, mistakes);
+        check_keys_are_there(draft, errors);
+        check_plaintext(draft, errors);
     }
 }
 

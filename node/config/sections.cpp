@@ -23,9 +23,9 @@ void read_keys(TableReader& reader, const std::vector<ConfigKey<Settings, ItsPla
     }
 }
 
-void read_mesh_table(const Entry& entry, const MeshTable& table, Draft& draft, Mistakes& mistakes) {
+void read_mesh_table(const Entry& entry, const MeshTable& table, Draft& draft, ConfigErrors& errors) {
     Places& places = draft.places;
-    TableReader reader{table_in(entry), entry.value.place, std::string{table.name}, mistakes};
+    TableReader reader{table_in(entry), entry.value.place, std::string{table.name}, errors};
     read_keys(reader, table.keys, draft.config, places);
     const auto is_good = [&](std::string_view key, ValuePlace place) { return place || !reader.has(key); };
     if (table.name == "timing") {
@@ -33,8 +33,7 @@ void read_mesh_table(const Entry& entry, const MeshTable& table, Draft& draft, M
     }
     if (table.name == "health" && !draft.config.health.is_set() && is_good("command", places.health_command) &&
         is_good("file", places.health_file)) {
-        report(mistakes, entry.place,
-               "health: nothing to check: write command = \"pg_isready\" or file = \"/srv/data\"");
+        report(errors, entry.place, "health: nothing to check: write command = \"pg_isready\" or file = \"/srv/data\"");
     }
     reader.refuse_unknown_keys(home_of);
 }
@@ -47,17 +46,17 @@ ValuePlace read_election(TableReader& reader, protocol::ElectionSettings& electi
 }
 
 // Returns nothing if the name is invalid or reserved.
-std::optional<protocol::ElectionName> election_name(const Entry& entry, Mistakes& mistakes) {
+std::optional<protocol::ElectionName> election_name(const Entry& entry, ConfigErrors& errors) {
     const auto name = protocol::ElectionName::parse(entry.key);
     if (!name) {
-        report(mistakes, entry.place,
+        report(errors, entry.place,
                "elections: the name " + quote(entry.key) + " must be 1 to " +
                    std::to_string(protocol::ElectionName::max_size) + " of [a-zA-Z0-9_-]");
     } else if (*name == protocol::ElectionName{}) {
-        report(mistakes, entry.place, "elections: the election \"default\" is the table [election]");
+        report(errors, entry.place, "elections: the election \"default\" is the table [election]");
         return std::nullopt;
     } else if (*name == protocol::voters_election()) {
-        report(mistakes, entry.place,
+        report(errors, entry.place,
                "elections: " + quote(entry.key) +
                    " is the election in which the mesh changes its voters: choose another "
                    "name");
@@ -67,12 +66,12 @@ std::optional<protocol::ElectionName> election_name(const Entry& entry, Mistakes
 }
 
 void read_priorities(TableReader& reader, const std::string& path, const protocol::ElectionName& election, Draft& draft,
-                     Mistakes& mistakes) {
+                     ConfigErrors& errors) {
     const Entry* priorities = reader.table("priority");
     if (priorities == nullptr) {
         return;
     }
-    TableReader nodes{table_in(*priorities), priorities->value.place, path + ".priority", mistakes};
+    TableReader nodes{table_in(*priorities), priorities->value.place, path + ".priority", errors};
     for (const Entry& each : table_in(*priorities).entries) {
         std::uint16_t priority{};
         if (nodes.integer<std::uint16_t>(each.key, priority, 0, protocol::max_priority)) {
@@ -81,26 +80,26 @@ void read_priorities(TableReader& reader, const std::string& path, const protoco
     }
 }
 
-void read_elections(const Entry& entry, Draft& draft, Mistakes& mistakes) {
+void read_elections(const Entry& entry, Draft& draft, ConfigErrors& errors) {
     Config& config = draft.config;
     const Table& elections = table_in(entry);
     if (elections.entries.size() >= protocol::max_elections) {
-        report(mistakes, entry.place,
+        report(errors, entry.place,
                "elections: at most " + std::to_string(protocol::max_elections - 1) + " beside the default");
     }
     for (const Entry& each : elections.entries) {
-        const auto name = election_name(each, mistakes);
+        const auto name = election_name(each, errors);
         if (!std::holds_alternative<Table>(each.value.data)) {
-            report(mistakes, each.value.place,
+            report(errors, each.value.place,
                    "elections." + each.key + ": must be a table, not " + std::string{each.value.type()});
         } else if (name) {
             const std::string path = "elections." + each.key;
-            TableReader reader{table_in(each), each.value.place, path, mistakes};
+            TableReader reader{table_in(each), each.value.place, path, errors};
             protocol::ElectionSettings settings = config.election;
             if (!read_election(reader, settings)) {
                 draft.places.elections_without_candidate.push_back({each.key, each.place});
             }
-            read_priorities(reader, path, *name, draft, mistakes);
+            read_priorities(reader, path, *name, draft, errors);
             reader.refuse_unknown_keys(home_of);
             config.elections.emplace(*name, settings);
         }
@@ -115,11 +114,11 @@ void require_endpoints(TableReader& reader, const NodeConfig& node, const NodePl
     }
 }
 
-void read_node(const Table& table, Place place, Draft& draft, Mistakes& mistakes) {
+void read_node(const Table& table, Place place, Draft& draft, ConfigErrors& errors) {
     NodeConfig node;
     NodePlaces places;
     places.table = place;
-    TableReader reader{table, place, "node", mistakes};
+    TableReader reader{table, place, "node", errors};
     read_keys(reader, node_keys(), node, places);
     places.has_public_key = reader.has("public_key");
     reader.require("name", "\"alpha\"");
@@ -130,7 +129,7 @@ void read_node(const Table& table, Place place, Draft& draft, Mistakes& mistakes
     draft.places.nodes.push_back(places);
 }
 
-void read_nodes(TableReader& file, Draft& draft, Mistakes& mistakes) {
+void read_nodes(TableReader& file, Draft& draft, ConfigErrors& errors) {
     const Entry* list = file.tables("node");
     draft.places.node_list_is_good = list != nullptr || !file.has("node");
     if (list == nullptr) {
@@ -138,35 +137,35 @@ void read_nodes(TableReader& file, Draft& draft, Mistakes& mistakes) {
     }
     draft.places.node_list = list->value.place;
     for (const Value& node : std::get<Array>(list->value.data)) {
-        read_node(std::get<Table>(node.data), node.place, draft, mistakes);
+        read_node(std::get<Table>(node.data), node.place, draft, errors);
     }
 }
 
 }  // namespace
 
-Draft read_sections(const Table& table, Mistakes& mistakes) {
+Draft read_sections(const Table& table, ConfigErrors& errors) {
     Draft draft;
-    TableReader file{table, {1, 1}, "", mistakes};
+    TableReader file{table, {1, 1}, "", errors};
     file.require("cluster", "\"demo\"");
     for (const MeshTable& each : mesh_tables()) {
         if (each.name.empty()) {
             read_keys(file, each.keys, draft.config, draft.places);
         } else if (const Entry* entry = file.table(each.name)) {
-            read_mesh_table(*entry, each, draft, mistakes);
+            read_mesh_table(*entry, each, draft, errors);
         }
     }
     draft.config.local.group_place = draft.places.local_group.value_or(Place{});
     if (const Entry* election = file.table("election")) {
-        TableReader reader{table_in(*election), election->value.place, "election", mistakes};
+        TableReader reader{table_in(*election), election->value.place, "election", errors};
         reader.refuse("priority", "is a key of [[node]], or below [elections.NAME] a table such as { alpha = 30 }");
         read_election(reader, draft.config.election);
         reader.refuse_unknown_keys(home_of);
     }
     // Must come after [election], which provides the defaults for these.
     if (const Entry* elections = file.table("elections")) {
-        read_elections(*elections, draft, mistakes);
+        read_elections(*elections, draft, errors);
     }
-    read_nodes(file, draft, mistakes);
+    read_nodes(file, draft, errors);
     file.refuse_unknown_keys(home_of);
     return draft;
 }

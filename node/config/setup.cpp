@@ -18,14 +18,14 @@ std::optional<gid_t> find_group(const std::string& name) {
     return found == nullptr ? std::nullopt : std::optional{entry.gr_gid};
 }
 
-Mistakes mistakes_on_this_host(const Config& config) {
-    Mistakes mistakes;
+ConfigErrors errors_on_this_host(const Config& config) {
+    ConfigErrors errors;
     if (const std::string& group = config.local.group; !group.empty() && !find_group(group)) {
-        report(mistakes, config.local.group_place,
+        report(errors, config.local.group_place,
                "local.group: this host has no group " + quote(group) +
                    ": create it, or name one that exists on every host");
     }
-    return mistakes;
+    return errors;
 }
 
 using protocol::Member;

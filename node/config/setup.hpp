@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "node/config/config.hpp"
-#include "node/config/mistake.hpp"
+#include "node/config/config_error.hpp"
 #include "protocol/setup.hpp"
 
 namespace bellwether::node {
@@ -23,7 +23,7 @@ namespace bellwether::node {
 // Returns nothing if this host has no group with that name.
 [[nodiscard]] std::optional<gid_t> find_group(const std::string& name);
 
-// Mistakes that prevent a daemon from starting on this host, although the file may be right for other hosts.
-[[nodiscard]] Mistakes mistakes_on_this_host(const Config& config);
+// ConfigErrors that prevent a daemon from starting on this host, although the file may be right for other hosts.
+[[nodiscard]] ConfigErrors errors_on_this_host(const Config& config);
 
 }  // namespace bellwether::node

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <variant>
 
-#include "node/config/mistake.hpp"
+#include "node/config/config_error.hpp"
 #include "protocol/time.hpp"
 
 namespace bellwether::node {

@@ -11,7 +11,7 @@ namespace bellwether::node {
 
 namespace {
 
-void warn_of_even_voters(const Draft& draft, Mistakes& warnings) {
+void warn_of_even_voters(const Draft& draft, ConfigErrors& warnings) {
     const std::size_t voters = draft.config.voters().size();
     const std::size_t failures = draft.config.survivable_failures();
     if (voters == 2) {
@@ -26,7 +26,7 @@ void warn_of_even_voters(const Draft& draft, Mistakes& warnings) {
     }
 }
 
-void warn_of_half_security(const Draft& draft, Mistakes& warnings) {
+void warn_of_half_security(const Draft& draft, ConfigErrors& warnings) {
     const SecurityMode mode = draft.config.security.mode;
     if (mode == SecurityMode::accept || mode == SecurityMode::serve) {
         report(warnings, draft.places.security_mode.value_or(Place{}),
@@ -41,7 +41,7 @@ void warn_of_half_security(const Draft& draft, Mistakes& warnings) {
 }
 
 // For an observer without endpoints. One with them may have been a voter until now, and use these keys while it votes.
-void warn_of_idle_keys(const NodeConfig& node, const NodePlaces& places, Mistakes& warnings) {
+void warn_of_idle_keys(const NodeConfig& node, const NodePlaces& places, ConfigErrors& warnings) {
     const auto warn = [&](ValuePlace place, const char* key) {
         if (place) {
             report(warnings, *place,
@@ -54,7 +54,7 @@ void warn_of_idle_keys(const NodeConfig& node, const NodePlaces& places, Mistake
 
 // An election that the file does not name accepts local processes. Naming it without a candidate may change that
 // unintentionally.
-void warn_of_inherited_candidates(const Draft& draft, Mistakes& warnings) {
+void warn_of_inherited_candidates(const Draft& draft, ConfigErrors& warnings) {
     if (draft.config.election.candidate == protocol::Candidacy::session) return;
     for (const auto& [name, place] : draft.places.elections_without_candidate) {
         report(warnings, place,
@@ -65,7 +65,7 @@ void warn_of_inherited_candidates(const Draft& draft, Mistakes& warnings) {
 }
 
 // Of two equals the one with the higher id wins an election, but neither takes over from the other.
-void warn_of_equals(const Draft& draft, Mistakes& warnings) {
+void warn_of_equals(const Draft& draft, ConfigErrors& warnings) {
     for (const PriorityEntry& entry : draft.places.priorities) {
         const auto priority_of = [&](const NodeConfig& node) { return node.priority_in(entry.election); };
         std::string equal;
@@ -108,7 +108,7 @@ std::vector<Listening> listening_ports(const Draft& draft) {
 }
 
 // Gives one warning, at the first such port.
-void warn_of_ephemeral_ports(const Draft& draft, PortRange range, Mistakes& warnings) {
+void warn_of_ephemeral_ports(const Draft& draft, PortRange range, ConfigErrors& warnings) {
     std::optional<Listening> first;
     std::size_t others = 0;
     for (const Listening& each : listening_ports(draft)) {
@@ -127,8 +127,8 @@ void warn_of_ephemeral_ports(const Draft& draft, PortRange range, Mistakes& warn
 
 }  // namespace
 
-Mistakes warnings_about(const Draft& draft, std::optional<PortRange> ephemeral) {
-    Mistakes warnings;
+ConfigErrors warnings_about(const Draft& draft, std::optional<PortRange> ephemeral) {
+    ConfigErrors warnings;
     warn_of_even_voters(draft, warnings);
     warn_of_half_security(draft, warnings);
     warn_of_inherited_candidates(draft, warnings);
@@ -145,11 +145,11 @@ Mistakes warnings_about(const Draft& draft, std::optional<PortRange> ephemeral) 
     return warnings;
 }
 
-Mistakes advice_about(const Draft& draft) {
+ConfigErrors advice_about(const Draft& draft) {
     const Config& config = draft.config;
     const bool spans_hosts =
         std::ranges::any_of(config.voters(), [](const NodeConfig* voter) { return !is_loopback(voter->vote.host); });
-    Mistakes advice;
+    ConfigErrors advice;
     if (spans_hosts && !draft.places.first_boot) {
         report(advice, {1, 1},
                "first_boot: write first_boot = \"all\" at the top of the file, so that hosts with empty disks cannot "

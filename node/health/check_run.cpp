@@ -17,7 +17,7 @@
 #include <utility>
 #include <vector>
 
-#include "node/config/mistake.hpp"
+#include "node/config/config_error.hpp"
 #include "node/config/values.hpp"
 #include "node/health/check_script.hpp"
 #include "node/os/clock.hpp"

@@ -33,7 +33,7 @@ std::string go_to_program(const HealthCheck& check) {
 
 }  // namespace
 
-// All before the command is on its first line, so the shell reports mistakes with their own line numbers.
+// All before the command is on its first line, so the shell reports errors with their own line numbers.
 std::string script_of(const HealthCheck& check) {
     // The check is as likely as any other process to be killed when memory is short, however the daemon is protected.
     const std::string unprotect = "{ echo 0 >/proc/self/oom_score_adj; } 2>/dev/null; ";

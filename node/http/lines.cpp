@@ -79,7 +79,7 @@ std::int64_t unix_ms_at(Time time) {
     return std::chrono::duration_cast<std::chrono::milliseconds>(now.time_since_epoch()).count();
 }
 
-// Returns the mistake, if there is one.
+// Returns the error, if there is one.
 std::optional<std::string> read_once(const Query& query, session::Once& once) {
     namespace jobs = protocol::jobs;
     const auto period = jobs::parse_period(query.at("once_per"));
@@ -148,7 +148,7 @@ std::optional<std::string> line_of(const session::FromNode& message, std::string
 std::variant<session::Campaign, std::string> read_campaign(const Query& query, std::string_view body) {
     session::Campaign campaign{.news = false};
     if (query.contains("once_per")) {
-        if (auto mistake = read_once(query, campaign.once.emplace())) return *mistake;
+        if (auto error = read_once(query, campaign.once.emplace())) return *error;
     }
     for (const auto& [key, value] : query) {
         if (campaign.once && (key == "once_per" || key == "time" || key == "utc_offset")) continue;

@@ -39,7 +39,7 @@ ControlReply refuse(const ControlRequest& request, std::string reason, std::stri
 }  // namespace
 
 CommandDispatcher::Outcome CommandDispatcher::accept(std::uint64_t caller, const ControlRequest& request) {
-    if (auto refusal = mistake_in(request)) return *std::move(refusal);
+    if (auto refusal = error_in(request)) return *std::move(refusal);
     if (waiting_.size() >= max_waiting) {
         return refuse(request, "limit", fmt::format("{} requests are waiting for an answer already", max_waiting));
     }
@@ -71,7 +71,7 @@ std::string CommandDispatcher::names_of_nodes() const {
     return names;
 }
 
-std::optional<ControlReply> CommandDispatcher::mistake_in(const ControlRequest& request) const {
+std::optional<ControlReply> CommandDispatcher::error_in(const ControlRequest& request) const {
     const auto kind = kind_of(request.type);
     if (!kind) {
         return refuse(request, "unknown_type",

@@ -42,7 +42,7 @@ private:
     };
 
     [[nodiscard]] std::string names_of_nodes() const;
-    [[nodiscard]] std::optional<protocol::ControlReply> mistake_in(const protocol::ControlRequest& request) const;
+    [[nodiscard]] std::optional<protocol::ControlReply> error_in(const protocol::ControlRequest& request) const;
 
     std::vector<protocol::Member> members_;
     std::map<std::uint64_t, Waiting> waiting_;

@@ -10,7 +10,7 @@
 #include <nlohmann/json.hpp>
 #include <spdlog/details/log_msg.h>
 
-#include "node/config/mistake.hpp"
+#include "node/config/config_error.hpp"
 
 namespace bellwether::node {
 

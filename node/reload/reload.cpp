@@ -117,9 +117,9 @@ Reload::Result Reload::read(const PresentMesh& mesh) const {
             fmt::format("{}: is not a regular file, so it cannot be read again", running_.file.string())};
     }
     auto loaded = load(running_.file);
-    if (const auto* mistakes = std::get_if<Mistakes>(&loaded)) {
+    if (const auto* errors = std::get_if<ConfigErrors>(&loaded)) {
         std::vector<std::string> lines;
-        for (const Mistake& mistake : *mistakes) lines.push_back(to_line(running_.file, mistake));
+        for (const ConfigError& error : *errors) lines.push_back(to_line(running_.file, error));
         return first_of(lines);
     }
     Reading reading{.file = std::get<Config>(std::move(loaded)), .next = {}, .own = {}, .changes = {}};
@@ -187,14 +187,14 @@ void Reload::take(const Hands& hands) {
     if (again_) begin();
 }
 
-protocol::ControlReply Reload::refuse(const std::vector<std::string>& mistakes) const {
-    for (const std::string& line : mistakes) spdlog::error("{}", line);
+protocol::ControlReply Reload::refuse(const std::vector<std::string>& errors) const {
+    for (const std::string& line : errors) spdlog::error("{}", line);
     spdlog::error("the configuration was read again and is refused, so nothing was changed");
-    return {.id = 0, .done = false, .reason = "bad_config", .text = lines_of(mistakes)};
+    return {.id = 0, .done = false, .reason = "bad_config", .text = lines_of(errors)};
 }
 
 protocol::ControlReply Reload::finish(Result& result, const Hands& hands) {
-    if (const auto* mistakes = std::get_if<std::vector<std::string>>(&result)) return refuse(*mistakes);
+    if (const auto* errors = std::get_if<std::vector<std::string>>(&result)) return refuse(*errors);
     auto& [file, next, own, changes, after_restart] = std::get<Reading>(result);
     if (!after_restart.empty()) changes.push_back(how_to_restart(next, file, hands.restart_order()));
     for (const std::string& line : changes) spdlog::info("the configuration was read again: {}", line);

@@ -1,5 +1,5 @@
 // Reads the configuration file again after SIGHUP or `bellwether reload` and applies what needs no restart, all at
-// once. A file with a mistake changes nothing.
+// once. A file with an error changes nothing.
 #pragma once
 
 #include <cstdint>
@@ -85,14 +85,14 @@ private:
         std::vector<std::string> changes;  // One per line, for people.
         std::vector<std::string> after_restart;  // The settings that need one.
     };
-    using Result = std::variant<Reading, std::vector<std::string>>;  // The mistakes, one per line.
+    using Result = std::variant<Reading, std::vector<std::string>>;  // The errors, one per line.
 
     void begin();
     [[nodiscard]] PresentMesh present() const;
     [[nodiscard]] Result read(const PresentMesh& mesh) const;
     void describe_changes(Reading& reading) const;
     [[nodiscard]] protocol::ControlReply finish(Result& result, const Hands& hands);
-    [[nodiscard]] protocol::ControlReply refuse(const std::vector<std::string>& mistakes) const;
+    [[nodiscard]] protocol::ControlReply refuse(const std::vector<std::string>& errors) const;
 
     Config running_;
     const StartedNode self_;

@@ -1,4 +1,4 @@
-// Must fail: a decoder with a mistake as they are made, so that we know that mistakes are found. It believes the length
+// Must fail: a decoder with an error as they are made, so that we know that errors are found. It believes the length
 // that a frame claims, unless that is far out.
 #include <array>
 

@@ -1,4 +1,4 @@
-// The configuration: any text is either a list of mistakes that people can read, or a mesh that every node of it can
+// The configuration: any text is either a list of errors that people can read, or a mesh that every node of it can
 // be run with.
 #include <algorithm>
 #include <string>
@@ -16,18 +16,18 @@ namespace {
 
 using namespace bellwether;
 using node::Config;
-using node::Mistakes;
+using node::ConfigErrors;
 
 bool is_line(const std::string& text) {
     return !text.empty() &&
            std::none_of(text.begin(), text.end(), [](char c) { return c == '\n' || c == '\x1b' || c == '\0'; });
 }
 
-void check(const Mistakes& mistakes) {
-    for (const node::Mistake& mistake : mistakes) {
-        const std::string line = node::to_line("mesh.toml", mistake);
+void check(const ConfigErrors& errors) {
+    for (const node::ConfigError& error : errors) {
+        const std::string line = node::to_line("mesh.toml", error);
         fuzz::require(is_line(line), "not one line: " + line);
-        fuzz::require(mistake.line >= 0 && mistake.column >= 0, "a mistake at no place");
+        fuzz::require(error.line >= 0 && error.column >= 0, "an error at no place");
     }
 }
 
@@ -73,9 +73,9 @@ void check(const Config& config) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     const std::string_view text{reinterpret_cast<const char*>(data), size};
     const auto parsed = node::parse(text, "mesh.toml", node::PortRange{32768, 60999});
-    if (const auto* mistakes = std::get_if<Mistakes>(&parsed)) {
-        fuzz::require(!mistakes->empty(), "refused without a mistake");
-        check(*mistakes);
+    if (const auto* errors = std::get_if<ConfigErrors>(&parsed)) {
+        fuzz::require(!errors->empty(), "refused without an error");
+        check(*errors);
     } else {
         check(std::get<Config>(parsed));
     }

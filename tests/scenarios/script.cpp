@@ -11,7 +11,7 @@ namespace bellwether::tests {
 
 namespace {
 
-class Mistake : public std::runtime_error {
+class ConfigError : public std::runtime_error {
 public:
     using std::runtime_error::runtime_error;
 };
@@ -19,7 +19,7 @@ public:
 unsigned number(std::string_view text) {
     unsigned value = 0;
     const auto [end, error] = std::from_chars(text.begin(), text.end(), value);
-    if (error != std::errc{} || end != text.end()) throw Mistake{"no number: " + std::string{text}};
+    if (error != std::errc{} || end != text.end()) throw ConfigError{"no number: " + std::string{text}};
     return value;
 }
 
@@ -29,7 +29,7 @@ Duration span(std::string_view text) {
     if (text.ends_with("us")) return std::chrono::microseconds{number(text.substr(0, text.size() - 2))};
     if (text.ends_with("ms")) return std::chrono::milliseconds{number(text.substr(0, text.size() - 2))};
     if (text.ends_with("s")) return std::chrono::seconds{number(text.substr(0, text.size() - 1))};
-    throw Mistake{"no duration: " + std::string{text}};
+    throw ConfigError{"no duration: " + std::string{text}};
 }
 
 // "transfer 3 to 1 for 5s" matches "transfer N to N for N".
@@ -50,7 +50,7 @@ Condition condition(const std::vector<std::string>& words, std::size_t begin, st
     if (reads(rest, "somebody leads")) return somebody_leads();
     if (reads(rest, "nobody leads")) return nobody_leads();
     if (reads(rest, "session N acts")) return acts({number(rest[1])});
-    throw Mistake{"not a condition"};
+    throw ConfigError{"not a condition"};
 }
 
 }  // namespace
@@ -74,8 +74,8 @@ Script::Script(const std::string& text) {
         }
         try {
             play(line);
-        } catch (const Mistake& mistake) {
-            ADD_FAILURE() << line << ": " << mistake.what();
+        } catch (const ConfigError& error) {
+            ADD_FAILURE() << line << ": " << error.what();
             return;
         }
         if (mesh_ && mesh_->has_failed()) return;
@@ -113,7 +113,7 @@ void Script::play(const std::string& line) {
     if (words.front() == "answer") return answer(words);
     if (!describe(words) && !wait(words) && !do_to_node(words) && !do_to_wires(words) && !ask_of_node(words) &&
         !ask_of_process(words)) {
-        throw Mistake{"not a line of a story"};
+        throw ConfigError{"not a line of a story"};
     }
 }
 
@@ -190,7 +190,7 @@ bool Script::do_to_wires(const Words& words) {
         mesh().cut_one_way(id(words[1]), id(words[3]), Channel::votes);
     } else if (words[0] == "split") {
         const auto bar = std::find(words.begin(), words.end(), "|");
-        if (bar == words.end()) throw Mistake{"a split has two sides: split 1 2 | 3 4 5"};
+        if (bar == words.end()) throw ConfigError{"a split has two sides: split 1 2 | 3 4 5"};
         for (auto one = words.begin() + 1; one != bar; ++one) {
             for (auto other = bar + 1; other != words.end(); ++other) {
                 mesh().cut(id(*one), id(*other));

@@ -31,7 +31,7 @@ namespace bellwether::tests {
 
 class Script {
 public:
-    // Plays the story. Its mistakes and what did not come to pass fail the test.
+    // Plays the story. Its errors and what did not come to pass fail the test.
     explicit Script(const std::string& text);
 
     // The same text with the decisions that were in fact taken.

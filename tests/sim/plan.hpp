@@ -138,7 +138,7 @@ struct Plan {
     std::vector<Saying> sayings{};  // Each is part of a line that is told, from then on.
     std::string breaks{};           // The invariant that is not promised here, "S2": the run shows it.
 
-    // A round of votes must fit into the campaign timeout; a file that says less is a mistake, and not a fault.
+    // A round of votes must fit into the campaign timeout; a file that says less is an error, and not a fault.
     [[nodiscard]] Duration least_timeout() const { return 4 * (wires.delay + wires.jitter) + 10ms; }
 
     [[nodiscard]] std::vector<NodeId> voters() const { return nodes.front().setup.voters(); }

@@ -39,23 +39,23 @@ vote = "tcp://127.0.0.1:7106"
 )";
 
 // What parse() says of the text, a line each.
-inline std::string lines_of(const Mistakes& mistakes) {
+inline std::string lines_of(const ConfigErrors& errors) {
     std::string lines;
-    for (const Mistake& mistake : mistakes) {
-        lines += to_line("mesh.toml", mistake) + "\n";
+    for (const ConfigError& error : errors) {
+        lines += to_line("mesh.toml", error) + "\n";
     }
     return lines;
 }
 
-inline std::string mistakes_in(std::string_view text) {
+inline std::string errors_in(std::string_view text) {
     const auto parsed = parse(text, "mesh.toml", ephemeral);
-    const auto* mistakes = std::get_if<Mistakes>(&parsed);
-    return mistakes == nullptr ? "" : lines_of(*mistakes);
+    const auto* errors = std::get_if<ConfigErrors>(&parsed);
+    return errors == nullptr ? "" : lines_of(*errors);
 }
 
-inline Config good(const std::variant<Config, Mistakes>& parsed) {
-    if (const auto* mistakes = std::get_if<Mistakes>(&parsed)) {
-        ADD_FAILURE() << lines_of(*mistakes);
+inline Config good(const std::variant<Config, ConfigErrors>& parsed) {
+    if (const auto* errors = std::get_if<ConfigErrors>(&parsed)) {
+        ADD_FAILURE() << lines_of(*errors);
         return {};
     }
     return std::get<Config>(parsed);

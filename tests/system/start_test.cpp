@@ -42,7 +42,7 @@ Launch with_directories(Launch launch, const fs::path& state, const fs::path& ru
     return launch;
 }
 
-TEST(StartInRealTime, EveryMistakeOfAConfigurationIsToldAtOnceAndNothingIsMade) {
+TEST(StartInRealTime, EveryErrorOfAConfigurationIsToldAtOnceAndNothingIsMade) {
     const TemporaryDirectory directory;
     const fs::path config = directory.path() / "bad.toml";
     write(config, R"(cluster = "two words"
@@ -85,7 +85,7 @@ TEST(StartInRealTime, AWrongCallIsToldApartFromAFailure) {
     EXPECT_EQ(run({.program = bellwetherd(), .arguments = {"--version"}}).status, 0);
 }
 
-TEST(StartInRealTime, AGroupThatThisHostDoesNotHaveIsAMistakeOfTheConfiguration) {
+TEST(StartInRealTime, AGroupThatThisHostDoesNotHaveIsAnErrorOfTheConfiguration) {
     RealMesh mesh{{.priorities = {10}, .more_tables = "[local]\ngroup = \"no-such-group-here\"\n"}};
     const Finished daemon = run(mesh.launch_of("alpha"));
     EXPECT_EQ(daemon.status, 2);

@@ -12,7 +12,7 @@
 #include <zmq.hpp>
 
 #include "build_version.hpp"
-#include "node/config/mistake.hpp"
+#include "node/config/config_error.hpp"
 #include "protocol/durable.hpp"
 #include "protocol/messages.hpp"
 #include "tools/cli/exit_status.hpp"

@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "node/config/mistake.hpp"
+#include "node/config/config_error.hpp"
 
 namespace bellwether::run {
 

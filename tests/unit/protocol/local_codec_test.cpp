@@ -146,7 +146,7 @@ TEST(Requests, WhatIsNoMapIsToldWhatARequestIs) {
     }
 }
 
-TEST(Requests, EachMistakeIsASentence) {
+TEST(Requests, EachErrorIsASentence) {
     EXPECT_EQ(complaint(tests::bytes_of("80")), "v must be 1, the version of this protocol");
     EXPECT_EQ(complaint(tests::bytes_of("81 a1 76 02")), "v must be 1, the version of this protocol");
     EXPECT_EQ(complaint(tests::bytes_of("82 a1 76 01 a4 74 79 70 65 05")),

@@ -145,7 +145,7 @@ TEST(ProcessMessages, ACampaignSaysWhetherTheCheckPasses) {
               "check must be a text, at most 1024 bytes long");
 }
 
-TEST(ProcessMessages, EachMistakeIsASentence) {
+TEST(ProcessMessages, EachErrorIsASentence) {
     const auto priority = [](std::uint64_t value) {
         return complaint("campaign", [value](MapWriter& map) { map.field("priority", value); });
     };

@@ -91,7 +91,7 @@ Plan plan_of(const BenchOptions& options) {
     params.lease = options.lease.value_or(params.lease);
     params.heartbeat = options.heartbeat.value_or(bench::heartbeat_for(params.lease));
     params.campaign_timeout = protocol::default_campaign_timeout(params.heartbeat, params.lease);
-    if (const auto mistakes = params.validate(); !mistakes.empty()) throw Failure{exit_bad_call, mistakes.front()};
+    if (const auto errors = params.validate(); !errors.empty()) throw Failure{exit_bad_call, errors.front()};
     plan.lease = params.lease;
     plan.heartbeat = params.heartbeat;
     return plan;

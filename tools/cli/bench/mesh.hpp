@@ -44,7 +44,7 @@ private:
 
 class Mesh {
 public:
-    // Starts all nodes. Throws Failure if the configuration has mistakes or the files have no place.
+    // Starts all nodes. Throws Failure if the configuration has errors or the files have no place.
     explicit Mesh(const Plan& plan);
 
     [[nodiscard]] const std::vector<std::string>& voters() const { return voters_; }

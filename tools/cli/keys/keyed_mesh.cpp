@@ -12,14 +12,14 @@ namespace bellwether::cli {
 
 namespace {
 
-[[noreturn]] void refuse(const std::filesystem::path& file, const node::Mistakes& mistakes) {
-    for (const node::Mistake& mistake : mistakes) std::fprintf(stderr, "%s\n", node::to_line(file, mistake).c_str());
+[[noreturn]] void refuse(const std::filesystem::path& file, const node::ConfigErrors& errors) {
+    for (const node::ConfigError& error : errors) std::fprintf(stderr, "%s\n", node::to_line(file, error).c_str());
     throw Failure{exit_bad_call, ""};
 }
 
 node::Config parse(const std::string& text, const std::filesystem::path& file, node::Keys keys) {
     auto parsed = node::parse(text, file, node::ephemeral_ports(), keys);
-    if (const auto* mistakes = std::get_if<node::Mistakes>(&parsed)) refuse(file, *mistakes);
+    if (const auto* errors = std::get_if<node::ConfigErrors>(&parsed)) refuse(file, *errors);
     return std::get<node::Config>(std::move(parsed));
 }
 
@@ -34,7 +34,7 @@ bool says(const node::Config& config, const ConfigEdit& edit) {
 
 KeyedMesh::KeyedMesh(const std::filesystem::path& file) {
     auto text = node::read_file(file);
-    if (const auto* unreadable = std::get_if<node::Mistake>(&text)) refuse(file, {*unreadable});
+    if (const auto* unreadable = std::get_if<node::ConfigError>(&text)) refuse(file, {*unreadable});
     text_ = std::get<std::string>(std::move(text));
     config_ = parse(text_, file, node::Keys::to_come);
 }

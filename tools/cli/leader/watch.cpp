@@ -87,7 +87,7 @@ std::string line_of(const client::News& news, bool json) {
     return news.kind == client::News::Kind::repeated ? "" : line_for_people(news, time_of_day());
 }
 
-// Says once that the daemon does not know the election. It may come to know it, or the name is a mistake.
+// Says once that the daemon does not know the election. It may come to know it, or the name is an error.
 class Doubt {
 public:
     Doubt(const client::Watch& watch, const std::filesystem::path& run_dir, const WatchOptions& options)

@@ -47,8 +47,8 @@ void add_election_options(CLI::App& app, ElectionOptions& options) {
 
 node::Config load_config(const std::string& file) {
     auto loaded = node::load(file);
-    if (const auto* mistakes = std::get_if<node::Mistakes>(&loaded)) {
-        for (const auto& mistake : *mistakes) std::fprintf(stderr, "%s\n", node::to_line(file, mistake).c_str());
+    if (const auto* errors = std::get_if<node::ConfigErrors>(&loaded)) {
+        for (const auto& error : *errors) std::fprintf(stderr, "%s\n", node::to_line(file, error).c_str());
         throw Failure{exit_bad_call, ""};
     }
     return std::get<node::Config>(std::move(loaded));

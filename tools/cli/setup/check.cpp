@@ -60,15 +60,15 @@ struct Secrets {
     std::vector<std::string> good;  // Names of the nodes whose secret key is correct.
     // The user that must start the chosen node, because the secret key belongs to that user.
     std::optional<uid_t> user;
-    node::Mistakes mistakes;
+    node::ConfigErrors errors;
 };
 
 void print_json(const ordered_json& object) { print(json_line(object)); }
 
-ordered_json to_json(const node::Mistakes& mistakes) {
+ordered_json to_json(const node::ConfigErrors& errors) {
     ordered_json list = ordered_json::array();
-    for (const node::Mistake& mistake : mistakes) {
-        list.push_back({{"line", mistake.line}, {"column", mistake.column}, {"text", mistake.text}});
+    for (const node::ConfigError& error : errors) {
+        list.push_back({{"line", error.line}, {"column", error.column}, {"text", error.text}});
     }
     return list;
 }
@@ -139,7 +139,7 @@ Secrets look_at_secrets(const node::Config& config, const std::string& node) {
         const uid_t owner = expected_owner(file);
         const auto pair = node::read_key_pair_of(config, each, owner);
         const auto* wrong = std::get_if<std::string>(&pair);
-        wrong == nullptr ? secrets.good.push_back(each.name) : node::report(secrets.mistakes, {}, *wrong);
+        wrong == nullptr ? secrets.good.push_back(each.name) : node::report(secrets.errors, {}, *wrong);
         if (each.name == node) secrets.user = owner;
     }
     return secrets;
@@ -186,17 +186,17 @@ void warn_of_large_heartbeats(node::Config& config) {
     }
 }
 
-void print_each(const std::string& file, const node::Mistakes& mistakes, const char* kind) {
-    for (const node::Mistake& mistake : mistakes) {
-        std::cerr << node::to_line(file, {mistake.line, mistake.column, kind + mistake.text}) << '\n';
+void print_each(const std::string& file, const node::ConfigErrors& errors, const char* kind) {
+    for (const node::ConfigError& error : errors) {
+        std::cerr << node::to_line(file, {error.line, error.column, kind + error.text}) << '\n';
     }
 }
 
-int refuse(const CheckOptions& options, const node::Mistakes& mistakes) {
+int refuse(const CheckOptions& options, const node::ConfigErrors& errors) {
     if (options.json) {
-        print_json({{"mistakes", to_json(mistakes)}});
+        print_json({{"mistakes", to_json(errors)}});
     } else {
-        print_each(options.file, mistakes, "");
+        print_each(options.file, errors, "");
     }
     return exit_bad_call;
 }
@@ -204,9 +204,9 @@ int refuse(const CheckOptions& options, const node::Mistakes& mistakes) {
 // These messages already contain the name of their file.
 int refuse(const CheckOptions& options, const Secrets& secrets) {
     if (options.json) {
-        print_json({{"mistakes", to_json(secrets.mistakes)}});
+        print_json({{"mistakes", to_json(secrets.errors)}});
     } else {
-        for (const node::Mistake& mistake : secrets.mistakes) std::cerr << mistake.text << '\n';
+        for (const node::ConfigError& error : secrets.errors) std::cerr << error.text << '\n';
     }
     return exit_bad_call;
 }
@@ -222,26 +222,26 @@ int accept(const CheckOptions& options, const node::Config& config, const Secret
 }
 
 // What a daemon of this mesh would refuse the file for, if one runs on this host or has its state here.
-node::Mistakes dangers_here(const node::Config& config, const CheckOptions& options) {
+node::ConfigErrors dangers_here(const node::Config& config, const CheckOptions& options) {
     for (const node::NodeConfig& each : config.nodes) {
         const auto known = node::KnownIds::read(std::filesystem::path{options.state_dir} / config.cluster / each.name);
         if (const auto objection = known.objection(config, each)) return {{0, 0, *objection}};
     }
-    node::Mistakes mistakes;
+    node::ConfigErrors errors;
     const auto mesh = running_mesh(config, options.run_dir);
     for (const std::string& danger : mesh ? node::dangers_of(config, *mesh) : std::vector<std::string>{}) {
-        node::report(mistakes, {}, danger);
+        node::report(errors, {}, danger);
     }
-    return mistakes;
+    return errors;
 }
 
 int run_check(const CheckOptions& options) {
     auto loaded = node::load(options.file);
-    if (const auto* mistakes = std::get_if<node::Mistakes>(&loaded)) return refuse(options, *mistakes);
+    if (const auto* errors = std::get_if<node::ConfigErrors>(&loaded)) return refuse(options, *errors);
     auto& config = std::get<node::Config>(loaded);
     if (!config.collisions.empty()) return refuse(options, config.collisions);
     // Problems of this host are only warnings, because the file may be meant for other hosts.
-    const node::Mistakes here = node::mistakes_on_this_host(config);
+    const node::ConfigErrors here = node::errors_on_this_host(config);
     config.warnings.insert(config.warnings.end(), here.begin(), here.end());
     config.warnings.insert(config.warnings.end(), config.advice.begin(), config.advice.end());
     warn_of_open_directory(config);
@@ -249,13 +249,13 @@ int run_check(const CheckOptions& options) {
     warn_of_large_heartbeats(config);
     node::sort_by_place(config.warnings);
     if (!options.node.empty() && config.find(options.node) == nullptr) {
-        return refuse(options, node::Mistakes{{0, 0, has_no_node(config, options.node)}});
+        return refuse(options, node::ConfigErrors{{0, 0, has_no_node(config, options.node)}});
     }
-    if (const node::Mistakes dangers = dangers_here(config, options); !dangers.empty()) {
+    if (const node::ConfigErrors dangers = dangers_here(config, options); !dangers.empty()) {
         return refuse(options, dangers);
     }
     const Secrets secrets = look_at_secrets(config, options.node);
-    return secrets.mistakes.empty() ? accept(options, config, secrets) : refuse(options, secrets);
+    return secrets.errors.empty() ? accept(options, config, secrets) : refuse(options, secrets);
 }
 
 }  // namespace

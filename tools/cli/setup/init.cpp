@@ -133,11 +133,11 @@ std::string write_mesh(const InitOptions& options, const std::vector<Host>& host
 }
 
 // Prints each error once and without line and column, because the user has not seen the generated text.
-int refuse(const node::Mistakes& mistakes) {
+int refuse(const node::ConfigErrors& errors) {
     std::set<std::string> told;
-    for (const node::Mistake& mistake : mistakes) {
-        if (told.insert(mistake.text).second) {
-            std::cerr << "bellwether init: " << mistake.text << '\n';
+    for (const node::ConfigError& error : errors) {
+        if (told.insert(error.text).second) {
+            std::cerr << "bellwether init: " << error.text << '\n';
         }
     }
     return exit_bad_call;
@@ -147,7 +147,7 @@ int print(const std::string& text, const node::Config& config, bool has_open_hos
     std::string_view lines = text;
     lines.remove_suffix(1);  // print_line() adds the last line break.
     static_cast<void>(print_line(lines));
-    for (const node::Mistake& warning : config.warnings) {
+    for (const node::ConfigError& warning : config.warnings) {
         std::cerr << "bellwether init: warning: " << warning.text << '\n';
     }
     if (has_open_hosts) {
@@ -163,7 +163,7 @@ int run_init(const InitOptions& options) {
     const std::vector<Host> hosts = parse_hosts(options);
     const std::string text = write_mesh(options, hosts);
     const auto parsed = node::parse(text, "mesh.toml", node::ephemeral_ports(), node::Keys::to_come);
-    if (const auto* mistakes = std::get_if<node::Mistakes>(&parsed)) return refuse(*mistakes);
+    if (const auto* errors = std::get_if<node::ConfigErrors>(&parsed)) return refuse(*errors);
     return print(text, std::get<node::Config>(parsed), std::any_of(hosts.begin(), hosts.end(), is_open));
 }
 

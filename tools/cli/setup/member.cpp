@@ -120,8 +120,8 @@ std::string what_became_of(const MemberEdit& edit, const std::string& name) {
 void print_member_report(const MemberEdit& edit, const std::vector<std::string>& names, const NextSteps& steps,
                          bool json) {
     const node::Config& config = edit.after();
-    for (const node::Mistakes* list : {&config.collisions, &config.warnings, &config.advice}) {
-        for (const node::Mistake& each : *list) run::say("warning: " + node::to_line(config.file, each));
+    for (const node::ConfigErrors* list : {&config.collisions, &config.warnings, &config.advice}) {
+        for (const node::ConfigError& each : *list) run::say("warning: " + node::to_line(config.file, each));
     }
     auto nodes = nlohmann::ordered_json::array();
     std::string text;

@@ -140,12 +140,11 @@ void MemberEdit::remove(const std::string& name, bool is_lost) {
     }
 }
 
-// Mistakes are told without their lines, because the user never sees this text.
+// ConfigErrors are told without their lines, because the user never sees this text.
 void MemberEdit::take(std::string text) {
     auto parsed = node::parse(text, config_.file, node::ephemeral_ports(), node::Keys::to_come);
-    if (const auto* mistakes = std::get_if<node::Mistakes>(&parsed)) {
-        throw Failure{exit_no,
-                      config_.file.string() + " is unchanged, as it would be wrong: " + mistakes->front().text};
+    if (const auto* errors = std::get_if<node::ConfigErrors>(&parsed)) {
+        throw Failure{exit_no, config_.file.string() + " is unchanged, as it would be wrong: " + errors->front().text};
     }
     config_ = std::get<node::Config>(std::move(parsed));
     text_ = std::move(text);

@@ -7,7 +7,7 @@
 #include <variant>
 #include <vector>
 
-#include "node/config/mistake.hpp"
+#include "node/config/config_error.hpp"
 
 namespace bellwether::cli {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "client/locate.hpp"
-#include "node/config/mistake.hpp"
+#include "node/config/config_error.hpp"
 #include "protocol/status/readiness.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/daemon_options.hpp"

@@ -5,7 +5,7 @@
 #include <set>
 #include <string_view>
 
-#include "node/config/mistake.hpp"
+#include "node/config/config_error.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::cli {

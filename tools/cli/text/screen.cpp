@@ -8,7 +8,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include "node/config/mistake.hpp"
+#include "node/config/config_error.hpp"
 
 namespace bellwether::cli {
 

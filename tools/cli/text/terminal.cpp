@@ -9,7 +9,7 @@
 #include <poll.h>
 #include <unistd.h>
 
-#include "node/config/mistake.hpp"
+#include "node/config/config_error.hpp"
 #include "tools/cli/exit_status.hpp"
 
 namespace bellwether::cli {

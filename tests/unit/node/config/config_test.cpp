@@ -126,20 +126,21 @@ election default candidate=node preempt=true preempt_delay=2s handover_timeout=1
     EXPECT_NE(other.safety_hash(), config.safety_hash());
 }
 
-TEST(Mistakes, OfAFileThatCannotBeReadHaveNoPlace) {
+TEST(ConfigErrors, OfAFileThatCannotBeReadHaveNoPlace) {
     const auto missing = load(configs / "no-such-file.toml");
-    ASSERT_TRUE(std::holds_alternative<Mistakes>(missing));
-    EXPECT_EQ(std::get<Mistakes>(missing).front(), (Mistake{0, 0, "cannot be opened: No such file or directory"}));
+    ASSERT_TRUE(std::holds_alternative<ConfigErrors>(missing));
+    EXPECT_EQ(std::get<ConfigErrors>(missing).front(),
+              (ConfigError{0, 0, "cannot be opened: No such file or directory"}));
     const auto directory = load(configs);
-    ASSERT_TRUE(std::holds_alternative<Mistakes>(directory));
-    EXPECT_EQ(std::get<Mistakes>(directory).front(), (Mistake{0, 0, "cannot be read: Is a directory"}));
+    ASSERT_TRUE(std::holds_alternative<ConfigErrors>(directory));
+    EXPECT_EQ(std::get<ConfigErrors>(directory).front(), (ConfigError{0, 0, "cannot be read: Is a directory"}));
 }
 
-TEST(Mistakes, OfAFileTooLargeToBeAConfigurationEndTheReading) {
+TEST(ConfigErrors, OfAFileTooLargeToBeAConfigurationEndTheReading) {
     const auto endless = load("/dev/zero");
-    ASSERT_TRUE(std::holds_alternative<Mistakes>(endless));
-    EXPECT_EQ(std::get<Mistakes>(endless).front(),
-              (Mistake{0, 0, "is larger than 4 MiB, too large for a configuration"}));
+    ASSERT_TRUE(std::holds_alternative<ConfigErrors>(endless));
+    EXPECT_EQ(std::get<ConfigErrors>(endless).front(),
+              (ConfigError{0, 0, "is larger than 4 MiB, too large for a configuration"}));
 }
 
 // Whatever the bytes

@@ -16,8 +16,8 @@ constexpr std::string_view too_deep = "nested deeper than 32 levels: each dot of
 
 Table table_of(std::string_view text) {
     const auto document = parse_document(text);
-    if (const auto* mistake = std::get_if<Mistake>(&document)) {
-        ADD_FAILURE() << to_line("text", *mistake);
+    if (const auto* error = std::get_if<ConfigError>(&document)) {
+        ADD_FAILURE() << to_line("text", *error);
         return {};
     }
     return std::get<Table>(document);
@@ -56,8 +56,8 @@ TEST(Documents, NameTheTypeOfEachValue) {
 
 TEST(Documents, WithASyntaxErrorAreThatErrorAlone) {
     const auto document = parse_document("a = 1\na = 2\nb =\n");
-    ASSERT_TRUE(std::holds_alternative<Mistake>(document));
-    EXPECT_EQ(std::get<Mistake>(document).line, 2);
+    ASSERT_TRUE(std::holds_alternative<ConfigError>(document));
+    EXPECT_EQ(std::get<ConfigError>(document).line, 2);
 }
 
 TEST(Documents, AreRefusedWhereTheyWouldBeTooDeepToWalk) {
@@ -66,8 +66,8 @@ TEST(Documents, AreRefusedWhereTheyWouldBeTooDeepToWalk) {
         dots += ".a";
     }
     const auto document = parse_document("a = 1\n[b" + dots + "]\n");
-    ASSERT_TRUE(std::holds_alternative<Mistake>(document));
-    EXPECT_EQ(std::get<Mistake>(document), (Mistake{2, 1, std::string{too_deep}}));
+    ASSERT_TRUE(std::holds_alternative<ConfigError>(document));
+    EXPECT_EQ(std::get<ConfigError>(document), (ConfigError{2, 1, std::string{too_deep}}));
 }
 
 // In brackets that are open across lines, as well.
@@ -77,8 +77,8 @@ TEST(Documents, AreRefusedWhereManyShortKeysNestTooDeep) {
         text += "b.b.b = [\n{";
     }
     const auto document = parse_document(text);
-    ASSERT_TRUE(std::holds_alternative<Mistake>(document));
-    EXPECT_EQ(std::get<Mistake>(document).text, too_deep);
+    ASSERT_TRUE(std::holds_alternative<ConfigError>(document));
+    EXPECT_EQ(std::get<ConfigError>(document).text, too_deep);
 }
 
 // Whatever the string, a key behind it is seen for what it is: too deep, or not.
@@ -98,8 +98,8 @@ TEST(Documents, KnowWhereAStringEnds) {
         if (!std::holds_alternative<Table>(parse_document("a = { b = " + literal + " }\n"))) continue;
         ++strings;
         const auto too_deep_behind = parse_document(("a = { b = " + literal).append(deep));
-        ASSERT_TRUE(std::holds_alternative<Mistake>(too_deep_behind)) << literal;
-        EXPECT_EQ(std::get<Mistake>(too_deep_behind).text, too_deep) << literal;
+        ASSERT_TRUE(std::holds_alternative<ConfigError>(too_deep_behind)) << literal;
+        EXPECT_EQ(std::get<ConfigError>(too_deep_behind).text, too_deep) << literal;
         EXPECT_TRUE(std::holds_alternative<Table>(parse_document("a = { b = " + literal + ", d.d = 1 }\n"))) << literal;
     }
     EXPECT_GT(strings, 1000);
@@ -115,8 +115,8 @@ TEST(Documents, MayHaveAnyNumberOfDotsThatAreNotInKeys) {
 
 std::string wrong_with(std::string_view text) {
     const auto document = parse_document(text);
-    const auto* mistake = std::get_if<Mistake>(&document);
-    return mistake == nullptr ? "nothing" : mistake->text;
+    const auto* error = std::get_if<ConfigError>(&document);
+    return error == nullptr ? "nothing" : error->text;
 }
 
 TEST(SyntaxErrors, OfATextWithoutQuotesSayThatItNeedsThem) {

@@ -66,7 +66,7 @@ TEST(TheKeyTable, TakesWholeHostNamesForHttp) {
     EXPECT_EQ(mesh_file::parsed(mesh_file::with("[http]\nnames = ['Pool.Example.', '*']\n")).http_names,
               (std::vector<std::string>{"pool.example", "*"}));
     for (const std::string wrong : {"", "pool:80", "http://pool", "*.example"}) {
-        const std::string said = mesh_file::mistakes_in(mesh_file::with("[http]\nnames = '" + wrong + "'\n"));
+        const std::string said = mesh_file::errors_in(mesh_file::with("[http]\nnames = '" + wrong + "'\n"));
         EXPECT_NE(said.find("is not a host name"), std::string::npos) << wrong;
     }
 }

@@ -19,8 +19,8 @@ namespace {
 using namespace mesh_file;
 using namespace std::chrono_literals;
 
-TEST(Mistakes, AreAllToldAtOnceEachWithItsPlace) {
-    EXPECT_EQ(mistakes_in(R"(cluster = "no blanks"
+TEST(ConfigErrors, AreAllToldAtOnceEachWithItsPlace) {
+    EXPECT_EQ(errors_in(R"(cluster = "no blanks"
 [timing]
 heartbeet = "50ms"
 lease = 300
@@ -38,45 +38,45 @@ mesh.toml:8:13: node.heartbeat: "127.0.0.1:7101" does not begin with tcp://, as 
 )");
 }
 
-TEST(Mistakes, OfOneSettingHideNoneOfThoseThatDoNotDependOnIt) {
-    EXPECT_EQ(mistakes_in(with("[timing]\nheartbeat = \"100ms\"\nlease = \"200ms\"\nclock_drift_ppm = 200000\n"
-                               "campaign_timeout = \"soon\"\n")),
+TEST(ConfigErrors, OfOneSettingHideNoneOfThoseThatDoNotDependOnIt) {
+    EXPECT_EQ(errors_in(with("[timing]\nheartbeat = \"100ms\"\nlease = \"200ms\"\nclock_drift_ppm = 200000\n"
+                             "campaign_timeout = \"soon\"\n")),
               R"(mesh.toml:20:9: timing.lease: 200ms is less than 4 heartbeats of 100ms: at least 400ms
 mesh.toml:21:19: timing.clock_drift_ppm: must be from 0 to 100000, not 200000
 mesh.toml:22:20: timing.campaign_timeout: "soon" is not a whole number and a unit, as in "50ms" (ns, us, ms, s, m, h)
 )");
 }
 
-TEST(Mistakes, OfTheSyntaxAreToldAlone) {
-    const std::string mistakes = mistakes_in("colour = 1\ncluster = \"demo\nlease = 3\n");
-    EXPECT_EQ(mistakes.find("mesh.toml:2:16: not TOML: "), 0U) << mistakes;
-    EXPECT_EQ(std::count(mistakes.begin(), mistakes.end(), '\n'), 1);
+TEST(ConfigErrors, OfTheSyntaxAreToldAlone) {
+    const std::string errors = errors_in("colour = 1\ncluster = \"demo\nlease = 3\n");
+    EXPECT_EQ(errors.find("mesh.toml:2:16: not TOML: "), 0U) << errors;
+    EXPECT_EQ(std::count(errors.begin(), errors.end(), '\n'), 1);
 }
 
-TEST(Mistakes, OfAnEmptyFileSayWhatAMeshNeeds) {
-    EXPECT_EQ(mistakes_in(""), R"(mesh.toml:1:1: cluster: missing: write cluster = "demo"
+TEST(ConfigErrors, OfAnEmptyFileSayWhatAMeshNeeds) {
+    EXPECT_EQ(errors_in(""), R"(mesh.toml:1:1: cluster: missing: write cluster = "demo"
 mesh.toml:1:1: no node: write a [[node]] table for each node of the mesh
 )");
 }
 
 // The keys that a table has, as it tells them about one that it does not have.
 std::vector<std::string> keys_of(const std::string& table) {
-    const std::string mistakes = mistakes_in(with("[" + table + "]\nno_such_key_at_all = 1\n"));
+    const std::string errors = errors_in(with("[" + table + "]\nno_such_key_at_all = 1\n"));
     const std::string before = "; known: ";
-    std::istringstream list{mistakes.substr(mistakes.find(before) + before.size())};
+    std::istringstream list{errors.substr(errors.find(before) + before.size())};
     std::vector<std::string> keys;
     for (std::string key; list >> key;) keys.push_back(key.substr(0, key.find(',')));
     return keys;
 }
 
-TEST(Mistakes, OfAKeyThatStandsInAWrongTableNameItsOwn) {
+TEST(ConfigErrors, OfAKeyThatStandsInAWrongTableNameItsOwn) {
     for (const std::string table : {"timing", "election", "security", "local", "http", "health"}) {
         for (const std::string& key : keys_of(table)) {
             if (key == "heartbeat" || key == "priority") continue;  // A node has keys of these names, too.
             const std::set<std::string> vague{"mode", "listen", "names", "file", "interval", "timeout"};
             if (vague.contains(key)) continue;
-            EXPECT_EQ(mistakes_in(with(key + " = 1\n")), "mesh.toml:18:1: node: no such key " + quote(key) +
-                                                             "; it belongs below a line [" + table + "]\n");
+            EXPECT_EQ(errors_in(with(key + " = 1\n")), "mesh.toml:18:1: node: no such key " + quote(key) +
+                                                           "; it belongs below a line [" + table + "]\n");
         }
     }
 }
@@ -85,15 +85,15 @@ TEST(Mistakes, OfAKeyThatStandsInAWrongTableNameItsOwn) {
 struct Wrong {
     std::string_view what;
     std::string text;
-    std::string_view mistake;
+    std::string_view error;
 };
 
 void PrintTo(const Wrong& wrong, std::ostream* out) { *out << wrong.what; }
 
-class EachMistake : public ::testing::TestWithParam<Wrong> {};
+class EachError : public ::testing::TestWithParam<Wrong> {};
 
-TEST_P(EachMistake, IsToldWithItsPlaceAndWhatWouldBeRight) {
-    EXPECT_EQ(mistakes_in(GetParam().text), "mesh.toml:" + std::string{GetParam().mistake} + "\n");
+TEST_P(EachError, IsToldWithItsPlaceAndWhatWouldBeRight) {
+    EXPECT_EQ(errors_in(GetParam().text), "mesh.toml:" + std::string{GetParam().error} + "\n");
 }
 
 const std::string forty_characters(40, 'k');
@@ -295,7 +295,7 @@ const Wrong wrong_things[] = {
      "11:21: node.metadata: a float cannot be sent to other nodes: write a string"},
 };
 
-INSTANTIATE_TEST_SUITE_P(Mistakes, EachMistake, testing::ValuesIn(wrong_things),
+INSTANTIATE_TEST_SUITE_P(ConfigErrors, EachError, testing::ValuesIn(wrong_things),
                          [](const auto& test) { return std::string{test.param.what}; });
 
 std::string in_mode(const std::string& mode, const std::string& text) {
@@ -308,25 +308,25 @@ std::string two_missing_keys(const std::string& mode) {
     return "mesh.toml:3:1: " + missing + "mesh.toml:8:1: " + missing;
 }
 
-TEST(Mistakes, OfEncryptionWithoutKeysAreToldOfEachNodeObserversToo) {
+TEST(ConfigErrors, OfEncryptionWithoutKeysAreToldOfEachNodeObserversToo) {
     for (const std::string mode : {"accept", "serve", "enforce"}) {
-        EXPECT_EQ(mistakes_in(in_mode(mode, std::string{two_kinds})), two_missing_keys(mode));
+        EXPECT_EQ(errors_in(in_mode(mode, std::string{two_kinds})), two_missing_keys(mode));
     }
 }
 
-TEST(Mistakes, AreNoneWithAKeyForEachNodeInEveryModeOnAddressesThatAreOpen) {
+TEST(ConfigErrors, AreNoneWithAKeyForEachNodeInEveryModeOnAddressesThatAreOpen) {
     const std::string text = with_keys(quote(forty_characters),
                                        "[" + quote(std::string(40, 'a')) + ", " + quote(std::string(40, 'b')) + "]");
     for (const std::string mode : {"accept", "serve", "enforce"}) {
-        EXPECT_EQ(mistakes_in(in_mode(mode, text)), "");
+        EXPECT_EQ(errors_in(in_mode(mode, text)), "");
     }
 }
 
-TEST(Mistakes, AreWithoutThoseThatKeysMendWhereKeysAreToCome) {
+TEST(ConfigErrors, AreWithoutThoseThatKeysMendWhereKeysAreToCome) {
     const auto with_keys_to_come = [](const std::string& text) {
         const auto parsed = parse(text, "mesh.toml", ephemeral, Keys::to_come);
-        const auto* mistakes = std::get_if<Mistakes>(&parsed);
-        return mistakes == nullptr ? "" : lines_of(*mistakes);
+        const auto* errors = std::get_if<ConfigErrors>(&parsed);
+        return errors == nullptr ? "" : lines_of(*errors);
     };
     EXPECT_EQ(with_keys_to_come(std::string{two_kinds}), "");
     EXPECT_EQ(with_keys_to_come("security.mode = \"enforce\"\n" + std::string{two_kinds}), "");
@@ -334,7 +334,7 @@ TEST(Mistakes, AreWithoutThoseThatKeysMendWhereKeysAreToCome) {
               "mesh.toml:5:14: node.public_key: \"short\" is not a key: 40 characters of Z85\n");
 }
 
-TEST(Mistakes, OfTimingAreThoseOfTheProtocol) {
+TEST(ConfigErrors, OfTimingAreThoseOfTheProtocol) {
     for (const auto heartbeat : {1ms, 2ms, 25ms, 50ms, 15000ms}) {
         for (const auto lease : {4ms, 7ms, 8ms, 99ms, 100ms, 199ms, 200ms, 60000ms}) {
             for (const auto campaign : {1ms, 8ms, 49ms, 50ms, 200ms, 60000ms}) {
@@ -342,7 +342,7 @@ TEST(Mistakes, OfTimingAreThoseOfTheProtocol) {
                 std::ostringstream timing;
                 timing << "[timing]\nheartbeat = \"" << heartbeat.count() << "ms\"\nlease = \"" << lease.count()
                        << "ms\"\ncampaign_timeout = \"" << campaign.count() << "ms\"\n";
-                EXPECT_EQ(mistakes_in(with(timing.str())).empty(), params.validate().empty()) << timing.str();
+                EXPECT_EQ(errors_in(with(timing.str())).empty(), params.validate().empty()) << timing.str();
             }
         }
     }

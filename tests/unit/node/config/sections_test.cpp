@@ -11,9 +11,9 @@ namespace {
 
 TEST(ADraft, HasThePlacesOfValidValuesAndTheDefaultsOfOthers) {
     const auto document = parse_document(mesh_file::with("[timing]\nheartbeat = \"60ms\"\nlease = true\n"));
-    Mistakes mistakes;
-    const Draft draft = read_sections(std::get<Table>(document), mistakes);
-    EXPECT_EQ(mistakes.size(), 1U);
+    ConfigErrors errors;
+    const Draft draft = read_sections(std::get<Table>(document), errors);
+    EXPECT_EQ(errors.size(), 1U);
     EXPECT_EQ(draft.places.heartbeat, (Place{19, 13}));
     EXPECT_EQ(draft.places.nodes.at(0).priority, (Place{5, 12}));
     EXPECT_FALSE(draft.places.lease);

@@ -9,10 +9,10 @@ namespace {
 
 namespace session = protocol::session;
 
-std::string mistake_in(const Query& query, std::string_view body) {
+std::string error_in(const Query& query, std::string_view body) {
     const auto read = read_campaign(query, body);
-    const auto* mistake = std::get_if<std::string>(&read);
-    return mistake == nullptr ? "" : *mistake;
+    const auto* error = std::get_if<std::string>(&read);
+    return error == nullptr ? "" : *error;
 }
 
 TEST(ACampaignOverHttp, HasAPriorityMetadataAndForks) {
@@ -24,14 +24,14 @@ TEST(ACampaignOverHttp, HasAPriorityMetadataAndForks) {
     EXPECT_EQ(std::get<session::Campaign>(read_campaign({}, "")), session::Campaign{.news = false});
 }
 
-TEST(ACampaignOverHttp, WithAMistakeIsAnsweredByWhatIsRight) {
+TEST(ACampaignOverHttp, WithAnErrorIsAnsweredByWhatIsRight) {
     for (const Query& query : {Query{{"priority", "high"}}, Query{{"priority", "1001"}}, Query{{"prio", "1"}}}) {
-        EXPECT_NE(mistake_in(query, "").find("?priority="), std::string::npos);
+        EXPECT_NE(error_in(query, "").find("?priority="), std::string::npos);
     }
     for (const char* body : {"[1]", "{", "{\"a\":1.5}", "a=b", "\xff"}) {
-        EXPECT_NE(mistake_in({}, body).find("one JSON object"), std::string::npos) << body;
+        EXPECT_NE(error_in({}, body).find("one JSON object"), std::string::npos) << body;
     }
-    EXPECT_NE(mistake_in({}, "{\"a\":\"" + std::string(2000, 'x') + "\"}"), "");
+    EXPECT_NE(error_in({}, "{\"a\":\"" + std::string(2000, 'x') + "\"}"), "");
 }
 
 TEST(TheLinesOfALead, TellTheDeadlineByBothClocks) {

@@ -145,7 +145,7 @@ TEST_F(AReload, AppliesWhatItCanAndNamesWhatNeedsARestart) {
 }
 
 // The loop logs and sends them, and a client takes no text above 4 KiB.
-TEST_F(AReload, TellsTheFirstOfManyMistakesAndTheirNumber) {
+TEST_F(AReload, TellsTheFirstOfManyErrorsAndTheirNumber) {
     Reload reload = started();
     std::string text = file_with({keys[0].public_key});
     for (int i = 0; i < 10'000; ++i) text = "colour" + std::to_string(i) + " = 1\n" + std::move(text);
@@ -167,7 +167,7 @@ TEST_F(AReload, TellsTheFirstOfManyDifferencesAndTheirNumber) {
     EXPECT_TRUE(protocol::decode_reply(protocol::encode_reply(reply)));
 }
 
-TEST_F(AReload, OfAFileWithMistakesChangesNothingAndTellsThemAll) {
+TEST_F(AReload, OfAFileWithErrorsChangesNothingAndTellsThemAll) {
     Reload reload = started();
     write("colour = 1\n" + mesh_file::replaced(file_with({keys[0].public_key}), "id = 2", "id = 1"));
     const ControlReply reply = outcome(reload);

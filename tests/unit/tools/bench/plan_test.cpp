@@ -12,7 +12,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST(ThePlanOfABench, BecomesAConfigurationWithoutMistakes) {
+TEST(ThePlanOfABench, BecomesAConfigurationWithoutErrors) {
     const Plan plan{.heartbeat = 1500us, .lease = 25ms, .voters = 3, .observers = 2, .elections = 3};
     const node::Config config = node::mesh_file::parsed(configuration_of(plan, {7101, 7102, 7103, 7104, 7105, 7106}));
     EXPECT_EQ(config.params.heartbeat, 1500us);

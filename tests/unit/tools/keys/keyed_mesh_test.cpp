@@ -46,7 +46,7 @@ TEST_F(KeyedMeshes, MayLackTheKeysThatTheirModeAsksFor) {
     EXPECT_EQ(mesh.find("bravo").id.value, 2U);
 }
 
-TEST_F(KeyedMeshes, WithOtherMistakesAreRefusedWithAllOfThem) {
+TEST_F(KeyedMeshes, WithOtherErrorsAreRefusedWithAllOfThem) {
     write("colour = 1\n" + replaced(three_nodes, "id = 2", "id = 0"));
     EXPECT_EQ(refusal_of([&] { static_cast<void>(KeyedMesh{file}); }),
               file.string() +
@@ -71,7 +71,7 @@ TEST_F(KeyedMeshes, AreWrittenOnlyIfThatMakesADifference) {
     EXPECT_EQ(mesh.find("alpha").public_keys.front(), key);
 }
 
-TEST_F(KeyedMeshes, AreNotWrittenIfTheResultHasMistakes) {
+TEST_F(KeyedMeshes, AreNotWrittenIfTheResultHasErrors) {
     write(std::string{three_nodes});
     KeyedMesh mesh{file};
     const std::string refusal = refusal_of([&] {

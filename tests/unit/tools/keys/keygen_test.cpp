@@ -98,7 +98,7 @@ TEST_F(Keygen, WritesTheStepsToEncryptionOneByOne) {
     EXPECT_EQ(keygen(mesh()).out.find("\"serve\"; nothing was changed") == std::string::npos, false);
 }
 
-TEST_F(Keygen, RefusesAFileWithMistakesAndMakesNothing) {
+TEST_F(Keygen, RefusesAFileWithErrorsAndMakesNothing) {
     std::ofstream{file, std::ios::app} << "colour = 1\n";
     const Outcome outcome = keygen(mesh());
     EXPECT_EQ(outcome.exit_status, 2);

@@ -48,7 +48,7 @@ TEST_F(Check, TellsWitnessesFromThoseWhoMayLead) {
               "witnessed: 3 voters (1 of them never to lead), quorum 2, survives 1 failure\n");
 }
 
-TEST_F(Check, OfABadFileIsEachMistakeOnALineOfItsOwn) {
+TEST_F(Check, OfABadFileIsEachErrorOnALineOfItsOwn) {
     write("cluster = \"demo\"\ncolour = 1\n");
     const Outcome outcome = check(file);
     EXPECT_EQ(outcome.exit_status, 2);
@@ -157,7 +157,7 @@ TEST_F(Check, ForProgramsIsOneObjectOnOneLine) {
               "\n");
 }
 
-TEST_F(Check, ForProgramsGivesMistakesWithTheirPlaces) {
+TEST_F(Check, ForProgramsGivesErrorsWithTheirPlaces) {
     write("cluster = 3\n[[node]]\nname = \"a\"\nid = 1\nrole = \"observer\"\n");
     const Outcome outcome = check(file + " --json");
     EXPECT_EQ(outcome.exit_status, 2);

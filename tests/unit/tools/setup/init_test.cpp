@@ -19,8 +19,8 @@ Outcome init(const std::string& arguments) { return called(add_init, "init " + a
 node::Config config_of(const Outcome& outcome) {
     EXPECT_EQ(outcome.exit_status, 0) << outcome.err;
     const auto parsed = node::parse(outcome.out, "mesh.toml", node::ephemeral_ports(), node::Keys::to_come);
-    if (const auto* mistakes = std::get_if<node::Mistakes>(&parsed)) {
-        ADD_FAILURE() << to_line("mesh.toml", mistakes->front()) << '\n' << outcome.out;
+    if (const auto* errors = std::get_if<node::ConfigErrors>(&parsed)) {
+        ADD_FAILURE() << to_line("mesh.toml", errors->front()) << '\n' << outcome.out;
         return {};
     }
     return std::get<node::Config>(parsed);
@@ -92,8 +92,8 @@ TEST(Init, LeadsHostsThatOthersCanReachToAClosedMesh) {
               "mesh.toml, and run `bellwether keygen --mesh mesh.toml`\n");
     // A daemon refuses the file until it has keys.
     const auto parsed = node::parse(outcome.out, "mesh.toml");
-    ASSERT_TRUE(std::holds_alternative<node::Mistakes>(parsed));
-    EXPECT_NE(std::get<node::Mistakes>(parsed).front().text.find("keygen --mesh"), std::string::npos);
+    ASSERT_TRUE(std::holds_alternative<node::ConfigErrors>(parsed));
+    EXPECT_NE(std::get<node::ConfigErrors>(parsed).front().text.find("keygen --mesh"), std::string::npos);
 }
 
 TEST(Init, WritesTheLeaseOfTheNetwork) {

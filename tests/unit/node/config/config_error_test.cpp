@@ -1,4 +1,4 @@
-#include "node/config/mistake.hpp"
+#include "node/config/config_error.hpp"
 
 #include <gtest/gtest.h>
 
@@ -8,16 +8,16 @@
 namespace bellwether::node {
 namespace {
 
-TEST(MistakeLines, BeginWithFileLineAndColumn) {
+TEST(ErrorLines, BeginWithFileLineAndColumn) {
     EXPECT_EQ(to_line("mesh.toml", {3, 7, "wrong"}), "mesh.toml:3:7: wrong");
     EXPECT_EQ(to_line("mesh.toml", {0, 0, "cannot be opened"}), "mesh.toml: cannot be opened");
     EXPECT_EQ(to_line("\x1b[2J", {0, 0, "cannot be opened"}), "\\x1b[2J: cannot be opened");
 }
 
-TEST(MistakeLines, StandInTheOrderOfTheFile) {
-    Mistakes mistakes{{2, 9, "c"}, {2, 1, "a"}, {1, 5, "first"}, {2, 1, "b"}};
-    sort_by_place(mistakes);
-    EXPECT_EQ(mistakes, (Mistakes{{1, 5, "first"}, {2, 1, "a"}, {2, 1, "b"}, {2, 9, "c"}}));
+TEST(ErrorLines, StandInTheOrderOfTheFile) {
+    ConfigErrors errors{{2, 9, "c"}, {2, 1, "a"}, {1, 5, "first"}, {2, 1, "b"}};
+    sort_by_place(errors);
+    EXPECT_EQ(errors, (ConfigErrors{{1, 5, "first"}, {2, 1, "a"}, {2, 1, "b"}, {2, 9, "c"}}));
 }
 
 TEST(Quotes, AreFitForATerminal) {

@@ -1,4 +1,4 @@
-// A mistake in a configuration file: its place, its text, and the word that was probably meant.
+// An error in a configuration file: its place, its text, and the word that was probably meant.
 #pragma once
 
 #include <compare>
@@ -19,25 +19,25 @@ struct Place {
 };
 
 // The text says what is wrong and what would be right, in one line.
-struct Mistake {
+struct ConfigError {
     int line{};
     int column{};
     std::string text;
-    friend bool operator==(const Mistake&, const Mistake&) = default;
+    friend bool operator==(const ConfigError&, const ConfigError&) = default;
 };
-using Mistakes = std::vector<Mistake>;
+using ConfigErrors = std::vector<ConfigError>;
 
 // Why a value was refused, worded to follow the quoted value, such as "is too long".
 struct Refusal {
     std::string why;
 };
 
-void report(Mistakes& mistakes, Place place, std::string text);
+void report(ConfigErrors& errors, Place place, std::string text);
 
-void sort_by_place(Mistakes& mistakes);
+void sort_by_place(ConfigErrors& errors);
 
-// `FILE:LINE:COLUMN: text`, or `FILE: text` for a mistake of the whole file.
-[[nodiscard]] std::string to_line(const std::filesystem::path& file, const Mistake& mistake);
+// `FILE:LINE:COLUMN: text`, or `FILE: text` for an error of the whole file.
+[[nodiscard]] std::string to_line(const std::filesystem::path& file, const ConfigError& error);
 
 // Escapes control characters, so that the text can be printed on a terminal.
 [[nodiscard]] std::string printable(std::string_view text);
@@ -51,7 +51,7 @@ void sort_by_place(Mistakes& mistakes);
 // How many letters must be inserted, removed, replaced or swapped with a neighbour to turn one word into the other.
 [[nodiscard]] std::size_t edit_distance(std::string_view a, std::string_view b);
 
-// The most similar known word; nothing if none is similar enough to be a typing mistake.
+// The most similar known word; nothing if none is similar enough to be a typing error.
 [[nodiscard]] std::optional<std::string_view> nearest(std::string_view word, std::span<const std::string_view> known);
 
 // `did you mean "heartbeat"?`, or `known: a, b, c` if no known word is similar.

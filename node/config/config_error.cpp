@@ -1,4 +1,4 @@
-#include "node/config/mistake.hpp"
+#include "node/config/config_error.hpp"
 
 #include <algorithm>
 #include <array>
@@ -59,22 +59,22 @@ std::string printable_lines(std::string_view text) {
     return out;
 }
 
-void report(Mistakes& mistakes, Place place, std::string text) {
-    mistakes.push_back({place.line, place.column, std::move(text)});
+void report(ConfigErrors& errors, Place place, std::string text) {
+    errors.push_back({place.line, place.column, std::move(text)});
 }
 
-void sort_by_place(Mistakes& mistakes) {
-    std::stable_sort(mistakes.begin(), mistakes.end(), [](const Mistake& a, const Mistake& b) {
+void sort_by_place(ConfigErrors& errors) {
+    std::stable_sort(errors.begin(), errors.end(), [](const ConfigError& a, const ConfigError& b) {
         return Place{a.line, a.column} < Place{b.line, b.column};
     });
 }
 
-std::string to_line(const std::filesystem::path& file, const Mistake& mistake) {
+std::string to_line(const std::filesystem::path& file, const ConfigError& error) {
     const std::string name = printable(file.string());
-    if (mistake.line == 0) {
-        return name + ": " + mistake.text;
+    if (error.line == 0) {
+        return name + ": " + error.text;
     }
-    return name + ":" + std::to_string(mistake.line) + ":" + std::to_string(mistake.column) + ": " + mistake.text;
+    return name + ":" + std::to_string(error.line) + ":" + std::to_string(error.column) + ": " + error.text;
 }
 
 std::string quote(std::string_view text) {
