@@ -10,7 +10,7 @@ namespace {
 using namespace protocol;
 
 // A replaced disk: the voter that elected the leader forgets it, and the leader is cut off with its followers.
-TEST(Attack18, AVoterWithAReplacedDiskDoesNotVoteTwiceInATerm) {
+TEST(AgainstAReplacedDisk, AVoterWithAReplacedDiskDoesNotVoteTwiceInATerm) {
     Cluster cluster{{.nodes = 3}};
     cluster.elapse_until(all_follow(3));
     const Term first = cluster.leaderships()[0].term;
@@ -31,7 +31,7 @@ TEST(Attack18, AVoterWithAReplacedDiskDoesNotVoteTwiceInATerm) {
 }
 
 // The same after a second restart: the new state is durable.
-TEST(Attack18, ASecondRestartDoesNotEndTheNewState) {
+TEST(AgainstAReplacedDisk, ASecondRestartDoesNotEndTheNewState) {
     Cluster cluster{{.nodes = 3}};
     cluster.elapse_until(all_follow(3));
     cluster.kill(1);
@@ -47,7 +47,7 @@ TEST(Attack18, ASecondRestartDoesNotEndTheNewState) {
 }
 
 // The same by heartbeats that were still in flight from before the restart.
-TEST(Attack18, HeartbeatsInFlightFromBeforeDoNotEndTheNewState) {
+TEST(AgainstAReplacedDisk, HeartbeatsInFlightFromBeforeDoNotEndTheNewState) {
     Cluster cluster{{.nodes = 3}};
     cluster.elapse_until(all_follow(3));
     cluster.elapse(100ms);
@@ -67,7 +67,7 @@ TEST(Attack18, HeartbeatsInFlightFromBeforeDoNotEndTheNewState) {
 }
 
 // First boot with uneven crossing: some end it earlier than others, and all get through.
-TEST(Attack19, AFirstBootWithUnevenCrossingComesThrough) {
+TEST(AgainstAnUnevenFirstBoot, AFirstBootWithUnevenCrossingComesThrough) {
     for (int uneven = 0; uneven < 12; ++uneven) {
         Cluster cluster{{.nodes = 4, .asleep = {2, 3, 4}, .first_boot = true}};
         for (const Id node : std::initializer_list<Id>{2, 3, 4}) {
@@ -86,7 +86,7 @@ TEST(Attack19, AFirstBootWithUnevenCrossingComesThrough) {
 }
 
 // A wiped voter has forgotten which D it promised: it waits for more than the own one.
-TEST(Attack20, AWipedVoterWaitsForALongerPromiseThanItMakes) {
+TEST(AgainstAShortenedLease, AWipedVoterWaitsForALongerPromiseThanItMakes) {
     StageOptions options = witness();
     options.stored.new_state = true;
     options.in_quarantine = true;
@@ -97,7 +97,7 @@ TEST(Attack20, AWipedVoterWaitsForALongerPromiseThanItMakes) {
 }
 
 // A request leaves a queue after its candidate has let go.
-TEST(Attack21, ARequestFromAQueueIsRefusedWhenItsCandidateHasLetGo) {
+TEST(AgainstAQueuedRequest, ARequestFromAQueueIsRefusedWhenItsCandidateHasLetGo) {
     Cluster cluster{{.nodes = 3}};
     cluster.elapse(290ms);
     cluster.hold(3, 1, Channel::votes);
@@ -113,7 +113,7 @@ TEST(Attack21, ARequestFromAQueueIsRefusedWhenItsCandidateHasLetGo) {
 }
 
 // A paused leader wakes with old acks in its buffers; a subscriber of it may believe what was published, not more.
-TEST(Attack22, APausedLeaderThatWakesSaysNothing) {
+TEST(AgainstAPausedLeader, APausedLeaderThatWakesSaysNothing) {
     for (const Duration span : {Duration{280ms}, Duration{295ms}, Duration{300ms}, Duration{310ms}, Duration{2s}}) {
         Cluster cluster{{.nodes = 3}};
         cluster.subscribe(3);
@@ -129,7 +129,7 @@ TEST(Attack22, APausedLeaderThatWakesSaysNothing) {
 }
 
 // A stopped clock: the lease looks alive on the leader's own clock. The higher claim deposes it, and is an alarm.
-TEST(Attack23, AStoppedClockIsCaughtByTheHigherClaimAndTokensStillGrow) {
+TEST(AgainstWrongClocks, AStoppedClockIsCaughtByTheHigherClaimAndTokensStillGrow) {
     Cluster cluster{{.nodes = 3}};
     cluster.invariants().clocks_are_in_bounds = false;
     cluster.elapse_until(all_follow(3));
@@ -146,7 +146,7 @@ TEST(Attack23, AStoppedClockIsCaughtByTheHigherClaimAndTokensStillGrow) {
 }
 
 // Within the bound on their rates clocks need no such luck.
-TEST(Attack23, ClocksWithinTheirBoundMakeNoTwoLeaders) {
+TEST(AgainstWrongClocks, ClocksWithinTheirBoundMakeNoTwoLeaders) {
     for (const int fast : {-1, 0, 1}) {
         Cluster cluster{{.nodes = 3}};
         for (const Id node : cluster.nodes()) {
@@ -163,7 +163,7 @@ TEST(Attack23, ClocksWithinTheirBoundMakeNoTwoLeaders) {
 }
 
 // A subscriber reads valid_until, leaves, and acts: "nobody is subscribed" is no reason to release at once.
-TEST(Attack25, ASubscriberThatHasLeftIsStillWaitedFor) {
+TEST(AgainstADepartedSubscriber, ASubscriberThatHasLeftIsStillWaitedFor) {
     Cluster cluster{{.nodes = 3}};
     cluster.subscribe(3);
     cluster.elapse_until(all_follow(3));
@@ -180,7 +180,7 @@ TEST(Attack25, ASubscriberThatHasLeftIsStillWaitedFor) {
 }
 
 // The daemon restarts: its announcements are of another incarnation, and in order within it.
-TEST(Attack27, AnnouncementsOfARestartedDaemonNameItsNewIncarnation) {
+TEST(AgainstARestartedDaemon, AnnouncementsOfARestartedDaemonNameItsNewIncarnation) {
     Cluster cluster{{.nodes = 3}};
     cluster.elapse_until(all_follow(3));
     const Announcement before = cluster.announcement(1);
@@ -192,7 +192,7 @@ TEST(Attack27, AnnouncementsOfARestartedDaemonNameItsNewIncarnation) {
 }
 
 // A restarted voter, in quarantine, hears the claim of an old leader below the term it voted for before the crash.
-TEST(Attack28, ARestartedVoterDoesNotBindToAClaimBelowItsVote) {
+TEST(AgainstAClaimBelowTheVote, ARestartedVoterDoesNotBindToAClaimBelowItsVote) {
     StageOptions options = witness();
     options.stored.elections = {{ElectionName{}, {6}, {{2}, {201}}}};
     options.in_quarantine = true;
@@ -202,7 +202,7 @@ TEST(Attack28, ARestartedVoterDoesNotBindToAClaimBelowItsVote) {
 }
 
 // An old leader's hand-over is long over when its "I have let go, 2 is my heir" arrives: it leads again by then.
-TEST(Attack29, ALateWordOfAnEarlierHandOverFreesNobody) {
+TEST(AgainstALateHandOverMessage, ALateWordOfAnEarlierHandOverFreesNobody) {
     Stage stage{{.self = 2}};
     stage.peer(3).lead({5});
     Heartbeat late = stage.peer(3).heartbeat;
@@ -217,7 +217,7 @@ TEST(Attack29, ALateWordOfAnEarlierHandOverFreesNobody) {
 }
 
 // fsync of 60 to 90 ms with a campaign timeout of 50 ms and a single voter.
-TEST(Attack29b, ASingleVoterWithASlowDiskLeads) {
+TEST(AgainstASlowDisk, ASingleVoterWithASlowDiskLeads) {
     for (const Duration latency : {Duration{60ms}, Duration{90ms}}) {
         Cluster cluster{{.nodes = 1, .write_latency = latency}};
         cluster.elapse_until(leads(1), 500ms);
@@ -226,7 +226,7 @@ TEST(Attack29b, ASingleVoterWithASlowDiskLeads) {
 }
 
 // Refusals count as failures: no storm of campaigns.
-TEST(Attack29c, RefusalsEndInACoolDownNotInAStorm) {
+TEST(AgainstRepeatedRefusals, RefusalsEndInACoolDownNotInAStorm) {
     Stage stage{{.self = 3, .in_quarantine = true}};
     stage.silence();
     stage.peer(1).answers = stage.peer(2).answers = Verdict::voted;
@@ -236,7 +236,7 @@ TEST(Attack29c, RefusalsEndInACoolDownNotInAStorm) {
 }
 
 // A stale claim of the better-ranked old leader does not make its heir let go.
-TEST(Attack30, AStaleClaimOfTheOldLeaderDoesNotStopItsHeir) {
+TEST(AgainstAStaleClaim, AStaleClaimOfTheOldLeaderDoesNotStopItsHeir) {
     Stage stage{{.self = 2}};
     stage.peer(1).answers = stage.peer(3).answers = std::nullopt;
     stage.peer(3).lead({5});
@@ -248,7 +248,7 @@ TEST(Attack30, AStaleClaimOfTheOldLeaderDoesNotStopItsHeir) {
 }
 
 // Hand-overs back and forth under lost and held messages: no rule of their own is needed for safety.
-TEST(Attack31, HandOversWithHeldMessagesNeverMakeTwoLeaders) {
+TEST(AgainstHeldMessages, HandOversWithHeldMessagesNeverMakeTwoLeaders) {
     for (int held = 0; held < 24; ++held) {
         Cluster cluster{{.nodes = 3}};
         for (const Id node : cluster.nodes()) {
@@ -270,7 +270,7 @@ TEST(Attack31, HandOversWithHeldMessagesNeverMakeTwoLeaders) {
 }
 
 // A restored backup: its incarnation is new and higher, its votes are old.
-TEST(Attack32, ARestoredBackupIsNewStateUntilItHasHeardEnough) {
+TEST(AgainstARestoredBackup, ARestoredBackupIsNewStateUntilItHasHeardEnough) {
     Cluster cluster{{.nodes = 3}};
     const Durable backup = cluster.disk(1);
     cluster.elapse_until(all_follow(3));

@@ -11,7 +11,7 @@ namespace {
 using namespace protocol;
 
 // A leads 5 and campaigns for 6 without letting go; its failure is heard. Its followers stay with the living lease.
-TEST(Attack01, GivingUpACampaignForAHigherTermDoesNotFreeTheFollowersOfTheLivingLease) {
+TEST(AgainstAnAbandonedCampaign, GivingUpACampaignForAHigherTermDoesNotFreeTheFollowersOfTheLivingLease) {
     Stage stage{witness()};
     stage.peer(2).lead({5});
     stage.peer(2).campaign({6});
@@ -20,7 +20,7 @@ TEST(Attack01, GivingUpACampaignForAHigherTermDoesNotFreeTheFollowersOfTheLiving
 }
 
 // Rolling {A,B,C} to {A,B,C,D,E}: who goes by the new list wins nothing from who goes by the old one.
-TEST(Attack02, NodesWithDifferentVoterListsGrantEachOtherNothing) {
+TEST(AgainstDifferentVoterLists, NodesWithDifferentVoterListsGrantEachOtherNothing) {
     Stage stage{witness()};
     stage.peer(3).heartbeat.membership = single_list({{1}, {2}, {3}, {4}, {5}}).mark();
     stage.peer(3).campaign({5});
@@ -30,7 +30,7 @@ TEST(Attack02, NodesWithDifferentVoterListsGrantEachOtherNothing) {
 }
 
 // A voter judges (6, B) and, while its disk is busy, (7, C): only one of them gets a reply.
-TEST(Attack03, ABusyDiskDoesNotAnswerTwoCandidates) {
+TEST(AgainstABusyDisk, ABusyDiskDoesNotAnswerTwoCandidates) {
     Stage stage{witness()};
     stage.hold_disk();
     stage.peer(2).stop();
@@ -46,7 +46,7 @@ TEST(Attack03, ABusyDiskDoesNotAnswerTwoCandidates) {
 }
 
 // A promise of 300 ms is not shortened by a heartbeat that names 200 ms.
-TEST(Attack04, AShorterPromiseDoesNotOverwriteALongerOne) {
+TEST(AgainstMixedLeases, AShorterPromiseDoesNotOverwriteALongerOne) {
     Stage stage{witness()};
     stage.peer(2).stop();
     stage.peer(2).lead({5});
@@ -57,7 +57,7 @@ TEST(Attack04, AShorterPromiseDoesNotOverwriteALongerOne) {
 }
 
 // A cloned state directory runs as the same id in another incarnation: acks of the original are not its own.
-TEST(Attack05, AcksOfTheOriginalDoNotKeepACloneLeading) {
+TEST(AgainstAClonedNode, AcksOfTheOriginalDoNotKeepACloneLeading) {
     Stage stage{{.self = 3, .in_quarantine = true}};
     stage.peer(2).stop();
     stage.let_it_lead();
@@ -70,7 +70,7 @@ TEST(Attack05, AcksOfTheOriginalDoNotKeepACloneLeading) {
 
 // The vote replies of the candidate's voters are late, its heartbeats are not: an ack heard before the grant came was
 // sent after the voter had moved on to another.
-TEST(Attack06, AnAckSentAfterTheVoterMovedOnBacksNoLateGrant) {
+TEST(AgainstALateGrant, AnAckSentAfterTheVoterMovedOnBacksNoLateGrant) {
     Cluster cluster{{.nodes = 3}};
     cluster.elapse(290ms);
     cluster.hold(1, 3, Channel::votes);
@@ -83,7 +83,7 @@ TEST(Attack06, AnAckSentAfterTheVoterMovedOnBacksNoLateGrant) {
 }
 
 // A heartbeat sent while a vote is being written shows nobody, so its fresh ack counts for neither leader.
-TEST(Attack07, WhileAVoteIsBeingWrittenAHeartbeatSupportsNobody) {
+TEST(AgainstAVoteBeingWritten, WhileAVoteIsBeingWrittenAHeartbeatSupportsNobody) {
     Stage stage{witness()};
     stage.peer(2).lead({5});
     stage.elapse(2ms);
@@ -98,7 +98,7 @@ TEST(Attack07, WhileAVoteIsBeingWrittenAHeartbeatSupportsNobody) {
 }
 
 // With slow disks all over, the better-ranked node does not take "a vote is being written" for "nobody leads".
-TEST(Attack08, PendingVotersAreNotTakenForFreeOnes) {
+TEST(AgainstAVoteBeingWritten, PendingVotersAreNotTakenForFreeOnes) {
     Cluster cluster{{.nodes = 5, .priorities = {{5, 1}}, .asleep = {4}, .write_latency = 45ms}};
     cluster.elapse_until(somebody_leads());
     cluster.start(4);
@@ -108,7 +108,7 @@ TEST(Attack08, PendingVotersAreNotTakenForFreeOnes) {
 }
 
 // A delayed heartbeat that shows support for an earlier standing of X, with an echo from then, counts for no later one.
-TEST(Attack09, SupportForAnEarlierStandingDoesNotCountForANewOne) {
+TEST(AgainstStaleSupport, SupportForAnEarlierStandingDoesNotCountForANewOne) {
     Stage stage{{.self = 3, .in_quarantine = true}};
     stage.peer(1).stop();
     stage.silence();
@@ -141,7 +141,7 @@ TEST(Attack09, SupportForAnEarlierStandingDoesNotCountForANewOne) {
 }
 
 // A voter that is bound to a living candidate does not go over to the claim of an old leader.
-TEST(Attack10, AVoterDoesNotLeaveALivingCandidateForAnOldClaim) {
+TEST(AgainstAStaleClaim, AVoterDoesNotLeaveALivingCandidateForAnOldClaim) {
     Stage stage{witness()};
     stage.peer(2).campaign({6});
     ASSERT_EQ(stage.ask(2, {6}), Verdict::granted);
@@ -152,7 +152,7 @@ TEST(Attack10, AVoterDoesNotLeaveALivingCandidateForAnOldClaim) {
 }
 
 // An election vanishes from a living node's heartbeat.
-TEST(Attack11, AnElectionThatVanishesFromAHeartbeatFreesItsVoters) {
+TEST(AgainstAVanishedElection, AnElectionThatVanishesFromAHeartbeatFreesItsVoters) {
     Stage stage{witness()};
     stage.peer(2).lead({5});
     stage.peer(2).lists_the_election = false;
@@ -161,7 +161,7 @@ TEST(Attack11, AnElectionThatVanishesFromAHeartbeatFreesItsVoters) {
 }
 
 // fsync takes longer than the campaign timeout, everywhere.
-TEST(Attack12, ASlowDiskDelaysALeaderButDoesNotPreventOne) {
+TEST(AgainstASlowDisk, ASlowDiskDelaysALeaderButDoesNotPreventOne) {
     for (const Duration latency : {Duration{60ms}, Duration{90ms}, Duration{150ms}, Duration{200ms}}) {
         Cluster cluster{{.nodes = 3, .write_latency = latency}};
         cluster.elapse_until(all_follow(3), 3s);
@@ -170,7 +170,7 @@ TEST(Attack12, ASlowDiskDelaysALeaderButDoesNotPreventOne) {
 }
 
 // The best-ranked node hears everybody, but its votes reach nobody.
-TEST(Attack13, ABestRankedNodeWithoutAVotePathNeitherVetoesNorIsHandedTheLead) {
+TEST(AgainstABrokenVotePath, ABestRankedNodeWithoutAVotePathNeitherVetoesNorIsHandedTheLead) {
     Cluster cluster{{.nodes = 3}};
     cluster.cut_one_way(3, 1, Channel::votes);
     cluster.cut_one_way(3, 2, Channel::votes);
@@ -180,7 +180,7 @@ TEST(Attack13, ABestRankedNodeWithoutAVotePathNeitherVetoesNorIsHandedTheLead) {
 }
 
 // Cool-downs gathered in a partition end with the heal.
-TEST(Attack14, ACoolDownDoesNotOutlastTheHeal) {
+TEST(AgainstAHealedPartition, ACoolDownDoesNotOutlastTheHeal) {
     Cluster cluster{{.nodes = 3}};
     cluster.elapse_until(all_follow(3));
     for (int i = 0; i < 5; ++i) {
@@ -204,7 +204,7 @@ TEST(Attack14, ACoolDownDoesNotOutlastTheHeal) {
 }
 
 // A node that is up 1.75 s, then silent 0.3 s, does not count as up for 2 s.
-TEST(Attack15, AFlappingNodeDoesNotPreempt) {
+TEST(AgainstAFlappingNode, AFlappingNodeDoesNotPreempt) {
     Cluster cluster{{.nodes = 3, .asleep = {3}}};
     cluster.elapse_until(all_follow(2));
     cluster.start(3);
@@ -220,7 +220,7 @@ TEST(Attack15, AFlappingNodeDoesNotPreempt) {
 }
 
 // After a heal leadership goes to the best at once, not rank by rank.
-TEST(Attack16, LeadershipDoesNotClimbRankByRank) {
+TEST(AgainstReturningNodes, LeadershipDoesNotClimbRankByRank) {
     Cluster cluster{{.nodes = 5, .asleep = {3, 4, 5}, .first_boot = false}};
     cluster.start(3);
     cluster.isolate(1);
@@ -237,7 +237,7 @@ TEST(Attack16, LeadershipDoesNotClimbRankByRank) {
 }
 
 // Two candidates in lockstep: the lower-ranked lets go when it hears the better one, so they do not split for ever.
-TEST(Attack17, TwoCandidatesInLockstepDoNotSplitTheVoteForEver) {
+TEST(AgainstCandidatesInLockstep, TwoCandidatesInLockstepDoNotSplitTheVoteForEver) {
     for (const Duration delay : {Duration{100us}, Duration{1ms}, Duration{5ms}, Duration{20ms}}) {
         Cluster cluster{{.nodes = 4, .link_delay = delay}};
         cluster.elapse_until(somebody_leads(), 1500ms);
