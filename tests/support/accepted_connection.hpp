@@ -16,7 +16,7 @@
 #include "node/os/descriptor.hpp"
 #include "tests/support/temporary_directory.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 class AnAcceptedConnection : public ::testing::Test {
 protected:
@@ -47,4 +47,4 @@ protected:
     node::Descriptor listener{::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0)};
 };
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

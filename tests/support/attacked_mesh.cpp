@@ -4,7 +4,7 @@
 #include "protocol/codec.hpp"
 #include "tests/support/mesh_sockets.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 using namespace std::chrono_literals;
 
@@ -43,7 +43,7 @@ bool AttackedMesh::hears(zmq::socket_t& socket, std::chrono::milliseconds span) 
     return zmq::poll(&item, 1, span) > 0;
 }
 
-std::string encoded(const protocol::Message& message, std::string_view cluster_name) {
+std::string frame_in_cluster(const protocol::Message& message, std::string_view cluster_name) {
     std::vector<std::byte> frame;
     protocol::Codec{cluster_name}.encode(message, frame);
     return {reinterpret_cast<const char*>(frame.data()), frame.size()};
@@ -60,4 +60,4 @@ protocol::VoteRequest grab(std::uint16_t sender) {
             .probe = false};
 }
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

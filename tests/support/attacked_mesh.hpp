@@ -17,7 +17,7 @@
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/steady_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 class AttackedMesh : public ::testing::Test {
 protected:
@@ -48,8 +48,8 @@ private:
 };
 
 // As it travels in the cluster of RealMesh, or in another one.
-[[nodiscard]] std::string encoded(const protocol::Message& message, std::string_view cluster = "test");
+[[nodiscard]] std::string frame_in_cluster(const protocol::Message& message, std::string_view cluster = "test");
 // For a term that would end every other leadership.
 [[nodiscard]] protocol::VoteRequest grab(std::uint16_t sender);
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

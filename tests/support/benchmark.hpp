@@ -5,8 +5,8 @@
 
 #include <cstdlib>
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 [[nodiscard]] inline bool is_benchmark() { return std::getenv("BELLWETHER_BENCHMARK") != nullptr; }
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

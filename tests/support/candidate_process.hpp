@@ -19,7 +19,7 @@
 #include "tests/support/places.hpp"
 #include "tests/support/real_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 struct Grant {
     std::uint64_t token{};
@@ -92,4 +92,4 @@ inline bool is_running(pid_t pid) {
     return end != std::string::npos && stat.size() > end + 2 && stat[end + 2] != 'Z' && stat[end + 2] != 'X';
 }
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -23,7 +23,7 @@
 
 #include "tests/support/temporary_directory.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 using node::Descriptor;
 
@@ -197,4 +197,4 @@ std::string last_lines_of(const std::filesystem::path& file, std::size_t count) 
     return text;
 }
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

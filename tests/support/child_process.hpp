@@ -12,7 +12,7 @@
 
 #include "node/os/descriptor.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 // More than anything here takes, on a machine that stands still now and then.
 inline constexpr std::chrono::seconds patience{60};
@@ -74,4 +74,4 @@ struct Finished {
 [[nodiscard]] std::vector<std::string> lines_of(const std::string& text);
 [[nodiscard]] std::string last_lines_of(const std::filesystem::path& file, std::size_t count);
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -5,7 +5,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 constexpr int million = 1'000'000;
@@ -48,4 +48,4 @@ void subscribe_a_million_times(zmq::socket_t& socket, const std::string& beginni
     }
 }
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

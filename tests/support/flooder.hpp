@@ -9,7 +9,7 @@
 
 #include <zmq.hpp>
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 // The sanitizers keep freed memory, and much of their own.
 #ifdef BELLWETHER_SANITIZED
@@ -39,4 +39,4 @@ void flood(
 void send_a_million_parts(zmq::socket_t& socket, std::size_t size);
 void subscribe_a_million_times(zmq::socket_t& socket, const std::string& beginning, std::size_t size);
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

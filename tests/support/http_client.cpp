@@ -12,7 +12,7 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 constexpr int http_patience_ms = 10'000;
@@ -101,4 +101,4 @@ unsigned status_in(std::string_view answer) {
     return answer.starts_with(begin) ? static_cast<unsigned>(std::atoi(answer.data() + begin.size())) : 0U;
 }
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

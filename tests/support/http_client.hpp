@@ -8,7 +8,7 @@
 
 #include "node/os/descriptor.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 class HttpClient {
 public:
@@ -35,4 +35,4 @@ private:
 // 0 if there is none.
 [[nodiscard]] unsigned status_in(std::string_view answer);
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

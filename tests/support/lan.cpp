@@ -13,7 +13,7 @@
 
 #include "tests/support/child_process.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 namespace {
 
@@ -76,4 +76,4 @@ void Lan::set_port(std::size_t host, const std::string& state) const {
     order(switch_, "link set " + port_of(host) + ' ' + state);
 }
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -10,7 +10,7 @@
 
 #include "node/os/descriptor.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 class Lan {
 public:
@@ -35,4 +35,4 @@ private:
     std::vector<node::Descriptor> hosts_;
 };
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -7,7 +7,7 @@
 
 #include "client/clock.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 namespace {
 
@@ -76,4 +76,4 @@ void Listener::await_next(std::chrono::milliseconds span) const {
     (void)await([&](const Record& record) { return record.heard.size() > before; }, span);
 }
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

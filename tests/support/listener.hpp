@@ -21,7 +21,7 @@
 #include "protocol/time.hpp"
 #include "tools/chaos/history.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 struct Heard {
     protocol::Time received;  // CLOCK_BOOTTIME.
@@ -78,4 +78,4 @@ private:
     std::vector<std::jthread> threads_;  // Last: they use the others.
 };
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

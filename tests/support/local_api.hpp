@@ -66,7 +66,7 @@ protected:
 
     static std::optional<Heard> hear(zmq::socket_t& socket) {
         std::array<zmq::message_t, 2> parts;
-        const bool heard = testing::eventually(
+        const bool heard = tests::eventually(
             [&] { return socket.recv(parts[0], zmq::recv_flags::dontwait).has_value(); }, std::chrono::seconds{5});
         if (!heard || !parts[0].more() || !socket.recv(parts[1], zmq::recv_flags::dontwait)) return std::nullopt;
         return Heard{parts[0].to_string(),
@@ -77,7 +77,7 @@ protected:
     template <class Told>
     [[nodiscard]] std::optional<Told> told() const {
         std::vector<LocalNews> news;
-        (void)testing::eventually([&] {
+        (void)tests::eventually([&] {
             news = api->take();
             std::erase_if(news, [](const LocalNews& one) { return is_about_listeners(one); });
             return !news.empty();
@@ -101,11 +101,11 @@ protected:
     }
 
     void await_topics(std::uint64_t topics) const {
-        ASSERT_TRUE(testing::eventually([&] { return testing::value_of(api->counters(), "local_topics") == topics; }));
+        ASSERT_TRUE(tests::eventually([&] { return tests::value_of(api->counters(), "local_topics") == topics; }));
     }
 
-    testing::TemporaryDirectory temporary;
-    Config config = testing::mesh_of(1);
+    tests::TemporaryDirectory temporary;
+    Config config = tests::mesh_of(1);
     protocol::Setup setup = setup_of(config, config.nodes.front());
     zmq::context_t context;  // Its threads begin with its first socket.
     std::unique_ptr<LocalApi> api;

@@ -5,7 +5,7 @@
 
 #include "tests/support/mesh_sockets.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 namespace {
 
@@ -61,4 +61,4 @@ protocol::Frame LoneDaemon::reply_to(const protocol::ControlRequest& request) {
     return control.recv(reply) ? frame_of(reply) : protocol::Frame{};
 }
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -15,7 +15,7 @@
 #include "protocol/local_codec.hpp"
 #include "tests/support/temporary_directory.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 class LoneDaemon {
 public:
@@ -51,4 +51,4 @@ private:
     zmq::context_t client_;
 };
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -6,7 +6,7 @@
 
 #include <cstdint>
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 inline sockaddr_in loopback(std::uint16_t port) {
     sockaddr_in address{};
@@ -16,4 +16,4 @@ inline sockaddr_in loopback(std::uint16_t port) {
     return address;
 }
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -5,7 +5,7 @@
 #include <span>
 #include <stdexcept>
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 using node::key_characters;
 
@@ -41,4 +41,4 @@ void speak_as(zmq::socket_t& socket, const Keys& own, const std::string& server_
     socket.set(zmq::sockopt::curve_serverkey, server_key);
 }
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

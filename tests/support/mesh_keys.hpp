@@ -10,7 +10,7 @@
 #include "node/config/config.hpp"
 #include "node/config/secret.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 struct Keys {
     std::string public_key;
@@ -28,4 +28,4 @@ void write_secret(const std::filesystem::path& directory, const std::string& nod
 // What the socket connects to from now on must hold `server_key`, and is shown `own`.
 void speak_as(zmq::socket_t& socket, const Keys& own, const std::string& server_key);
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

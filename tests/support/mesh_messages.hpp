@@ -8,7 +8,7 @@
 #include "protocol/event.hpp"
 #include "protocol/messages.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 inline constexpr protocol::NodeId one{1};
 inline constexpr protocol::NodeId two{2};
@@ -61,4 +61,4 @@ inline std::vector<std::byte> frame_of(const protocol::Message& message) {
     return frame;
 }
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

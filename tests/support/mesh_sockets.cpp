@@ -19,7 +19,7 @@
 #include "node/os/descriptor.hpp"
 #include "tests/support/loopback.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 namespace {
 
@@ -114,4 +114,4 @@ std::uint64_t value_of(const std::vector<protocol::Counter>& counters, std::stri
     return found == counters.end() ? 0 : found->value;
 }
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

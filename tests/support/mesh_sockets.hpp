@@ -14,7 +14,7 @@
 #include "node/guard/inbox.hpp"
 #include "node/mesh/transport.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 // Of the loopback interface. No other test gets it while this process lives.
 [[nodiscard]] std::uint16_t free_port();
@@ -41,4 +41,4 @@ void raise_descriptor_limit();
 // A counter by its name; 0 if there is none.
 [[nodiscard]] std::uint64_t value_of(const std::vector<protocol::Counter>& counters, std::string_view name);
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -5,7 +5,7 @@
 
 #include <pthread.h>
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 class NoNewThreads {
 public:
@@ -26,4 +26,4 @@ private:
     pthread_attr_t before_{};
 };
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

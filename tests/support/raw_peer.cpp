@@ -15,7 +15,7 @@
 #include "tests/support/child_process.hpp"
 #include "tests/support/loopback.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 using node::Descriptor;
 
@@ -129,4 +129,4 @@ RawPeer RawListener::accept() const {
     return RawPeer{std::move(connection)};
 }
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -9,7 +9,7 @@
 
 #include "node/os/descriptor.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 // The greeting of ZMTP 3.0 with the NULL mechanism.
 [[nodiscard]] std::string zmtp_greeting();
@@ -58,4 +58,4 @@ private:
     node::Descriptor socket_;
 };
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

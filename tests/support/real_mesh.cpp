@@ -24,7 +24,7 @@
 #include "tools/chaos/report.hpp"
 #include "tools/chaos/report_text.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 using namespace std::chrono_literals;
 using protocol::Time;
@@ -362,4 +362,4 @@ std::string RealMesh::account() const {
     return text;
 }
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -32,7 +32,7 @@
 #include "tests/support/status_json.hpp"
 #include "tests/support/temporary_directory.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 // The default of the product, which a busy host can use up: only for tests that are about a lease that ends.
 inline constexpr std::chrono::milliseconds short_lease{300};
@@ -168,4 +168,4 @@ private:
 [[nodiscard]] std::filesystem::path bellwetherd();
 [[nodiscard]] std::filesystem::path bellwether();
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

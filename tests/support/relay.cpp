@@ -14,7 +14,7 @@
 
 #include "tests/support/loopback.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 using node::Descriptor;
 
@@ -99,4 +99,4 @@ void Relay::carry(Wire& wire, bool from_client) {
     (void)::send(from_client ? wire.server.get() : wire.client.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
 }
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

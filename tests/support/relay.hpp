@@ -11,7 +11,7 @@
 
 #include "node/os/descriptor.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 class Relay {
 public:
@@ -54,4 +54,4 @@ private:
     std::thread thread_;
 };
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -17,7 +17,7 @@
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/sleeper.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 class ASessionRegistry : public ::testing::Test {
 protected:
@@ -86,4 +86,4 @@ protected:
         [this](const protocol::SessionEvent& event) { events.emplace_back(event); }};
 };
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -8,7 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 class Sleeper {
 public:
@@ -43,4 +43,4 @@ private:
     bool reaped_ = false;
 };
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -9,7 +9,7 @@
 #include "tests/support/flooder.hpp"
 #include "tests/support/mesh_sockets.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 namespace {
 
@@ -56,4 +56,4 @@ void SteadyMesh::await_more(const std::string& name) const {
                         [&](const cli::Json& status) { return cli::number_of(status.at("counters"), name) > before; });
 }
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -15,7 +15,7 @@
 #include "protocol/time.hpp"
 #include "tests/support/real_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 class SteadyMesh {
 public:
@@ -39,4 +39,4 @@ private:
     std::size_t before_mb_{};
 };
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -6,7 +6,7 @@
 #include <stdexcept>
 #include <string>
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 
 // The permission bits of a file.
 inline unsigned mode_of(const std::filesystem::path& path) {
@@ -33,4 +33,4 @@ private:
     std::filesystem::path path_;
 };
 
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -18,7 +18,7 @@
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/steady_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 namespace fs = std::filesystem;
@@ -151,4 +151,4 @@ TEST_F(OtherUsersInRealTime, WithTheGroupAmongTheirOthersCommandAndStand) {
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -12,7 +12,7 @@
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/wire_messages.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -24,19 +24,20 @@ protected:
 };
 
 TEST_F(AMemberInRealTime, CannotSpeakInTheNameOfAnother) {
-    send(charlie, encoded(grab(2)));
+    send(charlie, frame_in_cluster(grab(2)));
     await_more("sender_forged");
     await_more("connections_shut");
 }
 
 TEST_F(AMemberInRealTime, CannotSpeakInTheNameOfTheLeaderToItself) {
-    send(charlie, encoded(grab(1)));
+    send(charlie, frame_in_cluster(grab(1)));
     await_more("sender_forged");
     await_more("connections_shut");
 }
 
 TEST_F(AMemberInRealTime, CannotSpeakInTheNameOfNobody) {
-    for (const std::uint16_t name : std::array<std::uint16_t, 3>{4, 999, 65535}) send(charlie, encoded(grab(name)));
+    for (const std::uint16_t name : std::array<std::uint16_t, 3>{4, 999, 65535})
+        send(charlie, frame_in_cluster(grab(name)));
     await_more("sender_forged");
     await_more("connections_shut");
 }
@@ -47,24 +48,24 @@ TEST_F(AMemberInRealTime, GainsNothingByARoutingIdOfItsChoice) {
     named.set(zmq::sockopt::routing_id, "bravo");
     speak_as(named, mesh.keys("charlie"), mesh.keys("alpha").public_key);
     named.connect(mesh.vote_endpoint("alpha"));
-    send(named, encoded(grab(2)));
+    send(named, frame_in_cluster(grab(2)));
     await_more("parts_refused");
 }
 
 TEST_F(AMemberInRealTime, IsNotVotedForWhileTheLeaderLives) {
-    for (int i = 0; i < 1000; ++i) send(charlie, encoded(grab(3)));
+    for (int i = 0; i < 1000; ++i) send(charlie, frame_in_cluster(grab(3)));
     EXPECT_TRUE(hears(charlie, 10s));  // And is told so.
 }
 
 TEST_F(AMemberInRealTime, OfAnotherClusterIsRefused) {
-    send(charlie, encoded(grab(3), "another"));
+    send(charlie, frame_in_cluster(grab(3), "another"));
     await_more("frames_refused_cluster");
 }
 
 TEST_F(AMemberInRealTime, ThatSaysWhatIsNoMessageIsRefused) {
     tests::RandomMessages random{3};
     for (int i = 0; i < 500; ++i) {
-        std::string bytes = encoded(random.next());
+        std::string bytes = frame_in_cluster(random.next());
         bytes[static_cast<std::size_t>(i) % bytes.size()] = static_cast<char>(i);
         send(charlie, bytes.substr(0, bytes.size() - static_cast<std::size_t>(i) % 3));
     }
@@ -74,7 +75,7 @@ TEST_F(AMemberInRealTime, ThatSaysWhatIsNoMessageIsRefused) {
 
 TEST_F(AMemberInRealTime, ThatSendsAFrameBeyondTheLimitIsHungUpOn) {
     node::Monitor monitor{context, charlie, ZMQ_EVENT_DISCONNECTED};
-    send(charlie, encoded(grab(3)));
+    send(charlie, frame_in_cluster(grab(3)));
     ASSERT_TRUE(hears(charlie, 10s));
     ASSERT_FALSE(monitor.next());
     send(charlie, std::string(300 << 10, 'x'));
@@ -83,7 +84,8 @@ TEST_F(AMemberInRealTime, ThatSendsAFrameBeyondTheLimitIsHungUpOn) {
 
 TEST_F(AMemberInRealTime, ThatConnectsThreeHundredTimesChangesNothing) {
     std::vector<zmq::socket_t> sockets;
-    for (int i = 0; i < 300; ++i) send(sockets.emplace_back(dealer_as(mesh.keys("charlie"))), encoded(grab(3)));
+    for (int i = 0; i < 300; ++i)
+        send(sockets.emplace_back(dealer_as(mesh.keys("charlie"))), frame_in_cluster(grab(3)));
     EXPECT_TRUE(hears(sockets.back(), 10s));
 }
 
@@ -101,12 +103,12 @@ TEST_F(AMemberInRealTime, ThatNeverReadsItsHeartbeatsCostsNoMemory) {
 }
 
 TEST_F(AMemberInRealTime, WhoseKeyIsTakenAwayIsCutOffInTheMiddleOfASentence) {
-    send(charlie, encoded(grab(3)));
+    send(charlie, frame_in_cluster(grab(3)));
     ASSERT_TRUE(hears(charlie, 10s));
     mesh.list_keys("charlie", {new_keys().public_key});
     (void)mesh.reload("alpha");
     expect_links(2);
-    for (int i = 0; i < 100; ++i) send(charlie, encoded(grab(3)));
+    for (int i = 0; i < 100; ++i) send(charlie, frame_in_cluster(grab(3)));
     await_more("connections_shut");
     await_more("keys_refused");
 }
@@ -122,9 +124,9 @@ TEST_F(AMemberInRealTime, WithAKeyThatWasReplacedIsRefused) {
     for (const std::string& name : mesh.names()) (void)mesh.reload(name);
     mesh.await_whole();
     zmq::socket_t thief = dealer_as(stolen);
-    send(thief, encoded(grab(3)));
+    send(thief, frame_in_cluster(grab(3)));
     await_more("keys_refused");
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -15,7 +15,7 @@
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/steady_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -80,7 +80,7 @@ TEST_F(ThievesOfRoutingIdsInRealTime, AtAVotePortInPlainTextAreHungUpOnAndTheNex
         zmq::socket_t honest{context, zmq::socket_type::dealer};
         honest.set(zmq::sockopt::linger, 0);
         honest.connect(mesh.vote_endpoint("alpha"));
-        const std::string question = encoded(grab(3));
+        const std::string question = frame_in_cluster(grab(3));
         honest.send(zmq::buffer(question));
         zmq::pollitem_t item{honest.handle(), 0, ZMQ_POLLIN, 0};
         EXPECT_GT(zmq::poll(&item, 1, 5s), 0);
@@ -89,4 +89,4 @@ TEST_F(ThievesOfRoutingIdsInRealTime, AtAVotePortInPlainTextAreHungUpOnAndTheNex
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

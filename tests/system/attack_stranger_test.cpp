@@ -17,7 +17,7 @@
 #include "tests/support/raw_peer.hpp"
 #include "tests/support/relay.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -45,7 +45,8 @@ class AStrangerInRealTime : public AttackedMesh {};
 
 TEST_F(AStrangerInRealTime, InPlainTextIsNotHeardAtTheVotePort) {
     zmq::socket_t stranger = plain_dealer();
-    for (const std::uint16_t name : std::array<std::uint16_t, 4>{1, 2, 3, 4}) send(stranger, encoded(grab(name)));
+    for (const std::uint16_t name : std::array<std::uint16_t, 4>{1, 2, 3, 4})
+        send(stranger, frame_in_cluster(grab(name)));
     await_more("handshakes_refused");
 }
 
@@ -63,7 +64,7 @@ TEST_F(AStrangerInRealTime, WithANameAndAPasswordIsRefused) {
     stranger.set(zmq::sockopt::plain_username, "admin");
     stranger.set(zmq::sockopt::plain_password, "admin");
     stranger.connect(mesh.vote_endpoint("alpha"));
-    send(stranger, encoded(grab(2)));
+    send(stranger, frame_in_cluster(grab(2)));
     await_more("handshakes_refused");
 }
 
@@ -71,7 +72,8 @@ TEST_F(AStrangerInRealTime, WithANameAndAPasswordIsRefused) {
 
 TEST_F(AStrangerInRealTime, WithAKeyOfItsOwnIsNotHeardAtTheVotePort) {
     zmq::socket_t stranger = dealer_as(new_keys());
-    for (const std::uint16_t name : std::array<std::uint16_t, 4>{1, 2, 3, 4}) send(stranger, encoded(grab(name)));
+    for (const std::uint16_t name : std::array<std::uint16_t, 4>{1, 2, 3, 4})
+        send(stranger, frame_in_cluster(grab(name)));
     await_more("keys_refused");
 }
 
@@ -88,7 +90,7 @@ TEST_F(AStrangerInRealTime, ThatHasThePublicKeysOnlyIsRefused) {
     // The file with all public keys is no secret. With one of them goes a secret that is not its own.
     Keys mixed{.public_key = mesh.keys("bravo").public_key, .secret = new_keys().secret};
     zmq::socket_t stranger = dealer_as(mixed);
-    send(stranger, encoded(grab(2)));
+    send(stranger, frame_in_cluster(grab(2)));
     await_more("handshakes_refused");
 }
 
@@ -97,13 +99,13 @@ TEST_F(AStrangerInRealTime, ThatExpectsAnotherKeyOfTheNodeIsRefused) {
     stranger.set(zmq::sockopt::linger, 0);
     speak_as(stranger, mesh.keys("bravo"), new_keys().public_key);
     stranger.connect(mesh.vote_endpoint("alpha"));
-    send(stranger, encoded(grab(2)));
+    send(stranger, frame_in_cluster(grab(2)));
     await_more("handshakes_refused");
 }
 
 TEST_F(AStrangerInRealTime, WithThreeHundredKeysAtOnceKeepsNobodyOut) {
     std::vector<zmq::socket_t> strangers;
-    for (int i = 0; i < 300; ++i) send(strangers.emplace_back(dealer_as(new_keys())), encoded(grab(2)));
+    for (int i = 0; i < 300; ++i) send(strangers.emplace_back(dealer_as(new_keys())), frame_in_cluster(grab(2)));
     await_more("keys_refused");
     (void)mesh.terminate("bravo");
     mesh.start("bravo");
@@ -183,7 +185,7 @@ TEST_F(AStrangerInRealTime, ThatConnectsAndResetsWithoutEndChangesNothing) {
 TEST_F(AStrangerInRealTime, ThatRecordsAConnectionLearnsNothingOfItAndCannotPlayItAgain) {
     const Relay relay{mesh.ports("alpha").vote};
     zmq::socket_t member = dealer_at(relay.endpoint(), mesh.keys("charlie"));
-    const std::string question = encoded(grab(3));
+    const std::string question = frame_in_cluster(grab(3));
     send(member, question);
     ASSERT_TRUE(hears(member, 10s));  // It is answered: alpha is bound to itself.
     const std::string recorded = relay.said();
@@ -204,12 +206,12 @@ TEST_F(AStrangerInRealTime, ThatChangesABitOfAMessageEndsTheConnectionAndNoMore)
                           if (flips) bytes.back() = static_cast<char>(bytes.back() ^ 1);
                       }};
     zmq::socket_t member = dealer_at(relay.endpoint(), mesh.keys("charlie"));
-    send(member, encoded(grab(3)));
+    send(member, frame_in_cluster(grab(3)));
     ASSERT_TRUE(hears(member, 10s));
     zmq::message_t answer;
     (void)member.recv(answer);
     flips = true;
-    send(member, encoded(grab(3)));
+    send(member, frame_in_cluster(grab(3)));
     EXPECT_FALSE(hears(member, 1s));
 }
 
@@ -222,7 +224,7 @@ TEST_F(AStrangerInRealTime, ThatTalksTwoMembersOutOfEncryptionIsRefused) {
                           }
                       }};
     zmq::socket_t member = dealer_at(relay.endpoint(), mesh.keys("charlie"));
-    send(member, encoded(grab(3)));
+    send(member, frame_in_cluster(grab(3)));
     await_more("handshakes_refused");
     EXPECT_FALSE(hears(member, 500ms));
 }
@@ -253,7 +255,7 @@ protected:
         protocol::Heartbeat claim;
         claim.sender = {2};
         claim.incarnation = {std::uint64_t{1} << 60U};
-        (void)heartbeats.send(zmq::buffer(encoded(claim)), zmq::send_flags::dontwait);
+        (void)heartbeats.send(zmq::buffer(frame_in_cluster(claim)), zmq::send_flags::dontwait);
         EXPECT_FALSE(hears(votes, 500ms));  // Nothing is sent to it.
     }
 
@@ -276,4 +278,4 @@ TEST_F(AnImpostorInRealTime, WithAnotherKeyIsNotSpokenTo) {
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -15,7 +15,7 @@
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/real_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 using nlohmann::json;
@@ -196,4 +196,4 @@ TEST(CommandLineWithoutALeaderInRealTime, EndsWithThree) {
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

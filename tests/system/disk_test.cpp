@@ -16,7 +16,7 @@
 
 #include "tests/support/real_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 namespace fs = std::filesystem;
@@ -107,4 +107,4 @@ TEST(FullDiskInRealTime, ADiskWithoutRoomEndsTheDaemonAndTheOthersGoOn) {
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

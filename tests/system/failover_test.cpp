@@ -9,7 +9,7 @@
 #include "client/clock.hpp"
 #include "tests/support/real_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -113,4 +113,4 @@ TEST(FailoverInRealTime, AfterTheDeathOfAllAtOnceThereIsALeaderAgainAndTokensGro
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -15,7 +15,7 @@
 #include "tools/chaos/report.hpp"
 #include "tools/chaos/report_text.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -100,4 +100,4 @@ TEST(FaultInjectionInRealTime, NeverAreTwoLeadersBelievedInAndTokensOnlyGrow) {
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -22,7 +22,7 @@
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/steady_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -155,4 +155,4 @@ INSTANTIATE_TEST_SUITE_P(Mode, FloodInRealTime, ::testing::Values("off", "enforc
                          [](const auto& mode) { return std::string{mode.param}; });
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

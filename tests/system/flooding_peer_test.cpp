@@ -11,7 +11,7 @@
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/steady_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -91,4 +91,4 @@ TEST_F(AFloodingPeerInRealTime, WithAMessageWithoutEndIsShutOut) {
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -8,7 +8,7 @@
 
 #include "tests/support/real_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 using nlohmann::json;
@@ -59,4 +59,4 @@ TEST(ForecastInRealTime, ComesTrueUntilNoMajorityIsLeft) {
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -21,7 +21,7 @@
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/wire_messages.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -35,7 +35,7 @@ public:
     }
     Stranger(zmq::socket_type type, const std::string& endpoint) : Stranger{type} { connect(endpoint); }
 
-    void speak_as(const Keys& own, const std::string& server_key) { testing::speak_as(socket_, own, server_key); }
+    void speak_as(const Keys& own, const std::string& server_key) { tests::speak_as(socket_, own, server_key); }
     void connect(const std::string& endpoint) { socket_.connect(endpoint); }
 
     void send(const std::vector<std::string>& parts) {
@@ -260,4 +260,4 @@ INSTANTIATE_TEST_SUITE_P(Mode, GarbageInRealTime, ::testing::Values("off", "enfo
                          [](const auto& mode) { return std::string{mode.param}; });
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

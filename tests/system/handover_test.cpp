@@ -9,7 +9,7 @@
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/real_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -168,4 +168,4 @@ TEST(HandOverInRealTime, ASubscriberOfTheViewDelaysNothing) {
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

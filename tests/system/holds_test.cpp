@@ -12,7 +12,7 @@
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/real_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -149,4 +149,4 @@ TEST_F(Checked, ACheckThatHangsOnAllHostsMovesNoLeaderAndEndsWithTheDaemon) {
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

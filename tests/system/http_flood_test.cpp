@@ -14,7 +14,7 @@
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/steady_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -104,4 +104,4 @@ TEST_F(HttpInRealTime, ClientsThatPollAndSendNonsenseWithoutEndDelayNothing) {
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -13,7 +13,7 @@
 #include "tests/support/places.hpp"
 #include "tests/support/real_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 namespace fs = std::filesystem;
@@ -96,4 +96,4 @@ TEST_F(PythonExamplesInRealTime, TheProcessOfTheSessionsPageLeadsAndTheNextOneWh
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -4,7 +4,7 @@
 #include <gtest/gtest-spi.h>
 #include <gtest/gtest.h>
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 TEST(APlantedFault, ACrashOfAnyProcessFailsTheTest) {
@@ -20,4 +20,4 @@ TEST(APlantedFault, ADaemonThatEndsUnaskedFailsTheTestAlsoIfItIsKilledNext) {
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

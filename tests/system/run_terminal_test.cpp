@@ -17,7 +17,7 @@
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/temporary_directory.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -189,4 +189,4 @@ TEST_F(RunUnderATerminalInRealTime, InTheBackgroundItLeavesTheTerminalToTheShell
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

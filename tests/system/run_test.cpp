@@ -17,7 +17,7 @@
 #include "tests/support/temporary_directory.hpp"
 #include "tools/run/children.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -354,4 +354,4 @@ TEST_F(RunInRealTime, WhatCannotBeIsSaidByItsStatus) {
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

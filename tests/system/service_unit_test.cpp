@@ -18,7 +18,7 @@
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/temporary_directory.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 namespace fs = std::filesystem;
@@ -114,4 +114,4 @@ TEST_F(ServiceUnit, HasCommandsThatNeedNeitherRootNorCapabilitiesInRealTime) {
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -26,7 +26,7 @@
 #include "tests/support/raw_peer.hpp"
 #include "tests/support/real_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 namespace session = protocol::session;
@@ -200,4 +200,4 @@ TEST_F(SessionIdentityInRealTime, WhoNamesAProcessThatIsNoneOfItsOwnIsForbiddenA
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

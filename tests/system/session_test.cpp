@@ -19,7 +19,7 @@
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/real_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 namespace session = protocol::session;
@@ -192,4 +192,4 @@ TEST_F(SessionsInRealTime, AThousandComeAndGoAndLeaveNothingBehind) {
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -17,7 +17,7 @@
 #include "client/clock.hpp"
 #include "tests/support/real_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 namespace fs = std::filesystem;
@@ -248,4 +248,4 @@ TEST_F(StartAsAnotherUserInRealTime, WhoMayNotEnterTheRunDirectoryIsToldSo) {
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -12,7 +12,7 @@
 #include "protocol/local_codec.hpp"
 #include "tests/support/real_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 using protocol::Announcement;
@@ -122,4 +122,4 @@ TEST(SubscribersInRealTime, ASubscriberLivesThroughARestartOfItsDaemon) {
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -10,7 +10,7 @@
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/real_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -112,4 +112,4 @@ TEST_F(WatchExecInRealTime, RefusesToPrintAsWell) {
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

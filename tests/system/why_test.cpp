@@ -20,7 +20,7 @@
 #include "tests/support/lan.hpp"
 #include "tests/support/real_mesh.hpp"
 
-namespace bellwether::testing {
+namespace bellwether::tests {
 namespace {
 
 using namespace std::chrono_literals;
@@ -331,4 +331,4 @@ TEST_F(WhyTheLeaderChanged, AllHostsWereDown) {
 }
 
 }  // namespace
-}  // namespace bellwether::testing
+}  // namespace bellwether::tests

@@ -14,7 +14,7 @@ using namespace std::chrono_literals;
 namespace session = protocol::session;
 
 TEST(ABackgroundSessionInRealTime, TellsInItsOwnThreadAndIsAnsweredFromAny) {
-    const bellwether::testing::TemporaryDirectory directory;
+    const bellwether::tests::TemporaryDirectory directory;
     FakeNode node{directory.path()};
     std::promise<protocol::Token> granted;
     std::promise<void> asked_to_stop;
@@ -38,7 +38,7 @@ TEST(ABackgroundSessionInRealTime, TellsInItsOwnThreadAndIsAnsweredFromAny) {
 }
 
 TEST(ABackgroundSessionInRealTime, MayBeAnsweredFromItsCallback) {
-    const bellwether::testing::TemporaryDirectory directory;
+    const bellwether::tests::TemporaryDirectory directory;
     FakeNode node{directory.path()};
     BackgroundSession* self = nullptr;
     std::promise<void> known;
@@ -56,7 +56,7 @@ TEST(ABackgroundSessionInRealTime, MayBeAnsweredFromItsCallback) {
 }
 
 TEST(ABackgroundSessionInRealTime, GivesUpNoTokenButTheOneThatItWasTold) {
-    const bellwether::testing::TemporaryDirectory directory;
+    const bellwether::tests::TemporaryDirectory directory;
     FakeNode node{directory.path()};
     std::promise<void> granted;
     BackgroundSession background{directory.path(), {}, [&](const SessionEvent& event) {
@@ -79,7 +79,7 @@ TEST(ABackgroundSessionInRealTime, GivesUpNoTokenButTheOneThatItWasTold) {
 }
 
 TEST(ABackgroundSessionInRealTime, ResignsWhenItGoes) {
-    const bellwether::testing::TemporaryDirectory directory;
+    const bellwether::tests::TemporaryDirectory directory;
     FakeNode node{directory.path()};
     {
         const BackgroundSession background{directory.path(), {}, [](const SessionEvent&) {}};

@@ -27,7 +27,7 @@ protected:
         return {};
     }
 
-    bellwether::testing::TemporaryDirectory directory_;
+    bellwether::tests::TemporaryDirectory directory_;
     std::string run_dir_ = directory_.path();
     FakeNode node_{directory_.path()};
 };

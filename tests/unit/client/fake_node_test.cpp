@@ -23,7 +23,7 @@ using ::testing::HasSubstr;
 
 // Its behaviour towards sessions is tested in session_test.cpp.
 TEST(FakeNodeInRealTime, AnnouncesToWhoHasSubscribedAndWhoWill) {
-    const bellwether::testing::TemporaryDirectory directory;
+    const bellwether::tests::TemporaryDirectory directory;
     FakeNode node{directory.path()};
     zmq::context_t context;
     protocol::Announcement announcement;
@@ -44,7 +44,7 @@ TEST(FakeNodeInRealTime, AnnouncesToWhoHasSubscribedAndWhoWill) {
 }
 
 TEST(FakeNodeInRealTime, SaysWhenNothingCame) {
-    const bellwether::testing::TemporaryDirectory directory;
+    const bellwether::tests::TemporaryDirectory directory;
     FakeNode node{directory.path() / "alpha"};
     EXPECT_FALSE(node.await<protocol::session::Resign>(1ms));
     node.grant({1001}, 1s);  // No session has joined yet.
@@ -58,7 +58,7 @@ std::string status_of(const std::filesystem::path& directory) {
 }
 
 TEST(FakeNodeInRealTime, AnswersStatusByWhatItHasSaid) {
-    const bellwether::testing::TemporaryDirectory directory;
+    const bellwether::tests::TemporaryDirectory directory;
     FakeNode node{directory.path() / "alpha"};
     EXPECT_THAT(status_of(directory.path() / "alpha"),
                 AllOf(HasSubstr(R"("type":"status","id":7)"), HasSubstr(R"("node":"alpha")"),
@@ -88,7 +88,7 @@ TEST(FakeNodeInRealTime, AnswersStatusByWhatItHasSaid) {
 }
 
 TEST(FakeNodeInRealTime, RefusesWhatItIsAskedBesides) {
-    const bellwether::testing::TemporaryDirectory directory;
+    const bellwether::tests::TemporaryDirectory directory;
     FakeNode node{directory.path()};
     const auto answer = ask(directory.path(), {.id = 8, .type = "drain"}, 10s);
     ASSERT_TRUE(std::holds_alternative<protocol::Frame>(answer));

@@ -109,7 +109,7 @@ TEST_F(GuardAgainstTheRealClock, AnswersAboutAsFastAsTheClock) {
     std::cout << "may_act() takes " << answer_ns << " ns, " << ratios[2] << " times a look at the clock\n";
     EXPECT_NE(seen, 0);
     EXPECT_EQ(yes, 5 * calls);
-    if (!testing::is_benchmark()) return;
+    if (!tests::is_benchmark()) return;
     EXPECT_LT(ratios[2], 5);
 }
 

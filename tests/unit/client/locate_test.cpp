@@ -94,7 +94,7 @@ TEST_F(Locating, AnEmptyDirectoryHoldsNoDaemon) {
 
 TEST_F(Locating, WhatThisUserMayNotLookIntoIsNamedAndNotTakenForNothing) {
     const fs::path alpha = leave_behind("demo/run/demo/alpha");
-    const testing::LockedOut locked_out{base(), alpha};
+    const tests::LockedOut locked_out{base(), alpha};
     const NotFound answer = missing({.run_dir = base(), .cluster = {}, .node = {}});
     EXPECT_EQ(answer.why, NotFound::Why::forbidden);
     EXPECT_NE(answer.text.find("Permission denied: " + alpha.string()), std::string::npos) << answer.text;
@@ -107,7 +107,7 @@ TEST_F(Locating, WhatThisUserMayNotLookIntoIsNamedAndNotTakenForNothing) {
 TEST_F(Locating, WhatMayBeLookedIntoIsFoundBesideWhatMayNot) {
     const fs::path alpha = leave_behind("demo/alpha");
     const fs::path bravo = leave_behind("demo/bravo");
-    const testing::LockedOut locked_out{base(), alpha};
+    const tests::LockedOut locked_out{base(), alpha};
     EXPECT_EQ(found({.run_dir = base(), .cluster = {}, .node = {}}), bravo);
 }
 

@@ -73,7 +73,7 @@ protected:
         ASSERT_EQ(await<Granted>()->token, token);
     }
 
-    bellwether::testing::TemporaryDirectory directory_;
+    bellwether::tests::TemporaryDirectory directory_;
     std::filesystem::path run_dir_ = directory_.path() / "alpha";
     protocol::ElectionName election_ = *protocol::ElectionName::parse("backups");
     std::optional<FakeNode> node_{std::in_place, run_dir_};

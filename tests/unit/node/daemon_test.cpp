@@ -17,7 +17,7 @@ using ::testing::HasSubstr;
 
 class ADaemon : public ::testing::Test {
 protected:
-    testing::LoneDaemon alpha_;
+    tests::LoneDaemon alpha_;
 };
 
 TEST_F(ADaemon, LeadsAloneAndEndsCleanlyWhenAsked) {

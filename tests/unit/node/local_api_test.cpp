@@ -24,8 +24,8 @@
 namespace bellwether::node {
 namespace {
 
-using testing::eventually;
-using testing::value_of;
+using tests::eventually;
+using tests::value_of;
 
 TEST_F(LocalApiInRealTime, ADirectoryThatIsRemovedIsMadeAgainAndConnectionsStay) {
     start();
@@ -45,7 +45,7 @@ TEST_F(LocalApiInRealTime, ADirectoryThatIsRemovedIsMadeAgainAndConnectionsStay)
 }
 
 TEST_F(LocalApiInRealTime, TheLeaderTopicIsOfferedOnLoopbackAsWell) {
-    config.local.tcp = Endpoint{"127.0.0.1", testing::free_port()};
+    config.local.tcp = Endpoint{"127.0.0.1", tests::free_port()};
     start();
     announce("default");
     zmq::socket_t socket{context, zmq::socket_type::sub};
@@ -57,19 +57,19 @@ TEST_F(LocalApiInRealTime, TheLeaderTopicIsOfferedOnLoopbackAsWell) {
 class LocalFloodInRealTime : public LocalApiInRealTime {
 protected:
     void SetUp() override {
-        if (!testing::memory_can_be_measured) GTEST_SKIP() << "memory cannot be measured under a sanitizer";
+        if (!tests::memory_can_be_measured) GTEST_SKIP() << "memory cannot be measured under a sanitizer";
     }
 
     // Until `counter` moves; then without the flooder until the memory is free again.
     void endure(const std::function<void()>& flood, std::string_view counter) {
-        auto flooder = std::make_unique<testing::Flooder>(flood);
-        const std::size_t before = testing::resident_mb();
+        auto flooder = std::make_unique<tests::Flooder>(flood);
+        const std::size_t before = tests::resident_mb();
         start();
         std::size_t most = before;
         EXPECT_TRUE(eventually(
             [&] {
                 announce("default");
-                most = std::max(most, testing::resident_mb());
+                most = std::max(most, tests::resident_mb());
                 return value_of(api->counters(), counter) > 0 && value_of(api->counters(), "local_topics") == 0;
             },
             std::chrono::seconds{60}));
@@ -77,9 +77,9 @@ protected:
         EXPECT_LT(most - before, 300U);
         EXPECT_TRUE(eventually([&] {
             malloc_trim(0);
-            return testing::resident_mb() < before + 16;
+            return tests::resident_mb() < before + 16;
         }));
-        std::cout << "resident: " << before << " MB before, at most " << most << ", " << testing::resident_mb()
+        std::cout << "resident: " << before << " MB before, at most " << most << ", " << tests::resident_mb()
                   << " after\n";
     }
 };
@@ -88,8 +88,8 @@ TEST_F(LocalFloodInRealTime, AMillionParts) {
     const std::string target = ipc(protocol::control_socket);
     endure(
         [&] {
-            testing::flood(zmq::socket_type::dealer, target,
-                           [](auto& socket) { testing::send_a_million_parts(socket, 8); });
+            tests::flood(zmq::socket_type::dealer, target,
+                         [](auto& socket) { tests::send_a_million_parts(socket, 8); });
         },
         "local_connections_shut");
 }
@@ -98,8 +98,8 @@ TEST_F(LocalFloodInRealTime, AMillionTopics) {
     const std::string target = ipc(protocol::leader_socket);
     endure(
         [&] {
-            testing::flood(zmq::socket_type::xsub, target,
-                           [](auto& socket) { testing::subscribe_a_million_times(socket, "leader/", 18); });
+            tests::flood(zmq::socket_type::xsub, target,
+                         [](auto& socket) { tests::subscribe_a_million_times(socket, "leader/", 18); });
         },
         "local_subscribers_shut");
 }

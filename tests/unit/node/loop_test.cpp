@@ -33,7 +33,7 @@ protected:
         return protocol::to_json(alpha_.reply_to(request)).value_or("");
     }
 
-    testing::LoneDaemon alpha_;
+    tests::LoneDaemon alpha_;
 };
 
 TEST_F(ALoop, TellsItsStatusAndItsCounters) {

@@ -64,7 +64,7 @@ protected:
         return {text.data(), size > 0 ? static_cast<std::size_t>(size) : 0};
     }
 
-    testing::TemporaryDirectory directory_;
+    tests::TemporaryDirectory directory_;
     Descriptor socket_{::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
 };
 

@@ -26,8 +26,8 @@ namespace {
 
 using ::testing::AllOf;
 using ::testing::HasSubstr;
-using testing::new_keys;
-using testing::TemporaryDirectory;
+using tests::new_keys;
+using tests::TemporaryDirectory;
 
 class ASecretFile : public ::testing::Test {
 protected:
@@ -47,7 +47,7 @@ protected:
 
     TemporaryDirectory directory;
     std::filesystem::path file = directory.path() / "alpha.secret";
-    testing::Keys keys = new_keys();
+    tests::Keys keys = new_keys();
 };
 
 TEST_F(ASecretFile, GivesTheSecretAndThePublicKeyThatBelongsToIt) {
@@ -95,7 +95,7 @@ TEST_F(ASecretFile, IsRefusedIfItBelongsToSomebodyElse) {
 TEST_F(ASecretFile, ThatThisUserMayNotReadIsRefusedWithWhoseItIs) {
     if (::geteuid() != 0) GTEST_SKIP() << "needs root, to have a file of another user";
     write(keys.secret + "\n");
-    const testing::LockedOut other_user{directory.path(), directory.path() / "nothing"};
+    const tests::LockedOut other_user{directory.path(), directory.path() / "nothing"};
     EXPECT_EQ(refusal(),
               file.string() +
                   ": belongs to the user root: it must belong to the user that runs the node, nobody; only its "
@@ -107,7 +107,7 @@ TEST_F(ASecretFile, InAClosedDirectoryIsRefusedWithWhoMustBeLetIn) {
     std::filesystem::create_directory(closed);
     file = closed / "alpha.secret";
     write(keys.secret + "\n");
-    const testing::LockedOut locked{directory.path(), closed};
+    const tests::LockedOut locked{directory.path(), closed};
     EXPECT_THAT(refusal(), AllOf(HasSubstr("cannot be opened: Permission denied: the user "),
                                  HasSubstr(" must own it and have access to its directory")));
 }
@@ -150,7 +150,7 @@ TEST_F(ASecretFile, MustBelongToOneOfThePublicKeysOfTheNode) {
 }
 
 TEST(ASecretKey, IsWipedWhenItIsMovedFrom) {
-    const testing::Keys keys = new_keys();
+    const tests::Keys keys = new_keys();
     SecretKey first{std::span<const char, key_characters>{keys.secret.data(), key_characters}};
     const SecretKey second = std::move(first);
     EXPECT_EQ(second.z85(), keys.secret);
@@ -159,7 +159,7 @@ TEST(ASecretKey, IsWipedWhenItIsMovedFrom) {
 }
 
 TEST(ASecretKey, IsWipedWhenItGoes) {
-    const testing::Keys keys = new_keys();
+    const tests::Keys keys = new_keys();
     alignas(SecretKey) std::array<unsigned char, sizeof(SecretKey)> memory{};
     auto* key =
         new (memory.data()) SecretKey{std::span<const char, key_characters>{keys.secret.data(), key_characters}};

@@ -32,11 +32,11 @@
 namespace bellwether::node {
 namespace {
 
-using testing::eventually;
-using testing::open_descriptors;
-using testing::RawPeer;
-using testing::resident_mb;
-using testing::value_of;
+using tests::eventually;
+using tests::open_descriptors;
+using tests::RawPeer;
+using tests::resident_mb;
+using tests::value_of;
 
 constexpr std::size_t allowed_mb = 256;
 constexpr auto allowed_turn = std::chrono::milliseconds{500};  // Without a limiter it is seconds, with one about 1 ms.
@@ -77,19 +77,19 @@ void send_parts_without_end(const Endpoint& target) {
 class ConnectionLimiterInRealTime : public ::testing::Test {
 protected:
     void SetUp() override {
-        if (!testing::memory_can_be_measured) GTEST_SKIP() << "memory cannot be measured under a sanitizer";
+        if (!tests::memory_can_be_measured) GTEST_SKIP() << "memory cannot be measured under a sanitizer";
     }
 
     // Until `times` connections have been shut; then without the flooder until the memory is free again.
     void endure(const std::function<void()>& flood, std::uint64_t times) {
-        auto flooder = std::make_unique<testing::Flooder>(flood);
+        auto flooder = std::make_unique<tests::Flooder>(flood);
         before = resident_mb();
         zmq::context_t context;
         Transport transport{context, config, config.nodes.front()};
         EXPECT_TRUE(eventually([&] { return turn(transport) >= times; }, std::chrono::seconds{60}));
         flooder.reset();
         EXPECT_LT(most - before, allowed_mb);
-        if (testing::is_benchmark()) {
+        if (tests::is_benchmark()) {
             EXPECT_LT(longest_turn, allowed_turn);
         }
         EXPECT_TRUE(eventually([&] {
@@ -104,14 +104,14 @@ protected:
 
     std::uint64_t turn(Transport& transport) {
         const auto begin = std::chrono::steady_clock::now();
-        (void)testing::take(transport);
+        (void)tests::take(transport);
         transport.publish(heartbeat);
         longest_turn = std::max(longest_turn, std::chrono::steady_clock::now() - begin);
         most = std::max(most, resident_mb());
         return value_of(transport.counters(), "connections_shut");
     }
 
-    Config config = testing::mesh_of(1);
+    Config config = tests::mesh_of(1);
     const Endpoint votes = config.nodes.front().vote;
     const Endpoint heartbeats = config.nodes.front().heartbeat;
     protocol::Heartbeat heartbeat;
@@ -123,8 +123,8 @@ protected:
 TEST_F(ConnectionLimiterInRealTime, AMillionEmptyParts) {
     endure(
         [&] {
-            testing::flood(zmq::socket_type::dealer, votes.str(),
-                           [](auto& socket) { testing::send_a_million_parts(socket, 0); });
+            tests::flood(zmq::socket_type::dealer, votes.str(),
+                         [](auto& socket) { tests::send_a_million_parts(socket, 0); });
         },
         1);
 }
@@ -132,8 +132,8 @@ TEST_F(ConnectionLimiterInRealTime, AMillionEmptyParts) {
 TEST_F(ConnectionLimiterInRealTime, AMillionPartsOfAKilobyte) {
     endure(
         [&] {
-            testing::flood(zmq::socket_type::dealer, votes.str(),
-                           [](auto& socket) { testing::send_a_million_parts(socket, 1024); });
+            tests::flood(zmq::socket_type::dealer, votes.str(),
+                         [](auto& socket) { tests::send_a_million_parts(socket, 1024); });
         },
         1);
 }
@@ -145,8 +145,8 @@ TEST_F(ConnectionLimiterInRealTime, PartsWithoutEndAgainAndAgain) {
 TEST_F(ConnectionLimiterInRealTime, AMillionShortTopics) {
     endure(
         [&] {
-            testing::flood(zmq::socket_type::xsub, heartbeats.str(),
-                           [](auto& socket) { testing::subscribe_a_million_times(socket, "", 10); });
+            tests::flood(zmq::socket_type::xsub, heartbeats.str(),
+                         [](auto& socket) { tests::subscribe_a_million_times(socket, "", 10); });
         },
         1);
 }
@@ -154,8 +154,8 @@ TEST_F(ConnectionLimiterInRealTime, AMillionShortTopics) {
 TEST_F(ConnectionLimiterInRealTime, AMillionLongTopicsAgainAndAgain) {
     endure(
         [&] {
-            testing::flood(zmq::socket_type::xsub, heartbeats.str(),
-                           [](auto& socket) { testing::subscribe_a_million_times(socket, "", 200); });
+            tests::flood(zmq::socket_type::xsub, heartbeats.str(),
+                         [](auto& socket) { tests::subscribe_a_million_times(socket, "", 200); });
         },
         3);
 }
@@ -169,7 +169,7 @@ protected:
         limiter.start();
     }
 
-    const Endpoint endpoint{"127.0.0.1", testing::free_port()};
+    const Endpoint endpoint{"127.0.0.1", tests::free_port()};
     zmq::context_t context;
     Refusals refusals;
     zmq::socket_t listener{context, zmq::socket_type::router};
@@ -265,7 +265,7 @@ protected:
         EXPECT_TRUE(is_wanted(topic));
     }
 
-    const Endpoint endpoint{"127.0.0.1", testing::free_port()};
+    const Endpoint endpoint{"127.0.0.1", tests::free_port()};
     zmq::context_t context;
     Refusals refusals;
     zmq::socket_t listener{context, zmq::socket_type::xpub};
@@ -320,7 +320,7 @@ protected:
         }));
     }
 
-    const Endpoint endpoint{"127.0.0.1", testing::free_port()};
+    const Endpoint endpoint{"127.0.0.1", tests::free_port()};
     const Proof proof{.sender = {2}, .key = "a key"};
     std::atomic<bool> is_good = true;
     std::atomic<int> asked = 0;

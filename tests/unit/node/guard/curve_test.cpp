@@ -34,11 +34,11 @@ TEST(AListener, IsEncryptedInTheLastTwoModes) {
 }
 
 TEST(AConnectingSocket, CanGoAnotherWayEachTimeItConnects) {
-    const testing::Keys own = testing::new_keys();
-    const testing::Keys peer = testing::new_keys();
+    const tests::Keys own = tests::new_keys();
+    const tests::Keys peer = tests::new_keys();
     zmq::context_t context;
     zmq::socket_t socket{context, zmq::socket_type::dealer};
-    show_own_key(socket, testing::pair_of(own));
+    show_own_key(socket, tests::pair_of(own));
     const auto mechanism = [&] { return socket.get(zmq::sockopt::mechanism); };
     choose_way(socket, {});
     EXPECT_EQ(mechanism(), ZMQ_NULL);

@@ -23,8 +23,8 @@
 namespace bellwether::node {
 namespace {
 
-using testing::open_descriptors;
-using testing::RawPeer;
+using tests::open_descriptors;
+using tests::RawPeer;
 
 TEST(TheDescriptorLimit, LeavesHalfOfAllToOthersThanLocalProcesses) {
     EXPECT_TRUE(leaves_room(511, true, 1024));
@@ -38,7 +38,7 @@ TEST(TheDescriptorLimit, KeepsTheLastForTheDaemonItself) {
     EXPECT_FALSE(leaves_room(3, false, 10));
 }
 
-class AnAcceptedDescriptor : public testing::AnAcceptedConnection {
+class AnAcceptedDescriptor : public tests::AnAcceptedConnection {
 protected:
     // In a process that may have few. Exits with 0 if that was when half of them were open; with peers, half of those
     // are no accepted connections.

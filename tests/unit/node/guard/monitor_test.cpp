@@ -8,11 +8,11 @@
 namespace bellwether::node {
 namespace {
 
-using testing::eventually;
+using tests::eventually;
 
 TEST(MonitorInRealTime, SeesAConnectionComeAndGo) {
     zmq::context_t context;
-    const std::string endpoint = "tcp://127.0.0.1:" + std::to_string(testing::free_port());
+    const std::string endpoint = "tcp://127.0.0.1:" + std::to_string(tests::free_port());
     zmq::socket_t listener{context, zmq::socket_type::dealer};
     listener.bind(endpoint);
     zmq::socket_t watched{context, zmq::socket_type::dealer};

@@ -17,10 +17,10 @@
 namespace bellwether::node {
 namespace {
 
-using testing::AnAcceptedConnection;
-using testing::RawPeer;
-using testing::zmtp_greeting;
-using testing::zmtp_ready;
+using tests::AnAcceptedConnection;
+using tests::RawPeer;
+using tests::zmtp_greeting;
+using tests::zmtp_ready;
 
 class AConnectionWithLimits : public AnAcceptedConnection {
 protected:

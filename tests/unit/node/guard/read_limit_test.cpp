@@ -20,11 +20,11 @@
 namespace bellwether::node {
 namespace {
 
-using testing::AnAcceptedConnection;
-using testing::RawPeer;
-using testing::zmtp_greeting;
-using testing::zmtp_property;
-using testing::zmtp_ready;
+using tests::AnAcceptedConnection;
+using tests::RawPeer;
+using tests::zmtp_greeting;
+using tests::zmtp_property;
+using tests::zmtp_ready;
 
 std::string claim() {
     return zmtp_greeting() + zmtp_ready("DEALER", zmtp_property("Identity", std::string{"\0\1\2\3\4", 5}));
@@ -104,7 +104,7 @@ TEST_F(AnAcceptedConnection, BeginsAnewWhereAnotherHasEnded) {
 
 // What all of this is for: that libzmq calls us, and hangs up when it is told to.
 TEST(ARouterOfLibzmq, HangsUpOnWhoClaimsAReservedIdAndServesTheOthers) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     const std::filesystem::path path = directory.path() / "router";
     zmq::context_t context;
     zmq::socket_t router{context, zmq::socket_type::router};

@@ -18,13 +18,13 @@ namespace {
 
 using protocol::nobody;
 using protocol::NodeId;
-using testing::eventually;
-using testing::Keys;
+using tests::eventually;
+using tests::Keys;
 
 class AZapHandlerInRealTime : public ::testing::Test {
 protected:
     AZapHandlerInRealTime() {
-        listen_encrypted(listener, testing::pair_of(keys[0]));
+        listen_encrypted(listener, tests::pair_of(keys[0]));
         listener.set(zmq::sockopt::linger, 0);
         listener.bind("tcp://127.0.0.1:*");
     }
@@ -32,7 +32,7 @@ protected:
     zmq::socket_t client(const Keys& own) {
         zmq::socket_t socket{context, zmq::socket_type::dealer};
         socket.set(zmq::sockopt::linger, 0);
-        testing::speak_as(socket, own, keys[0].public_key);
+        tests::speak_as(socket, own, keys[0].public_key);
         socket.connect(listener.get(zmq::sockopt::last_endpoint));
         (void)socket.send(zmq::str_buffer("hello"), zmq::send_flags::dontwait);
         return socket;
@@ -47,8 +47,8 @@ protected:
         return true;
     }
 
-    Config config = testing::mesh_of(3);
-    std::vector<Keys> keys = testing::encrypt(config, SecurityMode::enforce);
+    Config config = tests::mesh_of(3);
+    std::vector<Keys> keys = tests::encrypt(config, SecurityMode::enforce);
     KeyRing ring{config, config.nodes[0]};
     Refusals refusals;
     zmq::context_t context;
@@ -69,7 +69,7 @@ TEST_F(AZapHandlerInRealTime, AdmitsTheNodesOfTheMeshAndTellsWhoSentAMessage) {
 }
 
 TEST_F(AZapHandlerInRealTime, RefusesEveryOtherKeyAndItsOwn) {
-    zmq::socket_t stranger = client(testing::new_keys());
+    zmq::socket_t stranger = client(tests::new_keys());
     EXPECT_TRUE(eventually([&] { return refusals.of("keys_refused") == 1; }));
     zmq::socket_t mirror = client(keys[0]);
     EXPECT_TRUE(eventually([&] { return refusals.of("keys_refused") == 2; }));
@@ -91,7 +91,7 @@ TEST_F(AZapHandlerInRealTime, IsNotPassedInPlainText) {
 }
 
 TEST_F(AZapHandlerInRealTime, AdmitsAndRefusesByTheNewestReading) {
-    const Keys other = testing::new_keys();
+    const Keys other = tests::new_keys();
     config.nodes[1].public_keys = {other.public_key};
     ring.take(config, config.nodes[0]);
     zmq::socket_t old_key = client(keys[1]);
@@ -103,16 +103,16 @@ TEST_F(AZapHandlerInRealTime, AdmitsAndRefusesByTheNewestReading) {
 }
 
 TEST(WithoutAZapHandlerInRealTime, AnEncryptedListenerAdmitsNobody) {
-    Config config = testing::mesh_of(2);
-    const auto keys = testing::encrypt(config, SecurityMode::enforce);
+    Config config = tests::mesh_of(2);
+    const auto keys = tests::encrypt(config, SecurityMode::enforce);
     zmq::context_t context;
     zmq::socket_t listener{context, zmq::socket_type::router};
-    listen_encrypted(listener, testing::pair_of(keys[0]));
+    listen_encrypted(listener, tests::pair_of(keys[0]));
     listener.bind("tcp://127.0.0.1:*");
     Monitor monitor{context, listener, ZMQ_EVENT_ALL};
     zmq::socket_t peer{context, zmq::socket_type::dealer};
     peer.set(zmq::sockopt::linger, 0);
-    testing::speak_as(peer, keys[1], keys[0].public_key);
+    tests::speak_as(peer, keys[1], keys[0].public_key);
     peer.connect(listener.get(zmq::sockopt::last_endpoint));
     (void)peer.send(zmq::str_buffer("hello"), zmq::send_flags::dontwait);
     EXPECT_TRUE(eventually([&] {

@@ -9,10 +9,10 @@
 namespace bellwether::node {
 namespace {
 
-using testing::zmtp_frame_head;
-using testing::zmtp_greeting;
-using testing::zmtp_property;
-using testing::zmtp_ready;
+using tests::zmtp_frame_head;
+using tests::zmtp_greeting;
+using tests::zmtp_property;
+using tests::zmtp_ready;
 
 const std::string reserved{"\0\x6b\x8b\x45\x67", 5};
 

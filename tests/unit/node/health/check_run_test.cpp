@@ -49,7 +49,7 @@ protected:
 
     CheckRun run;
     Descriptor stop{::eventfd(0, EFD_CLOEXEC)};
-    testing::TemporaryDirectory directory;
+    tests::TemporaryDirectory directory;
 };
 
 TEST_F(ACheck, PassesWithStatusZeroAndTellsItsLastLine) {

@@ -17,7 +17,7 @@ CheckResult result_of_script(HealthCheck check) {
 }
 
 TEST(TheScriptOfACheck, FindsRelativePathsBesideTheConfiguration) {
-    const testing::TemporaryDirectory folder;
+    const tests::TemporaryDirectory folder;
     const HealthCheck check{.command = "./look now", .file = "it's $(ready)", .directory = folder.path()};
     EXPECT_EQ(result_of_script(check).text, "there is no " + (folder.path() / check.file).string());
     std::ofstream{folder.path() / check.file} << "";

@@ -33,7 +33,7 @@ protected:
 
     [[nodiscard]] HealthCheck of_the_file() const { return {.file = file, .interval = 100ms, .timeout = 100ms}; }
 
-    testing::TemporaryDirectory directory;
+    tests::TemporaryDirectory directory;
     std::filesystem::path file = directory.path() / "mounted";
 };
 

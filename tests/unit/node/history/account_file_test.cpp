@@ -27,7 +27,7 @@ Account account_of(NodeId node, std::uint64_t previous_term, const char* electio
 
 class AnAccountFile : public ::testing::Test {
 protected:
-    testing::TemporaryDirectory directory_;
+    tests::TemporaryDirectory directory_;
     std::filesystem::path path_ = directory_.path() / "history.sqlite3";
 };
 

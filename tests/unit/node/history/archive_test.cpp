@@ -65,7 +65,7 @@ protected:
         alpha.sent.clear();
     }
 
-    testing::TemporaryDirectory directory;
+    tests::TemporaryDirectory directory;
     ArchiveOfNode alpha{first_node, directory.path() / "a"};
     ArchiveOfNode bravo{second_node, directory.path() / "b"};
     Time now{1h};

@@ -22,7 +22,7 @@ protected:
         history.end_turn(now);
     }
 
-    testing::TemporaryDirectory directory;
+    tests::TemporaryDirectory directory;
     protocol::Setup setup{.self = {1}};
     RecentChanges shown;
     Time now{1h};

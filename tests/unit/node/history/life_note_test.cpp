@@ -35,7 +35,7 @@ TEST(ALifeNote, ThatIsMissingOrDamagedTellsNothing) {
 }
 
 TEST(ALifeNote, IsReadByTheNextLife) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     EXPECT_EQ(LifeNote{directory.path()}.last(), EndOfLife{});
     EXPECT_EQ(LifeNote{directory.path()}.last().cause, Cause::crashed);
     LifeNote{directory.path()}.end({Cause::disk_failed, "no space\nleft"});
@@ -46,7 +46,7 @@ TEST(ALifeNote, IsReadByTheNextLife) {
 }
 
 TEST(ALifeNote, TellsWhenTheLastLifeWasLastSeen) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     const std::uint64_t before = time_of_day_ms();
     const LifeNote present{directory.path()};
     EXPECT_EQ(present.last_seen_ms(), std::nullopt);

@@ -17,9 +17,9 @@ namespace bellwether::node {
 namespace {
 
 using namespace std::chrono_literals;
-using testing::eventually;
-using testing::HttpClient;
-using testing::status_in;
+using tests::eventually;
+using tests::HttpClient;
+using tests::status_in;
 namespace session = protocol::session;
 
 class AnHttpApi : public ::testing::Test {
@@ -71,8 +71,8 @@ protected:
     std::vector<Said> said;
     std::vector<std::uint64_t> lost;
     std::uint64_t seq = 0;
-    const std::uint16_t port = testing::free_port();
-    testing::TemporaryDirectory temporary;
+    const std::uint16_t port = tests::free_port();
+    tests::TemporaryDirectory temporary;
     const std::filesystem::path path = temporary.path() / "http.sock";
     RecentChanges changes;
     std::atomic<int> asked{0};  // For the status.

@@ -15,16 +15,16 @@ namespace bellwether::node {
 namespace {
 
 TEST(AnHttpListener, ReplacesASocketThatIsThereAndLetsNoOtherUserIn) {
-    const testing::TemporaryDirectory temporary;
+    const tests::TemporaryDirectory temporary;
     const auto path = temporary.path() / "http.sock";
     const Descriptor older = listen_at(path);
     const Descriptor newer = listen_at(path);
-    EXPECT_EQ(testing::mode_of(path), 0600U);
-    EXPECT_NO_THROW(testing::HttpClient{path});
+    EXPECT_EQ(tests::mode_of(path), 0600U);
+    EXPECT_NO_THROW(tests::HttpClient{path});
 }
 
 TEST(AnHttpListener, AtAPortThatIsTakenNamesIt) {
-    const Endpoint endpoint{"127.0.0.1", testing::free_port()};
+    const Endpoint endpoint{"127.0.0.1", tests::free_port()};
     const Descriptor older = listen_at(endpoint);
     try {
         const Descriptor newer = listen_at(endpoint);

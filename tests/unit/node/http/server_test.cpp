@@ -14,9 +14,9 @@
 namespace bellwether::node {
 namespace {
 
-using testing::eventually;
-using testing::HttpClient;
-using testing::status_in;
+using tests::eventually;
+using tests::HttpClient;
+using tests::status_in;
 
 class AnHttpServer : public ::testing::Test {
 protected:
@@ -29,7 +29,7 @@ protected:
         return stream;
     }
 
-    testing::TemporaryDirectory temporary;
+    tests::TemporaryDirectory temporary;
     const std::filesystem::path path = temporary.path() / "http.sock";
     std::atomic<int> ended{0};
     const std::shared_ptr<HttpStream> stream = std::make_shared<HttpStream>("text/plain", [this] { ++ended; });
@@ -121,7 +121,7 @@ TEST_F(AnHttpServer, RefusesWhatIsTooLongOrNoHttp) {
 }
 
 TEST_F(AnHttpServer, ClosesConnectionsThatAreTooMany) {
-    testing::raise_descriptor_limit();
+    tests::raise_descriptor_limit();
     std::vector<std::unique_ptr<HttpClient>> clients;
     for (std::size_t i = 0; i < max_http_connections; ++i) clients.push_back(std::make_unique<HttpClient>(path));
     EXPECT_EQ(status_in(clients.back()->get("/")), 200U);

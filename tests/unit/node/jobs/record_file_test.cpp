@@ -14,20 +14,20 @@ namespace {
 using tests::job_record;
 
 TEST(RecordFile, IsNotCreatedBeforeTheFirstRecord) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     EXPECT_TRUE(RecordFile{directory.path()}.read().empty());
     EXPECT_TRUE(std::filesystem::is_empty(directory.path()));
 }
 
 TEST(RecordFile, KeepsTheLastStageOfEachClaimThatIsNotForgotten) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     RecordFile{directory.path()}.write({.changed{job_record(0), job_record(1, protocol::jobs::Stage::claimed)}});
     RecordFile{directory.path()}.write({.forgotten{job_record(0)}, .changed{job_record(1)}});
     EXPECT_EQ(RecordFile{directory.path()}.read(), std::vector{job_record(1)});
 }
 
 TEST(RecordFile, ADamagedOneIsNotTakenForEmpty) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     std::ofstream{directory.path() / RecordFile::name} << std::string(4096, 'x');
     EXPECT_THROW((void)RecordFile{directory.path()}.read(), std::runtime_error);
 }

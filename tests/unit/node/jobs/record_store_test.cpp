@@ -19,13 +19,13 @@ bool store_a_record(const std::filesystem::path& directory) {
 }
 
 TEST(RecordStore, SaysWhenAWriteIsOnDisk) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     EXPECT_TRUE(store_a_record(directory.path()));
     EXPECT_EQ(RecordStore{directory.path()}.read().size(), 1U);
 }
 
 TEST(RecordStore, ThrowsTheErrorOfAWriteInTheLoop) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     EXPECT_THROW(store_a_record(directory.path() / "missing"), DatabaseError);
 }
 

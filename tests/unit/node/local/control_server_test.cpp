@@ -9,7 +9,7 @@
 namespace bellwether::node {
 namespace {
 
-using testing::eventually;
+using tests::eventually;
 
 class AControlServer : public LocalApiInRealTime {
 protected:

@@ -14,7 +14,7 @@ namespace {
 
 using protocol::ControlReply;
 using protocol::ControlRequest;
-using testing::eventually;
+using tests::eventually;
 
 class ControlSocketInItsDirectory : public ::testing::Test {
 protected:
@@ -50,7 +50,7 @@ protected:
         return protocol::decode_reply({frame.data<std::byte>(), frame.size()});
     }
 
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     const std::string endpoint = "ipc://" + (directory.path() / "control.sock").string();
     zmq::context_t context;
     Refusals refusals;

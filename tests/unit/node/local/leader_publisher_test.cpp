@@ -5,7 +5,7 @@
 namespace bellwether::node {
 namespace {
 
-using testing::eventually;
+using tests::eventually;
 
 class ALeaderPublisher : public LocalApiInRealTime {
 protected:

@@ -16,9 +16,9 @@ namespace {
 
 using ::testing::AllOf;
 using ::testing::HasSubstr;
-using testing::mode_of;
 using ::testing::Property;
 using ::testing::Throws;
+using tests::mode_of;
 
 auto says(const std::string& part) {
     return Throws<std::runtime_error>(Property(&std::runtime_error::what, HasSubstr(part)));
@@ -26,7 +26,7 @@ auto says(const std::string& part) {
 
 class RunDirectories : public ::testing::Test {
 protected:
-    bellwether::testing::TemporaryDirectory temporary;
+    bellwether::tests::TemporaryDirectory temporary;
     std::filesystem::path path = temporary.path() / "base" / "test" / "n1";
 };
 

@@ -69,7 +69,7 @@ protected:
         return all;
     }
 
-    testing::TemporaryDirectory directory_;
+    tests::TemporaryDirectory directory_;
 };
 
 TEST_F(ALog, OfTextHasTimeLevelAndWords) {
@@ -210,9 +210,9 @@ TEST_F(ALog, ThatNobodyReadsStallsNobody) {
     {
         const Log log{{.level = LogLevel::info, .format = LogFormat::text, .fd = writer.get()}};
         for (int i = 0; i < 20'000; ++i) spdlog::info("line {} of many", i);
-        EXPECT_LT(std::chrono::steady_clock::now() - begin, testing::is_benchmark() ? 2s : 60s);
+        EXPECT_LT(std::chrono::steady_clock::now() - begin, tests::is_benchmark() ? 2s : 60s);
     }
-    EXPECT_LT(std::chrono::steady_clock::now() - begin, testing::is_benchmark() ? 5s : 60s);
+    EXPECT_LT(std::chrono::steady_clock::now() - begin, tests::is_benchmark() ? 5s : 60s);
 }
 
 }  // namespace

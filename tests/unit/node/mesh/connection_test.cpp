@@ -18,7 +18,7 @@ namespace bellwether::node {
 namespace {
 
 using namespace std::chrono_literals;
-using testing::eventually;
+using tests::eventually;
 
 class ConnectionInRealTime : public ::testing::Test {
 protected:
@@ -44,7 +44,7 @@ protected:
                           refusals};
     }
 
-    const std::uint16_t port = testing::free_port();
+    const std::uint16_t port = tests::free_port();
     zmq::context_t context;
     Refusals refusals;
     // A question to it may outlive the resolver, and so this test.

@@ -12,7 +12,7 @@
 namespace bellwether::node {
 namespace {
 
-using testing::eventually;
+using tests::eventually;
 
 class HeartbeatPublisherInRealTime : public ::testing::Test {
 protected:
@@ -33,7 +33,7 @@ protected:
     bool hears(zmq::socket_t& socket) {
         return eventually([&] {
             (void)publisher.receive();
-            publisher.publish(testing::frame_of(testing::heartbeat_of({1})));
+            publisher.publish(tests::frame_of(tests::heartbeat_of({1})));
             zmq::message_t frame;
             return socket.recv(frame, zmq::recv_flags::dontwait).has_value();
         });
@@ -41,7 +41,7 @@ protected:
 
     zmq::context_t context;
     Refusals refusals;
-    const Endpoint endpoint{"127.0.0.1", testing::free_port()};
+    const Endpoint endpoint{"127.0.0.1", tests::free_port()};
     HeartbeatPublisher publisher{context, link_waits({}), refusals};
     ConnectionLimiter limiter{context, refusals};
 };

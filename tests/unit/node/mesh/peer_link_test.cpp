@@ -13,11 +13,11 @@ namespace {
 using protocol::Heartbeat;
 using protocol::NodeId;
 using protocol::Received;
-using testing::eventually;
-using testing::frame_of;
-using testing::heartbeat_of;
-using testing::three;
-using testing::two;
+using tests::eventually;
+using tests::frame_of;
+using tests::heartbeat_of;
+using tests::three;
+using tests::two;
 
 class PeerLinkInRealTime : public ::testing::Test {
 protected:
@@ -50,7 +50,7 @@ protected:
     void answer(const std::vector<std::byte>& frame) {
         zmq::message_t route;
         ASSERT_TRUE(eventually([&] {
-            (void)link.send(frame_of(testing::request_of({1})));
+            (void)link.send(frame_of(tests::request_of({1})));
             return router.recv(route, zmq::recv_flags::dontwait).has_value();
         }));
         zmq::message_t request;
@@ -59,7 +59,7 @@ protected:
         router.send(zmq::buffer(frame));
     }
 
-    const Config config = testing::mesh_of(2);
+    const Config config = tests::mesh_of(2);
     const NodeConfig& peer = config.nodes.back();
     zmq::context_t context;
     zmq::socket_t publisher{context, zmq::socket_type::pub};
@@ -89,7 +89,7 @@ TEST_F(PeerLinkInRealTime, RefusesAHeartbeatInAnothersName) {
 }
 
 TEST_F(PeerLinkInRealTime, RefusesToHearWhatIsNoHeartbeat) {
-    EXPECT_TRUE(is_refused(frame_of(testing::reply_of(two)), "messages_misplaced"));
+    EXPECT_TRUE(is_refused(frame_of(tests::reply_of(two)), "messages_misplaced"));
 }
 
 TEST_F(PeerLinkInRealTime, RefusesAHeartbeatOfAnotherCluster) {
@@ -99,9 +99,9 @@ TEST_F(PeerLinkInRealTime, RefusesAHeartbeatOfAnotherCluster) {
 }
 
 TEST_F(PeerLinkInRealTime, DeliversAnAnswer) {
-    answer(frame_of(testing::reply_of(two)));
+    answer(frame_of(tests::reply_of(two)));
     EXPECT_TRUE(eventually([&] {
-        const auto reply = testing::find<protocol::VoteReply>(take());
+        const auto reply = tests::find<protocol::VoteReply>(take());
         return reply && reply->from == two;
     }));
 }
@@ -118,7 +118,7 @@ TEST_F(PeerLinkInRealTime, SaysWhichPortIsClosedWhereTheOtherIsOpen) {
 }
 
 TEST_F(PeerLinkInRealTime, RefusesAnAnswerInAnothersName) {
-    answer(frame_of(testing::reply_of(three)));
+    answer(frame_of(tests::reply_of(three)));
     EXPECT_TRUE(eventually([&] {
         EXPECT_TRUE(take().empty());
         return refusals.of("sender_forged") == 1;
@@ -126,7 +126,7 @@ TEST_F(PeerLinkInRealTime, RefusesAnAnswerInAnothersName) {
 }
 
 TEST_F(PeerLinkInRealTime, RefusesAQuestionInPlaceOfAnAnswer) {
-    answer(frame_of(testing::request_of(two)));
+    answer(frame_of(tests::request_of(two)));
     EXPECT_TRUE(eventually([&] {
         EXPECT_TRUE(take().empty());
         return refusals.of("messages_misplaced") == 1;

@@ -16,7 +16,7 @@ namespace bellwether::node {
 namespace {
 
 using namespace std::chrono_literals;
-using bellwether::testing::eventually;
+using bellwether::tests::eventually;
 using ::testing::ElementsAre;
 
 // The first answers, which must come.

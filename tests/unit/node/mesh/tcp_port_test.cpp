@@ -22,7 +22,7 @@
 namespace bellwether::node {
 namespace {
 
-using testing::eventually;
+using tests::eventually;
 
 std::string complaint_about(const Endpoint& endpoint) {
     try {
@@ -49,7 +49,7 @@ protected:
         return server.recv(heard, zmq::recv_flags::dontwait).has_value();
     }
 
-    const Endpoint endpoint{"127.0.0.1", testing::free_port()};
+    const Endpoint endpoint{"127.0.0.1", tests::free_port()};
     TcpPort port{endpoint, "votes"};
     zmq::context_t context;
     zmq::socket_t server{context, zmq::socket_type::dealer};
@@ -82,7 +82,7 @@ TEST_F(ATcpPort, IsServedAnewWithTheOptionsThatWereSetSince) {
 }
 
 TEST_F(ATcpPort, LeavesTheOtherOneOfItsSocketAlone) {
-    TcpPort other{{"127.0.0.1", testing::free_port()}, "votes"};
+    TcpPort other{{"127.0.0.1", tests::free_port()}, "votes"};
     port.serve(server);
     other.serve(server);
     client.connect(other.endpoint().str());
@@ -123,7 +123,7 @@ TEST(ATcpPortThatCannotBe, IsToldByItsAddress) {
 }
 
 TEST(ATcpPortThatIsTaken, IsWaitedForAWhile) {
-    const Endpoint endpoint{"127.0.0.1", testing::free_port()};
+    const Endpoint endpoint{"127.0.0.1", tests::free_port()};
     std::optional<TcpPort> other{std::in_place, endpoint, "a test"};
     await_port(endpoint, "votes", std::chrono::milliseconds{1});
     EXPECT_NE(complaint_about(endpoint), "");
@@ -135,7 +135,7 @@ TEST(ATcpPortThatIsTaken, IsWaitedForAWhile) {
 
 // No larger packet than every path takes.
 TEST(ATcpPortForALongWay, AsksForSmallSegments) {
-    const Endpoint endpoint{"127.0.0.1", testing::free_port()};
+    const Endpoint endpoint{"127.0.0.1", tests::free_port()};
     const TcpPort port{endpoint, "votes"};
     const Descriptor client{::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)};
     sockaddr_in address{};
@@ -150,15 +150,15 @@ TEST(ATcpPortForALongWay, AsksForSmallSegments) {
 }
 
 TEST(ATcpPortThatCannotBe, IsToldToBeTaken) {
-    const Endpoint endpoint{"::1", testing::free_port()};
+    const Endpoint endpoint{"::1", tests::free_port()};
     const TcpPort first{endpoint, "heartbeats"};
     const std::string text = complaint_about(endpoint);
     EXPECT_NE(text.find(endpoint.str() + " for votes: the port is taken"), std::string::npos) << text;
 }
 
 TEST(ThePortsOfASocket, AreTheFirstAndTheOneThatTheFileNamesLast) {
-    const Endpoint first{"127.0.0.1", testing::free_port()};
-    const Endpoint second{"127.0.0.1", testing::free_port()};
+    const Endpoint first{"127.0.0.1", tests::free_port()};
+    const Endpoint second{"127.0.0.1", tests::free_port()};
     zmq::context_t context;
     zmq::socket_t server{context, zmq::socket_type::pull};
     TcpPorts ports{server, "votes"};

@@ -24,23 +24,23 @@ using protocol::Heartbeat;
 using protocol::NodeId;
 using protocol::Received;
 using protocol::VoteRequest;
-using testing::eventually;
-using testing::find;
-using testing::frame_of;
 using ::testing::HasSubstr;
-using testing::heartbeat_of;
-using testing::Keys;
-using testing::new_keys;
-using testing::one;
-using testing::request_of;
-using testing::three;
-using testing::two;
-using testing::value_of;
+using tests::eventually;
+using tests::find;
+using tests::frame_of;
+using tests::heartbeat_of;
+using tests::Keys;
+using tests::new_keys;
+using tests::one;
+using tests::request_of;
+using tests::three;
+using tests::two;
+using tests::value_of;
 
 // A node with the context that it has in a process of its own: there is one ZAP handler in each.
 struct Node {
     Node(const Config& config, NodeId id, const Keys& keys) : self{id} {
-        const KeyPair own = testing::pair_of(keys);
+        const KeyPair own = tests::pair_of(keys);
         transport = std::make_unique<Transport>(context, config, config.nodes.at(id.value - 1U), &own);
     }
 
@@ -52,8 +52,8 @@ struct Node {
 bool heartbeat_passes(Node& from, Node& to) {
     return eventually([&] {
         from.transport->publish(heartbeat_of(from.self, 42));
-        (void)testing::take(*from.transport);
-        const auto heard = find<Heartbeat>(testing::take(*to.transport));
+        (void)tests::take(*from.transport);
+        const auto heard = find<Heartbeat>(tests::take(*to.transport));
         return heard && heard->from == from.self;
     });
 }
@@ -61,8 +61,8 @@ bool heartbeat_passes(Node& from, Node& to) {
 bool request_passes(Node& from, Node& to) {
     return eventually([&] {
         from.transport->send(to.self, request_of(from.self), {});
-        (void)testing::take(*from.transport);
-        const auto heard = find<VoteRequest>(testing::take(*to.transport));
+        (void)tests::take(*from.transport);
+        const auto heard = find<VoteRequest>(tests::take(*to.transport));
         return heard && heard->from == from.self;
     });
 }
@@ -74,7 +74,7 @@ bool speak_both_ways(Node& first, Node& second) {
 
 bool says(Node& node, NodeId of_peer, const std::string& hindrance) {
     return eventually([&] {
-        (void)testing::take(*node.transport);
+        (void)tests::take(*node.transport);
         return node.transport->safety_of(of_peer)->hindrance.find(hindrance) != std::string::npos;
     });
 }
@@ -87,7 +87,7 @@ protected:
     // Waits for node 1 to have refused it.
     bool is_refused(Node& node, std::string_view kind) {
         return eventually([&] {
-            EXPECT_FALSE(find<VoteRequest>(testing::take(*node.transport)));
+            EXPECT_FALSE(find<VoteRequest>(tests::take(*node.transport)));
             return value_of(node.transport->counters(), kind) > 0;
         });
     }
@@ -95,13 +95,13 @@ protected:
     [[nodiscard]] zmq::socket_t asker(zmq::context_t& context, const Keys& own) const {
         zmq::socket_t socket{context, zmq::socket_type::dealer};
         socket.set(zmq::sockopt::linger, 0);
-        testing::speak_as(socket, own, keys[0].public_key);
+        tests::speak_as(socket, own, keys[0].public_key);
         socket.connect(config.nodes[0].vote.str());
         return socket;
     }
 
-    Config config = testing::mesh_of(3);
-    std::vector<Keys> keys = testing::encrypt(config, SecurityMode::enforce);
+    Config config = tests::mesh_of(3);
+    std::vector<Keys> keys = tests::encrypt(config, SecurityMode::enforce);
     zmq::context_t stranger;
 };
 
@@ -165,7 +165,7 @@ TEST_F(EncryptedMeshInRealTime, ANodeSpeaksOnlyAsItself) {
         const std::vector<std::byte> frame = frame_of(request_of(claimed));
         (void)second.send(zmq::buffer(frame), zmq::send_flags::none);
         EXPECT_TRUE(eventually([&] {
-            EXPECT_FALSE(find<VoteRequest>(testing::take(*first.transport)));
+            EXPECT_FALSE(find<VoteRequest>(tests::take(*first.transport)));
             return value_of(first.transport->counters(), "sender_forged") > before;
         }));
     }
@@ -187,7 +187,7 @@ TEST_F(EncryptedMeshInRealTime, WhoHasNoKeyIsNotHeardAndHearsNothing) {
     zmq::socket_t deaf{stranger, zmq::socket_type::sub};
     deaf.set(zmq::sockopt::linger, 0);
     deaf.set(zmq::sockopt::subscribe, "");
-    testing::speak_as(deaf, new_keys(), keys[0].public_key);
+    tests::speak_as(deaf, new_keys(), keys[0].public_key);
     deaf.connect(config.nodes[0].heartbeat.str());
     Node second = start(two);
     EXPECT_TRUE(heartbeat_passes(first, second));  // Who may, hears.
@@ -203,7 +203,7 @@ TEST_F(EncryptedMeshInRealTime, ANodeWithAnotherKeyIsSpokenToAgainAndTheOldKeyCa
     Node first = start(one);
     Node second = start(two);
     EXPECT_TRUE(speak_both_ways(first, second));
-    const KeyPair own = testing::pair_of(newer);
+    const KeyPair own = tests::pair_of(newer);
     second.transport->change_nodes(config, config.nodes[1], &own);
     EXPECT_TRUE(speak_both_ways(first, second));
     config.nodes[1].public_keys = {newer.public_key};
@@ -238,11 +238,11 @@ TEST_F(EncryptedMeshInRealTime, AConnectionThatSubscribesAfterItsKeyWasTakenAway
     zmq::socket_t late{stranger, zmq::socket_type::sub};
     late.set(zmq::sockopt::linger, 0);
     late.set(zmq::sockopt::reconnect_ivl, -1);
-    testing::speak_as(late, keys[1], keys[0].public_key);
+    tests::speak_as(late, keys[1], keys[0].public_key);
     Monitor monitor{stranger, late, ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_DISCONNECTED};
     const auto sees = [&](int what) {
         return eventually([&] {
-            (void)testing::take(*first.transport);
+            (void)tests::take(*first.transport);
             const auto event = monitor.next();
             return event && event->what == what;
         });
@@ -266,7 +266,7 @@ TEST_F(EncryptedMeshInRealTime, ANodeOfALaterFileIsAdmitted) {
     config = later;
     Node third = start(three);
     EXPECT_TRUE(says(third, one, "refuses the key of this node"));
-    const KeyPair own = testing::pair_of(keys[0]);
+    const KeyPair own = tests::pair_of(keys[0]);
     first.transport->change_nodes(config, config.nodes[0], &own);
     EXPECT_TRUE(speak_both_ways(first, third));
     EXPECT_TRUE(speak_both_ways(first, second));
@@ -277,8 +277,8 @@ using Neighbours = std::pair<SecurityMode, SecurityMode>;
 class NeighbouringModesInRealTime : public ::testing::TestWithParam<Neighbours> {};
 
 TEST_P(NeighbouringModesInRealTime, UnderstandEachOther) {
-    Config config = testing::mesh_of(2);
-    const auto keys = testing::encrypt(config, GetParam().first);
+    Config config = tests::mesh_of(2);
+    const auto keys = tests::encrypt(config, GetParam().first);
     Node first{config, one, keys[0]};
     config.security.mode = GetParam().second;
     Node second{config, two, keys[1]};

@@ -18,15 +18,15 @@ using protocol::Heartbeat;
 using protocol::LinkDown;
 using protocol::NodeId;
 using protocol::Received;
-using testing::eventually;
-using testing::find;
-using testing::heartbeat_of;
-using testing::one;
-using testing::reply_of;
-using testing::request_of;
-using testing::three;
-using testing::two;
-using testing::value_of;
+using tests::eventually;
+using tests::find;
+using tests::heartbeat_of;
+using tests::one;
+using tests::reply_of;
+using tests::request_of;
+using tests::three;
+using tests::two;
+using tests::value_of;
 
 class TransportInRealTime : public ::testing::Test {
 protected:
@@ -38,13 +38,13 @@ protected:
         std::optional<Received> request;
         (void)eventually([&] {
             second.send(one, request_of(two), {});
-            request = find<protocol::VoteRequest>(testing::take(first));
+            request = find<protocol::VoteRequest>(tests::take(first));
             return request.has_value();
         });
         return request;
     }
 
-    Config config = testing::mesh_of(3);
+    Config config = tests::mesh_of(3);
     zmq::context_t context;
 };
 
@@ -56,13 +56,13 @@ TEST_F(TransportInRealTime, AHeartbeatReachesEveryPeerAndNobodyElse) {
         std::optional<Received> heard;
         ASSERT_TRUE(eventually([&] {
             first->publish(heartbeat_of(one, 42));
-            heard = find<Heartbeat>(testing::take(*peer));
+            heard = find<Heartbeat>(tests::take(*peer));
             return heard.has_value();
         }));
         EXPECT_EQ(heard->from, one);
         EXPECT_EQ(std::get<Heartbeat>(heard->message), heartbeat_of(one, 42));
     }
-    EXPECT_FALSE(find<Heartbeat>(testing::take(*first)));
+    EXPECT_FALSE(find<Heartbeat>(tests::take(*first)));
 }
 
 TEST_F(TransportInRealTime, OnlyTheNewestHeartbeatIsDelivered) {
@@ -70,14 +70,14 @@ TEST_F(TransportInRealTime, OnlyTheNewestHeartbeatIsDelivered) {
     const auto second = start(two);
     ASSERT_TRUE(eventually([&] {
         first->publish(heartbeat_of(one, 1));
-        return find<Heartbeat>(testing::take(*second)).has_value();
+        return find<Heartbeat>(tests::take(*second)).has_value();
     }));
     EXPECT_GT(value_of(first->counters(), "heartbeat_bytes"), 20U);
     EXPECT_EQ(value_of(second->counters(), "heartbeat_bytes"), 0U);
     for (std::uint64_t sent = 2; sent <= 5; ++sent) first->publish(heartbeat_of(one, sent));
     std::vector<std::uint64_t> heard;
     ASSERT_TRUE(eventually([&] {
-        if (const auto received = find<Heartbeat>(testing::take(*second))) {
+        if (const auto received = find<Heartbeat>(tests::take(*second))) {
             heard.push_back(std::get<Heartbeat>(received->message).sent.value);
         }
         return !heard.empty() && heard.back() == 5;
@@ -96,7 +96,7 @@ TEST_F(TransportInRealTime, ARequestIsAnsweredAlongItsRoute) {
     first->send(two, reply_of(one), request->route);
     std::optional<Received> reply;
     ASSERT_TRUE(eventually([&] {
-        reply = find<protocol::VoteReply>(testing::take(*second));
+        reply = find<protocol::VoteReply>(tests::take(*second));
         return reply.has_value();
     }));
     EXPECT_EQ(reply->from, one);
@@ -109,18 +109,18 @@ TEST_F(TransportInRealTime, APeerThatDiesIsALinkDown) {
     ASSERT_TRUE(request_from_two(*first, *second));
     ASSERT_TRUE(eventually([&] {
         second->publish(heartbeat_of(two));
-        return find<Heartbeat>(testing::take(*first)).has_value();
+        return find<Heartbeat>(tests::take(*first)).has_value();
     }));
     second.reset();
     ASSERT_TRUE(eventually([&] {
-        for (const protocol::Event& event : testing::take(*first)) {
+        for (const protocol::Event& event : tests::take(*first)) {
             if (const auto* down = std::get_if<LinkDown>(&event)) return down->peer == two;
         }
         return false;
     }));
     second = start(two);
     EXPECT_TRUE(eventually([&] {
-        (void)testing::take(*first);
+        (void)tests::take(*first);
         return value_of(first->counters(), "reconnects") >= 1;
     }));
 }
@@ -142,7 +142,7 @@ TEST_F(TransportInRealTime, AnObserverHearsTheVotersAndListensNowhere) {
     Transport watching{context, config, config.nodes.back()};
     EXPECT_TRUE(eventually([&] {
         first->publish(heartbeat_of(one));
-        return find<Heartbeat>(testing::take(watching)).has_value();
+        return find<Heartbeat>(tests::take(watching)).has_value();
     }));
     watching.publish(heartbeat_of({9}));
 }
@@ -154,7 +154,7 @@ TEST_F(TransportInRealTime, AnObserverThatStillVotesSpeaks) {
     Transport second{context, config, config.nodes[1], nullptr, {}, /*votes=*/true};
     EXPECT_TRUE(eventually([&] {
         second.publish(heartbeat_of(two));
-        return find<Heartbeat>(testing::take(*first)).has_value();
+        return find<Heartbeat>(tests::take(*first)).has_value();
     }));
 }
 
@@ -167,7 +167,7 @@ protected:
         return eventually([&] {
             peer.publish(heartbeat_of(id));
             poller.wait(/*at_once=*/true);
-            const auto heard = find<Heartbeat>(testing::take(transport));
+            const auto heard = find<Heartbeat>(tests::take(transport));
             return heard && heard->from == id;
         });
     }
@@ -199,7 +199,7 @@ TEST_F(NodesThatComeAndGoInRealTime, ANewOneIsHeardAndAnotherOneNoMore) {
     EXPECT_TRUE(eventually([&] {
         second->send(one, request_of(two), {});
         poller.wait(/*at_once=*/true);
-        EXPECT_FALSE(find<protocol::VoteRequest>(testing::take(*first)));
+        EXPECT_FALSE(find<protocol::VoteRequest>(tests::take(*first)));
         return value_of(first->counters(), "senders_unknown") > 0;
     }));
     EXPECT_TRUE(hears(*first, poller, *third, three));
@@ -212,8 +212,8 @@ TEST_F(NodesThatComeAndGoInRealTime, AnotherAddressIsConnectedTo) {
     auto second = start(two);
     EXPECT_TRUE(hears(*first, poller, *second, two));
     second.reset();
-    config.nodes[1].heartbeat.port = testing::free_port();
-    config.nodes[1].vote.port = testing::free_port();
+    config.nodes[1].heartbeat.port = tests::free_port();
+    config.nodes[1].vote.port = tests::free_port();
     second = start(two);
     first->change_nodes(config, config.nodes[0], nullptr);
     EXPECT_TRUE(hears(*first, poller, *second, two));
@@ -225,8 +225,8 @@ TEST_F(NodesThatComeAndGoInRealTime, OneThatMovesWithItsRestartIsFoundBeforeIt) 
     Poller poller;
     first->watch_with(poller);
     EXPECT_TRUE(hears(*first, poller, *second, two));
-    config.nodes[1].heartbeat.port = testing::free_port();
-    config.nodes[1].vote.port = testing::free_port();
+    config.nodes[1].heartbeat.port = tests::free_port();
+    config.nodes[1].vote.port = tests::free_port();
     first->change_nodes(config, config.nodes[0], nullptr);
     EXPECT_TRUE(hears(*first, poller, *second, two));
     EXPECT_EQ(value_of(first->counters(), "reconnects"), 0U);
@@ -238,7 +238,7 @@ TEST_F(NodesThatComeAndGoInRealTime, OneThatMovesWithItsRestartIsFoundBeforeIt) 
     EXPECT_TRUE(hears(*third, other_poller, *second, two));
     EXPECT_TRUE(eventually([&] {
         third->send(two, request_of(three), {});
-        return find<protocol::VoteRequest>(testing::take(*second)).has_value();
+        return find<protocol::VoteRequest>(tests::take(*second)).has_value();
     }));
 }
 
@@ -248,13 +248,13 @@ TEST_F(NodesThatComeAndGoInRealTime, ANameThatIsGoneIsAskedForNoMore) {
     for (int i = 0; i < 20; ++i) {
         config.nodes[1].heartbeat.host = config.nodes[1].vote.host = i % 2 == 0 ? "no-such-host.invalid" : "127.0.0.1";
         first->change_nodes(config, config.nodes[0], nullptr);
-        (void)testing::take(*first);
+        (void)tests::take(*first);
     }
     const auto second = start(two);
     EXPECT_TRUE(request_from_two(*first, *second));
     EXPECT_TRUE(eventually([&] {
         second->publish(heartbeat_of(two));
-        return find<Heartbeat>(testing::take(*first)).has_value();
+        return find<Heartbeat>(tests::take(*first)).has_value();
     }));
 }
 
@@ -278,7 +278,7 @@ TEST_F(TransportInRealTime, APeerIsFoundByItsName) {
     const auto second = start(two);
     EXPECT_TRUE(eventually([&] {
         second->publish(heartbeat_of(two));
-        return find<Heartbeat>(testing::take(*first)).has_value();
+        return find<Heartbeat>(tests::take(*first)).has_value();
     }));
 }
 

@@ -15,11 +15,11 @@ namespace {
 
 using protocol::NodeId;
 using protocol::Received;
-using testing::eventually;
-using testing::frame_of;
-using testing::one;
-using testing::request_of;
-using testing::two;
+using tests::eventually;
+using tests::frame_of;
+using tests::one;
+using tests::request_of;
+using tests::two;
 
 class VoteListenerInRealTime : public ::testing::Test {
 protected:
@@ -60,7 +60,7 @@ protected:
         });
     }
 
-    Config config = testing::mesh_of(2);
+    Config config = tests::mesh_of(2);
     zmq::context_t context;
     Refusals refusals;
     protocol::Codec codec{config.cluster};
@@ -76,7 +76,7 @@ TEST_F(VoteListenerInRealTime, TakesARequestAndAnswersAlongItsRoute) {
     const auto received = first_requests();
     ASSERT_EQ(received.size(), 1U);
     EXPECT_EQ(received.front().from, two);
-    const auto answer = frame_of(testing::reply_of(one));
+    const auto answer = frame_of(tests::reply_of(one));
     EXPECT_TRUE(listener.send(received.front().route, answer));
     zmq::message_t frame;
     ASSERT_TRUE(eventually([&] { return socket.recv(frame, zmq::recv_flags::dontwait).has_value(); }));
@@ -85,7 +85,7 @@ TEST_F(VoteListenerInRealTime, TakesARequestAndAnswersAlongItsRoute) {
 }
 
 TEST_F(VoteListenerInRealTime, SaysThatNobodyIsAtARoute) {
-    EXPECT_FALSE(listener.send(protocol::Route{12345}, frame_of(testing::reply_of(one))));
+    EXPECT_FALSE(listener.send(protocol::Route{12345}, frame_of(tests::reply_of(one))));
 }
 
 TEST_F(VoteListenerInRealTime, RefusesItsOwnNameAndUnknownOnes) {
@@ -97,8 +97,8 @@ TEST_F(VoteListenerInRealTime, RefusesItsOwnNameAndUnknownOnes) {
 
 TEST_F(VoteListenerInRealTime, RefusesWhatIsNoRequest) {
     auto socket = asker();
-    socket.send(zmq::buffer(frame_of(testing::heartbeat_of(two))));
-    socket.send(zmq::buffer(frame_of(testing::reply_of(two))));
+    socket.send(zmq::buffer(frame_of(tests::heartbeat_of(two))));
+    socket.send(zmq::buffer(frame_of(tests::reply_of(two))));
     EXPECT_TRUE(is_refused("messages_misplaced", 2));
 }
 
@@ -146,7 +146,7 @@ TEST_F(VoteListenerInRealTime, ShutsTheConnectionOfWhoSendsManyPartsAndHearsTheO
 class EncryptedVoteListenerInRealTime : public ::testing::Test {
 protected:
     EncryptedVoteListenerInRealTime() {
-        const KeyPair own = testing::pair_of(keys[0]);
+        const KeyPair own = tests::pair_of(keys[0]);
         listener.listen(config.nodes.front().vote, limiter, &own);
         limiter.start();
     }
@@ -164,8 +164,8 @@ protected:
         return came;
     }
 
-    Config config = testing::mesh_of(3);
-    std::vector<testing::Keys> keys = testing::encrypt(config, SecurityMode::enforce);
+    Config config = tests::mesh_of(3);
+    std::vector<tests::Keys> keys = tests::encrypt(config, SecurityMode::enforce);
     zmq::context_t context;
     zmq::context_t elsewhere;
     Refusals refusals;
@@ -182,11 +182,11 @@ protected:
 TEST_F(EncryptedVoteListenerInRealTime, AsksOfEachMessageWhetherItsKeyIsStillGood) {
     zmq::socket_t asker{elsewhere, zmq::socket_type::dealer};
     asker.set(zmq::sockopt::linger, 0);
-    testing::speak_as(asker, keys[1], keys[0].public_key);
+    tests::speak_as(asker, keys[1], keys[0].public_key);
     asker.connect(config.nodes.front().vote.str());
     EXPECT_TRUE(takes(asker, two, "keys_refused"));
     EXPECT_TRUE(takes(asker, two, "keys_refused"));
-    config.nodes[1].public_keys = {testing::new_keys().public_key};
+    config.nodes[1].public_keys = {tests::new_keys().public_key};
     ring.take(config, config.nodes.front());
     EXPECT_FALSE(takes(asker, two, "keys_refused"));
     EXPECT_TRUE(eventually([&] { return refusals.of("connections_shut") == 1; }));
@@ -197,13 +197,13 @@ TEST_F(EncryptedVoteListenerInRealTime, TakesWhatTheHolderOfTheKeySaysAsItself) 
         zmq::socket_t asker{elsewhere, zmq::socket_type::dealer};
         asker.set(zmq::sockopt::linger, 0);
         asker.set(zmq::sockopt::routing_id, "node-" + std::to_string(claimed.value));  // Says nothing.
-        testing::speak_as(asker, keys[1], keys[0].public_key);
+        tests::speak_as(asker, keys[1], keys[0].public_key);
         asker.connect(config.nodes.front().vote.str());
         EXPECT_FALSE(takes(asker, claimed, "parts_refused"));
     }
     zmq::socket_t asker{elsewhere, zmq::socket_type::dealer};
     asker.set(zmq::sockopt::linger, 0);
-    testing::speak_as(asker, keys[1], keys[0].public_key);
+    tests::speak_as(asker, keys[1], keys[0].public_key);
     asker.connect(config.nodes.front().vote.str());
     EXPECT_TRUE(takes(asker, two, "sender_forged"));
     EXPECT_FALSE(takes(asker, one, "sender_forged"));

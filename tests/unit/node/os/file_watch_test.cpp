@@ -23,7 +23,7 @@ protected:
         EXPECT_FALSE(watched.has_new_state());
     }
 
-    bellwether::testing::TemporaryDirectory temporary;
+    bellwether::tests::TemporaryDirectory temporary;
     std::filesystem::path mesh_file = temporary.path() / "mesh.toml";
     std::filesystem::path key_file = temporary.path() / "a.secret";
     FileChanges watched{{mesh_file, key_file}};

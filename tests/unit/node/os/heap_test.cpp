@@ -58,7 +58,7 @@ TEST(Heap, WaitsWhileNoThreadCanStart) {
     const Flood flood;
     Heap heap;
     {
-        const testing::NoNewThreads none;
+        const tests::NoNewThreads none;
         EXPECT_FALSE(heap.tidy());
     }
     EXPECT_TRUE(heap.tidy());

@@ -12,7 +12,7 @@
 namespace bellwether::node {
 namespace {
 
-using testing::eventually;
+using tests::eventually;
 
 class APoller : public ::testing::Test {
 protected:

@@ -7,7 +7,7 @@
 namespace bellwether::node {
 namespace {
 
-using testing::eventually;
+using tests::eventually;
 
 class ReadinessOfSockets : public ::testing::Test {
 protected:

@@ -27,14 +27,14 @@ TEST(AWorker, WakesAtTheTimeThatItsTurnNames) {
     std::atomic<int> turns{0};
     Worker worker;
     worker.start([&] { return Worker::Rest{.until = ++turns < 5 ? clock_now() + 1ms : protocol::never}; });
-    EXPECT_TRUE(testing::eventually([&] { return turns == 5; }));
+    EXPECT_TRUE(tests::eventually([&] { return turns == 5; }));
 }
 
 TEST(AWorker, DoesNotSleepWhileThereIsMore) {
     std::atomic<int> turns{0};
     Worker worker;
     worker.start([&] { return Worker::Rest{.has_more = ++turns < 1000}; });
-    EXPECT_TRUE(testing::eventually([&] { return turns == 1000; }));
+    EXPECT_TRUE(tests::eventually([&] { return turns == 1000; }));
 }
 
 }  // namespace

@@ -24,9 +24,9 @@ namespace {
 using protocol::ControlReply;
 using ::testing::EndsWith;
 using ::testing::HasSubstr;
-using testing::Keys;
-using testing::new_keys;
 using ::testing::StartsWith;
+using tests::Keys;
+using tests::new_keys;
 
 class AReload : public ::testing::Test {
 protected:
@@ -36,7 +36,7 @@ protected:
     }
 
     void write(const std::string& text) const { std::ofstream{file} << text; }
-    void give(const Keys& pair) const { testing::write_secret(directory.path() / "keys", "alpha", pair); }
+    void give(const Keys& pair) const { tests::write_secret(directory.path() / "keys", "alpha", pair); }
 
     // Encrypted; the keys of alpha are these.
     [[nodiscard]] std::string file_with(const std::vector<std::string>& listed_keys) const {
@@ -79,7 +79,7 @@ protected:
         return reply.value_or(ControlReply{});
     }
 
-    testing::TemporaryDirectory directory;
+    tests::TemporaryDirectory directory;
     std::filesystem::path file = directory.path() / "mesh.toml";
     std::vector<Keys> keys{new_keys(), new_keys(), new_keys()};
     std::optional<Config> applied;
@@ -99,7 +99,7 @@ TEST_F(AReload, OfAnUnchangedFileSaysSo) {
 TEST_F(AReload, IsRefusedWhileNoThreadCanStart) {
     Reload reload = started();
     {
-        const testing::NoNewThreads none;
+        const tests::NoNewThreads none;
         EXPECT_THAT(outcome(reload).text, HasSubstr("cannot be read now"));
     }
     EXPECT_EQ(outcome(reload).text, "nothing has changed");

@@ -18,7 +18,7 @@
 namespace bellwether::node {
 namespace {
 
-using testing::Sleeper;
+using tests::Sleeper;
 
 std::uint32_t own_pid() { return static_cast<std::uint32_t>(::getpid()); }
 
@@ -51,7 +51,7 @@ protected:
         return message;
     }
 
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     const std::string endpoint = "ipc://" + (directory.path() / "socket").string();
     zmq::context_t context;
     zmq::socket_t receiver{context, zmq::socket_type::pull};
@@ -71,7 +71,7 @@ TEST_F(SenderOfAMessage, IsInNoGroupOnceTheConnectionIsGone) {
     std::optional<zmq::socket_t> sender{std::in_place, context, zmq::socket_type::push};
     const zmq::message_t message = received_from(*sender);
     sender.reset();
-    EXPECT_TRUE(testing::eventually([&] { return groups_of_sender(message).empty(); }));
+    EXPECT_TRUE(tests::eventually([&] { return groups_of_sender(message).empty(); }));
 }
 
 TEST(ProcessStatus, IsReadFromProc) {

@@ -15,8 +15,8 @@
 namespace bellwether::node {
 namespace {
 
-using testing::eventually;
-using testing::Sleeper;
+using tests::eventually;
+using tests::Sleeper;
 
 bool is_readable(const ProcessWatch& watch) {
     zmq::pollitem_t item{.socket = nullptr, .fd = watch.fd(), .events = ZMQ_POLLIN, .revents = 0};

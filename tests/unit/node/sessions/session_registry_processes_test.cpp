@@ -18,9 +18,9 @@ using namespace std::chrono_literals;
 namespace session = protocol::session;
 
 using protocol::SessionId;
-using testing::ASessionRegistry;
-using testing::eventually;
-using testing::Sleeper;
+using tests::ASessionRegistry;
+using tests::eventually;
+using tests::Sleeper;
 
 // A child and its own child, which is orphaned when the former dies.
 class Family {

@@ -18,8 +18,8 @@ namespace session = protocol::session;
 using protocol::Announcement;
 using protocol::SessionEvent;
 using protocol::SessionId;
-using testing::ASessionRegistry;
-using testing::Sleeper;
+using tests::ASessionRegistry;
+using tests::Sleeper;
 
 // --- Who it is ---
 

@@ -21,7 +21,7 @@ using protocol::Durable;
 
 // Writes floor 1 and 2, dying where `where` says; then what the disk has.
 std::optional<Durable> left_by_death(const char* where) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     const pid_t child = ::fork();
     if (child == 0) {
         ::setenv("BELLWETHER_CRASH_AT", where, 1);
@@ -51,7 +51,7 @@ TEST(ADeath, AfterTheCommitLeavesWhatWasCommitted) {
 #else
 
 TEST(CrashPoints, KillNobodyInAnOrdinaryBuild) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     ::setenv("BELLWETHER_CRASH_AT", "after_commit", 1);
     StateFile{directory.path()}.write(floor_of(1));
     ::unsetenv("BELLWETHER_CRASH_AT");

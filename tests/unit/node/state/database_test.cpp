@@ -29,7 +29,7 @@ TEST(ADatabase, GivesBackWhatWasBound) {
 }
 
 TEST(ADatabase, NamesTheFileOfAnErrorAndTellsDamageFromObstacles) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     const auto path = directory.path() / "file";
     std::ofstream{path} << std::string(4096, 'x');
     try {
@@ -48,7 +48,7 @@ TEST(ADatabase, NamesTheFileOfAnErrorAndTellsDamageFromObstacles) {
 }
 
 TEST(ADatabase, ThatIsLockedByAnotherIsNotDamaged) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     Database first{directory.path() / "file"};
     first.execute("CREATE TABLE t (x); BEGIN EXCLUSIVE");
     Database second{directory.path() / "file"};

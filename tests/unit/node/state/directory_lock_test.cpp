@@ -29,21 +29,21 @@ std::string refusal_to_lock(const fs::path& directory) {
 }
 
 TEST(DirectoryLock, NamesTheProcessThatHasIt) {
-    const testing::TemporaryDirectory base;
+    const tests::TemporaryDirectory base;
     const DirectoryLock lock{base.path(), "state directory"};
     EXPECT_EQ(refusal_to_lock(base.path()),
               "state directory " + base.path().string() + " is in use by pid " + std::to_string(::getpid()));
 }
 
 TEST(DirectoryLock, GoesWithItsOwner) {
-    const testing::TemporaryDirectory base;
+    const tests::TemporaryDirectory base;
     std::optional<DirectoryLock> lock{std::in_place, base.path(), "state directory"};
     lock.reset();
     EXPECT_EQ(refusal_to_lock(base.path()), "");
 }
 
 TEST(DirectoryLock, OfADeadProcessIsFree) {
-    const testing::TemporaryDirectory base;
+    const tests::TemporaryDirectory base;
     const pid_t child = ::fork();
     if (child == 0) {
         const DirectoryLock lock{base.path(), "state directory"};

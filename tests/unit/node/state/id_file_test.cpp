@@ -16,7 +16,7 @@ namespace {
 using protocol::NodeId;
 
 TEST(TheIdFile, OfAnEarlierVersionIsBelievedAndFilled) {
-    const testing::TemporaryDirectory state;
+    const tests::TemporaryDirectory state;
     std::ofstream{state.path() / "id"} << "1\n";
     const Config config = mesh_file::parsed(mesh_file::three_nodes);
     EXPECT_THROW((IdFile{state.path(), config, config.nodes[1], false}), WrongCall);

@@ -14,24 +14,24 @@ namespace {
 
 namespace fs = std::filesystem;
 using ::testing::HasSubstr;
-using testing::mode_of;
+using tests::mode_of;
 
 TEST(TheStateDirectory, IsMadeForItsOwnerAlone) {
-    const testing::TemporaryDirectory base;
+    const tests::TemporaryDirectory base;
     make_state_directory(base.path() / "demo" / "alpha");
     EXPECT_EQ(mode_of(base.path() / "demo"), 0700U);
     EXPECT_EQ(mode_of(base.path() / "demo" / "alpha"), 0700U);
 }
 
 TEST(TheStateDirectory, IsClosedIfItWasOpenToOthers) {
-    const testing::TemporaryDirectory base;
+    const tests::TemporaryDirectory base;
     fs::permissions(base.path(), fs::perms{0755});
     make_state_directory(base.path());
     EXPECT_EQ(mode_of(base.path()), 0700U);
 }
 
 TEST(TheStateDirectory, IsNamedIfItCannotBeMade) {
-    const testing::TemporaryDirectory base;
+    const tests::TemporaryDirectory base;
     std::ofstream{base.path() / "file"}.close();
     try {
         make_state_directory(base.path() / "file" / "alpha");
@@ -42,7 +42,7 @@ TEST(TheStateDirectory, IsNamedIfItCannotBeMade) {
 }
 
 TEST(TheStateDirectory, CanOnlyBeSyncedIfItIsThere) {
-    const testing::TemporaryDirectory base;
+    const tests::TemporaryDirectory base;
     sync_directory(base.path());
     EXPECT_THROW(sync_directory(base.path() / "missing"), std::system_error);
 }

@@ -72,7 +72,7 @@ protected:
         EXPECT_GE(files_set_aside(), 1U);
     }
 
-    testing::TemporaryDirectory directory_;
+    tests::TemporaryDirectory directory_;
 };
 
 TEST_F(StateFiles, HaveNothingAtFirst) { EXPECT_FALSE(read().has_value()); }

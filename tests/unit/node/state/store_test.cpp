@@ -40,7 +40,7 @@ std::uint64_t counter(const Store& store, std::string_view name) {
 }
 
 TEST(Stores, ReportAWriteWhenItIsOnDisk) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     {
         Store store{StateFile{directory.path()}};
         EXPECT_FALSE(store.take_stored().has_value());
@@ -52,7 +52,7 @@ TEST(Stores, ReportAWriteWhenItIsOnDisk) {
 }
 
 TEST(Stores, SupersedeWhatStillWaitsAndEndWithTheLatest) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     constexpr std::uint64_t last = 500;
     {
         Store store{StateFile{directory.path()}};
@@ -64,13 +64,13 @@ TEST(Stores, SupersedeWhatStillWaitsAndEndWithTheLatest) {
 }
 
 TEST(Stores, FinishWhatWasBegunBeforeTheyEnd) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     { Store{StateFile{directory.path()}}.begin_write(1, floor_of(9)); }
     EXPECT_EQ(StateFile{directory.path()}.content(), floor_of(9));
 }
 
 TEST(Stores, ReportAWriteThatChangesNothing) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     Store store{StateFile{directory.path()}};
     store.begin_write(1, floor_of(1));
     await_stored(store, 1);
@@ -97,7 +97,7 @@ int outcome_on_a_full_disk(const std::filesystem::path& directory) {
 
 // In a child, as the limit that stands for a full disk cannot be taken back.
 TEST(Stores, HandOverTheErrorOfAWriteThatFailed) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     const pid_t child = ::fork();
     if (child == 0) ::_exit(outcome_on_a_full_disk(directory.path()));
     int status = 0;

@@ -34,7 +34,7 @@ protected:
         return ::testing::internal::GetCapturedStderr() + sentence;
     }
 
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     const std::filesystem::path file = directory.path() / "mesh.toml";
     const std::string key = std::string(40, 'k');
 };

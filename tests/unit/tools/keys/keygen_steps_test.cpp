@@ -64,7 +64,7 @@ protected:
         return all;
     }
 
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     const std::filesystem::path file = directory.path() / "mesh.toml";
     const std::filesystem::path keys = directory.path() / "keys";
 };
@@ -181,7 +181,7 @@ TEST_F(KeygenSteps, ReplaceNoSecretOfAnotherUserWithOneThatThisUserCannotRead) {
         ASSERT_EQ(::chown(its.c_str(), 65534, 65534), 0);
     }
     const std::string before = state();
-    const testing::LockedOut somebody_else{directory.path(), directory.path() / "nothing"};
+    const tests::LockedOut somebody_else{directory.path(), directory.path() / "nothing"};
     try {
         static_cast<void>(use_new_keys(all, {"alpha", "bravo"}));
         ADD_FAILURE() << "was not refused";
@@ -291,7 +291,7 @@ TEST_F(KeygenSteps, DropTheOldKeyWhereTheSecretsAreNot) {
 
 TEST_F(KeygenSteps, SayWhoMayTakeThemIfTheSecretsAreInAClosedDirectory) {
     static_cast<void>(make_missing());
-    const testing::LockedOut locked{directory.path(), keys};
+    const tests::LockedOut locked{directory.path(), keys};
     try {
         static_cast<void>(make_missing());
         ADD_FAILURE() << "was not refused";

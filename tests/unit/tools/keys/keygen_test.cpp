@@ -32,7 +32,7 @@ protected:
     [[nodiscard]] std::string mesh(const std::string& more = "") const { return "--mesh " + file + " " + more; }
     [[nodiscard]] std::string secret(const std::string& name) const { return keys + "/" + name + ".secret"; }
 
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     const std::string file = directory.path() / std::string{"mesh.toml"};
     const std::string keys = directory.path() / std::string{"keys"};
 };

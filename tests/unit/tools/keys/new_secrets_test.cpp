@@ -15,7 +15,7 @@ namespace bellwether::cli {
 namespace {
 
 TEST(NewSecret, IsOneThatTheDaemonTakes) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     const std::filesystem::path file = directory.path() / std::string{"alpha.secret"};
     const std::string public_key = create_secret(file);
     const auto pair = node::read_key_pair(file, ::geteuid());
@@ -25,7 +25,7 @@ TEST(NewSecret, IsOneThatTheDaemonTakes) {
 }
 
 TEST(NewSecret, IsANewOneEachTimeAndNeverInThePlaceOfAnother) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     const std::filesystem::path file = directory.path() / std::string{"alpha.secret"};
     const std::string first = create_secret(file);
     EXPECT_THROW(static_cast<void>(create_secret(file)), Failure);
@@ -34,7 +34,7 @@ TEST(NewSecret, IsANewOneEachTimeAndNeverInThePlaceOfAnother) {
 }
 
 TEST(NewSecrets, AreGoneIfWhatTheyAreForFails) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     const std::filesystem::path file = directory.path() / std::string{"alpha.secret"};
     {
         NewSecrets secrets;
@@ -51,7 +51,7 @@ TEST(NewSecrets, AreGoneIfWhatTheyAreForFails) {
 }
 
 TEST(NewSecrets, TakeTheDirectoryWithThemThatWasMadeForThem) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     const std::filesystem::path keys = directory.path() / std::string{"keys"};
     {
         NewSecrets secrets;
@@ -62,7 +62,7 @@ TEST(NewSecrets, TakeTheDirectoryWithThemThatWasMadeForThem) {
 }
 
 TEST(NewSecrets, LeaveAloneWhatWasThereBefore) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     const std::filesystem::path file = directory.path() / std::string{"alpha.secret"};
     const std::string mine = create_secret(file);
     {
@@ -73,7 +73,7 @@ TEST(NewSecrets, LeaveAloneWhatWasThereBefore) {
 }
 
 TEST(ExpectedOwner, IsWhoAsksAndForRootWhoeverOwnsTheFile) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     const std::filesystem::path file = directory.path() / std::string{"alpha.secret"};
     EXPECT_EQ(expected_owner(file), ::geteuid());
     static_cast<void>(create_secret(file));

@@ -26,7 +26,7 @@ namespace session = protocol::session;
 // another thread and decides what happens.
 bool holds_of_attempt(const std::string& script, const std::function<void(client::FakeNode&)>& node_life,
                       const std::function<bool(const Outcome&, const Signals&)>& holds) {
-    const bellwether::testing::TemporaryDirectory directory;
+    const bellwether::tests::TemporaryDirectory directory;
     const pid_t child = ::fork();
     if (child == 0) {
         const Program program{.words = {"/bin/sh", "-c", script}, .environment = {{"RUN", std::to_string(::getpid())}}};

@@ -14,7 +14,7 @@ namespace bellwether::run {
 namespace {
 
 TEST(LookingForACommand, SaysWhatAShellWould) {
-    const bellwether::testing::TemporaryDirectory directory;
+    const bellwether::tests::TemporaryDirectory directory;
     const std::filesystem::path plain = directory.path() / "plain";
     std::ofstream{plain} << "text";
     EXPECT_EQ(look_for("/bin/sh"), 0);
@@ -45,7 +45,7 @@ TEST(AProgramInRealTime, WaitsInAGroupOfItsOwnAndRunsWithItsToken) {
 
 // A script without #! is run by a shell, which gets a copy of the arguments.
 TEST(AProgramInRealTime, MayBeAScriptThatNamesNoShellWithThousandsOfWords) {
-    const bellwether::testing::TemporaryDirectory directory;
+    const bellwether::tests::TemporaryDirectory directory;
     const std::filesystem::path file = directory.path() / "script";
     std::ofstream{file} << "test $# = 12000\n";
     std::filesystem::permissions(file, std::filesystem::perms::owner_all);

@@ -32,7 +32,7 @@ class Check : public ::testing::Test {
 protected:
     void write(const std::string& text) { std::ofstream{file} << text; }
 
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     const std::string file = directory.path() / "check_test.toml";
 };
 

@@ -21,7 +21,7 @@ namespace bellwether::cli {
 namespace {
 
 using node::mesh_file::content_of;
-using testing::mode_of;
+using tests::mode_of;
 
 struct stat status_of(const std::filesystem::path& file) {
     struct stat status {};
@@ -37,7 +37,7 @@ protected:
                              std::filesystem::directory_iterator{});
     }
 
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     const std::filesystem::path file = std::filesystem::path{directory.path()} / "file";
 };
 

@@ -8,7 +8,7 @@ namespace bellwether::cli {
 namespace {
 
 TEST(TimeOfAWrite, IsMeasuredWhereThisUserMayWriteAndLeavesNothing) {
-    const testing::TemporaryDirectory directory;
+    const tests::TemporaryDirectory directory;
     const auto time = time_of_write(directory.path());
     ASSERT_TRUE(std::holds_alternative<std::chrono::microseconds>(time));
     EXPECT_GT(std::get<std::chrono::microseconds>(time).count(), 0);
