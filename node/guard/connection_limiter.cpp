@@ -11,7 +11,6 @@
 #include <arpa/inet.h>
 #include <netinet/in.h>
 #include <sys/epoll.h>
-#include <sys/eventfd.h>
 #include <sys/socket.h>
 
 #include "node/guard/read_limit.hpp"
@@ -103,15 +102,14 @@ ConnectionLimiter::ConnectionLimiter(zmq::context_t& context, Refusals& refusals
       is_good_{is_good ? std::move(is_good) : [](const Proof&) { return true; }},
       connections_shut_{prefix_of(strangers) + "connections_shut"},
       handshakes_refused_{prefix_of(strangers) + "handshakes_refused"},
-      stop_{must(eventfd(0, EFD_CLOEXEC), "eventfd")},
       epoll_{must(epoll_create1(EPOLL_CLOEXEC), "epoll_create1")} {
-    watch(epoll_.get(), stop_.get(), EPOLLIN);
-    watch(epoll_.get(), full_event(), EPOLLIN | EPOLLET);
+    watch(epoll_.get(), stop_.fd(), EPOLLIN);
+    watch(epoll_.get(), full_event().fd(), EPOLLIN | EPOLLET);
 }
 
 ConnectionLimiter::~ConnectionLimiter() {
     if (!thread_.joinable()) return;
-    eventfd_write(stop_.get(), 1);
+    stop_.signal();
     thread_.join();
 }
 
@@ -207,8 +205,8 @@ void ConnectionLimiter::run() {
         if (count < 0 && errno != EINTR) return;
         for (int i = 0; i < count; ++i) {
             const int fd = events.at(static_cast<std::size_t>(i)).data.fd;
-            if (fd == stop_.get()) return;
-            if (fd == full_event()) shut_full();
+            if (fd == stop_.fd()) return;
+            if (fd == full_event().fd()) shut_full();
             for (Listener& listener : listeners_) {
                 if (listener.monitor.fd() == fd) drain(listener);
             }
@@ -290,7 +288,7 @@ void ConnectionLimiter::admit(Listener& listener, int fd) {
             return found == listener.connections.end() || found->second.number != each.second;
         });
     }
-    if (is_full(fd)) signal_full();  // It reached its limit before we knew the connection.
+    if (is_full(fd)) full_event().signal();  // It reached its limit before we knew the connection.
 }
 
 // The oldest connection that has not sent a valid message.

@@ -23,6 +23,7 @@
 #include "node/guard/read_limit.hpp"
 #include "node/guard/refusals.hpp"
 #include "node/os/descriptor.hpp"
+#include "node/os/event_fd.hpp"
 #include "protocol/params.hpp"
 #include "protocol/types.hpp"
 
@@ -123,7 +124,7 @@ private:
     IsGood is_good_;
     std::string connections_shut_;
     std::string handshakes_refused_;
-    Descriptor stop_;  // eventfd
+    EventFd stop_;
     Descriptor epoll_;
     std::list<Listener> listeners_;
     std::map<int, Early> early_;

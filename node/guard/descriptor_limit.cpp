@@ -1,7 +1,6 @@
 #include "node/guard/descriptor_limit.hpp"
 
 #include <fcntl.h>
-#include <sys/eventfd.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
@@ -35,8 +34,8 @@ bool is_local(int listener) {
 // Makes the kernel's table of descriptors large enough at once. Otherwise the kernel doubles it when it is full, which
 // blocks a thread for up to ten milliseconds. The table never shrinks.
 void grow_table(rlim_t descriptors) {
-    const Descriptor any{::eventfd(0, EFD_CLOEXEC)};
-    const Descriptor last{::fcntl(any.get(), F_DUPFD_CLOEXEC, static_cast<int>(descriptors) - 1)};
+    const EventFd any;
+    const Descriptor last{::fcntl(any.fd(), F_DUPFD_CLOEXEC, static_cast<int>(descriptors) - 1)};
 }
 
 // Gives the connection the next free number of the range, which leaves the lowest numbers to our own files. Keeps the

@@ -8,7 +8,6 @@
 #include <memory>
 #include <vector>
 
-#include <sys/eventfd.h>
 #include <sys/socket.h>
 
 #include "node/guard/account.hpp"
@@ -31,14 +30,13 @@ struct Queue {
     // Writes to the eventfd first, so that `waits` is never true without it.
     void wait_for_use() {
         if (waits) return;
-        (void)::eventfd_write(waiting_event(), 1);
+        waiting_event().signal();
         waits = true;
     }
 
     void go_on() {
         taken_in = 0;
-        eventfd_t rung = 0;
-        if (waits.exchange(false)) (void)::eventfd_read(waiting_event(), &rung);
+        if (waits.exchange(false)) waiting_event().clear();
     }
 };
 
@@ -106,7 +104,7 @@ public:
     [[nodiscard]] int objection(Time now) {
         if (ended_) return objection_of_ended();
         if (is_full(now)) {
-            if (!found_full_.exchange(true)) signal_full();
+            if (!found_full_.exchange(true)) full_event().signal();
             if (may_wait()) queue.end_waits = true;
             return EAGAIN;
         }
@@ -242,23 +240,22 @@ void end_reads(int fd) {
     if (auto* reads = reads_of(fd)) reads->refuse_more();
 }
 
-int full_event() {
-    static const int event = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    return event;
+// Never destroyed, because threads of libzmq may outlive main().
+const EventFd& full_event() {
+    static const auto* const event = new EventFd;
+    return *event;
 }
 
-void signal_full() { (void)::eventfd_write(full_event(), 1); }
-
-int waiting_event() {
-    static const int event = ::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    return event;
+const EventFd& waiting_event() {
+    static const auto* const event = new EventFd;
+    return *event;
 }
 
 void reads_are_processed() { queue.go_on(); }
 
 void set_crowded(bool crowded) {
     if (queue.crowded.exchange(crowded) || !crowded) return;
-    signal_full();  // Some connections may be full because of that, without any event of their own.
+    full_event().signal();  // Some connections may be full because of that, without any event of their own.
 }
 
 ssize_t receive_watched(int fd, void* to, std::size_t size, int flags) {

@@ -12,6 +12,8 @@
 
 #include <sys/types.h>
 
+#include "node/os/event_fd.hpp"
+
 namespace bellwether::node {
 
 // Descriptors from this number on are not watched. descriptor_limit.hpp prevents them.
@@ -65,14 +67,13 @@ void end_reads(int fd);
 
 // An eventfd that is written to whenever a connection becomes full. It is never closed. Several threads may wait for it
 // with EPOLLET.
-[[nodiscard]] int full_event();
-void signal_full();
+[[nodiscard]] const EventFd& full_event();
 
 // Call this when everything that was read from the waiting connections has been processed.
 void reads_are_processed();
 
 // An eventfd that is readable while a connection waits for reads_are_processed(). It is never closed.
-[[nodiscard]] int waiting_event();
+[[nodiscard]] const EventFd& waiting_event();
 
 // While crowded, connections with an `at_once` limit are full much sooner, which ends those that have sent most.
 void set_crowded(bool crowded);

@@ -7,8 +7,6 @@
 #include <string_view>
 #include <system_error>
 
-#include <sys/eventfd.h>
-
 #include "node/guard/curve.hpp"
 
 namespace bellwether::node {
@@ -71,8 +69,7 @@ bool is_readable(zmq::socket_t& socket, std::chrono::milliseconds patience) {
 }  // namespace
 
 ZapHandler::ZapHandler(zmq::context_t& context, const KeyRing& keys, Refusals& refusals)
-    : keys_{keys}, refusals_{refusals}, stop_{::eventfd(0, EFD_CLOEXEC)}, socket_{context, zmq::socket_type::rep} {
-    if (!stop_) throw std::system_error{errno, std::generic_category(), "eventfd"};
+    : keys_{keys}, refusals_{refusals}, socket_{context, zmq::socket_type::rep} {
     socket_.set(zmq::sockopt::linger, 0);
     socket_.set(zmq::sockopt::rcvhwm, 0);  // With a limit, handshakes could be lost.
     socket_.bind(zap_endpoint);
@@ -80,19 +77,19 @@ ZapHandler::ZapHandler(zmq::context_t& context, const KeyRing& keys, Refusals& r
     try {
         test_itself(context);
     } catch (...) {
-        ::eventfd_write(stop_.get(), 1);
+        stop_.signal();
         thread_.join();
         throw;
     }
 }
 
 ZapHandler::~ZapHandler() {
-    ::eventfd_write(stop_.get(), 1);
+    stop_.signal();
     thread_.join();
 }
 
 void ZapHandler::run() {
-    std::array<zmq::pollitem_t, 2> items{{{socket_.handle(), 0, ZMQ_POLLIN, 0}, {nullptr, stop_.get(), ZMQ_POLLIN, 0}}};
+    std::array<zmq::pollitem_t, 2> items{{{socket_.handle(), 0, ZMQ_POLLIN, 0}, {nullptr, stop_.fd(), ZMQ_POLLIN, 0}}};
     while (items[1].revents == 0) {
         if (zmq_poll(items.data(), static_cast<int>(items.size()), -1) < 0 && zmq_errno() != EINTR) return;
         if ((items[0].revents & ZMQ_POLLIN) != 0) answer(receive(socket_));

@@ -11,7 +11,7 @@
 
 #include "node/guard/curve_keyring.hpp"
 #include "node/guard/refusals.hpp"
-#include "node/os/descriptor.hpp"
+#include "node/os/event_fd.hpp"
 
 namespace bellwether::node {
 
@@ -35,7 +35,7 @@ private:
 
     const KeyRing& keys_;
     Refusals& refusals_;
-    Descriptor stop_;  // eventfd
+    EventFd stop_;
     zmq::socket_t socket_;
     std::thread thread_;
 };

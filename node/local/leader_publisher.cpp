@@ -9,7 +9,7 @@ LeaderPublisher::LeaderPublisher(zmq::context_t& context, Refusals& refusals, Te
 
 void LeaderPublisher::start() {
     worker_.poller().watch(announcer_.readiness());
-    worker_.poller().watch(waiting_event());
+    worker_.poller().watch(waiting_event().fd());
     worker_.start([this] {
         const bool has_more = announcer_.receive();
         tell_listened();

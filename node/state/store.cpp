@@ -1,7 +1,5 @@
 #include "node/state/store.hpp"
 
-#include <sys/eventfd.h>
-
 #include <algorithm>
 #include <cassert>
 #include <cerrno>
@@ -15,8 +13,7 @@ namespace bellwether::node {
 
 using protocol::Durable;
 
-Store::Store(StateFile file) : file_(std::move(file)), event_(::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)) {
-    if (!event_) throw std::system_error(errno, std::generic_category(), "no eventfd for the store");
+Store::Store(StateFile file) : file_(std::move(file)) {
     thread_ = std::thread([this] { run(); });
 }
 
@@ -40,8 +37,7 @@ void Store::begin_write(std::uint64_t write, Durable record) {
 }
 
 std::optional<std::uint64_t> Store::take_stored() {
-    std::uint64_t events = 0;
-    [[maybe_unused]] const ssize_t size = ::read(event_fd(), &events, sizeof events);
+    event_.clear();
     const std::lock_guard lock(mutex_);
     if (failure_) std::rethrow_exception(std::exchange(failure_, nullptr));
     return std::exchange(stored_, std::nullopt);
@@ -64,7 +60,7 @@ void Store::run() {
             const std::lock_guard lock(mutex_);
             failure_ = std::current_exception();
         }
-        tell();
+        event_.signal();
     }
 }
 
@@ -88,12 +84,7 @@ void Store::perform(const Write& write) {
         longest_us_ = std::max(longest_us_, us);
         usual_us_ = writes_ == 1 ? us : (3 * usual_us_ + us) / 4;
     }
-    tell();
-}
-
-void Store::tell() const {
-    const std::uint64_t one = 1;
-    [[maybe_unused]] const ssize_t size = ::write(event_fd(), &one, sizeof one);
+    event_.signal();
 }
 
 }  // namespace bellwether::node

@@ -9,7 +9,7 @@
 #include <thread>
 #include <vector>
 
-#include "node/os/descriptor.hpp"
+#include "node/os/event_fd.hpp"
 #include "node/state/state_file.hpp"
 #include "protocol/durable.hpp"
 #include "protocol/local_codec.hpp"
@@ -29,7 +29,7 @@ public:
     void begin_write(std::uint64_t write, protocol::Durable record);
 
     // Readable when take_stored() has news.
-    [[nodiscard]] int event_fd() const { return event_.get(); }
+    [[nodiscard]] int event_fd() const { return event_.fd(); }
 
     // The number of the latest write that is on disk, as are all earlier ones; nothing if there is no news. Throws
     // DatabaseError once after a failed write: the content of the disk is unknown then, nothing is written any more,
@@ -47,10 +47,9 @@ private:
     void run();
     [[nodiscard]] std::optional<Write> await_write();
     void perform(const Write& write);
-    void tell() const;
 
     StateFile file_;  // Used by the thread only.
-    Descriptor event_;
+    EventFd event_;
 
     mutable std::mutex mutex_;  // Protects the members below; held for moments only.
     std::condition_variable wake_;

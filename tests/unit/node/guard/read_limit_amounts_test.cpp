@@ -66,7 +66,7 @@ protected:
         Descriptor epoll{::epoll_create1(EPOLL_CLOEXEC)};
         epoll_event event{};
         event.events = EPOLLIN | EPOLLET;
-        EXPECT_EQ(::epoll_ctl(epoll.get(), EPOLL_CTL_ADD, full_event(), &event), 0);
+        EXPECT_EQ(::epoll_ctl(epoll.get(), EPOLL_CTL_ADD, full_event().fd(), &event), 0);
         (void)rings(epoll);  // What was before.
         return epoll;
     }
@@ -202,11 +202,11 @@ TEST_F(AConnectionWithLimits, ThatWaitsRingsUntilWhatCameIsUsedUp) {
     introduce(peer, connection);
     peer.say(words + "more");
     EXPECT_EQ(heard(connection, words.size()), words);
-    EXPECT_FALSE(is_readable(waiting_event()));
+    EXPECT_FALSE(is_readable(waiting_event().fd()));
     EXPECT_EQ(heard(connection), later);
-    EXPECT_TRUE(is_readable(waiting_event()));
+    EXPECT_TRUE(is_readable(waiting_event().fd()));
     reads_are_processed();
-    EXPECT_FALSE(is_readable(waiting_event()));
+    EXPECT_FALSE(is_readable(waiting_event().fd()));
 }
 
 TEST_F(OneOfTwoThatWait, ThatEndsGoesBeforeThoseThatAreToBeRead) {
