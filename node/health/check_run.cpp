@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
@@ -20,6 +19,7 @@
 #include "node/config/config_error.hpp"
 #include "node/config/values.hpp"
 #include "node/health/check_script.hpp"
+#include "node/os/child.hpp"
 #include "node/os/clock.hpp"
 #include "node/os/descriptor.hpp"
 #include "protocol/wording.hpp"
@@ -37,55 +37,19 @@ constexpr std::size_t longest_line = 200;
 constexpr Duration look_interval = 20ms;  // The end of a process that has closed its output is found by looking.
 constexpr Duration time_to_die = 500ms;
 
-// A service manager would take messages of the check for the daemon's.
-std::vector<char*> environment_with(std::string& variable) {
-    constexpr std::array<std::string_view, 3> withheld{"NOTIFY_SOCKET=", "WATCHDOG_PID=", "WATCHDOG_USEC="};
-    std::vector<char*> all;
-    for (char** entry = environ; *entry != nullptr; ++entry) {
-        const std::string_view text{*entry};
-        const auto is_it = [&](std::string_view name) { return text.starts_with(name); };
-        if (std::none_of(withheld.begin(), withheld.end(), is_it)) all.push_back(*entry);
-    }
-    all.insert(all.end(), {variable.data(), nullptr});
-    return all;
-}
-
-// In a process group of its own, with none of our descriptors and signal settings. `timeout` ends it even if this
-// process is killed.
-int start(const HealthCheck& check, int output, pid_t& pid) {
-    std::string limit = std::to_string(check.timeout / 1s + 2);
-    // Not among the arguments, where `pgrep -f PATTERN` would find itself.
-    std::string script = "BELLWETHER_CHECK=" + script_of(check);
-    std::array<std::string, 7> words{
-        "timeout", "-s", "KILL", std::move(limit), "/bin/sh", "-c", "eval \"$BELLWETHER_CHECK\""};
-    std::vector<char*> arguments;
-    arguments.reserve(words.size() + 1);
-    for (std::string& word : words) arguments.push_back(word.data());
-    arguments.push_back(nullptr);
-
-    sigset_t none;
-    sigset_t all;
-    ::sigemptyset(&none);
-    ::sigfillset(&all);
-    posix_spawnattr_t attributes;
-    ::posix_spawnattr_init(&attributes);
-    ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
-    ::posix_spawnattr_setpgroup(&attributes, 0);
-    ::posix_spawnattr_setsigmask(&attributes, &none);
-    ::posix_spawnattr_setsigdefault(&attributes, &all);
-    posix_spawn_file_actions_t files;
-    ::posix_spawn_file_actions_init(&files);
-    ::posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-    ::posix_spawn_file_actions_adddup2(&files, output, STDOUT_FILENO);
-    ::posix_spawn_file_actions_adddup2(&files, output, STDERR_FILENO);
-    ::posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
-    const int error =
-        ::posix_spawnp(&pid, arguments.front(), &files, &attributes, arguments.data(), environment_with(script).data());
-    ::posix_spawn_file_actions_destroy(&files);
-    ::posix_spawnattr_destroy(&attributes);
+// `timeout` ends the check even if this process is killed.
+pid_t start(const HealthCheck& check, int output) {
+    const std::string limit = std::to_string(check.timeout / 1s + 2);
+    // The script is not among the arguments, where `pgrep -f PATTERN` would find itself. A service manager would take
+    // messages of the check for the daemon's.
+    const Child child = Child::execute(
+        {.words = {"timeout", "-s", "KILL", limit, "/bin/sh", "-c", "eval \"$BELLWETHER_CHECK\""},
+         .variables = {"BELLWETHER_CHECK=" + script_of(check), "NOTIFY_SOCKET", "WATCHDOG_PID", "WATCHDOG_USEC"},
+         .output = output,
+         .dies_with_thread = false});
     // The daemon runs before other work; its check does not.
-    if (error == 0) (void)::setpriority(PRIO_PGRP, static_cast<id_t>(pid), 0);
-    return error;
+    (void)::setpriority(PRIO_PGRP, static_cast<id_t>(child.pid), 0);
+    return child.pid;
 }
 
 // Reads what is there, and keeps the end. False once all writers have closed it.
@@ -195,8 +159,10 @@ std::optional<CheckResult> CheckRun::run(const HealthCheck& check, int stop) {
     Descriptor input_end{ends[1]};
     const Time deadline = clock_now() + check.timeout;
     pid_t pid = 0;
-    if (const int error = start(check, input_end.get(), pid)) {
-        return failure("cannot start: " + std::generic_category().message(error));
+    try {
+        pid = start(check, input_end.get());
+    } catch (const std::system_error& error) {
+        return failure(error.what());
     }
     input_end = Descriptor{};
     std::string output;

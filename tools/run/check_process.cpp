@@ -13,6 +13,7 @@
 
 #include "node/health/check_run.hpp"
 #include "node/health/health_watch.hpp"
+#include "node/os/child.hpp"
 #include "tools/run/say.hpp"
 
 namespace bellwether::run {
@@ -23,17 +24,15 @@ using protocol::Health;
 namespace {
 
 // The life of the process. `run` sends nothing, so its end of the socket is readable when `run` has ended.
-[[noreturn]] void watch(const node::HealthCheck& check, int channel) {
-    ::setpgid(0, 0);  // Keys of the terminal are for `run`.
+void watch(const node::HealthCheck& check, int channel) {
     constexpr int own = STDERR_FILENO + 1;
     if (channel != own) ::dup2(channel, own);
-    ::close_range(own + 1, ~0U, 0);  // Else the guardian would not notice that `run` has ended.
+    node::close_from(own + 1);  // Else the guardian would not notice that `run` has ended.
     node::adopt_orphans_of_checks();
     node::watch_health(check, Health::unsure, own, [](const Condition& condition) {
         const std::string packet = static_cast<char>(condition.health) + condition.text;
         (void)::send(own, packet.data(), packet.size(), MSG_NOSIGNAL);
     });
-    ::_exit(0);
 }
 
 }  // namespace
@@ -57,17 +56,8 @@ void hide_check(const std::string& check, std::span<char*> arguments) {
     }
 }
 
-CheckProcess::CheckProcess(const node::HealthCheck& check) {
-    std::array<int, 2> ends{};
-    if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) {
-        throw std::system_error(errno, std::generic_category(), "socketpair");
-    }
-    channel_ = node::Descriptor{ends[0]};
-    const node::Descriptor its_end{ends[1]};
-    const pid_t pid = ::fork();
-    if (pid < 0) throw std::system_error(errno, std::generic_category(), "fork");
-    if (pid == 0) watch(check, its_end.get());
-}
+CheckProcess::CheckProcess(const node::HealthCheck& check)
+    : channel_{node::Child::fork([&](node::Descriptor channel) { watch(check, channel.release()); }).channel} {}
 
 std::optional<Condition> CheckProcess::next() {
     if (is_dead()) return std::nullopt;

@@ -4,26 +4,19 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <array>
 #include <cerrno>
 #include <csignal>
 #include <system_error>
 #include <utility>
 
 #include "client/clock.hpp"
+#include "node/os/child.hpp"
 #include "tools/run/children.hpp"
 #include "tools/run/guardian_process.hpp"
 
 namespace bellwether::run {
 
 Guardian::Guardian(const Program& program) {
-    std::array<int, 2> ends{};
-    // A socket for packets, so that each message is read as a whole.
-    if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) {
-        throw std::system_error(errno, std::generic_category(), "socketpair");
-    }
-    channel_ = node::Descriptor{ends[0]};
-    node::Descriptor its_end{ends[1]};
     adopt_orphans();
     // The name contains the time, because a cgroup may be left over from an earlier process with the same pid, if that
     // was killed together with its guardian.
@@ -31,12 +24,11 @@ Guardian::Guardian(const Program& program) {
     cgroup_ = Cgroup::make("bellwether-run-" + name);
     means_ = cgroup_ ? "cgroup " + cgroup_->path().string()
                      : "its process group, and by adopting processes that leave the group";
-    pid_ = ::fork();
-    if (pid_ < 0) throw std::system_error(errno, std::generic_category(), "fork");
-    if (pid_ == 0) {
-        channel_ = node::Descriptor{};
-        GuardianProcess{std::move(its_end), program, std::move(cgroup_)}.run();
-    }
+    node::Child child = node::Child::fork([&](node::Descriptor channel) {
+        GuardianProcess{std::move(channel), program, std::move(cgroup_)}.run();
+    });
+    pid_ = child.pid;
+    channel_ = std::move(child.channel);
 }
 
 Guardian::~Guardian() {

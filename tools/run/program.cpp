@@ -1,12 +1,9 @@
 #include "tools/run/program.hpp"
 
-#include <sys/prctl.h>
-#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstdio>
@@ -14,6 +11,8 @@
 #include <cstring>
 #include <sstream>
 #include <system_error>
+
+#include "node/os/child.hpp"
 
 namespace bellwether::run {
 
@@ -27,10 +26,7 @@ int status_of(const std::string& path) {
 }
 
 [[noreturn]] void execute(const Program& program) {
-    std::vector<char*> words;
-    words.reserve(program.words.size() + 1);
-    for (const std::string& word : program.words) words.push_back(const_cast<char*>(word.c_str()));
-    words.push_back(nullptr);
+    const std::vector<char*> words = node::pointers_to(program.words);
     ::execvp(words.front(), words.data());
     const int error = errno;
     (void)std::fprintf(stderr, "bellwether: cannot execute %s: %s\n", words.front(), std::strerror(error));
@@ -40,9 +36,7 @@ int status_of(const std::string& path) {
 // The life of the child.
 [[noreturn]] void wait_and_execute(const Program& program, const std::function<void()>& in_child, pid_t parent,
                                    int starter) {
-    ::setpgid(0, 0);
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (::getppid() != parent) ::_exit(exit_cannot_execute);
+    if (!node::die_with(parent)) ::_exit(exit_cannot_execute);
     in_child();
     program.signals.restore();
     std::uint64_t token = 0;
@@ -70,20 +64,11 @@ int look_for(const std::string& command) {
 }
 
 WaitingProgram::WaitingProgram(const Program& program, const std::function<void()>& in_child) {
-    std::array<int, 2> ends{};
-    if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
-        throw std::system_error(errno, std::generic_category(), "socketpair");
-    }
-    starter_ = node::Descriptor{ends[0]};
-    node::Descriptor its_end{ends[1]};
     const pid_t parent = ::getpid();
-    pid_ = ::fork();
-    if (pid_ < 0) throw std::system_error(errno, std::generic_category(), "fork");
-    if (pid_ == 0) {
-        ::close(starter_.get());
-        wait_and_execute(program, in_child, parent, its_end.get());
-    }
-    its_end = node::Descriptor{};
+    node::Child child = node::Child::fork(
+        [&](node::Descriptor starter) { wait_and_execute(program, in_child, parent, starter.get()); });
+    pid_ = child.pid;
+    starter_ = std::move(child.channel);
     char ready = 0;
     [[maybe_unused]] const auto size = ::read(starter_.get(), &ready, 1);  // Reads nothing if the child was killed.
 }

@@ -17,7 +17,7 @@ class Process {
 public:
     // `words` are the path of the program and its arguments. What it prints is appended to `log`. Throws
     // std::system_error.
-    Process(std::vector<std::string> words, const std::filesystem::path& log);
+    Process(const std::vector<std::string>& words, const std::filesystem::path& log);
     ~Process() { kill(); }
     Process(const Process&) = delete;
     Process& operator=(const Process&) = delete;
