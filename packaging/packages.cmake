@@ -16,7 +16,7 @@ set(CPACK_DEBIAN_PACKAGE_GENERATE_SHLIBS_POLICY ">=")
 
 set(CPACK_DEBIAN_HOST_PACKAGE_NAME bellwether)
 set(CPACK_DEBIAN_HOST_DESCRIPTION
-    "Elects exactly one leader among a group of hosts. One daemon runs on each host,
+    "Elects at most one leader among a group of hosts. One daemon runs on each host,
 without a central server. Can run a command on the leader only.
 .
 /usr/share/doc/bellwether/README.md shows how to create a mesh.")
