@@ -47,7 +47,7 @@ struct Instance {
     friend auto operator<=>(const Instance&, const Instance&) = default;
 };
 
-// The larger wins. The order of the fields is the order of the comparison.
+// The order of the bully election: the larger wins. The order of the fields is the order of the comparison.
 struct Rank {
     Priority priority{};
     NodeId node{};

@@ -252,7 +252,8 @@ void Node::recover() {
 }
 
 // What one rule decides may be what another one waits for, so all look again until none has anything to do. That takes
-// two or three rounds. The bound keeps a faulty rule from stopping a released node; a test build ends there.
+// two or three rounds. Rules that never come to rest are a bug. Then the daemon aborts, also in a release: the other
+// nodes take over, which they could not do if it went on sending heartbeats.
 void Node::settle() {
     constexpr unsigned most_rounds = 16;
     for (unsigned rounds = 0; rounds < most_rounds; ++rounds) {
@@ -263,7 +264,7 @@ void Node::settle() {
             return;
         }
     }
-    assert(false);
+    assert(false && "the rules do not come to rest");
 }
 
 void Node::settle_once() {

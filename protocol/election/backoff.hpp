@@ -1,5 +1,5 @@
 // How long a candidate waits for votes, and how long a node pauses after it has failed again and again.
-// docs/protocol.md 7.9 to 7.11.
+// docs/rules.md 7.9 to 7.11.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +20,7 @@ public:
     // Missing answers, the own write included, ask for patience; refusals do not.
     void lengthen_timeout(const Params& params, bool is_answer_missing);
 
-    // An earlier life campaigned last. It may have failed, so this one asks first (7.12).
+    // An earlier life campaigned last. It may have failed, so this one asks first (7.15).
     void recall_campaign() { failures_ = 1; }
     void fail(const Context& context);
     // A claim ends the cool-down, and leaves at most one failure.

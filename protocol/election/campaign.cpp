@@ -1,4 +1,4 @@
-// When this node campaigns, and what becomes of it. docs/protocol.md, "Who campaigns, and when".
+// When this node campaigns, and what becomes of it. docs/rules.md, "Campaigns".
 #include <algorithm>
 #include <utility>
 
@@ -43,8 +43,9 @@ void Election::consider_campaign() {
     }
 }
 
-// Rule 3 waits for the nodes of a better rank, and all wait for an heir. Of nodes that lead only if no other one does,
-// none hears that another one is eligible, so each has its own moment (11.11).
+// The bully rule (7.4): a node waits one campaign timeout for each better-ranked node, so that the best one campaigns
+// first. A chosen successor goes before all. Nodes that lead only as a last resort do not hear that another one is
+// eligible, so each has its own moment (11.16).
 Time Election::turn() const {
     const std::size_t better = is_last_resort() ? host_.setup.better_voters() : others_.better_ranked(host_, rank());
     const Duration patience = is_last_resort() ? 3 * host_.params().lease : Duration{};

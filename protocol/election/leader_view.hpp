@@ -1,4 +1,4 @@
-// What local processes are told of the leader of an election. docs/protocol.md, "For announcements only": none of this
+// What local processes are told of the leader of an election. docs/rules.md, "For announcements only": none of this
 // counts for a vote or a lease.
 #pragma once
 

@@ -104,6 +104,7 @@ NodeId Election::preemptor() const {
     return has_to_wait ? nobody : best;
 }
 
+// The other half of the bully rule (12.1): a node of higher priority takes over when it comes back.
 void Election::consider_preemption() {
     if (const NodeId best = preemptor(); best != nobody && others_.was_well_long(host_, best)) {
         begin_handover(best, Reason::preempted, {}, false, {});

@@ -12,7 +12,7 @@
 
 namespace bellwether::protocol {
 
-// 11.9: it doubles each time, from twice `preempt_delay` on.
+// 11.13: it doubles each time, from twice `preempt_delay` on.
 struct Wait {
     Time until = long_ago;
     Duration length{};

@@ -1,4 +1,4 @@
-// The processes that stand through this host, and which of them acts with which token until when. docs/protocol.md,
+// The processes that stand through this host, and which of them acts with which token until when. docs/rules.md,
 // "Sessions".
 #include <algorithm>
 #include <utility>

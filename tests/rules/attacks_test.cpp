@@ -1,4 +1,4 @@
-// The histories that broke earlier versions of the rules (docs/protocol.md names the rule each of them gave): replayed
+// The histories that broke earlier versions of the rules (docs/rules.md names the rule each of them gave): replayed
 // in a mesh of real state machines, or against one of them. The invariants are checked after every step.
 #include <gtest/gtest.h>
 

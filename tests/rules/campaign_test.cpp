@@ -1,4 +1,4 @@
-// docs/protocol.md, "Who campaigns, and when": its three rules. A test a rule, in the order of the page.
+// docs/rules.md, "Campaigns": its three rules. A test a rule, in the order of the page.
 #include <gtest/gtest.h>
 
 #include <algorithm>

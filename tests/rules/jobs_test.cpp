@@ -1,4 +1,4 @@
-// docs/protocol.md, "Scheduled jobs".
+// docs/rules.md, "Scheduled jobs".
 #include <gtest/gtest.h>
 
 #include "tests/support/job_mesh.hpp"

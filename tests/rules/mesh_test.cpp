@@ -1,4 +1,4 @@
-// docs/protocol.md, "Forgetting", "Membership", "Bad neighbours" and "For announcements only": a test a rule, in the
+// docs/rules.md, "Forgetting", "Membership", "Bad neighbours" and "For announcements only": a test a rule, in the
 // order of the page.
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// docs/protocol.md, "Preemption": a test a rule, in the order of the page, and 11.9 of it.
+// docs/rules.md, "Preemption": a test a rule, in the order of the page, and 11.9 of it.
 #include <gtest/gtest.h>
 
 #include <functional>
@@ -205,7 +205,7 @@ TEST(Preemption, EachElectionHasItsOwnPriorities) {
     EXPECT_EQ(cluster.election(2).leader, NodeId{3});
 }
 
-// 11.9: "a node that takes the lead again and again, and soon loses it, disturbs the others less each time"
+// 11.13: "a node that takes the lead again and again, and soon loses it, disturbs the others less each time"
 TEST(Preemption, ANodeThatSoonLosesTheLeadAgainWaitsTwiceAsLongEachTime) {
     Cluster cluster;
     cluster.elapse_until(all_follow(3));

@@ -1,4 +1,4 @@
-// docs/protocol.md, "Who campaigns, and when": the campaign timeout and the cool-down. A test a rule, in the order of
+// docs/rules.md, "Campaigns": the campaign timeout and the cool-down. A test a rule, in the order of
 // the page.
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// docs/protocol.md, "The whole voter" and "Durable": a test a rule, in the order of the page.
+// docs/protocol.md, "The voter" and "Durable": a test a rule, in the order of the page.
 #include <gtest/gtest.h>
 
 #include "tests/support/stage.hpp"
@@ -8,7 +8,7 @@ namespace {
 
 using namespace protocol;
 
-// --- The whole voter ---
+// --- The voter ---
 
 // "In each election a voter is bound to at most one (X, i)": by its vote...
 TEST(TheWholeVoter, BoundByItsVoteItGrantsNobodyElseEvenAHigherTerm) {

@@ -25,7 +25,7 @@ void World::begin_quiet() {
     calendar_.plan(now_, {.what = Entry::What::look});
 }
 
-// By docs/protocol.md, "What must hold": what may come on top of a lease and its campaign is added up, worst case each.
+// By docs/rules.md, "Liveness goals": what may come on top of a lease and its campaign is added up, worst case each.
 void World::expect() {
     Expectation expectation = plan_.expectation;
     Duration lease{};

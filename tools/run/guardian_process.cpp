@@ -47,7 +47,6 @@ GuardianProcess::GuardianProcess(node::Descriptor channel, const Program& progra
 
 void GuardianProcess::run() {
     try {
-        ::setpgid(0, 0);
         ::prctl(PR_SET_NAME, "bellwether-grd");
         shut_out_signals();
         hurry(0);
