@@ -60,7 +60,7 @@ HttpServer::Answer HttpSessions::lead(const HttpRequest& request, const Election
         return error(403, access_.objection_to(process).text);
     }
     auto wish = read_campaign(request.query, request.body);
-    if (const auto* error = std::get_if<std::string>(&wish)) return error(400, *error);
+    if (const auto* wrong = std::get_if<std::string>(&wish)) return error(400, *wrong);
     auto& campaign = std::get<session::Campaign>(wish);
     campaign.election = election;
     if (!start_of_process(process.pid)) process.pid = 0;  // /proc hides it, as with `hidepid`.

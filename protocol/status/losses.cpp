@@ -55,26 +55,26 @@ bool is_recent_loss(const Change& change, std::uint64_t unix_ms) {
 
 // Elections are named together if one host has lost them last.
 std::vector<Loss> recent_losses(const std::vector<Change>& changes, std::uint64_t unix_ms) {
-    struct Tally {
+    struct Count {
         std::size_t loss{};
         std::size_t times{};
     };
     std::vector<Loss> losses;
     std::map<std::pair<LossKind, std::string>, std::size_t> of_host;
-    std::map<std::pair<LossKind, ElectionName>, Tally> of_election;
+    std::map<std::pair<LossKind, ElectionName>, Count> of_election;
     for (const Change& change : changes) {
         if (!is_recent_loss(change, unix_ms)) continue;
         const LossKind kind = *loss_by(change);
-        Tally& tally = of_election[{kind, change.election}];
-        if (++tally.times == 1) {
-            tally.loss = of_host.try_emplace({kind, change.previous}, losses.size()).first->second;
-            if (tally.loss == losses.size()) {
+        Count& count = of_election[{kind, change.election}];
+        if (++count.times == 1) {
+            count.loss = of_host.try_emplace({kind, change.previous}, losses.size()).first->second;
+            if (count.loss == losses.size()) {
                 const std::chrono::milliseconds ago{unix_ms - std::min(unix_ms, time_of_loss(change))};
                 losses.push_back({.kind = kind, .ago = ago, .sentence = change.sentence});
             }
-            losses[tally.loss].elections.push_back(change.election);
+            losses[count.loss].elections.push_back(change.election);
         }
-        losses[tally.loss].times = std::max(losses[tally.loss].times, tally.times);
+        losses[count.loss].times = std::max(losses[count.loss].times, count.times);
     }
     return losses;
 }

@@ -54,9 +54,9 @@ protected:
         return size;
     }
 
-    [[nodiscard]] static bool rings(const Descriptor& event) {
-        epoll_event event{};
-        return ::epoll_wait(event.get(), &event, 1, 0) == 1;
+    [[nodiscard]] static bool is_signalled(const Descriptor& event) {
+        epoll_event ready{};
+        return ::epoll_wait(event.get(), &ready, 1, 0) == 1;
     }
     [[nodiscard]] static bool is_readable(int fd) {
         pollfd readable{.fd = fd, .events = POLLIN, .revents = 0};
@@ -67,7 +67,7 @@ protected:
         epoll_event event{};
         event.events = EPOLLIN | EPOLLET;
         EXPECT_EQ(::epoll_ctl(epoll.get(), EPOLL_CTL_ADD, full_event().fd(), &event), 0);
-        (void)rings(epoll);  // What was before.
+        (void)is_signalled(epoll);  // What was before.
         return epoll;
     }
 
@@ -83,9 +83,9 @@ TEST_F(AConnectionWithLimits, IsReadNoFurtherWhenItIsFullAndRingsOnce) {
     introduce(peer, connection);
     EXPECT_FALSE(is_full(connection.get()));
     (void)fill(peer, connection);
-    EXPECT_TRUE(rings(ear));
+    EXPECT_TRUE(is_signalled(ear));
     EXPECT_EQ(heard(connection), later);
-    EXPECT_FALSE(rings(ear));
+    EXPECT_FALSE(is_signalled(ear));
 }
 
 TEST_F(AConnectionWithLimits, IsReadOnWhenWhatItSaidIsAccountedFor) {
@@ -114,14 +114,14 @@ TEST_F(AConnectionWithLimits, RingsAgainWhenItIsFullAgain) {
     const Descriptor connection = accepted();
     introduce(peer, connection);
     const std::size_t size = fill(peer, connection);
-    EXPECT_TRUE(rings(ear));
+    EXPECT_TRUE(is_signalled(ear));
     account_for_reads(connection.get(), 2 * borne);
     EXPECT_EQ(heard(connection), words.substr(size));
     account_for_reads(connection.get(), 2 * borne);
     peer.say(introduction());
     EXPECT_EQ(heard(connection), introduction());
     (void)fill(peer, connection);
-    EXPECT_TRUE(rings(ear));
+    EXPECT_TRUE(is_signalled(ear));
     end_reads(connection.get());
     EXPECT_EQ(heard(connection), std::strerror(ECONNRESET));
 }
@@ -251,12 +251,12 @@ TEST_F(AConnectionWithLimits, RingsWhenACrowdBegins) {
     introduce(peer, connection);
     peer.say(words.substr(0, 1000));
     EXPECT_EQ(heard(connection).size(), 1000U);
-    EXPECT_FALSE(rings(ear));
+    EXPECT_FALSE(is_signalled(ear));
     set_crowded(true);
-    EXPECT_TRUE(rings(ear));
+    EXPECT_TRUE(is_signalled(ear));
     EXPECT_TRUE(is_full(connection.get()));
     set_crowded(true);
-    EXPECT_FALSE(rings(ear));
+    EXPECT_FALSE(is_signalled(ear));
 }
 
 TEST_F(AConnectionWithLimits, IsFullWithLessInACrowd) {
