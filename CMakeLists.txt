@@ -16,9 +16,30 @@ include(GNUInstallDirs)
 
 option(BELLWETHER_CRASH_POINTS "Let tests kill the daemon at named places of a write; never for use" OFF)
 option(BELLWETHER_PLANTED_BUGS "Build `mutants`, which breaks rules in a copy of protocol/ to see that tests notice" OFF)
-option(BELLWETHER_UNITY "Compile the sources of our libraries many at a time, which takes half the time" ON)
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 32 CACHE STRING "How many at a time; fewer are quicker to build again after a change")
+option(BELLWETHER_UNITY "Compile the sources of a library together, so that its templates are compiled once" ON)
 set(BELLWETHER_SANITIZE "" CACHE STRING "What -fsanitize= is given; see CMakePresets.json")
+
+# A compiler needs up to 2 GB for a whole library, and half of that for 16 sources.
+cmake_host_system_information(RESULT host QUERY TOTAL_PHYSICAL_MEMORY NUMBER_OF_LOGICAL_CORES)
+list(POP_FRONT host megabytes cores)
+if(EXISTS /sys/fs/cgroup/memory.max)  # The limit of a container.
+    file(STRINGS /sys/fs/cgroup/memory.max bytes REGEX "^[0-9]+$")
+    if(bytes)
+        math(EXPR megabytes "${bytes} >> 20")
+    endif()
+endif()
+set(BELLWETHER_BUILD_MEMORY ${megabytes} CACHE STRING "The megabytes that the build may use")
+math(EXPR compilers "${BELLWETHER_BUILD_MEMORY} / 2400")
+set(sources_at_a_time 0)
+if(compilers EQUAL 0)
+    set(compilers 1)
+    set(sources_at_a_time 16)
+elseif(compilers GREATER cores)
+    set(compilers ${cores})
+endif()
+set(CMAKE_UNITY_BUILD_BATCH_SIZE ${sources_at_a_time} CACHE STRING "0: all; fewer are quicker to build after a change")
+set_property(GLOBAL PROPERTY JOB_POOLS compilers=${compilers})
+set(CMAKE_JOB_POOL_COMPILE compilers)
 
 if(NOT CMAKE_BUILD_TYPE)
     set(CMAKE_BUILD_TYPE Release)
@@ -29,9 +50,9 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 
 # No NDEBUG in any of them: a node that is wrong is worse than a node that is down, so contracts are checked in release
-# as well. -Og leaves too little inlining for the simulators, hence -O1. -g1 names the functions and lines of a stack;
-# variables, for a debugger, take a quarter more of the time to build: RelWithDebInfo has them.
-set(CMAKE_CXX_FLAGS_DEBUG "-O1 -g1")
+# as well. Debug is the quickest to build. -g1 names the functions and lines of a stack; variables, for a debugger, take
+# a quarter more of the time to build: RelWithDebInfo has them.
+set(CMAKE_CXX_FLAGS_DEBUG "-Og")
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1")
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g")
 set(CMAKE_CXX_FLAGS_MINSIZEREL "-Os")
@@ -45,6 +66,11 @@ if(BELLWETHER_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
     add_compile_options(-Wno-subobject-linkage $<$<CONFIG:Release>:-Wno-maybe-uninitialized>)
 endif()
 add_compile_definitions(_GLIBCXX_ASSERTIONS)
+if(NOT BELLWETHER_SANITIZE AND CMAKE_BUILD_TYPE MATCHES "Rel")
+    # The daemon parses network input.
+    add_compile_options(-fstack-protector-strong -fstack-clash-protection -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2)
+    add_link_options(LINKER:-z,relro,-z,now)
+endif()
 if(BELLWETHER_SANITIZE)
     string(REPLACE "fuzzer-no-link," "" link_sanitize "${BELLWETHER_SANITIZE}")
     add_compile_options(-fsanitize=${BELLWETHER_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer -g1)
@@ -57,9 +83,10 @@ endif()
 # --- What we stand on, each from the system's packages, never downloaded ---
 
 include(client/cmake/library.cmake)  # With what it needs, and protocol/.
+# -Og leaves too little inlining for the millions of steps of a simulation.
+set(flags_of_simulation $<$<CONFIG:Debug>:-O1>)
+target_compile_options(bellwether_protocol PRIVATE ${flags_of_simulation})
 find_package(CLI11 REQUIRED)
-# Its templates take half the time to build like this, and whoever reads arguments is in no hurry.
-set_property(TARGET CLI11::CLI11 APPEND PROPERTY INTERFACE_COMPILE_OPTIONS -O0)
 find_package(tomlplusplus REQUIRED)
 find_package(spdlog REQUIRED)
 find_package(SQLite3 REQUIRED)
@@ -123,7 +150,7 @@ function(bellwether_programs folder prefix)
     endforeach()
 endfunction()
 
-# --- The rooms ---
+# --- The targets ---
 
 file(CONFIGURE OUTPUT generated/build_version.hpp CONTENT [[
 // Written by CMake; the version is that of project() in CMakeLists.txt.
@@ -142,18 +169,18 @@ target_include_directories(bellwether_version INTERFACE ${PROJECT_BINARY_DIR}/ge
 
 include(page/embed.cmake)
 
-bellwether_sources(sources node/config/*.cpp)
-bellwether_library(bellwether_config SOURCES ${sources} LINK bellwether_protocol cppzmq tomlplusplus::tomlplusplus)
+# The parts of the daemon that the tools use, too.
+bellwether_sources(sources node/config/*.cpp node/health/*.cpp node/os/*.cpp)
+bellwether_library(
+    bellwether_config SOURCES ${sources} LINK bellwether_protocol cppzmq tomlplusplus::tomlplusplus Threads::Threads)
 
-# For `bellwether run` as well.
-bellwether_sources(sources node/health/*.cpp node/os/*.cpp)
-bellwether_library(bellwether_health SOURCES ${sources} LINK bellwether_config bellwether_protocol Threads::Threads)
-
-bellwether_sources(sources node/*.cpp node/*/*.cpp EXCEPT "/node/((config|health|os)/[^/]*|main)\\.cpp$")
+set(folders guard history http jobs local log mesh reload sessions state)
+list(TRANSFORM folders REPLACE ".+" "node/\\0/*.cpp")
+bellwether_sources(sources node/*.cpp ${folders} EXCEPT "/main\\.cpp$")
 bellwether_library(
     bellwether_node
     SOURCES ${sources}
-    LINK bellwether_protocol bellwether_config bellwether_health bellwether_version cppzmq spdlog::spdlog SQLite::SQLite3
+    LINK bellwether_protocol bellwether_config bellwether_version cppzmq spdlog::spdlog SQLite::SQLite3
          nlohmann_json::nlohmann_json PkgConfig::libmicrohttpd Threads::Threads)
 if(BELLWETHER_CRASH_POINTS AND TARGET bellwether_node)
     target_compile_definitions(bellwether_node PUBLIC BELLWETHER_CRASH_POINTS)
@@ -174,7 +201,7 @@ bellwether_programs(
          nlohmann_json::nlohmann_json)
 
 bellwether_sources(sources tools/run/*.cpp)
-bellwether_library(bellwether_run SOURCES ${sources} LINK bellwether_client bellwether_health)
+bellwether_library(bellwether_run SOURCES ${sources} LINK bellwether_client bellwether_config)
 
 # A library apart from its main, for tests of subcommands.
 bellwether_sources(sources tools/cli/*.cpp tools/cli/*/*.cpp EXCEPT "/main\\.cpp$")

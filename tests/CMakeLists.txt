@@ -1,6 +1,9 @@
 # One GoogleTest program per folder; ctest names each test by itself, so what failed is read off its last lines.
 include(GoogleTest)
 
+# GCC mistakes the allocation of msgpack's zone where it does not inline it.
+add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-mismatched-new-delete>)
+
 # What every test may use.
 add_library(bellwether_testing INTERFACE)
 bellwether_link(
@@ -20,6 +23,7 @@ bellwether_library(bellwether_test_support SOURCES ${sources} LINK bellwether_te
 # What must hold in a mesh, as those see it who see all nodes and the true time.
 bellwether_sources(sources tests/checker/*.cpp)
 bellwether_library(bellwether_checker SOURCES ${sources} LINK bellwether_protocol)
+target_compile_options(bellwether_checker PRIVATE ${flags_of_simulation})
 bellwether_link(bellwether_testing INTERFACE bellwether_checker)
 
 # Daemons in processes of their own, and what is seen of them.
@@ -98,6 +102,8 @@ foreach(folder IN ITEMS sim explore)
     bellwether_sources(sources tests/${folder}/*_test.cpp)
     bellwether_test_program(${folder}_tests SOURCES ${sources} LINK bellwether_${folder} PROPERTIES TIMEOUT 600)
 endforeach()
+target_compile_options(bellwether_sim PRIVATE ${flags_of_simulation})
+target_compile_options(bellwether_explore PRIVATE ${flags_of_simulation})
 target_link_libraries(bellwether_sim PUBLIC bellwether_explore)  # For its inspector.
 
 add_subdirectory(mutants)
@@ -117,7 +123,7 @@ add_dependencies(system_tests bellwetherd bellwether bellwether-observe bellweth
 # All that the unit tests and the system tests need.
 add_custom_target(quick_tests)
 add_dependencies(quick_tests protocol_tests node_tests client_tests tools_tests checker_tests scenario_tests rule_tests
-                 sim_tests system_tests canary)
+                 system_tests canary)
 
 get_property(programs GLOBAL PROPERTY bellwether_test_programs)
 file(CONFIGURE OUTPUT programs.cmake CONTENT "set(programs ${programs})")

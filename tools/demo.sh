@@ -3,13 +3,15 @@
 # again, which then takes the lead back.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
+source tools/steps.sh
 
 if [[ ${1:-} == -h || ${1:-} == --help ]]; then
     cat <<'EOF'
 Usage: tools/demo.sh
 
 Installs the Debian packages that are needed, builds, and runs configs/five-nodes.toml on this host. Then it kills the
-leader and starts it again, and shows what a process on another node hears. Only build/release is left at the end.
+leader and starts it again, and shows what a process on another node hears. Only build/dev is left at the end;
+tools/test.sh goes on from there.
 
 Example: tools/demo.sh
 EOF
@@ -17,7 +19,7 @@ EOF
 fi
 
 readonly config=configs/five-nodes.toml
-readonly bin=build/release/bin
+readonly bin=build/dev/bin
 readonly patience_seconds=15
 
 if [[ -t 1 ]]; then
@@ -66,8 +68,8 @@ await() {
 
 tools/install-dependencies.sh || echo "demo: going on with the libraries that this host has" >&2
 say "Building"
-cmake --preset release >"$directory/configure.log" || { cat "$directory/configure.log" && exit 1; }
-cmake --build --preset release --target bellwetherd bellwether
+configure dev -DCMAKE_COMPILE_WARNING_AS_ERROR=OFF
+cmake --build --preset dev --target bellwetherd bellwether bellwether-observe
 
 say "Starting the five nodes of $config; alpha has the highest priority"
 tools/mesh.sh up "$config"

@@ -18,7 +18,7 @@ The programs are taken from $BELLWETHER_BIN or, if that is not set, from build/r
 The daemons get all BELLWETHER_… variables, for example BELLWETHER_LOG_LEVEL=debug.
 
 Example: tools/mesh.sh up configs/five-nodes.toml
-         build/release/bin/bellwether watch --run-dir /tmp/bellwether-mesh-$UID/five/run/five/echo
+         build/dev/bin/bellwether watch --run-dir /tmp/bellwether-mesh-$UID/five/run/five/echo
          tools/mesh.sh kill configs/five-nodes.toml --node alpha
          tools/mesh.sh down configs/five-nodes.toml
 EOF

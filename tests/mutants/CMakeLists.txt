@@ -18,6 +18,7 @@ add_custom_command(
 # Objects, not an archive: a program that links them has all of protocol/, and takes nothing from bellwether_protocol.
 add_library(bellwether_planted OBJECT ${copies} all_mutants.cpp bugs.cpp)
 target_link_libraries(bellwether_planted PUBLIC bellwether_protocol)
+target_compile_options(bellwether_planted PRIVATE ${flags_of_simulation})
 set_target_properties(bellwether_planted PROPERTIES UNITY_BUILD ${BELLWETHER_UNITY})
 
 get_target_property(libraries rule_tests LINK_LIBRARIES)
