@@ -18,6 +18,7 @@
 #include "node/state/state_directory.hpp"
 #include "node/state/state_file.hpp"
 #include "protocol/codec.hpp"
+#include "protocol/core/recovery.hpp"
 
 namespace bellwether::node {
 
@@ -76,6 +77,12 @@ zmq::context_t make_context() {
     return context;
 }
 
+// Call this when the state is locked. A quarantine that is skipped has begun so long ago that it is over.
+protocol::Time quarantine_begin(const Config& config, const StartOrders& orders) {
+    const protocol::Recovery of_new_state{clock_now(), config.params.lease, true};
+    return clock_now() - (orders.skips_quarantine ? of_new_state.quarantine() : protocol::Duration{});
+}
+
 // Called before anything in the directory is read.
 DirectoryLock lock_state(const std::filesystem::path& directory) {
     make_state_directory(directory);
@@ -99,11 +106,11 @@ Daemon::Daemon(const Config& config, const NodeConfig& self, const Directories& 
       own_keys_(read_own_keys(config, self)),
       ids_(directories.state, config, self, orders.adopt_voters),
       state_lock_(lock_state(directories.state)),
-      locked_at_(clock_now()),
+      quarantine_from_(quarantine_begin(config, orders)),
       setup_(setup_of(config, self, version)),
       store_(open_store(directories, setup_, orders, record_)),
       job_records_(directories.state),
-      jobs_(setup_, record_.incarnation, job_records_.read(), locked_at_),
+      jobs_(setup_, record_.incarnation, job_records_.read(), quarantine_from_),
       run_lock_(lock_run(directories.run, config.local)),
       context_(make_context()),
       transport_(context_, config, self, own_keys_ ? &*own_keys_ : nullptr, record_.incarnation,
@@ -114,7 +121,7 @@ Daemon::Daemon(const Config& config, const NodeConfig& self, const Directories& 
       local_api_(config, self, setup_, record_.incarnation, directories.run),
       history_(directories.state, setup_, record_.incarnation, local_api_.changes(),
                [this](std::uint64_t caller, const protocol::Frame& frame) { local_api_.reply(caller, frame); }),
-      machine_(setup_of(reload_.config(), self, version), record_, locked_at_, history_.last_tokens()),
+      machine_(setup_of(reload_.config(), self, version), record_, quarantine_from_, history_.last_tokens()),
       loop_({.setup = setup_,
              .machine = machine_,
              .jobs = jobs_,

@@ -56,7 +56,7 @@ private:
     std::optional<KeyPair> own_keys_;  // Wiped once ZeroMQ has its copy.
     IdFile ids_;
     DirectoryLock state_lock_;
-    protocol::Time locked_at_;  // The quarantine starts at this time.
+    protocol::Time quarantine_from_;
     protocol::Setup setup_;
     protocol::Durable record_;
     Store store_;

@@ -36,11 +36,6 @@ heartbeat = "tcp://127.0.0.1:{}"
 vote = "tcp://127.0.0.1:{}"
 )";
 
-DirectoryLock lock_dev_base(const std::filesystem::path& base, unsigned uid) {
-    claim_private_directory(base, uid, "remove it");
-    return {base, "a node runs with --dev already:"};
-}
-
 }  // namespace
 
 // The socket is bound without SO_REUSEADDR, which fails if any other socket has the port. It gets the option
@@ -62,7 +57,8 @@ DevNode::HeldPort DevNode::hold_free_port() {
 DevNode::DevNode(const Surroundings& surroundings)
     : surroundings_{surroundings},
       base_{protocol::dev_base(surroundings.uid)},
-      lock_{lock_dev_base(base_, surroundings.uid)},
+      is_first_start_{claim_private_directory(base_, surroundings.uid, "remove it")},
+      lock_{base_, "a node runs with --dev already:"},
       heartbeat_{hold_free_port()},
       vote_{hold_free_port()} {
     std::ofstream file{config()};
@@ -71,8 +67,7 @@ DevNode::DevNode(const Surroundings& surroundings)
 }
 
 std::string DevNode::welcome() const {
-    std::string text =
-        "This is one node for development; it knows no other host. It leads within 4 s; Ctrl-C stops it.\n";
+    std::string text = "This is one node for development; it knows no other host. Ctrl-C stops it.\n";
     std::string first_step;
     for (const std::string& sign : protocol::signs_of_real_mesh(surroundings_.uid, surroundings_.xdg_runtime_dir)) {
         if (std::error_code error; !std::filesystem::exists(sign, error) && !error) continue;

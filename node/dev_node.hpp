@@ -20,6 +20,8 @@ public:
     [[nodiscard]] std::filesystem::path config() const { return base_ / "mesh.toml"; }
     [[nodiscard]] Bases bases() const { return {.state = base_ / "state", .run = base_ / "run"}; }
 
+    // The directory has just been created, so no earlier life can have promised anything (6.3).
+    [[nodiscard]] bool is_first_start() const { return is_first_start_; }
     // Tells the user what to try next.
     [[nodiscard]] std::string welcome() const;
 
@@ -33,6 +35,7 @@ private:
 
     Surroundings surroundings_;
     std::filesystem::path base_;
+    bool is_first_start_;
     DirectoryLock lock_;
     HeldPort heartbeat_;
     HeldPort vote_;

@@ -75,8 +75,9 @@ void claim_fallback_base(const fs::path& directory, const Surroundings& surround
     claim_private_directory(base, surroundings.uid, "set XDG_RUNTIME_DIR or give --run-dir");
 }
 
-void claim_private_directory(const fs::path& directory, unsigned uid, const std::string& remedy) {
-    if (::mkdir(directory.c_str(), 0700) != 0 && errno != EEXIST) {
+bool claim_private_directory(const fs::path& directory, unsigned uid, const std::string& remedy) {
+    const bool is_new = ::mkdir(directory.c_str(), 0700) == 0;
+    if (!is_new && errno != EEXIST) {
         throw std::system_error(errno, std::generic_category(), "cannot make the directory " + directory.string());
     }
     struct stat status {};
@@ -87,6 +88,7 @@ void claim_private_directory(const fs::path& directory, unsigned uid, const std:
                                  " is not a directory of our own with mode 0700: another user may have created it; " +
                                  remedy);
     }
+    return is_new;
 }
 
 }  // namespace bellwether::node

@@ -36,7 +36,7 @@ struct Directories {
 // std::runtime_error with a sentence if it belongs to another user.
 void claim_fallback_base(const std::filesystem::path& directory, const Surroundings& surroundings);
 
-// Does that for any directory. The sentence ends with `remedy`.
-void claim_private_directory(const std::filesystem::path& directory, unsigned uid, const std::string& remedy);
+// Does that for any directory. The sentence ends with `remedy`. Returns whether it has created it.
+bool claim_private_directory(const std::filesystem::path& directory, unsigned uid, const std::string& remedy);
 
 }  // namespace bellwether::node
