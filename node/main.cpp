@@ -11,6 +11,7 @@
 #include <iostream>
 #include <map>
 #include <optional>
+#include <sstream>
 #include <string>
 #include <utility>
 #include <variant>
@@ -22,6 +23,7 @@
 
 #include "build_version.hpp"
 #include "node/config/config.hpp"
+#include "node/config/help_text.hpp"
 #include "node/config/secret.hpp"
 #include "node/config/setup.hpp"
 #include "node/daemon.hpp"
@@ -65,12 +67,12 @@ std::string version_text() {
                        patch, protocol::wire_version, state_version);
 }
 
-constexpr const char* example = R"(
-Exit status: 0 stopped by a signal, 1 a failure, 2 the call or the configuration is wrong.
+constexpr const char* example = R"(Exit status: 0 stopped by a signal, 1 a failure, 2 a wrong call or configuration.
 
-Example: bellwetherd --dev
-         bellwetherd /etc/bellwether/mesh.toml --node alpha
-         bellwetherd mesh.toml --node alpha --state-dir /tmp/mesh/state --run-dir /tmp/mesh/run)";
+Examples:
+  bellwetherd --dev
+  bellwetherd /etc/bellwether/mesh.toml --node alpha
+  bellwetherd mesh.toml --node alpha --state-dir /tmp/state --run-dir /tmp/run)";
 
 // An empty value usually comes from a script with an unset variable.
 std::string refuse_empty(const std::string& text) { return text.empty() ? "must not be empty" : ""; }
@@ -107,7 +109,8 @@ void add_options(CLI::App& app, Options& options) {
     app.add_option("--tokens-above", options.orders.tokens_above.value,
                    "issue only tokens above this one, the highest that a resource has seen; give it to all nodes")
         ->envname("BELLWETHERD_TOKENS_ABOVE")
-        ->check(CLI::Range(std::uint64_t{0}, protocol::token_of({protocol::max_term.value - 1}, 0).value))
+        ->check(
+            CLI::Range(std::uint64_t{0}, protocol::token_of({protocol::max_term.value - 1}, 0).value).description(""))
         ->type_name("TOKEN");
     app.set_version_flag("--version", version_text(), "print the versions of program, library, wire and state");
     app.footer(example);
@@ -224,6 +227,7 @@ ExitStatus run_dev(Options options) {
     const DevNode dev{Surroundings::of_this_process()};
     options.config = dev.config();
     options.bases = dev.bases();
+    options.orders.skips_quarantine = dev.is_first_start();
     std::cout << dev.welcome() << std::flush;
     return run(options);
 }
@@ -238,7 +242,10 @@ int main(int argc, char** argv) {
     try {
         app.parse(argc, argv);
     } catch (const CLI::ParseError& error) {
-        return static_cast<int>(app.exit(error) == 0 ? ExitStatus::clean : ExitStatus::wrong_call);
+        std::ostringstream help;
+        const int status = app.exit(error, help);
+        std::cout << fitted_help(help.str());
+        return static_cast<int>(status == 0 ? ExitStatus::clean : ExitStatus::wrong_call);
     }
     try {
         return static_cast<int>(options.dev ? run_dev(options) : run(options));

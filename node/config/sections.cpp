@@ -33,7 +33,8 @@ void read_mesh_table(const Entry& entry, const MeshTable& table, Draft& draft, C
     }
     if (table.name == "health" && !draft.config.health.is_set() && is_good("command", places.health_command) &&
         is_good("file", places.health_file)) {
-        report(errors, entry.place, "health: nothing to check: write command = \"pg_isready\" or file = \"/srv/data\"");
+        report(errors, entry.place,
+               "health: nothing to check: write command = \"mountpoint -q /srv\" or file = \"/srv/data\"");
     }
     reader.refuse_unknown_keys(home_of);
 }

@@ -3,6 +3,7 @@
 import re
 import signal
 import subprocess
+from datetime import datetime, timedelta
 
 import harness
 from harness import ROOT, until
@@ -49,6 +50,24 @@ class Page(harness.TestCase):
         self.assertRegex(shell.output(), "(?s)took over from.*2 of 3 voters")
 
 
+class Help(harness.TestCase):
+    def test_it_fits_80_columns(self):
+        commands = [["bellwetherd"], ["bellwether-observe"], ["bellwether"]]
+        for command in commands:
+            text = harness.run(*command, "--help").out
+            self.assertLessEqual(max(map(len, text.splitlines())), 80, text)
+            listed = text.lower().partition("subcommands:")[2].partition("\n\n")[0]
+            commands += [[*command, name] for name in re.findall(r"(?m)^  ([a-z-]+) ", listed)]
+        self.assertIn(["bellwether", "member", "add"], commands)
+
+    def test_a_default_follows_the_options_that_were_given(self):
+        node = self.mesh("a", '[election]\nhandover_timeout = "3s"')["a"]
+        run = ["run", "--election", "jobs", "--check", "true", "--check-interval", "500ms"]
+        self.assertEqual(node.cli(*run, "--", "echo", "ran").out, "ran\n")
+        self.assertIn("at most --check-interval", node.cli(*run, "--check-timeout", "1s", "--", "true", status=125).err)
+        self.assertIn("handover_timeout", node.cli(*run, "--grace", "5s", "--", "true", status=125).err)
+
+
 class DevNode(harness.TestCase):
     def test_it_stays_apart_from_a_real_mesh(self):
         user = NewUser(self)
@@ -69,6 +88,18 @@ class DevNode(harness.TestCase):
         dev.stop(signal.SIGKILL)
         advice = re.search(r"export .*", user.start_dev_node().output())[0]
         self.assertEqual(user.run("sh", "-c", f"{advice}; bellwether leader --wait 30s").text, "dev")
+
+    def test_it_skips_the_quarantine_only_in_a_new_directory(self):
+        def milliseconds_until_it_led():
+            node = user.start_dev_node()
+            node.stop(signal.SIGKILL)
+            started, led = (datetime.fromisoformat(re.search(rf"(?m)^(\S+) info .*{words}", node.output())[1])
+                            for words in ("incarnation", "role=leader"))
+            return (led - started) / timedelta(milliseconds=1)
+
+        user = NewUser(self)
+        self.assertLess(milliseconds_until_it_led(), 3000)  # The quarantine of new state would be 4 s.
+        self.assertGreater(milliseconds_until_it_led(), 500)
 
     def test_the_nodes_of_several_users_can_start_at_once(self):
         users = [NewUser(self) for _ in range(4)]

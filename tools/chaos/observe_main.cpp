@@ -7,6 +7,7 @@
 #include <fstream>
 #include <memory>
 #include <optional>
+#include <sstream>
 #include <string>
 #include <variant>
 #include <vector>
@@ -14,6 +15,7 @@
 #include <CLI/CLI.hpp>
 
 #include "client/clock.hpp"
+#include "node/config/help_text.hpp"
 #include "node/config/values.hpp"
 #include "tools/chaos/mark_source.hpp"
 #include "tools/chaos/observer.hpp"
@@ -63,12 +65,12 @@ void add_options(CLI::App& app, Options& options) {
         ->type_name("FILE.html");
     app.add_flag("--json", options.json, "Print the report as one JSON object");
     app.footer(
-        "A mark is a line such as \"kill alpha\" that says what is being done to a node: kill, term, stop, cut,\n"
-        "pause or blackout, and then restart, cont or heal.\n"
+        "A mark is a line such as \"kill alpha\" that says what is being done to a node: kill, term, stop, cut, pause "
+        "or blackout, and then restart, cont or heal.\n"
         "Exit status: 0 if there were never two leaders and tokens only grew, 1 if not, 2 for wrong arguments or an "
-        "error,\n"
-        "3 if no node led.\n"
-        "Example: bellwether-observe --run-dir /tmp/bellwether-mesh-$UID/five/run --for 60s");
+        "error, 3 if no node led.\n"
+        "Example:\n"
+        "  bellwether-observe --run-dir /tmp/bellwether-mesh-$UID/five/run --for 60s");
 }
 
 void print_report(const chaos::Observer& observer, const chaos::Report& report, protocol::Time begin, bool json) {
@@ -128,7 +130,10 @@ int main(int argc, char** argv) {
     try {
         app.parse(argc, argv);
     } catch (const CLI::ParseError& error) {
-        return app.exit(error) == 0 ? 0 : 2;
+        std::ostringstream help;
+        const int status = app.exit(error, help);
+        std::cout << bellwether::node::fitted_help(help.str());
+        return status == 0 ? 0 : 2;
     }
     struct sigaction action {};
     action.sa_handler = ask_to_stop;

@@ -13,6 +13,7 @@
 
 #include "build_version.hpp"
 #include "node/config/config_error.hpp"
+#include "node/config/help_text.hpp"
 #include "protocol/durable.hpp"
 #include "protocol/messages.hpp"
 #include "tools/cli/exit_status.hpp"
@@ -36,8 +37,10 @@ int explain(const CLI::App& app, const CLI::ParseError& error) {
         bellwether::run::say("there is no subcommand " + rest.front() + "; see bellwether --help");
         return bellwether::cli::exit_bad_call;
     }
+    std::ostringstream help;
     std::ostringstream complaint;
-    const int status = app.exit(error, std::cout, complaint);
+    const int status = app.exit(error, help, complaint);
+    std::cout << (error.get_name() == "CallForVersion" ? help.str() : bellwether::node::fitted_help(help.str()));
     std::cerr << bellwether::node::printable_lines(complaint.str());
     if (status == 0) return bellwether::cli::exit_done;
     // `run` keeps the lower numbers for the exit status of its command.
@@ -91,7 +94,8 @@ void add_subcommands(CLI::App& app, std::vector<std::string> command, std::span<
 }  // namespace
 
 int main(int argc, char** argv) {
-    CLI::App app{"Queries and controls the bellwetherd daemon of this host, and prepares its configuration"};
+    CLI::App app{"Queries and controls the bellwetherd daemon of this host, and prepares its configuration",
+                 "bellwether"};
     app.set_version_flag("--version", versions());
     app.require_subcommand(1);
     app.footer("Run bellwether SUBCOMMAND --help for details and an example.");

@@ -45,14 +45,15 @@ using run::Outcome;
 
 constexpr protocol::Duration daemon_look_interval = 200ms;  // While there is no daemon.
 constexpr protocol::Duration default_wait_for_slot = 1min;
+constexpr protocol::Duration usual_grace = 5s;
 
 struct RunOptions : ElectionOptions {
-    std::chrono::milliseconds grace{5s};
+    std::optional<protocol::Duration> grace;
     std::optional<protocol::Duration> wait;
     bool restart{};
     std::string check;
     std::chrono::milliseconds check_interval{node::HealthCheck{}.interval / 1ms};
-    std::chrono::milliseconds check_timeout{node::HealthCheck{}.timeout / 1ms};
+    std::optional<protocol::Duration> check_timeout;
     SessionOptions session;
     std::vector<std::string> command;
     std::vector<std::string> misplaced;  // Words of the command that were given before the --.
@@ -125,8 +126,9 @@ run::Program program_of(const RunOptions& options, const std::filesystem::path& 
 
 std::unique_ptr<run::CheckProcess> start_check(const RunOptions& options) {
     if (options.check.empty()) return nullptr;
-    return std::make_unique<run::CheckProcess>(node::HealthCheck{
-        .command = options.check, .interval = options.check_interval, .timeout = options.check_timeout});
+    node::HealthCheck check{.command = options.check, .interval = options.check_interval};
+    check.timeout = options.check_timeout.value_or(std::min(check.timeout, check.interval));
+    return std::make_unique<run::CheckProcess>(check);
 }
 
 protocol::Duration pause_after(const Outcome& outcome, run::BackOff& back_off) {
@@ -154,7 +156,7 @@ Outcome lead_and_run(const RunOptions& options, const std::filesystem::path& run
     zmq::context_t context;
     run::Plan plan{.run_dir = run_dir,
                    .election = options.election,
-                   .grace = options.grace,
+                   .grace = options.grace.value_or(usual_grace),
                    .lead_before = lead_before,
                    .priority = options.session.priority,
                    .metadata = options.session.metadata,
@@ -218,7 +220,7 @@ std::variant<std::filesystem::path, Outcome> await_daemon(const RunOptions& opti
 
 // The daemon abandons a hand-over that takes too long and goes on leading, so --grace must be shorter. If the daemon
 // does not report its limit, any value is accepted. One that does not report its health ignores that of the command.
-void check_options(const RunOptions& options, const std::filesystem::path& run_dir) {
+void fit_to_daemon(RunOptions& options, const std::filesystem::path& run_dir) {
     const auto answer = read_status(run_dir, 1s);
     if (!std::holds_alternative<StatusReply>(answer)) return;
     const protocol::Status& status = std::get<StatusReply>(answer).status;
@@ -230,17 +232,21 @@ void check_options(const RunOptions& options, const std::filesystem::path& run_d
     // An election that the daemon does not know yet gets the default settings.
     if (election == nullptr) election = status.find(protocol::ElectionName{});
     const std::chrono::milliseconds limit{election == nullptr ? 0 : election->handover_timeout / 1ms};
-    if (limit == 0ms || options.grace < limit - 1s) return;
+    if (limit == 0ms || options.grace.value_or(usual_grace) < limit - 1s) return;
+    if (!options.grace) {
+        options.grace = limit / 2;
+        return;
+    }
     throw Failure{exit_bad_call, "--grace must be more than 1 s below handover_timeout, which is " +
                                      std::to_string(limit.count()) + " ms, or a hand-over never succeeds"};
 }
 
-Outcome run_when_there_is_a_daemon(const RunOptions& options) {
+Outcome run_when_there_is_a_daemon(RunOptions options) {
     const protocol::Time lead_before = options.wait ? client::now() + *options.wait : protocol::never;
     const auto found = await_daemon(options, lead_before);
     if (const auto* outcome = std::get_if<Outcome>(&found)) return *outcome;
     const auto& run_dir = std::get<std::filesystem::path>(found);
-    check_options(options, run_dir);
+    fit_to_daemon(options, run_dir);
     return lead_and_run(options, run_dir, lead_before);
 }
 
@@ -295,7 +301,8 @@ void add_run(CLI::App& app, std::vector<std::string> command, std::span<char*> a
     CLI::App* run = app.add_subcommand("run", "Run a command while this host leads, and end it before leadership ends");
     add_election_options(*run, *options);
     add_duration(*run, "--grace", options->grace,
-                 "Allow the command this long from SIGTERM to SIGKILL when leadership is revoked");
+                 "Allow the command this long from SIGTERM to SIGKILL when leadership is revoked (default 5s, or half "
+                 "of a shorter handover_timeout)");
     add_duration(*run, "--wait", options->wait,
                  "Give up if this host does not lead within this time; also waits for a daemon that is starting");
     add_session_options(*run, options->session);
@@ -308,23 +315,23 @@ void add_run(CLI::App& app, std::vector<std::string> command, std::span<char*> a
            "host takes over if it fails three times in a row")
         ->check([](const std::string& text) { return text.empty() ? "must not be empty" : std::string{}; })
         ->type_name("CMD");
-    add_duration(*run, "--check-interval", options->check_interval, "Time from one check to the next (default 2s)");
-    add_duration(*run, "--check-timeout", options->check_timeout, "End a check that takes longer (default 1s)");
+    add_duration(*run, "--check-interval", options->check_interval, "Time from one check to the next");
+    add_duration(*run, "--check-timeout", options->check_timeout,
+                 "End a check that takes longer (default 1s, or a shorter interval)");
     run->add_option("COMMAND", options->misplaced, "Command and its arguments, after --");
     run->footer(
-        "The command finds BELLWETHER_TOKEN, BELLWETHER_ELECTION, BELLWETHER_NODE and BELLWETHER_RUN_DIR in its\n"
-        "environment. If leadership cannot be extended, the command and everything that it started are killed before\n"
+        "The command finds BELLWETHER_TOKEN, BELLWETHER_ELECTION, BELLWETHER_NODE and BELLWETHER_RUN_DIR in its "
+        "environment. If leadership cannot be extended, the command and everything that it started are killed before "
         "the lease expires.\n"
         "Exit status: that of the command, or 128+n if signal n ended it; 122 no daemon, 123 leadership lost, 124 "
-        "this\n"
-        "host did not lead within --wait, 125 wrong arguments or a failure of run itself, 126 the command cannot be\n"
-        "executed, 127 there is no such command. After Ctrl-C or SIGTERM, run ends by that signal as well, so a loop "
-        "in\n"
-        "a shell script ends, too.\n"
-        "With --once-per: 0 also if another call has started the command of this slot, 124 if none is known to have.\n"
+        "this host did not lead within --wait, 125 wrong arguments or a failure of run itself, 126 the command cannot "
+        "be executed, 127 there is no such command. After Ctrl-C or SIGTERM, run ends by that signal as well, so a "
+        "loop in a shell script ends, too.\n"
+        "With --once-per: 0 also if another call has started the command of this slot, 124 if none is known to have. "
         "BELLWETHER_SLOT is the beginning of the slot, in seconds since 1970.\n"
-        "Example: bellwether run --election scheduler --restart -- /usr/local/bin/scheduler --foreground\n"
-        "         bellwether run --election backups --once-per 1d -- /usr/local/bin/backup --all");
+        "Examples:\n"
+        "  bellwether run --election scheduler --restart -- /usr/local/bin/scheduler --foreground\n"
+        "  bellwether run --election backups --once-per 1d -- /usr/local/bin/backup --all");
     run->callback([options, arguments, &exit_status] {
         run::hide_check(options->check, arguments);
         if (options->session.once && !options->wait) options->wait = default_wait_for_slot;

@@ -52,7 +52,7 @@ void hide_check(const std::string& check, std::span<char*> arguments) {
         if (word.find(check) == std::string::npos) continue;
         return say(
             "warning: the program that started `run` has the check among its arguments, where pgrep -f finds it: "
-            "write the pattern as in [p]ostgres");
+            "write the pattern as in [n]ginx");
     }
 }
 

@@ -235,11 +235,12 @@ void add_bench(CLI::App& app, int& exit_status) {
     add_bench_options(*bench, *options);
     bench->footer(
         "Starts daemons on loopback, with their files below $TMPDIR, and removes all of it at the end. A round in "
-        "which\n"
-        "this machine stood still for more than 5 ms does not count. docs/performance.md explains the figures.\n"
-        "Examples: bellwether bench\n"
-        "          bellwether bench --lease 25ms --only crash,steady\n"
-        "          bellwether bench configs/five-nodes.toml --only idle --for 1m");
+        "which this machine stood still for more than 5 ms does not count. docs/performance.md explains the "
+        "figures.\n"
+        "Examples:\n"
+        "  bellwether bench\n"
+        "  bellwether bench --lease 25ms --only crash,steady\n"
+        "  bellwether bench configs/five-nodes.toml --only idle --for 1m");
     bench->callback([options, &exit_status] { exit_status = run_bench(*options); });
 }
 

@@ -98,7 +98,10 @@ void add_history(CLI::App& app, int& exit_status) {
     CLI::Option* election = history->get_option("--election");
     election->default_str("")->description("Only the changes of this election (default: of all)");
     history->add_flag("--json", options->json, "Print each change as one JSON object and line, the oldest first");
-    history->footer("`bellwether why TERM` explains one of them.\nExample: bellwether history --since 1d");
+    history->footer(
+        "`bellwether why TERM` explains one of them.\n"
+        "Example:\n"
+        "  bellwether history --since 1d");
     history->callback([options, election, &exit_status] {
         options->of_one_election = election->count() > 0;
         exit_status = show_history(*options);

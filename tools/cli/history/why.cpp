@@ -89,8 +89,9 @@ void add_why(CLI::App& app, int& exit_status) {
     why->footer(
         "What happened to a host that is gone is known when its daemon runs again.\n"
         "Exit status: 1 if there is no such change, 4 if no daemon runs or this user may not ask it.\n"
-        "Example: bellwether why\n"
-        "         bellwether why 17 --election backups");
+        "Examples:\n"
+        "  bellwether why\n"
+        "  bellwether why 17 --election backups");
     why->callback([options, &exit_status] { exit_status = explain(*options); });
 }
 

@@ -139,13 +139,13 @@ void add_keygen(CLI::App& app, int& exit_status) {
     add_options(*keygen, *options);
     keygen->footer(
         "Secrets are written to secret_key_dir of the configuration as NAME.secret, with mode 0600. No secret is "
-        "overwritten,\n"
-        "and existing keys stay, so a repeated call changes nothing.\n"
-        "Exit status: 0 done, 1 failed and nothing was changed, 2 wrong arguments or an error in the configuration."
-        "\n\n"
+        "overwritten, and existing keys stay, so a repeated call changes nothing.\n"
+        "Exit status: 0 done, 1 failed and nothing was changed, 2 wrong arguments or an error in the configuration.\n"
+        "\n"
         "Examples:\n"
         "  bellwether keygen --mesh mesh.toml                   # keys for a whole mesh\n"
-        "  bellwether keygen --mesh mesh.toml --new-key alpha   # start to replace alpha's key; see docs/security.md\n"
+        "  bellwether keygen --mesh mesh.toml --new-key alpha   # start to replace alpha's key; see "
+        "docs/security.md\n"
         "  bellwether keygen --out alpha.secret                 # a single key pair");
     keygen->callback([options, &exit_status] { exit_status = run_keygen(*options); });
 }

@@ -111,10 +111,10 @@ void add_leader(CLI::App& app, int& exit_status) {
         ->excludes(json);
     leader->footer(
         "--format accepts every field of an announcement (--json shows them), and values in tables as "
-        "{metadata.http.url}.\n"
-        "The exit status is also 3 if the leader's metadata has no such KEY.\n"
-        "Examples: bellwether leader --wait 10s\n"
-        "          curl $(bellwether leader --format '{metadata.api}')/health");
+        "{metadata.http.url}. The exit status is also 3 if the leader's metadata has no such KEY.\n"
+        "Examples:\n"
+        "  bellwether leader --wait 10s\n"
+        "  curl $(bellwether leader --format '{metadata.api}')/health");
     leader->callback([options, &exit_status] { exit_status = run_leader(*options); });
 }
 

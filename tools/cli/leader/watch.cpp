@@ -188,15 +188,15 @@ void add_watch(CLI::App& app, int& exit_status) {
         ->excludes(json);
     add_duration(*watch, "--exec-timeout", options->command_timeout, "Stop a command that takes longer than this");
     watch->footer(
-        "The command of --exec finds the present state in BELLWETHER_LEADER (empty if no leader is known),\n"
-        "BELLWETHER_IS_LEADER (true if this host leads, or false), BELLWETHER_TOKEN, BELLWETHER_REASON,\n"
-        "BELLWETHER_ELECTION, BELLWETHER_METADATA (JSON), BELLWETHER_NODE, BELLWETHER_CLUSTER and\n"
-        "BELLWETHER_RUN_DIR. It never runs twice at a time: after a slow one, only the newest state is told.\n"
-        "One that fails is reported and not repeated. To do the leader's work, use bellwether run.\n"
-        "Waits for a daemon that does not run yet, and finds it again after a restart. Stops with an error if\n"
-        "this user may not ask the daemon.\n"
-        "Examples: bellwether watch --run-dir /run/bellwether/demo/alpha\n"
-        "          bellwether watch --exec 'logger \"$BELLWETHER_LEADER leads $BELLWETHER_ELECTION\"'");
+        "The command of --exec finds the present state in BELLWETHER_LEADER (empty if no leader is known), "
+        "BELLWETHER_IS_LEADER (true if this host leads, or false), BELLWETHER_TOKEN, BELLWETHER_REASON, "
+        "BELLWETHER_ELECTION, BELLWETHER_METADATA (JSON), BELLWETHER_NODE, BELLWETHER_CLUSTER and BELLWETHER_RUN_DIR. "
+        "It never runs twice at a time: after a slow one, only the newest state is told. One that fails is reported "
+        "and not repeated. To do the leader's work, use bellwether run. Waits for a daemon that does not run yet, and "
+        "finds it again after a restart. Stops with an error if this user may not ask the daemon.\n"
+        "Examples:\n"
+        "  bellwether watch --run-dir /run/bellwether/demo/alpha\n"
+        "  bellwether watch --exec 'logger \"$BELLWETHER_LEADER leads $BELLWETHER_ELECTION\"'");
     watch->callback([options, &exit_status] { exit_status = run_watch(*options); });
 }
 

@@ -63,7 +63,7 @@ void add_session_options(CLI::App& app, SessionOptions& options) {
     app.add_option_function<std::vector<std::string>>(
            "--metadata",
            [&options](const std::vector<std::string>& texts) { options.metadata = encoded_metadata(texts); },
-           "Shown on all hosts while this one leads, such as api=http://db1:8080; may be repeated, or a JSON object")
+           "Shown on all hosts while this one leads, such as api=http://app1:8080; may be repeated, or a JSON object")
         ->allow_extra_args(false)
         ->type_name("KEY=VALUE");
 }

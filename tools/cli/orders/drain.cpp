@@ -24,7 +24,9 @@ void add_drain(CLI::App& app, int& exit_status) {
                    "Do not end the drain before undrain, also if the daemon or the host restarts")
         ->excludes(hold);
     add_order_options(*drain, *options);
-    drain->footer("Example: bellwether drain --keep && reboot");
+    drain->footer(
+        "Example:\n"
+        "  bellwether drain --keep && reboot");
     drain->callback([options, &exit_status] { exit_status = give_order("drain", *options); });
 }
 
@@ -32,7 +34,9 @@ void add_undrain(CLI::App& app, int& exit_status) {
     auto options = std::make_shared<OrderOptions>();
     CLI::App* undrain = app.add_subcommand("undrain", "End a drain, so that this node may lead again");
     add_order_options(*undrain, *options);
-    undrain->footer("Example: bellwether undrain");
+    undrain->footer(
+        "Example:\n"
+        "  bellwether undrain");
     undrain->callback([options, &exit_status] { exit_status = give_order("undrain", *options); });
 }
 

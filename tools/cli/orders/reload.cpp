@@ -15,9 +15,9 @@ void add_reload(CLI::App& app, int& exit_status) {
     add_order_options(*reload, *options);
     reload->footer(
         "Prints which changes are in effect now, which need a restart, and in which order to restart the daemons. If "
-        "the "
-        "file\nhas an error, nothing is applied. Run it on each host, first where the priority rises.\n"
-        "Example: bellwether check mesh.toml && bellwether reload");
+        "the file has an error, nothing is applied. Run it on each host, first where the priority rises.\n"
+        "Example:\n"
+        "  bellwether check mesh.toml && bellwether reload");
     reload->callback([options, &exit_status] { exit_status = give_order("reload", *options); });
 }
 

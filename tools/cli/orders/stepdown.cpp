@@ -22,9 +22,9 @@ void add_stepdown(CLI::App& app, int& exit_status) {
     add_order_options(*stepdown, *options);
     stepdown->footer(
         "The next leader starts only after this one has stopped, so there are never two. The request is refused if no "
-        "other\n"
-        "node can lead. This node may lead again after --for, or when its daemon has restarted.\n"
-        "Example: bellwether stepdown --for 10m");
+        "other node can lead. This node may lead again after --for, or when its daemon has restarted.\n"
+        "Example:\n"
+        "  bellwether stepdown --for 10m");
     stepdown->callback([options, &exit_status] { exit_status = give_order("stepdown", *options); });
 }
 

@@ -24,9 +24,9 @@ void add_transfer(CLI::App& app, int& exit_status) {
     add_order_options(*transfer, *options);
     transfer->footer(
         "If TARGET leads already, it goes on leading: that freezes the mesh for the time given, and a failure still "
-        "moves "
-        "the\nleadership.\n"
-        "Example: bellwether transfer bravo --for 1h");
+        "moves the leadership.\n"
+        "Example:\n"
+        "  bellwether transfer bravo --for 1h");
     transfer->callback([options, &exit_status] { exit_status = give_order("transfer", *options); });
 }
 

@@ -279,9 +279,9 @@ void add_check(CLI::App& app, int& exit_status) {
     check->add_flag("--json", options->json, "Print one JSON object instead of text");
     check->footer(
         "Also checks the secret keys on this host: whether only their owner may read them, and whether each fits the "
-        "public\n"
-        "key of its node.\n"
-        "Exit status: 0 if there are no errors, 2 if there are. Warnings do not count as errors.\n\n"
+        "public key of its node.\n"
+        "Exit status: 0 if there are no errors, 2 if there are. Warnings do not count as errors.\n"
+        "\n"
         "Example:\n"
         "  bellwether check mesh.toml && scp mesh.toml host2:/etc/bellwether/");
     check->callback([options, &exit_status] { exit_status = run_check(*options); });

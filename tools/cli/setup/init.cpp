@@ -80,7 +80,7 @@ std::vector<Host> parse_hosts(const InitOptions& options) {
         port = host.port + 2;
         hosts.push_back(std::move(host));
     }
-    if (hosts.empty()) refuse("no host: write them as in --hosts db1,db2,db3");
+    if (hosts.empty()) refuse("no host: write them as in --hosts app1,app2,app3");
     require_differences(hosts);
     return hosts;
 }
@@ -188,9 +188,10 @@ void add_init(CLI::App& app, int& exit_status) {
         ->check(CLI::Range(1, 1000))
         ->capture_default_str();
     init->footer(
-        "Nodes with the same address get different ports, so you can try a mesh on one host.\n\n"
+        "Nodes with the same address get different ports, so you can try a mesh on one host.\n"
+        "\n"
         "Examples:\n"
-        "  bellwether init --hosts db1,db2,db3 --cluster billing > mesh.toml && bellwether keygen --mesh mesh.toml\n"
+        "  bellwether init --hosts app1,app2,app3 --cluster billing > mesh.toml && bellwether keygen --mesh mesh.toml\n"
         "  bellwether init --hosts alpha=10.0.0.1,bravo=10.0.0.2,charlie=10.0.0.3 > mesh.toml\n"
         "  bellwether init --hosts localhost,localhost,localhost > mesh.toml");
     init->callback([options, &exit_status] { exit_status = run_init(*options); });

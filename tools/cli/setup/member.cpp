@@ -179,13 +179,15 @@ void add_member(CLI::App& app, int& exit_status) {
     CLI::App* member = app.add_subcommand("member", "Add hosts to the configuration of a mesh, or remove them");
     member->require_subcommand(1);
     member->footer(
-        "Edits the file, keeps its comments, and prints the next steps (as JSON with --json). No daemon is contacted.\n"
+        "Edits the file, keeps its comments, and prints the next steps (as JSON with --json). No daemon is "
+        "contacted.\n"
         "Exit status: 0 done, 1 refused and nothing was changed, 2 wrong arguments or an error in the "
-        "configuration.\n\n"
+        "configuration.\n"
+        "\n"
         "Examples:\n"
         "  bellwether member add db4 db5 --mesh mesh.toml\n"
         "  bellwether member add witness=10.0.0.9 --priority 0\n"
-        "  bellwether member remove db1");
+        "  bellwether member remove app1");
 
     CLI::App* add =
         member->add_subcommand("add", "Add nodes, each with a new id, and with a key if the mesh uses keys");

@@ -109,9 +109,10 @@ void add_forecast(CLI::App& app, int& exit_status) {
     forecast->add_flag("--json", options->json, "Print one JSON object");
     forecast->footer(
         "Looks at all elections, or only at the one that --election names.\n"
-        "Exit status: 0 if any one host may fail, 1 if the next failure may end a leadership or an election has no\n"
+        "Exit status: 0 if any one host may fail, 1 if the next failure may end a leadership or an election has no "
         "leader now, 4 if no daemon answered.\n"
-        "Example: bellwether forecast || echo 'do not restart a host now'");
+        "Example:\n"
+        "  bellwether forecast || echo 'do not restart a host now'");
     forecast->callback([options, forecast, &exit_status] {
         options->is_for_one = forecast->count("--election") > 0;
         exit_status = run_forecast(*options);

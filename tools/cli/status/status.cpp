@@ -213,14 +213,15 @@ void add_status(CLI::App& app, int& exit_status) {
     status->footer(
         "Asks the node of this host, or all nodes of one mesh that run here, below --run-dir or as --config names "
         "them.\n"
-        "Exit status: 0 if a leader is known, 3 if none is known or the nodes name different ones,\n"
-        "4 if no daemon answered or this user may not ask it.\n"
-        "With --check: 0 if all is well, 1 if the mesh is degraded, 2 if a finding is critical or no daemon\n"
-        "answers, 3 if this user may not ask.\n"
-        "With --ready: 0 if the node is ready, 1 if not, 4 if no daemon answered. Restart a host only when all other\n"
+        "Exit status: 0 if a leader is known, 3 if none is known or the nodes name different ones, 4 if no daemon "
+        "answered or this user may not ask it.\n"
+        "With --check: 0 if all is well, 1 if the mesh is degraded, 2 if a finding is critical or no daemon answers, "
+        "3 if this user may not ask.\n"
+        "With --ready: 0 if the node is ready, 1 if not, 4 if no daemon answered. Restart a host only when all other "
         "voters are ready.\n"
-        "Example: bellwether status --run-dir /run/bellwether/demo/alpha\n"
-        "         bellwether status --config configs/five-nodes.toml");
+        "Examples:\n"
+        "  bellwether status --run-dir /run/bellwether/demo/alpha\n"
+        "  bellwether status --config configs/five-nodes.toml");
     status->callback([options, &exit_status] {
         exit_status = options->check   ? run_check(*options)
                       : options->ready ? run_ready(accounts_of(*options))

@@ -136,7 +136,7 @@ const Wrong wrong_things[] = {
     {"ElectionThatNoNodeMayLead", with("[elections.jobs.priority]\nalpha = 0\nbravo = 0\ncharlie = 0\n"),
      "19:1: elections.jobs.priority: all voters have priority 0 here, so no node may lead: give one of them 1 or more"},
     {"CheckOfNothing", with("[health]\ninterval = \"1s\"\n"),
-     R"(18:2: health: nothing to check: write command = "pg_isready" or file = "/srv/data")"},
+     R"(18:2: health: nothing to check: write command = "mountpoint -q /srv" or file = "/srv/data")"},
     {"CheckThatTakesLongerThanItsInterval", with("[health]\nfile = \"/srv\"\ninterval = \"500ms\"\ntimeout = \"1s\"\n"),
      "21:11: health.timeout: 1s is longer than the interval of 500ms: at most as long"},
     {"TableThatIsAValue", "timing = 3\n" + std::string{three_nodes}, "1:10: timing: must be a table, not an integer"},

@@ -127,7 +127,7 @@ TEST(Init, HasExamplesInItsHelp) {
     CLI::App app;
     int exit_status{};
     add_init(app, exit_status);
-    EXPECT_NE(app.get_subcommand("init")->help().find("bellwether init --hosts db1,db2,db3"), std::string::npos);
+    EXPECT_NE(app.get_subcommand("init")->help().find("bellwether init --hosts app1,app2,app3"), std::string::npos);
 }
 
 }  // namespace
