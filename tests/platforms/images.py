@@ -1,12 +1,12 @@
 """Builds the images as docs/containers.md says, and saves them in /share/images.tar for the other boxes."""
 
-import lab
+import boxes
 
-DAEMON, WEB = f"bellwether:{lab.VERSION}", f"bellwether-web:{lab.VERSION}"
+DAEMON, WEB = f"bellwether:{boxes.VERSION}", f"bellwether-web:{boxes.VERSION}"
 DOWNGRADE = "USER root\nRUN --mount=type=bind,source=old.deb,target=/old.deb dpkg --install /old.deb"
 
 
-class Images(lab.TestCase):
+class Images(boxes.TestCase):
     def test_they_are_built(self):
         box = self.box("builder", "builder")
         names = {DAEMON, "pause:latest"}
@@ -17,19 +17,19 @@ class Images(lab.TestCase):
 
         box.sh("""podman import --change "ENV=PATH=$PATH" /share/base.tar localhost/debian:12-slim
             tar -C /usr/bin -c catatonit | podman import --change 'ENTRYPOINT=["/catatonit","-P"]' - localhost/pause""")
-        box.sh(lab.printed("containers.md", "docker build"))
+        box.sh(boxes.printed("containers.md", "docker build"))
         # The service also keeps the journal.
         box.sh(r"printf '#!/bin/sh\nexec /job.sh /web.py\n' | install /dev/stdin web")
         derive(WEB, WEB, "RUN mv /usr/local/bin/web /web.py", "COPY tests/platforms/job.sh /",
                "COPY web /usr/local/bin/")
         derive("python:3.12-slim", WEB, "RUN ln -s python3 /usr/bin/python")
-        if (lab.SHARE / "old.deb").exists():
+        if (boxes.SHARE / "old.deb").exists():
             box.sh("cp /share/old.deb .")
             derive("bellwether:old", DAEMON, DOWNGRADE, "USER bellwether")
             derive("bellwether-web:old", WEB, DOWNGRADE)
         # Docker and containerd take a short name for one of these.
         for name in names:
             box.sh(f"podman tag localhost/{name} docker.io/library/{name}")
-        (lab.SHARE / "images.tar").unlink(missing_ok=True)
+        (boxes.SHARE / "images.tar").unlink(missing_ok=True)
         box.sh("podman save --multi-image-archive --output /share/images.tar "
                + " ".join(f"docker.io/library/{name}" for name in names))

@@ -2,15 +2,15 @@
 
 import re
 
+import boxes
 import harness
-import lab
 
 
 def printed(words):
-    return lab.printed("containers.md", words)
+    return boxes.printed("containers.md", words)
 
 
-class Compose(lab.TestCase):
+class Compose(boxes.TestCase):
     def setUp(self):
         super().setUp()
         self.host = self.box("compose", "engine", "packaging/container", logs="docker compose --profile web logs")
@@ -38,16 +38,16 @@ class Compose(lab.TestCase):
         self.host.sh("docker compose --profile web down")
         self.check_replicas()
 
-    @lab.needs_old_package
+    @boxes.needs_old_package
     def test_an_upgrade(self):
-        self.tag(lab.VERSION, "new")
-        self.tag("old", lab.VERSION)
+        self.tag(boxes.VERSION, "new")
+        self.tag("old", boxes.VERSION)
         self.install()
-        self.assertNotIn(lab.VERSION, self.versions())
+        self.assertNotIn(boxes.VERSION, self.versions())
         with self.step("the upgrade"):
-            self.tag("new", lab.VERSION)
+            self.tag("new", boxes.VERSION)
             self.host.sh(printed("--force-recreate"))
-        self.assertEqual(self.versions().count(lab.VERSION), 6)
+        self.assertEqual(self.versions().count(boxes.VERSION), 6)
 
     def install(self):
         self.host.sh(printed("KEY_OWNER"))

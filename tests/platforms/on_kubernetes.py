@@ -3,8 +3,8 @@
 import json
 import time
 
+import boxes
 import harness
-import lab
 
 LOGS = "tail -n 500 /var/log/containers/*; timeout 10 kubectl get events,pods"
 ROLLOUT = "kubectl rollout status statefulset/bellwether"
@@ -12,7 +12,7 @@ JOURNAL = {"name": "journal", "mountPath": "/share/journal"}
 
 
 def printed(words):
-    return lab.printed("containers.md", words)
+    return boxes.printed("containers.md", words)
 
 
 def patch(*containers):
@@ -22,7 +22,7 @@ def patch(*containers):
                        "spec": {"template": {"spec": pod}}})
 
 
-class Kubernetes(lab.TestCase):
+class Kubernetes(boxes.TestCase):
     def setUp(self):
         super().setUp()
         self.node = self.box("kubernetes", "engine", "packaging/container/kubernetes", logs=LOGS)
@@ -36,10 +36,10 @@ class Kubernetes(lab.TestCase):
         self.check_callers()
         self.check_disruption_budget()
         for _ in range(3):
-            with self.step("a rolling restart", lab.LEASE):
+            with self.step("a rolling restart", boxes.LEASE):
                 self.node.sh(printed("rollout restart"))
         self.check_scaling()
-        with self.step("the job is killed", lab.LEASE) as act:
+        with self.step("the job is killed", boxes.LEASE) as act:
             self.kill(act.node, "web")
         with self.step("the pod is killed") as act:
             self.kill(act.node, "")
@@ -48,10 +48,10 @@ class Kubernetes(lab.TestCase):
         self.until_well(voters=3)
         self.check_stopped_api_server()
 
-    @lab.needs_old_package
+    @boxes.needs_old_package
     def test_an_upgrade(self):
         manifest = harness.run("git", "-C", harness.ROOT, "show", "2b569dc:packaging/container/kubernetes.yaml").out
-        (lab.SHARE / "old.yaml").write_text(manifest)
+        (boxes.SHARE / "old.yaml").write_text(manifest)
         job = {"name": "web", "image": "bellwether-web:old",
                "volumeMounts": [JOURNAL, {"name": "run", "mountPath": "/run/bellwether"}]}
         self.node.sh(f"""apt install /share/old.deb
@@ -89,7 +89,7 @@ class Kubernetes(lab.TestCase):
 
     def check_callers(self):
         self.node.until("curl http://bellwether:8080/")
-        act = lab.working()
+        act = boxes.working()
         answer, url = self.node.sh(printed("curl")).splitlines()
         self.assertEqual(answer, f"{act.node} has token {act.token}")
         self.assertEqual(self.node.sh(f"curl --silent {url}"), answer)
@@ -101,17 +101,17 @@ class Kubernetes(lab.TestCase):
             return self.node.sh(f"echo '{eviction}' | kubectl create --raw {path} -f -", status)
 
         self.node.sh("kubectl wait pdb/bellwether --for 'jsonpath={.status.disruptionsAllowed}=1' --timeout 2m")
-        with self.step("two evictions at once", lab.LEASE) as act:
+        with self.step("two evictions at once", boxes.LEASE) as act:
             evict(act.node, 0)
             self.assertIn("disruption budget", evict(min({"bellwether-0", "bellwether-1"} - {act.node}), 1))
         self.until_well(voters=3)
 
     def check_scaling(self):
-        with self.step("from 3 to 5", lab.LEASE, restarts=False):
+        with self.step("from 3 to 5", boxes.LEASE, restarts=False):
             self.node.sh(printed("member add"))
             self.until_well(voters=5)
         self.node.sh("kubectl exec bellwether-0 -c web -- bellwether transfer bellwether-4 --election web")
-        with self.step("from 5 to 3, without the pod that led", lab.LEASE):
+        with self.step("from 5 to 3, without the pod that led", boxes.LEASE):
             self.node.sh(printed("member remove"))
             self.until_well(voters=3)
 
@@ -119,6 +119,6 @@ class Kubernetes(lab.TestCase):
         with self.step("the API server is stopped", longest_gap=0, restarts=False):
             self.node.sh("kill -STOP $(</k/kube-apiserver.pid)")
             time.sleep(35)  # Longer than DNS caches a name.
-        with self.step("the job is killed meanwhile", lab.LEASE) as act:
+        with self.step("the job is killed meanwhile", boxes.LEASE) as act:
             self.kill(act.node, "web")
-        self.assertNotEqual(lab.working().node, act.node)
+        self.assertNotEqual(boxes.working().node, act.node)

@@ -2,7 +2,7 @@
 
 import re
 
-import lab
+import boxes
 
 ADDRESSES = {"a": "192.0.2.1", "b": "192.0.2.2", "c": "192.0.2.3"}
 LOGS = "journalctl --merge --unit 'bellwether*'; bellwether status"
@@ -10,14 +10,14 @@ CONFIG = "/etc/bellwether/mesh.toml"
 
 
 def printed(words):
-    return lab.printed("install.md", words)
+    return boxes.printed("install.md", words)
 
 
 def daemon_pid(host):
     return host.sh(f"systemctl show --value --property MainPID bellwetherd@{host.name}")
 
 
-class Systemd(lab.TestCase):
+class Systemd(boxes.TestCase):
     def install(self, command):
         self.box("hub", "engine")
         self.hosts = {name: self.box(name, "systemd", logs=LOGS) for name in ADDRESSES}
@@ -50,9 +50,9 @@ class Systemd(lab.TestCase):
         self.check_upgrade_with_typo(b)
         self.check_sandbox(c)
         self.check_purge(c)
-        lab.working()
+        boxes.working()
 
-    @lab.needs_old_package
+    @boxes.needs_old_package
     def test_an_upgrade(self):
         hosts = self.install("apt install /share/old.deb")
         for host in hosts:
