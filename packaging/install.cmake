@@ -41,8 +41,8 @@ install(FILES packaging/bellwether.sysusers DESTINATION lib/sysusers.d RENAME be
 install(TARGETS bellwether-observe RUNTIME COMPONENT chaos)
 install(PROGRAMS tools/mesh.sh tools/rotate_keys.sh DESTINATION ${CMAKE_INSTALL_DATADIR}/bellwether/tools COMPONENT chaos)
 install(FILES tools/lib.sh DESTINATION ${CMAKE_INSTALL_DATADIR}/bellwether/tools COMPONENT chaos)
-install(DIRECTORY tools/chaos DESTINATION ${CMAKE_INSTALL_DATADIR}/bellwether/tools USE_SOURCE_PERMISSIONS COMPONENT chaos
-        FILES_MATCHING PATTERN "*.sh" PATTERN "*.py" PATTERN "__pycache__" EXCLUDE)
+install(DIRECTORY tools/chaos tools/lab DESTINATION ${CMAKE_INSTALL_DATADIR}/bellwether/tools USE_SOURCE_PERMISSIONS
+        COMPONENT chaos FILES_MATCHING PATTERN "*.sh" PATTERN "*.py" PATTERN "__pycache__" EXCLUDE)
 
 # --- Docs ---
 

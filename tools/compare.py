@@ -10,8 +10,6 @@ installed is left out.
 """
 
 import argparse
-import contextlib
-import json
 import os
 import re
 import select
@@ -19,14 +17,14 @@ import shutil
 import signal
 import statistics
 import subprocess
-import sys
-import tempfile
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
+from contextlib import ExitStack
 from pathlib import Path
 
 from chaos import faults, side_by_side
-from chaos.processes import Failure, cleaning_up
+from lab.network import NETWORKS, Lan, Namespace, require_namespaces
+from lab.process import Command, Failure, Process, cleaning_up, run, temporary_folder, wait_for
 
 ROOT = Path(__file__).resolve().parent.parent
 NODES = 5
@@ -37,43 +35,24 @@ ROLE = re.compile(rb"became (leader|follower) at term|Entering (MASTER|BACKUP) S
 
 
 class Node:
-    """One daemon in a process group of its own, which says on stderr what its role is."""
+    """One daemon, which says on stderr what its role is."""
 
-    def __init__(self, command: list[str]) -> None:
-        self.command = command
+    def __init__(self, stack: ExitStack, command: Command) -> None:
+        self.stack, self.command = stack, command
         self.start()
 
+    def __str__(self) -> str:
+        return " ".join(map(str, self.command))
+
     def start(self) -> None:
-        self.process = subprocess.Popen(self.command, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
-                                        stderr=subprocess.PIPE, start_new_session=True)
+        self.process = Process(self.command, stderr=subprocess.PIPE)
+        self.stack.callback(self.process.close)
         assert self.process.stderr
         self.output = self.process.stderr.fileno()
         self.leads = False
 
-    def kill(self) -> None:
-        with contextlib.suppress(ProcessLookupError):
-            os.killpg(self.process.pid, signal.SIGKILL)
-        self.process.wait()
-        assert self.process.stderr
-        self.process.stderr.close()
-
-    def restart(self) -> None:
-        """keepalived refuses to start while a child of its last life is there."""
-        with contextlib.suppress(ProcessLookupError):
-            while True:
-                os.killpg(self.process.pid, 0)
-                time.sleep(0.01)
-        self.start()
-
     def cpu_seconds(self) -> float:
-        """Of all processes of the group."""
-        ticks = 0
-        for stat in Path("/proc").glob("[0-9]*/stat"):
-            with contextlib.suppress(OSError):
-                fields = stat.read_text(errors="replace").rpartition(")")[2].split()
-                if int(fields[2]) == self.process.pid:
-                    ticks += int(fields[11]) + int(fields[12])
-        return ticks / os.sysconf("SC_CLK_TCK")
+        return sum(each.ticks for each in self.process.session()) / os.sysconf("SC_CLK_TCK")
 
 
 def hear(nodes: list[Node], seconds: float) -> Iterator[float]:
@@ -84,7 +63,7 @@ def hear(nodes: list[Node], seconds: float) -> Iterator[float]:
             now, said = time.monotonic(), os.read(output, 1 << 16)
             node = next(node for node in nodes if node.output == output)
             if not said:
-                sys.exit(f"compare: this has ended: {' '.join(node.command)}")
+                raise Failure(f"this has ended: {node}")
             for role in ROLE.finditer(said):
                 node.leads = role[1] == b"leader" or role[2] == b"MASTER"
                 if node.leads:
@@ -99,95 +78,63 @@ def await_calm(nodes: list[Node], seconds: float) -> Node:
         leaders = [node for node in nodes if node.leads]
         if len(leaders) == 1:
             return leaders[0]
-    sys.exit(f"compare: not exactly one node leads: {' '.join(nodes[0].command)}")
+    raise Failure(f"not exactly one node leads: {nodes[0]}")
 
 
-def measure(commands: list[list[str]], options: argparse.Namespace) -> dict[str, float]:
-    nodes = [Node(command) for command in commands]
-    try:
-        gaps = []
-        for _ in range(options.rounds):
-            leader = await_calm(nodes, CALM_S)
-            killed = time.monotonic()
-            leader.kill()
-            led = next(hear([node for node in nodes if node is not leader], PATIENCE_S), float("nan"))
-            gaps.append(1000 * (led - killed))
-            leader.restart()
-        await_calm(nodes, CALM_S)
-        before, begin = [node.cpu_seconds() for node in nodes], time.monotonic()
-        await_calm(nodes, options.seconds)
-        minutes = (time.monotonic() - begin) / 60
-        idle = statistics.median((node.cpu_seconds() - spent) / minutes for node, spent in zip(nodes, before))
-        return {"crash": statistics.median(gaps), "idle": idle}
-    finally:
-        for node in nodes:
-            node.kill()
+def measure(nodes: list[Node], options: argparse.Namespace) -> dict[str, float]:
+    gaps = []
+    for _ in range(options.rounds):
+        leader = await_calm(nodes, CALM_S)
+        pids = [each.pid for each in leader.process.session()]
+        killed = time.monotonic()
+        os.killpg(leader.process.pid, signal.SIGKILL)
+        led = next(hear([node for node in nodes if node is not leader], PATIENCE_S), float("nan"))
+        gaps.append(1000 * (led - killed))
+        leader.process.close()
+        # keepalived refuses to start while its last child is there, even as a zombie.
+        wait_for(lambda: not any(Path(f"/proc/{pid}").exists() for pid in pids), PATIENCE_S)
+        leader.start()
+    await_calm(nodes, CALM_S)
+    before, begin = [node.cpu_seconds() for node in nodes], time.monotonic()
+    await_calm(nodes, options.seconds)
+    minutes = (time.monotonic() - begin) / 60
+    idle = statistics.median((node.cpu_seconds() - spent) / minutes for node, spent in zip(nodes, before))
+    return {"crash": statistics.median(gaps), "idle": idle}
 
 
-def measure_bellwether(directory: str, options: argparse.Namespace) -> dict[str, float]:
+def measure_bellwether(stack: ExitStack, folder: Path, options: argparse.Namespace) -> dict[str, float]:
     timing = ["--lease", "25ms"] if options.fast else []
-    done = subprocess.run(
-        [options.bellwether, "bench", "--only", "crash,idle", "--nodes", str(NODES), "--rounds", str(options.rounds),
-         "--for", f"{options.seconds}s", "--json", *timing], check=True, stdout=subprocess.PIPE)
-    figures = {figure["name"]: figure["median"] for figure in json.loads(done.stdout)["figures"]}
+    bench = run(*Namespace(stack).enter, options.bellwether, "bench", "--only", "crash,idle", "--nodes", NODES,
+                "--rounds", options.rounds, "--for", f"{options.seconds}s", "--json", *timing,
+                env=os.environ | {"TMPDIR": str(folder)}, stderr=None)
+    figures = {figure["name"]: figure["median"] for figure in bench.json["figures"]}
     return {"crash": figures["crash"] or float("nan"), "idle": figures["idle_voter"]}
 
 
-def measure_etcd(directory: str, options: argparse.Namespace) -> dict[str, float]:
-    peers = [f"http://127.0.0.1:{12380 + 2 * i}" for i in range(NODES)]
-    clients = [f"http://127.0.0.1:{12379 + 2 * i}" for i in range(NODES)]
-    timing = ["--heartbeat-interval=5", "--election-timeout=25"] if options.fast else []
-    members = ",".join(f"n{i}={peer}" for i, peer in enumerate(peers))
-    commands = [["etcd", f"--name=n{i}", f"--data-dir={directory}/{i}", f"--initial-cluster={members}",
-                 f"--listen-peer-urls={peers[i]}", f"--initial-advertise-peer-urls={peers[i]}",
-                 f"--listen-client-urls={clients[i]}", f"--advertise-client-urls={clients[i]}", *timing]
-                for i in range(NODES)]
-    return measure(commands, options)
+def measure_etcd(stack: ExitStack, folder: Path, options: argparse.Namespace) -> dict[str, float]:
+    host = Namespace(stack)
+    peers = {f"n{i}": f"http://127.0.0.1:{12380 + 2 * i}" for i in range(NODES)}
+    timing = (5, 25) if options.fast else (100, 1000)
+    nodes = []
+    for i, name in enumerate(peers):
+        client = f"http://127.0.0.1:{12379 + 2 * i}"
+        nodes.append(Node(stack, [*host.enter, *side_by_side.etcd_command(name, peers, folder, *timing),
+                                  f"--listen-client-urls={client}", f"--advertise-client-urls={client}"]))
+    return measure(nodes, options)
 
 
-@contextlib.contextmanager
-def hosts() -> Iterator[list[int]]:
-    """Networks that are connected by a bridge, each named by a process that lives in it."""
-    def ip(words: str) -> None:
-        subprocess.run(["ip", *words.split()], check=True)
-
-    holders = [subprocess.Popen(["unshare", "--net", "sleep", "infinity"]) for _ in range(NODES)]
-    try:
-        time.sleep(0.5)  # Until each has its network.
-        ip("link add bridge up type bridge")
-        for i, holder in enumerate(holders):
-            ip(f"link add port{i} up master bridge type veth peer name eth0 netns {holder.pid}")
-            for words in (f"address add 10.77.0.{i + 1}/24 dev eth0", "link set eth0 up", "link set lo up"):
-                subprocess.run(["nsenter", "--net", "--target", str(holder.pid), "ip", *words.split()], check=True)
-        yield [holder.pid for holder in holders]
-    finally:
-        for holder in holders:
-            holder.kill()
-            holder.wait()
-
-
-def measure_keepalived(directory: str, options: argparse.Namespace) -> dict[str, float]:
+def measure_keepalived(stack: ExitStack, folder: Path, options: argparse.Namespace) -> dict[str, float]:
     interval = "0.01" if options.fast else "1"
-    commands = []
-    with hosts() as pids:
-        for i, pid in enumerate(pids):
-            Path(f"{directory}/{i}.conf").write_text(
-                "global_defs {\n vrrp_version 3\n}\nvrrp_instance bench {\n interface eth0\n state BACKUP\n nopreempt\n"
-                f" virtual_router_id 7\n priority {200 - i}\n advert_int {interval}\n"
-                " virtual_ipaddress {\n  10.77.0.100/24\n }\n}\n", encoding="ascii")
-            commands.append(["nsenter", "--net", "--target", str(pid), "keepalived", "--vrrp", "--dont-fork",
-                             "--log-console", "--log-detail", f"--use-file={directory}/{i}.conf",
-                             f"--pid={directory}/{i}.pid", f"--vrrp_pid={directory}/{i}.vrrp.pid"])
-        return measure(commands, options)
-
-
-def compare_under_faults(options: argparse.Namespace) -> None:
-    tool = Path(shutil.which(options.bellwether) or options.bellwether).absolute()
-    try:
-        with cleaning_up() as stack:
-            side_by_side.compare(stack, tool, options.fault, options.seconds, options.every)
-    except (Failure, OSError) as failure:
-        sys.exit(f"compare: {failure}")
+    nodes = []
+    for i, host in enumerate(Lan(stack, map(str, range(NODES))).hosts.values()):
+        (folder / f"{i}.conf").write_text(
+            "global_defs {\n vrrp_version 3\n}\nvrrp_instance bench {\n interface eth0\n state BACKUP\n nopreempt\n"
+            f" virtual_router_id 7\n priority {200 - i}\n advert_int {interval}\n"
+            f" virtual_ipaddress {{\n  {NETWORKS['eth0']}.100/24\n }}\n}}\n", encoding="ascii")
+        nodes.append(Node(stack, [*host.enter, "keepalived", "--vrrp", "--dont-fork", "--log-console", "--log-detail",
+                                  f"--use-file={folder}/{i}.conf", f"--pid={folder}/{i}.pid",
+                                  f"--vrrp_pid={folder}/{i}.vrrp.pid"]))
+    return measure(nodes, options)
 
 
 def main() -> None:
@@ -203,20 +150,18 @@ def main() -> None:
     if os.geteuid() != 0:
         parser.error("must run as root, for network namespaces")
     if options.fault:
-        return compare_under_faults(options)
-    if not os.environ.get("BELLWETHER_COMPARE"):  # Leaves no bridge behind.
-        os.execvpe("unshare", ["unshare", "--net", sys.executable, "-B", *sys.argv],
-                   os.environ | {"BELLWETHER_COMPARE": "1"})
-    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-    measurements: dict[str, Callable[[str, argparse.Namespace], dict[str, float]]] = {
-        options.bellwether: measure_bellwether, "etcd": measure_etcd, "keepalived": measure_keepalived}
+        tool = Path(shutil.which(options.bellwether) or options.bellwether).absolute()
+        with cleaning_up("compare") as stack:
+            return side_by_side.compare(stack, tool, options.fault, options.seconds, options.every)
+    measurements = {options.bellwether: measure_bellwether, "etcd": measure_etcd, "keepalived": measure_keepalived}
     print(f"{'':12}{'kill -9 of the leader':>24}{'an idle node':>16}")
     for program, function in measurements.items():
         if not shutil.which(program):
             print(f"{Path(program).name:12}{'not installed':>24}")
             continue
-        with tempfile.TemporaryDirectory(prefix="bellwether-compare.") as directory:
-            figures = function(directory, options)
+        with cleaning_up("compare") as stack:
+            require_namespaces()
+            figures = function(stack, temporary_folder(stack), options)
         print(f"{Path(program).name:12}{figures['crash']:21.0f} ms{figures['idle']:10.2f} s/min", flush=True)
 
 

@@ -9,19 +9,17 @@ import argparse
 import json
 import re
 import statistics
-import subprocess
-import sys
-import tempfile
 import time
-from contextlib import ExitStack
+from contextlib import ExitStack, closing
 from pathlib import Path
 
-from chaos.processes import Failure, call, cleaning_up, running
+from lab.mesh import daemon_command
+from lab.process import Failure, Process, cleaning_up, run, temporary_folder, wait_for
 
 ROOT = Path(__file__).resolve().parent.parent
 NODES = ["alpha", "bravo", "charlie"]
 CALM_S = 2
-TRIES = 10
+PATIENCE_S = 20
 
 
 def peak_megabytes(pid: int) -> float:
@@ -30,27 +28,26 @@ def peak_megabytes(pid: int) -> float:
 
 def fail_over(stack: ExitStack, tool: Path, elections: int, port: int, network: str) -> tuple[float, float]:
     """Returns the milliseconds, and the memory of the largest daemon."""
-    folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="bw-")))
+    folder = temporary_folder(stack)
     file = folder / "mesh.toml"
-    file.write_text(call([tool, "init", "--hosts", "localhost,localhost,localhost", "--base-port", str(port),
-                          "--network", network])
-                    + "".join(f"[elections.shard-{i}]\n" for i in range(1, elections)))
-    call([tool, "keygen", "--mesh", file])
-    daemons = [stack.enter_context(running([f"{tool}d", file, "--node", node, "--state-dir", folder / "state",
-                                            "--run-dir", folder], stderr=subprocess.DEVNULL)) for node in NODES]
+    init = run(tool, "init", "--hosts", "localhost,localhost,localhost", "--base-port", port, "--network", network)
+    file.write_text(init.out + "".join(f"[elections.shard-{i}]\n" for i in range(1, elections)))
+    run(tool, "keygen", "--mesh", file)
+    daemons = [stack.enter_context(closing(Process(daemon_command(tool.parent, file, node, folder)))) for node in NODES]
 
     def ask(*words: str) -> str:
-        return subprocess.run([tool, *words, "--json", "--run-dir", folder / "demo/bravo"], text=True,
-                              capture_output=True).stdout
+        return run(tool, *words, "--json", "--run-dir", folder / "run/demo/bravo", status=None).out
+
+    def lead_all(nodes: list[str]) -> bool:
+        time.sleep(CALM_S)  # A question would disturb the failover.
+        if any(daemon.poll() not in (None, -9) for daemon in daemons):
+            raise Failure(f"a daemon has ended: are the ports {port} to {port + 5} free?")
+        status = ask("status")
+        return bool(status) and all(each["leader"] in nodes for each in json.loads(status)["elections"])
 
     def await_leaders(nodes: list[str]) -> None:
-        for _ in range(TRIES):
-            time.sleep(CALM_S)
-            if any(daemon.poll() not in (None, -9) for daemon in daemons):
-                raise Failure(f"a daemon has ended: are the ports {port} to {port + 5} free?")
-            if (status := ask("status")) and all(each["leader"] in nodes for each in json.loads(status)["elections"]):
-                return
-        raise Failure(f"{' and '.join(nodes)} did not come to lead all elections")
+        if not wait_for(lambda: lead_all(nodes), PATIENCE_S):
+            raise Failure(f"{' and '.join(nodes)} did not come to lead all elections")
 
     await_leaders(NODES[:1])
     time.sleep(CALM_S)
@@ -79,7 +76,7 @@ def main() -> None:
     for elections in options.elections:
         rounds = []
         for _ in range(options.rounds):
-            with cleaning_up() as stack:
+            with cleaning_up("many_elections") as stack:
                 rounds.append(fail_over(stack, options.bellwether, elections, options.base_port, options.network))
         times, memories = zip(*rounds)
         print(f"{elections:5} elections: median {statistics.median(times):.0f} ms, worst {max(times):.0f} ms, "
@@ -87,7 +84,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    try:
-        main()
-    except (Failure, OSError) as failure:
-        sys.exit(f"many_elections: {failure}")
+    main()

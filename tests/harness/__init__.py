@@ -19,12 +19,12 @@ Besides what it asserts, each test fails if two nodes or two jobs led at once, i
 itself. A test that fails prints the logs. BELLWETHER_KEEP=1 keeps all files.
 """
 
+from .places import BIN, PYTHON, ROOT, need, need_root, release  # First: it makes tools/lab importable.
 from .case import TestCase, main
 from .job import Job
 from .judge import Act, assert_never_two
 from .mesh import Leader, Mesh
 from .node import Node
-from .places import BIN, PYTHON, ROOT, need, need_root, release
 from .ports import free_port
 from .process import Process, Result, run
 from .systemd import Systemd

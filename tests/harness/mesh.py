@@ -1,16 +1,19 @@
 """The hosts of one mesh, the files that describe it, and what its nodes agree on."""
 
 import copy
-import json
 import tempfile
 from collections.abc import Iterable, Iterator
 from contextlib import ExitStack
 from pathlib import Path
 from typing import Any, NamedTuple
+from unittest import SkipTest
+
+from lab.mesh import mesh_file
+from lab.network import Lan, require_namespaces
+from lab.process import Failure
 
 from .job import Job
 from .judge import assert_never_two
-from .lan import Lan
 from .listener import Listener
 from .node import CLUSTER, Node
 from .process import Word
@@ -19,23 +22,10 @@ from .waiting import until
 Nodes = str | Iterable[Node]  # "a b c", or the nodes themselves.
 open_meshes: list["Mesh"] = []
 
-_ENCRYPTED = '[security]\nmode = "enforce"\n'
-_PLAIN_TEXT = "[security]\nallow_plaintext = true\n"
-
 
 class Leader(NamedTuple):
     node: Node
     token: int
-
-
-def _toml(value: Any) -> str:
-    if isinstance(value, dict):
-        return "{ " + ", ".join(f"{json.dumps(key)} = {_toml(each)}" for key, each in value.items()) + " }"
-    return json.dumps(value, ensure_ascii=False)
-
-
-def _table(header: str, keys: dict[str, Any]) -> str:
-    return header + "\n" + "".join(f"{key} = {_toml(value)}\n" for key, value in keys.items() if value is not None)
 
 
 class Mesh:
@@ -51,14 +41,20 @@ class Mesh:
 
     def __init__(self, nodes: str = "a b c", config: str = "", *, lease: float = 3, keys: bool = False,
                  http: bool = False, lan: bool = False, judged: bool = True) -> None:
+        try:
+            if lan:
+                require_namespaces()
+        except Failure as failure:
+            raise SkipTest(f"it {failure}") from None
         self.folder = Path(tempfile.mkdtemp(prefix=""))
         self.folder.chmod(0o755)
         self.config, self.lease = config, lease
         self.timing = {"lease": f"{1000 * lease:.0f}ms", "heartbeat": f"{min(1000 * lease / 6, 200):.0f}ms",
                        "campaign_timeout": f"{1000 * lease / 3:.0f}ms"}
         self._keys, self._http = keys, http
-        self._security = _ENCRYPTED if keys else _PLAIN_TEXT if lan else ""
-        self._lan = Lan(self.folder) if lan else None
+        self._security: dict[str, Any] = {"mode": "enforce"} if keys else {"allow_plaintext": True} if lan else {}
+        self._cleanup = ExitStack()
+        self._lan = Lan(self._cleanup) if lan else None
         self._listener = Listener(self.folder / "run") if judged else None
         self._hosts: dict[str, Node] = {}
         self._jobs: dict[str, Job] = {}
@@ -70,6 +66,7 @@ class Mesh:
         """A new name makes a new host, which has no file yet."""
         if name not in self._hosts:
             node = self._hosts[name] = Node(name, len(self._hosts) + 1, self.folder, self._lan)
+            self._cleanup.callback(node.close)
             if self._keys:
                 node.new_key()
             if self._http:
@@ -97,10 +94,8 @@ class Mesh:
         """The text of a file. `b={"id": 7}` changes keys of the node b in this text; None leaves a key out."""
         nodes = [node.settings for node in self.nodes(voters, self)]
         nodes += [node.settings | {"role": "observer"} for node in self.nodes(observers)]
-        parts = [f'cluster = "{CLUSTER}"', top, self.config, _table("[timing]", self.timing),
-                 self._security,
-                 *(_table("[[node]]", node | changes.get(node["name"], {})) for node in nodes)]
-        return "\n".join(filter(None, parts))
+        return mesh_file({"cluster": CLUSTER}, (node | changes.get(node["name"], {}) for node in nodes),
+                         top, self.config, timing=self.timing, security=self._security)
 
     def give(self, file: str, nodes: Nodes = "") -> None:
         for node in self.nodes(nodes, self):
@@ -211,11 +206,7 @@ class Mesh:
         if self not in open_meshes:
             return
         open_meshes.remove(self)
-        with ExitStack() as cleanup:
-            if self._lan:
-                cleanup.callback(self._lan.close)
-            for node in self._hosts.values():
-                cleanup.callback(node.close)
+        with self._cleanup:
             try:
                 self._judge()
             except AssertionError as failure:

@@ -7,9 +7,11 @@ from typing import Any
 
 import msgpack
 import zmq
+from lab.mesh import daemon_command, endpoints
+from lab.network import Lan
+from lab.process import Command
 
-from .lan import NETWORKS, Lan
-from .places import BIN, environment
+from .places import BIN, environment, need
 from .ports import free_port
 from .process import Process, Result, Word, run
 from .waiting import PATIENCE, until
@@ -27,7 +29,8 @@ class Node:
         self.file = self.home / "mesh.toml"
         self.state_dir = folder / "state" / CLUSTER / name
         self.run_dir = folder / "run" / CLUSTER / name
-        self.address = f"{NETWORKS['eth0']}.{number}" if lan else "127.0.0.1"
+        self._enter = lan.add_host(name).enter if lan else []
+        self.address = lan.addresses[name] if lan else "127.0.0.1"
         self.http_port = free_port()  # In use if the mesh was made with `http=True`.
         self.settings: dict[str, Any] = {"name": name, "id": number, "priority": max(100 - 5 * number, 1)}
         self.daemon: Process | None = None  # While the test expects it to run.
@@ -35,7 +38,6 @@ class Node:
         self.processes: list[Process] = []
         self._streams: list[Stream] = []
         self._lan = lan
-        self._enter = lan.add_host(number).enter if lan else []
         self.home.mkdir()
         self.new_endpoints()
 
@@ -46,8 +48,7 @@ class Node:
 
     def new_endpoints(self) -> None:
         """Like all changes of `settings`, this shows in the next Mesh.file()."""
-        port = free_port(2)
-        self.settings |= {"heartbeat": f"tcp://{self.address}:{port}", "vote": f"tcp://{self.address}:{port + 1}"}
+        self.settings |= endpoints(self.address, free_port(2))
 
     def new_key(self) -> None:
         public, secret = zmq.curve_keypair()
@@ -116,21 +117,30 @@ class Node:
         """What its daemons have printed, through all restarts."""
         return "".join(each.output() for each in self.processes if each.log.name.endswith("-bellwetherd.log"))
 
-    def _daemon_command(self, file: str | None) -> list[Word]:
+    def _daemon_command(self, file: str | None) -> Command:
         if file is not None:
             self.file.write_text(file)
-        return [self.bin / "bellwetherd", self.file, "--node", self.name,
-                "--state-dir", self.state_dir.parents[1], "--run-dir", self.run_dir.parents[1]]
+        return daemon_command(self.bin, self.file, self.name, self.home.parent)
 
-    # --- Its cables, in a mesh with `lan=True` ---
+    # --- Its cables and its firewall, in a mesh with `lan=True` ---
 
     def unplug(self, interface: str = "eth0") -> None:
         assert self._lan
-        self._lan.set_cable(self.number, interface, plugged=False)
+        self._lan.set_cable(self.name, interface, plugged=False)
 
     def plug(self, interface: str = "eth0") -> None:
         assert self._lan
-        self._lan.set_cable(self.number, interface, plugged=True)
+        self._lan.set_cable(self.name, interface, plugged=True)
+
+    def block(self, port: int | str, blocked: bool = True) -> None:
+        """Drops all that other hosts send to this TCP port, or to "heartbeat" or "vote". Skips without nftables."""
+        assert self._lan
+        need("nft")
+        number = int(self.settings[port].rpartition(":")[2]) if isinstance(port, str) else port
+        self._lan.set_port(self.name, number, blocked)
+
+    def unblock(self, port: int | str) -> None:
+        self.block(port, blocked=False)
 
     # --- Commands on this host. They find its programs in PATH, its daemon, and its name in $HOST ---
 

@@ -9,6 +9,7 @@ from unittest import SkipTest
 ROOT = Path(__file__).resolve().parents[2]
 BIN = Path(os.environ.get("BELLWETHER_BIN", ROOT / "build/dev/bin")).resolve()
 PYTHON = sys.executable
+sys.path.append(str(ROOT / "tools"))
 
 
 def environment(programs: Path = BIN) -> dict[str, str]:

@@ -2,12 +2,10 @@
 
 import time
 from collections.abc import Callable
-from typing import TypeVar
+
+from lab.process import T, wait_for
 
 PATIENCE = 60.0  # Seconds. Only a test that fails waits so long, so it can be generous to a busy host.
-_PAUSE = 0.05
-
-T = TypeVar("T")
 
 
 def now() -> int:
@@ -17,18 +15,11 @@ def now() -> int:
 
 def until(condition: Callable[[], T | None], what: str = "the condition holds", seconds: float = PATIENCE) -> T:
     """Returns the first true value of `condition`."""
-    deadline = time.monotonic() + seconds
-    while not (value := condition()):
-        assert time.monotonic() < deadline, f"waited {seconds:g} s in vain until {what}"
-        time.sleep(_PAUSE)
+    value = wait_for(condition, seconds)
+    assert value, f"waited {seconds:g} s in vain until {what}"
     return value
 
 
 def holds(condition: Callable[[], object], what: str, seconds: float) -> None:
     """For what must not happen: `condition` is true now, and stays true for so long."""
-    deadline = time.monotonic() + seconds
-    while condition():
-        if time.monotonic() > deadline:
-            return
-        time.sleep(_PAUSE)
-    raise AssertionError(f"it did not hold for {seconds:g} s that {what}")
+    assert not wait_for(lambda: not condition(), seconds), f"it did not hold for {seconds:g} s that {what}"

@@ -3,12 +3,12 @@
 import subprocess
 import threading
 import time
-from contextlib import ExitStack
+from contextlib import ExitStack, closing
 from dataclasses import dataclass
 from pathlib import Path
 
-from .lan import Lan
-from .processes import Command, Failure, Process, running, wait_for
+from lab.network import Lan
+from lab.process import Command, Failure, Process, wait_for
 
 
 @dataclass
@@ -31,14 +31,9 @@ class Cluster:
         self._candidates: dict[str, Process] = {}
         self._is_over = threading.Event()
 
-    def log(self, host: str) -> Path:
-        return self.folder / f"{host}.log"
-
     def start_daemon(self, host: str, command: Command) -> None:
-        with self.log(host).open("a") as log:
-            daemon = self._stack.enter_context(running([*self.lan.hosts[host].inside, *command], stderr=log))
-        self._stack.callback(daemon.kill)  # A hand-over would only take time.
-        self.daemons[host] = daemon
+        self.daemons[host] = Process([*self.lan.hosts[host].enter, *command], self.folder / f"{host}.log")
+        self._stack.callback(self.daemons[host].close)
 
     def start_candidate(self, host: str, command: Command) -> None:
         """Runs the command again whenever it ends. It prints a line when it gets the job, and "stopped" if it ends in
@@ -59,13 +54,11 @@ class Cluster:
     def require_daemons(self) -> None:
         for host, daemon in self.daemons.items():
             if daemon.poll() is not None:
-                last_lines = self.log(host).read_text(errors="replace").splitlines()[-10:]
-                raise Failure("\n".join([f"the daemon of {host} has ended:", *last_lines]))
+                raise Failure("\n".join([f"the daemon of {host} has ended:", *daemon.output().splitlines()[-10:]]))
 
     def _compete(self, host: str, command: Command) -> None:
         while not self._is_over.wait(0.1):
-            with running([*self.lan.hosts[host].inside, *command], stdout=subprocess.PIPE,
-                         stderr=subprocess.DEVNULL) as candidate:
+            with closing(Process([*self.lan.hosts[host].enter, *command], stdout=subprocess.PIPE)) as candidate:
                 self._candidates[host] = candidate
                 if candidate.stdout and candidate.stdout.readline():
                     run = Run(host, time.monotonic())

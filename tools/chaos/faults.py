@@ -9,8 +9,9 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
+from lab.process import wait_for
+
 from .cluster import Cluster, Run
-from .processes import wait_for
 
 HELP = """faults, which commas combine:
   partition       again and again, cuts off the host of the job until another one runs it

@@ -7,19 +7,18 @@ leaves the namespaces, so the file of a mesh that is in use is safe here.
 """
 
 import argparse
-import json
 import os
 import subprocess
 import sys
-import tempfile
 import tomllib
-from contextlib import ExitStack
+from contextlib import ExitStack, closing
 from pathlib import Path
 
+from lab.network import Lan, require_namespaces
+from lab.process import Process, cleaning_up, run, temporary_folder
+
 from . import faults
-from .lan import Lan, require_namespaces
 from .mesh import Mesh
-from .processes import Failure, call, cleaning_up, running
 
 EPILOG = f"""{faults.HELP}
 Exit status: 0 if there were never two leaders and tokens only grew, 1 if not, 2 if the run was not possible.
@@ -42,8 +41,8 @@ def parse_arguments() -> argparse.Namespace:
 
 def advice(mesh: Mesh) -> str:
     """What the node whose lease came closest to its end says about that."""
-    answers = (subprocess.run([*mesh.tool("status", host), "--json"], capture_output=True) for host in mesh.daemons)
-    statuses = [json.loads(answer.stdout) for answer in answers if answer.stdout]
+    answers = (run(*mesh.tool("status", host), "--json", status=None) for host in mesh.daemons)
+    statuses = [answer.json for answer in answers if answer.out]
     uses = [(status["lease_used_ms"], status) for status in statuses if status.get("lease_used_ms") is not None]
     if not uses:
         return ""
@@ -54,21 +53,23 @@ def advice(mesh: Mesh) -> str:
     return f"  a leader used at most {used} ms of its lease, apart from long outages\n"
 
 
-def run(stack: ExitStack, options: argparse.Namespace) -> int:
+def disturb(stack: ExitStack, options: argparse.Namespace) -> int:
     programs = Path(os.environ["BELLWETHER_BIN"])
-    folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="bw-")))
+    folder = temporary_folder(stack)
     # With these directories, a real mesh of the same name on this host has no say.
-    call([programs / "bellwether", "check", options.config, "--state-dir", folder, "--run-dir", folder])
+    run(programs / "bellwether", "check", options.config, "--state-dir", folder, "--run-dir", folder)
     config = tomllib.loads(options.config.read_text(encoding="utf-8-sig"))
-    require_namespaces()
+    require_namespaces("nft")
     if options.report:
         options.report.write_text("")  # A wrong path shows now, and not at the end.
-    lan = Lan(stack, [node["name"] for node in config["node"]], options.fault.delay)
+    lan = Lan(stack, [node["name"] for node in config["node"]])
+    lan.add_router(options.fault.delay)
     mesh = Mesh(stack, lan, folder, config, programs)
     first = mesh.await_run()
     picture = ["--report", options.report] if options.report else []
-    observer = stack.enter_context(running([programs / "bellwether-observe", "--run-dir", mesh.run_dir, *picture],
-                                           stdin=subprocess.PIPE, stdout=subprocess.PIPE))
+    observer = stack.enter_context(closing(Process(
+        [programs / "bellwether-observe", "--run-dir", mesh.run_dir, *picture],
+        stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=None)))
     print(f"network: {first.host} runs the job; {options.fault.text} for {options.length:g} s", flush=True)
 
     def mark(words: str) -> None:
@@ -91,12 +92,8 @@ def run(stack: ExitStack, options: argparse.Namespace) -> int:
 
 def main() -> int:
     options = parse_arguments()
-    try:
-        with cleaning_up() as stack:
-            return run(stack, options)
-    except (Failure, OSError) as failure:
-        print(f"network: {failure}", file=sys.stderr)
-        return 2
+    with cleaning_up("network", status=2) as stack:
+        return disturb(stack, options)
 
 
 if __name__ == "__main__":

@@ -2,17 +2,17 @@
 
 import shutil
 import statistics
-import tempfile
 import tomllib
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from pathlib import Path
 
+from lab.network import Lan, require_namespaces
+from lab.process import Command, run, temporary_folder
+
 from .cluster import Cluster
 from .faults import Faults, Trial
-from .lan import Lan, require_namespaces
 from .mesh import Mesh
-from .processes import call
 
 HOSTS = ["a", "b", "c"]
 # A route overrides the socket option, so TCP waits as long as on a kernel that lacks the option.
@@ -21,45 +21,48 @@ KERNELS = {"": "", ", as before Linux 6.15": "rto_min 200ms"}
 ETCD_TIMINGS = [(100, 1000, 2), (50, 300, 1)]
 
 
+def etcd_command(name: str, peers: dict[str, str], folder: Path, heartbeat: int, timeout: int) -> Command:
+    return ["etcd", f"--name={name}", f"--data-dir={folder / name}", f"--listen-peer-urls={peers[name]}",
+            f"--initial-advertise-peer-urls={peers[name]}", f"--heartbeat-interval={heartbeat}",
+            f"--election-timeout={timeout}", f"--initial-cluster={','.join(map('='.join, peers.items()))}"]
+
+
 class Etcd(Cluster):
     """The job is to hold a lock. It counts as killed when the session of the lock expires."""
 
     def __init__(self, stack: ExitStack, lan: Lan, folder: Path, heartbeat: int, timeout: int, ttl: int) -> None:
         super().__init__(stack, lan, folder, ttl)
         peers = {host: f"http://{address}:2380" for host, address in lan.addresses.items()}
-        members = ",".join(f"{host}={peer}" for host, peer in peers.items())
         direct = ["env", "NO_PROXY=*"]
-        for host, peer in peers.items():
-            self.start_daemon(host, [*direct, "etcd", f"--name={host}", f"--data-dir={folder / host}", "--pre-vote",
-                                     f"--listen-peer-urls={peer}", f"--initial-advertise-peer-urls={peer}",
-                                     f"--initial-cluster={members}", f"--heartbeat-interval={heartbeat}",
-                                     f"--election-timeout={timeout}"])
+        for host in peers:
+            self.start_daemon(host, [*direct, *etcd_command(host, peers, folder, heartbeat, timeout), "--pre-vote"])
         for host in peers:
             self.start_candidate(host, [*direct, "etcdctl", "lock", f"--ttl={ttl}", "job"])
 
 
 def start_all(stack: ExitStack, tool: Path, delay: float) -> dict[str, Cluster]:
-    def folder() -> Path:
-        return Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="bw-")))
+    def site(route: str = "") -> tuple[Lan, Path]:
+        lan = Lan(stack, HOSTS)
+        lan.add_router(delay, route)
+        return lan, temporary_folder(stack)
 
     clusters: dict[str, Cluster] = {}
     for network in ("lan", "cloud", "wan"):
-        config = tomllib.loads(call([tool, "init", "--hosts", ",".join(HOSTS), "--network", network]))
+        config = tomllib.loads(run(tool, "init", "--hosts", ",".join(HOSTS), "--network", network).out)
         config["security"] = {"mode": "enforce"}
         for kernel, route in KERNELS.items():
-            lan = Lan(stack, HOSTS, delay, route)
-            clusters[f"bellwether {network}{kernel}"] = Mesh(stack, lan, folder(), config, tool.parent)
+            clusters[f"bellwether {network}{kernel}"] = Mesh(stack, *site(route), config, tool.parent)
     if not shutil.which("etcd") or not shutil.which("etcdctl"):
         print("etcd is left out: apt install etcd-server etcd-client")
         return clusters
     for heartbeat, timeout, ttl in ETCD_TIMINGS:
         name = f"etcdctl lock --ttl {ttl}, {heartbeat}/{timeout} ms"
-        clusters[name] = Etcd(stack, Lan(stack, HOSTS, delay), folder(), heartbeat, timeout, ttl)
+        clusters[name] = Etcd(stack, *site(), heartbeat, timeout, ttl)
     return clusters
 
 
 def compare(stack: ExitStack, tool: Path, faults: Faults, length: float, every: float) -> None:
-    require_namespaces()
+    require_namespaces("nft")
     trials = {name: Trial(cluster, faults) for name, cluster in start_all(stack, tool, faults.delay).items()}
     pool = stack.enter_context(ThreadPoolExecutor(len(trials)))
     for trial in trials.values():
