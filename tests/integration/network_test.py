@@ -1,4 +1,4 @@
-"""Meshes in faulty networks: the settings of TCP, and tools/chaos/network.sh."""
+"""Meshes in faulty networks: the settings of TCP, the firewall of the harness, and tools/chaos/network.sh."""
 
 import ctypes
 import os
@@ -38,6 +38,21 @@ class Tcp(harness.TestCase):
         for each in self.connections_of(pid):
             with suppress(OSError):  # Before Linux 6.15.
                 self.assertAlmostEqual(each.getsockopt(socket.IPPROTO_TCP, TCP_RTO_MIN_US), 66_000, delta=10_000)
+
+
+class Firewall(harness.TestCase):
+    def test_it_drops_only_the_packets_to_one_port_of_one_host(self):
+        a, b = self.mesh("a b", lan=True)
+        connect = "import socket, sys; socket.create_connection(sys.argv[1].removeprefix('tcp://').split(':'), 1)"
+
+        def closed_ports():
+            return [(node, port) for node, caller in ((a, b), (b, a)) for port in ("heartbeat", "vote")
+                    if caller.run(harness.PYTHON, "-c", connect, node.settings[port], status=None).status != 0]
+
+        a.block("vote")
+        harness.until(lambda: closed_ports() == [(a, "vote")], "only that port is closed")
+        a.unblock("vote")
+        harness.until(lambda: not closed_ports(), "all ports are open")
 
 
 class Chaos(harness.TestCase):
