@@ -112,6 +112,12 @@ std::vector<pid_t> children_of(pid_t parent) {
     return children;
 }
 
+// Without WEXITED, Linux does not count the children that have ended, and fails with ECHILD if there are no others.
+bool has_living_children() {
+    siginfo_t ignored{};
+    return ::waitid(P_ALL, 0, &ignored, WSTOPPED | WNOHANG | WNOWAIT) == 0;
+}
+
 // Searching for children takes milliseconds on a host with many processes, so first wait for those that are already
 // ending.
 void kill_children(const std::function<void(pid_t, int)>& reaped) {

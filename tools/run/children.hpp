@@ -18,6 +18,9 @@ void reap_orphans(pid_t own);
 
 [[nodiscard]] std::vector<pid_t> children_of(pid_t parent);
 
+// Whether a child of this process has not ended yet. Reaps none.
+[[nodiscard]] bool has_living_children();
+
 // Sends SIGKILL to every child, then to the processes that become children because of that, until none are left. Blocks
 // as long as one of them does not end, because it could still act. Says so on stderr if a process belongs to another
 // user and cannot be killed. Calls `reaped` for each child. SIGCHLD stays blocked in this thread.

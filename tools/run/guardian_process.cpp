@@ -59,6 +59,7 @@ void GuardianProcess::run() {
             if (client::now() >= pass_on_at_) pass_on_signal();
             obey_orders();
             look_at_children();
+            set_timer();
         }
     } catch (const std::exception&) {
         // The guardian cannot work without these resources. It only ends everything, and `run` notices that it is gone.
@@ -101,7 +102,6 @@ void GuardianProcess::obey_orders() {
         if (size == 0) abandoned_ = true;
         break;
     }
-    set_timer();
 }
 
 void GuardianProcess::obey(const Order& order) {
@@ -157,10 +157,21 @@ void GuardianProcess::look_at_children() {
         if (::waitid(P_ALL, 0, &found, wanted) != 0 || found.si_pid == 0) return;
         const bool is_command = command_ && found.si_pid == command_->pid();
         // The command has not been reaped yet, so its pid still names its process group.
-        if (is_command && found.si_code != CLD_STOPPED) return end_the_command(Report::Kind::ended);
+        if (is_command && found.si_code != CLD_STOPPED) {
+            return let_the_others_finish(found.si_code == CLD_KILLED && found.si_status == SIGKILL);
+        }
         if (is_command) report(Report::Kind::stopped, found.si_status);
         (void)::waitpid(found.si_pid, nullptr, WUNTRACED | WNOHANG);
     }
+}
+
+// The logger of a script reads the last lines only after the script has ended. It gets no SIGTERM, which would lose
+// them. `run` leads until the report, so the deadline and all orders hold as before. The sender of a SIGKILL, which may
+// be the daemon at the end of the lease, wants no delay.
+void GuardianProcess::let_the_others_finish(bool was_killed) {
+    const Time now = client::now();
+    finish_by_ = std::min(finish_by_, now + program_.time_to_finish);
+    if (was_killed || now >= finish_by_ || !has_living_children()) end_the_command(Report::Kind::ended);
 }
 
 void GuardianProcess::keep_the_deadline() {
@@ -191,7 +202,7 @@ void GuardianProcess::end_the_command(Report::Kind how) {
     report(how, status_);
     command_.reset();
     terminated_by_ = TerminatedBy::nothing;
-    deadline_ = stop_by_ = pass_on_at_ = protocol::never;
+    deadline_ = stop_by_ = finish_by_ = pass_on_at_ = protocol::never;
 }
 
 void GuardianProcess::kill_everything() {
@@ -215,7 +226,7 @@ void GuardianProcess::report(Report::Kind kind, std::int64_t value) const {
 }
 
 void GuardianProcess::set_timer() {
-    const Time time = std::min({deadline_, stop_by_, pass_on_at_});
+    const Time time = std::min({deadline_, stop_by_, finish_by_, pass_on_at_});
     const std::int64_t ns = time == protocol::never ? 0 : std::max<std::int64_t>(time.time_since_epoch().count(), 1);
     itimerspec spec{};
     spec.it_value = {.tv_sec = ns / 1'000'000'000, .tv_nsec = ns % 1'000'000'000};

@@ -30,6 +30,7 @@ private:
     void obey(const Order& order);
     void prepare();
     void look_at_children();
+    void let_the_others_finish(bool was_killed);
     void keep_the_deadline();
     void pass_on_signal();
     void terminate_for_handover();
@@ -52,6 +53,7 @@ private:
     protocol::Time pass_on_at_{protocol::never};
     protocol::Time deadline_{protocol::never};
     protocol::Time stop_by_{protocol::never};
+    protocol::Time finish_by_{protocol::never};  // Set once the command has ended, for its other processes.
     bool abandoned_{};
 };
 

@@ -3,6 +3,7 @@
 
 #include <sys/types.h>
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <string>
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include "node/os/descriptor.hpp"
+#include "protocol/time.hpp"
 #include "tools/run/signals.hpp"
 
 namespace bellwether::run {
@@ -24,6 +26,9 @@ struct Program {
     std::vector<std::string> words;  // The command and its arguments.
     std::vector<std::pair<std::string, std::string>> environment;  // Added to the environment of this process.
     InheritedSignals signals{};  // The signal settings at the time when this struct is created.
+    // How long its other processes, such as the logger of a script, may go on after the command has ended. The next
+    // leader waits for them.
+    protocol::Duration time_to_finish{std::chrono::seconds{1}};
 };
 
 // A child process, in a process group of its own, that waits for its token and then executes the program. It ends with

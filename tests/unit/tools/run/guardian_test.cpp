@@ -11,6 +11,7 @@
 #include <sched.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -30,11 +31,11 @@ std::optional<Report> await(Guardian& guardian) {
 // Runs in a process of its own, because it adopts orphans from then on.
 void expect_in_a_child(
     const std::function<bool(Guardian&)>& holds, const std::string& script,
-    const std::function<void()>& before = [] {}) {
+    const std::function<void(Program&)>& before = [](Program&) {}) {
     const pid_t child = ::fork();
     if (child == 0) {
-        before();
-        const Program program{.words = {"/bin/sh", "-c", script}, .environment = {}};
+        Program program{.words = {"/bin/sh", "-c", script}, .environment = {}};
+        before(program);
         Guardian guardian{program};
         ::_exit(holds(guardian) ? 0 : 1);
     }
@@ -99,7 +100,7 @@ TEST(AGuardianInRealTime, StartsTheCommandWithTheTurnsThatItHadItself) {
                 return turns == Turns{};
             },
             "kill -STOP $$",
-            [nice] {
+            [nice](Program&) {
                 const sched_param parameters{};
                 (void)::sched_setscheduler(0, SCHED_BATCH, &parameters);
                 (void)::setpriority(PRIO_PROCESS, 0, ::getpriority(PRIO_PROCESS, 0) + nice);
@@ -150,6 +151,53 @@ TEST(AGuardianInRealTime, TellsWhetherTheCommandHadLeftOthersBehind) {
                 return ended && ended->kind == Report::Kind::ended && ended->had_left_others == leaves;
             },
             leaves ? "sleep 1000 & exit 0" : "sleep 0; exit 0");
+    }
+}
+
+void give_an_hour_to_finish(Program& program) { program.time_to_finish = 1h; }
+
+TEST(AGuardianInRealTime, WaitsUntilTheOthersHaveFinishedAndNoLonger) {
+    expect_in_a_child(
+        [](Guardian& guardian) {
+            guardian.order(Order::Kind::prepare);
+            if (!await(guardian)) return false;
+            const auto begin = client::now();
+            guardian.go({1}, protocol::never);
+            const auto ended = await(guardian);
+            return ended && ended->kind == Report::Kind::ended && WEXITSTATUS(int(ended->value)) == 7 &&
+                   !ended->had_left_others && ended->time >= begin + 200ms;
+        },
+        "sleep 0.1 & (setsid sleep 0.2 &); exit 7", give_an_hour_to_finish);
+}
+
+TEST(AGuardianInRealTime, DoesNotWaitForTheOthersOfACommandThatWasKilled) {
+    expect_in_a_child(
+        [](Guardian& guardian) {
+            guardian.order(Order::Kind::prepare);
+            if (!await(guardian)) return false;
+            guardian.go({1}, protocol::never);
+            const auto ended = await(guardian);
+            return ended && ended->kind == Report::Kind::ended && ended->had_left_others;
+        },
+        "sleep 1000 & kill -KILL $$", give_an_hour_to_finish);
+}
+
+TEST(AGuardianInRealTime, GivesTheOthersNoTimeBeyondADeadlineOrAnOrder) {
+    for (const auto kind : {Order::Kind::deadline, Order::Kind::stop, Order::Kind::kill}) {
+        expect_in_a_child(
+            [&](Guardian& guardian) {
+                guardian.order(Order::Kind::prepare);
+                const auto ready = await(guardian);
+                if (!ready) return false;
+                const node::Descriptor command{static_cast<int>(::syscall(SYS_pidfd_open, ready->value, 0))};
+                guardian.go({1}, protocol::never);
+                pollfd end{.fd = command.get(), .events = POLLIN, .revents = 0};
+                if (::poll(&end, 1, 10'000) != 1) return false;
+                guardian.order(kind, (client::now() + 100ms).time_since_epoch().count());
+                const auto ended = await(guardian);
+                return ended && ended->kind == Report::Kind::expired && ended->had_left_others;
+            },
+            "trap '' TERM; sleep 1000 & exit 0", give_an_hour_to_finish);
     }
 }
 
