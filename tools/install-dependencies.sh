@@ -8,7 +8,7 @@ Usage: tools/install-dependencies.sh [--test] [--ci] [--package] [--list]
 
   --test     also install what tools/test.sh needs
   --ci       also install what .ci/run needs: linters, a browser, other languages, and the servers HAProxy, nginx and
-             PostgreSQL, which Debian starts
+             PostgreSQL, which Debian starts; of cron it only unpacks the program
   --package  also install what tools/package.sh needs
   --list     only print the names, one per line
 
@@ -40,6 +40,8 @@ ci_packages=(
     chromium                                                   # Shows the page.
     default-jdk-headless golang-go jq nodejs                   # Run the clients and examples.
     haproxy iputils-arping nginx-light postgresql              # Run the recipes.
+    faketime                                                   # Sets the clock of cron.
+    python3-psycopg                                            # For the relay between two databases.
     nftables                                                   # Drops packets.
     debootstrap lintian                                        # Test the packages.
     systemd                                                    # Checks the unit files; it need not run.
@@ -47,14 +49,16 @@ ci_packages=(
 package_packages=(dpkg-dev file help2man) # For the dependencies of a package, the types of files, and the man pages.
 
 packages=("${build_packages[@]}")
-list_only=false needs_promtool=false
+list_only=false unpacked=()
+cron=/usr/local/libexec/bellwether-tests/cron
 for argument in "$@"; do
     case $argument in
         --test) packages+=("${test_packages[@]}") ;;
         --ci)
             packages+=("${test_packages[@]}" "${ci_packages[@]}")
             command -v npm >/dev/null || packages+=(npm) # Some packages of Node contain it.
-            command -v promtool >/dev/null || needs_promtool=true
+            command -v promtool >/dev/null || unpacked+=(promtool)
+            [[ -x /usr/sbin/cron || -x $cron ]] || unpacked+=(cron)
             ;;
         --package) packages+=("${package_packages[@]}") ;;
         --list) list_only=true ;;
@@ -81,8 +85,7 @@ missing=()
 for package in "${packages[@]}"; do
     is_installed "$package" || missing+=("$package")
 done
-wanted=("${missing[@]}")
-! $needs_promtool || wanted+=(promtool)
+wanted=("${missing[@]}" "${unpacked[@]}")
 if ((${#wanted[@]} == 0)); then
     exit 0
 fi
@@ -102,15 +105,22 @@ apt() {
     "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300 -o Dpkg::Use-Pty=0 "$@"
 }
 
-# The package prometheus also has a server, which Debian starts. The tests need only this program.
-install_promtool() {
-    cd "$directory" && apt-get -qq download prometheus && dpkg-deb --extract prometheus_*.deb . &&
-        "${as_root[@]}" install usr/bin/promtool /usr/local/bin/
-}
+# unpack PACKAGE FILE DESTINATION: takes one program from a package, and starts no service.
+unpack() (
+    cd "$directory" && apt-get -qq download "$1" && dpkg-deb --extract "$1"_*.deb "$1" &&
+        "${as_root[@]}" install -D "$1/$2" "$3"
+)
 
 install_missing() {
     ((${#missing[@]} == 0)) || apt install --yes --no-install-recommends "${missing[@]}" || return
-    ! $needs_promtool || (install_promtool)
+    local program
+    for program in "${unpacked[@]}"; do
+        case $program in
+            # Installed, these packages would start a server, and the jobs in /etc/cron.d of this host.
+            promtool) unpack prometheus usr/bin/promtool /usr/local/bin/promtool ;;
+            cron) unpack cron usr/sbin/cron "$cron" ;;
+        esac || return
+    done
 }
 
 echo "Installing: ${wanted[*]}"
