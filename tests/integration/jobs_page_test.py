@@ -1,22 +1,34 @@
 #!/usr/bin/env python3
 """Runs the commands and the SQL of docs/jobs.md, as the page prints them."""
 
-import os
+import itertools
 import re
 import shlex
-import shutil
 import signal
-import subprocess
 import time
 from pathlib import Path
 
 import harness
+import manual
+from cron import Cron, calls
 from harness import BIN, ROOT, run, until
-from harness.places import environment
+from postgres import Postgres
+
+PAGE = "docs/jobs.md"
 
 
 def blocks(language):
-    return re.findall(rf"(?ms)^```{language}\n(.*?)^```", (ROOT / "docs/jobs.md").read_text())
+    return manual.blocks(PAGE, language)
+
+
+def cron_lines():
+    """For each election."""
+    return {re.search(r"--election (\S+)", line)[1]: line for line in "".join(blocks("crontab")).splitlines()}
+
+
+def noon():
+    """A time zone in which no day ends during the test."""
+    return {"TZ": f"NOON{time.gmtime().tm_hour - 12:+d}"}
 
 
 class Recipes(harness.TestCase):
@@ -24,7 +36,7 @@ class Recipes(harness.TestCase):
         self.home = self.folder()
         self.backups = self.home / "backups"
         self.install("backup", f'echo "$HOST $BELLWETHER_SLOT $*" >>{self.backups}')
-        self.noon = {"TZ": f"NOON{time.gmtime().tm_hour - 12:+d}"}  # So that no day ends during the test.
+        self.noon = noon()
 
     def install(self, name, script):
         (self.home / name).write_text(f"#!/bin/sh\n{script}\n")
@@ -54,7 +66,8 @@ class Recipes(harness.TestCase):
 
     def test_the_service_moves_after_a_stop_and_after_a_crash(self):
         command = self.command_of_units("indexer.service")
-        mesh = self.mesh("a b c", lease=1)
+        mesh = self.mesh("a b c", blocks("toml")[0], lease=1)
+        mesh["a"].until_finding("no_process")
         job = mesh.job("indexer")
         self.install("indexer", "exec " + shlex.join(map(str, job.command)))
         units = {node.name: node.spawn(*command) for node in mesh}
@@ -78,51 +91,97 @@ class Recipes(harness.TestCase):
         self.assertIn(self.host_of_the_one_backup([b, c], *command), ("b", "c"))
 
 
-class Fencing(harness.TestCase):
-    """With a server of its own, which listens on a Unix socket only."""
+class Crontab(harness.TestCase):
+    NOTE = 'echo "${0##*/}" "$@" >>/srv/ran'
+    # Once `timeout` waits, SIGALRM tells it that the time is over.
+    HANG = "until grep -q sleeping /proc/$PPID/status; do :; done; kill -ALRM $PPID; exec sleep 600"
 
+    def call_on_all(self, mesh, lines, **scripts):
+        """Returns the results of the hosts for each line, sorted."""
+        self.srv = self.folder()
+        crons = [[Cron(node, line, scripts, self.srv, noon()) for node in mesh] for line in lines]
+        return [sorted(cron.result() for cron in of_line) for of_line in crons]
+
+    def ran(self):
+        return sorted((self.srv / "ran").read_text().splitlines())
+
+    def test_the_line_of_the_readme_makes_one_backup_and_no_mail(self):
+        (line,) = re.findall(r"(?m)^[\d*].* bellwether run .*", (ROOT / "README.md").read_text())
+        self.assertEqual(line, cron_lines()["backups"])
+        self.assertEqual(self.call_on_all(self.mesh("a b c"), [line], backup=self.NOTE), [[(0, "")] * 3])
+        self.assertEqual(self.ran(), ["backup --all"])
+
+    def test_each_other_line_runs_on_one_host(self):
+        lines, mesh = cron_lines(), self.mesh("a b c")
+        del lines["backups"]
+        results = self.call_on_all(mesh, lines.values(), report=self.NOTE, invoices=self.NOTE,
+                                   pg_dump=f"{self.NOTE}; echo the dump", **{"import": f"{self.NOTE}; {self.HANG}"})
+        results = dict(zip(lines, results))
+        status, mail = results["import"].pop()
+        self.assertEqual(status, 124)
+        self.assertRegex(mail, r"^timeout: sending signal TERM .*\n$")
+        self.assertEqual({result for of_line in results.values() for result in of_line}, {(0, "")})
+        self.assertEqual(self.ran(), ["import", "invoices", "pg_dump shop", "report"])
+        self.assertEqual((self.srv / "shop.sql").read_text(), "the dump\n")
+
+    def test_each_duration_is_the_longest_that_is_not_above_the_shortest_gap(self):
+        day = 86400
+        allowed = [span for span in range(1, day) if (3600 if span <= 3600 else day) % span == 0]
+        allowed += range(day, 8 * day, day)
+        rows = re.findall(r"(?m)^\| `(\S+ \S+ \S+ \S+ \S+)` \|.*`(\d+)(\w)` \|$", (ROOT / PAGE).read_text())
+        self.assertTrue(rows)
+        rows += [(line, *re.search(r"--once-per (\d+)(\w)", line).groups()) for line in cron_lines().values()]
+        for schedule, count, unit in rows:
+            gap = min(later - earlier for earlier, later in itertools.pairwise(calls(schedule))).total_seconds()
+            self.assertEqual(int(count) * {"m": 60, "h": 3600, "d": day}[unit],
+                             max(span for span in allowed if span <= gap), schedule)
+
+    def test_the_logger_of_a_script_writes_the_last_line(self):
+        a, = self.mesh("a")
+        scripts = re.findall(r"`([^`\n]*logger -t[^`\n]*)`", (ROOT / PAGE).read_text())
+        self.assertEqual(len(scripts), 2)
+        for name, text in {"logger": "sleep 0.1; exec cat >>log", "backup": "echo last line >&2; exit 3"}.items():
+            (a.home / name).write_text(f"#!/bin/sh\n{text}\n")
+            (a.home / name).chmod(0o755)
+        for number, script in enumerate((f"{scripts[0]}; backup", scripts[1]), 1):
+            call = a.cli("run", "--election", f"job{number}", "--once-per", "1d", "--",
+                         "bash", "-c", f"PATH=$PWD:$PATH; {script}", status=3)
+            self.assertEqual((call.text, (a.home / "log").read_text()), ("", number * "last line\n"))
+
+
+class Fencing(harness.TestCase):
     @classmethod
     def setUpClass(cls):
-        programs = max(Path("/usr/lib/postgresql").glob("*/bin"), default=Path("/usr/bin"))
-        harness.need(str(programs / "postgres"))
-        home, as_user = cls().folder(), []
-        if os.geteuid() == 0:  # The server refuses to run as root.
-            shutil.chown(home, 65534)
-            as_user = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]
-        run(*as_user, programs / "initdb", "--no-sync", "--no-locale", "--username=test", home / "data", cwd=home)
-        cls.env = {name: value for name, value in environment().items() if not name.startswith("PG")}
-        cls.env |= {"PGHOST": str(home), "PGUSER": "test", "PGDATABASE": "postgres", "PSQLRC": os.devnull,
-                    "PATH": f"{programs}:{cls.env['PATH']}"}
-        server = harness.Process([*as_user, programs / "postgres", "-D", home / "data", "-k", home, "-h", "", "-F"],
-                                 home / "server.log", cwd=home, env=cls.env)
-        cls.addClassCleanup(server.stop, signal.SIGINT)
-        server.until_says("ready to accept connections")
-        cls.sql(blocks("sql")[0] + "CREATE TABLE reports (body text);")
+        cls.server = Postgres()
+        cls.addClassCleanup(cls.server.close)
+        cls.sql = cls.server.sql
+        cls.sql(blocks("sql")[0] + "CREATE TABLE reports (body text);"
+                "CREATE ROLE app LOGIN; GRANT ALL ON fence, reports TO app;")
+        cls.server.env["PGUSER"] = "app"  # No superuser.
 
     def setUp(self):
+        self.addCleanup(self.server.end_sessions)
         self.sql("TRUNCATE fence, reports")
-
-    @classmethod
-    def sql(cls, text):
-        return run("psql", "-qAt", "-v", "ON_ERROR_STOP=1", input=text, env=cls.env).out.strip()
 
     def write(self, token, election="reports", status=0):
         given = {"BELLWETHER_ELECTION": election, "BELLWETHER_TOKEN": str(token)}
-        return run("sh", "-c", blocks("sh")[0], env=self.env | given, status=status).text
+        return run("sh", "-c", blocks("sh")[0], env=self.server.env | given, status=status).text
 
-    def open_transaction(self, token, then=""):
-        psql = harness.Process(["psql"], self.folder() / "psql.log", env=self.env, stdin=subprocess.PIPE)
-        self.addCleanup(psql.close)
-        print(f"BEGIN; CALL pass_fence('reports', {token}); {then} INSERT INTO reports VALUES ('open');",
-              file=psql.stdin, flush=True)
-        return psql
+    def open_transaction(self, token, then="", level="READ COMMITTED"):
+        """The server does not end it for being idle."""
+        return self.server.session(f"BEGIN ISOLATION LEVEL {level}; CALL pass_fence('reports', {token});"
+                                   "SET LOCAL idle_in_transaction_session_timeout = 0;"
+                                   f"INSERT INTO reports VALUES ('open'); {then}")
+
+    def until_active(self, condition):
+        until(lambda: self.sql(f"SELECT 1 FROM pg_stat_activity WHERE state = 'active' AND {condition}"), condition)
 
     def test_a_late_write_of_the_previous_leader_is_rejected(self):
         mesh = self.mesh("a b c")
         tokens = []
         for node in mesh.nodes("a b"):
             run("bellwether", "run", "--run-dir", node.run_dir, "--election", "reports", "--",
-                "sh", "-c", blocks("sh")[0], env=self.env)
+                "sh", "-c", blocks("sh")[0], env=self.server.env)
             tokens.append(self.sql("SELECT token FROM fence"))
         self.assertIn("reports has a newer leader", self.write(tokens[0], status=3))
         self.assertEqual(self.sql("SELECT count(*) FROM reports"), "2")
@@ -141,16 +200,60 @@ class Fencing(harness.TestCase):
         paused.communicate("COMMIT;\n")
         self.assertEqual(self.sql("SELECT body FROM reports"), "all is well")
 
-    def test_an_old_token_that_has_waited_for_the_row_is_rejected(self):
+    def test_a_leader_that_is_paused_in_a_copy_does_not_block(self):
+        paused = self.open_transaction(1001, then="COPY reports FROM STDIN;\na row")
+        self.until_active("query LIKE 'COPY%'")
+        paused.send_signal(signal.SIGSTOP)
+        self.write(2001)
+        self.assertEqual(self.sql("SELECT body FROM reports"), "all is well")
+
+    def test_a_leader_that_is_killed_in_a_long_statement_does_not_block_nor_do_its_waiting_sessions(self):
+        killed = self.open_transaction(1001, then="SELECT pg_sleep(3600);")
+        self.until_active("wait_event = 'PgSleep'")
+        self.open_transaction(1001, then="SELECT pg_sleep(3600);")
+        self.until_active("wait_event_type = 'Lock'")
+        killed.close()
+        self.write(2001)
+        self.assertEqual(self.sql("SELECT body FROM reports"), "all is well")
+
+    def test_sessions_of_other_elections_and_outside_a_transaction_go_on(self):
+        between = self.open_transaction(1001, then="COMMIT;")
+        between.until_says("COMMIT")
+        within = self.open_transaction(2001)
+        within.until_says("INSERT")
+        self.write(3001, "x" * 64)
+        for psql in (between, within):
+            psql.communicate("INSERT INTO reports VALUES ('more'); COMMIT;\n")
+        self.assertEqual(self.sql("SELECT count(*) FROM reports"), "5")
+
+    def test_an_old_token_is_rejected_before_the_next_leader_has_committed(self):
         self.write(1001)
-        new = self.open_transaction(2001, then="SET LOCAL idle_in_transaction_session_timeout = 0;")
+        new = self.open_transaction(2001)
         new.until_says("INSERT")
-        old = self.open_transaction(1001)
-        until(lambda: self.sql("SELECT 1 FROM pg_locks WHERE NOT granted"), "the old leader waits")
+        self.assertIn("token 1001 is outdated", self.write(1001, status=3))
         new.communicate("COMMIT;\n")
-        old.communicate("COMMIT;\n")
-        self.assertIn("token 1001 is outdated", old.output())
         self.assertEqual(self.sql("SELECT count(*) FROM reports"), "2")
+
+    def test_an_old_snapshot_does_not_let_an_old_token_pass(self):
+        for token, level in ((1001, "REPEATABLE READ"), (3001, "SERIALIZABLE")):
+            self.write(token)
+            old = self.server.session(f"BEGIN ISOLATION LEVEL {level}; SELECT token FROM fence;")
+            old.until_says("1 row")
+            self.write(token + 1000)
+            old.communicate(f"CALL pass_fence('reports', {token}); INSERT INTO reports VALUES ('late'); COMMIT;\n")
+            self.assertIn("40001", old.output())
+        self.assertEqual(self.sql("SELECT DISTINCT body FROM reports"), "all is well")
+
+    def test_overlapping_transactions_of_one_leader_wait_or_must_be_repeated(self):
+        for level, end in (("READ COMMITTED", "COMMIT"), ("REPEATABLE READ", "40001"), ("SERIALIZABLE", "40001")):
+            earlier = self.open_transaction(1001, level=level)
+            earlier.until_says("INSERT")
+            later = self.open_transaction(1001, level=level)
+            self.until_active("wait_event_type = 'Lock'")
+            for psql in (earlier, later):
+                psql.communicate("COMMIT;\n")
+            self.assertIn("COMMIT", earlier.output())
+            self.assertIn(end, later.output())
 
 
 if __name__ == "__main__":

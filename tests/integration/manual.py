@@ -1,0 +1,13 @@
+"""The code that the pages of the manual print."""
+
+import re
+
+from harness import ROOT
+
+
+def blocks(page, language, section=None):
+    """The blocks of code in that language: of the whole page, or below one heading of the second level."""
+    text = (ROOT / page).read_text()
+    if section:
+        text = text.split(f"\n## {section}\n")[1].split("\n## ")[0]
+    return [code for kind, code in re.findall(r"(?ms)^```(\w*)\n(.*?)^```", text) if kind == language]
