@@ -1,0 +1,219 @@
+"""Runs the recipes of docs/recipes.md as the page prints them, and judges them by what their users get."""
+
+import os
+import signal
+from contextlib import contextmanager
+
+import faults
+import harness
+import manual
+from harness import PYTHON, ROOT, until
+from postgres import PROGRAMS, Postgres
+
+EXAMPLES = ROOT / "client/examples"
+
+
+class _Recipe(faults.Recipe, harness.TestCase):
+    SECTION = ""
+
+    def blocks(self, language):
+        return manual.blocks("docs/recipes.md", language, self.SECTION)
+
+    def boot(self, nodes="a b c"):
+        """Without preemption, the work stays where a fault has put it."""
+        self.hosts = self.mesh(nodes, "[election]\npreempt = false\n" + self.blocks("toml")[0], lease=2, lan=True)
+        self.runs = {}
+        return self.hosts
+
+    def spawn_line(self, node, replacements):
+        line = self.blocks("sh")[0]
+        for printed, ours in replacements.items():
+            self.assertIn(printed, line)
+            line = line.replace(printed, str(ours))
+        self.runs[node] = node.spawn("sh", "-c", f"PATH={PROGRAMS}:$PATH; exec {line}")
+
+
+class ReplicatingData(_Recipe):
+    """One server has both databases. It is on the network of the mesh, so a partition cuts the relay off from it."""
+
+    SECTION = "Replicating data"
+
+    def setUp(self):
+        if harness.run("/usr/bin/python3", "-c", "import psycopg", status=None).status != 0:
+            self.skipTest("python3-psycopg is not installed")
+        self.db = self.boot()["db"]
+        self.server = Postgres(self.db)
+        self.addCleanup(self.server.close)
+        self.server.sql("CREATE ROLE relay LOGIN; CREATE DATABASE shop; CREATE DATABASE reports")
+        grant = "GRANT ALL ON ALL TABLES IN SCHEMA public TO relay"
+        source, target = self.blocks("sql")
+        self.server.sql(source + grant, "shop")
+        self.server.sql(manual.blocks("docs/jobs.md", "sql")[0] + target + grant, "reports")
+        self.written = []
+
+    def start_on(self, node):
+        self.spawn_line(node, {"/usr/local/bin": EXAMPLES, "db1": self.db.address, "db2": self.db.address})
+
+    def insert(self, count=5):
+        """The statement with which the application writes more rows."""
+        bodies = [f"row {len(self.written) + number}" for number in range(count)]
+        self.written += bodies
+        return "INSERT INTO outbox (body) VALUES " + ", ".join(f"('{body}')" for body in bodies) + ";"
+
+    def until_delivered(self, rows):
+        until(lambda: self.server.sql("SELECT count(*) FROM outbox", "shop") == "0", "the outbox is empty")
+        self.assertEqual(self.server.sql("SELECT body FROM inbox ORDER BY position", "reports").splitlines(), rows)
+
+    def until_served(self, without=None):
+        leader = until(lambda: [node for node in self.hosts.running() if node != without and node.leads("relay")],
+                       "a host leads")[0]
+        self.server.sql(self.insert(), "shop")
+        self.until_delivered(self.written)
+        return leader
+
+    @contextmanager
+    def held_at(self, statement, database):
+        """The relay has a batch, and its next statement of that kind hangs in the server. Yields that session."""
+        gate = self.server.session(f"""
+            CREATE OR REPLACE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS
+                'BEGIN PERFORM pg_advisory_xact_lock(1); RETURN NULL; END';
+            CREATE OR REPLACE TRIGGER hold BEFORE {statement} EXECUTE FUNCTION hold();
+            SELECT pg_advisory_lock(1);""", database)
+        gate.until_says("1 row")
+        self.server.sql(self.insert(), "shop")
+        held = until(lambda: self.server.sql("SELECT pid FROM pg_locks WHERE NOT granted"), "the relay is held")
+        yield held
+        gate.communicate()
+
+    @contextmanager
+    def at_worst_moment(self, fault):
+        if fault == "partition":  # Its session keeps the row of the fence.
+            with self.held_at("INSERT ON inbox", "reports"):
+                yield
+        else:  # The batch is in both databases, and the deletion never arrives.
+            with self.held_at("DELETE ON outbox", "shop") as session:
+                yield
+                self.server.sql(f"SELECT pg_terminate_backend({session}, 60000)")
+
+    def test_each_row_arrives_once_and_in_order(self):
+        for node in self.hosts:
+            self.start_on(node)
+        self.go_through_faults(self.hosts)
+        self.expect_a_row_that_is_committed_late()
+        self.expect_the_fence_to_stop_an_old_relay()
+
+    def expect_a_row_that_is_committed_late(self):
+        late = self.server.session("BEGIN; INSERT INTO outbox (body) VALUES ('late');", "shop")
+        late.until_says("INSERT")
+        self.until_served()
+        late.communicate("COMMIT;\n")
+        self.written.append("late")
+        self.until_delivered(self.written)
+
+    def expect_the_fence_to_stop_an_old_relay(self):
+        """This one has escaped `run`. It wakes after a later leader has begun, and is the first to see new rows."""
+        token = 10**9  # Above those of the mesh.
+        for run in self.runs.values():
+            run.close()
+        addresses = [f"postgresql://relay@{self.db.address}/{name}" for name in ("shop", "reports")]
+        old = self.db.spawn(EXAMPLES / "relay.py", *addresses,
+                            env={"BELLWETHER_ELECTION": "relay", "BELLWETHER_TOKEN": str(token)})
+        self.server.sql(self.insert(), "shop")
+        self.until_delivered(self.written)
+        self.server.sql(f"CALL pass_fence('relay', {token + 1})", "reports")
+        self.server.sql("INSERT INTO outbox (body) VALUES ('for the later leader')", "shop")
+        self.assertEqual(old.wait(), 1)
+        self.assertIn("relay has a newer leader", old.output())
+        self.assertEqual(self.server.sql("SELECT body FROM outbox", "shop"), "for the later leader")
+
+
+# Answers with its host and pid. After SIGTERM it ends when the file "hold" does not exist.
+WEB = """
+import os, signal, socket, time
+
+def note(word):
+    with open(os.environ["JOURNAL"], "a") as journal:
+        print(word, time.clock_gettime_ns(time.CLOCK_BOOTTIME), os.environ["BELLWETHER_TOKEN"], os.getpid(),
+              os.environ["HOST"], file=journal)
+
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
+server = socket.create_server(("0.0.0.0", 80))
+server.settimeout(0.1)
+note("start")
+while signal.SIGTERM not in signal.sigpending() or os.path.exists("hold"):
+    note("work")
+    try:
+        with server.accept()[0] as caller:
+            caller.recv(4096)
+            caller.sendall(f"HTTP/1.0 200 OK\\r\\n\\r\\n{os.environ['HOST']} {os.getpid()}".encode())
+    except OSError:
+        pass
+note("stop")
+"""
+
+
+class TwoPrograms(_Recipe):
+    """The callers come through eth1, so they still reach a host that is cut off from the mesh."""
+
+    SECTION = "Two programs on one host"
+    ADDRESS = "192.0.2.10"
+
+    def setUp(self):
+        harness.need("arping", "curl")
+
+    def start_all(self, nodes):
+        self.caller = self.boot(nodes)["caller"]
+        # It follows a move only if it is told, as it does not ask again by itself.
+        self.caller.run("ip", "ntable", "change", "name", "arp_cache", "dev", "eth1", "base_reachable", 3600_000)
+        self.job = self.hosts.job("web")  # Its journal fails the test if two services ran at once.
+        (self.hosts.folder / "web.py").write_text(WEB)
+        for node in self.hosts:
+            self.start_on(node)
+        return self.hosts
+
+    def start_on(self, node):
+        web = f"env JOURNAL={self.job.journal} {PYTHON} -IS {self.hosts.folder}/web.py"
+        self.spawn_line(node, {"/usr/local/bin/web": web, "/usr/local/bin": EXAMPLES / "follow", "eth0": "eth1"})
+
+    def has_address(self, node):
+        return bool(node.run("ip", "-oneline", "address", "show", "to", self.ADDRESS).text)
+
+    def call(self):
+        return self.caller.run("curl", "--silent", "--max-time", 1, self.ADDRESS, status=None).text.split()
+
+    def until_served(self, without=None):
+        def server():
+            answer = self.call()
+            if not answer or (node := self.hosts[answer[0]]) == without:
+                return None
+            return list(filter(self.has_address, self.hosts)) == [node] and node
+
+        return until(server, f"the caller reaches the one host with the address, and not {without}")
+
+    def test_the_caller_reaches_the_service_at_the_address(self):
+        self.go_through_faults(self.start_all("a b c"))
+
+    def test_each_program_ends_with_the_other_and_the_service_has_its_grace(self):
+        a, = self.start_all("a")
+        self.until_served()
+        first = self.job.working()
+        os.kill(first.pid, signal.SIGKILL)
+        second = self.job.working(after=first)
+        self.until_served()
+
+        a.unplug("eth1")
+        until(lambda: any(line.word == "stop" and line.pid == second.pid for line in self.job.lines()), "it stops")
+        a.plug("eth1")
+        self.until_served()
+
+        (a.home / "hold").touch()
+        self.runs[a].send_signal(signal.SIGTERM)
+        until(lambda: not self.has_address(a), "the address is gone")
+        harness.holds(lambda: self.runs[a].poll() is None, "run waits for the service", 1.5)
+        (a.home / "hold").unlink()
+        self.runs[a].wait()
+        self.assertEqual(self.job.lines()[-1].word, "stop")
+
+
+if __name__ == "__main__":
+    harness.main()
