@@ -37,8 +37,9 @@ constexpr Duration shortest_back_off = 50ms;
 constexpr Duration longest_back_off = 2s;
 
 // Refusals with these reasons are final, because another attempt would not help.
-constexpr std::array<std::string_view, 9> final_reasons{
-    "node_stands", "observer", "forbidden", "exists", "bad_request", "done", "overlap", "clock", "interrupted"};
+constexpr std::array<std::string_view, 14> final_reasons{
+    "node_stands", "observer",    "forbidden",     "exists", "bad_request", "done",   "overlap",
+    "clock",       "interrupted", "other_command", "unable", "running",     "no_run", "old_voters"};
 
 int made(int fd, const char* what) {
     if (fd < 0) throw std::system_error(errno, std::generic_category(), what);
@@ -194,9 +195,9 @@ std::optional<SessionEvent> Session::on(const Challenge& challenge) {
 std::optional<SessionEvent> Session::on(const Joined& joined) {
     if (campaign_.once && !joined.slot) {  // It has ignored the field, and would grant a token on each host in turn.
         resign();
-        return Refused{
-            .reason = "old_daemon",
-            .text = "the daemon is an older version that cannot run a job once per slot: upgrade and restart it"};
+        const std::string what = campaign_.once->again ? "repeat a job" : "run a job once per slot";
+        return Refused{.reason = "old_daemon",
+                       .text = "the daemon is an older version that cannot " + what + ": upgrade and restart it"};
     }
     stage_ = Stage::joined;
     due_ = now() + alive_interval;
@@ -221,11 +222,11 @@ std::optional<SessionEvent> Session::on_late(const Granted& granted) {
     if (token() == granted.token) return std::nullopt;
     if (!std::exchange(was_late_, true)) {
         // The grant may have waited in the queue while this process was stopped. Give it back.
-        send(Revoked{granted.token});
+        send(Revoked{.token = granted.token, .is_unused = campaign_.once.has_value()});
         return std::nullopt;
     }
     // If two grants in a row come too late, all would. It is better that another host leads.
-    send(protocol::session::Resign{});
+    send(protocol::session::Resign{.is_unused = campaign_.once.has_value()});
     return come_apart(
         now(),
         "every grant of the daemon has expired when it arrives: the daemon's clock is behind this process's (run "
@@ -271,7 +272,7 @@ std::optional<SessionEvent> Session::on(const Refused& refused) {
 }
 
 std::optional<SessionEvent> Session::refuse_the_clock() {
-    resign();
+    end_with({.is_unused = campaign_.once.has_value()});
     return Refused{.reason = "clock",
                    .text =
                        "the daemon's clock is ahead of this process's, so its deadlines mean nothing here; run both "
@@ -282,6 +283,13 @@ void Session::revoked() {
     mandate_.withdraw();
     if (const auto held = std::exchange(holding_, std::nullopt)) send(Revoked{held->token});
 }
+
+void Session::leave_unused() {
+    mandate_.withdraw();
+    if (const auto held = std::exchange(holding_, std::nullopt)) send(Revoked{.token = held->token, .is_unused = true});
+}
+
+void Session::resign_unused() { end_with({.is_unused = true}); }
 
 void Session::resign() { end_with({}); }
 

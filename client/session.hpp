@@ -100,6 +100,9 @@ public:
     // the daemon has read them, for 2 s at most.
     void started();
     void ended(std::uint8_t exit_status);
+    // In place of revoked() and resign(), if the job has not started: its slot is free again, for this call or another.
+    void leave_unused();
+    void resign_unused();
 
     // Makes the node wait for the end of process `pid`, too, before it releases leadership, unless the session says
     // that it has stopped acting. The process must be a descendant with the same uid. Call this after each Joined; a

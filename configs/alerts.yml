@@ -108,19 +108,16 @@ groups:
           summary: The leader of the election {{ $labels.election }} of {{ $labels.job }} changes again and again
           description: "`bellwether history` says why each time."
 
-      # For jobs that are called in every slot. One that has never succeeded is overdue unless it is running.
+      # A node without a majority cannot know whether another host has run the job.
       - alert: BellwetherJobOverdue
         expr: |
-          time() - max by (job, election) (bellwether_job_last_success_timestamp_seconds)
-            > 1.5 * max by (job, election) (bellwether_job_period_seconds) + 60
-          unless on (job, election) (
-            bellwether_job_last_run{result="running"} and on (job, election)
-            max by (job, election) (bellwether_job_last_success_timestamp_seconds) == 0)
+          group by (job, election, code) (
+            bellwether_finding{code=~"job_missed|job_overdue"} unless on (job, instance) bellwether_has_majority == 0)
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: A success of the scheduled job {{ $labels.election }} of {{ $labels.job }} is overdue
-          description: "`bellwether status` shows its last slot, its host and how it ended."
+          summary: "The scheduled job {{ $labels.election }} of {{ $labels.job }} is not done: {{ $labels.code }}"
+          description: "`bellwether status` has the cause, and the command that makes up for it."
 
       - alert: BellwetherHostPauses
         expr: increase(bellwether_loop_pauses_total[10m]) > 2

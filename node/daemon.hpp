@@ -22,8 +22,7 @@
 #include "node/state/id_file.hpp"
 #include "node/state/life.hpp"
 #include "node/state/store.hpp"
-#include "protocol/core/state_machine.hpp"
-#include "protocol/jobs/jobs.hpp"
+#include "protocol/core/core.hpp"
 #include "protocol/setup.hpp"
 
 namespace bellwether::node {
@@ -61,7 +60,6 @@ private:
     protocol::Durable record_;
     Store store_;
     RecordStore job_records_;
-    protocol::jobs::Jobs jobs_;
 
     DirectoryLock run_lock_;
     zmq::context_t context_;
@@ -70,7 +68,7 @@ private:
     HealthWatch health_;
     LocalApi local_api_;
     History history_;
-    protocol::StateMachine machine_;
+    protocol::Core core_;
     Loop loop_;
 };
 

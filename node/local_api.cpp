@@ -108,8 +108,11 @@ LocalApi::~LocalApi() {
 }
 
 Worker::Rest LocalApi::turn() {
-    const bool has_more = control_.receive();
-    sessions_.take_dead();  // After the last messages of these processes.
+    bool has_more = control_.receive();
+    sessions_.take_dead([&] {
+        worker_.do_posted_jobs();
+        has_more = control_.receive();
+    });
     sessions_.expire(clock_now());
     return {.has_more = has_more, .until = sessions_.next_deadline()};
 }

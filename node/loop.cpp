@@ -110,7 +110,7 @@ void Loop::receive() {
 
 void Loop::take_stored() {
     if (const auto write = parts_.store.take_stored()) step(protocol::Stored{*write});
-    if (parts_.records.take_stored()) parts_.jobs.stored();
+    if (parts_.records.take_stored()) perform_all(parts_.core.records_stored(moment()));
 }
 
 void Loop::take_signals() {
@@ -130,7 +130,7 @@ void Loop::take_signals() {
 void Loop::take_reload() {
     parts_.reload.take(
         {.apply = [this](const NewSettings& settings) { apply(settings); },
-         .restart_order = [this] { return restart_order(parts_.machine.status(now_)); },
+         .restart_order = [this] { return restart_order(parts_.core.status(moment())); },
          .answer = [this](std::uint64_t caller,
                           const protocol::ControlReply& reply) { parts_.local_api.reply(caller, reply); }});
 }
@@ -185,8 +185,7 @@ void Loop::take_local() {
 }
 
 void Loop::keep_deadlines() {
-    if (parts_.machine.next_deadline() <= now_) step(protocol::Deadline{});
-    step_jobs();
+    if (parts_.core.next_deadline() <= now_) step(protocol::Deadline{});
     take_voters();
     if (leaves_at_ <= now_) {
         end_ = restarts_ ? End::outlived : is_hurried_ ? End::forced : End::left;
@@ -206,8 +205,7 @@ void Loop::keep_deadlines() {
         parts_.local_api.stay_reachable();
     }
     if (decisions_.due() <= now_) decisions_.write();
-    due_ = std::min({parts_.machine.next_deadline(), parts_.jobs.next_deadline(), decisions_.due(), leaves_at_,
-                     shutdown_due_, next_watchdog_});
+    due_ = std::min({parts_.core.next_deadline(), decisions_.due(), leaves_at_, shutdown_due_, next_watchdog_});
 }
 
 void Loop::begin_shutdown(bool is_broken) {
@@ -228,24 +226,17 @@ void Loop::hurry() {
 }
 
 void Loop::step(const Event& event) {
-    if (!parts_.jobs.take({now_, time_of_day_}, event)) step_machine(event);
-    step_jobs();
+    if (!parts_.history.see(now_, event)) perform_all(parts_.core.step(moment(), event));
 }
 
-void Loop::step_jobs() {
-    while (parts_.jobs.next_deadline() <= now_) {
-        for (const protocol::jobs::Effect& effect : parts_.jobs.step({now_, time_of_day_})) {
-            std::visit([this](const auto& each) { perform(each); }, effect);
-        }
-    }
+void Loop::perform_all(const protocol::Core::Effects& effects) {
+    for (const protocol::Core::Effect& effect : effects)
+        std::visit([this](const auto& each) { perform(each); }, effect);
 }
 
-void Loop::step_machine(const Event& event) {
-    if (parts_.history.see(now_, event)) return;
-    for (const protocol::Action& action : parts_.machine.step(now_, event)) {
-        parts_.history.see(now_, action);
-        if (!parts_.jobs.take(action)) std::visit([this](const auto& each) { perform(each); }, action);
-    }
+void Loop::perform(const protocol::Action& action) {
+    parts_.history.see(now_, action);
+    std::visit([this](const auto& each) { perform(each); }, action);
 }
 
 void Loop::perform(const protocol::Store& store) { parts_.store.begin_write(store.write, store.record); }
@@ -281,9 +272,8 @@ void Loop::serve(const Asking& asking) {
 }
 
 protocol::Status Loop::status() const {
-    protocol::Status status = parts_.machine.status(now_);
+    protocol::Status status = parts_.core.status(moment());
     const PeerNotes& notes = parts_.transport.notes();
-    status.jobs = parts_.jobs.status(time_of_day_);
     status.namesakes = notes.namesakes(status.self, now_);
     status.waiting_for_restart = parts_.reload.waiting_for_restart();
     status.refused_reload = parts_.reload.unseen_refusal();

@@ -20,8 +20,7 @@
 #include "node/reload/reload.hpp"
 #include "node/service.hpp"
 #include "node/state/store.hpp"
-#include "protocol/core/state_machine.hpp"
-#include "protocol/jobs/jobs.hpp"
+#include "protocol/core/core.hpp"
 
 namespace bellwether::node {
 
@@ -30,8 +29,7 @@ public:
     // The parts that the loop uses. They must outlive the loop.
     struct Parts {
         const protocol::Setup& setup;
-        protocol::StateMachine& machine;
-        protocol::jobs::Jobs& jobs;
+        protocol::Core& core;
         RecordStore& records;
         Transport& transport;
         LocalApi& local_api;
@@ -72,8 +70,8 @@ private:
     void keep_deadlines();
 
     void step(const protocol::Event& event);
-    void step_machine(const protocol::Event& event);
-    void step_jobs();
+    void perform_all(const protocol::Core::Effects& effects);
+    [[nodiscard]] protocol::jobs::Moment moment() const { return {now_, time_of_day_}; }
     void begin_shutdown(bool is_broken);
     void hurry();
     [[nodiscard]] bool is_leaving() const { return shutdown_due_ != protocol::never; }
@@ -86,7 +84,8 @@ private:
     void perform(const protocol::RoleChange& change);
     void perform(const protocol::Left& left);
     void perform(const protocol::VotersChanged& changed);
-    void perform(const protocol::SessionEvent& event) { step_machine(event); }
+    void perform(const protocol::Action& action);
+    void perform(const protocol::SessionEvent& event) { (void)parts_.history.see(now_, event); }
     void perform(const protocol::jobs::Write& write) { parts_.records.begin_write(write); }
     void perform(const protocol::jobs::Remark& remark);
     // All others are for local processes.

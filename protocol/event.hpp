@@ -1,6 +1,7 @@
 // Everything that can come in.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <variant>
@@ -83,6 +84,7 @@ struct SessionJoin {
     bool forks{};
     Condition condition{};
     std::optional<session::Once> once{};  // The election only asks whether it is there: jobs/jobs.hpp has the slots.
+    Duration patience{};  // So long its host waits for a process on a host of higher priority (7.16).
 };
 struct SessionAlive {
     std::optional<Condition> condition{};  // Nothing: as before.
@@ -91,10 +93,12 @@ struct SessionAlive {
 };
 struct SessionRevoked {  // It acts with this token no more.
     Token token{};
+    bool is_unused{};  // It has not started its scheduled job with it.
 };
 struct SessionResign {
     bool late{};  // For the history: its work was killed, because the lease was not extended in time.
     std::optional<std::uint8_t> exit_status{};  // Of its job, as a shell has it.
+    bool is_unused{};  // It has not started its scheduled job.
 
     // A job that ends by SIGINT or SIGTERM was stopped by a person or a service manager.
     [[nodiscard]] bool was_stopped() const { return exit_status == 130 || exit_status == 143; }
@@ -113,7 +117,17 @@ struct SessionEvent {
 // next_deadline() has come, or the caller wants the clock looked at.
 struct Deadline {};
 
-using Event =
-    std::variant<Received, LinkDown, Stored, Hidden, Listened, Command, Checked, Changed, SessionEvent, Deadline>;
+// This node has on disk all records of scheduled jobs that these nodes had when it was out of quarantine and went by
+// this generation of the list of voters (19.8). A node that is never told so waits for no records.
+struct RecordsCopied {
+    std::uint64_t generation{};
+    std::vector<NodeId> from{};  // Sorted.
+    friend bool operator==(const RecordsCopied&, const RecordsCopied&) = default;
+
+    [[nodiscard]] bool has(NodeId node) const { return std::binary_search(from.begin(), from.end(), node); }
+};
+
+using Event = std::variant<Received, LinkDown, Stored, Hidden, Listened, Command, Checked, Changed, SessionEvent,
+                           Deadline, RecordsCopied>;
 
 }  // namespace bellwether::protocol

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -53,6 +54,8 @@ struct ElectionSettings {
     Duration handover_timeout = 10s;
     std::optional<Priority> priority{};  // Of this node in this election, if it is not that of the node.
     bool required = false;  // It is a fault if this election has no leader, even while no process asks to lead it.
+    Duration overdue_after{};  // Its scheduled job must succeed so often; 0: it need not.
+    std::map<NodeId, Priority> priorities{};  // Of all nodes that have another one here.
 };
 
 inline constexpr std::uint16_t max_priority = 1000;

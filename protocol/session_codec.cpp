@@ -39,13 +39,19 @@ std::string read(const ReceivedMap& map, std::optional<Condition>& condition) {
 }
 
 void write(MapWriter& map, const Once& once) {
-    map.field("once_per", once.per.count());
+    // An older daemon ignores this key, where it would take `once_per` for a call of a fresh slot.
+    map.field(once.again ? "again_per" : "once_per", once.per.count());
+    if (once.wait) map.field("wait_ms", once.wait->count());
+    if (once.command != 0) map.field("command", once.command);
+    if (!once.obstacle.empty()) map.field("obstacle", once.obstacle);
     if (once.time) map.field("time", once.time->time_since_epoch().count());
     if (once.utc_offset) map.field("utc_offset", once.utc_offset->count());
 }
 std::string read(const ReceivedMap& map, Once& once) {
     std::int64_t number = 0;
-    if (!map.read("once_per", number, jobs::max_period.count()) || !jobs::is_period(jobs::Seconds{number})) {
+    once.again = map.has("again_per");
+    if (!map.read(once.again ? "again_per" : "once_per", number, jobs::max_period.count()) ||
+        !jobs::is_period(jobs::Seconds{number})) {
         return "once_per is a number of seconds, and " + std::string{jobs::period_rule};
     }
     once.per = jobs::Seconds{number};
@@ -55,7 +61,13 @@ std::string read(const ReceivedMap& map, Once& once) {
         return "utc_offset must be whole seconds east of UTC, at most 18 hours";
     }
     if (map.has("utc_offset")) once.utc_offset = jobs::Seconds{number};
-    return "";
+    std::uint64_t whole = 0;
+    if (!map.read("wait_ms", whole, std::numeric_limits<std::int64_t>::max()))
+        return "wait_ms must be whole milliseconds";
+    if (map.has("wait_ms")) once.wait = std::chrono::milliseconds{whole};
+    if (!map.read("command", whole = 0, UINT32_MAX)) return "command must be a digest of 32 bits";
+    once.command = static_cast<std::uint32_t>(whole);
+    return map.read("obstacle", once.obstacle) ? "" : "obstacle must be a text";
 }
 
 constexpr std::string_view word_of(const Campaign& /*message*/) { return "campaign"; }
@@ -86,7 +98,8 @@ std::string read(const ReceivedMap& map, Campaign& campaign) {
     std::optional<Condition> condition;
     std::string wrong = read(map, condition);
     campaign.condition = condition.value_or(Condition{});
-    return wrong.empty() && map.has("once_per") ? read(map, campaign.once.emplace()) : wrong;
+    const bool is_call = map.has("once_per") || map.has("again_per");
+    return wrong.empty() && is_call ? read(map, campaign.once.emplace()) : wrong;
 }
 
 constexpr std::string_view word_of(const Holds& /*message*/) { return "holds"; }
@@ -120,8 +133,12 @@ std::string read(const ReceivedMap& map, Alive& alive) {
 }
 
 constexpr std::string_view word_of(const Revoked& /*message*/) { return "revoked"; }
-void write(MapWriter& map, const Revoked& revoked) { map.field("token", revoked.token); }
+void write(MapWriter& map, const Revoked& revoked) {
+    map.field("token", revoked.token);
+    if (revoked.is_unused) map.field("unused", true);
+}
 std::string read(const ReceivedMap& map, Revoked& revoked) {
+    if (!map.read("unused", revoked.is_unused)) return "unused must be true or false";
     const bool good = map.has("token") && map.read("token", revoked.token);
     return good ? "" : "token must be the unsigned integer of the revocation";
 }
@@ -129,12 +146,14 @@ std::string read(const ReceivedMap& map, Revoked& revoked) {
 constexpr std::string_view word_of(const Resign& /*message*/) { return "resign"; }
 void write(MapWriter& map, const Resign& resign) {
     if (resign.late) map.field("late", true);
+    if (resign.is_unused) map.field("unused", true);
     if (resign.exit_status) map.field("status", *resign.exit_status);
 }
 std::string read(const ReceivedMap& map, Resign& resign) {
     std::uint64_t status = 0;
     if (!map.read("status", status, UINT8_MAX)) return "status must be an exit status from 0 to 255";
     if (map.has("status")) resign.exit_status = static_cast<std::uint8_t>(status);
+    if (!map.read("unused", resign.is_unused)) return "unused must be true or false";
     return map.read("late", resign.late) ? "" : "late must be true or false";
 }
 
@@ -142,6 +161,17 @@ std::string read(const ReceivedMap& map, Resign& resign) {
 
 bool has_all(const ReceivedMap& map, std::initializer_list<std::string_view> keys) {
     return std::ranges::all_of(keys, [&](std::string_view key) { return map.has(key); });
+}
+
+void write_slot(MapWriter& map, std::optional<jobs::TimeOfDay> slot) {
+    if (slot) map.field("slot", slot->time_since_epoch().count());
+}
+
+bool read_slot(const ReceivedMap& map, std::optional<jobs::TimeOfDay>& slot) {
+    std::int64_t begin = 0;
+    if (!map.read("slot", begin, jobs::max_unix_time.count())) return false;
+    if (map.has("slot")) slot = jobs::TimeOfDay{jobs::Seconds{begin}};
+    return true;
 }
 
 constexpr std::string_view word_of(const Challenge& /*message*/) { return "challenge"; }
@@ -153,13 +183,10 @@ bool read_all(const ReceivedMap& map, Challenge& challenge) {
 constexpr std::string_view word_of(const Joined& /*message*/) { return "joined"; }
 void write(MapWriter& map, const Joined& joined) {
     map.field("session", joined.session);
-    if (joined.slot) map.field("slot", joined.slot->time_since_epoch().count());
+    write_slot(map, joined.slot);
 }
 bool read_all(const ReceivedMap& map, Joined& joined) {
-    std::int64_t slot = 0;
-    if (!map.read("slot", slot, jobs::max_unix_time.count())) return false;
-    if (map.has("slot")) joined.slot = jobs::TimeOfDay{jobs::Seconds{slot}};
-    return has_all(map, {"session"}) && map.read("session", joined.session);
+    return read_slot(map, joined.slot) && has_all(map, {"session"}) && map.read("session", joined.session);
 }
 
 constexpr std::string_view word_of(const HeldProcess& /*message*/) { return "held"; }
@@ -189,8 +216,13 @@ bool read_lease(const ReceivedMap& map, Lease& lease) {
     return has_all(map, {"token", "valid_until_ns", "clock_ns"}) && map.read("token", lease.token) &&
            read_time(map, "valid_until_ns", lease.valid_until) && read_time(map, "clock_ns", lease.clock);
 }
-void write(MapWriter& map, const Granted& granted) { write_lease(map, granted); }
-bool read_all(const ReceivedMap& map, Granted& granted) { return read_lease(map, granted); }
+void write(MapWriter& map, const Granted& granted) {
+    write_lease(map, granted);
+    write_slot(map, granted.slot);
+}
+bool read_all(const ReceivedMap& map, Granted& granted) {
+    return read_lease(map, granted) && read_slot(map, granted.slot);
+}
 void write(MapWriter& map, const Extended& extended) { write_lease(map, extended); }
 bool read_all(const ReceivedMap& map, Extended& extended) { return read_lease(map, extended); }
 

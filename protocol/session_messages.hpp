@@ -23,6 +23,10 @@ struct Once {
     std::chrono::seconds per{};  // The length of a slot.
     std::optional<std::chrono::sys_seconds> time{};  // Any moment in the slot. Nothing: now.
     std::optional<std::chrono::seconds> utc_offset{};  // Of local time at that moment. Nothing: that of this host.
+    std::optional<std::chrono::milliseconds> wait{};  // So long the process waits for its turn.
+    std::uint32_t command{};  // A digest of what it is going to run; 0: it does not say.
+    bool again{};  // It repeats the last slot that was run or missed, and not the one that `time` names.
+    std::string obstacle{};  // Why it cannot run the job. It calls only so that the mesh knows.
     friend bool operator==(const Once&, const Once&) = default;
 };
 
@@ -63,6 +67,7 @@ struct Alive {
 // It acts with this token no more.
 struct Revoked {
     Token token{};
+    bool is_unused{};  // It has not started its scheduled job with this token, so the slot is free again.
     friend bool operator==(const Revoked&, const Revoked&) = default;
 };
 
@@ -70,6 +75,7 @@ struct Revoked {
 struct Resign {
     bool late{};  // Its work was killed, because the lease was not extended in time.
     std::optional<std::uint8_t> exit_status{};  // Of its job, if that has ended by itself.
+    bool is_unused{};  // As in Revoked.
     friend bool operator==(const Resign&, const Resign&) = default;
 };
 
@@ -101,6 +107,7 @@ struct Granted {
     Token token{};
     Time valid_until{};
     Time clock{};
+    std::optional<std::chrono::sys_seconds> slot{};  // With `again`: the beginning of the slot that is repeated.
     friend bool operator==(const Granted&, const Granted&) = default;
 };
 
@@ -120,7 +127,8 @@ struct Revoke {
 };
 
 // There is no such session (any more). Reasons: node_stands, observer, limit, leaving, unknown, exists, forbidden,
-// silent, stopped, bad_request; with `once` also done, overlap, clock, interrupted.
+// silent, stopped, bad_request; with `once` also done, overlap, clock, interrupted, other_command, unable; with `again`
+// running, no_run, old_voters.
 struct Refused {
     std::string reason{};
     std::string text{};

@@ -12,7 +12,7 @@ set(flood
     "BenchInRealTime\\.(MeasuresEverything|DoesNotCallAMeshQuiet)" ACheckThatHangsOnAllHosts ItsDaemonGotNoProcessor)
 
 # They search through random or all histories.
-set(long "^explore_tests" "^sim_tests")
+set(long AYearOf "^explore_tests" "^sim_tests")
 
 # They need other programs, or an installation.
 set(integration IsOneThatSystemdTakes "ClientExampleInRealTime\\.(AWorker|AProgramInC)")

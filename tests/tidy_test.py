@@ -77,6 +77,10 @@ TESTED_BY = {
     "protocol/core/recovery.cpp": "tests/rules/new_state_test.cpp",
     "protocol/core/state_machine.cpp": "tests/rules/mesh_test.cpp",
     "protocol/jobs/calls.cpp": "tests/rules/jobs_test.cpp",
+    "protocol/jobs/notes.cpp": "tests/rules/missed_jobs_test.cpp",
+    "protocol/jobs/outline.cpp": "tests/rules/missed_jobs_test.cpp",
+    "protocol/status/look_at_schedules.cpp": "tests/rules/missed_jobs_test.cpp",
+    "protocol/core/core.cpp": "tests/rules/jobs_test.cpp",
     "protocol/jobs/jobs.cpp": "tests/rules/jobs_test.cpp",
     # Only a Config as a whole shows what its tables were read as.
     "node/config/reader.cpp": "tests/unit/node/config/config_test.cpp",

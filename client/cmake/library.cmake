@@ -16,7 +16,7 @@ foreach(folder IN ITEMS protocol client)
         list(FILTER sources EXCLUDE REGEX
              "/protocol/((core|election|history)/.*|codec|durable|json|session|setup|wire/wire_read|wire/wire_write)\\.cpp$")
         list(FILTER sources EXCLUDE REGEX "/protocol/status/(findings|look_at_.*|losses|mesh_forecast|readiness)\\.cpp$")
-        list(FILTER sources EXCLUDE REGEX "/protocol/jobs/(calls|exchange|jobs|ledger|poll|record|summary)\\.cpp$")
+        list(FILTER sources EXCLUDE REGEX "/protocol/jobs/(calls|exchange|jobs|ledger|notes|outline|poll|record|summary)\\.cpp$")
     endif()
     add_library(bellwether_${folder} STATIC ${sources})
 endforeach()

@@ -21,6 +21,7 @@ struct NodePlaces {
 
 struct ElectionPlaces {
     ValuePlace candidate;
+    ValuePlace overdue_after;
 };
 
 struct NamedPlace {

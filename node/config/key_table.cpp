@@ -103,6 +103,8 @@ const ElectionKeys& election_keys() {
         {"preempt_delay", reload, compared, stored(duration(0ns, max_hold), &ElectionSettings::preempt_delay)},
         {"handover_timeout", reload, compared, stored(duration(1ms, max_hold), &ElectionSettings::handover_timeout)},
         {"required", reload, may_differ, stored(boolean(), &ElectionSettings::required)},
+        {"overdue_after", reload, may_differ,
+         stored(duration(1s, std::chrono::days{1000}), &ElectionSettings::overdue_after), &ElectionPlaces::overdue_after},
     };
     return keys;
 }

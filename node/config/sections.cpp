@@ -40,9 +40,18 @@ void read_mesh_table(const Entry& entry, const MeshTable& table, Draft& draft, C
 }
 
 // Returns the place of the key `candidate`.
-ValuePlace read_election(TableReader& reader, protocol::ElectionSettings& election) {
+ValuePlace read_election(TableReader& reader, const std::string& path, protocol::ElectionSettings& election,
+                         ConfigErrors& errors) {
     ElectionPlaces places;
     read_keys(reader, election_keys(), election, places);
+    if (places.overdue_after && path == "election") {
+        report(errors, *places.overdue_after,
+               "election.overdue_after: is for one scheduled job: write it below [elections.NAME], with candidate = "
+               "\"session\"");
+    } else if (places.overdue_after && election.candidate != protocol::Candidacy::session) {
+        report(errors, *places.overdue_after,
+               path + ".overdue_after: is for a scheduled job, so this table needs candidate = \"session\"");
+    }
     return places.candidate;
 }
 
@@ -97,7 +106,7 @@ void read_elections(const Entry& entry, Draft& draft, ConfigErrors& errors) {
             const std::string path = "elections." + each.key;
             TableReader reader{table_in(each), each.value.place, path, errors};
             protocol::ElectionSettings settings = config.election;
-            if (!read_election(reader, settings)) {
+            if (!read_election(reader, path, settings, errors)) {
                 draft.places.elections_without_candidate.push_back({each.key, each.place});
             }
             read_priorities(reader, path, *name, draft, errors);
@@ -159,7 +168,7 @@ Draft read_sections(const Table& table, ConfigErrors& errors) {
     if (const Entry* election = file.table("election")) {
         TableReader reader{table_in(*election), election->value.place, "election", errors};
         reader.refuse("priority", "is a key of [[node]], or below [elections.NAME] a table such as { alpha = 30 }");
-        read_election(reader, draft.config.election);
+        read_election(reader, "election", draft.config.election, errors);
         reader.refuse_unknown_keys(home_of);
     }
     // Must come after [election], which provides the defaults for these.

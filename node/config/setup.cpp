@@ -74,8 +74,11 @@ Setup setup_of(const Config& config, const NodeConfig& self, std::string_view ve
                 .first_boot = config.first_boot};
     setup.elections.emplace_back(protocol::ElectionName{}, config.election);
     for (const auto& [name, settings] : config.elections) {
-        setup.elections.emplace_back(name, settings);
-        setup.elections.back().second.priority = self.priority_in(name);
+        protocol::ElectionSettings& own = setup.elections.emplace_back(name, settings).second;
+        own.priority = self.priority_in(name);
+        for (const NodeConfig& node : config.nodes) {
+            if (node.priorities.contains(name)) own.priorities[node.id] = node.priority_in(name);
+        }
     }
     return setup;
 }

@@ -39,15 +39,17 @@ std::variant<protocol::Duration, Refusal> parse_duration(std::string_view text) 
         return Refusal{"is too long"};
     }
     if (error != std::errc{} || number < 0) {
-        return Refusal{"is not a whole number and a unit, as in \"50ms\" (ns, us, ms, s, m, h)"};
+        return Refusal{"is not a whole number and a unit, as in \"50ms\" (ns, us, ms, s, m, h, d)"};
     }
     const std::string_view name = text.substr(static_cast<std::size_t>(rest - text.data()));
     if (name.empty()) {
         return Refusal{"has no unit: write \"" + std::string{text} + "ms\" or \"" + std::string{text} + "s\""};
     }
-    const auto unit = std::find_if(units.begin(), units.end(), [&](const Unit& u) { return u.name == name; });
+    constexpr Unit day{"d", 24 * units.front().ns};  // Never written, because nodes compare texts such as "24h".
+    const auto* unit = std::find_if(units.begin(), units.end(), [&](const Unit& u) { return u.name == name; });
+    if (name == day.name) unit = &day;
     if (unit == units.end()) {
-        return Refusal{"is not a whole number and one unit of ns, us, ms, s, m, h, as in \"50ms\""};
+        return Refusal{"is not a whole number and one unit of ns, us, ms, s, m, h, d, as in \"50ms\""};
     }
     if (number > std::numeric_limits<std::int64_t>::max() / unit->ns) {
         return Refusal{"is too long"};

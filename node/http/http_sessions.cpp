@@ -129,10 +129,11 @@ HttpServer::Answer HttpSessions::stop(const HttpRequest& request, const Election
         registry_.hear(caller, lead.process, Hearsay{lead.token});
         return HttpReply{.text = hearsay_line(lead.token)};
     }
+    const bool is_unused = parameter_of(request, "unused") == "1";
     if (std::exchange(lead.is_revoked, false) && !status) {
-        registry_.hear(caller, lead.process, session::Revoked{lead.token});
+        registry_.hear(caller, lead.process, session::Revoked{lead.token, is_unused});
     } else {
-        session::Resign resign;
+        session::Resign resign{.is_unused = is_unused};
         if (status) resign.exit_status = static_cast<std::uint8_t>(*status);
         registry_.hear(caller, lead.process, resign);
         lead.stream->end();

@@ -96,6 +96,11 @@ std::optional<std::string> read_once(const Query& query, session::Once& once) {
         if (!offset) return "utc_offset must be whole seconds east of UTC, at most 18 hours";
         once.utc_offset = jobs::Seconds{*offset};
     }
+    if (query.contains("wait_ms")) {
+        const auto wait = read_number(query.at("wait_ms"), 0, INT64_MAX);
+        if (!wait) return "wait_ms must be whole milliseconds";
+        once.wait = std::chrono::milliseconds{*wait};
+    }
     return std::nullopt;
 }
 
@@ -151,7 +156,7 @@ std::variant<session::Campaign, std::string> read_campaign(const Query& query, s
         if (auto error = read_once(query, campaign.once.emplace())) return *error;
     }
     for (const auto& [key, value] : query) {
-        if (campaign.once && (key == "once_per" || key == "time" || key == "utc_offset")) continue;
+        if (campaign.once && (key == "once_per" || key == "time" || key == "utc_offset" || key == "wait_ms")) continue;
         const auto number = read_number(value, 0, protocol::max_priority);
         if (key == "priority" && number) {
             campaign.priority = protocol::Priority{static_cast<std::uint16_t>(*number)};

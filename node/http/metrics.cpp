@@ -49,10 +49,17 @@ void add_node(Exposition& to, const Measured& measured) {
 }
 
 void add_findings(Exposition& to, const protocol::Status& status) {
-    std::set<std::pair<std::string, protocol::Severity>> kinds;
-    for (const protocol::Finding& finding : findings(status)) kinds.emplace(finding.code, finding.severity);
+    std::set<std::tuple<std::string, protocol::Severity, std::string>> kinds;
+    for (const protocol::Finding& finding : findings(status)) {
+        const bool names_job = finding.code == "job_missed" || finding.code == "job_overdue";
+        kinds.emplace(finding.code, finding.severity, names_job ? finding.election : "");
+    }
     to.begin("finding", "gauge", "1 for each kind of finding that `bellwether status` shows on this node.");
-    for (const auto& [code, severity] : kinds) to.add({{"code", code}, {"severity", to_string(severity)}}, 1);
+    for (const auto& [code, severity, election] : kinds) {
+        Exposition::Labels labels{{"code", code}, {"severity", to_string(severity)}};
+        if (!election.empty()) labels.emplace_back("election", election);
+        to.add(labels, 1);
+    }
 }
 
 void add_elections(Exposition& to, const Measured& measured) {

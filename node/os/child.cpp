@@ -77,9 +77,9 @@ Child Child::execute(const Program& program) {
     const std::vector<char*> words = pointers_to(program.words);
     const std::vector<char*> variables = pointers_to(environment);
     const pid_t parent = ::getpid();
-    const Child child = fork([&](Descriptor channel) {
+    const Child child = fork([&](Descriptor to_parent) {
         if (program.dies_with_thread && !die_with(parent)) ::_exit(exit_not_started);
-        const int report = arrange_descriptors(program.output, channel.release());
+        const int report = arrange_descriptors(program.output, to_parent.release());
         reset_signals();
         ::execvpe(words.front(), words.data(), variables.data());
         const int error = errno;

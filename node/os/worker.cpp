@@ -20,12 +20,16 @@ void Worker::start(Turn turn) {
     thread_ = std::thread{[this] { run(); }};
 }
 
+void Worker::do_posted_jobs() {
+    for (const Job& job : jobs_.take()) job();
+}
+
 void Worker::run() {
     for (Rest rest{.has_more = true}; !ends_;) {
         alarm_.set(rest.until);
         poller_.wait(rest.has_more);
         alarm_.silence();
-        for (const Job& job : jobs_.take()) job();
+        do_posted_jobs();
         rest = turn_();
     }
 }

@@ -36,6 +36,8 @@ public:
 
     // From any thread. Jobs are done in this order.
     void post(Job job) { jobs_.post(std::move(job)); }
+    // Only from within a turn.
+    void do_posted_jobs();
 
 private:
     void run();

@@ -122,7 +122,8 @@ Reload::Result Reload::read(const PresentMesh& mesh) const {
         for (const ConfigError& error : *errors) lines.push_back(to_line(running_.file, error));
         return first_of(lines);
     }
-    Reading reading{.file = std::get<Config>(std::move(loaded)), .next = {}, .own = {}, .changes = {}};
+    Reading reading;
+    reading.file = std::get<Config>(std::move(loaded));
     const NodeConfig* self = reading.file.find(self_.name);
     if (self == nullptr) {
         return std::vector{fmt::format(

@@ -172,13 +172,13 @@ void SessionRegistry::on(SessionId id, const session::FromProcess& message) {
     if (const auto* holds = std::get_if<session::Holds>(&message)) {
         hold(id, *holds);
     } else if (const auto* revoked = std::get_if<session::Revoked>(&message)) {
-        report_({id, protocol::SessionRevoked{revoked->token}});
+        report_({id, protocol::SessionRevoked{revoked->token, revoked->is_unused}});
     } else if (const auto* resign = std::get_if<session::Resign>(&message)) {
         // It receives no more messages and may campaign again.
         Session& resigned = sessions_.at(id);
         of_caller_.erase(*resigned.caller);
         resigned.caller.reset();
-        report_({id, protocol::SessionResign{resign->late, resign->exit_status}});
+        report_({id, protocol::SessionResign{resign->late, resign->exit_status, resign->is_unused}});
     } else if (const auto* alive = std::get_if<session::Alive>(&message)) {
         report_({id, protocol::SessionAlive{.condition = alive->condition, .has_started = alive->has_started}});
     } else {
@@ -245,8 +245,10 @@ void SessionRegistry::hold(SessionId id, const session::Holds& holds) {
 
 // --- Death ---
 
-void SessionRegistry::take_dead() {
-    for (const Process dead : watch_.take_dead()) {
+void SessionRegistry::take_dead(const std::function<void()>& hear_last_words) {
+    const std::vector<Process> all = watch_.take_dead();
+    if (!all.empty()) hear_last_words();
+    for (const Process dead : all) {
         const auto owner = of_process_.find(dead);
         if (owner == of_process_.end()) continue;  // A process that has not answered its challenge.
         const SessionId id = owner->second;

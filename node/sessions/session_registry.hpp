@@ -49,9 +49,9 @@ public:
     void lose(Caller caller) { part_from(caller, protocol::SessionLost::Why::closed); }
 
     // When the descriptor is readable, call take_dead(). It reports processes that have ended and kills those that
-    // worked for them.
+    // worked for them. Before that it calls `hear_last_words`, because a process may end right after its report.
     [[nodiscard]] int fd() const { return watch_.fd(); }
-    void take_dead();
+    void take_dead(const std::function<void()>& hear_last_words = [] {});
 
     // Drops connections that have not answered their challenge in time, and gives back tokens that have run out.
     [[nodiscard]] protocol::Time next_deadline() const;

@@ -83,6 +83,13 @@ bool Host::is_same_membership(const MembershipMark& other) const {
     return is_voter ? other == mark : other.voters_hash == mark.voters_hash;
 }
 
+bool Host::has_records() const {
+    if (!copied) return true;
+    return copied->generation == mark.generation && quorum.reached([&](NodeId voter) {
+        return voter == self.node || (copied->has(voter) && liveness.find(voter)->last.votes);
+    });
+}
+
 bool Host::quorum_linked() const {
     return quorum.reached([&](NodeId voter) {
         if (voter == self.node) {

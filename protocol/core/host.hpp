@@ -50,6 +50,7 @@ public:
     Time awake_since;  // It may have stood still before: then silence was its own.
 
     LastTokens last_tokens;
+    std::optional<RecordsCopied> copied;
 
     Actions actions;
     Time publish_by = never;  // When something is to be shown that has changed.
@@ -80,6 +81,8 @@ public:
     [[nodiscard]] bool quorum_linked() const;
     // The same, counting voters that only have to end their quarantine or new state: a cold start.
     [[nodiscard]] bool quorum_linked_soon() const;
+    // It has copied the records of scheduled jobs from a majority of the present list (19.9).
+    [[nodiscard]] bool has_records() const;
     [[nodiscard]] bool draining() const { return now < drained_until; }
     [[nodiscard]] bool stays_drained() const { return drained_until == never; }
     [[nodiscard]] bool is_list_unfinished() const {

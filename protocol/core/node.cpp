@@ -57,7 +57,7 @@ bool is_for_one_election(const Event& event) {
 
 }  // namespace
 
-const Actions& Node::step(Time now, const Event& event) {
+Actions& Node::step(Time now, const Event& event) {
     host_.actions.clear();
     if (agenda_.leads_any()) gauge_.lead(host_.now, std::max(host_.now, now), host_.interval());
     wake(now, event);
@@ -238,7 +238,8 @@ void Node::recover() {
                               .self = host_.self.node,
                               .knows_no_term = knows_no_term,
                               .has_run = host_.setup.established || recovery.is_refused(host_.now),
-                              .boots_with_all = host_.setup.first_boot == FirstBoot::all};
+                              .boots_with_all = host_.setup.first_boot == FirstBoot::all,
+                              .copied = host_.copied ? &*host_.copied : nullptr};
     if (new_state_write_ == 0 && !coming_list_ && recovery.may_end_new(host_.liveness, mesh)) {
         host_.floor = std::max(host_.floor, recovery.floor_for_end(host_.liveness));
         host_.decide(

@@ -45,7 +45,7 @@ public:
     Node(const Node& other);  // Elections refer to their host.
     Node& operator=(const Node&) = delete;
 
-    const Actions& step(Time now, const Event& event);
+    Actions& step(Time now, const Event& event);
     [[nodiscard]] Time next_deadline() const;
     [[nodiscard]] Status status(Time now) const;
     [[nodiscard]] std::vector<Held> held() const;
@@ -61,6 +61,7 @@ private:
     void on(const Changed& changed);
     void on(const SessionEvent& event);
     void on(const Deadline& deadline);
+    void on(const RecordsCopied& copied) { host_.copied = copied; }
 
     void join(SessionId id, const SessionJoin& wish);
 
@@ -87,6 +88,7 @@ private:
     [[nodiscard]] bool leads_still(NodeId node) const;
     [[nodiscard]] std::string what_changes_voters() const;
     [[nodiscard]] bool is_list_settled();
+    [[nodiscard]] bool majority_has_records() const;
     [[nodiscard]] bool supports_the_same(const Heartbeat& heartbeat) const;
     [[nodiscard]] Term highest_known_term() const;
 

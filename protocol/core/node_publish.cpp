@@ -27,7 +27,8 @@ Heartbeat Node::heartbeat() {
                    .voters = host_.listed_voters(),
                    .wanted = host_.wanted_voters,
                    .keeps_jobs = true,
-                   .mesh = host_.membership.mesh};
+                   .mesh = host_.membership.mesh,
+                   .lacks_records = !host_.has_records()};
     for (Ack& ack : beat.acks) {
         ack.first_boot = host_.recovery.booted_with({ack.peer, ack.incarnation});
     }

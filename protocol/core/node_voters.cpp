@@ -177,7 +177,8 @@ void Node::change_voters() {
         return say_list_again(list.generation + 1, known_to_majority);
     }
     if (host_.may_change_voters && list.generation + 2 < first_of_next) {
-        return take_step();
+        if (majority_has_records()) take_step();
+        return;
     }
     election->give_up();  // It is done, or the files say something else now, or it goes on in another term.
 }
@@ -240,6 +241,15 @@ bool Node::is_list_settled() {
         settled_from_ = host_.now + host_.params().outlasting(longest);
     }
     return host_.now >= settled_from_;
+}
+
+// 19.9. Else a majority of the next list might know nothing of a slot that was claimed under the list before.
+bool Node::majority_has_records() const {
+    return host_.quorum.reached([&](NodeId voter) {
+        if (voter == host_.self.node) return host_.has_records();
+        const Heartbeat& last = host_.liveness.find(voter)->last;
+        return last.membership == host_.mark && last.votes && !last.lacks_records;
+    });
 }
 
 // In each election in which this node is bound to one. And that leader hears the sender: its file may not have it yet.
@@ -308,6 +318,7 @@ std::string Node::what_changes_voters() const {
          names(listed,
                [&](NodeId node) { return last_of(node) && last_of(node)->wanted != wanted && leads_still(node); }),
          " has this file");
+    if (!majority_has_records()) tell("waits until a majority has copied ", "the records of scheduled jobs");
     tell("removes ", names(listed, is_removed));
     tell("waits until another host can lead what ",
          names(listed, [&](NodeId node) { return is_removed(node) && leads_still(node); }), " leads");

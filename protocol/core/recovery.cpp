@@ -65,7 +65,7 @@ bool Recovery::may_end_new(const Liveness& liveness, const Mesh& mesh) {
     }
     const NodeId self = mesh.self;
     const bool may_boot = mesh.knows_no_term && !mesh.has_run;
-    if (hears_majority(liveness, mesh.voters) || (may_boot && told_of_first_boot_)) {
+    if (hears_majority(liveness, mesh) || (may_boot && told_of_first_boot_)) {
         return true;
     }
     const Quorum quorum{mesh.voters};
@@ -83,7 +83,8 @@ bool Recovery::may_end_new(const Liveness& liveness, const Mesh& mesh) {
         });
         return booted_at_.has_value();  // If not yet, then a round trip later.
     }
-    return hears_all_others(liveness, mesh);
+    const auto is_copied = [&](NodeId voter) { return voter == self || mesh.has_records_of(voter); };
+    return hears_all_others(liveness, mesh) && std::ranges::all_of(mesh.voters.lists.front(), is_copied);
 }
 
 // Those of the list and of the file, at one moment. Voters of a list that was just made may have missed a term.
@@ -109,10 +110,12 @@ bool Recovery::hears_all_others(const Liveness& liveness, const Mesh& mesh) cons
 
 // A majority of whole voters, this one not among them: it has a member in every quorum, also in those of a list with
 // one voter more or less, which may have followed. They speak of what they know after the quarantine.
-bool Recovery::hears_majority(const Liveness& liveness, const Membership& voters) const {
+bool Recovery::hears_majority(const Liveness& liveness, const Mesh& mesh) const {
+    const Membership& voters = mesh.voters;
     const auto is_whole = [&](NodeId voter) {
         const Peer* peer = liveness.find(voter);
-        return peer != nullptr && peer->echoed > fresh_after_ && (peer->last.votes || !peer->last.new_state);
+        return peer != nullptr && peer->echoed > fresh_after_ && (peer->last.votes || !peer->last.new_state) &&
+               mesh.has_records_of(voter);
     };
     return std::all_of(voters.lists.begin(), voters.lists.end(), [&](const auto& list) {
         const auto whole = static_cast<std::size_t>(std::count_if(list.begin(), list.end(), is_whole));

@@ -10,6 +10,7 @@
 #include "protocol/core/attendance.hpp"
 #include "protocol/core/liveness.hpp"
 #include "protocol/core/quorum.hpp"
+#include "protocol/event.hpp"
 #include "protocol/time.hpp"
 #include "protocol/types.hpp"
 
@@ -56,6 +57,9 @@ public:
         bool knows_no_term{};  // This voter never knew one.
         bool has_run{};        // The mesh has, by the file: this is no first boot.
         bool boots_with_all{};  // By the file, a quorum is not enough for a first boot.
+        const RecordsCopied* copied{};  // Null if the node keeps no records of scheduled jobs.
+
+        [[nodiscard]] bool has_records_of(NodeId voter) const { return copied == nullptr || copied->has(voter); }
     };
     // Whether enough voters have been heard to end the new state.
     [[nodiscard]] bool may_end_new(const Liveness& liveness, const Mesh& mesh);
@@ -73,7 +77,7 @@ public:
     [[nodiscard]] Time next_deadline(Time now) const;
 
 private:
-    [[nodiscard]] bool hears_majority(const Liveness& liveness, const Membership& voters) const;
+    [[nodiscard]] bool hears_majority(const Liveness& liveness, const Mesh& mesh) const;
     [[nodiscard]] bool hears_all_others(const Liveness& liveness, const Mesh& mesh) const;
 
     Time start_;

@@ -14,7 +14,7 @@ StateMachine::StateMachine(StateMachine&&) noexcept = default;
 StateMachine::StateMachine(const StateMachine& other) : node_(std::make_unique<Node>(*other.node_)) {}
 StateMachine& StateMachine::operator=(StateMachine&&) noexcept = default;
 
-const Actions& StateMachine::step(Time now, const Event& event) { return node_->step(now, event); }
+Actions& StateMachine::step(Time now, const Event& event) { return node_->step(now, event); }
 
 Time StateMachine::next_deadline() const { return node_->next_deadline(); }
 

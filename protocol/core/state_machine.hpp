@@ -1,5 +1,5 @@
-// The node as one value: events with the time in them go in, actions come out. It has no clock, socket, file,
-// thread, dice or logger, so a simulator, a test and the daemon run the same lines.
+// The elections of a node as one value: events with the time in them go in, actions come out. It has no clock, socket,
+// file, thread, dice or logger, so a simulator, a test and the daemon run the same lines.
 #pragma once
 
 #include <memory>
@@ -29,8 +29,8 @@ public:
 
     // Pure: the same calls give the same actions, in the order in which they are to be performed. `now` never goes
     // back. Costs microseconds, never blocks, never throws on what a peer sends. The actions are valid until the
-    // next call.
-    [[nodiscard]] const Actions& step(Time now, const Event& event);
+    // next call, and may be moved away.
+    [[nodiscard]] Actions& step(Time now, const Event& event);
 
     // The latest moment at which step(now, Deadline{}) must be called.
     [[nodiscard]] Time next_deadline() const;

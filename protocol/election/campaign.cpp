@@ -26,7 +26,7 @@ void Election::consider_campaign() {
     }
     // Rule 2 is a pre-vote that costs no round trip.
     const bool is_quorum_free = host_.quorum.reached([&](NodeId voter) { return shows_free(voter); });
-    if (!may || !voter_.is_free() || !is_quorum_free) {
+    if (!may || !voter_.is_free() || !is_quorum_free || awaits_better_host()) {
         may_since_.reset();
         rehearsal_.end();
         return;
@@ -41,6 +41,21 @@ void Election::consider_campaign() {
                 .need = host_.quorum.voters()});
         campaign(false, leader_view_.last_leader() == host_.self.node ? Reason::renewed : Reason::elected, {});
     }
+}
+
+// 7.16. Processes that start on all hosts at once arrive in any order, and the first one shall not win by that.
+bool Election::awaits_better_host() const {
+    const Session* first = takes_sessions() ? sessions_.front() : nullptr;
+    if (first == nullptr || host_.now >= first->patient_until) return false;
+    return std::ranges::any_of(host_.listed_voters(), [&](NodeId voter) {
+        if (voter == host_.self.node || !host_.is_linked(voter)) return false;
+        const Heartbeat& last = host_.liveness.find(voter)->last;
+        const OtherNode* node = others_.find(voter);
+        const bool has_process =
+            node != nullptr && (node->view.eligible != Eligible::no || node->view.remarks.hindered != Hindered::no);
+        return configured_priority(voter) > rank().priority && !has_process && !last.unfit && !last.draining &&
+               !last.leaving;
+    });
 }
 
 // The bully rule (7.4): a node waits one campaign timeout for each better-ranked node, so that the best one campaigns

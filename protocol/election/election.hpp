@@ -189,6 +189,7 @@ private:
     void let_go(Reason reason);
 
     // Eligibility.
+    [[nodiscard]] Priority configured_priority(NodeId node) const;
     [[nodiscard]] Rank rank() const;
     [[nodiscard]] const Condition& condition() const;
     [[nodiscard]] Eligibility eligibility(bool as_last_resort = false) const;
@@ -203,6 +204,7 @@ private:
     // Campaigning.
     [[nodiscard]] bool shows_free(NodeId voter) const;
     void consider_campaign();
+    [[nodiscard]] bool awaits_better_host() const;
     [[nodiscard]] Time turn() const;  // While rules 1 and 2 are true.
     [[nodiscard]] bool is_sure_to_win();
     [[nodiscard]] Term next_term() const;

@@ -6,6 +6,13 @@
 
 namespace bellwether::protocol {
 
+// By the file of this node.
+Priority Election::configured_priority(NodeId node) const {
+    if (const auto named = settings_.priorities.find(node); named != settings_.priorities.end()) return named->second;
+    const Member* member = host_.setup.find(node);
+    return member == nullptr ? Priority{} : member->priority;
+}
+
 // A session may ask for a lower priority than its node has. To change the voters is no work for users, so a witness may
 // lead that election, and so may a drained node.
 Rank Election::rank() const {
@@ -27,7 +34,8 @@ const Condition& Election::condition() const {
 
 bool Election::is_drained() const { return host_.draining() && name_ != voters_election(); }
 
-// As a last resort, neither a step-down nor a failed check is an obstacle.
+// As a last resort, neither a step-down nor a failed check is an obstacle. But a service can move on later, and a
+// scheduled job cannot: it never starts on an unfit host.
 Eligibility Election::eligibility(bool as_last_resort) const {
     if (!host_.is_voter) return {Eligible::no, Obstacle::observer};
     if (rank().priority.value == 0) return {Eligible::no, Obstacle::witness};
@@ -41,7 +49,8 @@ Eligibility Election::eligibility(bool as_last_resort) const {
     if (is_drained()) return {Eligible::no, Obstacle::drained};
     if (has_stepped_down() && !as_last_resort) return {Eligible::no, Obstacle::stepped_down};
     if (host_.is_to_go && !as_last_resort) return {Eligible::no, Obstacle::to_leave_voters};
-    if (condition().health != Health::passes && !as_last_resort) return {Eligible::no, Obstacle::unfit};
+    const bool is_job = takes_sessions() && sessions_.front()->is_job;
+    if (condition().health != Health::passes && (!as_last_resort || is_job)) return {Eligible::no, Obstacle::unfit};
     if (host_.recovery.in_quarantine()) return {Eligible::soon, Obstacle::quarantine};
     if (host_.recovery.is_new()) return {Eligible::soon, Obstacle::new_state};
     if (!host_.quorum_linked()) {

@@ -26,7 +26,8 @@ void Election::join(SessionId id, const SessionJoin& wish) {
                     .metadata_version = metadata_version(wish.metadata),
                     .heard_at = host_.now,
                     .condition = wish.condition,
-                    .is_job = wish.once.has_value()});
+                    .is_job = wish.once.has_value(),
+                    .patient_until = host_.now + wish.patience});
     last_event_ = host_.now;
     tell(id, session::Joined{id.value});
     decide({.rule = Rule::session_joined, .have = sessions_.size(), .session = id});
@@ -162,11 +163,13 @@ void Election::kill_held(Holder& holder) {
 
 // --- Leading through a session ---
 
-// A drained host begins no scheduled job, because no hand-over would interrupt it (19.7).
+// No hand-over interrupts a scheduled job (19.7). So a host begins none if it is drained or unfit, or if a host of
+// higher priority has a call, too.
 bool Election::has_work() const {
     const Session* first = sessions_.front();
     if (first == nullptr) return false;
-    return !first->is_job || sessions_.holder() != nullptr || !is_drained();
+    if (!first->is_job || sessions_.holder() != nullptr) return true;
+    return !is_drained() && condition().health == Health::passes && preemptor() == nobody;
 }
 
 // The first that stands has the token; without any, leadership goes where one does.
@@ -285,6 +288,7 @@ Time Election::next_session_deadline() const {
         return next;
     }
     consider(silent_at(sessions_.heard_since()));
+    if (const Session* first = sessions_.front()) consider(first->patient_until);
     const auto* leader = std::get_if<Leader>(&role_);
     const Holder* holder = sessions_.holder();
     if (leader != nullptr && !leader->handover) {

@@ -19,39 +19,35 @@ constexpr Duration patience_for_voters = 1s;
 // An ordinary call is over sooner, and needs no explanation.
 constexpr Duration explain_after = 250ms;
 
-Hindrance hindrance_by(const Record& rival, const Slot& slot, const Setup& setup) {
-    const std::string host = host_name(setup, rival.claim.host.node);
-    if (!rival.has_started()) {
-        return {"claimed", "the slot of " + rival.slot.text() + " was claimed by " + host + ", and no start is known"};
+// So long a repetition waits before it claims, so that another one that was asked for at once gets the same round.
+constexpr Duration gathering = 1s;
+
+// The beginning of the first slot like this one that no run of another length overlaps.
+TimeOfDay first_free_begin(const Records& records, const Slot& slot) {
+    TimeOfDay free = slot.end();
+    for (const Record* record : records) {
+        if (record->is_run() && record->slot.collides_with(slot)) free = std::max(free, record->slot.end());
     }
-    const std::string started = "the job of the slot of " + rival.slot.text() + " has started on " + host;
-    if (rival.slot.period == slot.period) return {"done", started, true};
-    return {"overlap",
-            started + " as once per " + period_text(rival.slot.period) + ", which overlaps this slot of " +
-                period_text(slot.period) + ": use one duration for an election on all hosts",
-            true};
+    return Slot::at(free - 1s, slot.period, slot.utc_offset).end();
 }
 
 // After a long wait the slot is far from the time of the voters, although no clock is wrong.
-Hindrance too_late(const Slot& slot, const std::string& waited_for) {
-    return {"clock", "it is too late for the slot of " + slot.text() + ": " + waited_for, true};
+Hindrance too_late(const Slot& slot, const Hindrance& waited_for) {
+    return {"clock", "it is too late for the slot of " + slot.text() + ": " + waited_for.text, true};
 }
 
 }  // namespace
 
 Time Jobs::drive(Call& call) {
     if (!call.has_joined || call.is_over) return never;
+    if (call.is_granted) return drive_granted(call);
     const bool has_expired = call.lease && now_.steady >= call.lease->valid_until;
-    if (call.is_granted) {
-        if (has_expired) interrupt(call);
-        return has_expired ? never : call.lease->valid_until;
-    }
     exchange_.refresh(std::max(call.called_at, now_.steady - ask_every));
-    const std::optional<Hindrance> why = hindrance(call);
+    if (call.is_again && call.round == 0) choose_slot(call);
+    const std::optional<Hindrance> why = call.is_again ? hindrance_of_repetition(call) : hindrance(call);
     if (why && why->is_final) {
-        note_other_schedule(call);
         const bool has_outlasted_slot = why->reason == "clock" && now_.steady > call.called_at + clock_tolerance / 2;
-        refuse(call, has_outlasted_slot ? too_late(call.slot, call.waits_for) : *why);
+        refuse(call, has_outlasted_slot ? too_late(call.slot, call.why) : *why);
         return never;
     }
     set_candidate(call, !why);  // 19.2
@@ -65,25 +61,38 @@ Time Jobs::drive(Call& call) {
     return now_.steady + look_every;
 }
 
+// A process that has not reported its start may still say that it has left its token unused (19.4).
+Time Jobs::drive_granted(Call& call) {
+    if (now_.steady < call.lease->valid_until) return call.lease->valid_until;
+    if (call.claim->record.has_started()) {
+        interrupt(call);
+    } else {
+        set_candidate(call, false);
+    }
+    return never;
+}
+
 // --- Whether a call may go on ---
 
 Poll Jobs::poll(const Call& call, std::uint64_t position) const {
-    const Exchange::Partner own{.keeps_jobs = true,
-                                .has_new_state = has_new_state_,
-                                .receipt = {now_.steady, ledger_.is_stored(position) ? position : 0, now_.time_of_day}};
-    Poll result{call.slot, now_.time_of_day, call.called_at, position};
-    for (const NodeId voter : voters_) {
+    const Exchange::Partner own{
+        .keeps_jobs = true,
+        .has_new_state = own_.has_new_state,
+        .receipt = {now_.steady, ledger_.is_stored(position) ? position : 0, now_.time_of_day, true}};
+    Poll result{call.slot, now_.time_of_day, call.called_at, position, call.is_again};
+    for (const NodeId voter : own_.voters) {
         result.count(voter, voter == self_.node ? &own : exchange_.find(voter, now_.steady));
     }
     return result;
 }
 
-// Of the other claims of its slot, the one that has come furthest.
+// Of the other claims of its slot, the one that has come furthest. A repetition has no rival in earlier rounds.
 const Record* Jobs::rival_of(const Call& call) const {
     const Record* rival = nullptr;
     for (const Record* record : ledger_.of(call.election)) {
         const bool is_own = call.claim && call.claim->record.claim == record->claim;
         if (is_own || record->stage == Stage::withdrawn || !record->slot.collides_with(call.slot)) continue;
+        if (record->details.round < call.round) continue;
         if (rival == nullptr || record->stage > rival->stage) rival = record;
     }
     return rival;
@@ -98,23 +107,74 @@ std::optional<Hindrance> Jobs::hindrance(const Call& call) const {
     auto of_voters = voters.hindrance(setup_);
     const bool may_still_answer = !voters.is_complete() && now_.steady < call.called_at + patience_for_voters;
     if (of_voters && (of_voters->is_final || may_still_answer)) return of_voters;
-    if (const Record* rival = rival_of(call)) return hindrance_by(*rival, call.slot, setup_);
+    if (const Record* rival = rival_of(call)) return hindrance_by(*rival, call);
     return of_voters;
+}
+
+// 19.11
+std::optional<Hindrance> Jobs::hindrance_of_repetition(const Call& call) const {
+    const Poll voters = poll(call, 0);
+    if (auto of_voters = voters.hindrance(setup_)) return of_voters;
+    const Record* rival = call.round == 0 ? nullptr : rival_of(call);
+    if (rival != nullptr) return hindrance_by(*rival, call);
+    if (const Record* run = under_way(call)) {
+        const std::string host = host_name(setup_, run->claim.host.node);
+        if (run->details.round > 0) return Hindrance{"done", "the job is being repeated on " + host, true};
+        return Hindrance{"running", "the job of the slot of " + run->slot.text() + " still runs on " + host, true};
+    }
+    if (call.round != 0 && now_.steady >= call.called_at + gathering) return std::nullopt;
+    if (call.round != 0 || now_.steady < call.called_at + patience_for_voters) {
+        return Hindrance{"not_leading", "the voters are asked which slot was run or missed last"};
+    }
+    return Hindrance{"no_run", "no run of this job is known, and no missed one: there is nothing to repeat", true};
+}
+
+Hindrance Jobs::hindrance_by(const Record& rival, const Call& call) const {
+    const std::string host = host_name(setup_, rival.claim.host.node);
+    if (!rival.has_started()) {
+        return {"claimed", "the slot of " + rival.slot.text() + " was claimed by " + host + ", and no start is known"};
+    }
+    const std::string started = "the job of the slot of " + rival.slot.text() + " has started on " + host;
+    if (rival.slot.period != call.slot.period && !call.is_again) {
+        const TimeOfDay free = first_free_begin(ledger_.of(call.election), call.slot);
+        return {"overlap",
+                started + " as once per " + period_text(rival.slot.period) + ", which overlaps this slot; once per " +
+                    period_text(call.slot.period) + " it runs again from " + time_text(free, call.slot.utc_offset),
+                true};
+    }
+    if (!has_called_other_command(call)) return {"done", started, true};
+    return {"other_command",
+            "this host has called another command in the same slot, and only one of them runs: give each command an "
+            "election of its own",
+            true};
+}
+
+// The claim of another call whose token leads.
+const Record* Jobs::under_way(const Call& call) const {
+    const Token token = leading(call.election);
+    for (const Record* record : ledger_.of(call.election)) {
+        const bool is_own = call.claim && call.claim->record.claim == record->claim;
+        const bool has_no_end = record->stage == Stage::claimed || record->stage == Stage::started;
+        if (!is_own && has_no_end && record->token == token) return record;
+    }
+    return nullptr;
 }
 
 // What a call without a hindrance waits for.
 Hindrance Jobs::delay(const Call& call) const {
     if (call.claim)
         return {"recording", "no majority has written the claim of this host to disk yet: disks may be slow or full"};
-    const Token token = leading(call.election);
-    for (const Record* record : ledger_.of(call.election)) {
-        if (record->stage != Stage::started || record->token != token) continue;
-        return {"earlier_job", "the job of an earlier slot (" + record->slot.text() + ") still runs on " +
-                                   host_name(setup_, record->claim.host.node)};
+    if (const Record* run = under_way(call)) {
+        return {"earlier_job", "the job of an earlier slot (" + run->slot.text() + ") still runs on " +
+                                   host_name(setup_, run->claim.host.node)};
     }
+    if (call.condition.health != Health::passes)
+        return {"not_leading", "the check of the job " + words(call.condition)};
+    if (own_.is_unfit) return {"not_leading", "the host does not pass its check, so it starts no job"};
+    if (own_.is_drained) return {"not_leading", "the host is drained, so it starts no job"};
     return {"not_leading",
-            "no host has claimed the slot, and this call does not lead: its host may be drained or unfit, or another "
-            "process leads"};
+            "no host has claimed the slot, and this call does not lead: its priority may be 0, or another process or a "
+            "host of higher priority goes first"};
 }
 
 // 19.3. `hindrance` has found no other claim in the replies. A lease that is not being extended would waste the slot.
@@ -126,6 +186,27 @@ bool Jobs::may_start(const Call& call) const {
 }
 
 // --- What becomes of it ---
+
+// 19.11. The replies of a majority have every run.
+void Jobs::choose_slot(Call& call) {
+    const Poll voters = poll(call, 0);
+    const bool has_waited = voters.is_complete() || now_.steady >= call.called_at + patience_for_voters;
+    if (!voters.has_majority() || !has_waited || under_way(call) != nullptr) return;
+    const Records records = ledger_.of(call.election);
+    if (const Record* last = Outline{records, now_.time_of_day}.to_repeat()) {
+        call.slot = last->slot;
+        call.round = last_round(records, call.slot) + 1;
+    }
+}
+
+// 19.4
+void Jobs::take_back_grant(Call& call) {
+    if (!call.is_granted || call.is_over || call.claim->record.has_started()) return;
+    call.is_granted = false;
+    call.lease.reset();
+    call.why = {"not_leading", "its process got its turn too late"};
+    withdraw(call);
+}
 
 void Jobs::set_candidate(Call& call, bool is_candidate) {
     if (std::exchange(call.is_candidate, is_candidate) == is_candidate) return;
@@ -141,7 +222,9 @@ void Jobs::claim(Call& call) {
 void Jobs::grant(Call& call) {
     call.is_granted = true;
     call.claim->record.token = call.lease->token;
-    emit(TellSession{call.id, *call.lease});
+    session::Granted granted = *call.lease;
+    if (call.is_again) granted.slot = call.slot.begin;
+    emit(TellSession{call.id, granted});
 }
 
 void Jobs::give_back(Call& call) {
@@ -160,13 +243,14 @@ void Jobs::withdraw(Call& call) {
 }
 
 void Jobs::explain(Call& call, const Hindrance& why) {
-    if (now_.steady < call.called_at + explain_after || call.waits_for == why.text) return;
-    call.waits_for = why.text;
+    if (now_.steady < call.called_at + explain_after + (call.is_again ? gathering : Duration{})) return;
+    call.why = why;
+    if (std::exchange(call.explained, why.text) == why.text) return;
     emit(TellSession{call.id, session::Pending{why.reason, why.text}});
 }
 
 void Jobs::refuse(Call& call, const Hindrance& why) {
-    call.waits_for = why.reason == "done" ? "" : why.text;
+    call.why = why;
     end(call);
     emit(TellSession{call.id, session::Refused{why.reason, why.text}});
     emit(SessionEvent{call.id, SessionResign{}});
@@ -183,21 +267,10 @@ void Jobs::interrupt(Call& call) {
 void Jobs::end(Call& call) {
     if (std::exchange(call.is_over, true)) return;
     withdraw(call);
-    if (!call.is_granted && !call.waits_for.empty()) remark(call, "was not started here: " + call.waits_for, true);
+    if (!call.is_granted) leave_note(call);
 }
 
 // --- Records ---
-
-// A claim that is withdrawn from the beginning lets every node report the other duration or time zone.
-void Jobs::note_other_schedule(const Call& call) {
-    const Record* rival = rival_of(call);
-    if (rival == nullptr || rival->slot == call.slot) return;
-    const Records records = ledger_.of(call.election);
-    const bool is_noted = std::any_of(records.begin(), records.end(), [&](const Record* record) {
-        return record->claim.host.node == self_.node && record->slot == call.slot;
-    });
-    if (!is_noted) publish(new_record(call, Stage::withdrawn));
-}
 
 // Only the process knows that the job has started. Without its word the other calls must not take the slot for done.
 void Jobs::advance(Call& call, Stage stage, std::uint8_t exit_status) {
@@ -219,7 +292,8 @@ Record Jobs::new_record(const Call& call, Stage stage) {
             .slot = call.slot,
             .token = call.lease ? call.lease->token : Token{},
             .stage = stage,
-            .since = now_.time_of_day};
+            .since = now_.time_of_day,
+            .details = {.command = call.command, .round = call.round}};
 }
 
 void Jobs::publish(const Record& record) {

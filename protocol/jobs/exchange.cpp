@@ -25,12 +25,36 @@ bool merge_page(std::span<const std::uint8_t> bytes, Ledger& ledger, Time now) {
 bool Exchange::hear(const Heartbeat& heartbeat, Time now) {
     Partner& partner = partners_[heartbeat.sender];
     if (partner.incarnation != heartbeat.incarnation) partner = {.incarnation = heartbeat.incarnation};
-    const bool is_back = now >= partner.heard_until;
-    if (is_back) partner.asked_at = long_ago;
+    const bool has_new_state = heartbeat.new_state && !heartbeat.votes;
+    const bool has_other_state = partner.has_new_state != has_new_state || partner.keeps_jobs != heartbeat.keeps_jobs;
+    const bool is_anew = now >= partner.heard_until || has_other_state;
+    if (has_other_state) {  // What it has answered with new state may lack records.
+        partner.receipt = {};
+        partner.is_copied = false;
+    }
+    if (is_anew) {
+        partner.asked_at = long_ago;
+        partner.heard_since = now;
+    }
     partner.keeps_jobs = heartbeat.keeps_jobs;
-    partner.has_new_state = heartbeat.new_state;
+    partner.has_new_state = has_new_state;
     partner.heard_until = now + heartbeat.lease;
-    return is_back;
+    return is_anew;
+}
+
+void Exchange::copy_anew(Time since) {
+    copied_since_ = since;
+    if (since != never) refresh(since);
+    for (auto& [node, partner] : partners_) partner.is_copied = false;
+}
+
+std::vector<NodeId> Exchange::copied(const Ledger& ledger) {
+    std::vector<NodeId> nodes;
+    for (auto& [node, partner] : partners_) {
+        partner.is_copied |= partner.receipt.asked_at >= copied_since_ && ledger.is_stored(partner.receipt.position);
+        if (partner.is_copied || !partner.keeps_jobs) nodes.push_back(node);
+    }
+    return nodes;
 }
 
 void Exchange::hear(const JobsRequest& request, Route route, Ledger& ledger, Time now) {
@@ -52,15 +76,17 @@ void Exchange::hear(const JobsReply& reply, Ledger& ledger, Time now) {
     partner.has_more = reply.has_more;
     partner.stored = std::max(partner.stored, reply.stored);
     partner.read = std::max(partner.read, reply.upto);
-    if (!reply.has_more && asked_at >= partner.receipt.asked_at) {
-        partner.receipt = {asked_at, reply.stored, TimeOfDay{Seconds{reply.unix_s}}};
+    if (!reply.has_more && asked_at >= std::max(partner.receipt.asked_at, partner.heard_since)) {
+        partner.receipt = {asked_at, reply.stored, TimeOfDay{Seconds{reply.unix_s}}, reply.keeps_details,
+                           ledger.position()};
     }
 }
 
 Time Exchange::next_request(const Partner& partner, Time now) const {
     if (!partner.keeps_jobs || now >= partner.heard_until) return never;
     if (partner.owes_reply) return partner.asked_at + repeat_request_after;
-    if (partner.has_more || partner.stored < to_spread_ || partner.asked_at < fresh_since_) return now;
+    const bool is_stale = partner.asked_at < fresh_since_ || partner.receipt.asked_at < partner.heard_since;
+    if (partner.has_more || partner.stored < to_spread_ || is_stale) return now;
     return partner.asked_at + idle_request_every;
 }
 
@@ -102,7 +128,8 @@ JobsReply Exchange::answer(const JobsRequest& request, const Ledger& ledger, Tim
             .unix_s = static_cast<std::uint64_t>(now.time_since_epoch().count()),
             .upto = page.upto,
             .has_more = page.has_more,
-            .records = encode_records(page.records)};
+            .records = encode_records(page.records),
+            .keeps_details = true};
 }
 
 Time Exchange::next_deadline(Time now) const {

@@ -21,6 +21,8 @@ public:
         Time asked_at = long_ago;
         std::uint64_t stored{};  // The sender had the records of this node on disk up to this position.
         TimeOfDay time_of_day{};
+        bool keeps_details{};
+        std::uint64_t position{};  // Up to here the ledger of this node has the records of the sender.
     };
 
     // One incarnation of another node.
@@ -35,11 +37,13 @@ public:
         std::uint64_t stored{};  // A position in the ledger of this node.
         std::uint64_t read{};  // A position in its ledger.
         Receipt receipt{};
+        Time heard_since = long_ago;  // Without a break, and with the state that it has now.
+        bool is_copied{};  // Since copy_anew().
     };
 
     explicit Exchange(Instance self) : self_{self} {}
 
-    // Returns whether the sender was not heard until now.
+    // Returns whether the sender is heard anew, or its state is new no more.
     bool hear(const Heartbeat& heartbeat, Time now);
     void hear(const JobsRequest& request, Route route, Ledger& ledger, Time now);
     void hear(const JobsReply& reply, Ledger& ledger, Time now);
@@ -48,6 +52,11 @@ public:
     void spread(std::uint64_t position) { to_spread_ = position; }
     // Every node shall be asked at this time or later.
     void refresh(Time since) { fresh_since_ = std::max(fresh_since_, since); }
+
+    // Only what nodes answer from this time on counts as copied. With `never`, nothing does.
+    void copy_anew(Time since);
+    // The nodes whose records this node has on disk since then, and those that keep none.
+    [[nodiscard]] std::vector<NodeId> copied(const Ledger& ledger);
 
     // The requests and replies that are due.
     [[nodiscard]] std::vector<Send> take_messages(const Ledger& ledger, Moment now);
@@ -72,6 +81,7 @@ private:
     std::deque<Question> questions_;
     std::uint64_t to_spread_ = 0;
     Time fresh_since_ = long_ago;
+    Time copied_since_ = never;
 };
 
 }  // namespace bellwether::protocol::jobs

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "protocol/types.hpp"
 
@@ -20,6 +21,16 @@ struct JobStatus {
     std::uint64_t exit_status{};
     std::uint64_t last_success{};  // 0: none is known.
     std::string disagreement{};  // Other durations or time zones with which it is called; "" if there are none.
+    std::uint64_t missed_slot{};  // The newest that was called and not run since the last success; 0: there is none.
+    std::string missed_slot_text{};
+    std::string missed_cause{};
+    std::uint64_t overdue_after_s{};  // 0: the file does not say how often it must succeed.
+    std::uint64_t without_success_s{};  // Since its last success, or since it was declared.
+    std::vector<std::string> callers{};  // The hosts that called it in its last two slots; empty if that is not known.
+    std::vector<std::string> obstacles{};  // "on b: ...", for each host that could not have run the last slot.
+    bool is_uncertain{};  // This node does not know what a majority knows.
+
+    [[nodiscard]] bool is_overdue() const { return overdue_after_s != 0 && without_success_s > overdue_after_s; }
 };
 
 }  // namespace bellwether::protocol

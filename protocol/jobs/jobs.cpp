@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "protocol/codec.hpp"
-#include "protocol/jobs/summary.hpp"
 #include "protocol/params.hpp"
+#include "protocol/wording.hpp"
 
 namespace bellwether::protocol::jobs {
 
@@ -13,12 +13,28 @@ namespace {
 
 constexpr Duration forget_every = std::chrono::minutes{1};
 
+Declared declared_in(const Setup& setup) {
+    Declared declared;
+    for (const auto& [election, settings] : setup.elections) {
+        if (settings.overdue_after > Duration{}) declared.emplace(election, settings.overdue_after);
+    }
+    return declared;
+}
+
+// 7.16. A process that does not say how long it waits may give up soon.
+Duration patience_of(const session::Once& once) {
+    using std::chrono::milliseconds;
+    if (once.again) return {};
+    return std::min<milliseconds>({2s, milliseconds{once.per} / 4, once.wait.value_or(1s) / 2});
+}
+
 }  // namespace
 
 Jobs::Jobs(Setup setup, Incarnation incarnation, const std::vector<Record>& on_disk, Time now)
     : setup_{std::move(setup)},
       self_{setup_.self, incarnation},
       now_{.steady = now},
+      declared_{declared_in(setup_)},
       ledger_{on_disk, now},
       exchange_{self_} {}
 
@@ -28,7 +44,11 @@ bool Jobs::take(Moment now, const Event& event) {
     now_ = now;
     if (const auto* received = std::get_if<Received>(&event)) return hear(*received);
     if (const auto* news = std::get_if<SessionEvent>(&event)) return hear(*news);
-    if (const auto* changed = std::get_if<Changed>(&event)) setup_ = changed->setup;
+    if (const auto* changed = std::get_if<Changed>(&event)) {
+        setup_ = changed->setup;
+        declared_ = declared_in(setup_);
+        due_ = forget_at_ = long_ago;
+    }
     return false;
 }
 
@@ -40,7 +60,7 @@ bool Jobs::hear(const Received& received) {
         exchange_.hear(*reply, ledger_, now_.steady);
     } else {
         const auto* heartbeat = std::get_if<Heartbeat>(&received.message);
-        const bool is_of_this_mesh = heartbeat != nullptr && !are_different_meshes(heartbeat->mesh, mesh_);
+        const bool is_of_this_mesh = heartbeat != nullptr && !are_different_meshes(heartbeat->mesh, own_.mesh);
         if (is_of_this_mesh && exchange_.hear(*heartbeat, now_.steady)) wake();
         return false;
     }
@@ -56,11 +76,15 @@ bool Jobs::hear(const SessionEvent& event) {
     Call* call = find(event.session);
     if (call == nullptr) return false;
     if (const auto* alive = std::get_if<SessionAlive>(&event.news)) {
+        call->condition = alive->condition.value_or(call->condition);
         if (alive->has_started) advance(*call, Stage::started);
     } else if (const auto* revoked = std::get_if<SessionRevoked>(&event.news)) {
         if (!call->is_granted) return true;  // It cannot give back what it was not given.
-        if (revoked->token == call->lease->token) interrupt(*call);
+        if (revoked->token != call->lease->token) return false;
+        if (revoked->is_unused) take_back_grant(*call);
+        if (call->is_granted) interrupt(*call);
     } else if (const auto* resign = std::get_if<SessionResign>(&event.news)) {
+        if (resign->is_unused) take_back_grant(*call);
         advance(*call, resign->exit_status ? Stage::ended : Stage::interrupted, resign->exit_status.value_or(0));
         end(*call);
     } else {
@@ -77,17 +101,26 @@ void Jobs::join(SessionId id, SessionJoin wish) {
             .election = wish.election,
             .slot = Slot::at(once.time.value_or(now_.time_of_day), once.per, once.utc_offset.value_or(Seconds{})),
             .priority = wish.priority.value_or(Priority{max_priority}),
-            .called_at = now_.steady};
+            .called_at = now_.steady,
+            .command = once.command,
+            .condition = wish.condition,
+            .is_again = once.again,
+            .why = {"not_leading", "the call has ended before its turn"}};
+    const std::string obstacle = once.obstacle;
     wish.priority = Priority{};
+    wish.patience = patience_of(once);
     emit(SessionEvent{id, std::move(wish)});
     if (calls_.size() > max_calls) {
-        refuse(call, {"limit", "this node has as many calls of scheduled jobs as it may"});
+        refuse(call, {"limit", "this node has " + text(max_calls) + " calls of scheduled jobs, as many as it may"});
     } else if (ledger_.size() >= max_records) {
-        refuse(call, {"limit", "this node has as many records of scheduled jobs as it may"});
+        refuse(call, {"limit", "this node has " + text(max_records) + " records of scheduled jobs, as many as it may"});
+    } else if (!obstacle.empty()) {
+        refuse(call, {"unable", obstacle, true});
     }
 }
 
-void Jobs::stored() {
+void Jobs::stored(Moment now) {
+    now_ = now;
     ledger_.end_write();
     wake();
 }
@@ -107,9 +140,7 @@ bool Jobs::take(const Action& action) {
         if (Call* call = find(over->session)) end(*call);
         calls_.erase(over->session);
     } else if (const auto* own = std::get_if<Publish>(&action)) {
-        voters_ = own->heartbeat.voters;
-        has_new_state_ = own->heartbeat.new_state;
-        mesh_ = own->heartbeat.mesh;
+        hear_own(own->heartbeat);
     } else if (const auto* announce = std::get_if<Announce>(&action)) {
         const Announcement& said = announce->announcement;
         if (said.leader_id == nobody) {
@@ -121,8 +152,24 @@ bool Jobs::take(const Action& action) {
     return false;
 }
 
+// 19.8 and 19.9. What other nodes knew before the quarantine was over, or before this list, is not enough.
+void Jobs::hear_own(const Heartbeat& heartbeat) {
+    if (heartbeat.membership.generation != own_.generation || heartbeat.quarantine != own_.is_in_quarantine) {
+        exchange_.copy_anew(heartbeat.quarantine ? never : now_.steady);
+        wake();
+    }
+    own_ = {.voters = heartbeat.voters,
+            .generation = heartbeat.membership.generation,
+            .mesh = heartbeat.mesh,
+            .has_new_state = heartbeat.new_state && !heartbeat.votes,
+            .is_in_quarantine = heartbeat.quarantine,
+            .is_unfit = heartbeat.unfit,
+            .is_drained = heartbeat.draining};
+}
+
 bool Jobs::hold_back(Call& call, const session::FromNode& message) {
-    if (std::holds_alternative<session::Refused>(message)) {
+    if (const auto* refused = std::get_if<session::Refused>(&message)) {
+        if (!call.is_over) call.why = {refused->reason, refused->text};
         end(call);
         return false;
     }
@@ -153,12 +200,17 @@ std::vector<Effect> Jobs::step(Moment now) {
     now_ = now;
     if (forget_at_ <= now.steady) {
         forget_at_ = now.steady + forget_every;
-        ledger_.forget(now);
+        ledger_.forget(now, declared_);
+        declare_jobs();
     }
-    Time next = forget_at_;
+    Time next = ledger_.size() == 0 ? never : forget_at_;
     for (auto& [id, call] : calls_) next = std::min(next, drive(call));
     for (Send& send : exchange_.take_messages(ledger_, now)) emit(std::move(send));
     if (auto write = ledger_.begin_write()) emit(std::move(*write));
+    if (RecordsCopied copied{own_.generation, exchange_.copied(ledger_)}; copied != copied_) {
+        copied_ = copied;
+        emit(std::move(copied));
+    }
     due_ = std::min(next, exchange_.next_deadline(now.steady));
     return std::exchange(effects_, {});
 }
@@ -176,14 +228,6 @@ Jobs::Call* Jobs::find(SessionId id) {
 Token Jobs::leading(const ElectionName& election) const {
     const auto found = leading_.find(election);
     return found == leading_.end() ? Token{} : found->second;
-}
-
-std::vector<JobStatus> Jobs::status(TimeOfDay now) const {
-    std::vector<JobStatus> all;
-    for (const ElectionName& election : ledger_.elections()) {
-        if (auto job = summarize(ledger_.of(election), leading(election), setup_, now)) all.push_back(std::move(*job));
-    }
-    return all;
 }
 
 }  // namespace bellwether::protocol::jobs

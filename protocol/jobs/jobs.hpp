@@ -4,7 +4,7 @@
 // a candidate while its slot is free, and holds its grant back until a majority has recorded a claim. The election
 // knows nothing of slots. Like the state machine, it has no clock, socket or disk.
 //
-// jobs.cpp notes what happens; calls.cpp has the rules.
+// jobs.cpp takes events and actions; calls.cpp has the rules; notes.cpp has what is recorded for people.
 #pragma once
 
 #include <cstddef>
@@ -18,10 +18,10 @@
 #include "protocol/action.hpp"
 #include "protocol/event.hpp"
 #include "protocol/jobs/exchange.hpp"
-#include "protocol/jobs/job_status.hpp"
 #include "protocol/jobs/ledger.hpp"
 #include "protocol/jobs/poll.hpp"
 #include "protocol/setup.hpp"
+#include "protocol/status.hpp"
 
 namespace bellwether::protocol::jobs {
 
@@ -33,8 +33,8 @@ struct Remark {
     bool is_warning{};
 };
 
-// A SessionEvent is for the state machine, and is not shown to `take` again. A Write ends with `stored`.
-using Effect = std::variant<SessionEvent, TellSession, Send, Write, Remark>;
+// An event is for the state machine, and is not shown to `take` again. A Write ends with `stored`.
+using Effect = std::variant<SessionEvent, RecordsCopied, TellSession, Send, Write, Remark>;
 
 class Jobs {
 public:
@@ -44,13 +44,13 @@ public:
     // taken the event or action, and nothing else is to be done with it.
     [[nodiscard]] bool take(Moment now, const Event& event);
     [[nodiscard]] bool take(const Action& action);
-    void stored();
+    void stored(Moment now);
 
     // Call `step` when this time has come. Look at it again after each event.
     [[nodiscard]] Time next_deadline() const { return due_; }
     [[nodiscard]] std::vector<Effect> step(Moment now);
 
-    [[nodiscard]] std::vector<JobStatus> status(TimeOfDay now) const;
+    void add_to(Status& status, Moment now) const;
 
 private:
     struct Claim {
@@ -64,18 +64,24 @@ private:
         Slot slot{};
         Priority priority{};  // Its priority while it is a candidate.
         Time called_at{};
+        std::uint32_t command{};
+        Condition condition{};  // Of the process.
+        bool is_again{};
+        std::uint32_t round{};  // With `is_again`, 0 until the slot that it repeats is known.
         bool has_joined{};
         bool is_candidate{};
         std::optional<session::Granted> lease{};  // From the election, with the newest deadline.
         std::optional<Claim> claim{};
         bool is_granted{};  // The process was told to start. From then on its claim is never withdrawn.
         bool is_over{};
-        std::string waits_for{};  // As the process was told last.
+        Hindrance why{};  // It has not started.
+        std::string explained{};  // As the process was told last.
     };
 
     bool hear(const Received& received);
     bool hear(const SessionEvent& event);
     void join(SessionId id, SessionJoin wish);
+    void hear_own(const Heartbeat& heartbeat);
     bool hold_back(Call& call, const session::FromNode& message);
     [[nodiscard]] Call* find(SessionId id);
     [[nodiscard]] Token leading(const ElectionName& election) const;
@@ -84,11 +90,17 @@ private:
 
     // Returns when to look at the call again.
     Time drive(Call& call);
+    Time drive_granted(Call& call);
     [[nodiscard]] Poll poll(const Call& call, std::uint64_t position) const;
     [[nodiscard]] const Record* rival_of(const Call& call) const;
     [[nodiscard]] std::optional<Hindrance> hindrance(const Call& call) const;
+    [[nodiscard]] const Record* under_way(const Call& call) const;
+    [[nodiscard]] std::optional<Hindrance> hindrance_of_repetition(const Call& call) const;
+    [[nodiscard]] Hindrance hindrance_by(const Record& rival, const Call& call) const;
     [[nodiscard]] Hindrance delay(const Call& call) const;
     [[nodiscard]] bool may_start(const Call& call) const;
+    void choose_slot(Call& call);
+    void take_back_grant(Call& call);
     void set_candidate(Call& call, bool is_candidate);
     void claim(Call& call);
     void grant(Call& call);
@@ -98,7 +110,12 @@ private:
     void refuse(Call& call, const Hindrance& why);
     void interrupt(Call& call);
     void end(Call& call);
-    void note_other_schedule(const Call& call);
+
+    void leave_note(const Call& call);
+    void declare_jobs();
+    [[nodiscard]] bool has_called_other_command(const Call& call) const;
+    [[nodiscard]] bool knows_what_majority_knows(Time now) const;
+    [[nodiscard]] bool knows_all_callers(Time now) const;
     void advance(Call& call, Stage stage, std::uint8_t exit_status = 0);
     [[nodiscard]] Record new_record(const Call& call, Stage stage);
     void publish(const Record& record);
@@ -107,9 +124,18 @@ private:
     Setup setup_;
     Instance self_;
     Moment now_;
-    std::vector<NodeId> voters_;  // These three are as in the last heartbeat of this node.
-    bool has_new_state_ = true;
-    MeshId mesh_;
+    Declared declared_;
+    // As in the last heartbeat of this node.
+    struct Own {
+        std::vector<NodeId> voters{};
+        std::uint64_t generation{};
+        MeshId mesh{};
+        bool has_new_state = true;
+        bool is_in_quarantine = true;
+        bool is_unfit{};
+        bool is_drained{};
+    } own_;
+    std::optional<RecordsCopied> copied_;  // As the state machine was told last.
     std::map<ElectionName, Token> leading_;  // As announced last.
 
     Ledger ledger_;

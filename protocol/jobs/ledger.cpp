@@ -1,47 +1,31 @@
 #include "protocol/jobs/ledger.hpp"
 
+#include <algorithm>
 #include <cassert>
+#include <functional>
 #include <tuple>
 #include <utility>
+#include "protocol/codec.hpp"
 
 namespace bellwether::protocol::jobs {
-
-namespace {
-
-// A slot in the future stems from wrong clocks, and must not hide the runs that follow their correction.
-template <class Predicate>
-const Record* newest_record(const Records& records, TimeOfDay now, const Predicate& counts) {
-    const auto order = [now](const Record& record) {
-        return std::tuple{record.slot.begin <= now + clock_tolerance, record.slot.begin, record.stage};
-    };
-    const Record* newest = nullptr;
-    for (const Record* record : records) {
-        if (counts(*record) && (newest == nullptr || order(*record) > order(*newest))) newest = record;
-    }
-    return newest;
-}
-
-}  // namespace
-
-const Record* last_run(const Records& records, TimeOfDay now) {
-    return newest_record(records, now, [](const Record& record) { return record.stage != Stage::withdrawn; });
-}
-
-const Record* last_success(const Records& records, TimeOfDay now) {
-    return newest_record(records, now, [](const Record& record) { return record.has_succeeded(); });
-}
 
 Ledger::Ledger(const std::vector<Record>& on_disk, Time now) {
     for (const Record& record : on_disk) merge(record, now);
     stored_ = position_;
 }
 
-void Ledger::merge(const Record& record, Time now) {
+void Ledger::merge(Record record, Time now) {
     std::uint64_t& place = positions_[record.election][record.claim];
-    if (place != 0 && log_.at(place).record.stage >= record.stage) return;
+    if (place != 0) {
+        const Record& known = log_.at(place).record;
+        const Details details = known.details == Details{} ? record.details : known.details;
+        if (known.stage >= record.stage) record = known;
+        record.details = details;
+        if (record == known) return;
+    }
     log_.erase(place);
     place = ++position_;
-    log_.emplace(place, Entry{record, now});
+    log_.emplace(place, Entry{std::move(record), now});
 }
 
 // 19.6. The time of day may be wrong for a while, so the steady clock must agree, as long as there is room.
@@ -52,28 +36,55 @@ bool Ledger::may_be_asked_for(const Entry& entry, Moment now) const {
     return size() < max_records / 2 && now.steady < entry.learned_at + slot.period + 2 * clock_tolerance;
 }
 
-void Ledger::forget(Moment now) {
+void Ledger::forget(Moment now, const Declared& declared) {
+    const std::vector<ElectionName> shown = shown_jobs(now.time_of_day, declared);
     for (auto& [election, claims] : positions_) {
         const Records records = of(election);
-        const Record* last = last_run(records, now.time_of_day);
-        const Record* success = last_success(records, now.time_of_day);
-        const bool is_shown = last != nullptr && now.time_of_day < last->slot.end() + job_shown_for;
-        std::erase_if(claims, [&](const auto& claim) {
-            const Entry& entry = log_.at(claim.second);
-            if (is_shown && (&entry.record == last || &entry.record == success)) return false;
-            if (may_be_asked_for(entry, now)) return false;
-            forgotten_.push_back(entry.record);
-            log_.erase(claim.second);
-            return true;
-        });
+        const Outline outline{records, now.time_of_day};
+        const Record* last = outline.to_repeat();
+        const bool is_recent = last != nullptr && now.time_of_day < last->slot.end() + job_shown_for;
+        const bool has_room = std::ranges::binary_search(shown, election);
+        const bool is_declared = declared.contains(election);
+        // A note guards no slot, so it does not wait for the steady clock, and never outlasts the run of its slot.
+        const auto is_needed = [&](const Entry& entry) {
+            if (entry.record.is_declaration()) return is_declared && outline.has(entry.record);
+            if (has_room && (is_recent || is_declared) && outline.has(entry.record)) return true;
+            if (entry.record.is_run()) return may_be_asked_for(entry, now);
+            return has_room && may_be_asked_for({entry.record, long_ago}, now);
+        };
+        std::vector<ClaimId> needless;
+        for (const auto& [claim, place] : claims) {
+            if (!is_needed(log_.at(place))) needless.push_back(claim);
+        }
+        for (const ClaimId& claim : needless) {
+            forgotten_.push_back(log_.extract(claims.extract(claim).mapped()).mapped().record);
+        }
     }
     std::erase_if(positions_, [](const auto& job) { return job.second.empty(); });
 }
 
-std::vector<ElectionName> Ledger::elections() const {
+std::vector<ElectionName> Ledger::shown_jobs(TimeOfDay now, const Declared& declared) const {
+    using Weight = std::tuple<bool, bool, TimeOfDay>;
+    std::vector<std::pair<Weight, const ElectionName*>> jobs;
+    jobs.reserve(positions_.size());
+    const bool is_crowded = positions_.size() > max_shown_jobs;
+    for (const auto& [election, claims] : positions_) {
+        Weight weight{};
+        if (is_crowded) {
+            const Outline outline{of(election), now};
+            const Record* last = outline.to_repeat();
+            weight = {declared.contains(election), outline.has_fault(), last == nullptr ? now : last->since};
+        }
+        jobs.emplace_back(weight, &election);
+    }
+    if (is_crowded) {
+        std::ranges::nth_element(jobs, jobs.begin() + max_shown_jobs, std::greater<>{});
+        jobs.resize(max_shown_jobs);
+    }
     std::vector<ElectionName> names;
-    names.reserve(positions_.size());
-    for (const auto& [election, claims] : positions_) names.push_back(election);
+    names.reserve(jobs.size());
+    for (const auto& [weight, election] : jobs) names.push_back(*election);
+    std::ranges::sort(names);
     return names;
 }
 
@@ -88,7 +99,9 @@ Records Ledger::of(const ElectionName& election) const {
 Ledger::Page Ledger::after(std::uint64_t known) const {
     Page page;
     auto next = log_.upper_bound(known);
-    for (; next != log_.end() && page.records.size() < records_per_page; ++next) {
+    for (std::size_t bytes = 3; next != log_.end() && page.records.size() < records_per_page; ++next) {
+        bytes += most_bytes_of(next->second.record);
+        if (bytes > max_job_records) break;
         page.records.push_back(next->second.record);
     }
     page.has_more = next != log_.end();

@@ -8,7 +8,7 @@
 #include <optional>
 #include <vector>
 
-#include "protocol/jobs/record.hpp"
+#include "protocol/jobs/outline.hpp"
 
 namespace bellwether::protocol::jobs {
 
@@ -17,12 +17,11 @@ inline constexpr std::size_t max_records = 50'000;
 // So long after its last slot a job disappears from the status.
 inline constexpr Seconds job_shown_for = std::chrono::days{30};
 
-// The records of one job, in no order. Valid until the ledger changes.
-using Records = std::vector<const Record*>;
+// At most so many jobs are in the status, and keep records that guard no slot.
+inline constexpr std::size_t max_shown_jobs = 2048;
 
-// The record of the newest slot that was claimed, and of the newest that succeeded; nullptr if there is none.
-[[nodiscard]] const Record* last_run(const Records& records, TimeOfDay now);
-[[nodiscard]] const Record* last_success(const Records& records, TimeOfDay now);
+// The jobs that a file declares with `overdue_after`.
+using Declared = std::map<ElectionName, Duration>;
 
 // One transaction for the disk.
 struct Write {
@@ -40,13 +39,14 @@ public:
 
     Ledger(const std::vector<Record>& on_disk, Time now);
 
-    // Changes nothing if the claim is known at this stage or a later one.
-    void merge(const Record& record, Time now);
+    // Keeps the later stage of the two copies, and the details of either.
+    void merge(Record record, Time now);
     // Drops the records that no call can collide with any more, except those that the status shows.
-    void forget(Moment now);
+    void forget(Moment now, const Declared& declared = {});
 
     [[nodiscard]] std::size_t size() const { return log_.size(); }
-    [[nodiscard]] std::vector<ElectionName> elections() const;
+    // Sorted. If there are too many: the declared ones, then those with a fault, then those that were called last.
+    [[nodiscard]] std::vector<ElectionName> shown_jobs(TimeOfDay now, const Declared& declared = {}) const;
     [[nodiscard]] Records of(const ElectionName& election) const;
 
     [[nodiscard]] std::uint64_t position() const { return position_; }

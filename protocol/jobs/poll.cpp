@@ -45,7 +45,9 @@ void Poll::count(NodeId voter, const Exchange::Partner* partner) {
     } else if (partner->receipt.asked_at < since_ || partner->receipt.stored < position_) {
         missing_.push_back(voter);
         ++awaited_;
-    } else if (!is_accepted_at(partner->receipt.time_of_day)) {
+    } else if (is_repetition_ && !partner->receipt.keeps_details) {
+        older_.push_back(voter);
+    } else if (!is_repetition_ && !is_accepted_at(partner->receipt.time_of_day)) {
         other_time_.push_back(voter);
     } else {
         ++agreed_;
@@ -62,8 +64,11 @@ std::optional<Hindrance> Poll::hindrance(const Setup& setup) const {
         return Hindrance{"clock", "no majority: " + too_far_text(slot_, host_names(setup, other_time_)), is_final};
     }
     if (agreed_ + older_.size() >= needed) {
-        return Hindrance{"old_voters", "no majority: voters of an older version cannot record a slot; upgrade " +
-                                           host_names(setup, older_)};
+        const std::string what = is_repetition_ ? "a repetition" : "a slot";
+        return Hindrance{
+            "old_voters",
+            "no majority: voters of an older version cannot record " + what + "; upgrade " + host_names(setup, older_),
+            is_repetition_ && voters_ - older_.size() < needed};
     }
     return Hindrance{"no_majority", "no majority: " + text(needed) + " of " + text(voters_) +
                                         " voters must record the slot; missing: " + host_names(setup, missing_)};

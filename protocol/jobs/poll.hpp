@@ -22,8 +22,8 @@ struct Hindrance {
 class Poll {
 public:
     // Counts receipts for requests that were sent `since` then, and that brought the ledger up to `position`.
-    Poll(const Slot& slot, TimeOfDay own_time, Time since, std::uint64_t position)
-        : slot_{slot}, own_time_{own_time}, since_{since}, position_{position} {}
+    Poll(const Slot& slot, TimeOfDay own_time, Time since, std::uint64_t position, bool is_repetition = false)
+        : slot_{slot}, own_time_{own_time}, since_{since}, position_{position}, is_repetition_{is_repetition} {}
 
     // Once for each voter, with nullptr for one that is not heard.
     void count(NodeId voter, const Exchange::Partner* partner);
@@ -41,6 +41,7 @@ private:
     TimeOfDay own_time_;
     Time since_;
     std::uint64_t position_;
+    bool is_repetition_;  // Its slot may be long past, and only voters that keep its round count.
 
     std::size_t voters_ = 0;
     std::size_t agreed_ = 0;

@@ -10,7 +10,8 @@ namespace {
 constexpr std::size_t max_record_depth = 4;  // Two levels are used; the others are for later versions.
 
 void write_record(Packer& out, const Record& record) {
-    out.pack_array(11);
+    const bool has_details = record.details != Details{};
+    out.pack_array(has_details ? 15 : 11);
     put(out, record.election);
     put(out, record.claim.host.node);
     put(out, record.claim.host.incarnation);
@@ -22,6 +23,11 @@ void write_record(Packer& out, const Record& record) {
     put(out, static_cast<std::uint8_t>(record.stage));
     out.pack_int64(record.since.time_since_epoch().count());
     put(out, record.exit_status);
+    if (!has_details) return;
+    put(out, record.details.command);
+    put(out, record.details.round);
+    put(out, std::string_view{record.details.reason});
+    put(out, std::string_view{record.details.text});
 }
 
 Seconds read_seconds(MsgpackReader& in, Seconds max) { return Seconds{in.signed_number(max.count())}; }
@@ -40,9 +46,20 @@ void read_record(MsgpackReader& in, Record& record) {
     record.since = TimeOfDay{read_seconds(in, max_unix_time)};
     record.exit_status = static_cast<std::uint8_t>(in.number(UINT8_MAX));
     if (!election || !is_period(record.slot.period)) in.fail(DecodeError::out_of_range);
+    if (!in.has_more()) return;
+    record.details.command = static_cast<std::uint32_t>(in.number(UINT32_MAX));
+    record.details.round = static_cast<std::uint32_t>(in.number(UINT32_MAX));
+    record.details.reason = in.text(max_reason_bytes);
+    record.details.text = in.text(max_note_bytes);
 }
 
 }  // namespace
+
+std::size_t most_bytes_of(const Record& record) {
+    constexpr std::size_t numbers_and_heads = 90;
+    return numbers_and_heads + record.election.view().size() + record.details.reason.size() +
+           record.details.text.size();
+}
 
 std::vector<std::uint8_t> encode_records(const std::vector<Record>& records) {
     std::vector<std::byte> frame;

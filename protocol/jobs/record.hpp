@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "protocol/jobs/slot.hpp"
@@ -28,6 +29,20 @@ enum class Stage : std::uint8_t {
     ended,
 };
 
+// 0.2.0 neither writes nor keeps these, so a copy of a record may come without them.
+struct Details {
+    std::uint32_t command{};  // A digest; 0: not known.
+    // Of a claim: 0 for the first run of its slot, and one more for each repetition. Of a note: the last round then.
+    std::uint32_t round{};
+    std::string reason{};  // Of a note: why the call has started nothing, as a word of docs/sessions.md,
+    std::string text{};  // and for people.
+    friend bool operator==(const Details&, const Details&) = default;
+};
+inline constexpr std::size_t max_reason_bytes = 32;
+inline constexpr std::size_t max_note_bytes = 240;
+
+// A claim of a slot, or a note. A note is withdrawn from the beginning, so it rules out no run. It tells of a call that
+// has started nothing, or, with the reason "declared", since when a file has demanded that the job succeeds.
 struct Record {
     ElectionName election{};
     ClaimId claim{};
@@ -36,14 +51,18 @@ struct Record {
     Stage stage{};
     TimeOfDay since{};  // When it reached this stage, by the clock of its host.
     std::uint8_t exit_status{};
+    Details details{};
 
+    [[nodiscard]] bool is_run() const { return stage != Stage::withdrawn; }  // It may have started.
+    [[nodiscard]] bool is_declaration() const { return details.reason == "declared"; }
     [[nodiscard]] bool has_started() const { return stage >= Stage::started; }
     [[nodiscard]] bool has_succeeded() const { return stage == Stage::ended && exit_status == 0; }
     friend bool operator==(const Record&, const Record&) = default;
 };
 
-// So many of the longest records fit into one message.
+// In one message, as far as their bytes fit.
 inline constexpr std::size_t records_per_page = 200;
+[[nodiscard]] std::size_t most_bytes_of(const Record& record);
 
 [[nodiscard]] std::vector<std::uint8_t> encode_records(const std::vector<Record>& records);
 // Nothing if the bytes are not a page of valid records.

@@ -26,7 +26,8 @@ inline constexpr Seconds max_unix_time{253'402'300'799};  // The end of the year
 
 // Completes a sentence that begins with the name of an option.
 inline constexpr std::string_view period_rule =
-    "must divide an hour (1s, 90s, 15m, 1h), divide a day (2h, 12h), or be 1 to 7 whole days (1d, 7d)";
+    "must divide an hour (1s, 90s, 15m, 1h), divide a day (2h, 12h), or be 1 to 7 whole days (1d, 7d): take the "
+    "longest one that is not above the shortest gap between two calls";
 
 [[nodiscard]] bool is_period(Seconds period);
 // "90s", "15m", "2h", "1d", or seconds without a unit. Nothing if that is no period.

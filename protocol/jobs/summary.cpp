@@ -5,6 +5,7 @@
 #include <string>
 
 #include "protocol/jobs/poll.hpp"
+#include "protocol/wording.hpp"
 
 namespace bellwether::protocol::jobs {
 
@@ -39,6 +40,8 @@ std::string schedule_of(const Record& record, const Setup& setup) {
 
 std::string disagreement_with(const Record& run, const Records& records, const Setup& setup) {
     for (const Record* call : records) {
+        const bool is_other_round = call->is_run() && call->details.round != run.details.round;
+        if (call->is_declaration() || is_other_round) continue;
         if (disagrees(*call, run, records)) return schedule_of(run, setup) + ", but " + schedule_of(*call, setup);
     }
     return "";
@@ -46,22 +49,69 @@ std::string disagreement_with(const Record& run, const Records& records, const S
 
 std::uint64_t whole(Seconds seconds) { return static_cast<std::uint64_t>(std::max(seconds, Seconds{}).count()); }
 
+// "on a and b: no majority; on c: ..."
+std::string cause_of(const Record& miss, const Records& records, const Setup& setup) {
+    std::map<NodeId, const Record*> last_notes;
+    for (const Record* note : records) {
+        const bool is_alike = (note->details.reason == "other_command") == (miss.details.reason == "other_command");
+        if (note->slot != miss.slot || note->details.text.empty() || !is_alike) continue;
+        const Record*& last = last_notes[note->claim.host.node];
+        if (last == nullptr || note->claim > last->claim) last = note;
+    }
+    std::map<std::string, std::vector<std::string>> hosts;
+    for (const auto& [node, note] : last_notes) hosts[note->details.text].push_back(host_name(setup, node));
+    constexpr std::size_t most_causes = 3;
+    std::string cause;
+    std::size_t told = 0;
+    for (const auto& [said, names] : hosts) {
+        if (++told > most_causes) break;
+        cause += (cause.empty() ? "on " : "; on ") + joined(names) + ", " + said;
+    }
+    return cause;
+}
+
+void add_run(JobStatus& job, const Outline& outline, const Records& records, Token leading, const Setup& setup) {
+    const Record& run = *outline.last_run;
+    job.slot = whole(run.slot.begin.time_since_epoch());
+    job.slot_text = run.slot.text();
+    job.host = host_name(setup, run.claim.host.node);
+    job.token = run.token;
+    job.result = result_of(run, leading);
+    job.exit_status = run.exit_status;
+    job.disagreement = disagreement_with(run, records, setup);
+    for (const auto& [node, call] : outline.last_calls) {
+        if (call->details.reason == "unable" && call->slot.collides_with(run.slot)) {
+            job.obstacles.push_back("on " + host_name(setup, node) + ": " + call->details.text);
+        }
+        // In the first slot, the calls of other hosts may be still to come.
+        if (outline.run_before != nullptr && call->slot.end() > outline.run_before->slot.begin) {
+            job.callers.push_back(host_name(setup, node));
+        }
+    }
+}
+
 }  // namespace
 
-std::optional<JobStatus> summarize(const Records& records, Token leading, const Setup& setup, TimeOfDay now) {
-    const Record* run = last_run(records, now);
-    if (run == nullptr) return std::nullopt;
-    const Record* success = last_success(records, now);
-    return JobStatus{.election = run->election,
-                     .period_s = whole(run->slot.period),
-                     .slot = whole(run->slot.begin.time_since_epoch()),
-                     .slot_text = run->slot.text(),
-                     .host = host_name(setup, run->claim.host.node),
-                     .token = run->token,
-                     .result = result_of(*run, leading),
-                     .exit_status = run->exit_status,
-                     .last_success = success == nullptr ? 0 : whole(success->since.time_since_epoch()),
-                     .disagreement = disagreement_with(*run, records, setup)};
+std::optional<JobStatus> summarize(const Records& records, Token leading, const Setup& setup, TimeOfDay now,
+                                   Duration overdue_after) {
+    const Outline outline{records, now};
+    const bool is_declared = overdue_after > Duration{};
+    if (outline.to_repeat() == nullptr && !is_declared) return std::nullopt;
+    JobStatus job{.election = records.front()->election,
+                  .result = "none",
+                  .overdue_after_s = whole(std::chrono::ceil<Seconds>(overdue_after))};
+    if (const Record* miss = outline.last_miss) {
+        job.missed_slot = whole(miss->slot.begin.time_since_epoch());
+        job.missed_slot_text = miss->slot.text();
+        job.missed_cause = cause_of(*miss, records, setup);
+    }
+    if (outline.last_run != nullptr) add_run(job, outline, records, leading, setup);
+    if (outline.to_repeat() != nullptr) job.period_s = whole(outline.to_repeat()->slot.period);
+    if (outline.last_success != nullptr) job.last_success = whole(outline.last_success->since.time_since_epoch());
+    if (const Record* since = outline.last_success != nullptr ? outline.last_success : outline.declaration) {
+        job.without_success_s = whole(now - since->since);
+    }
+    return job;
 }
 
 }  // namespace bellwether::protocol::jobs

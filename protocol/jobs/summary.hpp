@@ -9,8 +9,9 @@
 
 namespace bellwether::protocol::jobs {
 
-// `leading` is the token of the present leader of the job's election. Nothing if all claims were withdrawn.
+// `leading` is the token of the present leader of the job's election. Nothing if the job is not declared, and no slot
+// was run or missed.
 [[nodiscard]] std::optional<JobStatus> summarize(const Records& records, Token leading, const Setup& setup,
-                                                 TimeOfDay now);
+                                                 TimeOfDay now, Duration overdue_after = {});
 
 }  // namespace bellwether::protocol::jobs

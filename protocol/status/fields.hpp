@@ -128,6 +128,14 @@ void status_fields(auto& map, MaybeConst<JobStatus> auto& job) {
     map.field("exit_status", job.exit_status);
     map.field("last_success", job.last_success);
     map.field("disagreement", job.disagreement);
+    map.field("missed_slot", job.missed_slot);
+    map.field("missed_slot_text", job.missed_slot_text);
+    map.field("missed_cause", job.missed_cause);
+    map.field("overdue_after_s", job.overdue_after_s);
+    map.field("without_success_s", job.without_success_s);
+    map.field("callers", job.callers);
+    map.field("obstacles", job.obstacles);
+    map.field("uncertain", job.is_uncertain);
 }
 
 void status_fields(auto& map, MaybeConst<Status> auto& status) {

@@ -29,6 +29,7 @@ struct Finding {
     std::string sentence{};  // What is wrong. Up to its first colon, it is fit for a headline.
     std::string remedy{};    // What to do; "" if nothing needs to be done.
     bool is_unsafe{};  // It is not that a leader lacks: leaders or their tokens cannot be trusted.
+    std::string election{};  // Of a scheduled job, so that an alert can name it.
 };
 using Findings = std::vector<Finding>;
 

@@ -54,33 +54,12 @@ Finding finding_of(const Status& status, const Loss& loss) {
             "the leader of " + which + " died " + when, "the logs of that host say why"};
 }
 
-// Empty if the run has succeeded or goes on. An observer learns of an end only after some seconds.
-std::string failure_of(const Status& status, const JobStatus& job) {
-    if (job.result == "failed") return " ended with status " + std::to_string(job.exit_status);
-    if (job.result == "interrupted") return " was interrupted";
-    if (job.result == "unknown" && status.voter) return " has lost its process or daemon";
-    if (job.result == "claimed" && status.voter) return " was claimed, and is not known to have started";
-    return "";
-}
-
-bool delays_handover(const Status& status, const JobStatus& job) {
-    const ElectionStatus* election = status.find(job.election);
-    return job.result == "running" && election != nullptr && election->leader == status.self &&
-           (election->challenger != nobody || election->eligible != Eligible::yes);
-}
-
-Finding failed_run(const JobStatus& job, const std::string& how) {
-    return {Severity::warning, "last_run_failed",
-            "the run of " + job.election.str() + " for " + job.slot_text + how + " on " + job.host,
-            "it is not repeated: do its work by hand if it cannot wait for the next slot"};
-}
-
+// The finding on the last run of a scheduled job ends with its next success, and not minutes later.
 bool is_told_by_last_runs(const Status& status, const Loss& loss) {
-    const auto has_failed = [&](const ElectionName& name) {
-        return std::any_of(status.jobs.begin(), status.jobs.end(),
-                           [&](const JobStatus& job) { return job.election == name && job.result == "failed"; });
+    const auto is_scheduled = [&](const ElectionName& name) {
+        return std::ranges::count(status.jobs, name, &JobStatus::election) > 0;
     };
-    return loss.kind == LossKind::job_failed && std::all_of(loss.elections.begin(), loss.elections.end(), has_failed);
+    return loss.kind == LossKind::job_failed && std::ranges::all_of(loss.elections, is_scheduled);
 }
 
 }  // namespace
@@ -94,20 +73,6 @@ void look_at_job_checks(Findings& found, const Status& status) {
     for (const PeerStatus& peer : status.peers) {
         if (!status.hears(peer)) continue;
         for (const ElectionName& election : peer.failing_jobs) found.push_back(failing_job(election, peer.name, ""));
-    }
-}
-
-void look_at_schedules(Findings& found, const Status& status) {
-    for (const JobStatus& job : status.jobs) {
-        if (const std::string how = failure_of(status, job); !how.empty()) found.push_back(failed_run(job, how));
-        if (delays_handover(status, job)) {
-            found.push_back({Severity::info, "handover_waits",
-                             status.name + " hands " + job.election.str() + " over only when its job has ended"});
-        }
-        if (job.disagreement.empty()) continue;
-        found.push_back({Severity::warning, "job_schedules_differ",
-                         "the job " + job.election.str() + " is called " + job.disagreement,
-                         "use the same --once-per and the same time zone on all hosts"});
     }
 }
 

@@ -13,8 +13,10 @@ void look_at_waits(Findings& found, const Status& status);
 
 // look_at_work.cpp: whether the leaders get their work done.
 void look_at_job_checks(Findings& found, const Status& status);
-void look_at_schedules(Findings& found, const Status& status);
 void look_at_losses(Findings& found, const Status& status);
+
+// look_at_schedules.cpp: whether scheduled jobs run when they are due.
+void look_at_schedules(Findings& found, const Status& status);
 
 // look_at_safety.cpp: slips of a deployment after which there may be two leaders.
 void look_at_safety(Findings& found, const Status& status);

@@ -130,6 +130,7 @@ void read_flags(MsgpackReader& in, Heartbeat& heartbeat) {
     heartbeat.draining = (flags & draining_bit) != 0;
     heartbeat.unfit = (flags & unfit_bit) != 0;
     heartbeat.keeps_jobs = (flags & keeps_jobs_bit) != 0;
+    heartbeat.lacks_records = (flags & lacks_records_bit) != 0;
 }
 
 void read_bytes(MsgpackReader& in, std::size_t max, std::vector<std::uint8_t>& into) {
@@ -260,6 +261,7 @@ void read(MsgpackReader& in, JobsReply& m) {
     m.upto = in.number(any);
     m.has_more = in.boolean();
     read_bytes(in, max_job_records, m.records);
+    m.keeps_details = in.has_more() && in.boolean();
 }
 
 }  // namespace bellwether::protocol::wire

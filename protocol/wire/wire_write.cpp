@@ -81,7 +81,8 @@ std::uint8_t flags_of(const Heartbeat& heartbeat) {
     return static_cast<std::uint8_t>((heartbeat.votes ? votes_bit : 0) | (heartbeat.quarantine ? quarantine_bit : 0) |
                                      (heartbeat.new_state ? new_state_bit : 0) | (heartbeat.leaving ? leaving_bit : 0) |
                                      (heartbeat.draining ? draining_bit : 0) | (heartbeat.unfit ? unfit_bit : 0) |
-                                     (heartbeat.keeps_jobs ? keeps_jobs_bit : 0));
+                                     (heartbeat.keeps_jobs ? keeps_jobs_bit : 0) |
+                                     (heartbeat.lacks_records ? lacks_records_bit : 0));
 }
 
 }  // namespace
@@ -138,7 +139,7 @@ void write(Packer& out, std::uint64_t cluster, const JobsRequest& m) {
 void write(Packer& out, std::uint64_t cluster, const JobsReply& m) {
     assert(m.records.size() <= max_job_records);
     pack_fields(out, wire_version, Type::jobs_reply, cluster, m.sender, m.incarnation, m.receiver, m.asked, m.stored,
-                m.unix_s, m.upto, m.has_more, std::span{m.records});
+                m.unix_s, m.upto, m.has_more, std::span{m.records}, m.keeps_details);
 }
 
 }  // namespace bellwether::protocol::wire

@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <vector>
 
+#include "protocol/core/core.hpp"
 #include "protocol/core/node.hpp"
-#include "protocol/core/state_machine.hpp"
 #include "tests/checker/invariants.hpp"
 #include "tests/explore/canon.hpp"
 #include "tests/explore/setting.hpp"
@@ -31,6 +31,9 @@ struct Inspector {
 
     // The list that it goes by.
     [[nodiscard]] static std::vector<NodeId> voters(const StateMachine& machine);
+
+    [[nodiscard]] static StateMachine& elections_of(Core& core) { return core.machine_; }
+    [[nodiscard]] static const StateMachine& elections_of(const Core& core) { return core.machine_; }
 
     // Its next step looks at every election, at rest or not.
     static void wake_all(StateMachine& machine);

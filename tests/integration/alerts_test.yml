@@ -142,16 +142,13 @@ tests:
   - name: Scheduled jobs
     interval: 1m
     input_series:
-      - {series: 'bellwether_job_period_seconds{job="demo", instance="a", election="well"}', values: '60x20'}
-      - {series: 'bellwether_job_last_success_timestamp_seconds{job="demo", instance="a", election="well"}', values: '1+60x20'}
-      - {series: 'bellwether_job_period_seconds{job="demo", instance="a", election="late"}', values: '60x20'}
-      - {series: 'bellwether_job_last_success_timestamp_seconds{job="demo", instance="a", election="late"}', values: '1x20'}
-      - {series: 'bellwether_job_period_seconds{job="demo", instance="a", election="never"}', values: '60x20'}
-      - {series: 'bellwether_job_last_success_timestamp_seconds{job="demo", instance="a", election="never"}', values: '0x20'}
-      - {series: 'bellwether_job_period_seconds{job="demo", instance="a", election="first"}', values: '60x20'}
-      - {series: 'bellwether_job_last_success_timestamp_seconds{job="demo", instance="a", election="first"}', values: '0x20'}
-      - {series: 'bellwether_job_last_run{job="demo", instance="a", election="first", result="running"}', values: '1x20'}
-      - {series: 'bellwether_leader_changes_total{job="demo", instance="a", election="well"}', values: '0+1x20'}
+      - {series: 'bellwether_job_period_seconds{job="demo", instance="a", election="weekdays"}', values: '60x20'}
+      - {series: 'bellwether_job_last_success_timestamp_seconds{job="demo", instance="a", election="weekdays"}', values: '1x20'}
+      - {series: 'bellwether_finding{job="demo", instance="a", code="job_missed", severity="warning", election="late"}', values: '1x20'}
+      - {series: 'bellwether_finding{job="demo", instance="a", code="job_overdue", severity="warning", election="never"}', values: '1x20'}
+      - {series: 'bellwether_has_majority{job="demo", instance="a"}', values: '1x20'}
+      - {series: 'bellwether_finding{job="demo", instance="b", code="job_missed", severity="warning", election="unsure"}', values: '1x20'}
+      - {series: 'bellwether_has_majority{job="demo", instance="b"}', values: '0x20'}
     promql_expr_test:
       - expr: group by (alertname, election) (ALERTS{alertstate="firing"})
         eval_time: 15m

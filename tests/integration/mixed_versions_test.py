@@ -96,6 +96,10 @@ class MixedWith2b569dc(_Mixed):
     RELEASE = "2b569dc"
 
 
+class MixedWith903320c(_Mixed):
+    RELEASE = "903320c"
+
+
 class StateOf70c10ed(_State):
     RELEASE = "70c10ed"
 
@@ -119,6 +123,10 @@ class StateOf2b569dc(_State):
             self.assertTrue(a.status()["stays_drained"])
             self.assertGreaterEqual(b.status()["membership"]["generation"], generation)
             self.assertIn(leader.token, [change["token"] for change in b.control("history")["changes"]])
+
+
+class StateOf903320c(StateOf2b569dc):
+    RELEASE = "903320c"
 
 
 class HistoryWithAnOlderVersion(harness.TestCase):

@@ -1,6 +1,9 @@
 """`run --once-per` in a mesh with daemons of earlier releases."""
 
+import itertools
+
 import harness
+from system.once_test import NOON, codes, job_of, line
 
 LINE = [harness.BIN / "bellwether", "run", "--election", "backups", "--once-per", "1s"]
 
@@ -23,6 +26,44 @@ class OlderDaemons(harness.TestCase):
         a.bin = c.bin
         a.restart()
         mesh.until_linked()
+
+
+class Beside903320c(harness.TestCase):
+    def test_each_version_opens_the_records_of_the_other(self):
+        for first, second in itertools.permutations([harness.release("903320c"), harness.BIN]):
+            a, = mesh = self.mesh("a", start=False)
+            a.bin = first
+            mesh.boot()
+            a.run(*line("exit 3"), env=NOON, status=3)
+            a.cli("run", "--election", "missing", "--once-per", "1d", "--", "/no/such/command", status=127)
+            if first == harness.BIN:
+                a.run(*line("exit 3", "--again"), env=NOON, status=3)
+            a.bin = second
+            a.restart()
+            self.assertEqual(job_of(a, "failed")["exit_status"], 3)
+            self.assertEqual(a.run(*line("exit 3"), env=NOON).text, "")
+            self.assertNotIn("jobs.sqlite3", a.log())
+
+    def test_no_slot_runs_twice_and_a_repetition_needs_new_voters(self):
+        a, b, c = mesh = self.mesh(start=False)
+        b.bin = c.bin = harness.release("903320c")
+        mesh.boot()
+        slots = []
+        while len(slots) < 8:
+            calls = [node.spawn(*line("echo $BELLWETHER_SLOT", "--wait", "3s", per="1s")) for node in (c, b, a)]
+            self.assertEqual([call.wait() for call in calls], [0] * 3)
+            slots += "".join(call.output() for call in calls).split()
+        self.assertEqual(len(set(slots)), len(slots), "UNSAFE: a slot ran twice")
+        self.assertNotIn("job_missed", codes(a))
+
+        again = [*LINE, "--again", "--", "echo", "ran"]
+        self.assertIn("cannot record a repetition; upgrade b, c", a.run(*again, status=124).err)
+        refused = b.run(*again, status=125)
+        self.assertEqual(refused.out, "")
+        self.assertIn("older version", refused.err)
+        b.bin = harness.BIN
+        b.restart()
+        self.assertEqual(a.run(*again).out.strip(), "ran")
 
 
 if __name__ == "__main__":

@@ -1,7 +1,8 @@
 // docs/rules.md, "Scheduled jobs".
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tests/support/job_mesh.hpp"
+#include "tests/support/job_cluster.hpp"
 
 namespace bellwether::tests {
 namespace {
@@ -10,132 +11,134 @@ using namespace std::chrono_literals;
 using protocol::CommandKind;
 
 TEST(ScheduledJob, StartsOnceAndTheOtherCallsLearnOfIt) {
-    JobMesh mesh{3};
-    for (const int host : {1, 2, 3}) mesh.call(host, {});
+    JobCluster mesh{3};
+    const auto calls = mesh.call_everywhere();
     mesh.elapse(2s);
-    EXPECT_EQ(mesh.starts(), 1);
-    for (const auto& call : mesh.calls()) EXPECT_EQ(call.end, call.starts == 1 ? "ran" : "done");
-    for (const int host : {1, 2, 3}) EXPECT_EQ(mesh.status(host).result, "succeeded");
+    EXPECT_EQ(mesh.starts(), 1U);
+    for (const Process* call : calls) EXPECT_EQ(call->end, call->starts == 1 ? "ran" : "done");
+    for (const Id host : mesh.nodes()) EXPECT_EQ(mesh.job(host).result, "succeeded");
 }
 
 TEST(ScheduledJob, IsNotRepeatedAfterItHasFailed) {
-    JobMesh mesh{1};
+    JobCluster mesh{1};
     EXPECT_EQ(mesh.end_of(mesh.call(1, {.exit_status = 3})), "ran");
     EXPECT_EQ(mesh.end_of(mesh.call(1, {})), "done");
-    EXPECT_EQ(mesh.status(1).result, "failed");
-    EXPECT_EQ(mesh.status(1).last_success, 0U);
+    EXPECT_EQ(mesh.job(1).result, "failed");
+    EXPECT_EQ(mesh.job(1).last_success, 0U);
 }
 
 TEST(ScheduledJob, StartsJustAfterACrashAndWhileTheBestHostIsDrained) {
-    JobMesh mesh{3};
+    JobCluster mesh{3};
     ASSERT_TRUE(mesh.command(1, {.kind = CommandKind::drain, .hold = 1h}).done);
-    mesh.crash(2);
+    mesh.kill(2);
     const auto& drained = mesh.call(1, {});
     EXPECT_EQ(mesh.end_of(mesh.call(3, {})), "ran");
     EXPECT_EQ(mesh.end_of(drained), "done");
 }
 
 TEST(ScheduledJob, ACallThatWaitsForAClaimedSlotKeepsNoLaterSlotFromRunning) {
-    JobMesh mesh{3};
-    EXPECT_EQ(mesh.end_of(mesh.call(2, {.per = 5s, .dies_at_start = true})), "died");
+    JobCluster mesh{3};
+    EXPECT_EQ(mesh.end_of(mesh.call(2, {.per = 5s, .first = Call::First::dies})), "died");
     const auto& waiting = mesh.call(1, {.per = 5s, .wait = 20s});
     mesh.elapse(3s);
-    EXPECT_EQ(mesh.status(3).result, "claimed");
+    EXPECT_EQ(mesh.job(3).result, "claimed");
     EXPECT_EQ(mesh.end_of(mesh.call(3, {.per = 5s})), "ran");
     EXPECT_EQ(mesh.end_of(waiting), "claimed");
 }
 
 TEST(ScheduledJob, DoesNotStartBeforeAMajorityHasTheClaimOnDisk) {
-    for (const int slow : {1, 2}) {
-        JobMesh mesh{3};
+    for (const Id slow : {Id{1}, Id{2}}) {
+        JobCluster mesh{3};
         mesh.host(slow).record_write = mesh.host(3).record_write = 1h;
         EXPECT_EQ(mesh.end_of(mesh.call(1, {})), "recording");
     }
 }
 
 TEST(ScheduledJob, AVoterWhoseDiskHangsOnlyDelaysIt) {
-    JobMesh mesh{3};
+    JobCluster mesh{3};
     mesh.host(3).record_write = 1h;
     EXPECT_EQ(mesh.end_of(mesh.call(1, {})), "ran");
 }
 
 TEST(ScheduledJob, WithoutAMajorityTheCallSaysSo) {
-    JobMesh mesh{3};
-    mesh.host(1).is_cut_off = true;
+    JobCluster mesh{3};
+    mesh.isolate(1);
     EXPECT_EQ(mesh.end_of(mesh.call(1, {})), "no_majority");
 }
 
 TEST(ScheduledJob, VotersOfOlderVersionsDoNotCount) {
-    JobMesh mesh{3};
-    mesh.host(2).is_old = mesh.host(3).is_old = true;
+    JobCluster mesh{3};
+    mesh.host(2).keeps_jobs = mesh.host(3).keeps_jobs = false;
     mesh.elapse(1s);
     EXPECT_EQ(mesh.end_of(mesh.call(1, {})), "old_voters");
-    mesh.host(2).is_old = false;
+    mesh.host(2).keeps_jobs = true;
     EXPECT_EQ(mesh.end_of(mesh.call(1, {})), "ran");
 }
 
 TEST(ScheduledJob, AClaimThatLosesItsLeaseIsWithdrawnAndTheSlotIsFreeAgain) {
-    JobMesh mesh{3};
-    mesh.on_claim = [&](int host) { mesh.after(2ms, [&, host] { mesh.host(host).is_cut_off = true; }); };
-    EXPECT_EQ(mesh.end_of(mesh.call(1, {})), "no_majority");
-    mesh.on_claim = {};
+    JobCluster mesh{3};
+    const Process& call = mesh.call(1, {});
+    mesh.elapse_until({"2 writes the claim", [&](const Cluster&) { return mesh.host(2).records.writing.has_value(); }});
+    mesh.isolate(1);
+    EXPECT_EQ(mesh.end_of(call), "no_majority");
     EXPECT_EQ(mesh.end_of(mesh.call(2, {})), "claimed");
-    mesh.host(1).is_cut_off = false;
+    mesh.heal();
     EXPECT_EQ(mesh.end_of(mesh.call(2, {})), "ran");
 }
 
 TEST(ScheduledJob, AClaimIsNeverWithdrawnAfterItsGrant) {
-    JobMesh mesh{3};
-    EXPECT_EQ(mesh.end_of(mesh.call(1, {.dies_at_start = true})), "died");
+    JobCluster mesh{3};
+    EXPECT_EQ(mesh.end_of(mesh.call(1, {.first = Call::First::dies})), "died");
     EXPECT_EQ(mesh.end_of(mesh.call(2, {})), "claimed");
 }
 
 TEST(ScheduledJob, AWrongClockFailsLoudlyAndBlocksNoLaterSlot) {
-    JobMesh mesh{3};
-    mesh.host(1).clock_ahead = 1h;
+    JobCluster mesh{3};
+    mesh.host(1).time_of_day_ahead = 1h;
     EXPECT_EQ(mesh.end_of(mesh.call(1, {})), "clock");
     EXPECT_EQ(mesh.end_of(mesh.call(2, {})), "ran");
-    mesh.host(2).clock_ahead = 1h + 10min;
-    mesh.host(1).clock_ahead = 1h + 10min;
+    mesh.host(2).time_of_day_ahead = 1h + 10min;
+    mesh.host(1).time_of_day_ahead = 1h + 10min;
     EXPECT_EQ(mesh.end_of(mesh.call(3, {})), "clock") << "it is behind now, and its slot is done";
     EXPECT_EQ(mesh.end_of(mesh.call(2, {})), "ran");
 }
 
 TEST(ScheduledJob, AHostThatIsJustOneSlotBehindFailsLoudly) {
-    JobMesh mesh{3};
+    JobCluster mesh{3};
     EXPECT_EQ(mesh.end_of(mesh.call(1, {})), "ran");
-    mesh.host(1).clock_ahead = 1h;
-    mesh.host(2).clock_ahead = 1h;
+    mesh.host(1).time_of_day_ahead = 1h;
+    mesh.host(2).time_of_day_ahead = 1h;
     EXPECT_EQ(mesh.end_of(mesh.call(3, {})), "clock");
     EXPECT_EQ(mesh.end_of(mesh.call(3, {.per = 24h})), "overlap") << "all clocks are within this slot";
 }
 
 TEST(ScheduledJob, ACallThatOutlastsItsSlotSaysWhatItHasWaitedFor) {
-    JobMesh mesh{1};
+    JobCluster mesh{1};
     mesh.call(1, {.per = 1s, .takes = 1h});
     mesh.elapse(2s);
     const auto& late = mesh.call(1, {.per = 1s, .wait = 1h});
     mesh.elapse(5min);
     EXPECT_EQ(mesh.end_of(late), "clock");
-    EXPECT_NE(late.refusal.find("still runs"), std::string::npos) << late.refusal;
+    EXPECT_NE(late.text.find("still runs"), std::string::npos) << late.text;
 }
 
 TEST(ScheduledJob, IsRememberedOverARestartOfAllDaemons) {
-    JobMesh mesh{3};
+    JobCluster mesh{3};
     mesh.call(1, {.takes = 1h});
     mesh.elapse(2s);
-    EXPECT_EQ(mesh.status(2).result, "running");
-    for (const int host : {1, 2, 3}) mesh.crash(host);
-    for (const int host : {2, 3}) mesh.start(host);
+    EXPECT_EQ(mesh.job(2).result, "running");
+    for (const Id host : mesh.nodes()) mesh.kill(host);
+    for (const Id host : {Id{2}, Id{3}}) mesh.start(host);
     EXPECT_EQ(mesh.end_of(mesh.call(2, {})), "done");
-    EXPECT_EQ(mesh.status(2).result, "unknown");
+    EXPECT_EQ(mesh.job(2).result, "unknown");
 }
 
 TEST(ScheduledJob, IsRememberedWhileAllDisksAreReplacedInTurn) {
-    JobMesh mesh{3};
+    JobCluster mesh{3};
     EXPECT_EQ(mesh.end_of(mesh.call(1, {})), "ran");
-    for (const int host : {1, 2, 3}) {
-        mesh.replace_disk(host);
+    for (const Id host : mesh.nodes()) {
+        mesh.kill(host);
+        mesh.wipe(host);
         mesh.start(host);
         mesh.elapse(3s);
     }
@@ -143,27 +146,27 @@ TEST(ScheduledJob, IsRememberedWhileAllDisksAreReplacedInTurn) {
 }
 
 TEST(ScheduledJob, OneLinkedVoterThatRemembersTheClaimIsEnough) {
-    JobMesh mesh{3};
+    JobCluster mesh{3};
     EXPECT_EQ(mesh.end_of(mesh.call(1, {})), "ran");
     mesh.elapse(1s);
     mesh.host(3).records_late = 900ms;
-    for (const int host : {1, 2}) {
-        mesh.crash(host);
-        mesh.host(host).records.clear();
+    for (const Id host : {Id{1}, Id{2}}) {
+        mesh.kill(host);
+        mesh.host(host).records = {};
         mesh.start(host);
     }
     EXPECT_EQ(mesh.end_of(mesh.call(1, {})), "done");
 }
 
 TEST(ScheduledJob, NoHandOverInterruptsIt) {
-    JobMesh mesh{3};
+    JobCluster mesh{3};
     const auto& job = mesh.call(3, {.per = 1s, .takes = 20s});
     mesh.elapse(2s);
     const auto& next = mesh.call(1, {.per = 1s, .wait = 30s});
     EXPECT_EQ(mesh.end_of(mesh.call(2, {.per = 1s})), "earlier_job");
     EXPECT_EQ(mesh.command(3, {.kind = CommandKind::stepdown}).reason, "job_runs");
     EXPECT_EQ(mesh.command(2, {.kind = CommandKind::transfer, .target{1}}).reason, "job_runs");
-    mesh.step(3, protocol::Checked{{.health = protocol::Health::fails}});
+    mesh.check(3, protocol::Health::fails);
     mesh.elapse(1s);
     EXPECT_EQ(mesh.command(3, {.kind = CommandKind::drain, .hold = 1h}).reason, "job_runs");
     EXPECT_EQ(mesh.end_of(job), "ran");
@@ -171,7 +174,7 @@ TEST(ScheduledJob, NoHandOverInterruptsIt) {
 }
 
 TEST(ScheduledJob, AHostThatWasDrainedMeanwhileBeginsNoFurtherOne) {
-    JobMesh mesh{3};
+    JobCluster mesh{3};
     const auto& job = mesh.call(3, {.per = 1s, .takes = 5s});
     mesh.elapse(2s);
     EXPECT_EQ(mesh.command(3, {.kind = CommandKind::drain, .hold = 1h}).reason, "job_runs");
@@ -182,33 +185,34 @@ TEST(ScheduledJob, AHostThatWasDrainedMeanwhileBeginsNoFurtherOne) {
 
 TEST(ScheduledJob, AStopOfTheDaemonOrALostLeaseEndsIt) {
     for (const bool is_stopped : {true, false}) {
-        JobMesh mesh{3};
+        JobCluster mesh{3};
         const auto& job = mesh.call(1, {.takes = 1h});
         mesh.elapse(2s);
-        if (is_stopped) mesh.step(1, protocol::Command{.kind = CommandKind::shutdown});
-        mesh.host(1).is_cut_off = !is_stopped;
+        is_stopped ? (void)mesh.shutdown(1) : mesh.isolate(1);
         EXPECT_EQ(mesh.end_of(job), "interrupted");
-        mesh.host(1).is_cut_off = false;
+        mesh.heal();
         mesh.elapse(2s);
-        EXPECT_EQ(mesh.status(2).result, "interrupted");
-        EXPECT_EQ(mesh.starts(), 1);
+        EXPECT_EQ(mesh.job(2).result, "interrupted");
+        EXPECT_EQ(mesh.starts(), 1U);
     }
 }
 
 TEST(ScheduledJob, AnotherDurationIsRefusedAndKnownToAllNodes) {
-    JobMesh mesh{3};
+    JobCluster mesh{3};
     EXPECT_EQ(mesh.end_of(mesh.call(1, {.per = 1h})), "ran");
-    EXPECT_EQ(mesh.end_of(mesh.call(2, {.per = 1min})), "overlap");
+    const Process& other = mesh.call(2, {.per = 1min});
+    EXPECT_EQ(mesh.end_of(other), "overlap");
+    EXPECT_THAT(other.text, ::testing::EndsWith("once per 1m it runs again from 2026-01-01 01:00:00 UTC"));
     mesh.elapse(1s);
-    EXPECT_EQ(mesh.status(3).disagreement, "once per 1h on host1, but once per 1m on host2");
+    EXPECT_EQ(mesh.job(3).disagreement, "once per 1h on n1, but once per 1m on n2");
 }
 
 TEST(ScheduledJob, ACallBeyondTheLimitIsRefusedAtOnce) {
-    JobMesh mesh{3};
+    JobCluster mesh{3};
     for (std::size_t i = 0; i < protocol::jobs::max_calls; ++i) EXPECT_EQ(mesh.call(1, {}).end, "");
     EXPECT_EQ(mesh.call(1, {}).end, "limit");
     mesh.elapse(2s);
-    EXPECT_EQ(mesh.starts(), 1);
+    EXPECT_EQ(mesh.starts(), 1U);
 }
 
 }  // namespace

@@ -25,6 +25,8 @@ struct Entry {
         fault_ends,
         resource,      // A write of a leader's process reaches the resource.
         errand,        // `number` of a local process.
+        call,          // `number` of an errand of a call of the scheduled job.
+        recorded,      // The disk of `at` has written records of that job.
         quiet,         // From now on something is expected.
         look,          // Whether it has come to pass.
     };

@@ -19,6 +19,7 @@ void add(Totals& totals, const Options& options, const Outcome& outcome) {
     totals.frames += outcome.frames;
     totals.faults += outcome.faults;
     totals.leaderships += outcome.leaderships;
+    totals.slots_run += outcome.slots_run;
     totals.busiest_second = std::max(totals.busiest_second, outcome.busiest_second);
     totals.refused_writes += outcome.refused_writes;
     totals.leader_changes += outcome.leader_changes;

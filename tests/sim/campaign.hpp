@@ -29,6 +29,7 @@ struct Totals {
     std::uint64_t frames = 0;
     std::uint64_t faults = 0;
     std::uint64_t leaderships = 0;
+    std::uint64_t slots_run = 0;
     std::uint64_t busiest_second = 0;  // Messages of one node in it.
     std::uint64_t refused_writes = 0;
     std::uint64_t leader_changes = 0;  // Since the faults stopped, like the next two.

@@ -123,6 +123,7 @@ void add_options(CLI::App& app, Call& call, Words& words) {
     auto* voters = app.add_option("--voters", call.options.voters, "Voters among them, 1 to 9")
                        ->type_name("N")
                        ->check(CLI::Range(1, 9));
+    app.add_flag("--calls", call.options.has_calls, "Every host calls a scheduled job, again and again");
     auto* only =
         app.add_option("--only-faults", words.only, "Inflict only these of the plan: 3,7,9 or none")->type_name("LIST");
     auto* trace = app.add_flag("--trace", call.trace, "Tell the story of the run in decisions");
@@ -210,11 +211,12 @@ Wait percentile(const std::vector<Wait>& sorted, double part) {
 }
 
 std::string summary(const Totals& totals) {
+    const std::string slots = totals.slots_run == 0 ? "" : ", " + std::to_string(totals.slots_run) + " slots run";
     const auto& waits = totals.waits;
     return std::to_string(totals.seeds) + " seeds, " + shown(totals.simulated_s, 0) + " s simulated in " +
            shown(totals.wall_s, 1) + " s (" + shown(totals.simulated_s / std::max(totals.cpu_s, 1e-9), 0) +
            " times real time a core), " + std::to_string(totals.steps) + " steps, " + std::to_string(totals.faults) +
-           " faults, " + std::to_string(totals.leaderships) + " leaderships; then a leader within " +
+           " faults, " + std::to_string(totals.leaderships) + " leaderships" + slots + "; then a leader within " +
            shown(percentile(waits, 0.5).leases, 2) + " D (half), " + shown(percentile(waits, 0.99).leases, 2) +
            " D (99 %), " + shown(percentile(waits, 1).leases, 2) + " D (all; the longest: seed " +
            std::to_string(percentile(waits, 1).seed) + "), " + std::to_string(totals.leader_changes) + " changes, " +

@@ -9,10 +9,11 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/core/state_machine.hpp"
+#include "protocol/core/core.hpp"
 #include "tests/sim/calendar.hpp"
 #include "tests/sim/plan.hpp"
 #include "tests/sim/random.hpp"
+#include "tests/support/record_disk.hpp"
 #include "tests/support/true_time.hpp"
 
 namespace bellwether::sim {
@@ -40,11 +41,14 @@ struct Queued {
     protocol::Event event{protocol::Deadline{}};
 };
 
+inline constexpr Duration time_of_day_then = std::chrono::hours{10'000};  // As the simulation begins.
+
 // A virtual machine as it was.
 struct Snapshot {
     TrueTime taken{};
-    protocol::StateMachine memory;
+    protocol::Core memory;
     protocol::Durable disk;
+    tests::RecordDisk records;
 };
 
 struct Daemon {
@@ -61,17 +65,22 @@ struct Daemon {
     [[nodiscard]] NodeId id() const { return setup.self; }
     [[nodiscard]] protocol::Instance instance() const { return {id(), incarnation}; }
     [[nodiscard]] bool stands_still() const { return pauses > 0; }
+    [[nodiscard]] protocol::jobs::Moment moment(TrueTime now) const {
+        const Duration since_1970 = time_of_day_then + now.time_since_epoch() + time_of_day_off;
+        return {clock.at(now), protocol::jobs::TimeOfDay{std::chrono::floor<protocol::jobs::Seconds>(since_1970)}};
+    }
     [[nodiscard]] bool may_run() const { return downs == 0; }
 
     protocol::Setup setup;
     tests::NodeClock clock;
     SimulatedDisk disk;
+    tests::RecordDisk records;
     Random dice;
     Duration tardiness;
     bool keeps_all_heartbeats;
     bool has_subscriber;
 
-    std::optional<protocol::StateMachine> machine;  // Nothing while the daemon is down.
+    std::optional<protocol::Core> machine;  // Nothing while the daemon is down.
     protocol::Incarnation incarnation{};            // Of the present life, or the next.
     bool is_voter = false;  // Of the present life: by its file, or as it was one when it began.
     std::vector<NodeId> voters;  // The list that it goes by.

@@ -59,6 +59,7 @@ std::string arguments(const Options& options) {
     if (options.duration != Options{}.duration) {
         text += " --duration " + std::to_string(options.duration / 1ms) + "ms";
     }
+    if (options.has_calls) text += " --calls";
     if (options.nodes != 0) {
         text += " --nodes " + std::to_string(options.nodes);
     }

@@ -102,6 +102,13 @@ struct ProcessPlan {
     bool dies = false;                // At that end; else it resigns.
 };
 
+// A call of the scheduled job that a story names.
+struct CallPlan {
+    NodeId node{};
+    Duration at{};
+    std::chrono::seconds per{};
+};
+
 struct Wires {
     Duration delay = 200us;
     Duration jitter{};
@@ -118,6 +125,7 @@ struct Plan {
     std::string about{};  // What a seed does not tell.
     std::vector<NodePlan> nodes;
     std::vector<ProcessPlan> processes;
+    std::vector<CallPlan> calls;
     Wires wires;
     bool first_boot = false;
     protocol::Term led_before{};  // "default", by voters who are gone.
@@ -141,6 +149,7 @@ struct Plan {
     // A round of votes must fit into the campaign timeout; a file that says less is an error, and not a fault.
     [[nodiscard]] Duration least_timeout() const { return 4 * (wires.delay + wires.jitter) + 10ms; }
 
+    [[nodiscard]] bool has_calls() const { return options.has_calls || !calls.empty(); }
     [[nodiscard]] std::vector<NodeId> voters() const { return nodes.front().setup.voters(); }
 };
 

@@ -53,6 +53,7 @@ TEST_P(EveryStepOf, KeepsTheInvariants) {
     const auto& [mix, piece] = GetParam();
     Options options;
     options.mix = mix.mix;
+    options.has_calls = piece == 0;
     const std::uint64_t seeds = share_of(mix, seeds_a_piece);
     const std::uint64_t first = 1 + piece * seeds;
     const Totals totals = campaign(options, first, first + seeds - 1, 1);

@@ -37,6 +37,7 @@ private:
     [[nodiscard]] std::vector<NodeId> nodes(StoryLine& line) const;
     void stands(StoryLine& line);
     void process(StoryLine& line);
+    void call(StoryLine& line);
     void elections(StoryLine& line);
     void lease(StoryLine& line);
     void wall_clock_behind(StoryLine& line);
@@ -61,7 +62,7 @@ const std::map<std::string_view, StoryReader::Command>& StoryReader::commands() 
         {"node", &Self::node},           {"stands", &Self::stands}, {"process", &Self::process},
         {"elections", &Self::elections}, {"lease", &Self::lease},   {"wall_clock_behind", &Self::wall_clock_behind},
         {"revert", &Self::revert},       {"expect", &Self::expect}, {"file", &Self::file},
-        {"list", &Self::list},
+        {"list", &Self::list},           {"call", &Self::call},
     };
     return all;
 }
@@ -206,6 +207,14 @@ void StoryReader::process(StoryLine& line) {
     process.node = line.node(members_.size());
     process.starts_after = line.span("when it stands");
     add(line, process);
+}
+
+void StoryReader::call(StoryLine& line) {
+    CallPlan call;
+    call.node = line.node(members_.size());
+    call.at = line.span("when the job is called");
+    call.per = std::chrono::ceil<std::chrono::seconds>(line.span("how long a slot lasts"));
+    plan_.calls.push_back(call);
 }
 
 void StoryReader::elections(StoryLine& line) {

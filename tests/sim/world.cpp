@@ -25,21 +25,18 @@ World::World(const Plan& plan, Teller teller)
       invariants_{plan.voters(), [this](std::string_view number, const std::string& what) { violate(number, what); }},
       progress_{[this](std::string_view number, const std::string& what) { violate(number, what); }},
       dice_{Random::stream(plan.options.seed, 1)},
-      processes_{plan,
-                 {.calendar = calendar_,
-                  .invariants = invariants_,
-                  .daemons = daemons_,
-                  .now = now_,
-                  .deliver = [this](Daemon& daemon, const Event& event) { take_in(daemon, event); },
-                  .tell = [this](NodeId node, const std::string& line) { tell(node, line); },
-                  .violate = [this](std::string_view number, const std::string& what) { violate(number, what); }}} {
+      processes_{plan, for_processes()},
+      slots_{[this](std::string_view number, const std::string& what) { violate(number, what); }},
+      callers_{plan, for_processes(), slots_} {
     stands_behind_ = [this](NodeId voter, const ElectionName& election, const Instance& leader) {
         const Daemon& at = daemon(voter);
-        return !at.machine || Inspector::stands_behind(*at.machine, at.clock.at(now_), election, leader);
+        return !at.machine ||
+               Inspector::stands_behind(Inspector::elections_of(*at.machine), at.clock.at(now_), election, leader);
     };
     invariants_.lists_of = [this](NodeId leader) {
         const Daemon& at = daemon(leader);
-        std::vector<std::vector<NodeId>> lists{at.machine ? Inspector::voters(*at.machine) : plan_.voters()};
+        std::vector<std::vector<NodeId>> lists{at.machine ? Inspector::voters(Inspector::elections_of(*at.machine))
+                                                          : plan_.voters()};
         for (const auto& past : at.past_lists) lists.push_back(past.voters);
         return lists;
     };
@@ -72,6 +69,16 @@ World::World(const Plan& plan, Teller teller)
     calendar_.plan(plan.expectation.since, {.what = Entry::What::quiet});
 }
 
+Processes::World World::for_processes() {
+    return {.calendar = calendar_,
+            .invariants = invariants_,
+            .daemons = daemons_,
+            .now = now_,
+            .deliver = [this](Daemon& daemon, const Event& event) { take_in(daemon, event); },
+            .tell = [this](NodeId node, const std::string& line) { tell(node, line); },
+            .violate = [this](std::string_view number, const std::string& what) { violate(number, what); }};
+}
+
 bool World::is_inflicted(const Fault& fault) const {
     const auto& only = plan_.options.only_faults;
     return !only || std::find(only->begin(), only->end(), fault.index) != only->end();
@@ -90,7 +97,8 @@ void World::limit_messages() {
     progress_.span = std::max<Duration>(1s, 10 * heartbeat);
     const auto rounds = static_cast<std::uint64_t>(progress_.span / heartbeat) + 1;
     const std::uint64_t clocks = plan_.clocks_in_bounds ? 1 : 2;
-    progress_.most_messages = (3 + plan_.nodes.front().setup.elections.size()) * plan_.nodes.size() * rounds * clocks;
+    progress_.most_messages = (3 + plan_.nodes.front().setup.elections.size() + (plan_.has_calls() ? 1 : 0)) *
+                              plan_.nodes.size() * rounds * clocks;
 }
 
 // --- The loop ---
@@ -128,6 +136,7 @@ Outcome World::run() {
     outcome_.simulated = now_.time_since_epoch();
     outcome_.frames = network_.sent();
     outcome_.leaderships = invariants_.leaderships().size() - (plan_.led_before != Term{} ? 1 : 0);
+    outcome_.slots_run = slots_.runs();
     outcome_.busiest_second = progress_.busiest_span();
     outcome_.leader_changes = progress_.leader_changes();
     outcome_.terms_grown = progress_.terms_grown();
@@ -167,6 +176,10 @@ void World::handle(const Entry& entry) {
             return;
         }
         case Entry::What::errand: return processes_.happens(entry.number);
+        case Entry::What::call: return callers_.happens(entry.number);
+        case Entry::What::recorded:
+            if (entry.life == daemon(entry.at).life) recorded(daemon(entry.at));
+            return;
         case Entry::What::quiet: return begin_quiet();
         case Entry::What::look: progress_.look(now_); return calendar_.plan(now_ + 50ms, {.what = Entry::What::look});
     }

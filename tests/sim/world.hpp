@@ -12,6 +12,7 @@
 #include "tests/checker/invariants.hpp"
 #include "tests/checker/progress.hpp"
 #include "tests/sim/calendar.hpp"
+#include "tests/sim/callers.hpp"
 #include "tests/sim/daemon.hpp"
 #include "tests/sim/frames.hpp"
 #include "tests/sim/network.hpp"
@@ -35,6 +36,7 @@ public:
 
 private:
     // world.cpp: the loop.
+    [[nodiscard]] Processes::World for_processes();
     void limit_messages();
     void handle(const Entry& entry);
     void arrive(const Entry& entry);
@@ -47,6 +49,7 @@ private:
     // world_steps.cpp: a step and its actions.
     void ask_early(Daemon& daemon);
     void step(Daemon& daemon, const protocol::Event& event);
+    void perform(Daemon& daemon, const protocol::Core::Effects& effects);
     void note_list(Daemon& daemon) const;
     void perform(Daemon& daemon, const protocol::Action& action);
     void publish(Daemon& daemon, const protocol::Heartbeat& heartbeat);
@@ -60,6 +63,8 @@ private:
     void end_process(Daemon& daemon, bool is_noticed);
     void begin_write(Daemon& daemon);
     void written(Daemon& daemon);
+    void write_records(Daemon& daemon, const protocol::jobs::Write& write);
+    void recorded(Daemon& daemon);
     void stand_still(Daemon& daemon);
     void go_on(Daemon& daemon);
     void wipe(Daemon& daemon);
@@ -121,6 +126,8 @@ private:
     protocol::Progress progress_;
     Random dice_;
     Processes processes_;
+    protocol::Slots slots_;
+    Callers callers_;
 
     protocol::Event heartbeat_event_{protocol::Received{}};
     protocol::Event letter_event_{protocol::Received{}};

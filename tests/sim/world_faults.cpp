@@ -82,7 +82,8 @@ void World::inflict(const Fault& fault) {
         case FaultKind::refuse: refused_.emplace(fault.a, fault.b); return;
         case FaultKind::revert: {
             Daemon& machine = daemon(fault.a);
-            if (machine.machine) machine.snapshot.emplace(Snapshot{now_, *machine.machine, machine.disk.content});
+            if (machine.machine)
+                machine.snapshot.emplace(Snapshot{now_, *machine.machine, machine.disk.content, machine.records});
             return;
         }
         case FaultKind::new_lease: daemon(fault.a).new_lease = fault.amount; return;

@@ -10,8 +10,6 @@ using namespace protocol;
 
 namespace {
 
-constexpr Duration time_of_day_then = 10'000h;  // As the simulation begins.
-
 Term ceiling_of(const Durable& record) {
     Term ceiling = record.floor;
     for (const ElectionRecord& election : record.elections) ceiling = std::max(ceiling, election.term);
@@ -53,8 +51,8 @@ void World::booted(Daemon& daemon) {
     daemon.disk.content.incarnation = daemon.incarnation;
     daemon.disk.content.largest_promise = std::max(daemon.disk.content.largest_promise, daemon.setup.params.lease);
     invariants_.is_on_disk(daemon.id(), daemon.disk.content);
-    daemon.machine.emplace(daemon.setup, daemon.disk.content, daemon.started);
-    daemon.voters = Inspector::voters(*daemon.machine);
+    daemon.machine.emplace(daemon.setup, Core::Disk{daemon.disk.content, daemon.records.read()}, daemon.started);
+    daemon.voters = Inspector::voters(Inspector::elections_of(*daemon.machine));
     daemon.past_lists.clear();
     for (const Daemon& other : daemons_) {
         if (other.id() != daemon.id()) {
@@ -82,6 +80,8 @@ void World::end_process(Daemon& daemon, bool is_noticed) {
         invariants_.is_on_disk(daemon.id(), disk.content);
         progress_.is_on_disk(now_, disk.content);
     }
+    if (daemon.records.writing && daemon.dice.once_in(2)) slots_.is_on_disk(daemon.id(), daemon.records.finish());
+    daemon.records.writing.reset();
     disk.writing.reset();
     disk.waiting.reset();
     disk.done_in_stall = false;
@@ -137,6 +137,22 @@ void World::written(Daemon& daemon) {
     take_in(daemon, done);
 }
 
+void World::write_records(Daemon& daemon, const jobs::Write& write) {
+    daemon.records.writing = write;
+    const Duration takes = daemon.disk.latency + daemon.disk.slower;
+    calendar_.plan(now_ + daemon.dice.between(takes, 2 * takes),
+                   {.what = Entry::What::recorded, .at = daemon.id(), .life = daemon.life});
+}
+
+void World::recorded(Daemon& daemon) {
+    if (!daemon.records.writing) return;
+    if (daemon.disk.stalls > 0 || daemon.stands_still()) {
+        return calendar_.plan(now_ + 20ms, {.what = Entry::What::recorded, .at = daemon.id(), .life = daemon.life});
+    }
+    slots_.is_on_disk(daemon.id(), daemon.records.finish());
+    perform(daemon, daemon.machine->records_stored(daemon.moment(now_)));
+}
+
 // Only where no other voter may have forgotten votes: what happens when disks are replaced together is not promised.
 void World::wipe(Daemon& daemon) {
     const bool alone = std::none_of(daemons_.begin(), daemons_.end(), [&](const Daemon& other) {
@@ -154,6 +170,7 @@ void World::wipe(Daemon& daemon) {
     empty.largest_promise = daemon.setup.params.lease;
     empty.new_state = true;
     daemon.disk.content = std::move(empty);
+    daemon.records = {};
     invariants_.disk_replaced(daemon.id());
 }
 
@@ -192,6 +209,8 @@ void World::revert(Daemon& daemon) {
     const Snapshot snapshot = *std::exchange(daemon.snapshot, std::nullopt);
     daemon.machine.emplace(snapshot.memory);
     daemon.disk.content = snapshot.disk;
+    daemon.records = snapshot.records;
+    if (snapshot.records.writing) write_records(daemon, *snapshot.records.writing);
     daemon.disk.writing.reset();
     daemon.disk.waiting.reset();
     daemon.clock.jump(now_, snapshot.taken - now_);

@@ -87,7 +87,7 @@ void World::look_at_voters() {
     for (const NodeId voter : do_agree ? wanted : std::vector<NodeId>{}) {
         const Daemon& at = daemon(voter);
         if (!at.machine || at.stands_still()) continue;
-        const std::vector<NodeId> listed = Inspector::voters(*at.machine);
+        const std::vector<NodeId> listed = Inspector::voters(Inspector::elections_of(*at.machine));
         if (listed != wanted) {
             return violate("L9", std::to_string(voter.value) + " goes by another list of voters than all files name");
         }

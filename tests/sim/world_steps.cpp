@@ -11,12 +11,20 @@ namespace bellwether::sim {
 
 using namespace protocol;
 
+namespace {
+
+bool is_of_jobs(const Message& message) {
+    return std::holds_alternative<JobsRequest>(message) || std::holds_alternative<JobsReply>(message);
+}
+
+}  // namespace
+
 // A rule that waits for a moment has to say so in next_deadline(). One that does not acts only when something else
 // happens, too late; asked before its deadline, a node shows it.
 void World::ask_early(Daemon& daemon) {
     const Time now = daemon.clock.at(now_);
     if (now >= daemon.machine->next_deadline()) return;
-    const Actions& actions = daemon.machine->step(now, Deadline{});
+    const Actions& actions = Inspector::elections_of(*daemon.machine).step(now, Deadline{});
     if (actions.empty()) return;
     const auto* decision = std::get_if<Decision>(&actions.front());
     violate("deadline", "node " + std::to_string(daemon.id().value) + " acts before the deadline that it gave: " +
@@ -29,16 +37,20 @@ void World::step(Daemon& daemon, const Event& event) {
     ++outcome_.steps;
     mix(static_cast<std::uint64_t>(now_.time_since_epoch().count()) ^ (std::uint64_t{daemon.id().value} << 48U) ^
         (std::uint64_t{event.index()} << 56U));
-    if (plan_.options.lets_none_rest) Inspector::wake_all(*daemon.machine);
-    const Actions& actions = daemon.machine->step(daemon.clock.at(now_), event);
+    if (plan_.options.lets_none_rest) Inspector::wake_all(Inspector::elections_of(*daemon.machine));
+    perform(daemon, daemon.machine->step(daemon.moment(now_), event));
+}
+
+void World::perform(Daemon& daemon, const Core::Effects& effects) {
     const std::vector<Held> held = daemon.machine->held();
     note_list(daemon);
     invariants_.stepped(now_, daemon.instance(), held, daemon.clock);
     progress_.stepped(now_, daemon.instance(), held);
     invariants_.votes_stand(now_, stands_behind_);
-    for (const Action& action : actions) {
+    for (const Core::Effect& effect : effects) {
         if (daemon.dying || outcome_.violation) break;
-        perform(daemon, action);
+        if (const auto* action = std::get_if<Action>(&effect)) perform(daemon, *action);
+        if (const auto* write = std::get_if<jobs::Write>(&effect)) write_records(daemon, *write);
     }
     if (std::exchange(daemon.dying, false)) {
         end_process(daemon, true);
@@ -58,7 +70,7 @@ void World::step(Daemon& daemon, const Event& event) {
 }
 
 void World::note_list(Daemon& daemon) const {
-    std::vector<NodeId> voters = Inspector::voters(*daemon.machine);
+    std::vector<NodeId> voters = Inspector::voters(Inspector::elections_of(*daemon.machine));
     if (voters == daemon.voters) return;
     std::erase_if(daemon.past_lists, [&](const auto& past) { return past.until + 2 * outcome_.lease < now_; });
     daemon.past_lists.push_back({std::exchange(daemon.voters, std::move(voters)), now_});
@@ -75,10 +87,12 @@ void World::perform(Daemon& daemon, const Action& action) {
             codec_.encode(send.message, frames_.bytes(frame));
             mix(frames_.bytes(frame).size());
             network_.send(now_, daemon.id(), send.to, Channel::votes, frame);
-            progress_.spoke(now_, daemon.id(), 1);
+            if (!is_of_jobs(send.message)) progress_.spoke(now_, daemon.id(), 1);
             frames_.drop(frame);
         },
-        [&](const Publish& publish) { this->publish(daemon, publish.heartbeat); },
+        [&](const Publish& publish) {
+            this->publish(daemon, plan_.has_calls() ? publish.heartbeat : tests::without_jobs(publish.heartbeat));
+        },
         [&](const Announce& announce) { this->announce(daemon, announce.announcement); },
         [&](const HideDeadline& hide) {
             daemon.hidden.push_back({hide.election, hide.valid_until, daemon.shown[hide.election]});
@@ -104,9 +118,11 @@ void World::perform(Daemon& daemon, const Action& action) {
                 tell(daemon.id(), words(change), false);
             }
         },
-        [&](const TellSession& tell) { processes_.told(daemon, tell); },
+        [&](const TellSession& tell) {
+            Callers::owns(tell.session) ? callers_.told(daemon, tell) : processes_.told(daemon, tell);
+        },
         [&](const KillHeld& kill) { processes_.told(daemon, kill); },
-        [&](const SessionOver& over) { processes_.told(over); },
+        [&](const SessionOver& over) { Callers::owns(over.session) ? callers_.told(over) : processes_.told(over); },
         [&](const VotersChanged& /*changed*/) {},
         [&](const Left& left) {
             daemon.dying = true;
@@ -119,8 +135,9 @@ void World::perform(Daemon& daemon, const Action& action) {
 // An answer goes back on the connection of the request.
 bool World::is_refused(NodeId from, const Send& send) const {
     if (refused_.empty()) return false;
-    const bool answers =
-        std::holds_alternative<VoteReply>(send.message) || std::holds_alternative<Response>(send.message);
+    const bool answers = std::holds_alternative<VoteReply>(send.message) ||
+                         std::holds_alternative<Response>(send.message) ||
+                         std::holds_alternative<JobsReply>(send.message);
     return refused_.contains(answers ? std::pair{send.to, from} : std::pair{from, send.to});
 }
 

@@ -54,9 +54,10 @@ Cluster::Cluster(ClusterOptions options)
                        step(receiver, letter);
                    }
                }},
-      invariants_{setup_of(1, options).voters(), [this](std::string_view number, const std::string& what) {
-                      fail(std::string{number} + ": " + what);
-                  }} {
+      invariants_{
+          setup_of(1, options).voters(),
+          [this](std::string_view number, const std::string& what) { fail(std::string{number} + ": " + what); }},
+      keeps_story_{options.keeps_story} {
     for (Id id = 1; id <= options.nodes; ++id) {
         // Each clock shows something else, so that a comparison between two of them goes wrong.
         const Time shows = Time{1h} + (options.nodes - id) * 77min;
@@ -65,6 +66,7 @@ Cluster::Cluster(ClusterOptions options)
         durable.incarnation = {std::uint64_t{id} * 100};
         hosts_.try_emplace(id, std::move(setup), NodeClock{now_, shows, 0}, std::move(durable));
         host(id).disk.latency = options.write_latency;
+        host(id).keeps_jobs = options.keeps_jobs;
         if (std::find(options.asleep.begin(), options.asleep.end(), id) == options.asleep.end()) {
             start(id);
         }
@@ -111,11 +113,17 @@ void Cluster::plan(Host& host, TrueTime moment, const Event& event) {
 void Cluster::step(Host& host, const Event& event) {
     if (failed_ || !host.machine) return;
     if (host.paused) return host.queue(event);
-    const Time local = host.clock.at(now_);
     const Time due = host.machine->next_deadline();
-    // A copy: performing an action may end the process.
-    const Actions actions = host.machine->step(local, event);
-    if (witness_) witness_(host, local, due, event, actions);
+    perform(host, event, due, host.machine->step(host.moment(now_), event));
+}
+
+void Cluster::perform(Host& host, const Event& event, Time due, const Core::Effects& effects) {
+    Actions actions;  // A copy: performing an action may end the process.
+    for (const Core::Effect& effect : effects) {
+        if (const auto* action = std::get_if<Action>(&effect)) actions.push_back(*action);
+        if (const auto* write = std::get_if<jobs::Write>(&effect)) perform(host, *write);
+    }
+    if (witness_) witness_(host, host.clock.at(now_), due, event, actions);
     invariants_.stepped(now_, host.instance(), host.machine->held(), host.clock);
     for (const Action& action : actions) {
         if (!host.machine) return;
@@ -137,14 +145,15 @@ void Cluster::perform(Host& host, const Action& action) {
         },
         [&](const Send& send) {
             invariants_.sent(send, host.disk.content());
-            network_.send(now_, {host.id(), send.to, Channel::votes}, {host.id(), send.message, send.route});
+            this->send(host, send);
         },
         [&](const Publish& publish) {
             invariants_.published(publish.heartbeat, host.disk.content());
             if (!host.setup.own().voter) return;  // Nobody subscribes to an observer.
+            const Heartbeat heartbeat = host.keeps_jobs ? publish.heartbeat : without_jobs(publish.heartbeat);
             for (const auto& [id, other] : hosts_) {
                 if (id != host.id().value) {
-                    network_.send(now_, {host.id(), {id}, Channel::heartbeats}, {host.id(), publish.heartbeat, {}});
+                    network_.send(now_, {host.id(), {id}, Channel::heartbeats}, {host.id(), heartbeat, {}});
                 }
             }
         },
@@ -163,9 +172,11 @@ void Cluster::perform(Host& host, const Action& action) {
         [&](const Answer& answer) { answers_.push_back(answer); },
         [&](const Decision& decision) {
             ++decisions_[decision.rule][host.id().value];
-            story_.tell(now_, host.id(), words(decision), is_notable(decision.rule));
+            if (keeps_story_) story_.tell(now_, host.id(), words(decision), is_notable(decision.rule));
         },
-        [&](const RoleChange& change) { story_.tell(now_, host.id(), words(change), false); },
+        [&](const RoleChange& change) {
+            if (keeps_story_) story_.tell(now_, host.id(), words(change), false);
+        },
         [&](const TellSession& tell) { perform(host, tell); },
         [&](const KillHeld& kill) { perform(host, kill); },
         [&](const SessionOver& over) { perform(host, over); },
@@ -231,7 +242,7 @@ void Cluster::fail(const std::string& why) {
 
 // --- Looks ---
 
-Status Cluster::status(Id node) const { return host(node).machine.value().status(host(node).clock.at(now_)); }
+Status Cluster::status(Id node) const { return host(node).machine.value().status(host(node).moment(now_)); }
 
 ElectionStatus Cluster::election(Id node, std::string_view name) const {
     for (const ElectionStatus& election : status(node).elections) {

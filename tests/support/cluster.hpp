@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "tests/checker/invariants.hpp"
+#include "tests/checker/slots.hpp"
 #include "tests/support/host.hpp"
 #include "tests/support/network.hpp"
 #include "tests/support/printing.hpp"
@@ -45,6 +46,8 @@ struct ClusterOptions {
     std::vector<std::string> more_elections = {};
     Duration link_delay = 200us;
     Duration write_latency = 1ms;
+    bool keeps_jobs = false;  // Else no records travel, as between versions without scheduled jobs.
+    bool keeps_story = true;
 };
 
 class Cluster;
@@ -109,6 +112,7 @@ public:
     std::uint64_t drain_for_good(Id at);  // Also over restarts.
     std::uint64_t undrain(Id at);
     std::uint64_t shutdown(Id at);
+    std::uint64_t command(Id at, protocol::Command order);
     [[nodiscard]] std::optional<protocol::Answer> answer(std::uint64_t command) const;
 
     // The check of a host has this result, and, after a change of the file, its node these settings.
@@ -124,6 +128,16 @@ public:
     [[nodiscard]] const Process& process(protocol::SessionId session) const { return processes_.at(session); }
     // Somebody acts with this session's token now.
     [[nodiscard]] bool acts(protocol::SessionId session) const;
+
+    // Scheduled jobs, with `keeps_jobs`.
+    const Process& call(Id node, const Call& call = {});
+    const std::string& end_of(const Process& call);  // Waits for it.
+    [[nodiscard]] protocol::JobStatus job(Id node, std::string_view name = "backups") const;
+    [[nodiscard]] unsigned starts() const { return starts_; }
+    // Its records, its time of day and its version are for the test to change.
+    [[nodiscard]] Host& host(Id node) { return hosts_.at(node); }
+    // All machines sleep, and their clocks know it when they wake up.
+    void suspend_all(Duration span);
 
     // Looks.
     [[nodiscard]] bool runs(Id node) const { return host(node).machine.has_value(); }
@@ -155,14 +169,19 @@ public:
     [[nodiscard]] bool has_failed() const { return failed_; }
 
 private:
-    [[nodiscard]] Host& host(Id node) { return hosts_.at(node); }
     [[nodiscard]] const Host& host(Id node) const { return hosts_.at(node); }
     [[nodiscard]] static Link link(Id from, Id to, Channel channel) { return {{from}, {to}, channel}; }
 
     void advance(TrueTime target, const std::function<bool()>& is_enough);
     void plan(Host& host, TrueTime moment, const protocol::Event& event);
     void step(Host& host, const protocol::Event& event);
+    void perform(Host& host, const protocol::Event& event, protocol::Time due, const protocol::Core::Effects& effects);
+    void perform(Host& host, const protocol::jobs::Write& write);
     void perform(Host& host, const protocol::Action& action);
+    void send(const Host& host, protocol::Send send);
+    void tell_call(Process& process, const protocol::session::FromNode& message);
+    void use_token(Process& process, const protocol::session::Granted& granted);
+    void end_call(Process& process, const std::string& end, protocol::SessionResign words);
     void perform(Host& host, const protocol::TellSession& tell);
     void perform(Host& host, const protocol::KillHeld& kill);
     void perform(Host& host, const protocol::SessionOver& over);
@@ -174,7 +193,9 @@ private:
     void end_process(Host& host);
     std::uint64_t command(Id at, protocol::CommandKind kind, const std::string& words, Id target = 0,
                           Duration hold = {});
-    void tell(const std::string& words) { story_.tell(now_, protocol::nobody, words, true); }
+    void tell(const std::string& words) {
+        if (keeps_story_) story_.tell(now_, protocol::nobody, words, true);
+    }
 
     TrueTime now_{};
     Agenda agenda_;
@@ -183,6 +204,10 @@ private:
     Story story_;
     Witness witness_;
     protocol::Invariants invariants_;
+    protocol::Slots slots_{
+        [this](std::string_view number, const std::string& what) { fail(std::string{number} + ": " + what); }};
+    unsigned starts_ = 0;
+    bool keeps_story_;
     std::map<protocol::SessionId, Process> processes_;
     std::uint64_t last_session_ = 0;
     std::vector<protocol::Answer> answers_;

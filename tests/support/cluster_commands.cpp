@@ -46,6 +46,7 @@ void Cluster::wipe(Id node) {
     empty.largest_promise = host(node).setup.params.lease;
     empty.new_state = true;
     host(node).disk.replace(empty);
+    host(node).records = {};
     invariants_.disk_replaced({node});
 }
 

@@ -38,6 +38,14 @@ SessionId Cluster::campaign(Id node, ProcessOptions options) {
         join.priority = Priority{*process.options.priority};
     }
     join.forks = process.options.forks;
+    if (const auto& call = process.options.call) {
+        const jobs::TimeOfDay time = host(node).moment(now_).time_of_day;
+        process.slot = jobs::Slot::at(time, call->per, call->utc_offset);
+        join.condition = call->condition;
+        join.once = {
+            call->per,     time,        call->utc_offset, std::chrono::floor<std::chrono::milliseconds>(call->wait),
+            call->command, call->again, call->obstacle};
+    }
     tell("session " + std::to_string(id.value) + " campaigns on " + std::to_string(node));
     step(host(node), SessionEvent{id, join});
     say_alive(id);
@@ -109,6 +117,7 @@ void Cluster::perform(Host& host, const TellSession& tell) {
             if (this->process(id).is_alive) revoked(id, token);
         });
     }
+    if (process.options.call) tell_call(process, tell.message);
 }
 
 void Cluster::perform(Host& host, const KillHeld& kill) {

@@ -1,4 +1,4 @@
-// One virtual machine of the mesh: a real state machine, its clock, its disk, and the queue of what came in while its
+// One virtual machine of the mesh: a real core, its clock, its disk, and the queue of what came in while its
 // process was paused. Whoever steps it performs its actions.
 #pragma once
 
@@ -10,8 +10,9 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/core/state_machine.hpp"
+#include "protocol/core/core.hpp"
 #include "tests/support/disk.hpp"
+#include "tests/support/record_disk.hpp"
 #include "tests/support/true_time.hpp"
 
 namespace bellwether::tests {
@@ -27,13 +28,19 @@ struct Host {
     // True time of its next deadline; never, if nobody would notice.
     [[nodiscard]] TrueTime deadline() const { return runs() ? clock.when(machine->next_deadline()) : end_of_time; }
 
+    // All clocks show the first moment of 2026 when the test begins.
+    [[nodiscard]] protocol::jobs::Moment moment(TrueTime now) const {
+        const auto since = std::chrono::floor<protocol::jobs::Seconds>(now.time_since_epoch() + time_of_day_ahead);
+        return {clock.at(now), std::chrono::sys_days{std::chrono::year{2026} / 1 / 1} + since};
+    }
+
     void start(TrueTime now) {
         ++life;
         protocol::Durable durable = disk.content();
         last_incarnation = std::max(last_incarnation, durable.incarnation.value) + 1;
         durable.incarnation = {last_incarnation};
         disk.replace(durable);
-        machine.emplace(setup, durable, clock.at(now));
+        machine.emplace(setup, protocol::Core::Disk{durable, records.read()}, clock.at(now));
     }
 
     void die() {
@@ -41,6 +48,7 @@ struct Host {
         paused = false;
         machine.reset();
         disk.lose_unwritten();
+        records.writing.reset();
         heartbeats.clear();
         waiting.clear();
     }
@@ -69,7 +77,13 @@ struct Host {
     protocol::Setup setup;
     NodeClock clock;
     Disk disk;
-    std::optional<protocol::StateMachine> machine;  // Nothing while the daemon is down.
+    RecordDisk records;
+    Duration record_write = 5ms;
+    Duration records_late{};  // Added to the way of the records that it sends.
+    Duration time_of_day_ahead{};
+    bool keeps_jobs = false;  // Else it is of a version without scheduled jobs.
+    bool keeps_details = true;  // Else it is of 0.2.0.
+    std::optional<protocol::Core> machine;  // Nothing while the daemon is down.
     bool paused = false;
     bool has_subscriber = false;  // Somebody local reads leader/...
     std::uint64_t life = 0;       // What was planned for an earlier one does not happen.

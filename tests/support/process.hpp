@@ -7,9 +7,26 @@
 
 #include "protocol/action.hpp"
 #include "protocol/event.hpp"
+#include "protocol/jobs/slot.hpp"
 #include "tests/support/true_time.hpp"
 
 namespace bellwether::tests {
+
+// The process calls a scheduled job.
+struct Call {
+    protocol::jobs::Seconds per{3600};
+    Duration takes = 100ms;
+    Duration wait = 5s;
+    std::uint8_t exit_status{};
+    bool again{};
+    std::uint32_t command = 1;
+    protocol::jobs::Seconds utc_offset{};
+    protocol::Condition condition{};
+    std::string obstacle{};
+    std::string election = "backups";
+    // What it does with its first token.
+    enum class First : std::uint8_t { starts, dies, resigns, leaves_it_unused, sleeps } first{};
+};
 
 struct ProcessOptions {
     std::string election = "default";
@@ -18,6 +35,7 @@ struct ProcessOptions {
     bool forks = false;
     bool has_children = false;                // That it has named: they live on when it dies, until they are killed.
     std::optional<Duration> stops_after = 0ms;  // It was revoked; nothing: it never stops.
+    std::optional<Call> call = {};
 };
 
 struct Process {
@@ -34,6 +52,13 @@ struct Process {
     protocol::Token token{};  // With which it acts, as long as this lasts:
     protocol::Time valid_until = protocol::long_ago;
     std::vector<protocol::session::FromNode> told{};
+
+    // What became of its call.
+    protocol::jobs::Slot slot{};
+    unsigned starts = 0;
+    std::string pending{};
+    std::string text{};  // Of the last refusal or explanation.
+    std::string end{};  // "ran", "died", the reason of a refusal, or that for which it waited in vain.
 
     template <class Message>
     [[nodiscard]] std::vector<Message> heard() const {

@@ -32,7 +32,8 @@ def codes(node):
 class TheSameLineOnAllHosts(harness.TestCase):
     def test_runs_once_prints_nothing_else_and_is_remembered(self):
         a, b, c = mesh = self.mesh(keys=True)
-        calls = [node.spawn(*line("echo $HOST $BELLWETHER_SLOT"), env=NOON) for node in (a, a, b, c)]
+        backup = line("echo $HOST $BELLWETHER_SLOT")
+        calls = [node.spawn(*backup, env=NOON) for node in (a, a, b, c)]
         self.assertEqual([call.wait() for call in calls], [0] * 4)
         host, slot = "".join(call.output() for call in calls).split()
         for node in mesh:
@@ -45,12 +46,12 @@ class TheSameLineOnAllHosts(harness.TestCase):
         mesh.kill()
         mesh.start()
         for node in mesh:
-            self.assertEqual(node.run(*line("echo again"), env=NOON).text, "")
+            self.assertEqual(node.run(*backup, env=NOON).text, "")
 
         screen, terminal = pty.openpty()
         self.addCleanup(os.close, screen)
         self.addCleanup(os.close, terminal)
-        self.assertEqual(a.spawn(*line("false"), env=NOON, stderr=terminal).wait(), 0)
+        self.assertEqual(a.spawn(*backup, env=NOON, stderr=terminal).wait(), 0)
         shown = bytearray()
         harness.until(lambda: shown.extend(os.read(screen, 4096)) or f"has started on {host}".encode() in shown,
                       "the terminal shows where the job ran")
@@ -62,9 +63,9 @@ class TheSameLineOnAllHosts(harness.TestCase):
         self.assertNotIn("job_schedules_differ", codes(c))
         self.assertEqual(b.run(*line("echo again"), env={"TZ": f"ZZZ{1 - OFFSET}"}).text, "")
         harness.until(lambda: "job_schedules_differ" in codes(c), "c reports the other time zone")
-        hourly = b.run(*line("echo again", per="1h"))
+        hourly = b.run(*line("echo again", per="1h"), status=124)
         self.assertEqual(hourly.out, "")
-        self.assertIn("use one duration", hourly.err)
+        self.assertIn("once per 1h it runs again from", hourly.err)
 
     def test_a_daemon_that_hangs_is_named(self):
         a, = self.mesh("a")
@@ -121,7 +122,7 @@ class AJobThatRuns(harness.TestCase):
         job.stop(signal.SIGKILL)
         job_of(a, "unknown")
         a.until_finding("last_run_failed")
-        self.assertEqual(a.run(*line("echo again"), env=NOON).text, "")
+        self.assertEqual(a.run(*line(UNTIL_TOLD), env=NOON).text, "")
 
 
 class Clocks(harness.TestCase):

@@ -51,6 +51,7 @@ struct RunOptions : ElectionOptions {
     std::optional<protocol::Duration> grace;
     std::optional<protocol::Duration> wait;
     bool restart{};
+    bool again{};
     std::string check;
     std::chrono::milliseconds check_interval{node::HealthCheck{}.interval / 1ms};
     std::optional<protocol::Duration> check_timeout;
@@ -60,7 +61,9 @@ struct RunOptions : ElectionOptions {
 };
 
 // cron mails whatever a job prints.
-bool is_quiet(const RunOptions& options) { return options.session.once && ::isatty(STDERR_FILENO) == 0; }
+bool is_quiet(const RunOptions& options) {
+    return options.session.once && !options.again && ::isatty(STDERR_FILENO) == 0;
+}
 
 int status_of(const Outcome& outcome) {
     switch (outcome.kind) {
@@ -120,6 +123,7 @@ run::Program program_of(const RunOptions& options, const std::filesystem::path& 
         const auto slot = protocol::jobs::Slot::at(*once->time, once->per, *once->utc_offset);
         const auto begin = slot.local_begin(*client::once_per(once->per, slot.begin).utc_offset);
         program.environment.emplace_back("BELLWETHER_SLOT", std::to_string(begin.time_since_epoch().count()));
+        program.time_to_finish = options.grace.value_or(usual_grace);  // No other host waits to take over.
     }
     return program;
 }
@@ -250,6 +254,29 @@ Outcome run_when_there_is_a_daemon(RunOptions options) {
     return lead_and_run(options, run_dir, lead_before);
 }
 
+// Few bits, because a command may hold a password.
+std::uint32_t digest_of(const std::vector<std::string>& command) {
+    std::string words;
+    for (const std::string& word : command) words += word + '\0';
+    const std::uint64_t hash = protocol::fingerprint(words);
+    return std::max(static_cast<std::uint32_t>(hash ^ (hash >> 32U)), 1U);
+}
+
+// So that all hosts can say why the job has not run. Without a daemon, only cron's mail says it.
+void report_obstacle(const RunOptions& options, const std::string& obstacle) {
+    try {
+        protocol::session::Once once = *options.session.once;
+        once.obstacle = obstacle;
+        zmq::context_t context;
+        client::Session call{context,
+                             daemon_to_join(options),
+                             {.election = options.election, .priority = protocol::Priority{}, .once = once}};
+        (void)call.next(2s);
+    } catch (const Failure&) {
+        return;
+    }
+}
+
 // ZeroMQ aborts the process if no descriptors are left for it.
 void require_descriptors() {
     constexpr std::size_t needed = 32;
@@ -272,12 +299,18 @@ int run_run(const RunOptions& options) {
             throw Failure{exit_bad_call,
                           "--once-per never repeats a command: leave out --restart, and call it from cron or a timer"};
         }
+        if (options.again && !options.session.once) {
+            throw Failure{exit_bad_call, "--again repeats a scheduled job: add the --once-per of its line"};
+        }
         if (options.check_timeout > options.check_interval) {
             throw Failure{exit_bad_call, "--check-timeout must be at most --check-interval"};
         }
         if (const int status = run::look_for(options.command.front())) {
-            run::say(options.command.front() +
-                     (status == run::exit_not_found ? ": there is no such command" : ": it cannot be executed"));
+            const std::string obstacle =
+                options.command.front() +
+                (status == run::exit_not_found ? ": there is no such command" : ": it cannot be executed");
+            run::say(obstacle);
+            if (options.session.once && !options.again) report_obstacle(options, obstacle);
             return status;
         }
         const Outcome outcome = run_when_there_is_a_daemon(options);
@@ -306,6 +339,8 @@ void add_run(CLI::App& app, std::vector<std::string> command, std::span<char*> a
     add_duration(*run, "--wait", options->wait,
                  "Give up if this host does not lead within this time; also waits for a daemon that is starting");
     add_session_options(*run, options->session);
+    run->add_flag("--again", options->again,
+                  "With --once-per: repeat the last slot that was run or missed, unless a run is under way");
     run->add_flag("--restart", options->restart,
                   "For a service that does not end: start it again whenever it has ended, with any status, or "
                   "leadership was lost, and wait for a daemon that does not run");
@@ -327,14 +362,20 @@ void add_run(CLI::App& app, std::vector<std::string> command, std::span<char*> a
         "this host did not lead within --wait, 125 wrong arguments or a failure of run itself, 126 the command cannot "
         "be executed, 127 there is no such command. After Ctrl-C or SIGTERM, run ends by that signal as well, so a "
         "loop in a shell script ends, too.\n"
-        "With --once-per: 0 also if another call has started the command of this slot, 124 if none is known to have. "
+        "With --once-per: 0 also if another call has started the command of this slot, 124 if none is known to have, "
+        "and with --again if a run is under way. "
         "BELLWETHER_SLOT is the beginning of the slot, in seconds since 1970.\n"
         "Examples:\n"
         "  bellwether run --election scheduler --restart -- /usr/local/bin/scheduler --foreground\n"
         "  bellwether run --election backups --once-per 1d -- /usr/local/bin/backup --all");
     run->callback([options, arguments, &exit_status] {
         run::hide_check(options->check, arguments);
-        if (options->session.once && !options->wait) options->wait = default_wait_for_slot;
+        if (auto& once = options->session.once) {
+            options->wait = options->wait.value_or(default_wait_for_slot);
+            once->wait = std::chrono::floor<std::chrono::milliseconds>(*options->wait);
+            once->command = digest_of(options->command);
+            once->again = options->again;
+        }
         exit_status = run_run(*options);
     });
 }

@@ -41,6 +41,13 @@ std::string nodes_stand(const protocol::ElectionName& election) {
 constexpr auto left_behind =
     "the command has ended, and what it had left in the background was killed; a service must stay in the foreground";
 
+// The other refusals are for a call that is wrong.
+bool leaves_job_undone(std::string_view reason) {
+    constexpr std::array<std::string_view, 7> reasons{"overlap", "clock",  "interrupted", "other_command",
+                                                      "running", "no_run", "old_voters"};
+    return std::ranges::find(reasons, reason) != reasons.end();
+}
+
 bool is_of_the_terminal(std::int64_t signal) { return signal == SIGTSTP || signal == SIGTTIN || signal == SIGTTOU; }
 
 }  // namespace
@@ -131,6 +138,7 @@ void Attempt::finish(Outcome outcome) {
         session_.ended(static_cast<std::uint8_t>(as_a_shell_says(reported)));
     }
     if (phase_ == Phase::stopping) session_.revoked();
+    if (phase_ == Phase::standing && plan_.once) session_.resign_unused();
     session_.resign();
     if (phase_ != Phase::standing) outcome.ran = client::now() - began_;
     const int status = outcome.wait_status;
@@ -205,7 +213,10 @@ void Attempt::on(const client::Granted& granted) {
     if (phase_ != Phase::standing) return;
     learn_lease(granted.valid_until - granted.clock);
     valid_until_ = granted.valid_until;
+    slot_ = granted.slot;
     start_if_possible();
+    // If its lease ran out here, the slot would be lost. The daemon grants it again.
+    if (phase_ == Phase::standing && plan_.once) session_.leave_unused();
 }
 
 void Attempt::on(const client::Extended& extended) {
@@ -237,8 +248,7 @@ void Attempt::on(const client::Refused& refused) {
         narrate(refused.text);
         return finish({.kind = Outcome::Kind::skipped});
     }
-    if (refused.reason == "overlap") return finish({.kind = Outcome::Kind::skipped, .text = refused.text});
-    if (plan_.once && (refused.reason == "clock" || refused.reason == "interrupted")) {
+    if (plan_.once && leaves_job_undone(refused.reason)) {
         return finish({.kind = Outcome::Kind::not_led, .text = "the command was not started: " + refused.text});
     }
     if (phase_ != Phase::standing) around_.guardian.replace(command_);
@@ -260,9 +270,10 @@ void Attempt::narrate(const std::string& text) const {
 std::string Attempt::why_not_led() const {
     std::string text =
         plan_.once ? "the command was not started within --wait" : "this host did not lead within --wait";
-    if (awaits_check_) text += ": the check " + words(around_.check->condition());
+    if (awaits_check_ && waits_for_.find("the check") == std::string::npos)
+        text += ": the check " + words(around_.check->condition());
     if (!has_joined_ && waits_for_.empty()) return text + ": the daemon does not answer";
-    if (plan_.once && !waits_for_.empty()) text += (awaits_check_ ? "; " : ": ") + waits_for_;
+    if (plan_.once && !waits_for_.empty()) text += (text.ends_with("--wait") ? ": " : "; ") + waits_for_;
     return text;
 }
 
@@ -274,7 +285,8 @@ void Attempt::start_if_possible() {
     began_ = client::now();
     around_.terminal.lend(*command_);
     narrate("leading " + plan_.election.str() + " with token " + std::to_string(token_.value));
-    around_.guardian.go(token_, kill_at());
+    around_.guardian.go({token_.value, slot_.value_or(std::chrono::sys_seconds{}).time_since_epoch().count()},
+                        kill_at());
     if (plan_.once) session_.started();
 }
 

@@ -123,6 +123,7 @@ private:
     protocol::Duration lease_{};  // The longest lease that was granted so far.
     protocol::Time valid_until_{protocol::never};
     protocol::Token token_{};  // The token with which the command runs.
+    std::optional<std::chrono::sys_seconds> slot_;  // That is repeated.
     protocol::Time began_{};  // When the command was started.
     std::set<int> passed_on_{};  // Signals that were forwarded to the command.
     bool told_to_end_{};

@@ -38,8 +38,8 @@ Guardian::~Guardian() {
     }
 }
 
-void Guardian::go(protocol::Token token, protocol::Time deadline) {
-    send({.kind = Order::Kind::go, .value = deadline.time_since_epoch().count(), .token = token});
+void Guardian::go(Start start, protocol::Time deadline) {
+    send({.kind = Order::Kind::go, .value = deadline.time_since_epoch().count(), .start = start});
 }
 
 void Guardian::send(const Order& order) {

@@ -26,7 +26,7 @@ namespace bellwether::run {
 struct Order {
     enum class Kind : std::uint8_t {
         prepare,  // Fork the command, which then waits for its token.
-        go,  // Execute the command with this token; the value is as for `deadline`.
+        go,  // Execute the command with this start; the value is as for `deadline`.
         deadline,  // Everything must have ended by this time, in ns. Each extension of the lease moves it.
         // Send SIGTERM to the process group. Everything must have ended by this time, and extensions do not change it.
         stop,
@@ -36,7 +36,7 @@ struct Order {
     };
     Kind kind{};
     std::int64_t value{};
-    protocol::Token token{};
+    Start start{};
 };
 
 // A message from the guardian to `run`.
@@ -70,7 +70,7 @@ public:
     [[nodiscard]] int fd() const { return channel_.get(); }
 
     void order(Order::Kind kind, std::int64_t value = 0) { send({.kind = kind, .value = value}); }
-    void go(protocol::Token token, protocol::Time deadline);
+    void go(Start start, protocol::Time deadline);
     [[nodiscard]] std::optional<Report> next_report();
     [[nodiscard]] bool is_dead() const { return dead_; }
 

@@ -110,7 +110,7 @@ void GuardianProcess::obey(const Order& order) {
     if (!command_) return;
     switch (order.kind) {
         case Kind::prepare: break;
-        case Kind::go: command_->go(order.token.value); [[fallthrough]];
+        case Kind::go: command_->go(order.start); [[fallthrough]];
         case Kind::deadline:
             deadline_ = Time{protocol::Duration{order.value}};
             // Discard signals that were sent to this process alone: they say nothing about the next signal that is

@@ -39,12 +39,13 @@ int status_of(const std::string& path) {
     if (!node::die_with(parent)) ::_exit(exit_cannot_execute);
     in_child();
     program.signals.restore();
-    std::uint64_t token = 0;
-    if (::write(starter, "", 1) != 1 || ::read(starter, &token, sizeof token) != sizeof token) {
+    Start start;
+    if (::write(starter, "", 1) != 1 || ::read(starter, &start, sizeof start) != sizeof start) {
         ::_exit(exit_cannot_execute);  // The parent has ended.
     }
     for (const auto& [name, value] : program.environment) ::setenv(name.c_str(), value.c_str(), 1);
-    ::setenv("BELLWETHER_TOKEN", std::to_string(token).c_str(), 1);
+    ::setenv("BELLWETHER_TOKEN", std::to_string(start.token).c_str(), 1);
+    if (start.slot != 0) ::setenv("BELLWETHER_SLOT", std::to_string(start.slot).c_str(), 1);
     execute(program);
 }
 
@@ -79,9 +80,9 @@ WaitingProgram::~WaitingProgram() {
     (void)::waitid(P_PID, static_cast<id_t>(pid_), &end, WEXITED | WNOWAIT);
 }
 
-void WaitingProgram::go(std::uint64_t token) {
+void WaitingProgram::go(Start start) {
     // If the child is dead, the parent learns that in another way; SIGPIPE is blocked there.
-    [[maybe_unused]] const auto written = ::write(starter_.get(), &token, sizeof token);
+    [[maybe_unused]] const auto written = ::write(starter_.get(), &start, sizeof start);
     starter_ = node::Descriptor{};
 }
 

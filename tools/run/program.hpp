@@ -31,6 +31,12 @@ struct Program {
     protocol::Duration time_to_finish{std::chrono::seconds{1}};
 };
 
+// What the command is told only at its start.
+struct Start {
+    std::uint64_t token{};
+    std::int64_t slot{};  // That it repeats; 0: none.
+};
+
 // A child process, in a process group of its own, that waits for its token and then executes the program. It ends with
 // its parent, or if it gets no token.
 class WaitingProgram {
@@ -42,7 +48,7 @@ public:
     WaitingProgram& operator=(const WaitingProgram&) = delete;
 
     [[nodiscard]] pid_t pid() const { return pid_; }
-    void go(std::uint64_t token);
+    void go(Start start);
 
 private:
     node::Descriptor starter_;

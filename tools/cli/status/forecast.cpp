@@ -79,7 +79,9 @@ int run_forecast(const ForecastOptions& options) {
     if (const auto* none = std::get_if<client::NoReply>(&answer)) throw Failure{exit_no_daemon, none->text};
     Status status = std::get<StatusReply>(answer).status;
     protocol::Findings faults = findings(status);
-    std::erase_if(faults, [](const auto& finding) { return finding.severity == protocol::Severity::info; });
+    std::erase_if(faults, [](const auto& finding) {
+        return finding.severity == protocol::Severity::info && finding.code != "job_on_one_host";
+    });
     if (options.is_for_one) {
         if (const std::string why = why_unknown({&status}, options.election); !why.empty()) {
             throw Failure{exit_unknown, why};

@@ -30,8 +30,21 @@ std::string job_table(const std::vector<protocol::JobStatus>& jobs, std::chrono:
                       const Screen& screen) {
     std::vector<Row> rows{heading({"JOB", "PER", "LAST SLOT", "HOST", "RESULT", "LAST SUCCESS"})};
     for (const protocol::JobStatus& job : jobs) {
-        rows.push_back({job.election.str(), protocol::jobs::period_text(std::chrono::seconds{job.period_s}),
-                        job.slot_text, job.host, result_cell(job), success_cell(job, now)});
+        const std::string period =
+            job.period_s == 0 ? "-" : protocol::jobs::period_text(std::chrono::seconds{job.period_s});
+        if (job.missed_slot != 0 && job.missed_slot >= job.slot && job.result != "running") {
+            rows.push_back({job.election.str(),
+                            period,
+                            job.missed_slot_text,
+                            "-",
+                            {"missed", Colour::bad},
+                            success_cell(job, now)});
+        } else if (job.host.empty()) {
+            rows.push_back({job.election.str(), period, "-", "-", "not run yet", success_cell(job, now)});
+        } else {
+            rows.push_back(
+                {job.election.str(), period, job.slot_text, job.host, result_cell(job), success_cell(job, now)});
+        }
     }
     return table(rows, screen);
 }

@@ -116,9 +116,10 @@ TEST(ShippedConfigs, OfTheReferenceNameEveryKey) {
 
 TEST(ShippedConfigs, OfTheReferenceAreRightInTheirCommentsAsWell) {
     std::string text = content_of(configs / "reference.toml");
-    for (const std::string line : {"bind = ", "public_key = ", "metadata = ", "[elections.scheduler]",
-                                   "candidate = \"session\"", "preempt = false", "priority = {", "[health]",
-                                   "command = ", "file = ", "interval = ", "timeout = ", "rise = ", "fall = "}) {
+    for (const std::string line :
+         {"bind = ", "public_key = ", "metadata = ", "[elections.scheduler]", "candidate = \"session\"",
+          "overdue_after = ", "preempt = false", "priority = {", "[health]",
+          "command = ", "file = ", "interval = ", "timeout = ", "rise = ", "fall = "}) {
         const std::string comment = "\n# " + line;
         const std::string setting = "\n" + line;
         text = replaced(text, comment, setting);

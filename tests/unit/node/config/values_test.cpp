@@ -32,7 +32,7 @@ TEST(Durations, WithoutAUnitAreRefusedWithTheStringsThatWouldBeRight) {
 }
 
 TEST(Durations, OfAnyOtherFormAreRefused) {
-    for (const char* text : {"", "ms", "1.5s", "1h30m", "-5ms", "+5ms", " 5ms", "5 ms", "5MS", "5d", "0x5s"}) {
+    for (const char* text : {"", "ms", "1.5s", "1h30m", "-5ms", "+5ms", " 5ms", "5 ms", "5MS", "5w", "0x5s"}) {
         EXPECT_NE(refusal(text), "") << text;
     }
 }

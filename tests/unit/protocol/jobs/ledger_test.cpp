@@ -32,10 +32,10 @@ TEST(JobLedger, WhatComesDuringAWriteIsNotStoredByIt) {
 }
 
 TEST(JobLedger, ARecordIsForgottenOnlyWhenBothClocksSayThatItIsOld) {
-    Ledger ledger{{job_record(0), job_record(1)}, {}};
+    Ledger ledger{{job_record(0), job_record(1), job_record(2)}, {}};
     ledger.forget({Time{10min}, new_year + 10'000h});
     ledger.forget({Time{10'000h}, new_year + 5min});
-    EXPECT_EQ(ledger.size(), 2U);
+    EXPECT_EQ(ledger.size(), 3U);
     ledger.forget({Time{11min}, new_year + 6min});
     EXPECT_EQ(ledger.begin_write().value().forgotten, std::vector{job_record(0)});
 }
@@ -43,14 +43,15 @@ TEST(JobLedger, ARecordIsForgottenOnlyWhenBothClocksSayThatItIsOld) {
 TEST(JobLedger, TheLastRunAndTheLastSuccessAreKeptForThirtyDays) {
     Ledger ledger{{job_record(0), job_record(1), job_record(2, Stage::started), job_record(3, Stage::claimed)}, {}};
     ledger.forget({Time{1h}, new_year + job_shown_for});
-    EXPECT_EQ(ledger.after(0).records, (std::vector{job_record(1), job_record(3, Stage::claimed)}));
+    EXPECT_EQ(ledger.after(0).records,
+              (std::vector{job_record(1), job_record(2, Stage::started), job_record(3, Stage::claimed)}));
     ledger.forget({Time{1h}, new_year + job_shown_for + 1h});
-    EXPECT_TRUE(ledger.elections().empty());
+    EXPECT_TRUE(ledger.size() == 0);
 }
 
 TEST(JobLedger, ARunInTheFutureHidesNoPresentOne) {
     const Ledger ledger{{job_record(0), job_record(60)}, {}};
-    EXPECT_EQ(*last_run(ledger.of({}), new_year), job_record(0));
+    EXPECT_EQ(*Outline(ledger.of({}), new_year).last_run, job_record(0));
 }
 
 }  // namespace

@@ -191,10 +191,10 @@ TEST(WireRead, ASendTimeLeavesRoomForTheLeaseThatIsAddedToIt) {
     EXPECT_EQ(Tree{3}.with({9}, max_sent.value + 1), out_of_range);
 }
 
-TEST(WireRead, FlagsThatNobodyKnowsYetAreIgnored) {
+TEST(WireRead, TheFlagsOfAHeartbeatAreOneByte) {
     Tree heartbeat{1};
     EXPECT_EQ(heartbeat.with({9}, 0x95), none);
-    EXPECT_EQ(heartbeat.message, tests::one_of_each().front());
+    EXPECT_TRUE(std::get<Heartbeat>(heartbeat.message).lacks_records);
     EXPECT_EQ(heartbeat.with({9}, 256), out_of_range);
 }
 

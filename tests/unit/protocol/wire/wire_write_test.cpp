@@ -75,8 +75,8 @@ TEST(WireWrite, AJobsRequestIsTheseBytes) {
 
 TEST(WireWrite, AJobsReplyIsTheseBytes) {
     EXPECT_EQ(frame_of(10),
-              "9c 01 0a cf 43 24 08 a2 e3 31 16 bc "
-              "01 0b 16 cd 03 e9 03 46 05 c3 c4 01 90");
+              "9d 01 0a cf 43 24 08 a2 e3 31 16 bc "
+              "01 0b 16 cd 03 e9 03 46 05 c3 c4 01 90 c2");
 }
 
 }  // namespace

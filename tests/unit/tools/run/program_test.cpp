@@ -38,7 +38,7 @@ TEST(AProgramInRealTime, WaitsInAGroupOfItsOwnAndRunsWithItsToken) {
     WaitingProgram program{wanted, [] {}};
     EXPECT_EQ(::getpgid(program.pid()), program.pid());
     EXPECT_EQ(::waitpid(program.pid(), nullptr, WNOHANG), 0);
-    program.go(1001);
+    program.go({.token = 1001});
     const int status = status_of(program.pid());
     EXPECT_TRUE(WIFEXITED(status) && WEXITSTATUS(status) == 0);
 }
@@ -52,7 +52,7 @@ TEST(AProgramInRealTime, MayBeAScriptThatNamesNoShellWithThousandsOfWords) {
     Program wanted{.words = {file}, .environment = {}};
     wanted.words.resize(12001, "word");
     WaitingProgram program{wanted, [] {}};
-    program.go(1);
+    program.go({.token = 1});
     EXPECT_EQ(status_of(program.pid()), 0);
 }
 
@@ -69,7 +69,7 @@ TEST(AProgramInRealTime, ThatIsToldNothingNeverRuns) {
 TEST(AProgramInRealTime, ThatCannotBeExecutedEndsAsInAShell) {
     const Program wanted{.words = {"/no/such/program"}, .environment = {}};
     WaitingProgram program{wanted, [] {}};
-    program.go(1);
+    program.go({.token = 1});
     EXPECT_EQ(WEXITSTATUS(status_of(program.pid())), exit_not_found);
 }
 

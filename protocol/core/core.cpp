@@ -1,0 +1,49 @@
+#include "protocol/core/core.hpp"
+
+#include <type_traits>
+#include <utility>
+
+namespace bellwether::protocol {
+
+Core::Core(const Setup& setup, Disk disk, Time now)
+    : machine_{setup, disk.state, now, std::move(disk.last_tokens)},
+      jobs_{setup, disk.state.incarnation, disk.records, now} {}
+
+// `Jobs` sees each event first. What it concludes from a heartbeat reaches the elections before that heartbeat does.
+const Core::Effects& Core::step(jobs::Moment now, const Event& event) {
+    effects_.clear();
+    const bool is_taken = jobs_.take(now, event);
+    if (const auto* received = std::get_if<Received>(&event); received != nullptr && !is_taken) step_jobs(now);
+    if (!is_taken) step_elections(now.steady, event);
+    step_jobs(now);
+    return effects_;
+}
+
+const Core::Effects& Core::records_stored(jobs::Moment now) {
+    jobs_.stored(now);
+    return step(now, Deadline{});
+}
+
+void Core::step_elections(Time now, const Event& event) {
+    for (Action& action : machine_.step(now, event)) {
+        if (!jobs_.take(action)) effects_.emplace_back(std::move(action));
+    }
+}
+
+void Core::step_jobs(jobs::Moment now) {
+    const auto pass_on = [&]<class Said>(Said& said) {
+        if constexpr (std::is_constructible_v<Effect, Said>) effects_.emplace_back(said);
+        if constexpr (std::is_constructible_v<Event, Said>) step_elections(now.steady, said);
+    };
+    while (jobs_.next_deadline() <= now.steady) {
+        for (jobs::Effect& effect : jobs_.step(now)) std::visit(pass_on, effect);
+    }
+}
+
+Status Core::status(jobs::Moment now) const {
+    Status status = machine_.status(now.steady);
+    jobs_.add_to(status, now);
+    return status;
+}
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,51 @@
+// All that a node decides, as one pure step: its elections, and the scheduled jobs that stand between them and the
+// processes. The daemon, the simulator and the tests in virtual time run this class.
+#pragma once
+
+#include <variant>
+#include <vector>
+
+#include "protocol/core/state_machine.hpp"
+#include "protocol/jobs/jobs.hpp"
+
+namespace bellwether::protocol {
+
+class Core {
+public:
+    // What is on disk at the start.
+    struct Disk {
+        Durable state{};
+        std::vector<jobs::Record> records{};
+        LastTokens last_tokens{};
+    };
+
+    // A Write ends with records_stored(). A SessionEvent is what the elections were told in the name of a scheduled
+    // job: nothing is to be done, but the history needs it.
+    using Effect = std::variant<Action, jobs::Write, jobs::Remark, SessionEvent>;
+    using Effects = std::vector<Effect>;
+
+    // `now` is when the lock on the state was taken.
+    Core(const Setup& setup, Disk disk, Time now);
+
+    // The same calls give the same effects, in the order in which they are to be performed. They are valid until the
+    // next call.
+    [[nodiscard]] const Effects& step(jobs::Moment now, const Event& event);
+    [[nodiscard]] const Effects& records_stored(jobs::Moment now);
+
+    // The latest moment at which step(now, Deadline{}) must be called.
+    [[nodiscard]] Time next_deadline() const { return std::min(machine_.next_deadline(), jobs_.next_deadline()); }
+    [[nodiscard]] Status status(jobs::Moment now) const;
+    [[nodiscard]] std::vector<Held> held() const { return machine_.held(); }
+
+private:
+    void step_elections(Time now, const Event& event);
+    void step_jobs(jobs::Moment now);
+
+    StateMachine machine_;
+    jobs::Jobs jobs_;
+    Effects effects_;
+
+    friend struct Inspector;
+};
+
+}  // namespace bellwether::protocol

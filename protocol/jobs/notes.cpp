@@ -1,0 +1,110 @@
+// What is recorded for people: calls that have started nothing, and jobs that must succeed. docs/rules.md 19.10.
+#include <algorithm>
+#include <array>
+
+#include "protocol/core/quorum.hpp"
+#include "protocol/jobs/jobs.hpp"
+#include "protocol/jobs/summary.hpp"
+#include "protocol/wording.hpp"
+
+namespace bellwether::protocol::jobs {
+namespace {
+
+// Such a call was wrong, so no run was due.
+bool is_wrong_call(std::string_view reason) {
+    constexpr std::array<std::string_view, 4> reasons{"node_stands", "observer", "bad_request", "exists"};
+    return std::ranges::find(reasons, reason) != reasons.end();
+}
+
+}  // namespace
+
+// One note for each host, slot and reason. A call with priority 0 has asked not to run, unless its check is the cause.
+void Jobs::leave_note(const Call& call) {
+    const std::string& reason = call.why.reason;
+    const bool has_stood_aside =
+        call.priority == Priority{} && call.condition.health == Health::passes && !call.why.is_final;
+    if (has_stood_aside || is_wrong_call(reason)) return;
+    if (reason != "done") remark(call, "was not started here: " + call.why.text, true);
+    const Records records = ledger_.of(call.election);
+    const std::uint32_t round = last_round(records, call.slot);
+    const bool is_noted = std::ranges::any_of(records, [&](const Record* record) {
+        if (record->claim.host.node != self_.node || record->slot != call.slot) return false;
+        if (reason == "done" && record->is_run()) return record->details.round == 0;
+        return record->details.reason == reason && record->details.round == round;
+    });
+    if (is_noted || call.is_again || ledger_.size() >= max_records) return;
+    Record note = new_record(call, Stage::withdrawn);
+    note.details.round = round;
+    note.details.reason = reason;
+    if (reason != "done") note.details.text = cut(call.why.text, max_note_bytes);
+    publish(note);
+}
+
+// Of the calls of this host that have run the slot or have found it done. A repetition may run any command.
+bool Jobs::has_called_other_command(const Call& call) const {
+    if (call.command == 0 || call.is_again) return false;
+    bool has_other = false;
+    for (const Record* record : ledger_.of(call.election)) {
+        const Details& details = record->details;
+        const bool counts = record->is_run() ? details.round == 0 : details.reason == "done";
+        if (!counts || record->claim.host.node != self_.node || !record->slot.collides_with(call.slot)) continue;
+        if (details.command == call.command) return false;
+        has_other |= details.command != 0;
+    }
+    return has_other;
+}
+
+// A job that has never succeeded is overdue so long after this record, however often the daemons restart.
+void Jobs::declare_jobs() {
+    for (const auto& [election, overdue_after] : declared_) {
+        const Outline outline{ledger_.of(election), now_.time_of_day};
+        if (outline.last_success != nullptr || outline.declaration != nullptr) continue;
+        publish({.election = election,
+                 .claim = {self_, ++last_claim_},
+                 .slot = {.period = Seconds{1}},
+                 .stage = Stage::withdrawn,
+                 .since = now_.time_of_day,
+                 .details = {.reason = "declared"}});
+    }
+}
+
+bool Jobs::knows_what_majority_knows(Time now) const {
+    const std::vector<NodeId> voters = own_.voters.empty() ? setup_.voters() : own_.voters;  // An observer has none.
+    const auto informed = std::ranges::count_if(voters, [&](NodeId voter) {
+        if (voter == self_.node) return !own_.has_new_state;
+        const Exchange::Partner* partner = exchange_.find(voter, now);
+        return partner != nullptr && (!partner->keeps_jobs || partner->receipt.asked_at >= partner->heard_since);
+    });
+    return static_cast<std::size_t>(informed) >= majority_of(voters.size());
+}
+
+// Older versions leave no note of a call that finds its slot done.
+bool Jobs::knows_all_callers(Time now) const {
+    return std::ranges::all_of(own_.voters, [&](NodeId voter) {
+        const Exchange::Partner* partner = exchange_.find(voter, now);
+        return partner == nullptr || partner->receipt.keeps_details;
+    });
+}
+
+void Jobs::add_to(Status& status, Moment now) const {
+    const bool is_uncertain = !knows_what_majority_knows(now.steady);
+    const bool knows_callers = knows_all_callers(now.steady);
+    for (const ElectionName& election : ledger_.shown_jobs(now.time_of_day, declared_)) {
+        const auto declared = declared_.find(election);
+        const Duration overdue_after = declared == declared_.end() ? Duration{} : declared->second;
+        auto job = summarize(ledger_.of(election), leading(election), setup_, now.time_of_day, overdue_after);
+        if (!job) continue;
+        job->is_uncertain = is_uncertain;
+        if (!knows_callers) job->callers.clear();
+        status.jobs.push_back(std::move(*job));
+    }
+    // Before its first slot is claimed, only a call shows that an election is that of a scheduled job.
+    for (const auto& [id, call] : calls_) {
+        if (std::ranges::count(status.jobs, call.election, &JobStatus::election) > 0) continue;
+        status.jobs.push_back({.election = call.election,
+                               .period_s = static_cast<std::uint64_t>(call.slot.period.count()),
+                               .result = "none"});
+    }
+}
+
+}  // namespace bellwether::protocol::jobs

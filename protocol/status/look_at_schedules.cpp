@@ -1,0 +1,96 @@
+#include <chrono>
+#include <string>
+
+#include "protocol/jobs/slot.hpp"
+#include "protocol/status/looks.hpp"
+#include "protocol/wording.hpp"
+
+namespace bellwether::protocol {
+namespace {
+
+// A node that cannot ask the others does not know whether one of them has run the job.
+Finding of_job(const JobStatus& job, const char* code, const std::string& sentence, const std::string& first_step) {
+    Finding finding{Severity::warning, code, sentence, first_step};
+    finding.election = job.election.str();
+    if (job.is_uncertain) {
+        finding.sentence += " (as far as this node knows: it cannot ask a majority)";
+        finding.remedy = "look again when there is a majority: another host may have done the work";
+    } else if (job.period_s != 0) {
+        finding.remedy += "; to make up for it now: `bellwether run --election " + job.election.str() + " --once-per " +
+                          jobs::period_text(std::chrono::seconds{job.period_s}) + " --again -- COMMAND`";
+    }
+    return finding;
+}
+
+// An observer learns of an end only after some seconds.
+void look_at_last_run(Findings& found, const Status& status, const JobStatus& job) {
+    const auto add = [&](const std::string& how, const std::string& first_step) {
+        found.push_back(of_job(job, "last_run_failed",
+                               "the run of " + job.election.str() + " for " + job.slot_text + how + " on " + job.host,
+                               first_step));
+    };
+    const std::string look_there = "see on " + job.host + " how much of its work is done";
+    if (job.result == "failed") add(" ended with status " + std::to_string(job.exit_status), "its output says why");
+    if (job.result == "interrupted") add(" was interrupted", look_there);
+    if (!status.voter) return;
+    if (job.result == "unknown")
+        add(job.is_uncertain ? " has no known end" : " has lost its process or daemon", look_there);
+    if (job.result == "claimed") add(" was claimed, and is not known to have started", look_there);
+}
+
+void look_at_due_runs(Findings& found, const JobStatus& job) {
+    const std::string name = job.election.str();
+    if (job.missed_slot != 0) {
+        const std::string first_step =
+            job.result == "running" ? "end the run on " + job.host + " if it hangs" : "remove the cause";
+        found.push_back(of_job(
+            job, "job_missed",
+            "the run of " + name + " for " + job.missed_slot_text + " was missed: " + job.missed_cause, first_step));
+    }
+    if (!job.is_overdue()) return;
+    const std::string since = text(std::chrono::seconds{job.without_success_s});
+    const std::string lack = job.last_success == 0 ? " has not succeeded in the " + since + " since it was declared"
+                                                   : " last succeeded " + since + " ago";
+    const bool runs = job.result == "running";
+    found.push_back(of_job(job, "job_overdue",
+                           "the job " + name + " is overdue: it" + lack +
+                               (runs ? ", and its run of " + job.slot_text + " goes on on " + job.host : ""),
+                           runs ? "end that run if it hangs" : "see that cron or the timer runs, and calls the job"));
+}
+
+bool delays_handover(const Status& status, const JobStatus& job) {
+    const ElectionStatus* election = status.find(job.election);
+    return job.result == "running" && election != nullptr && election->leader == status.self &&
+           (election->challenger != nobody || election->eligible != Eligible::yes);
+}
+
+void look_at_callers(Findings& found, const Status& status, const JobStatus& job) {
+    const std::string name = job.election.str();
+    for (const std::string& obstacle : job.obstacles) {
+        found.push_back({Severity::warning, "job_check_fails", "the job " + name + " cannot start " + obstacle,
+                         "install the command there; its next call ends this"});
+    }
+    if (job.callers.size() == 1 && status.voters > 1) {
+        found.push_back({Severity::info, "job_on_one_host",
+                         "only " + job.callers.front() + " calls the job " + name + ", which stops if that host fails",
+                         "put the same line into the crontab of the other hosts"});
+    }
+    if (job.disagreement.empty()) return;
+    found.push_back({Severity::warning, "job_schedules_differ", "the job " + name + " is called " + job.disagreement,
+                     "use the same --once-per and the same time zone on all hosts"});
+}
+
+}  // namespace
+
+void look_at_schedules(Findings& found, const Status& status) {
+    for (const JobStatus& job : status.jobs) {
+        look_at_last_run(found, status, job);
+        look_at_due_runs(found, job);
+        look_at_callers(found, status, job);
+        if (!delays_handover(status, job)) continue;
+        found.push_back({Severity::info, "handover_waits",
+                         status.name + " hands " + job.election.str() + " over only when its job has ended"});
+    }
+}
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,42 @@
+// What must hold of a scheduled job, as seen from outside by its processes and by the disks (docs/rules.md, section
+ // 19).
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <tuple>
+#include <vector>
+
+#include "protocol/jobs/ledger.hpp"
+#include "tests/checker/invariants.hpp"
+
+namespace bellwether::protocol {
+
+class Slots {
+public:
+    explicit Slots(Invariants::Report report) : report_{std::move(report)} {}
+
+    // A process has started the job, on a node that goes by these voters. S13: no slot starts twice, but for a
+    // repetition. S14: this daemon has reached a majority, which now has a record of each slot that it saw missed.
+    void started(const Instance& daemon, const std::vector<NodeId>& voters, const ElectionName& job,
+                 const jobs::Slot& slot, bool is_repetition);
+    // The daemon has seen a call end that started nothing.
+    void call_ended(const Instance& daemon, const ElectionName& job, const jobs::Slot& slot);
+    void is_on_disk(NodeId node, const jobs::Write& write);
+
+    [[nodiscard]] std::size_t runs() const { return started_.size(); }
+
+private:
+    using Name = std::tuple<ElectionName, jobs::Seconds, jobs::TimeOfDay>;
+    [[nodiscard]] static Name name_of(const ElectionName& job, const jobs::Slot& slot) {
+        return {job, slot.period, slot.begin + slot.utc_offset};
+    }
+
+    Invariants::Report report_;
+    std::set<Name> started_;
+    std::map<Instance, std::set<Name>> unstarted_;
+    std::map<Name, std::set<NodeId>> recorded_;  // On a disk at any time, as a run or with a cause.
+};
+
+}  // namespace bellwether::protocol
