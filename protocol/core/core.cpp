@@ -15,6 +15,7 @@ const Core::Effects& Core::step(jobs::Moment now, const Event& event) {
     const bool is_taken = jobs_.take(now, event);
     if (const auto* received = std::get_if<Received>(&event); received != nullptr && !is_taken) step_jobs(now);
     if (!is_taken) step_elections(now.steady, event);
+    if (is_taken && machine_.next_deadline() <= now.steady) step_elections(now.steady, Deadline{});
     step_jobs(now);
     return effects_;
 }

@@ -42,7 +42,8 @@ void Progress::stepped(TrueTime now, const Instance& self, const std::vector<Hel
         }
     }
     for (const Held& one : held) {
-        if (one.election == voters_election()) continue;  // Nodes stand there only when there is something to change.
+        // Nodes stand in that of the voters only when there is something to change.
+        if (one.election == voters_election() || one.election == unwatched) continue;
         Watched& watched = elections_[one.election];
         if (has(watched.leaders, self)) continue;
         watched.leaders.push_back(self);
@@ -69,6 +70,7 @@ void Progress::changed(TrueTime now, const ElectionName& name, Watched& watched,
 }
 
 void Progress::knows(TrueTime now, NodeId node, const ElectionName& election, NodeId leader) {
+    if (election == unwatched) return;
     Watched& watched = elections_[election];
     watched.known[node] = leader;
     compare(now, election, watched);
@@ -100,7 +102,7 @@ void Progress::compare(TrueTime now, const ElectionName& name, Watched& watched)
 
 void Progress::is_on_disk(TrueTime now, const Durable& record) {
     for (const ElectionRecord& election : record.elections) {
-        if (election.name == voters_election()) continue;
+        if (election.name == voters_election() || election.name == unwatched) continue;
         Watched& watched = elections_[election.name];
         // A voter of new state takes the floor of all elections for each; no node campaigned for it.
         if (election.term <= std::max(watched.term, record.floor)) continue;

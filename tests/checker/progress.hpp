@@ -49,6 +49,9 @@ public:
     std::uint64_t most_messages = 0;
     Duration span = std::chrono::seconds{1};
 
+    // An election that needs no leader, as that of a scheduled job.
+    std::optional<ElectionName> unwatched;
+
     // From now on. But for the messages, nothing is asked before.
     void expect(const Expectation& expectation) { expectation_ = expectation; }
     // A node that could not lead, or took the lead a moment ago, does not get it back by itself before that.

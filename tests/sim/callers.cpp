@@ -9,7 +9,7 @@ namespace bellwether::sim {
 using namespace protocol;
 
 const ElectionName& Callers::election() {
-    static const ElectionName name = *ElectionName::parse("job");
+    static const ElectionName name = *ElectionName::parse("cron");
     return name;
 }
 

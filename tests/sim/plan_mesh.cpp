@@ -9,7 +9,9 @@ namespace bellwether::sim {
 
 using namespace protocol;
 
-Plan make_plan(const Options& options) {
+namespace {
+
+Plan plan_for(const Options& options) {
     if (options.story) {
         Plan plan = options.story->plan;
         plan.options = options;
@@ -17,6 +19,14 @@ Plan make_plan(const Options& options) {
     }
     if (!options.scenario.empty()) return plan_scenario(options);
     return options.mix == Mix::stories ? plan_variation(options) : Planner{options}.made();
+}
+
+}  // namespace
+
+Plan make_plan(const Options& options) {
+    Plan plan = plan_for(options);
+    for (NodePlan& node : plan.nodes) node.setup.dynamic.candidate = Candidacy::session;  // As in every real node.
+    return plan;
 }
 
 Planner::Planner(const Options& options)

@@ -28,6 +28,7 @@ World::World(const Plan& plan, Teller teller)
       processes_{plan, for_processes()},
       slots_{[this](std::string_view number, const std::string& what) { violate(number, what); }},
       callers_{plan, for_processes(), slots_} {
+    progress_.unwatched = Callers::election();
     stands_behind_ = [this](NodeId voter, const ElectionName& election, const Instance& leader) {
         const Daemon& at = daemon(voter);
         return !at.machine ||
