@@ -301,12 +301,17 @@ void Session::started() {
 
 void Session::ended(std::uint8_t exit_status) { end_with({.exit_status = exit_status}); }
 
+void Session::ended(std::uint8_t exit_status, protocol::session::Failure failure) {
+    end_with({.exit_status = exit_status, .failure = failure});
+}
+
 void Session::end_with(const protocol::session::Resign& last_message) {
     mandate_.withdraw();
     holding_.reset();
     if (stage_ == Stage::over) return;
     send(last_message);
-    const bool has_news = campaign_.once || last_message.late || last_message.exit_status.value_or(0) != 0;
+    const bool has_news =
+        campaign_.once || campaign_.is_service || last_message.late || last_message.exit_status.value_or(0) != 0;
     if (has_news && stage_ == Stage::joined) wait_until_resign_is_read(*connection_);
     // The connection is closed only when the session is destroyed: closing it keeps the daemon busy, and the next
     // leader would have to wait for that.

@@ -100,6 +100,7 @@ public:
     // the daemon has read them, for 2 s at most.
     void started();
     void ended(std::uint8_t exit_status);
+    void ended(std::uint8_t exit_status, protocol::session::Failure failure);
     // In place of revoked() and resign(), if the job has not started: its slot is free again, for this call or another.
     void leave_unused();
     void resign_unused();

@@ -1,4 +1,14 @@
 # Alerts for Prometheus: add this file to its `rule_files`, and scrape the nodes of each mesh as one job (docs/http.md).
+#
+# Each finding of the severity warning or critical (docs/findings.md) is named in an alert, or here:
+#   no_leader, no_candidate, no_process: BellwetherNoLeader says it once for each election, by all nodes together
+#   no_majority, first_boot_waits: BellwetherNoMajority, if it holds for all nodes; else BellwetherLinkDown
+#   node_silent, link_down: BellwetherLinkDown, which names both hosts
+#   no_successor: BellwetherNextFailureMayStopIt
+#   clock_wrong: BellwetherClockOutOfBounds
+#   drained: an operator did that; BellwetherDrainedForLong reminds of it
+#   service_stopped: an operator did that; with required = true, BellwetherNoLeader fires
+#   leaders_differ: only `bellwether status` finds that, when it asks several nodes
 groups:
   - name: bellwether
     rules:
@@ -33,7 +43,7 @@ groups:
 
       - alert: BellwetherTwoLeaders
         expr: sum by (job, election) (bellwether_is_leader) > 1
-        for: 1m # Nodes are not scraped at the same moment.
+        for: 3m # Prometheus keeps the last sample of a target that was removed for two intervals and a bit.
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} nodes of {{ $labels.job }} lead the election {{ $labels.election }}"
@@ -73,10 +83,28 @@ groups:
           summary: "A fault has interrupted the work of {{ $labels.job }}: {{ $labels.code }}"
           description: "`bellwether status` has the details and the remedy."
 
+      - alert: BellwetherServiceGone
+        expr: group by (job, election) (bellwether_finding{code="service_gone"})
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The service {{ $labels.election }} of {{ $labels.job }} runs nowhere
+          description: "`bellwether why --election {{ $labels.election }}` says how it ended."
+
+      - alert: BellwetherHostAtRisk
+        expr: |
+          group by (job, code) (bellwether_finding{code=~"disk_full|disk_fails|slow_disk|new_disk|connection_fails"}
+            or bellwether_finding{code=~"time_differs|node_crashes|limit_near|host_trouble"})
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A host of {{ $labels.job }} may fail when it is needed: {{ $labels.code }}"
+          description: "`bellwether status` has the details and the remedy."
+
       - alert: BellwetherMisconfigured
         expr: |
-          group by (job, code) (bellwether_finding{
-            code=~"clone|old_state|(voters|settings|job_schedules)_differ|file_lacks_voters|restart_needed|slow_network"})
+          group by (job, code) (bellwether_finding{code=~"voters_differ|settings_differ|job_schedules_differ"}
+            or bellwether_finding{code=~"clone|old_state|file_lacks_voters|restart_needed|reload_refused|slow_network"})
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -99,9 +127,12 @@ groups:
           summary: "{{ $labels.instance }} and {{ $labels.peer }} do not hear each other"
           description: "`bellwether status` on both hosts says what is wrong with the connection."
 
+      # A service that is deployed again is also elected again. Daemons of 0.3.0 know that no fault was the cause.
       - alert: BellwetherLeaderKeepsChanging
         expr: |
-          max by (job, election) (sum without (reason) (increase(bellwether_leader_changes_total[10m]))) > 4
+          max by (job, election) (
+            sum without (reason) (increase(bellwether_leader_changes_total{reason=~"elected|renewed|health"}[10m]))) > 4
+          unless on (job, election) max by (job, election) (bellwether_unplanned_changes) <= 4
           unless on (job, election) bellwether_job_period_seconds
         labels: {severity: warning}
         annotations:
@@ -120,10 +151,10 @@ groups:
           description: "`bellwether status` has the cause, and the command that makes up for it."
 
       - alert: BellwetherHostPauses
-        expr: increase(bellwether_loop_pauses_total[10m]) > 2
+        expr: increase(bellwether_loop_long_pauses_total[10m]) > 2
         labels: {severity: warning}
         annotations:
-          summary: The daemon on {{ $labels.instance }} is paused again and again
+          summary: The daemon on {{ $labels.instance }} is paused again and again, for more than a third of its lease
           description: The host is overloaded, or its hypervisor stops it. A pause as long as the lease ends a leadership.
 
       - alert: BellwetherSlowDisk

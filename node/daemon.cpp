@@ -117,6 +117,8 @@ Daemon::Daemon(const Config& config, const NodeConfig& self, const Directories& 
       reload_(config, {.name = self.name, .can_vote = is_voter(record_, setup_)},
               own_keys_ ? own_keys_->public_key : "", present_voters(record_, setup_), &ids_),
       health_(check_of(reload_.config(), self)),
+      disk_(directories.state, config.params.lease),
+      self_check_(config, self),
       local_api_(config, self, setup_, record_.incarnation, directories.run),
       history_(directories.state, setup_, record_.incarnation, local_api_.changes(),
                [this](std::uint64_t caller, const protocol::Frame& frame) { local_api_.reply(caller, frame); }),
@@ -130,6 +132,8 @@ Daemon::Daemon(const Config& config, const NodeConfig& self, const Directories& 
              .store = store_,
              .reload = reload_,
              .health = health_,
+             .disk = disk_,
+             .self_check = self_check_,
              .history = history_,
              .signals = signals_,
              .supervisor = supervisor_}) {

@@ -66,6 +66,8 @@ private:
     Transport transport_;
     Reload reload_;
     HealthWatch health_;
+    DiskProbe disk_;
+    SelfCheck self_check_;
     LocalApi local_api_;
     History history_;
     protocol::Core core_;

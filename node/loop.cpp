@@ -12,6 +12,7 @@
 
 #include "node/config/setup.hpp"
 #include "node/reload/restart_order.hpp"
+#include "protocol/status/findings.hpp"
 #include "protocol/status/losses.hpp"
 
 namespace bellwether::node {
@@ -24,6 +25,7 @@ using protocol::Time;
 namespace {
 
 constexpr Duration tidy_every = 5s;
+constexpr Duration inspect_every = 200ms;
 constexpr Duration leaving_allowance = 5s;  // Added to the time for the hand-over itself.
 
 // Sockets drop unsent messages when they close, so the last ones get this much time to leave.
@@ -66,6 +68,9 @@ Loop::End Loop::run() {
             if (failure_) std::rethrow_exception(failure_);
             failure_ = std::current_exception();
             spdlog::error("{}: handing over leadership before exiting", failure.what());
+            if (dynamic_cast<const DatabaseError*>(&failure) != nullptr) failed_vote_ = failure.what();
+            next_inspection_ = protocol::long_ago;
+            inspect();  // So that the last heartbeats say why.
             if (!is_leaving()) begin_shutdown(true);
             due_ = now_;  // For the rest of the turn.
         }
@@ -82,6 +87,7 @@ void Loop::turn() {
     now_ = clock_now();
     time_of_day_ = time_of_day();
     const Duration pause = times_.begin_turn(due_, now_, time_worked());
+    if (3 * pause > parts_.setup.params.lease) ++long_pauses_;
     if (pause > Duration{}) parts_.history.see_pause(now_, pause);
     more_to_read_ = false;
     take_local();
@@ -89,6 +95,7 @@ void Loop::turn() {
     take_signals();
     take_reload();
     take_health();
+    inspect();
     take_history();
     take_messages();
     keep_deadlines();
@@ -109,7 +116,10 @@ void Loop::receive() {
 }
 
 void Loop::take_stored() {
-    if (const auto write = parts_.store.take_stored()) step(protocol::Stored{*write});
+    if (const auto write = parts_.store.take_stored()) {
+        if (parts_.store.last_write() >= parts_.setup.params.lease) parts_.disk.suspect();
+        step(protocol::Stored{*write});
+    }
     if (parts_.records.take_stored()) perform_all(parts_.core.records_stored(moment()));
 }
 
@@ -168,6 +178,35 @@ void Loop::take_health() {
         health_ = condition.health;
         step(protocol::Checked{std::move(condition)});
     }
+}
+
+void Loop::inspect() {
+    if (now_ < next_inspection_) return;
+    next_inspection_ = now_ + inspect_every;
+    protocol::SelfReport report{parts_.transport.unreached(now_), troubles()};
+    if (report == report_) return;
+    for (const protocol::Trouble& trouble : report.troubles) {
+        if (std::ranges::count(report_.troubles, trouble.code, &protocol::Trouble::code) > 0) continue;
+        spdlog::warn("{}", protocol::finding_of(parts_.setup.own().name, trouble).sentence);
+    }
+    report_ = std::move(report);
+    step(protocol::Inspected{report_});
+}
+
+// Of two sources for one code, the first knows more.
+std::vector<protocol::Trouble> Loop::troubles() const {
+    std::vector<protocol::Trouble> all = parts_.self_check.troubles();
+    const auto add = [&](const char* code, const std::string& text) {
+        if (!text.empty() && std::ranges::count(all, code, &protocol::Trouble::code) == 0) all.push_back({code, text});
+    };
+    add("reload_refused", parts_.reload.unseen_refusal());
+    if (const auto disk = parts_.disk.trouble(now_)) {
+        all.push_back(*disk);
+    } else {
+        add("disk_full", parts_.records.failure());
+    }
+    add("disk_fails", failed_vote_);
+    return all;
 }
 
 void Loop::take_history() {
@@ -296,6 +335,7 @@ protocol::Status Loop::status() const {
 
 std::vector<protocol::Counter> Loop::counters() const {
     std::vector<protocol::Counter> all = times_.counters();
+    all.push_back({"loop_long_pauses", long_pauses_});
     for (const auto& some : {parts_.store.counters(), parts_.transport.counters()}) {
         all.insert(all.end(), some.begin(), some.end());
     }

@@ -7,6 +7,7 @@
 #include <optional>
 #include <vector>
 
+#include "node/health/disk_probe.hpp"
 #include "node/health/health_watch.hpp"
 #include "node/history/history.hpp"
 #include "node/jobs/record_store.hpp"
@@ -18,6 +19,7 @@
 #include "node/os/heap.hpp"
 #include "node/os/poller.hpp"
 #include "node/reload/reload.hpp"
+#include "node/self_check.hpp"
 #include "node/service.hpp"
 #include "node/state/store.hpp"
 #include "protocol/core/core.hpp"
@@ -36,6 +38,8 @@ public:
         Store& store;
         Reload& reload;
         HealthWatch& health;
+        DiskProbe& disk;
+        const SelfCheck& self_check;
         History& history;
         Signals& signals;
         const Supervisor& supervisor;
@@ -65,6 +69,8 @@ private:
     void take_local();
     void take_reload();
     void take_health();
+    void inspect();
+    [[nodiscard]] std::vector<protocol::Trouble> troubles() const;
     void take_history();
     void take_voters();
     void keep_deadlines();
@@ -102,6 +108,7 @@ private:
     Alarm alarm_;
     DecisionLog decisions_;
     LoopTimes times_;
+    std::uint64_t long_pauses_ = 0;  // Of more than a third of the lease.
     Heap heap_;
     Poller poller_;
 
@@ -116,6 +123,9 @@ private:
     protocol::Time next_tidy_ = protocol::long_ago;
     protocol::Duration longest_handover_;
     protocol::Health health_{};  // As logged last.
+    protocol::Time next_inspection_ = protocol::long_ago;  // Needs no wake-up either.
+    protocol::SelfReport report_;  // As the core was told last.
+    std::string failed_vote_;  // Why a vote could not be written.
     std::optional<std::vector<protocol::NodeId>> new_voters_;
     bool more_to_read_ = false;
     std::exception_ptr failure_;  // The reason to end.

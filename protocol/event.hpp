@@ -85,6 +85,7 @@ struct SessionJoin {
     Condition condition{};
     std::optional<session::Once> once{};  // The election only asks whether it is there: jobs/jobs.hpp has the slots.
     Duration patience{};  // So long its host waits for a process on a host of higher priority (7.16).
+    bool is_service{};
 };
 struct SessionAlive {
     std::optional<Condition> condition{};  // Nothing: as before.
@@ -99,6 +100,7 @@ struct SessionResign {
     bool late{};  // For the history: its work was killed, because the lease was not extended in time.
     std::optional<std::uint8_t> exit_status{};  // Of its job, as a shell has it.
     bool is_unused{};  // It has not started its scheduled job.
+    session::Failure failure{};
 
     // A job that ends by SIGINT or SIGTERM was stopped by a person or a service manager.
     [[nodiscard]] bool was_stopped() const { return exit_status == 130 || exit_status == 143; }
@@ -127,7 +129,12 @@ struct RecordsCopied {
     [[nodiscard]] bool has(NodeId node) const { return std::binary_search(from.begin(), from.end(), node); }
 };
 
+// The daemon has looked at its own host, and has found something else than before.
+struct Inspected {
+    SelfReport report{};
+};
+
 using Event = std::variant<Received, LinkDown, Stored, Hidden, Listened, Command, Checked, Changed, SessionEvent,
-                           Deadline, RecordsCopied>;
+                           Deadline, RecordsCopied, Inspected>;
 
 }  // namespace bellwether::protocol

@@ -38,7 +38,11 @@ std::vector<KnownVoter> voters_of(const Status& status) {
 // Which voters are linked to a majority.
 class Mesh {
 public:
-    explicit Mesh(const Status& status) : voters_(voters_of(status)), quorum_(status.quorum) {
+    // A leader that goes on needs only to be heard. A candidate needs votes.
+    enum class Need : std::uint8_t { hearing, votes };
+
+    Mesh(const Status& status, Need need)
+        : status_(status), need_(need), voters_(voters_of(status)), quorum_(status.quorum) {
         for (const KnownVoter& voter : voters_) {
             linked_.push_back(1 + static_cast<std::size_t>(
                                       std::count_if(voters_.begin(), voters_.end(),
@@ -58,7 +62,8 @@ public:
 
     [[nodiscard]] bool can_lead_without(NodeId node, const KnownVoter& dead) const {
         const KnownVoter* voter = find(node);
-        return voter != nullptr && voter != &dead && linked(*voter) >= quorum_ + (counts_on(*voter, dead) ? 1 : 0);
+        return voter != nullptr && voter->id != dead.id &&
+               linked(*voter) >= quorum_ + (counts_on(*voter, dead) ? 1 : 0);
     }
 
 private:
@@ -73,18 +78,25 @@ private:
     }
 
     // Both hear each other. What a node hears that this one does not hear is unknown, and the word of the other counts.
-    [[nodiscard]] static bool counts_on(const KnownVoter& voter, const KnownVoter& other) {
-        return &voter != &other && other.votes && (voter.is_known || other.is_known) &&
+    [[nodiscard]] bool counts_on(const KnownVoter& voter, const KnownVoter& other) const {
+        if (!can_vote_for(other, voter) || !can_vote_for(voter, voter)) return false;
+        return voter.id != other.id && other.votes && (voter.is_known || other.is_known) &&
                (!voter.is_known || voter.hears_node(other.id)) && (!other.is_known || other.hears_node(voter.id));
     }
 
+    [[nodiscard]] bool can_vote_for(const KnownVoter& voter, const KnownVoter& candidate) const {
+        return need_ == Need::hearing || status_.can_vote_for(voter.id, candidate.id);
+    }
+
+    const Status& status_;
+    Need need_;
     std::vector<KnownVoter> voters_;
     std::size_t quorum_;
     std::vector<std::size_t> linked_;  // Of each voter: how many voters it is linked to, itself included.
 };
 
-NodeId leader_without(const KnownVoter& dead, const ElectionStatus& election, const Mesh& mesh) {
-    if (mesh.can_lead_without(election.leader, dead)) return election.leader;
+NodeId leader_without(const KnownVoter& dead, const ElectionStatus& election, const Mesh& links, const Mesh& mesh) {
+    if (links.can_lead_without(election.leader, dead)) return election.leader;
     const auto next = std::find_if(election.candidates.begin(), election.candidates.end(),
                                    [&](NodeId candidate) { return mesh.can_lead_without(candidate, dead); });
     return next == election.candidates.end() ? nobody : *next;
@@ -124,14 +136,16 @@ std::size_t survivable_failures(const Status& status, const Mesh& mesh, const st
 }  // namespace
 
 Forecast forecast(const Status& status) {
-    const Mesh mesh{status};
+    const Mesh links{status, Mesh::Need::hearing};
+    const Mesh mesh{status, Mesh::Need::votes};
     Forecast forecast;
     for (const KnownVoter& dead : mesh.voters()) {
         Death death{.voter = dead.id};
         death.has_quorum = std::any_of(mesh.voters().begin(), mesh.voters().end(),
                                        [&](const KnownVoter& voter) { return mesh.can_lead_without(voter.id, dead); });
         for (const ElectionStatus& election : status.elections) {
-            death.leaders.push_back(leader_without(dead, election, mesh));
+            death.leaders.push_back(leader_without(dead, election, links, mesh));
+            death.has_quorum |= death.leaders.back() != nobody;
         }
         forecast.deaths.push_back(std::move(death));
     }

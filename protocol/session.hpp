@@ -25,6 +25,7 @@ struct Session {
     Condition condition{};  // By its own word.
     bool is_job{};  // A scheduled job: it ends by itself, and would not be repeated on another host.
     Time patient_until = long_ago;  // So long its host waits for a process on a host of higher priority.
+    bool is_service{};
 };
 
 // Why a session that may still act stands no more.

@@ -79,6 +79,7 @@ void write(MapWriter& map, const Campaign& campaign) {
     if (!campaign.news) map.field("news", false);
     if (campaign.condition != Condition{}) write(map, campaign.condition);
     if (campaign.once) write(map, *campaign.once);
+    if (campaign.is_service) map.field("service", true);
 }
 std::string read(const ReceivedMap& map, Campaign& campaign) {
     if (!map.read("election", campaign.election)) {
@@ -95,6 +96,7 @@ std::string read(const ReceivedMap& map, Campaign& campaign) {
     if (map.has("priority")) campaign.priority = Priority{static_cast<std::uint16_t>(priority)};
     if (!map.read("forks", campaign.forks)) return "forks must be true or false";
     if (!map.read("news", campaign.news)) return "news must be true or false";
+    if (!map.read("service", campaign.is_service)) return "service must be true or false";
     std::optional<Condition> condition;
     std::string wrong = read(map, condition);
     campaign.condition = condition.value_or(Condition{});
@@ -148,12 +150,18 @@ void write(MapWriter& map, const Resign& resign) {
     if (resign.late) map.field("late", true);
     if (resign.is_unused) map.field("unused", true);
     if (resign.exit_status) map.field("status", *resign.exit_status);
+    if (resign.failure == Failure::early) map.field("failure", std::string_view{"early"});
+    if (resign.failure == Failure::out_of_memory) map.field("failure", std::string_view{"out_of_memory"});
 }
 std::string read(const ReceivedMap& map, Resign& resign) {
     std::uint64_t status = 0;
     if (!map.read("status", status, UINT8_MAX)) return "status must be an exit status from 0 to 255";
     if (map.has("status")) resign.exit_status = static_cast<std::uint8_t>(status);
     if (!map.read("unused", resign.is_unused)) return "unused must be true or false";
+    std::string failure;
+    if (!map.read("failure", failure)) return "failure must be a word";
+    if (failure == "early") resign.failure = Failure::early;
+    if (failure == "out_of_memory") resign.failure = Failure::out_of_memory;
     return map.read("late", resign.late) ? "" : "late must be true or false";
 }
 

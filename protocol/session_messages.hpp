@@ -41,6 +41,7 @@ struct Campaign {
     bool news = true;  // It is told of each change of leader.
     Condition condition{};
     std::optional<Once> once{};
+    bool is_service{};  // It is meant to run all the time, so it is a fault if no process stands any more.
     friend bool operator==(const Campaign&, const Campaign&) = default;
 };
 
@@ -71,11 +72,19 @@ struct Revoked {
     friend bool operator==(const Revoked&, const Revoked&) = default;
 };
 
+// What the exit status of a job does not say.
+enum class Failure : std::uint8_t {
+    none,
+    early,  // A service has ended with status 0 soon after its start, and not for the first time.
+    out_of_memory,  // The kernel has killed it.
+};
+
 // The session ends by its own wish: it acts no more, and stands no more.
 struct Resign {
     bool late{};  // Its work was killed, because the lease was not extended in time.
     std::optional<std::uint8_t> exit_status{};  // Of its job, if that has ended by itself.
     bool is_unused{};  // As in Revoked.
+    Failure failure{};
     friend bool operator==(const Resign&, const Resign&) = default;
 };
 

@@ -23,6 +23,19 @@ bool PeerStatus::holds_back(const ElectionName& election) const {
            std::find(hindered_jobs.begin(), hindered_jobs.end(), election) != hindered_jobs.end();
 }
 
+bool Status::can_vote_for(NodeId voter_id, NodeId candidate) const {
+    const auto report_of = [&](NodeId id) -> const SelfReport& {
+        static const SelfReport nothing;
+        const auto peer = std::ranges::find(peers, id, &PeerStatus::id);
+        return id == self ? report : peer != peers.end() && hears(*peer) ? peer->report : nothing;
+    };
+    const auto hinders_votes = [](const Trouble& each) {
+        return each.code == "disk_fails" || each.code == "slow_disk";
+    };
+    return std::ranges::none_of(report_of(voter_id).troubles, hinders_votes) &&
+           std::ranges::count(report_of(candidate).unreached, voter_id) == 0;
+}
+
 bool Status::has_applicant(const ElectionStatus& election) const {
     return election.candidate == Candidacy::node || !election.candidates.empty() || election.sessions > 0 ||
            std::any_of(peers.begin(), peers.end(),

@@ -53,6 +53,7 @@ struct ElectionStatus {
     Token fallen_from{};  // A voter knew this token before, and that of the leader is lower; 0: it is not.
     NodeId waiting_node{};  // A better-ranked node that has failed before, and may not preempt yet.
     Duration preemption_wait{};  // For so long.
+    Service service{};
 };
 
 // A leadership of this node, as cheap to ask for as can be: what a checker looks at after every step.
@@ -94,6 +95,9 @@ struct PeerStatus {
     bool other_mesh{};  // Its state is of another mesh with the same name, so it is ignored.
     bool rival_list{};  // It votes by another list of voters, and neither side takes the list of the other.
     std::vector<NodeId> voter_list{};  // By which it goes; empty if it does not say.
+    SelfReport report{};  // Its last one, also if it is not heard any more.
+    std::size_t crashes{};  // Within `crash_memory`, and since it last stopped in order.
+    std::uint64_t unix_s{};  // Its time of day; 0: not known.
 
     // By its last heartbeat, it hears that node.
     [[nodiscard]] bool acknowledges(NodeId node) const;
@@ -101,6 +105,8 @@ struct PeerStatus {
     // A process there is a candidate, and is kept from leading.
     [[nodiscard]] bool holds_back(const ElectionName& election) const;
 };
+
+inline constexpr Duration crash_memory = std::chrono::minutes{10};
 
 enum class LossKind : std::uint8_t { job_killed, job_froze, job_failed, lease_lost, leader_died, job_died };
 [[nodiscard]] std::string_view to_string(LossKind kind);
@@ -170,6 +176,8 @@ struct Status {
     LeaseUse lease_use{};
     std::vector<JobStatus> jobs{};
     std::string refused_reload{};  // The first mistake, if the last reload was refused and no person has seen that.
+    SelfReport report{};
+    std::uint64_t unix_s{};
 
     // "" for `nobody`. A node without a name in the configuration is shown by its number.
     [[nodiscard]] std::string name_of(NodeId id) const;
@@ -177,10 +185,16 @@ struct Status {
     [[nodiscard]] const ElectionStatus* find(const ElectionName& election) const;  // Null if it is not known.
     [[nodiscard]] std::uint64_t counter(std::string_view counter_name) const;  // 0 if there is none.
 
+    // Daemons before 0.3.0 do not look at their hosts.
+    [[nodiscard]] bool has_self_report() const { return unix_s != 0; }
+
     // Within the last lease.
     [[nodiscard]] bool hears(const PeerStatus& peer) const { return peer.heard_ago && *peer.heard_ago < lease; }
     // The voters that this node hears, itself included. They may be up and not hear it.
     [[nodiscard]] std::size_t voters_up() const;
+
+    // The voter can store a vote, and the candidate can ask it for one. Whether they hear each other is another matter.
+    [[nodiscard]] bool can_vote_for(NodeId voter_id, NodeId candidate) const;
 
     // A node or a process wants to lead it, whether it may or not.
     [[nodiscard]] bool has_applicant(const ElectionStatus& election) const;

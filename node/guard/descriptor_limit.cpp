@@ -10,6 +10,7 @@
 #include <atomic>
 #include <cerrno>
 
+#include <filesystem>
 #include "node/guard/read_limit.hpp"
 #include "node/os/descriptor.hpp"
 
@@ -68,6 +69,23 @@ void limit_descriptors() {
 
 bool leaves_room(std::size_t open, bool local, std::size_t all) {
     return open < (local ? all / 2 : all - std::min(all, kept_descriptors));
+}
+
+// The limit may have been lowered since the start.
+std::string lack_of_descriptors() {
+    rlimit allowed{};
+    if (::getrlimit(RLIMIT_NOFILE, &allowed) != 0) return "";
+    const std::size_t all =
+        std::min<std::size_t>(allowed.rlim_cur, known_limit == 0 ? wanted_limit : known_limit.load());
+    std::error_code error;
+    std::size_t open = 0;
+    for (std::filesystem::directory_iterator each{"/proc/self/fd", error}; each != end(each); each.increment(error)) {
+        ++open;
+    }
+    if (error == std::errc::too_many_files_open) open = all;
+    if (leaves_room(open + open / 10, /*local=*/true, all)) return "";
+    return "its daemon has " + std::to_string(open) + " descriptors open, and refuses local processes at half of its " +
+           std::to_string(all) + " (LimitNOFILE=, ulimit -n)";
 }
 
 int accept_limited(int fd, sockaddr* address, socklen_t* size, int flags) {

@@ -6,6 +6,7 @@
 #include <cstddef>
 
 #include <sys/socket.h>
+#include <string>
 
 namespace bellwether::node {
 
@@ -16,6 +17,9 @@ void limit_descriptors();
 
 // accept4(), but a connection for which there is no room is closed.
 [[nodiscard]] int accept_limited(int fd, sockaddr* address, socklen_t* size, int flags);
+
+// A sentence if local connections are refused, or nearly so; else "".
+[[nodiscard]] std::string lack_of_descriptors();
 
 // Whether another connection may be accepted while `open` of `all` descriptors are in use.
 [[nodiscard]] bool leaves_room(std::size_t open, bool local, std::size_t all);

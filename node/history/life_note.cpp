@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 
 #include "node/os/clock.hpp"
+#include "node/os/kernel_log.hpp"
 #include "protocol/history/account.hpp"
 
 namespace bellwether::node {
@@ -24,23 +25,9 @@ namespace {
 constexpr std::size_t note_size = 512;
 constexpr std::string_view still_running = "running";
 
-// The kernel reports it in its log, which not every user may read. In a container, the number of the process differs.
-bool was_killed_for_memory(pid_t process) {
-    const Descriptor log{::open("/dev/kmsg", O_RDONLY | O_NONBLOCK | O_CLOEXEC)};
-    const std::string words = fmt::format("Killed process {} (bellwetherd)", process);
-    std::array<char, 8192> record{};
-    for (;;) {
-        const ssize_t size = ::read(log.get(), record.data(), record.size());
-        if (size < 0 && errno == EPIPE) continue;  // Overwritten by newer ones.
-        if (size <= 0) return false;
-        if (std::string_view{record.data(), static_cast<std::size_t>(size)}.find(words) != std::string_view::npos) {
-            return true;
-        }
-    }
-}
-
 Boot this_boot() {
-    Boot boot{.id = {}, .began_ms = 0, .killed_for_memory = was_killed_for_memory};
+    const auto killed = [](pid_t process) { return was_killed_for_memory(process, "bellwetherd"); };
+    Boot boot{.id = {}, .began_ms = 0, .killed_for_memory = killed};
     std::ifstream{"/proc/sys/kernel/random/boot_id"} >> boot.id;
     const auto up = std::chrono::duration_cast<std::chrono::milliseconds>(clock_now().time_since_epoch()).count();
     boot.began_ms = time_of_day_ms() - static_cast<std::uint64_t>(up);

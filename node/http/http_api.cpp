@@ -71,9 +71,10 @@ HttpServer::Answer HttpApi::answer(const HttpRequest& request) {
     path.remove_prefix(std::min<std::size_t>(1, path.size()));
     const std::string_view word = path.substr(0, path.find('/'));
     path.remove_prefix(std::min(word.size() + 1, path.size()));
-    // /lead/stopped is for the election "default".
+    // /lead/stopped with a token is for the election "default". Without one, "stopped" is the name of an election.
     constexpr std::string_view stopped = "/stopped";
-    const bool is_stop = word == "lead" && (path == "stopped" || path.ends_with(stopped));
+    const bool is_stop =
+        word == "lead" && ((path == "stopped" && request.query.contains("token")) || path.ends_with(stopped));
     if (is_stop) path.remove_suffix(std::min(stopped.size(), path.size()));
     constexpr std::string_view started = "/started";
     const bool is_start = word == "lead" && !is_stop && path.ends_with(started);

@@ -6,7 +6,9 @@
 
 #include <fmt/format.h>
 
+#include <map>
 #include "protocol/forecast.hpp"
+#include "protocol/history/sentence.hpp"
 #include "protocol/status/findings.hpp"
 #include "protocol/status/readiness.hpp"
 
@@ -51,8 +53,7 @@ void add_node(Exposition& to, const Measured& measured) {
 void add_findings(Exposition& to, const protocol::Status& status) {
     std::set<std::tuple<std::string, protocol::Severity, std::string>> kinds;
     for (const protocol::Finding& finding : findings(status)) {
-        const bool names_job = finding.code == "job_missed" || finding.code == "job_overdue";
-        kinds.emplace(finding.code, finding.severity, names_job ? finding.election : "");
+        kinds.emplace(finding.code, finding.severity, finding.election);
     }
     to.begin("finding", "gauge", "1 for each kind of finding that `bellwether status` shows on this node.");
     for (const auto& [code, severity, election] : kinds) {
@@ -112,6 +113,18 @@ void add_gaps(Exposition& to, const Measured& measured) {
     }
 }
 
+void add_unplanned_changes(Exposition& to, const Measured& measured) {
+    constexpr std::uint64_t window_ms = 600'000;
+    std::map<protocol::ElectionName, double> counts;
+    for (const ElectionStatus& election : measured.status.elections) counts[election.name] = 0;
+    for (const protocol::Change& change : measured.changes) {
+        const bool is_recent = change.unix_ms + window_ms > 1000 * measured.status.unix_s;
+        if (is_recent && !change.leader.empty() && !is_planned(change.cause)) ++counts[change.election];
+    }
+    to.begin("unplanned_changes", "gauge", "Changes of the leader by a fault, in the last 10 minutes.");
+    for (const auto& [election, count] : counts) to.add({{"election", election.view()}}, count);
+}
+
 void add_jobs(Exposition& to, const std::vector<protocol::JobStatus>& jobs) {
     using protocol::JobStatus;
     const auto each = [&](std::string_view name, std::string_view help, auto member) {
@@ -154,6 +167,8 @@ void add_times(Exposition& to, const Measured& measured) {
             counter(measured, "loop_turns"));
     to.begin("loop_pauses_total", "counter", "How often the main loop woke up more than 50 ms late.");
     to.add({}, counter(measured, "loop_pauses"));
+    to.begin("loop_long_pauses_total", "counter", "How often it woke up more than a third of the lease late.");
+    to.add({}, counter(measured, "loop_long_pauses"));
     summary("commit_seconds", "Time to write a vote to the disk.", counter(measured, "store_writing_us"),
             counter(measured, "store_writes"));
 }
@@ -190,6 +205,7 @@ std::string metrics_of(const Measured& measured) {
     add_findings(exposition, measured.status);
     add_elections(exposition, measured);
     add_gaps(exposition, measured);
+    add_unplanned_changes(exposition, measured);
     add_jobs(exposition, measured.status.jobs);
     add_peers(exposition, measured.status);
     add_times(exposition, measured);

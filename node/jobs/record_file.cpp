@@ -40,7 +40,11 @@ std::vector<protocol::jobs::Record> RecordFile::read() {
     std::vector<protocol::jobs::Record> records;
     if (!std::filesystem::exists(file_)) return records;
     try {
-        for (Statement rows{open(), "SELECT record FROM records"}; rows.next();) {
+        // A new log would need an inode, and the daemon must start on a full disk.
+        std::optional<Database> closed;
+        if (!std::filesystem::exists(file_.string() + "-wal")) closed.emplace(file_, Database::Use::unchanging);
+        if (closed && closed->number("SELECT count(*) FROM sqlite_master") == 0) return records;
+        for (Statement rows{closed ? *closed : open(), "SELECT record FROM records"}; rows.next();) {
             const auto row = protocol::jobs::decode_records(rows.bytes(0));
             if (!row) throw DatabaseError{file_.string() + ": a record is damaged", true};
             records.insert(records.end(), row->begin(), row->end());

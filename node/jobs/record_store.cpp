@@ -17,24 +17,36 @@ void RecordStore::begin_write(protocol::jobs::Write write) {
     worker_.post([this, changes = std::move(write)] { unwritten_ = changes; });
 }
 
-// Votes have room set aside, so a full disk need not end the node and its services. It confirms no claim meanwhile.
+// Votes have room set aside, so a disk without room, inodes or quota need not end the node and its services. It
+// confirms no claim meanwhile.
 Worker::Rest RecordStore::try_to_write() {
     if (!unwritten_) return {};
     try {
         file_.write(*unwritten_);
-        if (std::exchange(is_disk_full_, false)) spdlog::info("this node records scheduled jobs again");
+        if (!note_failure("").empty()) spdlog::info("this node records scheduled jobs again");
         ends_.post(nullptr);
-    } catch (const DiskFull& error) {
+    } catch (const DatabaseError& error) {
         file_.close();
-        if (!std::exchange(is_disk_full_, true)) {
+        if (note_failure(error.what()).empty()) {
             spdlog::error("{}: this node does not count for scheduled jobs until there is room", error.what());
         }
-        return {.until = clock_now() + std::chrono::seconds{1}};
+        if (!error.is_damage()) return {.until = clock_now() + std::chrono::seconds{1}};
+        ends_.post(std::current_exception());
     } catch (...) {
         ends_.post(std::current_exception());
     }
     unwritten_.reset();
     return {};
+}
+
+std::string RecordStore::note_failure(std::string failure) {
+    const std::lock_guard lock{mutex_};
+    return std::exchange(failure_, std::move(failure));
+}
+
+std::string RecordStore::failure() const {
+    const std::lock_guard lock{mutex_};
+    return failure_;
 }
 
 bool RecordStore::take_stored() {

@@ -6,6 +6,8 @@
 #include <optional>
 #include <vector>
 
+#include <mutex>
+#include <string>
 #include "node/jobs/record_file.hpp"
 #include "node/os/mailbox.hpp"
 #include "node/os/worker.hpp"
@@ -27,12 +29,17 @@ public:
     [[nodiscard]] int event_fd() const { return ends_.fd(); }
     [[nodiscard]] bool take_stored();
 
+    // Why the write that is under way fails again and again; "" if it does not.
+    [[nodiscard]] std::string failure() const;
+
 private:
     Worker::Rest try_to_write();
+    std::string note_failure(std::string failure);  // Returns the one before.
 
     RecordFile file_;
     std::optional<protocol::jobs::Write> unwritten_;
-    bool is_disk_full_ = false;
+    mutable std::mutex mutex_;
+    std::string failure_;
     Mailbox<std::exception_ptr> ends_;  // Null after a success.
     Worker worker_;  // Last, because its thread uses the others.
 };

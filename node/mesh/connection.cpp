@@ -201,16 +201,13 @@ std::string Connection::hindrance() const {
 
 std::string Connection::reason_of(const MonitorEvent& failure) const {
     if (failure.what == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH) return protocol::refuses_own_key;
-    if (attempts_.is_overdue(clock_now())) {
-        return "takes connections and does not answer: its daemon hangs or was stopped";
-    }
+    if (attempts_.is_overdue(clock_now())) return protocol::does_not_answer;
     if (failure.value == ZMQ_PROTOCOL_ERROR_ZMTP_MECHANISM_MISMATCH) {
         return is_plain() ? "takes encrypted connections only" : "takes connections in plain text only";
     }
     if (!is_plain() && failure.value == EPIPE) {
         const std::string elsewhere = misdirection();
-        return elsewhere.empty() ? "wrong key: its secret key does not belong to its public_key in the configuration"
-                                 : elsewhere;
+        return elsewhere.empty() ? protocol::has_wrong_key : elsewhere;
     }
     return "does not speak the protocol of a node";
 }

@@ -136,10 +136,10 @@ void PeerLink::keep_deadline(protocol::Time now) {
 // If both connections are down, the host may be down, which is logged elsewhere. One closed port alone suggests a
 // firewall.
 void PeerLink::report_half_up(protocol::Time now) {
-    const bool was_half_up = std::exchange(is_half_up_, heartbeats_.is_up() != votes_.is_up());
-    if (!is_half_up_) {
-        report_half_up_at_ = protocol::never;
-    } else if (!was_half_up) {
+    if (heartbeats_.is_up() == votes_.is_up()) {
+        half_up_since_ = report_half_up_at_ = protocol::never;
+    } else if (half_up_since_ == protocol::never) {
+        half_up_since_ = now;
         report_half_up_at_ = now + time_to_recover;
     } else if (report_half_up_at_ <= now) {
         report_half_up_at_ = protocol::never;

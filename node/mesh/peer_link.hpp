@@ -61,6 +61,11 @@ public:
 
     [[nodiscard]] Safety safety() const;
 
+    // Only its heartbeats are connected, and for longer than it takes to connect twice.
+    [[nodiscard]] bool is_vote_port_unreached(protocol::Time now) const {
+        return heartbeats_.is_up() && !votes_.is_up() && now - std::chrono::seconds{2} >= half_up_since_;
+    }
+
     // Connections that are up stay where they are: the daemon of the peer may not be restarted yet.
     void move_to(const NodeConfig& peer) {
         heartbeats_.move_to(peer.heartbeat);
@@ -85,7 +90,7 @@ private:
     zmq::message_t frame_;
     protocol::Event heartbeat_;  // Received, decoded in place.
     bool fresh_ = false;
-    bool is_half_up_ = false;  // Exactly one of the two connections is up.
+    protocol::Time half_up_since_ = protocol::never;  // Exactly one of the two connections is up.
     protocol::Time report_half_up_at_ = protocol::never;
     std::string misdirection_;  // Why another node answers at this endpoint, if one does.
 };

@@ -129,6 +129,14 @@ public:
         return link == links_.end() ? std::nullopt : std::optional{link->second.safety()};
     }
 
+    [[nodiscard]] std::vector<NodeId> unreached(protocol::Time now) const {
+        std::vector<NodeId> peers;
+        for (const auto& [peer, link] : links_) {
+            if (link.is_vote_port_unreached(now)) peers.push_back(peer);
+        }
+        return peers;
+    }
+
     [[nodiscard]] PeerNotes& notes() { return notes_; }
 
 private:
@@ -261,6 +269,7 @@ void Transport::change_nodes(const Config& config, const NodeConfig& self, const
 void Transport::listen_also(const NodeConfig& self) { impl_->listen_also(self); }
 std::vector<protocol::Counter> Transport::counters() const { return impl_->counters(); }
 std::optional<Safety> Transport::safety_of(NodeId peer) const { return impl_->safety_of(peer); }
+std::vector<NodeId> Transport::unreached(protocol::Time now) const { return impl_->unreached(now); }
 PeerNotes& Transport::notes() { return impl_->notes(); }
 
 }  // namespace bellwether::node

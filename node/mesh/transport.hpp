@@ -66,6 +66,9 @@ public:
     // The state of the connections to a peer, for `status`. Nothing for a node without endpoints.
     [[nodiscard]] std::optional<Safety> safety_of(protocol::NodeId peer) const;
 
+    // The peers that can be heard, and cannot be asked for a vote.
+    [[nodiscard]] std::vector<protocol::NodeId> unreached(protocol::Time now) const;
+
     // What the peers say of settings and of second daemons.
     [[nodiscard]] PeerNotes& notes();
 

@@ -7,6 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include <cerrno>
 #include "node/os/descriptor.hpp"
 
 namespace bellwether::node {
@@ -47,5 +48,8 @@ private:
     Key last_key_ = 0;
     std::size_t most_;
 };
+
+// Whether this error of watch() means that the kernel is older than Linux 5.3, or that a sandbox forbids pidfd_open.
+[[nodiscard]] inline bool is_without_pidfd(int error) { return error == EPERM || error == ENOSYS; }
 
 }  // namespace bellwether::node

@@ -22,11 +22,6 @@ namespace {
 constexpr auto unknown_text =
     "this node knows no session of this connection: it has ended, or the daemon is a new one; campaign again";
 
-// Only a missing pidfd support has these two errors, and trying again does not help.
-constexpr auto no_pidfd_text =
-    "no process can lead here, as the daemon may not watch it: its kernel is older than Linux 5.3, or "
-    "its container forbids pidfd_open, as Docker before 20.10 does";
-
 constexpr auto hearsay_text =
     "another process has said that this one has stopped, without the secret of the session: the next leader waits for "
     "the last deadline";
@@ -92,7 +87,7 @@ void SessionRegistry::on(Caller caller, const PeerProcess& process, const sessio
     const auto watched = watch_.watch(process.pid);
     if (!watched) {
         const int why = errno;
-        if (why == EPERM || why == ENOSYS) return refuse(caller, "forbidden", no_pidfd_text);
+        if (is_without_pidfd(why)) return join(caller, newcomer);  // As for a process that is not visible.
         refuse(caller, why == ESRCH ? "unknown" : "limit",
                fmt::format("cannot watch process {}: {}", process.pid, std::generic_category().message(why)));
         return;
@@ -132,8 +127,14 @@ void SessionRegistry::join(Caller caller, const Newcomer& newcomer) {
     of_caller_[caller] = id;
     Room& room = rooms_[joined.election];
     room.sessions.insert(id);
-    const auto& [election, metadata, priority, forks, news, condition, once] = newcomer.campaign;
-    report_({id, protocol::SessionJoin{election, metadata, priority, forks, condition, joined.once}});
+    const session::Campaign& wish = newcomer.campaign;
+    report_({id, protocol::SessionJoin{.election = wish.election,
+                                       .metadata = wish.metadata,
+                                       .priority = wish.priority,
+                                       .forks = wish.forks,
+                                       .condition = wish.condition,
+                                       .once = joined.once,
+                                       .is_service = wish.is_service}});
 }
 
 void SessionRegistry::forget_newcomer(Caller caller) {
@@ -178,7 +179,7 @@ void SessionRegistry::on(SessionId id, const session::FromProcess& message) {
         Session& resigned = sessions_.at(id);
         of_caller_.erase(*resigned.caller);
         resigned.caller.reset();
-        report_({id, protocol::SessionResign{resign->late, resign->exit_status, resign->is_unused}});
+        report_({id, protocol::SessionResign{resign->late, resign->exit_status, resign->is_unused, resign->failure}});
     } else if (const auto* alive = std::get_if<session::Alive>(&message)) {
         report_({id, protocol::SessionAlive{.condition = alive->condition, .has_started = alive->has_started}});
     } else {

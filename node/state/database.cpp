@@ -10,16 +10,26 @@ namespace {
 // How long to wait for other processes that use the file, such as a backup.
 constexpr int longest_wait_ms = 10'000;
 
+std::string uri_of(const std::filesystem::path& file) {
+    std::string uri = "file://";
+    for (const char letter : std::filesystem::absolute(file).string()) {
+        uri += letter == '%' ? "%25" : letter == '?' ? "%3f" : letter == '#' ? "%23" : std::string{letter};
+    }
+    return uri;
+}
+
 }  // namespace
 
 void Database::Close::operator()(sqlite3* handle) const { sqlite3_close_v2(handle); }
 
 void Statement::Finalize::operator()(sqlite3_stmt* statement) const { sqlite3_finalize(statement); }
 
-Database::Database(const std::filesystem::path& file) : file_(file) {
-    constexpr int flags = SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_NOMUTEX;
+Database::Database(const std::filesystem::path& file, Use use) : file_(file) {
+    const bool writes = use == Use::writing;
+    const int flags = writes ? SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE : SQLITE_OPEN_READONLY | SQLITE_OPEN_URI;
+    const std::string name = writes ? file.string() : uri_of(file) + "?immutable=1";
     sqlite3* handle = nullptr;
-    const int result = sqlite3_open_v2(file.c_str(), &handle, flags, nullptr);
+    const int result = sqlite3_open_v2(name.c_str(), &handle, flags | SQLITE_OPEN_NOMUTEX, nullptr);
     handle_.reset(handle);  // Even after most errors there is a handle to close.
     if (handle == nullptr) throw std::bad_alloc{};
     sqlite3_extended_result_codes(handle, 1);
@@ -44,7 +54,6 @@ void Database::fail() const {
     const int system_error = sqlite3_system_errno(get());
     if (system_error != 0) sentence += " (" + std::generic_category().message(system_error) + ")";
     const int kind = code & 0xff;
-    if (kind == SQLITE_FULL) throw DiskFull(sentence);
     // Our own SQL is correct, so SQLITE_ERROR means that the tables are not those that we created.
     throw DatabaseError(sentence, kind == SQLITE_CORRUPT || kind == SQLITE_NOTADB || kind == SQLITE_ERROR ||
                                       code == SQLITE_IOERR_SHORT_READ || code == SQLITE_IOERR_CORRUPTFS);

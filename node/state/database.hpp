@@ -25,15 +25,13 @@ private:
     bool damaged_;
 };
 
-class DiskFull : public DatabaseError {
-public:
-    explicit DiskFull(const std::string& sentence) : DatabaseError(sentence, false) {}
-};
-
 class Database {
 public:
-    // Creates the file if it is missing. Reads and locks nothing yet.
-    explicit Database(const std::filesystem::path& file);
+    // `unchanging` is for a file without a log that no process writes. It needs no room on the disk.
+    enum class Use : std::uint8_t { writing, unchanging };
+
+    // For writing, creates the file if it is missing. Reads and locks nothing yet.
+    explicit Database(const std::filesystem::path& file, Use use = Use::writing);
 
     void execute(const std::string& sql) const;
     [[nodiscard]] std::int64_t number(

@@ -10,6 +10,7 @@
 #include <system_error>
 
 #include <fmt/format.h>
+#include <algorithm>
 
 namespace bellwether::node {
 
@@ -29,12 +30,11 @@ std::string holder_of(int lock) {
     return pid.empty() ? "another process" : "pid " + std::string{pid};
 }
 
-// Other daemons show this pid in their error message. The lock itself is the kernel's.
-void write_pid(int lock, const fs::path& path) {
+// Other daemons show this pid in their error message. The lock itself is the kernel's, and holds on a full disk, too.
+void write_pid(int lock) {
     const std::string pid = std::to_string(::getpid()) + "\n";
-    if (::ftruncate(lock, 0) != 0 || ::pwrite(lock, pid.data(), pid.size(), 0) != static_cast<ssize_t>(pid.size())) {
-        fail("cannot write to", path);
-    }
+    const ssize_t written = ::pwrite(lock, pid.data(), pid.size(), 0);
+    [[maybe_unused]] const int result = ::ftruncate(lock, std::max<ssize_t>(written, 0));
 }
 
 }  // namespace
@@ -48,7 +48,7 @@ DirectoryLock::DirectoryLock(const fs::path& directory, std::string_view what) {
         throw std::runtime_error(
             fmt::format("{} {} is in use by {}", what, directory.string(), holder_of(file_.get())));
     }
-    write_pid(file_.get(), path);
+    write_pid(file_.get());
 }
 
 }  // namespace bellwether::node

@@ -14,6 +14,7 @@
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>
 
+#include <sqlite3.h>
 #include "node/os/descriptor.hpp"
 #include "node/state/crash_point.hpp"
 #include "node/state/state_directory.hpp"
@@ -38,7 +39,8 @@ constexpr const char* settings = R"(
 )";
 
 // The size of a log with wal_autocheckpoint pages, each with its header.
-constexpr off_t full_log_size = 32 + 256 * (24 + 4096);
+constexpr off_t log_header_size = 32;
+constexpr off_t full_log_size = log_header_size + 256 * (24 + 4096);
 
 // Exists while an operator keeps the node from leading.
 constexpr const char* drained_file = "drained";
@@ -81,10 +83,7 @@ StateFile::StateFile(const fs::path& directory)
         open();
     } catch (const DatabaseError& error) {
         if (!error.is_damage()) throw;
-        rows_.reset();
-        begin_.reset();
-        commit_.reset();
-        database_.reset();
+        close_database();
         set_aside(error.what());
         open();
     }
@@ -114,9 +113,31 @@ void StateFile::load() {
     rows_ = std::make_unique<StateRows>(*database_);
     content_ = rows_->read();
     content_->membership.mesh = read_mesh(*database_);
-    // Moves the log into the main file, so that nothing depends on a sync that failed earlier.
-    database_->execute("PRAGMA wal_checkpoint(TRUNCATE)");
+    (void)move_log_into_file();  // So that nothing depends on a sync that failed earlier.
     reserve_log();
+}
+
+// The log keeps its size. Without room for the main file to grow, the votes stay in the log, where they are safe, too.
+bool StateFile::move_log_into_file() {
+    return sqlite3_wal_checkpoint_v2(database_->get(), "main", SQLITE_CHECKPOINT_RESTART, nullptr, nullptr) ==
+           SQLITE_OK;
+}
+
+void StateFile::close_database() {
+    rows_.reset();
+    begin_.reset();
+    commit_.reset();
+    database_.reset();
+}
+
+// SQLite would remove the log. It takes one without a header for empty.
+void StateFile::close() {
+    (void)sqlite3_db_config(database_->get(), SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, nullptr);
+    const bool is_log_needless = move_log_into_file();
+    close_database();
+    const Descriptor log{::open((file_.string() + "-wal").c_str(), O_WRONLY | O_CLOEXEC)};
+    constexpr std::array<std::byte, log_header_size> no_header{};
+    if (is_log_needless && ::write(log.get(), no_header.data(), no_header.size()) > 0) (void)::fdatasync(log.get());
 }
 
 // SQLite extends its log with each write until it has its full size, and then overwrites it from the start. Extending a
@@ -154,6 +175,7 @@ void StateFile::write(const Durable& record) {
     const bool is_first = !content_;
     content_ = record;
     if (is_first) {
+        (void)move_log_into_file();
         reserve_log();
         sync_directory(directory_);
     }

@@ -21,6 +21,9 @@ public:
     // if a newer version wrote the file or the disk fails.
     explicit StateFile(const std::filesystem::path& directory);
 
+    // Leaves all votes in the main file, and the log empty and at its full size, for the next start on a full disk.
+    void close();
+
     // The record on disk; nothing before the first write.
     [[nodiscard]] const std::optional<protocol::Durable>& content() const { return content_; }
 
@@ -37,7 +40,9 @@ private:
     void open();
     void load();
     void check_pages();
+    bool move_log_into_file();
     void reserve_log() const;
+    void close_database();
     void create_tables();
     void keep_drained(bool drained);
     void set_aside(const std::string& why);

@@ -43,6 +43,11 @@ std::optional<std::uint64_t> Store::take_stored() {
     return std::exchange(stored_, std::nullopt);
 }
 
+protocol::Duration Store::last_write() const {
+    const std::lock_guard lock(mutex_);
+    return last_write_;
+}
+
 std::vector<protocol::Counter> Store::counters() const {
     const std::lock_guard lock(mutex_);
     return {{"store_writes", writes_},
@@ -55,6 +60,7 @@ std::vector<protocol::Counter> Store::counters() const {
 void Store::run() {
     try {
         while (const auto write = await_write()) perform(*write);
+        file_.close();
     } catch (...) {
         {
             const std::lock_guard lock(mutex_);
@@ -79,6 +85,7 @@ void Store::perform(const Write& write) {
         const std::lock_guard lock(mutex_);
         stored_ = write.number;
         ++writes_;
+        last_write_ = took;
         const auto us = static_cast<std::uint64_t>(took.count());
         writing_us_ += us;
         longest_us_ = std::max(longest_us_, us);

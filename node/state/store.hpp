@@ -36,6 +36,7 @@ public:
     // and the daemon must end.
     [[nodiscard]] std::optional<std::uint64_t> take_stored();
 
+    [[nodiscard]] protocol::Duration last_write() const;  // How long it took.
     [[nodiscard]] std::vector<protocol::Counter> counters() const;
 
 private:
@@ -57,6 +58,7 @@ private:
     std::optional<std::uint64_t> stored_;
     std::exception_ptr failure_;
     bool ending_ = false;
+    protocol::Duration last_write_{};
     std::uint64_t writes_ = 0;
     std::uint64_t superseded_ = 0;
     std::uint64_t writing_us_ = 0;  // All writes together.

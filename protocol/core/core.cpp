@@ -13,7 +13,11 @@ Core::Core(const Setup& setup, Disk disk, Time now)
 const Core::Effects& Core::step(jobs::Moment now, const Event& event) {
     effects_.clear();
     const bool is_taken = jobs_.take(now, event);
-    if (const auto* received = std::get_if<Received>(&event); received != nullptr && !is_taken) step_jobs(now);
+    if (const auto* received = std::get_if<Received>(&event); received != nullptr && !is_taken) {
+        const auto* heartbeat = std::get_if<Heartbeat>(&received->message);
+        if (heartbeat != nullptr && heartbeat->sender == received->from) crashes_.hear(now.steady, *heartbeat);
+        step_jobs(now);
+    }
     if (!is_taken) step_elections(now.steady, event);
     if (is_taken && machine_.next_deadline() <= now.steady) step_elections(now.steady, Deadline{});
     step_jobs(now);
@@ -44,6 +48,7 @@ void Core::step_jobs(jobs::Moment now) {
 Status Core::status(jobs::Moment now) const {
     Status status = machine_.status(now.steady);
     jobs_.add_to(status, now);
+    crashes_.add_to(status);
     return status;
 }
 

@@ -5,6 +5,7 @@
 #include <variant>
 #include <vector>
 
+#include "protocol/core/crash_watch.hpp"
 #include "protocol/core/state_machine.hpp"
 #include "protocol/jobs/jobs.hpp"
 
@@ -43,6 +44,7 @@ private:
 
     StateMachine machine_;
     jobs::Jobs jobs_;
+    CrashWatch crashes_;
     Effects effects_;
 
     friend struct Inspector;

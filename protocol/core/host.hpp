@@ -51,6 +51,7 @@ public:
 
     LastTokens last_tokens;
     std::optional<RecordsCopied> copied;
+    SelfReport report;
 
     Actions actions;
     Time publish_by = never;  // When something is to be shown that has changed.

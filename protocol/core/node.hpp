@@ -62,6 +62,7 @@ private:
     void on(const SessionEvent& event);
     void on(const Deadline& deadline);
     void on(const RecordsCopied& copied) { host_.copied = copied; }
+    void on(const Inspected& inspected) { host_.report = inspected.report; }
 
     void join(SessionId id, const SessionJoin& wish);
 

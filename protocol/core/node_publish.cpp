@@ -28,7 +28,8 @@ Heartbeat Node::heartbeat() {
                    .wanted = host_.wanted_voters,
                    .keeps_jobs = true,
                    .mesh = host_.membership.mesh,
-                   .lacks_records = !host_.has_records()};
+                   .lacks_records = !host_.has_records(),
+                   .report = host_.report};
     for (Ack& ack : beat.acks) {
         ack.first_boot = host_.recovery.booted_with({ack.peer, ack.incarnation});
     }

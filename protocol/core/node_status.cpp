@@ -24,7 +24,7 @@ bool is_received(const Host& host, const Peer& peer, Time now) {
     return now < peer.received_at + std::max(host.params().lease, peer.last.lease);
 }
 
-void add_troubles(PeerStatus& seen, const Host& host, const Peer& peer, Time now) {
+void add_remarks(PeerStatus& seen, const Host& host, const Peer& peer, Time now) {
     seen.other_mesh = host.is_of_other_mesh(peer.last);
     if (seen.other_mesh) return;
     seen.rival_list = has_rival_list(host, peer, now);
@@ -67,7 +67,8 @@ PeerStatus status_of_peer(const Host& host, const Peer& peer, Time now) {
         seen.hears.push_back(ack.peer);
     }
     seen.voter_list = peer.last.voters;
-    if (is_received(host, peer, now)) add_troubles(seen, host, peer, now);
+    seen.report = peer.last.report;
+    if (is_received(host, peer, now)) add_remarks(seen, host, peer, now);
     return seen;
 }
 
@@ -118,6 +119,7 @@ Status Node::status(Time now) const {
         .refused_messages = refused_};
     status.voter_list = host_.listed_voters();
     status.wanted_voters = host_.wanted_voters;
+    status.report = host_.report;
     status.lease_use = gauge_.worst(now);
     status.change = what_changes_voters();
     status.first_boot_waits_for = missing_for_first_boot(host_, now);

@@ -140,11 +140,23 @@ void Node::compare_voters() {
     host_.may_change_voters = host_.is_voter && host_.membership.has(host_.self.node) && wanted != listed &&
                               all_know_changes && host_.quorum.reached(agrees);
     const bool leads_unlisted = leads_ && !host_.membership.has(host_.self.node);
-    host_.is_to_go = host_.is_voter && (leads_unlisted || (!host_.setup.own().voter && host_.may_change_voters) ||
-                                        std::any_of(listed.begin(), listed.end(), [&](NodeId voter) {
-                                            return is_heard(voter) && leads_voters(host_.liveness.find(voter)->last) &&
-                                                   !has(host_.liveness.find(voter)->last.wanted, host_.self.node);
-                                        }));
+    // 14.14. As long as no voter that stays is there to take over, the old ones lead on.
+    const auto is_replaced_by = [&](const std::vector<NodeId>& next) {
+        const auto is_listed = [&](NodeId voter) { return has(listed, voter); };
+        const auto can_take_over = [&](NodeId voter) {
+            const Member* member = host_.setup.find(voter);
+            return is_listed(voter) && is_heard(voter) && (member == nullptr || member->priority > Priority{});
+        };
+        return !has(next, host_.self.node) &&
+               (std::ranges::any_of(next, can_take_over) || std::ranges::all_of(next, is_listed));
+    };
+    const auto replaces_it = [&](NodeId voter) {
+        if (!is_heard(voter)) return false;
+        const Heartbeat& last = host_.liveness.find(voter)->last;
+        return leads_voters(last) && is_replaced_by(last.wanted);
+    };
+    host_.is_to_go = host_.is_voter && (leads_unlisted || (host_.may_change_voters && is_replaced_by(wanted)) ||
+                                        std::ranges::any_of(listed, replaces_it));
 }
 
 void Node::change_voters() {

@@ -109,6 +109,9 @@ void Election::hear(const Heartbeat& news, const ElectionView& view) {
     if (view.stands != Stands::none) {
         last_event_ = host_.now;
     }
+    if (takes_sessions()) {
+        service_.hear(view, known_leader().node != nobody, news.sender == leader_view_.last_leader());
+    }
     hear_departure(news, view, before);
     if (view.stands != Stands::none) {
         yield_to(news.sender, view.stands, view.term, view.priority);

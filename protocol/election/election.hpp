@@ -21,6 +21,7 @@
 #include "protocol/election/leader_view.hpp"
 #include "protocol/election/others.hpp"
 #include "protocol/election/requester.hpp"
+#include "protocol/election/service_watch.hpp"
 #include "protocol/election/successor.hpp"
 #include "protocol/election/token_watch.hpp"
 #include "protocol/election/voter.hpp"
@@ -85,6 +86,7 @@ struct ElectionState {
     // What was last said.
     LeaderView leader_view_;
     TokenWatch tokens_{};
+    ServiceWatch service_{};
     ElectionView shown_{};
     Reason parted_ = Reason::unknown;  // Why this node last let go of a leadership.
     Time last_event_{};
@@ -249,6 +251,7 @@ private:
     [[nodiscard]] bool holder_has_stopped(Leader& leader);
     void grant(Leader& leader);
     void revoke(Holder& holder, Reason reason, Time stop_by);
+    void note_resignation(const Session& session, const SessionResign& resign);
     void release_holder(const char* end);
     void end_holder(Holder& holder, const SessionEvent& event);
     void kill_held(Holder& holder);
@@ -259,6 +262,7 @@ private:
     // Saying.
     [[nodiscard]] KnownLeader known_leader() const;
     [[nodiscard]] std::uint32_t own_metadata_version() const;
+    [[nodiscard]] Service service() const;
     [[nodiscard]] Remarks remarks() const;
     void add_remarks(ElectionStatus& status, Time now) const;
     [[nodiscard]] std::string hindrance() const;

@@ -27,7 +27,9 @@ void Election::join(SessionId id, const SessionJoin& wish) {
                     .heard_at = host_.now,
                     .condition = wish.condition,
                     .is_job = wish.once.has_value(),
-                    .patient_until = host_.now + wish.patience});
+                    .patient_until = host_.now + wish.patience,
+                    .is_service = wish.is_service});
+    if (wish.is_service && known_leader().node == nobody) service_.note(Service::wanted);
     last_event_ = host_.now;
     tell(id, session::Joined{id.value});
     decide({.rule = Rule::session_joined, .have = sessions_.size(), .session = id});
@@ -51,12 +53,19 @@ void Election::on_session(const SessionEvent& event) {
     } else if (is_holder && !resigns) {
         end_holder(*holder, event);
     } else if (is_holder) {
-        if (std::get<SessionResign>(event.news).was_stopped()) sessions_.note_stop();
+        note_resignation(holder->session, std::get<SessionResign>(event.news));
         holder->end = SessionEnd::gone;  // By its own word.
         release_holder("resigned");
     } else if (sessions_.leave(event.session)) {
         session_ends(event.session, resigns ? "resigned" : "is dead or out of sight");
     }
+}
+
+// A service that is stopped in order says so, or resigns without an end of its work to report.
+void Election::note_resignation(const Session& session, const SessionResign& resign) {
+    if (resign.was_stopped()) sessions_.note_stop();
+    const bool is_in_order = resign.was_stopped() || (!resign.exit_status && !resign.late);
+    if (session.is_service && is_in_order) service_.note(Service::stopped);
 }
 
 // Its process is dead; those that it named may live.
@@ -214,6 +223,7 @@ void Election::grant(Leader& leader) {
     const Token token = leader.token();
     leader_view_.note_claim(token);
     const Holder& holder = sessions_.grant(token, lease_until(), host_.now);
+    service_.note(holder.session.is_service ? Service::wanted : Service::no);
     decide({.rule = Rule::session_granted,
             .span = holder.valid_until - host_.now,
             .session = holder.session.id,

@@ -126,8 +126,15 @@ std::vector<NodeId> Election::candidates(Time now) const {
     return ids;
 }
 
+// An election of the file is never forgotten, but after as long its service is.
+Service Election::service() const {
+    return sessions_.empty() && host_.now >= forgotten_from() ? Service::no : service_.service();
+}
+
 Remarks Election::remarks() const {
-    Remarks own{.fallen_from = tokens_.fallen_from(host_, others_), .job_stopped = sessions_.was_stopped()};
+    Remarks own{.fallen_from = tokens_.fallen_from(host_, others_),
+                .job_stopped = sessions_.was_stopped(),
+                .service = service()};
     if (sessions_.failing() != nullptr) {
         own.hindered = Hindered::by_check;
     } else if (sessions_.front() != nullptr && shown_.eligible == Eligible::no) {
@@ -198,6 +205,7 @@ ElectionStatus Election::status(Time now) const {
     status.stays_out = left(stepped_down_until_);
     status.cooldown_left = left(backoff_.cools_down_until());
     status.required = settings_.required;
+    status.service = service();
     if (const Session* failing = sessions_.failing()) status.job_condition = failing->condition;
     add_remarks(status, now);
     return status;

@@ -38,7 +38,7 @@ Cause read_cause(MsgpackReader& in) { return read_word(in, cause_count, Cause::u
 void put(Packer& out, const Account& account) {
     using protocol::put;
     const auto code = [&](auto word) { put(out, static_cast<std::uint8_t>(word)); };
-    out.pack_array(21);
+    out.pack_array(22);
     put(out, account.election);
     put(out, account.previous);
     put(out, account.previous_term);
@@ -71,6 +71,7 @@ void put(Packer& out, const Account& account) {
     put(out, number_of(account.session_silence));
     put(out, account.exit_status);
     put(out, account.process_died);
+    code(account.failure);
 }
 
 void read(MsgpackReader& in, Account& account) {
@@ -111,6 +112,7 @@ void read(MsgpackReader& in, Account& account) {
         if (in.has_more()) account.session_silence = read_span(in);
         if (in.has_more()) account.exit_status = static_cast<std::uint8_t>(in.number(UINT8_MAX));
         if (in.has_more()) account.process_died = in.boolean();
+        if (in.has_more()) account.failure = read_word(in, 3, session::Failure::none);
     });
 }
 

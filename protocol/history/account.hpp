@@ -10,6 +10,7 @@
 
 #include "protocol/history/change.hpp"
 #include "protocol/messages.hpp"
+#include "protocol/session_messages.hpp"
 #include "protocol/time.hpp"
 #include "protocol/types.hpp"
 
@@ -64,6 +65,7 @@ struct Account {
     std::optional<Duration> session_silence{};
     std::uint8_t exit_status{};  // With job_failed.
     bool process_died{};  // With session_ended: it has not resigned.
+    session::Failure failure{};  // With job_failed.
 
     [[nodiscard]] Term term() const { return term_of(token); }
     // The leadership went on; this node did not hear of it for a while.

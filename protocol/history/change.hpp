@@ -82,6 +82,7 @@ struct Change {
     // As `gap`, but from the last sign of the process that led, if its session has ended.
     std::optional<Duration> process_gap{};
     bool process_died{};  // With session_ended: it has not resigned. Only for the status.
+    bool is_doubtful{};  // This node hears no majority, so the leader may lead on. Only for the status.
     friend bool operator==(const Change&, const Change&) = default;
 };
 

@@ -168,6 +168,7 @@ void Recorder::lose(Time now, const Announcement& said, Track& track) {
         account.session_end = track.session_end->cause;
         account.session_silence = now - track.session_end->last_sign;
         account.exit_status = track.session_end->exit_status;
+        account.failure = track.session_end->failure;
         account.process_died = track.session_end->has_died;
     }
     if (track.leader == nobody) {
@@ -189,11 +190,18 @@ void Recorder::lose(Time now, const Announcement& said, Track& track) {
         account.cause = track.own_end;
         account.absent = absent(now);
         loss.last_sign = track.led_until;
-    } else if (!has_just_paused(now)) {  // Else silence was its own.
+    } else if (!is_silence_its_own(now, track.leader)) {
         account.cause = absence_of(now, track.leader).value_or(Cause::unknown);
         account.absent = absent(now);
         loss.last_sign = voters_[track.leader].heard;
     }
+}
+
+// A pause of this node explains only as much of a silence as it has lasted.
+bool Recorder::is_silence_its_own(Time now, NodeId voter) const {
+    const auto sight = voters_.find(voter);
+    if (!has_just_paused(now) || sight == voters_.end()) return has_just_paused(now);
+    return now - pause_.span <= sight->second.heard + setup_.params.lease / 2;
 }
 
 void Recorder::find(Time now, const Announcement& said, Track& track) {
@@ -234,7 +242,8 @@ void Recorder::note_grant(Time now, const Decision& grant, Track& track) {
                     .gap = Duration{},
                     .session_end = end->cause,
                     .session_silence = now - end->last_sign,
-                    .exit_status = end->exit_status};
+                    .exit_status = end->exit_status,
+                    .failure = end->failure};
     add_own_part(now, track, account);
     told_.push_back(std::move(account));
 }

@@ -105,6 +105,7 @@ private:
     void note_ballot(Time now, Track& track, Account::Ballot ballot);
 
     [[nodiscard]] bool has_just_paused(Time now) const { return now < pause_.end + setup_.params.lease; }
+    [[nodiscard]] bool is_silence_its_own(Time now, NodeId voter) const;
     [[nodiscard]] std::optional<Cause> absence_of(Time now, NodeId voter) const;
     [[nodiscard]] std::vector<Account::Absence> absent(Time now) const;
     [[nodiscard]] bool hears_quorum(Time now) const;

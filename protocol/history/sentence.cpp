@@ -57,6 +57,14 @@ std::string no_majority(const std::string& node, const std::vector<Fate>& lost) 
     return node + " lost its majority: " + all;
 }
 
+std::string failure_of(const std::string& job, const Circumstances& circumstances) {
+    using session::Failure;
+    if (circumstances.failure == Failure::out_of_memory) return "the kernel killed " + job + ", as memory had run out";
+    std::string end = job + " ended with status " + std::to_string(circumstances.exit_status);
+    if (circumstances.failure != Failure::early) return end;
+    return end + " soon after its start, again and again; a service must stay in the foreground";
+}
+
 std::string cause(const Change& change, const Circumstances& circumstances) {
     const std::string& node = change.previous;
     const std::string later = ", and can say more when it is back";
@@ -79,8 +87,7 @@ std::string cause(const Change& change, const Circumstances& circumstances) {
         case Cause::lease_late:
             return "the job on " + node + " was killed, because its lease was not extended in time" +
                    (circumstances.daemon.cause == Cause::unknown ? "" : "; " + fate(circumstances.daemon));
-        case Cause::job_failed:
-            return "the job on " + node + " ended with status " + std::to_string(circumstances.exit_status);
+        case Cause::job_failed: return failure_of("the job on " + node, circumstances);
         case Cause::session_silent: return process + " froze: it was silent for longer than session_timeout";
         case Cause::session_closed: return "the connection of " + process + " closed";
         case Cause::session_dismissed:
@@ -91,7 +98,9 @@ std::string cause(const Change& change, const Circumstances& circumstances) {
         case Cause::unheard: return node + " ran on and heard the others, but too few of them heard it";
         case Cause::clock: return "a clock is out of bounds: " + node + " still believed in its lease";
         case Cause::ended:
-        case Cause::silent: return fate(circumstances.previous) + later;
+        case Cause::silent:
+            return change.is_doubtful ? node + " is not heard here, and may lead on"
+                                      : fate(circumstances.previous) + later;
         default: return fate(circumstances.previous);
     }
 }

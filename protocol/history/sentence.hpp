@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "protocol/history/change.hpp"
+#include "protocol/session_messages.hpp"
 #include "protocol/time.hpp"
 
 namespace bellwether::protocol {
@@ -29,6 +30,7 @@ struct Circumstances {
     bool is_being_elected{};             // The next leader, at this moment.
     bool is_process_known{};  // The leader before has told what became of its process.
     Fate daemon{};  // What held up its daemon meanwhile.
+    session::Failure failure{};
     std::uint8_t exit_status{};  // Of its job, if that has failed.
 };
 

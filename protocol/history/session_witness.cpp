@@ -25,10 +25,11 @@ void SessionWitness::see(Time now, const SessionEvent& event) {
 // The first cause counts, except that the connection of a process that ends may close before its end is seen.
 void SessionWitness::note_end(Time now, Seen& seen, const SessionResign& report) const {
     if (seen.cause != Cause::unknown && seen.cause != Cause::session_closed) return;
+    const std::uint8_t status = report.exit_status.value_or(0);
     if (report.late || now < seen.killed_at + lease_) {
         seen.cause = Cause::lease_late;
-    } else if (const std::uint8_t status = report.exit_status.value_or(0); status != 0 && !report.was_stopped()) {
-        seen = {.cause = Cause::job_failed, .last_sign = now, .exit_status = status};
+    } else if ((status != 0 && !report.was_stopped()) || report.failure != session::Failure::none) {
+        seen = {.cause = Cause::job_failed, .last_sign = now, .exit_status = status, .failure = report.failure};
     } else {
         seen = {.cause = Cause::session_ended, .last_sign = now};
     }
@@ -48,7 +49,7 @@ std::optional<SessionWitness::End> SessionWitness::see(Time now, const Decision&
         seen.cause = Cause::session_silent;
     } else if (decision.rule == Rule::session_left) {
         const End end{seen.cause == Cause::unknown ? Cause::session_ended : seen.cause, seen.last_sign,
-                      seen.exit_status, seen.has_died};
+                      seen.exit_status, seen.has_died, seen.failure};
         sessions_.erase(found);
         const auto leader = leaders_.find(decision.election);
         if (leader == leaders_.end() || leader->second != decision.session) return std::nullopt;

@@ -20,6 +20,7 @@ public:
         Time last_sign{};  // Of the process.
         std::uint8_t exit_status{};
         bool has_died{};  // The process has ended without a word.
+        session::Failure failure{};
     };
 
     explicit SessionWitness(Duration lease) : lease_{lease} {}
@@ -35,6 +36,7 @@ private:
         Time killed_at = long_ago;  // Its time was nearly over then.
         std::uint8_t exit_status{};
         bool has_died{};  // The process has ended without a word.
+        session::Failure failure{};
     };
 
     void note_end(Time now, Seen& seen, const SessionResign& report) const;

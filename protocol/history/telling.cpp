@@ -57,6 +57,7 @@ public:
         if (change.cause == Cause::session_ended && all.is_process_known) change.cause = witness.session_end;
         change.process_died = change.cause == Cause::session_ended && witness.process_died;
         if (change.gap && witness.session_silence) change.process_gap = *change.gap + *witness.session_silence;
+        change.is_doubtful = change.cause == Cause::silent && !all.missing.empty() && setup_.voters().size() > 2;
         change.sentence = sentence(change, all);
         return change;
     }
@@ -121,6 +122,7 @@ private:
             all.previous.text = witness.own_text;
             all.is_process_known = witness.session_end != Cause::unknown;
             all.exit_status = witness.exit_status;
+            all.failure = witness.failure;
             all.daemon = fate_of(witness, all.previous.node);
         }
         for (const Account::Absence& absence : witness.absent) {

@@ -85,6 +85,9 @@ bool Jobs::hear(const SessionEvent& event) {
         if (call->is_granted) interrupt(*call);
     } else if (const auto* resign = std::get_if<SessionResign>(&event.news)) {
         if (resign->is_unused) take_back_grant(*call);
+        if (call->is_granted && resign->failure == session::Failure::out_of_memory) {
+            call->claim->record.details.reason = killed_for_memory;
+        }
         advance(*call, resign->exit_status ? Stage::ended : Stage::interrupted, resign->exit_status.value_or(0));
         end(*call);
     } else {

@@ -116,6 +116,7 @@ private:
     [[nodiscard]] bool has_called_other_command(const Call& call) const;
     [[nodiscard]] bool knows_what_majority_knows(Time now) const;
     [[nodiscard]] bool knows_all_callers(Time now) const;
+    void add_times_of_day(Status& status, Moment now) const;
     void advance(Call& call, Stage stage, std::uint8_t exit_status = 0);
     [[nodiscard]] Record new_record(const Call& call, Stage stage);
     void publish(const Record& record);

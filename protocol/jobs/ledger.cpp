@@ -18,7 +18,8 @@ void Ledger::merge(Record record, Time now) {
     std::uint64_t& place = positions_[record.election][record.claim];
     if (place != 0) {
         const Record& known = log_.at(place).record;
-        const Details details = known.details == Details{} ? record.details : known.details;
+        const bool is_later = record.stage > known.stage && record.details != Details{};
+        const Details details = is_later || known.details == Details{} ? record.details : known.details;
         if (known.stage >= record.stage) record = known;
         record.details = details;
         if (record == known) return;

@@ -86,7 +86,20 @@ bool Jobs::knows_all_callers(Time now) const {
     });
 }
 
+// Each reply has the time of day of its sender.
+void Jobs::add_times_of_day(Status& status, Moment now) const {
+    const auto unix_s = [](TimeOfDay time) { return static_cast<std::uint64_t>(time.time_since_epoch().count()); };
+    status.unix_s = unix_s(now.time_of_day);
+    for (PeerStatus& peer : status.peers) {
+        const Exchange::Partner* partner = exchange_.find(peer.id, now.steady);
+        if (partner == nullptr || now.steady > partner->receipt.asked_at + std::chrono::minutes{1}) continue;
+        const Exchange::Receipt& receipt = partner->receipt;
+        peer.unix_s = unix_s(receipt.time_of_day + std::chrono::floor<Seconds>(now.steady - receipt.asked_at));
+    }
+}
+
 void Jobs::add_to(Status& status, Moment now) const {
+    add_times_of_day(status, now);
     const bool is_uncertain = !knows_what_majority_knows(now.steady);
     const bool knows_callers = knows_all_callers(now.steady);
     for (const ElectionName& election : ledger_.shown_jobs(now.time_of_day, declared_)) {

@@ -39,6 +39,16 @@ void status_fields(auto& map, MaybeConst<MembershipMark> auto& mark) {
     map.field("voters_hash", mark.voters_hash);
 }
 
+void status_fields(auto& map, MaybeConst<Trouble> auto& trouble) {
+    map.field("code", trouble.code);
+    map.field("text", trouble.text);
+}
+
+void status_fields(auto& map, MaybeConst<SelfReport> auto& report) {
+    map.nodes("unreached", report.unreached);
+    map.parts("troubles", report.troubles);
+}
+
 void status_fields(auto& map, MaybeConst<ElectionStatus> auto& election) {
     map.field("name", election.name);
     map.word("role", election.role, RoleName::leader);
@@ -75,6 +85,7 @@ void status_fields(auto& map, MaybeConst<ElectionStatus> auto& election) {
     map.field("fallen_from", election.fallen_from);
     map.node("waiting_node", election.waiting_node);
     map.time("preemption_wait_ms", election.preemption_wait, 1ms);
+    map.word("service", election.service, Service::stopped);
 }
 
 void status_fields(auto& map, MaybeConst<PeerStatus> auto& peer) {
@@ -107,6 +118,9 @@ void status_fields(auto& map, MaybeConst<PeerStatus> auto& peer) {
     map.field("other_mesh", peer.other_mesh);
     map.field("rival_list", peer.rival_list);
     map.nodes("voter_list", peer.voter_list);
+    status_fields(map, peer.report);
+    map.field("crashes", peer.crashes);
+    map.field("unix_s", peer.unix_s);
 }
 
 void status_fields(auto& map, MaybeConst<Loss> auto& loss) {
@@ -136,6 +150,7 @@ void status_fields(auto& map, MaybeConst<JobStatus> auto& job) {
     map.field("callers", job.callers);
     map.field("obstacles", job.obstacles);
     map.field("uncertain", job.is_uncertain);
+    map.field("out_of_memory", job.is_out_of_memory);
 }
 
 void status_fields(auto& map, MaybeConst<Status> auto& status) {
@@ -176,6 +191,8 @@ void status_fields(auto& map, MaybeConst<Status> auto& status) {
     map.time("lease_used_ms", status.lease_use.used, 1ms);
     map.time("lease_used_paused_ms", status.lease_use.paused, 1ms);
     map.time("lease_used_ago_ms", status.lease_use.ago, 1ms);
+    status_fields(map, status.report);
+    map.field("unix_s", status.unix_s);
     map.parts("losses", status.losses);
     map.parts("elections", status.elections);
     map.parts("peers", status.peers);

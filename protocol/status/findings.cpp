@@ -58,16 +58,20 @@ Findings findings(const Status& status, const std::vector<const Status*>& others
     look_at_voters(found, status);
     look_at_peers(found, status);
     look_at_self(found, status);
+    look_at_own_host(found, status);
+    look_at_other_hosts(found, status);
     look_at_job_checks(found, status);
     look_at_timing(found, status);
     for (const Status* other : others) {
         look_at_safety(found, *other);
         look_at_own_name(found, *other);
         look_at_self(found, *other);
+        look_at_own_host(found, *other);
         look_at_job_checks(found, *other);
         look_at_timing(found, *other);
         compare_leaders(found, status, *other);
     }
+    look_at_services(found, status);
     look_at_losses(found, status);
     look_at_schedules(found, status);
     look_at_successors(found, status);

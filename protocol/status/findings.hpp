@@ -13,8 +13,11 @@
 
 namespace bellwether::protocol {
 
-// The hindrance of a peer whose daemon runs, and whose file lacks the key of this node.
+// Hindrances of a peer whose daemon runs: its file lacks the key of this node; this file lacks its key; it hangs.
 inline constexpr const char* refuses_own_key = "refuses the key of this node";
+inline constexpr const char* has_wrong_key =
+    "wrong key: its secret key does not belong to its public_key in the configuration";
+inline constexpr const char* does_not_answer = "takes connections and does not answer: its daemon hangs or was stopped";
 
 enum class Severity : std::uint8_t {
     info,      // Worth knowing, and no fault.
@@ -29,7 +32,7 @@ struct Finding {
     std::string sentence{};  // What is wrong. Up to its first colon, it is fit for a headline.
     std::string remedy{};    // What to do; "" if nothing needs to be done.
     bool is_unsafe{};  // It is not that a leader lacks: leaders or their tokens cannot be trusted.
-    std::string election{};  // Of a scheduled job, so that an alert can name it.
+    std::string election{};  // For an alert to name. Codes of 0.2.0 have none, so their metrics keep their labels.
 };
 using Findings = std::vector<Finding>;
 
@@ -41,6 +44,8 @@ void write_findings(MapWriter& map, const Findings& found);
 
 // The same, and what other nodes of the mesh know only of themselves.
 [[nodiscard]] Findings findings(const Status& status, const std::vector<const Status*>& others);
+
+[[nodiscard]] Finding finding_of(const std::string& host, const Trouble& trouble);
 
 // Says what it means that a heartbeat of so many bytes takes several packets; "" if it takes one.
 [[nodiscard]] std::string about_packets(std::size_t heartbeat);

@@ -64,6 +64,23 @@ std::set<ElectionName> never_begun(const Status& status) {
     return names;
 }
 
+// A change of the voters needs a majority of the present list. Those that it removes may be needed for that.
+std::string remedy_for_no_majority(const Status& status) {
+    std::vector<std::string> lost;
+    std::size_t able = status.voter && !status.new_state ? 1 : 0;
+    for (const PeerStatus& peer : status.peers) {
+        const bool is_wanted = std::ranges::count(status.wanted_voters, peer.id) > 0;
+        if (peer.voter && !status.hears(peer) && !is_wanted) lost.push_back(peer.name);
+        if (peer.voter && (status.hears(peer) ? !peer.new_state : is_wanted)) ++able;
+    }
+    if (status.change.empty() || lost.empty() || able >= status.quorum) {
+        return "start the missing voters, or repair the network between them";
+    }
+    return "the change of the voters cannot finish without " + joined(lost) +
+           ". If that is lost for good, stop every daemon, and start each once with --adopt-voters. The risk: a daemon "
+           "that you miss may lead beside the others, and a token that only lost disks knew may be given again";
+}
+
 Finding without_leader(const Status& status, const ElectionStatus& election) {
     const std::string lack = election.name.str() + " has no leader";
     if (!status.has_applicant(election)) {
@@ -98,8 +115,7 @@ void look_at_leaders(Findings& found, const Status& status) {
         found.push_back({follows_all_leaders(status) ? Severity::warning : Severity::critical, "no_majority",
                          status.name + " is linked to no majority: " + amount(linked, "voter") + " of " +
                              text(status.voters) + ", and " + text(status.quorum) + " are needed",
-                         is_only_starting ? "wait until this node votes"
-                                          : "start the missing voters, or repair the network between them"});
+                         is_only_starting ? "wait until this node votes" : remedy_for_no_majority(status)});
         return;
     }
     for (const ElectionStatus& election : status.elections) {

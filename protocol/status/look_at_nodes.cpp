@@ -17,15 +17,36 @@ std::string silence_of(const PeerStatus& peer) {
     return peer.name + " has been silent for " + text(*peer.heard_ago);
 }
 
+// Empty unless the connection shows that a daemon runs there.
+std::string remedy_for_running(const Status& status, const PeerStatus& peer) {
+    const auto publish_key_of = [](const std::string& name) {
+        return "write the present public_key of " + name +
+               " into the file of all hosts, and run `bellwether reload` on each";
+    };
+    if (peer.hindrance == has_wrong_key) return publish_key_of(peer.name) + "; or give it its old secret key back";
+    if (peer.hindrance == refuses_own_key) return publish_key_of(status.name);
+    if (peer.hindrance == does_not_answer) return "let the daemon of " + peer.name + " go on, or restart it";
+    return peer.hindrance.ends_with(" only") ? "give all hosts the same security.mode, and restart what differs" : "";
+}
+
 Finding silent_peer(const Status& status, const PeerStatus& peer) {
+    if (const std::string remedy = remedy_for_running(status, peer); !remedy.empty()) {
+        return {Severity::warning, "node_silent", peer.name + " runs, and is not heard: " + peer.hindrance, remedy};
+    }
+    const auto disk = std::ranges::find(peer.report.troubles, "disk_fails", &Trouble::code);
+    if (disk != peer.report.troubles.end()) {
+        return {Severity::warning, "node_silent", silence_of(peer) + ", and its disk cannot be written: " + disk->text,
+                finding_of(peer.name, *disk).remedy + ", and start its daemon"};
+    }
     const auto listener = std::find_if(status.peers.begin(), status.peers.end(), [&](const PeerStatus& other) {
         return status.hears(other) && other.acknowledges(peer.id);
     });
     const bool runs = listener != status.peers.end();
     return {Severity::warning, "node_silent",
             silence_of(peer) + (runs ? ", though " + listener->name + " hears it" : "") + after_colon(peer.hindrance),
-            runs ? "repair the connection from " + status.name + " to " + peer.name
-                 : "start the daemon of " + peer.name + ", or repair the connection to it"};
+            peer.hindrance.ends_with("cannot be resolved") ? "make that name resolve again, in DNS or /etc/hosts"
+            : runs ? "repair the connection from " + status.name + " to " + peer.name
+                   : "start the daemon of " + peer.name + ", or repair the connection to it"};
 }
 
 // The voters that are up and that this peer does not hear.
@@ -47,7 +68,8 @@ Finding new_disk(const std::string& name, const Status& status) {
                     " does not vote: all disks are new, and either the file says established = true, or a voter that "
                     "runs refuses this node",
                 "if the mesh runs on other hosts, reload them with this file. If this is its first start, take that "
-                "line out and reload"};
+                "line out and reload. If all disks were lost, take it out as well, and start the nodes once with "
+                "--tokens-above and the highest token that any resource has seen"};
     }
     std::size_t new_disks = status.new_state ? 1 : 0;
     bool is_first_start = status.new_state;
@@ -160,11 +182,8 @@ void look_at_self(Findings& found, const Status& status) {
                          name + " must be restarted for new settings: " + joined(status.waiting_for_restart),
                          "`bellwether reload` says in which order"});
     }
-    if (!status.refused_reload.empty()) {
-        found.push_back(
-            {Severity::warning, "reload_refused",
-             name + " has refused its changed files, and keeps its old settings and keys: " + status.refused_reload,
-             "correct that before the daemon restarts, and reload"});
+    if (!status.refused_reload.empty() && !status.has_self_report()) {
+        found.push_back(finding_of(name, {"reload_refused", status.refused_reload}));
     }
     if (status.condition.health != Health::passes) found.push_back(unfit_host(name, status.condition.text));
     if (status.leaving) found.push_back({Severity::info, "shutting_down", name + " is shutting down"});

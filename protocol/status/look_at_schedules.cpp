@@ -11,7 +11,7 @@ namespace {
 // A node that cannot ask the others does not know whether one of them has run the job.
 Finding of_job(const JobStatus& job, const char* code, const std::string& sentence, const std::string& first_step) {
     Finding finding{Severity::warning, code, sentence, first_step};
-    finding.election = job.election.str();
+    if (finding.code != "last_run_failed") finding.election = job.election.str();
     if (job.is_uncertain) {
         finding.sentence += " (as far as this node knows: it cannot ask a majority)";
         finding.remedy = "look again when there is a majority: another host may have done the work";
@@ -30,6 +30,7 @@ void look_at_last_run(Findings& found, const Status& status, const JobStatus& jo
                                first_step));
     };
     const std::string look_there = "see on " + job.host + " how much of its work is done";
+    if (job.is_out_of_memory) return add(" was killed for lack of memory", "give it more memory");
     if (job.result == "failed") add(" ended with status " + std::to_string(job.exit_status), "its output says why");
     if (job.result == "interrupted") add(" was interrupted", look_there);
     if (!status.voter) return;

@@ -70,7 +70,7 @@ void look_at_timing(Findings& found, const Status& status) {
     }
     look_at_lease_use(found, status);
     const Duration write = std::chrono::microseconds{status.counter("store_usual_write_us")};
-    if (write > Duration{} && write >= status.lease) {
+    if (write > Duration{} && write >= status.lease && !status.has_self_report()) {
         found.push_back({Severity::warning, "slow_disk",
                          "a disk write on " + status.name + " takes " + whole_ms(write) +
                              ", which is not shorter than the lease of " + whole_ms(status.lease) +

@@ -64,6 +64,24 @@ bool is_told_by_last_runs(const Status& status, const Loss& loss) {
 
 }  // namespace
 
+// Without a majority there are no leaders at all, and a required election has a critical finding.
+void look_at_services(Findings& found, const Status& status) {
+    if (status.voters_up() < status.quorum) return;
+    for (const ElectionStatus& election : status.elections) {
+        if (election.service == Service::no || !status.is_idle(election)) continue;
+        const std::string name = election.name.str();
+        const std::string lack = "the service " + name + " runs nowhere";
+        if (election.service == Service::stopped) {
+            found.push_back({Severity::warning, "service_stopped", lack + ": its last process was stopped in order",
+                             "start it again; if it is retired, this ends after " + text(forget_after)});
+        } else {
+            found.push_back({Severity::warning, "service_gone", lack + ": its last process is gone",
+                             "start it again; `bellwether why --election " + name + "` says how it ended"});
+        }
+        found.back().election = name;
+    }
+}
+
 void look_at_job_checks(Findings& found, const Status& status) {
     for (const ElectionStatus& election : status.elections) {
         const Condition& condition = election.job_condition;

@@ -12,6 +12,7 @@ void look_at_successors(Findings& found, const Status& status);
 void look_at_waits(Findings& found, const Status& status);
 
 // look_at_work.cpp: whether the leaders get their work done.
+void look_at_services(Findings& found, const Status& status);
 void look_at_job_checks(Findings& found, const Status& status);
 void look_at_losses(Findings& found, const Status& status);
 
@@ -26,6 +27,10 @@ void look_at_own_name(Findings& found, const Status& status);
 void look_at_voters(Findings& found, const Status& status);
 void look_at_peers(Findings& found, const Status& status);
 void look_at_self(Findings& found, const Status& status);
+
+// look_at_hosts.cpp: what the daemons report of their hosts.
+void look_at_own_host(Findings& found, const Status& status);
+void look_at_other_hosts(Findings& found, const Status& status);
 
 // look_at_timing.cpp: whether clocks, network and disk are good enough for the lease.
 void look_at_heartbeat(Findings& found, const Status& status);

@@ -13,6 +13,7 @@ namespace {
 
 // Nothing if a person, a check or a process in good order has ended the leadership.
 std::optional<LossKind> loss_by(const Change& change) {
+    if (change.is_doubtful) return std::nullopt;
     if (change.process_died) return LossKind::job_died;
     switch (change.cause) {
         case Cause::lease_late: return LossKind::job_killed;

@@ -35,7 +35,14 @@ std::string why_not_ready(const Status& status) {
         return "it hears no majority: " + amount(status.voters_up(), "voter") + " of " + text(status.voters);
     }
     const std::vector<std::string> deaf = voters_that_miss_it(status);
-    return status.voter && !deaf.empty() ? "it is not heard by " + joined(deaf) : "";
+    if (!status.voter) return "";
+    if (!deaf.empty()) return "it is not heard by " + joined(deaf);
+    if (!status.can_vote_for(status.self, status.self)) return "its disk cannot store a vote in time";
+    std::vector<std::string> cut_off;
+    for (const PeerStatus& peer : status.peers) {
+        if (peer.voter && !status.can_vote_for(status.self, peer.id)) cut_off.push_back(peer.name);
+    }
+    return cut_off.empty() ? "" : "its vote port is not reached by " + joined(cut_off);
 }
 
 }  // namespace bellwether::protocol

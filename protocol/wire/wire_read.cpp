@@ -96,6 +96,7 @@ Remarks remarks(MsgpackReader& in) {
         said.wait_s = number32(in);
         said.fallen_from = {in.number(token_of(max_term, max_holder).value)};
         said.job_stopped = in.boolean();
+        if (in.has_more()) said.service = enumerator(in, Service::stopped);
     });
     return said;
 }
@@ -120,7 +121,13 @@ void read_view(MsgpackReader& in, ElectionView& view) {
     });
 }
 
-// Unknown bits belong to later versions, and are ignored.
+void read_trouble(MsgpackReader& in, Trouble& trouble) {
+    in.array([&] {
+        trouble.code = in.text(max_trouble_code);
+        trouble.text = in.text(max_trouble_text);
+    });
+}
+
 void read_flags(MsgpackReader& in, Heartbeat& heartbeat) {
     const std::uint64_t flags = in.number(UINT8_MAX);
     heartbeat.votes = (flags & votes_bit) != 0;
@@ -168,6 +175,9 @@ void read(MsgpackReader& in, Heartbeat& m) {
     if (in.has_more()) in.list(m.voters, max_nodes, [&](NodeId& voter) { voter = node(in); });
     if (in.has_more()) in.list(m.wanted, max_nodes, [&](NodeId& voter) { voter = node(in); });
     m.mesh = {in.has_more() ? number32(in, max_mesh_id.value) : 0};
+    m.report = {};
+    if (in.has_more()) in.list(m.report.unreached, max_nodes, [&](NodeId& peer) { peer = node(in); });
+    if (in.has_more()) in.list(m.report.troubles, max_troubles, [&](Trouble& trouble) { read_trouble(in, trouble); });
 }
 
 void read(MsgpackReader& in, VoteRequest& m) {

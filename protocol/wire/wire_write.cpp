@@ -31,6 +31,7 @@ void put(Packer& out, const MembershipMark& mark);
 void put(Packer& out, const Ack& ack);
 void put(Packer& out, const Remarks& remarks);
 void put(Packer& out, const ElectionView& view);
+void put(Packer& out, const Trouble& trouble);
 
 template <class Element>
 void put_list(Packer& out, const std::vector<Element>& elements) {
@@ -40,6 +41,7 @@ void put_list(Packer& out, const std::vector<Element>& elements) {
 
 void put(Packer& out, const std::vector<Ack>& acks) { put_list(out, acks); }
 void put(Packer& out, const std::vector<ElectionView>& views) { put_list(out, views); }
+void put(Packer& out, const std::vector<Trouble>& troubles) { put_list(out, troubles); }
 void put(Packer& out, const std::vector<NodeId>& nodes) { put_list(out, nodes); }
 
 template <class... Fields>
@@ -61,7 +63,12 @@ void put(Packer& out, const Ack& ack) {
 }
 
 void put(Packer& out, const Remarks& remarks) {
-    pack_fields(out, remarks.hindered, remarks.waiting, remarks.wait_s, remarks.fallen_from, remarks.job_stopped);
+    pack_fields(out, remarks.hindered, remarks.waiting, remarks.wait_s, remarks.fallen_from, remarks.job_stopped,
+                remarks.service);
+}
+
+void put(Packer& out, const Trouble& trouble) {
+    pack_fields(out, cut(trouble.code, max_trouble_code), cut(trouble.text, max_trouble_text));
 }
 
 void put(Packer& out, const ElectionView& view) {
@@ -90,9 +97,12 @@ std::uint8_t flags_of(const Heartbeat& heartbeat) {
 void write(Packer& out, std::uint64_t cluster, const Heartbeat& m) {
     assert(m.acks.size() <= max_nodes && m.elections.size() <= max_elections);
     assert(m.version.size() <= max_version_bytes);
-    pack_fields(out, wire_version, Type::heartbeat, cluster, m.sender, m.incarnation, m.sent, m.lease, m.membership,
-                m.config_hash, flags_of(m), m.floor, m.ceiling, m.largest_promise, m.acks, m.elections,
-                std::string_view{m.version}, m.voters, m.wanted, m.mesh);
+    const auto pack_with = [&](const auto&... more) {
+        pack_fields(out, wire_version, Type::heartbeat, cluster, m.sender, m.incarnation, m.sent, m.lease, m.membership,
+                    m.config_hash, flags_of(m), m.floor, m.ceiling, m.largest_promise, m.acks, m.elections,
+                    std::string_view{m.version}, m.voters, m.wanted, m.mesh, more...);
+    };
+    m.report == SelfReport{} ? pack_with() : pack_with(m.report.unreached, m.report.troubles);
 }
 
 void write(Packer& out, std::uint64_t cluster, const VoteRequest& m) {

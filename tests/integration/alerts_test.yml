@@ -14,7 +14,7 @@ tests:
       - {series: 'bellwether_voters{job="demo", instance="a"}', values: '3x40'}
       - {series: 'bellwether_peer_linked{job="demo", instance="a", peer="b"}', values: '1x40'}
       - {series: 'bellwether_leader_changes_total{job="demo", instance="a", election="default", reason="elected"}', values: '0x10 1x30'}
-      - {series: 'bellwether_loop_pauses_total{job="demo", instance="a"}', values: '0x20 1x20'}
+      - {series: 'bellwether_loop_long_pauses_total{job="demo", instance="a"}', values: '0x20 1x20'}
       - {series: 'bellwether_commit_seconds_sum{job="demo", instance="a"}', values: '0.001+0.002x40'}
       - {series: 'bellwether_commit_seconds_count{job="demo", instance="a"}', values: '1+1x40'}
       - {series: 'bellwether_clock_alarms_total{job="demo", instance="a"}', values: '0x40'}
@@ -34,7 +34,7 @@ tests:
       - {series: 'bellwether_voters{job="demo", instance="a"}', values: '3x40'}
       - {series: 'bellwether_peer_linked{job="demo", instance="a", peer="b"}', values: '0x40'}
       - {series: 'bellwether_leader_changes_total{job="demo", instance="a", election="jobs", reason="elected"}', values: '0+1x40'}
-      - {series: 'bellwether_loop_pauses_total{job="demo", instance="a"}', values: '0+1x40'}
+      - {series: 'bellwether_loop_long_pauses_total{job="demo", instance="a"}', values: '0+1x40'}
       - {series: 'bellwether_commit_seconds_sum{job="demo", instance="a"}', values: '0+0.3x40'}
       - {series: 'bellwether_commit_seconds_count{job="demo", instance="a"}', values: '0+1x40'}
       - {series: 'bellwether_clock_alarms_total{job="demo", instance="a"}', values: '0x20 1x20'}
@@ -138,6 +138,19 @@ tests:
           - {labels: '{alertname="BellwetherCheckFails"}', value: 1}
           - {labels: '{alertname="BellwetherWorkInterrupted"}', value: 1}
           - {labels: '{alertname="BellwetherMisconfigured"}', value: 1}
+
+  - name: What an operator does in order
+    interval: 1m
+    input_series:
+      - {series: 'bellwether_is_leader{job="demo", instance="deleted-pod", election="default"}', values: '1x7'}
+      - {series: 'bellwether_is_leader{job="demo", instance="b", election="default"}', values: '0x7 1x10'}
+      - {series: 'bellwether_leader_changes_total{job="demo", instance="b", election="default", reason="transfer"}', values: '0+1x20'}
+      - {series: 'bellwether_leader_changes_total{job="demo", instance="b", election="deployed", reason="elected"}', values: '0+1x20'}
+      - {series: 'bellwether_unplanned_changes{job="demo", instance="b", election="deployed"}', values: '0x20'}
+      - {series: 'bellwether_finding{job="demo", instance="b", code="service_stopped", severity="warning"}', values: '1x20'}
+      - {series: 'bellwether_loop_pauses_total{job="demo", instance="b"}', values: '0+1x20'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertstate="firing"}) or vector(0)', eval_time: 10m, exp_samples: [{value: 0}]}
 
   - name: Scheduled jobs
     interval: 1m

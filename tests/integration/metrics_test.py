@@ -18,6 +18,12 @@ class Metrics(harness.TestCase):
     def setUp(self):
         harness.need("promtool")
 
+    def try_alerts(self, series, expectation):
+        rules = self.folder() / "rules.yml"
+        rules.write_text(json.dumps({"rule_files": [str(ALERTS)], "tests": [
+            {"interval": "1m", "input_series": series, "promql_expr_test": [expectation]}]}))
+        harness.run("promtool", "test", "rules", rules)
+
     def test_all_that_a_mesh_says_is_good_style(self):
         mesh = self.mesh("a b c")
         a, b, c = mesh
@@ -47,10 +53,18 @@ class Metrics(harness.TestCase):
         firing = {"expr": 'group by (alertname, election) (ALERTS{severity="critical", alertstate="firing"})',
                   "eval_time": "5m",
                   "exp_samples": [{"labels": '{alertname="BellwetherNoLeader", election="default"}', "value": 1}]}
-        rules = self.folder() / "rules.yml"
-        rules.write_text(json.dumps({"rule_files": [str(ALERTS)], "tests": [
-            {"interval": "1m", "input_series": series, "promql_expr_test": [firing]}]}))
-        harness.run("promtool", "test", "rules", rules)
+        self.try_alerts(series, firing)
+
+    def test_each_warning_has_an_alert_or_a_reason(self):
+        page = (ROOT / "docs/findings.md").read_text()
+        codes = set(re.findall(r"(?m)^\| `(\w+)` \|", page[:page.index("## `info`")]))
+        excused = set(", ".join(re.findall(r"(?m)^#   ([\w, ]+): \S", ALERTS.read_text())).split(", "))
+        self.assertLessEqual(excused, codes)
+        series = [{"series": f'bellwether_finding{{job="{code}",code="{code}",severity="warning"}}', "values": "1x20"}
+                  for code in codes]
+        firing = {"expr": 'group by (job) (ALERTS{alertstate="firing"})', "eval_time": "20m",
+                  "exp_samples": [{"labels": f'{{job="{code}"}}', "value": 1} for code in codes - excused]}
+        self.try_alerts(series, firing)
 
     def test_each_alert_fires_when_it_should(self):
         harness.run("promtool", "check", "rules", ALERTS)

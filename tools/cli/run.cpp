@@ -165,7 +165,8 @@ Outcome lead_and_run(const RunOptions& options, const std::filesystem::path& run
                    .priority = options.session.priority,
                    .metadata = options.session.metadata,
                    .once = options.session.once,
-                   .is_quiet = is_quiet(options)};
+                   .is_quiet = is_quiet(options),
+                   .is_service = options.restart};
     if (!plan.is_quiet) {
         run::say("waiting to lead " + options.election.str() + "; the command is held by " + guardian->means());
     }
@@ -184,6 +185,7 @@ Outcome lead_and_run(const RunOptions& options, const std::filesystem::path& run
             run::say("the command is held by " + guardian->means());
         }
         const auto pause = pause_after(outcome, back_off);
+        plan.too_short = back_off.too_short();
         // The lowest priority that leads: it takes the job from no other host, but does it if no other can.
         plan.priority = back_off.keeps_failing() ? protocol::Priority{1} : options.session.priority;
         if (const auto signal = pause_for(pause, signals)) return told_off(*signal);

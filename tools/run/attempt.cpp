@@ -67,7 +67,8 @@ Attempt::Attempt(const Surroundings& surroundings, const Plan& plan)
                 .priority = awaits_check_ ? protocol::Priority{0} : plan.priority,
                 .news = false,
                 .condition = surroundings.check == nullptr ? protocol::Condition{} : surroundings.check->condition(),
-                .once = plan.once}} {}
+                .once = plan.once,
+                .is_service = plan.is_service}} {}
 
 Outcome Attempt::run() {
     around_.guardian.order(Order::Kind::prepare);
@@ -131,11 +132,21 @@ std::string Attempt::what_is_left(Time gone) const {
     return "; nothing of the command is left, " + std::string{span.data()} + relation;
 }
 
+protocol::session::Failure Attempt::failure_of(int exit_status) const {
+    using protocol::session::Failure;
+    if (exit_status == 128 + SIGKILL && memory_kills_->has_hit(*command_)) {
+        say("the kernel has killed the command, as memory had run out");
+        return Failure::out_of_memory;
+    }
+    return exit_status == 0 && client::now() - began_ < plan_.too_short ? Failure::early : Failure::none;
+}
+
 void Attempt::finish(Outcome outcome) {
     // Do this first, because the next leader waits for it. A service that was told to end may give any status.
     if (outcome.kind == Outcome::Kind::ended && phase_ == Phase::leading) {
         const int reported = told_to_end_ && !plan_.once ? W_EXITCODE(0, SIGTERM) : outcome.wait_status;
-        session_.ended(static_cast<std::uint8_t>(as_a_shell_says(reported)));
+        const int exit_status = as_a_shell_says(reported);
+        session_.ended(static_cast<std::uint8_t>(exit_status), failure_of(exit_status));
     }
     if (phase_ == Phase::stopping) session_.revoked();
     if (phase_ == Phase::standing && plan_.once) session_.resign_unused();
@@ -288,6 +299,7 @@ void Attempt::start_if_possible() {
     around_.guardian.go({token_.value, slot_.value_or(std::chrono::sys_seconds{}).time_since_epoch().count()},
                         kill_at());
     if (plan_.once) session_.started();
+    memory_kills_.emplace();
 }
 
 // Suspends this process like any job of a shell, after taking the terminal back. While it is suspended the lease is not

@@ -16,6 +16,7 @@
 #include "protocol/time.hpp"
 #include "tools/run/check_process.hpp"
 #include "tools/run/guardian.hpp"
+#include "tools/run/memory_kills.hpp"
 #include "tools/run/signals.hpp"
 #include "tools/run/terminal.hpp"
 
@@ -30,6 +31,8 @@ struct Plan {
     std::vector<std::uint8_t> metadata{};
     std::optional<protocol::session::Once> once{};
     bool is_quiet{};  // Only failures are printed.
+    bool is_service{};
+    protocol::Duration too_short{};  // A run that ends by itself within this time has failed.
 };
 
 // What an attempt uses. All of it outlives the attempt and is used by the next one.
@@ -100,6 +103,7 @@ private:
     void start_if_possible();
     void suspend();
     void finish(Outcome outcome);
+    [[nodiscard]] protocol::session::Failure failure_of(int exit_status) const;
     void finish_lost(protocol::Time gone);
     // Says for people that no process of the command is left since `gone`, and how long before the end of the lease
     // that was.
@@ -125,6 +129,7 @@ private:
     protocol::Token token_{};  // The token with which the command runs.
     std::optional<std::chrono::sys_seconds> slot_;  // That is repeated.
     protocol::Time began_{};  // When the command was started.
+    std::optional<MemoryKills> memory_kills_;  // Since then.
     std::set<int> passed_on_{};  // Signals that were forwarded to the command.
     bool told_to_end_{};
     std::string why_lost_;

@@ -1,0 +1,42 @@
+#pragma once
+
+// Looks, on a thread of its own, for faults of this daemon that wait for the worst moment: files with which it would
+// not start again, and a limit of descriptors that is near.
+
+#include <filesystem>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "node/config/config.hpp"
+#include "node/os/file_watch.hpp"
+#include "node/os/worker.hpp"
+#include "protocol/trouble.hpp"
+
+namespace bellwether::node {
+
+class SelfCheck {
+public:
+    SelfCheck(const Config& config, const NodeConfig& self);
+
+    [[nodiscard]] std::vector<protocol::Trouble> troubles() const;
+
+private:
+    Worker::Rest turn();
+    [[nodiscard]] std::string why_no_start();
+
+    const std::filesystem::path file_;
+    const std::string name_;
+    const bool has_pidfd_;
+    std::filesystem::path secret_file_;
+    std::optional<FileChanges> changes_;  // Nothing if the file cannot be read twice.
+    std::string obstacle_;
+
+    mutable std::mutex mutex_;
+    std::vector<protocol::Trouble> troubles_;
+
+    Worker worker_;  // Last, because its thread uses the others.
+};
+
+}  // namespace bellwether::node

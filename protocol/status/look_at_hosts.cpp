@@ -1,0 +1,106 @@
+// Faults of a host that cost nothing today, and a leader at the next failover or restart.
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "protocol/status/looks.hpp"
+#include "protocol/wording.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+// A % stands for the name of the host.
+struct TroubleWords {
+    std::string_view code;
+    Severity severity;
+    std::string_view sentence;
+    std::string_view remedy;
+};
+
+constexpr std::array<TroubleWords, 6> known_troubles{{
+    {"disk_full", Severity::warning, "the disk of % is full, so it records no scheduled job",
+     "make room on the file system of the state directory of %"},
+    {"disk_fails", Severity::warning, "the disk of % cannot be written, so its next vote ends its daemon",
+     "make the state directory of % writable again"},
+    {"slow_disk", Severity::warning, "the disk of % is too slow, so its votes come too late",
+     "take load off that disk, use a faster one, or raise timing.lease on all nodes"},
+    {"reload_refused", Severity::warning, "% has refused its changed files, and keeps its old settings and keys",
+     "correct that before the daemon restarts, and reload"},
+    {"limit_near", Severity::warning, "% is near a limit", "raise the limit on %, or use less of it"},
+    {"no_pidfd", Severity::info, "% cannot watch processes, so the next leader waits for the lease of one that dies",
+     "use Linux 5.3 or later on %, and let its container call pidfd_open"},
+}};
+
+std::string about_host(const std::string& host, std::string_view pattern) {
+    std::string words{pattern};
+    if (const std::size_t place = words.find('%'); place != std::string::npos) words.replace(place, 1, host);
+    return words;
+}
+
+void look_at_report(Findings& found, const Status& status, const std::string& host, const SelfReport& report) {
+    for (const Trouble& trouble : report.troubles) found.push_back(finding_of(host, trouble));
+    if (host == status.name || report.unreached.empty()) return;  // Of its own connections a node knows more.
+    const std::string others = joined(status.names_of(report.unreached));
+    found.push_back({Severity::warning, "connection_fails", host + " cannot reach the vote port of " + others,
+                     "check the firewall for both ports of " + others + "; `bellwether status` on " + host +
+                         " says what the connection does"});
+}
+
+// The time of day that most hosts are near counts as right. Of two, it is that of this node.
+void look_at_times_of_day(Findings& found, const Status& status) {
+    constexpr std::uint64_t tolerance_s = 120;
+    std::vector<std::pair<std::string, std::uint64_t>> times{{status.name, status.unix_s}};
+    for (const PeerStatus& peer : status.peers) {
+        if (peer.unix_s != 0 && status.hears(peer)) times.emplace_back(peer.name, peer.unix_s);
+    }
+    const auto between = [](std::uint64_t a, std::uint64_t b) { return std::max(a, b) - std::min(a, b); };
+    const auto agreeing = [&](const auto& one) {
+        return std::ranges::count_if(times,
+                                     [&](const auto& each) { return between(one.second, each.second) < tolerance_s; });
+    };
+    const auto& [witness, right] = *std::ranges::max_element(times, {}, agreeing);
+    for (const auto& [host, time] : times) {
+        if (between(time, right) < tolerance_s) continue;
+        const std::string minutes = std::to_string((between(time, right) + 30) / 60) + " min";
+        found.push_back({Severity::warning, "time_differs",
+                         "the clock of " + host + " is " + minutes + (time > right ? " ahead of" : " behind") +
+                             " that of " + witness + ", and scheduled jobs need the time of day within 5 min",
+                         "set the clock that is wrong, and let NTP keep it right"});
+    }
+}
+
+}  // namespace
+
+Finding finding_of(const std::string& host, const Trouble& trouble) {
+    const auto* known = std::ranges::find(known_troubles, trouble.code, &TroubleWords::code);
+    const TroubleWords words = known != known_troubles.end()
+                                   ? *known
+                                   : TroubleWords{"host_trouble", Severity::warning, "% reports a fault", ""};
+    return {words.severity, std::string{words.code},
+            about_host(host, words.sentence) + (trouble.text.empty() ? "" : ": " + trouble.text),
+            about_host(host, words.remedy)};
+}
+
+void look_at_own_host(Findings& found, const Status& status) {
+    look_at_report(found, status, status.name, status.report);
+}
+
+void look_at_other_hosts(Findings& found, const Status& status) {
+    constexpr std::size_t too_many_crashes = 3;
+    for (const PeerStatus& peer : status.peers) {
+        if (peer.other_mesh) continue;
+        if (status.hears(peer)) look_at_report(found, status, peer.name, peer.report);
+        if (peer.crashes < too_many_crashes) continue;
+        found.push_back({Severity::warning, "node_crashes",
+                         "the daemon of " + peer.name + " keeps crashing: " + amount(peer.crashes, "time") + " in " +
+                             text(crash_memory),
+                         "the logs of that host say why; after the repair, restart its daemon to end this finding"});
+    }
+    look_at_times_of_day(found, status);
+}
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,37 @@
+#include "tools/run/memory_kills.hpp"
+
+#include <fstream>
+#include <string>
+
+#include "node/os/kernel_log.hpp"
+
+namespace bellwether::run {
+
+namespace {
+
+// A line of /proc/self/cgroup is "0::/PATH" for version 2, and "4:memory:/PATH" for version 1.
+std::uint64_t kills_in_own_cgroup() {
+    std::ifstream groups{"/proc/self/cgroup"};
+    for (std::string line; std::getline(groups, line);) {
+        const std::string path = line.substr(line.find(':', line.find(':') + 1) + 1);
+        std::ifstream events;
+        if (line.starts_with("0::")) events.open("/sys/fs/cgroup" + path + "/memory.events");
+        if (line.find(":memory:") != std::string::npos)
+            events.open("/sys/fs/cgroup/memory" + path + "/memory.oom_control");
+        std::uint64_t count = 0;
+        for (std::string key; events >> key >> count;) {
+            if (key == "oom_kill") return count;
+        }
+    }
+    return 0;
+}
+
+}  // namespace
+
+MemoryKills::MemoryKills() : before_{kills_in_own_cgroup()} {}
+
+bool MemoryKills::has_hit(pid_t command) const {
+    return kills_in_own_cgroup() > before_ || node::was_killed_for_memory(command);
+}
+
+}  // namespace bellwether::run
