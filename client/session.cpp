@@ -199,6 +199,11 @@ std::optional<SessionEvent> Session::on(const Joined& joined) {
         return Refused{.reason = "old_daemon",
                        .text = "the daemon is an older version that cannot " + what + ": upgrade and restart it"};
     }
+    if (joined.shards != campaign_.shards) {
+        resign();
+        return Refused{.reason = "old_daemon",
+                       .text = "the daemon is an older version that does not know shards: upgrade and restart it"};
+    }
     stage_ = Stage::joined;
     due_ = now() + alive_interval;
     if (reported_) send(protocol::session::Alive{reported_});  // It may have changed since the campaign.

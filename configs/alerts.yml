@@ -103,7 +103,7 @@ groups:
 
       - alert: BellwetherMisconfigured
         expr: |
-          group by (job, code) (bellwether_finding{code=~"voters_differ|settings_differ|job_schedules_differ"}
+          group by (job, code) (bellwether_finding{code=~"voters_differ|settings_differ|job_schedules_differ|shard_counts_differ"}
             or bellwether_finding{code=~"clone|old_state|file_lacks_voters|restart_needed|reload_refused|slow_network"})
         for: 15m
         labels: {severity: warning}

@@ -103,6 +103,7 @@ LocalApi::LocalApi(const Config& config, const NodeConfig& self, const protocol:
 }
 
 LocalApi::~LocalApi() {
+    end_turn();
     leader_.stop();
     worker_.stop();
 }
@@ -139,13 +140,21 @@ void LocalApi::change(const protocol::Setup& setup) {
 }
 
 void LocalApi::perform(const protocol::Answer& answer) {
-    worker_.post([this, answer] { control_.perform(answer); });
+    of_this_turn_.emplace_back([this, answer] { control_.perform(answer); });
+}
+
+void LocalApi::end_turn() {
+    if (of_this_turn_.empty()) return;
+    worker_.post([this, jobs = std::exchange(of_this_turn_, {})] {
+        for (const Worker::Job& job : jobs) job();
+        http_.flush();
+    });
 }
 
 void LocalApi::perform(const protocol::Announce& announce) {
     leader_.announce(announce.announcement);
     // Not on this thread, which is the loop's: a lock of the HTTP API may have to be waited for.
-    worker_.post([this, announcement = announce.announcement] {
+    of_this_turn_.emplace_back([this, announcement = announce.announcement] {
         sessions_.announce(announcement);
         http_.announce(announcement);
     });

@@ -53,6 +53,9 @@ public:
     void perform(const protocol::TellSession& tell) { pass_to_sessions(tell); }
     void perform(const protocol::KillHeld& kill) { pass_to_sessions(kill); }
     void perform(const protocol::SessionOver& over) { pass_to_sessions(over); }
+
+    // Passes on what was performed since the last call, with one wake-up of the worker.
+    void end_turn();
     void reply(std::uint64_t caller, const protocol::ControlReply& answer);
     void reply(std::uint64_t caller, const protocol::Frame& frame);
     // Until then, what was announced last still holds: the loop of the node runs, and would have announced a change.
@@ -74,7 +77,7 @@ private:
     [[nodiscard]] HttpSessions::Registry registry_for_http();
     void tell_process(Caller caller, const protocol::session::FromNode& message);
     void pass_to_sessions(const auto& action) {
-        worker_.post([this, action] { sessions_.perform(action); });
+        of_this_turn_.emplace_back([this, action] { sessions_.perform(action); });
     }
     void serve_http();
     void serve_http_port();
@@ -95,6 +98,7 @@ private:
     ControlServer control_;
     HttpApi http_;
     std::optional<Endpoint> http_port_;  // Not served yet.
+    std::vector<Worker::Job> of_this_turn_;  // For the worker. Only the loop uses it.
     ConnectionLimiter limiter_;  // Must end before the sockets that it watches.
 };
 

@@ -61,6 +61,7 @@ Loop::Loop(const Parts& parts)
 // nothing is said, and the other nodes wait for the leases to expire.
 Loop::End Loop::run() {
     keep_deadlines();
+    parts_.local_api.end_turn();
     while (!end_) {
         try {
             turn();
@@ -99,6 +100,7 @@ void Loop::turn() {
     take_history();
     take_messages();
     keep_deadlines();
+    parts_.local_api.end_turn();
     parts_.history.end_turn(now_);
     parts_.local_api.vouch_until(now_ + 3 * parts_.setup.params.heartbeat);
     times_.end_turn(clock_now(), time_worked());

@@ -86,6 +86,7 @@ struct SessionJoin {
     std::optional<session::Once> once{};  // The election only asks whether it is there: jobs/jobs.hpp has the slots.
     Duration patience{};  // So long its host waits for a process on a host of higher priority (7.16).
     bool is_service{};
+    std::uint16_t shards{};  // `election` is one of so many; 0: it is no shard.
 };
 struct SessionAlive {
     std::optional<Condition> condition{};  // Nothing: as before.

@@ -56,13 +56,13 @@ public:
     // now.
     [[nodiscard]] std::optional<std::size_t> spare(NodeId node) const {
         const KnownVoter* voter = find(node);
-        if (voter == nullptr || linked(*voter) < quorum_) return std::nullopt;
+        if (voter == nullptr || !voter->votes || linked(*voter) < quorum_) return std::nullopt;
         return linked(*voter) - quorum_;
     }
 
     [[nodiscard]] bool can_lead_without(NodeId node, const KnownVoter& dead) const {
         const KnownVoter* voter = find(node);
-        return voter != nullptr && voter->id != dead.id &&
+        return voter != nullptr && voter->votes && voter->id != dead.id &&
                linked(*voter) >= quorum_ + (counts_on(*voter, dead) ? 1 : 0);
     }
 

@@ -26,6 +26,7 @@ struct Session {
     bool is_job{};  // A scheduled job: it ends by itself, and would not be repeated on another host.
     Time patient_until = long_ago;  // So long its host waits for a process on a host of higher priority.
     bool is_service{};
+    std::uint16_t shards{};
 };
 
 // Why a session that may still act stands no more.

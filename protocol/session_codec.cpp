@@ -12,6 +12,7 @@
 #include "protocol/local_fields.hpp"
 #include "protocol/metadata.hpp"
 #include "protocol/params.hpp"
+#include "protocol/shards.hpp"
 #include "protocol/wire/map_writer.hpp"
 #include "protocol/wire/received_map.hpp"
 
@@ -80,7 +81,22 @@ void write(MapWriter& map, const Campaign& campaign) {
     if (campaign.condition != Condition{}) write(map, campaign.condition);
     if (campaign.once) write(map, *campaign.once);
     if (campaign.is_service) map.field("service", true);
+    if (campaign.shards == 0) return;
+    map.field("shards", campaign.shards);
+    map.field("shard", campaign.shard);
 }
+std::string read_shard(const ReceivedMap& map, Campaign& campaign) {
+    std::uint64_t shards = 0;
+    std::uint64_t shard = 0;
+    if (!map.has("shard") || !map.read("shards", shards) || !map.read("shard", shard)) {
+        return "shards and shard must both be unsigned integers";
+    }
+    if (map.has("once_per") || map.has("again_per")) return "a scheduled job has no shards";
+    campaign.shards = static_cast<std::uint16_t>(shards);
+    campaign.shard = static_cast<std::uint16_t>(shard);
+    return objection_to_shard(campaign.election, shard, shards);
+}
+
 std::string read(const ReceivedMap& map, Campaign& campaign) {
     if (!map.read("election", campaign.election)) {
         return "election must be a name of 1 to 64 letters, digits, - or _";
@@ -100,6 +116,7 @@ std::string read(const ReceivedMap& map, Campaign& campaign) {
     std::optional<Condition> condition;
     std::string wrong = read(map, condition);
     campaign.condition = condition.value_or(Condition{});
+    if (wrong.empty() && (map.has("shards") || map.has("shard"))) return read_shard(map, campaign);
     const bool is_call = map.has("once_per") || map.has("again_per");
     return wrong.empty() && is_call ? read(map, campaign.once.emplace()) : wrong;
 }
@@ -192,8 +209,12 @@ constexpr std::string_view word_of(const Joined& /*message*/) { return "joined";
 void write(MapWriter& map, const Joined& joined) {
     map.field("session", joined.session);
     write_slot(map, joined.slot);
+    if (joined.shards != 0) map.field("shards", joined.shards);
 }
 bool read_all(const ReceivedMap& map, Joined& joined) {
+    std::uint64_t shards = 0;
+    if (!map.read("shards", shards, max_shards)) return false;
+    joined.shards = static_cast<std::uint16_t>(shards);
     return read_slot(map, joined.slot) && has_all(map, {"session"}) && map.read("session", joined.session);
 }
 

@@ -42,6 +42,8 @@ struct Campaign {
     Condition condition{};
     std::optional<Once> once{};
     bool is_service{};  // It is meant to run all the time, so it is a fault if no process stands any more.
+    std::uint16_t shards{};  // If not 0, `election` names a set of so many shards,
+    std::uint16_t shard{};  // and the session stands for this one of them.
     friend bool operator==(const Campaign&, const Campaign&) = default;
 };
 
@@ -100,6 +102,7 @@ struct Challenge {
 struct Joined {
     std::uint64_t session{};
     std::optional<std::chrono::sys_seconds> slot{};  // Its beginning, if the campaign has `once`.
+    std::uint16_t shards{};  // As in the campaign. An older daemon ignores that, and says 0.
     friend bool operator==(const Joined&, const Joined&) = default;
 };
 

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <map>
+#include "protocol/shards.hpp"
+#include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
 
@@ -37,7 +40,8 @@ bool Status::can_vote_for(NodeId voter_id, NodeId candidate) const {
 }
 
 bool Status::has_applicant(const ElectionStatus& election) const {
-    return election.candidate == Candidacy::node || !election.candidates.empty() || election.sessions > 0 ||
+    return election.candidate == Candidacy::node || !election.candidates.empty() ||
+           (election.sessions > 0 && !election.waits_for_count) ||
            std::any_of(peers.begin(), peers.end(),
                        [&](const PeerStatus& peer) { return hears(peer) && peer.holds_back(election.name); });
 }
@@ -70,6 +74,34 @@ const ElectionStatus* Status::find(const ElectionName& election) const {
     const auto found = std::find_if(elections.begin(), elections.end(),
                                     [&](const ElectionStatus& each) { return each.name == election; });
     return found == elections.end() ? nullptr : &*found;
+}
+
+const ShardSet* Status::set_of(const ElectionName& shard) const {
+    const auto parts = split_shard_name(shard);
+    if (!parts) return nullptr;
+    const auto set = std::ranges::find(shard_sets, parts->set, [](const ShardSet& each) { return each.name.view(); });
+    return set == shard_sets.end() ? nullptr : &*set;
+}
+
+std::vector<ElectionGroup> Status::grouped(const std::vector<ElectionName>& names) const {
+    std::vector<ElectionGroup> groups;
+    std::map<const ShardSet*, std::size_t> places;
+    for (const ElectionName& election : names) {
+        const ShardSet* set = set_of(election);
+        const std::size_t place = set == nullptr ? groups.size() : places.try_emplace(set, groups.size()).first->second;
+        if (place == groups.size()) groups.emplace_back();
+        ElectionGroup& group = groups[place];
+        group.elections.push_back(election);
+        const std::size_t count = group.elections.size();
+        group.label = set == nullptr || count == 1 ? election.str() : text(count) + " shards of " + set->name.str();
+    }
+    return groups;
+}
+
+std::string Status::label_of(const std::vector<ElectionName>& names) const {
+    std::vector<std::string> labels;
+    for (ElectionGroup& group : grouped(names)) labels.push_back(std::move(group.label));
+    return joined(labels);
 }
 
 std::uint64_t Status::counter(std::string_view counter_name) const {

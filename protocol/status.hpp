@@ -54,6 +54,8 @@ struct ElectionStatus {
     NodeId waiting_node{};  // A better-ranked node that has failed before, and may not preempt yet.
     Duration preemption_wait{};  // For so long.
     Service service{};
+    std::uint16_t shards{};  // It is one of so many, as it was led last; 0: it is no shard.
+    bool waits_for_count{};  // Its process here waits, because that name is led with another count.
 };
 
 // A leadership of this node, as cheap to ask for as can be: what a checker looks at after every step.
@@ -127,6 +129,26 @@ struct LeaseUse {
     Duration ago{};
 };
 
+// The elections "NAME-0", "NAME-1" and so on, if processes stand in them as shards.
+struct ShardSet {
+    // The process of a host that has another count than the leaders; 0: it has no shards.
+    struct Waiting {
+        NodeId node{};
+        std::uint16_t shards{};
+    };
+
+    ElectionName name{};
+    std::uint16_t shards{};  // As they are led, or were last; 0 if they never were.
+    std::vector<NodeId> owners{};  // Of each shard.
+    std::vector<Waiting> waiting{};
+};
+
+// Elections as people read them: all shards of one set together.
+struct ElectionGroup {
+    std::string label{};  // "indexer", "orders-3", "4 shards of orders"
+    std::vector<ElectionName> elections{};
+};
+
 // One counter of the daemon, "frames_refused" or so, beside the state machine's own numbers.
 struct Counter {
     std::string name;
@@ -178,12 +200,19 @@ struct Status {
     std::string refused_reload{};  // The first mistake, if the last reload was refused and no person has seen that.
     SelfReport report{};
     std::uint64_t unix_s{};
+    std::size_t job_records{};
+    std::vector<ShardSet> shard_sets{};
 
     // "" for `nobody`. A node without a name in the configuration is shown by its number.
     [[nodiscard]] std::string name_of(NodeId id) const;
     [[nodiscard]] std::vector<std::string> names_of(const std::vector<NodeId>& ids) const;
     [[nodiscard]] const ElectionStatus* find(const ElectionName& election) const;  // Null if it is not known.
     [[nodiscard]] std::uint64_t counter(std::string_view counter_name) const;  // 0 if there is none.
+
+    [[nodiscard]] const ShardSet* set_of(const ElectionName& shard) const;  // Null if it is no shard.
+    [[nodiscard]] std::vector<ElectionGroup> grouped(const std::vector<ElectionName>& names) const;
+    [[nodiscard]] std::string label_of(
+        const std::vector<ElectionName>& names) const;  // "indexer and 4 shards of orders"
 
     // Daemons before 0.3.0 do not look at their hosts.
     [[nodiscard]] bool has_self_report() const { return unix_s != 0; }

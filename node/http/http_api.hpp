@@ -42,6 +42,7 @@ public:
     // Later, no announcement that this node leads is repeated as true.
     void vouch_until(protocol::Time until) { vouched_until_ = until; }
     void tell(std::uint64_t caller, const protocol::session::FromNode& message) { sessions_.tell(caller, message); }
+    void flush() { sessions_.flush(); }
     void show(protocol::Status status, std::vector<protocol::Counter> counters);
 
 private:

@@ -17,6 +17,7 @@
 
 #include "node/http/lines.hpp"
 #include "node/os/clock.hpp"
+#include "protocol/shards.hpp"
 
 namespace bellwether::node {
 
@@ -25,6 +26,9 @@ using protocol::ElectionName;
 namespace session = protocol::session;
 
 namespace {
+
+constexpr protocol::Duration pause_of_shard = 1s;  // After its work has ended by itself.
+constexpr std::size_t unread_of_shard = 1024;  // Bytes. All shards may be granted at once.
 
 std::string new_session_secret() {
     std::array<unsigned char, 16> bytes{};
@@ -54,44 +58,76 @@ bool HttpSessions::Lead::is_of_process(std::uint32_t pid) const {
     return start && *start <= connected_at;
 }
 
+void HttpSessions::Lead::write(std::string_view line) {
+    write_extensions();  // They are for the tokens of before this line.
+    stream->write(line);
+    wrote_at = clock_now();
+}
+
+void HttpSessions::Lead::write_extensions() {
+    if (extended.empty()) return;
+    write(extension_line(std::exchange(extended, {}), extension.valid_until, extension.clock));
+}
+
 HttpServer::Answer HttpSessions::lead(const HttpRequest& request, const ElectionName& election) {
     PeerProcess process = process_at(request.connection);
     if (!access_.allows(process, [&] { return groups_at(request.connection); })) {
         return error(403, access_.objection_to(process).text);
     }
-    auto wish = read_campaign(request.query, request.body);
-    if (const auto* wrong = std::get_if<std::string>(&wish)) return error(400, *wrong);
-    auto& campaign = std::get<session::Campaign>(wish);
-    campaign.election = election;
+    auto read = read_campaign(request.query, request.body);
+    if (const auto* wrong = std::get_if<std::string>(&read)) return error(400, *wrong);
+    auto& wish = std::get<session::Campaign>(read);
+    wish.election = election;
+    std::vector<Seat> seats{{election}};
+    if (wish.shards != 0) {
+        const std::string objection = protocol::objection_to_shard(election, 0, wish.shards);
+        if (!objection.empty()) return error(400, objection);
+        seats.clear();
+        for (std::uint16_t shard = 0; shard < wish.shards; ++shard)
+            seats.push_back({protocol::shard_name(election, shard)});
+    }
     if (!start_of_process(process.pid)) process.pid = 0;  // /proc hides it, as with `hidepid`.
 
     const std::lock_guard lock{mutex_};
-    const std::uint64_t caller = ++last_caller_;
-    auto stream = std::make_shared<HttpStream>("application/x-ndjson", [this, caller] {
+    const std::uint64_t key = last_key_ += protocol::max_shards;
+    const auto on_end = [this, key, count = seats.size()] {
         {
             const std::lock_guard ending{mutex_};
-            leads_.erase(caller);
+            leads_.erase(key);
         }
-        registry_.lose(caller);
-    });
-    const protocol::Time now = clock_now();
-    leads_.emplace(caller, Lead{.stream = stream,
-                                .election = election,
-                                .process = process,
-                                .secret = new_session_secret(),
-                                .connected_at = request.connected_at,
-                                .wrote_at = now});
-    registry_.hear(caller, process, campaign);
-    return stream;
+        for (std::size_t place = 0; place < count; ++place) registry_.lose(key + place);
+    };
+    const std::size_t most_unread = max_unread + wish.shards * unread_of_shard;
+    const Lead& lead =
+        leads_[key] = {.stream = std::make_shared<HttpStream>("application/x-ndjson", on_end, most_unread),
+                       .campaign = std::move(wish),
+                       .process = process,
+                       .secret = new_session_secret(),
+                       .connected_at = request.connected_at,
+                       .wrote_at = clock_now(),
+                       .seats = std::move(seats)};
+    for (std::size_t place = 0; place < lead.seats.size(); ++place) campaign(key, lead, place);
+    return lead.stream;
 }
 
-HttpSessions::Leads::iterator HttpSessions::holder_of(const HttpRequest& request, const ElectionName& election) {
+void HttpSessions::campaign(std::uint64_t key, const Lead& lead, std::size_t place) const {
+    session::Campaign wish = lead.campaign;
+    wish.shard = static_cast<std::uint16_t>(place);
+    registry_.hear(key + place, lead.process, wish);
+}
+
+std::optional<HttpSessions::Holder> HttpSessions::holder_of(const HttpRequest& request, const ElectionName& election) {
     const std::string_view token = parameter_of(request, "token");
-    return std::find_if(leads_.begin(), leads_.end(), [&](const auto& entry) {
-        const Lead& each = entry.second;
-        return each.election == election && each.token != protocol::Token{} &&
-               std::to_string(each.token.value) == token;
-    });
+    const auto shard = protocol::split_shard_name(election);
+    for (auto& [key, lead] : leads_) {
+        const std::size_t place = lead.has_shards() && shard ? shard->shard : 0;
+        if (place >= lead.seats.size()) continue;
+        Seat& seat = lead.seats[place];
+        if (seat.election == election && seat.token != protocol::Token{} && std::to_string(seat.token.value) == token) {
+            return Holder{key + place, lead, seat};
+        }
+    }
+    return std::nullopt;
 }
 
 // The scheduled job of the process has started.
@@ -99,15 +135,13 @@ HttpServer::Answer HttpSessions::start(const HttpRequest& request, const Electio
     const PeerProcess sender = process_at(request.connection);
     const std::lock_guard lock{mutex_};
     const auto found = holder_of(request, election);
-    if (found == leads_.end()) {
-        return error(404, "no process leads here with this token: write ?token= and the one that was granted");
-    }
-    const auto& [caller, holder] = *found;
-    if (!is_same_secret(parameter_of(request, "secret"), holder.secret) && !holder.is_of_process(sender.pid)) {
+    if (!found) return error(404, "no process leads here with this token: write ?token= and the one that was granted");
+    const auto& [caller, lead, seat] = *found;
+    if (!is_same_secret(parameter_of(request, "secret"), lead.secret) && !lead.is_of_process(sender.pid)) {
         return error(403, "add &secret= and the secret of the line `joined`");
     }
-    registry_.hear(caller, holder.process, session::Alive{.has_started = true});
-    return HttpReply{.text = started_line(holder.token)};
+    registry_.hear(caller, lead.process, session::Alive{.has_started = true});
+    return HttpReply{.text = started_line(seat.token)};
 }
 
 // The process acts with this token no more. If it was not asked to stop, it stands no more, either. Tokens are
@@ -117,61 +151,99 @@ HttpServer::Answer HttpSessions::stop(const HttpRequest& request, const Election
     if (request.query.contains("status") && !status) return error(400, "status must be an exit status from 0 to 255");
     const PeerProcess sender = process_at(request.connection);
     const std::lock_guard lock{mutex_};
+    if (auto answer = stop_all_shards(request, election)) return std::move(*answer);
     const auto found = holder_of(request, election);
-    const bool has_secret =
-        found != leads_.end() && is_same_secret(parameter_of(request, "secret"), found->second.secret);
-    if (found == leads_.end() || (!has_secret && found->second.process.uid != sender.uid)) {
+    const bool has_secret = found && is_same_secret(parameter_of(request, "secret"), found->lead.secret);
+    if (!found || (!has_secret && found->lead.process.uid != sender.uid)) {
         return error(404,
                      "no process of this user leads here with this token: write ?token= and the one that was granted");
     }
-    auto& [caller, lead] = *found;
+    const auto& [caller, lead, seat] = *found;
     if (!has_secret && !lead.is_of_process(sender.pid)) {
-        registry_.hear(caller, lead.process, Hearsay{lead.token});
-        return HttpReply{.text = hearsay_line(lead.token)};
+        registry_.hear(caller, lead.process, Hearsay{seat.token});
+        return HttpReply{.text = hearsay_line(seat.token)};
     }
     const bool is_unused = parameter_of(request, "unused") == "1";
-    if (std::exchange(lead.is_revoked, false) && !status) {
-        registry_.hear(caller, lead.process, session::Revoked{lead.token, is_unused});
+    if (std::exchange(seat.is_revoked, false) && !status) {
+        registry_.hear(caller, lead.process, session::Revoked{seat.token, is_unused});
     } else {
         session::Resign resign{.is_unused = is_unused};
         if (status) resign.exit_status = static_cast<std::uint8_t>(*status);
         registry_.hear(caller, lead.process, resign);
-        lead.stream->end();
+        seat.returns_at = clock_now() + pause_of_shard;
+        if (!lead.has_shards()) lead.stream->end();
     }
-    return HttpReply{.text = stopped_line(std::exchange(lead.token, {}))};
+    return HttpReply{.text = stopped_line(std::exchange(seat.token, {}))};
+}
+
+// Nothing unless the request has the name of a set and the secret of its stream.
+std::optional<HttpServer::Answer> HttpSessions::stop_all_shards(const HttpRequest& request, const ElectionName& set) {
+    for (auto& [key, lead] : leads_) {
+        if (!lead.has_shards() || lead.campaign.election != set) continue;
+        if (!is_same_secret(parameter_of(request, "secret"), lead.secret)) continue;
+        lead.stream->end();
+        for (std::size_t place = 0; place < lead.seats.size(); ++place) {
+            Seat& seat = lead.seats[place];
+            if (seat.returns_at == protocol::never) registry_.hear(key + place, lead.process, session::Resign{});
+        }
+        lead.seats.clear();
+        return HttpReply{.text = stopped_line({})};
+    }
+    return std::nullopt;
 }
 
 void HttpSessions::tell(std::uint64_t caller, const session::FromNode& message) {
+    const auto place = static_cast<std::uint16_t>(caller % protocol::max_shards);
     const std::lock_guard lock{mutex_};
-    const auto found = leads_.find(caller);
-    if (found == leads_.end()) return;
+    const auto found = leads_.find(caller - place);
+    if (found == leads_.end() || place >= found->second.seats.size()) return;
     Lead& lead = found->second;
+    Seat& seat = lead.seats[place];
+    if (seat.returns_at != protocol::never) return;  // It was under way when the session resigned.
     if (const auto* challenge = std::get_if<session::Challenge>(&message)) {
         // The registry has opened a pidfd, and asks whether it is that of the process that connected.
         if (lead.is_of_process(lead.process.pid))
             registry_.hear(caller, lead.process, session::Answer{challenge->nonce});
         return;
     }
-    if (const auto* granted = std::get_if<session::Granted>(&message)) {
-        lead.token = granted->token;
-        lead.is_revoked = false;
+    if (const auto* extended = std::get_if<session::Extended>(&message)) {
+        if (lead.has_shards()) {
+            if (extended->valid_until != lead.extension.valid_until) lead.write_extensions();
+            lead.extension = *extended;
+            lead.extended.push_back(place);
+            unflushed_.insert(found->first);
+            return;
+        }
+        // A process that is slower than the heartbeat is told the newest deadline only.
+        if (!look_whether_it_reads(*found, clock_now())) return;
     }
-    if (std::holds_alternative<session::Revoke>(message)) lead.is_revoked = true;
-    // A process that is slower than the heartbeat is told the newest deadline only.
-    const bool may_wait = std::holds_alternative<session::Extended>(message);
-    if (may_wait && !look_whether_it_reads(*found, clock_now())) return;
-    if (const auto line = line_of(message, lead.secret)) lead.stream->write(*line);
-    lead.wrote_at = clock_now();
+    if (const auto* granted = std::get_if<session::Granted>(&message)) seat = {seat.election, granted->token};
+    if (std::holds_alternative<session::Revoke>(message)) seat.is_revoked = true;
+    if (std::holds_alternative<session::Joined>(message) && std::exchange(lead.has_joined, true)) return;
+    const auto line = line_of(message, lead.secret, lead.has_shards() ? std::optional{place} : std::nullopt);
+    if (line) lead.write(*line);
     if (std::holds_alternative<session::Refused>(message)) lead.stream->end();
 }
 
+void HttpSessions::flush() {
+    const std::lock_guard lock{mutex_};
+    for (const std::uint64_t key : std::exchange(unflushed_, {})) {
+        const auto found = leads_.find(key);
+        if (found == leads_.end()) continue;
+        (void)look_whether_it_reads(*found, clock_now());
+        found->second.write_extensions();
+    }
+}
+
 // A process that has read all its lines is alive.
-bool HttpSessions::look_whether_it_reads(std::pair<const std::uint64_t, Lead>& entry, protocol::Time now) {
-    auto& [caller, lead] = entry;
+bool HttpSessions::look_whether_it_reads(Leads::value_type& entry, protocol::Time now) const {
+    auto& [key, lead] = entry;
     if (!lead.stream->is_read()) return false;
-    if (now >= lead.alive_at + line_every) {
-        registry_.hear(caller, lead.process, session::Alive{});
-        lead.alive_at = now;
+    if (now < lead.alive_at + line_every) return true;
+    lead.alive_at = now;
+    for (std::size_t place = 0; place < lead.seats.size(); ++place) {
+        if (lead.seats[place].returns_at == protocol::never)
+            registry_.hear(key + place, lead.process, session::Alive{});
     }
     return true;
 }
@@ -180,10 +252,13 @@ void HttpSessions::keep_awake(protocol::Time now) {
     const std::lock_guard lock{mutex_};
     for (auto& entry : leads_) {
         (void)look_whether_it_reads(entry, now);
-        Lead& lead = entry.second;
-        if (now < lead.wrote_at + line_every) continue;
-        lead.stream->write(alive_line);
-        lead.wrote_at = now;
+        auto& [key, lead] = entry;
+        for (std::size_t place = 0; place < lead.seats.size() && lead.has_shards(); ++place) {
+            if (now < lead.seats[place].returns_at) continue;
+            lead.seats[place].returns_at = protocol::never;
+            campaign(key, lead, place);
+        }
+        if (now >= lead.wrote_at + line_every) lead.write(alive_line);
     }
 }
 

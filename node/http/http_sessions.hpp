@@ -9,6 +9,9 @@
 #include <string>
 #include <utility>
 
+#include <optional>
+#include <set>
+#include <vector>
 #include "node/http/server.hpp"
 #include "node/sessions/command_access.hpp"
 #include "node/sessions/process_status.hpp"
@@ -36,35 +39,64 @@ public:
     HttpServer::Answer stop(const HttpRequest& request, const protocol::ElectionName& election);
 
     void tell(std::uint64_t caller, const protocol::session::FromNode& message);
+    // Writes the extensions of shards that tell() has gathered. Call it after the messages of one turn of the loop.
+    void flush();
+
     // Writes a line to each stream that had none for a while. Call it often.
     void keep_awake(protocol::Time now);
 
 private:
+    // One session. A process that leads shards has one for each, on a single stream.
+    struct Seat {
+        protocol::ElectionName election;
+        protocol::Token token{};  // Granted last.
+        bool is_revoked = false;
+        protocol::Time returns_at = protocol::never;  // It has resigned from its shard, and campaigns again then.
+    };
+
     struct Lead {
         std::shared_ptr<HttpStream> stream;
-        protocol::ElectionName election;
+        protocol::session::Campaign campaign;
         PeerProcess process;
         std::string secret;  // Only its stream tells it.
         protocol::Time connected_at{};
         protocol::Time wrote_at{};
         protocol::Time alive_at{};  // The node was told that the process reads its stream.
-        protocol::Token token{};  // Granted last.
-        bool is_revoked = false;
+        std::vector<Seat> seats{};
+        bool has_joined = false;
 
+        // The extensions of shards that are not written yet.
+        std::vector<std::uint16_t> extended{};
+        protocol::session::Extended extension{};
+
+        [[nodiscard]] bool has_shards() const { return campaign.shards != 0; }
         [[nodiscard]] bool is_of_process(std::uint32_t pid) const;
+        void write(std::string_view line);
+        void write_extensions();
     };
 
+    // The caller of a seat is the key of its lead, plus its place there.
     using Leads = std::map<std::uint64_t, Lead>;
 
+    struct Holder {
+        std::uint64_t caller;
+        Lead& lead;
+        Seat& seat;
+    };
+
     // The session that was granted the token in the request.
-    [[nodiscard]] Leads::iterator holder_of(const HttpRequest& request, const protocol::ElectionName& election);
-    bool look_whether_it_reads(std::pair<const std::uint64_t, Lead>& entry, protocol::Time now);
+    [[nodiscard]] std::optional<Holder> holder_of(const HttpRequest& request, const protocol::ElectionName& election);
+    [[nodiscard]] std::optional<HttpServer::Answer> stop_all_shards(const HttpRequest& request,
+                                                                    const protocol::ElectionName& set);
+    void campaign(std::uint64_t key, const Lead& lead, std::size_t place) const;
+    bool look_whether_it_reads(Leads::value_type& entry, protocol::Time now) const;
 
     const CommandAccess access_;
     const Registry registry_;
     std::mutex mutex_;
     Leads leads_;
-    std::uint64_t last_caller_ = 0;
+    std::uint64_t last_key_ = 0;
+    std::set<std::uint64_t> unflushed_;
 };
 
 }  // namespace bellwether::node

@@ -11,6 +11,7 @@
 #include "protocol/jobs/slot.hpp"
 #include "protocol/metadata.hpp"
 #include "protocol/params.hpp"
+#include "protocol/shards.hpp"
 #include "protocol/status/codec.hpp"
 #include "protocol/status/findings.hpp"
 #include "protocol/status/mesh_forecast.hpp"
@@ -50,6 +51,7 @@ struct Line {
     ordered_json operator()(const session::Joined& joined) const {
         ordered_json line{{"event", "joined"}, {"session", joined.session}, {"secret", secret}};
         if (joined.slot) line["slot"] = joined.slot->time_since_epoch().count();
+        if (joined.shards != 0) line["shards"] = joined.shards;
         return line;
     }
     ordered_json operator()(const session::Pending& pending) const {
@@ -145,9 +147,18 @@ std::string mesh_line(const protocol::Status& status, const std::vector<protocol
     return protocol::to_json(frame).value_or("{}") + "\n";
 }
 
-std::optional<std::string> line_of(const session::FromNode& message, std::string_view secret) {
-    const ordered_json line = std::visit(Line{secret}, message);
+std::optional<std::string> line_of(const session::FromNode& message, std::string_view secret,
+                                   std::optional<std::uint16_t> shard) {
+    ordered_json line = std::visit(Line{secret}, message);
+    if (shard && line.contains("token")) line["shard"] = *shard;
     return line.is_null() ? std::nullopt : std::optional{text_of(line)};
+}
+
+std::string extension_line(const std::vector<std::uint16_t>& shards, Time valid_until, Time clock) {
+    ordered_json line = lease("extended", {}, valid_until, clock);
+    line.erase("token");
+    line["shards"] = shards;
+    return text_of(line);
 }
 
 std::variant<session::Campaign, std::string> read_campaign(const Query& query, std::string_view body) {
@@ -162,8 +173,15 @@ std::variant<session::Campaign, std::string> read_campaign(const Query& query, s
             campaign.priority = protocol::Priority{static_cast<std::uint16_t>(*number)};
         } else if (key == "forks" && number && *number <= 1) {
             campaign.forks = *number == 1;
+        } else if (key == "shards") {
+            if (campaign.once) return "a scheduled job has no shards";
+            campaign.shards = static_cast<std::uint16_t>(number.value_or(0));
+            campaign.is_service = true;
+            if (auto objection = protocol::objection_to_shard({}, 0, campaign.shards); !objection.empty())
+                return objection;
         } else {
-            return "write ?priority= with a number from 0 to 1000, ?forks=1, ?once_per= with a duration, or none";
+            return "write ?priority= with a number from 0 to 1000, ?forks=1, ?once_per= with a duration, ?shards= with "
+                   "a count, or none";
         }
     }
     if (body.empty()) return campaign;

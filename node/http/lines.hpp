@@ -33,7 +33,12 @@ inline constexpr std::string_view alive_line = "{\"event\":\"alive\"}\n";
 
 // The line of a stream for what the node tells a session; nothing if the process need not know it. Each time stands
 // there twice: for CLOCK_BOOTTIME and for CLOCK_MONOTONIC, which is the only one that some languages can read.
-[[nodiscard]] std::optional<std::string> line_of(const protocol::session::FromNode& message, std::string_view secret);
+[[nodiscard]] std::optional<std::string> line_of(const protocol::session::FromNode& message, std::string_view secret,
+                                                 std::optional<std::uint16_t> shard = {});
+
+// One line for all these shards. Each keeps the token that it was granted last.
+[[nodiscard]] std::string extension_line(const std::vector<std::uint16_t>& shards, protocol::Time valid_until,
+                                         protocol::Time clock);
 
 // Reads `?priority=5&forks=1` and the metadata, a JSON object or nothing. Or a sentence that says what is wrong.
 using Query = std::map<std::string, std::string, std::less<>>;

@@ -13,7 +13,7 @@ namespace bellwether::node {
 void HttpStream::write(std::string_view text) {
     const std::lock_guard lock{mutex_};
     if (ends_) return;
-    if (unread_.size() + text.size() > max_unread) {
+    if (unread_.size() + text.size() > most_unread_) {
         unread_.clear();
         ends_ = true;
         if (connection_ != nullptr) ::shutdown(descriptor_, SHUT_RDWR);

@@ -21,7 +21,8 @@ inline constexpr protocol::Duration line_every = std::chrono::seconds{1};  // So
 // An answer without an end. May be used from any thread.
 class HttpStream {
 public:
-    HttpStream(std::string type, std::function<void()> on_end) : type_{std::move(type)}, on_end_{std::move(on_end)} {}
+    HttpStream(std::string type, std::function<void()> on_end, std::size_t most_unread = max_unread)
+        : type_{std::move(type)}, most_unread_{most_unread}, on_end_{std::move(on_end)} {}
     HttpStream(const HttpStream&) = delete;
     HttpStream& operator=(const HttpStream&) = delete;
 
@@ -39,6 +40,7 @@ private:
     std::ptrdiff_t read(char* to, std::size_t size);
 
     const std::string type_;
+    const std::size_t most_unread_;
     const std::function<void()>
         on_end_;  // The connection is closed, by either side. Called once, on the server's thread.
     mutable std::mutex mutex_;

@@ -9,6 +9,7 @@
 #include <sys/random.h>
 
 #include "node/os/clock.hpp"
+#include "protocol/shards.hpp"
 
 namespace bellwether::node {
 
@@ -115,9 +116,10 @@ void SessionRegistry::on_newcomer(Caller caller, const session::FromProcess& mes
 void SessionRegistry::join(Caller caller, const Newcomer& newcomer) {
     const SessionId id{++last_id_.value};
     Session& joined = sessions_[id];
-    joined = {.election = newcomer.campaign.election,
-              .wants_news = newcomer.campaign.news,
-              .once = in_time_of_this_host(newcomer.campaign.once),
+    const session::Campaign& wish = newcomer.campaign;
+    joined = {.election = wish.shards == 0 ? wish.election : protocol::shard_name(wish.election, wish.shard),
+              .wants_news = wish.news,
+              .once = in_time_of_this_host(wish.once),
               .who = newcomer.who,
               .caller = caller};
     if (newcomer.process != 0) {
@@ -127,14 +129,14 @@ void SessionRegistry::join(Caller caller, const Newcomer& newcomer) {
     of_caller_[caller] = id;
     Room& room = rooms_[joined.election];
     room.sessions.insert(id);
-    const session::Campaign& wish = newcomer.campaign;
-    report_({id, protocol::SessionJoin{.election = wish.election,
+    report_({id, protocol::SessionJoin{.election = joined.election,
                                        .metadata = wish.metadata,
                                        .priority = wish.priority,
                                        .forks = wish.forks,
                                        .condition = wish.condition,
                                        .once = joined.once,
-                                       .is_service = wish.is_service}});
+                                       .is_service = wish.is_service,
+                                       .shards = wish.shards}});
 }
 
 void SessionRegistry::forget_newcomer(Caller caller) {

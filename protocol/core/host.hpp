@@ -11,6 +11,7 @@
 #include "protocol/core/liveness.hpp"
 #include "protocol/core/quorum.hpp"
 #include "protocol/core/recovery.hpp"
+#include "protocol/core/shard_counts.hpp"
 #include "protocol/durable.hpp"
 #include "protocol/health.hpp"
 #include "protocol/setup.hpp"
@@ -52,6 +53,7 @@ public:
     LastTokens last_tokens;
     std::optional<RecordsCopied> copied;
     SelfReport report;
+    ShardCounts shard_counts;
 
     Actions actions;
     Time publish_by = never;  // When something is to be shown that has changed.

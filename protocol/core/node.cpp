@@ -5,9 +5,11 @@
 #include <span>
 #include <utility>
 
+#include <tuple>
 #include "protocol/core/identity.hpp"
 #include "protocol/core/voter_steps.hpp"
 #include "protocol/metadata.hpp"
+#include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
 
@@ -84,7 +86,7 @@ Actions& Node::step(Time now, const Event& event) {
 // `find` wakes the election that a word is for.
 void Node::wake(Time now, const Event& event) {
     const bool all = !is_for_one_election(event) || now >= shared_deadline() || now > host_.now + host_.params().lease;
-    if (all) {
+    if (std::exchange(is_count_new_, false) || all) {
         wake_all();
     } else if (now >= agenda_.next_deadline()) {
         for (auto& [name, election] : elections_) {
@@ -155,7 +157,7 @@ void Node::on(const SessionEvent& event) {
 
 // The first rule that stands in the way names the refusal.
 void Node::join(SessionId id, const SessionJoin& wish) {
-    const auto refuse = [&](const char* reason, const char* text) {
+    const auto refuse = [&](const char* reason, const std::string& text) {
         host_.decide({.election = wish.election, .rule = Rule::session_refused, .session = id, .word = reason});
         host_.actions.emplace_back(TellSession{id, session::Refused{.reason = reason, .text = text}});
     };
@@ -168,18 +170,20 @@ void Node::join(SessionId id, const SessionJoin& wish) {
         refuse("observer", "this node is an observer: its host can not lead");
     } else if (host_.leaving) {
         refuse("leaving", "this node is shutting down");
-    } else if (wish.election == voters_election() || (known != nullptr && !known->takes_sessions())) {
+    } else if (wish.election == voters_election() || (known != nullptr && !known->takes_sessions()) ||
+               is_set_of_nodes(wish)) {
         refuse("node_stands",
                "this election chooses a host, not a process: choose another one, or declare it with "
                "candidate = \"session\"");
     } else if (!is_metadata(std::as_bytes(std::span{wish.metadata}))) {
         refuse("bad_request", "metadata must be a msgpack map with text for keys and no floats, of 1024 bytes at most");
     } else if (host_.sessions.size() >= max_sessions) {
-        refuse("limit", "this node has as many sessions as it may");
+        refuse("limit", "this node has " + text(max_sessions) + " sessions, as many as it may");
     } else if (Election* election = find_or_create(wish.election); election == nullptr) {
-        refuse("limit", "this node knows as many elections as it may");
+        refuse("limit", "this node has " + text(max_elections) + " elections in use, as many as it may");
     } else {
         host_.sessions.emplace(id, wish.election);
+        if (wish.shards != 0) join_shard(*election);
         election->join(id, wish);
         return;
     }
@@ -199,6 +203,7 @@ Election* Node::find_or_create(const ElectionName& name) {
     if (Election* known = find(name)) {
         return known;
     }
+    if (elections_.size() >= max_elections) make_room();
     if (elections_.size() >= max_elections) {
         host_.decide({.election = name, .rule = Rule::limit, .have = elections_.size()});
         return nullptr;
@@ -284,23 +289,49 @@ void Node::settle_once() {
 }
 
 void Node::forget() {
-    if (std::ranges::none_of(agenda_.awake(), &Election::may_be_forgotten)) {
-        return;
+    std::vector<ElectionName> names;
+    for (const Election* election : agenda_.awake()) {
+        if (election->may_be_forgotten()) names.push_back(election->name());
     }
-    for (auto place = elections_.begin(); place != elections_.end();) {
-        if (!place->second.is_awake() || !place->second.may_be_forgotten()) {
-            ++place;
-            continue;
-        }
+    forget(names);
+}
+
+// 13.4. Many at once, as it costs a write. Those of services go last: their findings would end with them.
+void Node::make_room() {
+    constexpr std::size_t most = 64;
+    std::vector<std::tuple<bool, Time, ElectionName>> idle;
+    for (const auto& [name, election] : elections_) {
+        if (!election.is_idle_for(host_.params().lease)) continue;
+        idle.emplace_back(election.service() != Service::no, election.last_event(), name);
+    }
+    std::ranges::sort(idle);
+    std::vector<ElectionName> names;
+    for (const auto& [is_service, since, name] : idle) {
+        if (names.size() == most || (is_service && !names.empty())) break;
+        names.push_back(name);
+    }
+    forget(names);
+}
+
+void Node::forget(const std::vector<ElectionName>& names) {
+    if (names.empty()) return;
+    for (const ElectionName& name : names) {
+        const auto gone = elections_.extract(name);
+        const Election& election = gone.mapped();
         // Floor first: one commit raises it and drops the record. An observer has neither.
         if (host_.is_voter) {
-            host_.floor = std::max(host_.floor, place->second.record().term);
+            host_.floor = std::max(host_.floor, election.record().term);
             floor_write_ = host_.write();
         }
-        host_.last_forgotten_seq = std::max(host_.last_forgotten_seq, place->second.last_seq());
-        host_.decide({.election = place->first, .rule = Rule::forgotten, .term = host_.floor, .span = forget_after});
-        place = elections_.erase(place);
+        host_.last_forgotten_seq = std::max(host_.last_forgotten_seq, election.last_seq());
+        const Duration idle = std::min(forget_after, host_.now - election.last_event());
+        host_.decide({.election = name, .rule = Rule::forgotten, .term = host_.floor, .span = idle});
     }
+    host_.shard_counts.keep_only([&](std::string_view set) {
+        const std::string beginning = std::string{set} + '-';
+        const auto first = elections_.lower_bound(ElectionName::parse(beginning).value_or(ElectionName{}));
+        return first != elections_.end() && first->first.view().starts_with(beginning);
+    });
     agenda_.review(elections_);
 }
 

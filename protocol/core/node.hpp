@@ -37,6 +37,7 @@ struct NodeState {
     Time settled_from_ = never;  // A majority goes by the present list, and all promises to others have run out.
     std::optional<Durable> kept_;  // Of an observer that was a whole voter: its votes stay on disk, and do not bind it.
     LeaseGauge gauge_;
+    bool is_count_new_ = false;  // By the own last heartbeat. The next step shows that to all elections.
 };
 
 class Node : NodeState {
@@ -100,6 +101,8 @@ private:
     void settle();
     void settle_once();
     void forget();
+    void make_room();
+    void forget(const std::vector<ElectionName>& names);
     void refuse(const Command& command, const char* reason, const char* text);
     void drain(const Command& command);
     void undrain(const Command& command);
@@ -119,6 +122,14 @@ private:
     [[nodiscard]] Election* find(const ElectionName& name);
     [[nodiscard]] Election* find_or_create(const ElectionName& name);
     [[nodiscard]] const ElectionSettings& settings_of_undeclared(const ElectionName& name) const;
+
+    // node_shards.cpp
+    [[nodiscard]] const ElectionSettings* declared_settings(std::string_view name) const;  // Null if there are none.
+    [[nodiscard]] ElectionSettings settings_of_shard(const ElectionName& name) const;
+    [[nodiscard]] bool is_set_of_nodes(const SessionJoin& wish) const;
+    void join_shard(Election& election);
+    void rank_shards_anew();
+    void add_shard_sets(Status& status) const;
 
     Host host_;
     std::map<ElectionName, Election> elections_;

@@ -138,11 +138,10 @@ void Node::on(const Changed& changed) {
     begin_with_voters_of_file();
     const auto& declared = host_.setup.elections;
     for (auto& [name, election] : elections_) {
-        const auto is_it = [&, &known = name](const auto& entry) { return entry.first == known; };
-        const auto place = std::find_if(declared.begin(), declared.end(), is_it);
-        const bool is_declared = place != declared.end();
-        election.change(is_declared ? place->second : settings_of_undeclared(name), is_declared);
+        const ElectionSettings* own = declared_settings(name.view());
+        election.change(own != nullptr ? *own : settings_of_undeclared(name), own != nullptr);
     }
+    rank_shards_anew();
     for (const auto& [name, settings] : declared) {
         if (Election* created = elections_.contains(name) ? nullptr : find_or_create(name)) {
             created->change(settings, true);

@@ -48,7 +48,9 @@ void Node::publish_if_due() {
     if (host_.now >= next_publish()) {
         host_.publish_by = never;
         published_at_ = host_.now;
-        host_.actions.emplace_back(Publish{heartbeat()});
+        Heartbeat own = heartbeat();
+        is_count_new_ |= host_.shard_counts.hear(own, host_.now, host_.params().lease);
+        host_.actions.emplace_back(Publish{std::move(own)});
     }
 }
 

@@ -80,7 +80,8 @@ void Node::hear(const Heartbeat& heartbeat) {
         host_.recovery.hear(heartbeat, ack_for(host_.self, heartbeat), host_.last_sent());
     }
     const bool may_change = host_.wanted_voters != host_.listed_voters();
-    if (!is_as_before || !same_voters || may_change || (host_.is_voter && !host_.votes())) {
+    const bool is_count_new = same_voters && host_.shard_counts.hear(heartbeat, host_.now, host_.params().lease);
+    if (!is_as_before || !same_voters || is_count_new || may_change || (host_.is_voter && !host_.votes())) {
         wake_all();
     }
     if (same_voters) {
@@ -114,9 +115,9 @@ void Node::tell_elections(const Heartbeat& heartbeat) {
     for (const ElectionView& view : heartbeat.elections) {
         while (known != elections_.end() && known->first < view.name) ++known;
         const bool is_known = known != elections_.end() && known->first == view.name;
-        if (view.stands != Stands::none && !is_known) {
-            (void)find_or_create(view.name);
-        }
+        if (view.stands == Stands::none || is_known) continue;
+        if (find_or_create(view.name) == nullptr) break;
+        known = elections_.find(view.name);  // Others may have made room.
     }
     static const ElectionView nothing;
     const Ack* ack = ack_for(host_.self, heartbeat);

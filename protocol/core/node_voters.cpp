@@ -107,6 +107,7 @@ void Node::go_by_coming_list() {
         wake(election);
         election.voters_changed();
     }
+    rank_shards_anew();
 }
 
 // The voters of another file, for a node that knows of no mesh. It begins as after a restart.

@@ -52,7 +52,7 @@ bool Election::awaits_better_host() const {
         const Heartbeat& last = host_.liveness.find(voter)->last;
         const OtherNode* node = others_.find(voter);
         const bool has_process =
-            node != nullptr && (node->view.eligible != Eligible::no || node->view.remarks.hindered != Hindered::no);
+            node != nullptr && (node->view.eligible == Eligible::yes || node->view.remarks.hindered != Hindered::no);
         return configured_priority(voter) > rank().priority && !has_process && !last.unfit && !last.draining &&
                !last.leaving;
     });
@@ -137,7 +137,7 @@ void Election::on_reply(const VoteReply& reply) {
 
 void Election::drive_campaign(Candidate& candidate) {
     candidate.count_own_vote(context(), host_.with_round_trip(backoff_.timeout()));
-    const bool is_manned = !takes_sessions() || sessions_.front() != nullptr;
+    const bool is_manned = !takes_sessions() || (sessions_.front() != nullptr && !rival_count());
     const CampaignEnd end = candidate.end(host_, is_manned);
     switch (end) {
         case CampaignEnd::none: return;
@@ -182,6 +182,7 @@ void Election::win(Candidate& candidate) {
     }
     Leader leader{.term = candidate.term, .lease = candidate.lease, .won_at = host_.now, .reason = candidate.reason};
     leader_view_.note_claim(leader.token());
+    if (const Session* first = sessions_.front()) service_.note(*first);
     if (departure_) {
         end_departure(host_.self.node);
     }

@@ -109,7 +109,7 @@ void Election::hear(const Heartbeat& news, const ElectionView& view) {
     if (view.stands != Stands::none) {
         last_event_ = host_.now;
     }
-    if (takes_sessions()) {
+    if (takes_sessions() && !is_leading()) {
         service_.hear(view, known_leader().node != nobody, news.sender == leader_view_.last_leader());
     }
     hear_departure(news, view, before);
@@ -130,7 +130,7 @@ bool Election::hear_again(const Heartbeat& news, const ElectionView& view, const
         last_event_ = host_.now;
     }
     count_support(news, view, ack);
-    if (is_leading() || !declared_) {
+    if (is_leading() || due_ > host_.now + idle_announcement) {
         due_ = deadline();  // The end of the lease has moved, or the hour after which it may be forgotten.
     }
     return true;
@@ -305,10 +305,10 @@ void Election::let_go(Reason reason) {
     last_event_ = host_.now;
 }
 
-bool Election::may_be_forgotten() const {
+bool Election::is_idle_for(Duration span) const {
     return !declared_ && std::holds_alternative<Follower>(role_) && voter_.is_free() && !voter_.has_grants_to_send() &&
            !departure_ && !successor_.is_asked() && sessions_.empty() && voter_.is_on_disk(host_) &&
-           host_.now >= forgotten_from() && !others_.is_any_standing(host_);
+           host_.now >= last_event_ + span && !others_.is_any_standing(host_);
 }
 
 bool Election::is_settled() const { return !is_leading() && !departure_ && sessions_.holder() == nullptr; }
@@ -328,8 +328,7 @@ bool Election::is_steady() const {
     }
     if (const auto* leader = std::get_if<Leader>(&role_)) {
         const Holder* holder = sessions_.holder();
-        const bool waits_for_lease =
-            takes_sessions() && (holder == nullptr || host_.now >= holder->told_at + host_.interval());
+        const bool waits_for_lease = takes_sessions() && (holder == nullptr || host_.now >= next_extension(*holder));
         return !leader->handover && !waits_for_lease && preemptor() == nobody;
     }
     if (voter_.is_free()) {

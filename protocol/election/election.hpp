@@ -49,6 +49,7 @@ enum class Obstacle : std::uint8_t {
     not_listed,
     to_leave_voters,
     nothing_to_change,
+    other_count,
 };
 
 // Whether this node may lead, and the first thing that is in the way.
@@ -126,7 +127,12 @@ public:
     // What this node says of itself here, if that is this version of it; else nullptr.
     [[nodiscard]] const std::vector<std::uint8_t>* own_metadata(std::uint32_t version) const;
     // Free, no linked node stands, and nothing has happened for an hour. Elections of the file are never forgotten.
-    [[nodiscard]] bool may_be_forgotten() const;
+    [[nodiscard]] bool may_be_forgotten() const { return is_idle_for(forget_after); }
+    [[nodiscard]] bool is_idle_for(Duration span) const;
+    [[nodiscard]] bool has_had_leader() const { return leader_view_.last_leader() != nobody; }
+    [[nodiscard]] Time last_event() const { return last_event_; }
+    [[nodiscard]] Service service() const;
+    [[nodiscard]] bool has_session_for_shard() const;
 
     // A step looks at those that are awake.
     void wake() { is_awake_ = true; }
@@ -197,6 +203,7 @@ private:
     [[nodiscard]] Eligibility eligibility(bool as_last_resort = false) const;
     [[nodiscard]] Eligible eligible() const { return eligibility().eligible; }
     [[nodiscard]] bool is_drained() const;
+    [[nodiscard]] std::optional<ShardCounts::Rival> rival_count() const;
     [[nodiscard]] bool has_stepped_down() const { return host_.now < stepped_down_until_; }
     [[nodiscard]] bool may_campaign() const;  // Rule 1.
     // It may campaign, but only because no other node leads.
@@ -241,6 +248,7 @@ private:
     // Sessions.
     void drive_sessions();
     void end_silent_sessions();
+    [[nodiscard]] Time next_extension(const Holder& holder) const;
     void drive_holder(Holder& holder);
     [[nodiscard]] bool has_work() const;
     void drive_holding(Leader& leader);
@@ -262,7 +270,6 @@ private:
     // Saying.
     [[nodiscard]] KnownLeader known_leader() const;
     [[nodiscard]] std::uint32_t own_metadata_version() const;
-    [[nodiscard]] Service service() const;
     [[nodiscard]] Remarks remarks() const;
     void add_remarks(ElectionStatus& status, Time now) const;
     [[nodiscard]] std::string hindrance() const;

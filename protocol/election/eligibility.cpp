@@ -3,6 +3,7 @@
 
 #include "protocol/core/voter_steps.hpp"
 #include "protocol/election/election.hpp"
+#include "protocol/shards.hpp"
 
 namespace bellwether::protocol {
 
@@ -34,6 +35,14 @@ const Condition& Election::condition() const {
 
 bool Election::is_drained() const { return host_.draining() && name_ != voters_election(); }
 
+// 20.2, for the process that would lead.
+std::optional<ShardCounts::Rival> Election::rival_count() const {
+    const Session* first = sessions_.front();
+    if (first == nullptr) return std::nullopt;
+    const auto shard = split_shard_name(name_, first->shards);
+    return host_.shard_counts.rival(shard ? shard->set : name_.view(), first->shards, host_.now);
+}
+
 // As a last resort, neither a step-down nor a failed check is an obstacle. But a service can move on later, and a
 // scheduled job cannot: it never starts on an unfit host.
 Eligibility Election::eligibility(bool as_last_resort) const {
@@ -43,6 +52,7 @@ Eligibility Election::eligibility(bool as_last_resort) const {
         const bool awaits_check = sessions_.first_waiting() != nullptr && condition().health != Health::passes;
         return {Eligible::no, awaits_check ? Obstacle::unfit : Obstacle::no_session};
     }
+    if (rival_count()) return {Eligible::no, Obstacle::other_count};
     if (!host_.membership.has(host_.self.node)) return {Eligible::no, Obstacle::not_listed};
     if (name_ == voters_election() && !host_.is_list_unfinished()) return {Eligible::no, Obstacle::nothing_to_change};
     if (host_.leaving) return {Eligible::no, Obstacle::leaving};

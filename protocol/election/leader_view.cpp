@@ -85,6 +85,7 @@ void LeaderView::fetch_metadata(const Context& context, const KnownLeader& leade
     if (is_same && host.now < fetched_.next_request()) {
         return;
     }
+    if (!is_same) fetched_.awaited_until = host.now + std::min<Duration>(host.params().lease / 2, 400ms);
     fetched_.asked = host.next_request();
     fetched_.asked_node = leader.node;
     fetched_.asked_version = leader.metadata_version;
@@ -155,6 +156,11 @@ std::optional<Announcement> LeaderView::next(const Context& context, const Known
                                              Duration interval) {
     Announcement said = describe(context, leader, own);
     tell_change(context, leader, own, said.reason);
+    const bool awaits_metadata = fetched_.asked != 0 && fetched_.asked_node == leader.node &&
+                                 fetched_.asked_version == leader.metadata_version &&
+                                 context.host.now < fetched_.awaited_until;
+    if (awaits_metadata && announced_ && !announced_->is_leader) return std::nullopt;
+
     const bool is_known = announced_ && announced_->leader_id == said.leader_id && announced_->token == said.token &&
                           announced_->is_leader == said.is_leader && announced_->reason == said.reason &&
                           announced_->metadata == said.metadata;
@@ -166,7 +172,8 @@ std::optional<Announcement> LeaderView::next(const Context& context, const Known
 
 Time LeaderView::next_deadline(Time now, Duration interval) const {
     Time next = never;
-    for (const Time time : {announced_at_ + interval, fetched_.next_request()}) {
+    for (const Time time :
+         {announced_at_ + interval, fetched_.next_request(), fetched_.asked != 0 ? fetched_.awaited_until : never}) {
         next = time > now ? std::min(next, time) : next;
     }
     return next;

@@ -66,6 +66,7 @@ private:
         NodeId asked_node{};
         std::uint32_t asked_version{};
         Time asked_at = long_ago;
+        Time awaited_until = long_ago;  // So long the announcement of that leader waits for the answer (16.6).
 
         // It is asked again, once a second, until it answers.
         [[nodiscard]] Time next_request() const { return asked != 0 ? asked_at + idle_announcement : never; }

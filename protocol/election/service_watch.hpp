@@ -1,28 +1,42 @@
 #pragma once
 
-// Whether an election is that of a service, and whether its last process was stopped in order. Only the status goes by
-// it: docs/rules.md 16.5. The nodes tell each other, so one that restarts learns it again.
+// What the processes of an election are: a service, which may have been stopped in order, and one of how many shards.
+// The nodes tell each other, so one that has no process, or has restarted, knows it too. docs/rules.md 16.5.
+
+#include <cstdint>
 
 #include "protocol/messages.hpp"
+#include "protocol/session.hpp"
 
 namespace bellwether::protocol {
 
 class ServiceWatch {
 public:
     [[nodiscard]] Service service() const { return service_; }
+    [[nodiscard]] std::uint16_t shards() const { return shards_; }
 
-    // Of a process of this host.
-    void note(Service service) { service_ = service; }
+    // Of a process of this host that leads, or is about to.
+    void note(const Session& session) {
+        service_ = session.is_service ? Service::wanted : Service::no;
+        shards_ = session.shards;
+    }
+
+    void note_stop() { service_ = Service::stopped; }
 
     // The leader knows best, and after it the node that led last.
     void hear(const ElectionView& view, bool is_led, bool has_led_last) {
-        const Service said = view.remarks.service;
-        const bool knows_more = said != Service::no && !is_led && (has_led_last || service_ == Service::no);
-        if (view.stands == Stands::leading || knows_more) service_ = said;
+        const Remarks& said = view.remarks;
+        const bool has_news = (said.service != Service::no || said.shards != 0) && !said.waits_for_count;
+        const bool knows_nothing = service_ == Service::no && shards_ == 0;
+        if (view.stands == Stands::leading || (has_news && !is_led && (has_led_last || knows_nothing))) {
+            service_ = said.service;
+            shards_ = said.shards;
+        }
     }
 
 private:
     Service service_{};
+    std::uint16_t shards_{};
 };
 
 }  // namespace bellwether::protocol

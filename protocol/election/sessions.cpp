@@ -19,20 +19,27 @@ void Election::session_ends(SessionId session, const char* word) {
 // --- What becomes of a session ---
 
 void Election::join(SessionId id, const SessionJoin& wish) {
-    sessions_.join({.id = id,
-                    .priority = wish.priority.value_or(Priority{max_priority}),
-                    .forks = wish.forks,
-                    .metadata = wish.metadata,
-                    .metadata_version = metadata_version(wish.metadata),
-                    .heard_at = host_.now,
-                    .condition = wish.condition,
-                    .is_job = wish.once.has_value(),
-                    .patient_until = host_.now + wish.patience,
-                    .is_service = wish.is_service});
-    if (wish.is_service && known_leader().node == nobody) service_.note(Service::wanted);
+    const Session joining{.id = id,
+                          .priority = wish.priority.value_or(Priority{max_priority}),
+                          .forks = wish.forks,
+                          .metadata = wish.metadata,
+                          .metadata_version = metadata_version(wish.metadata),
+                          .heard_at = host_.now,
+                          .condition = wish.condition,
+                          .is_job = wish.once.has_value(),
+                          .patient_until = host_.now + (wish.shards == 0 ? wish.patience : patience_of_shards),
+                          .is_service = wish.is_service,
+                          .shards = wish.shards};
+    sessions_.join(joining);
+    if ((wish.is_service || wish.shards != 0) && known_leader().node == nobody) service_.note(joining);
     last_event_ = host_.now;
-    tell(id, session::Joined{id.value});
+    tell(id, session::Joined{.session = id.value, .shards = wish.shards});
     decide({.rule = Rule::session_joined, .have = sessions_.size(), .session = id});
+}
+
+bool Election::has_session_for_shard() const {
+    const Session* any = sessions_.speaker() != nullptr ? sessions_.speaker() : sessions_.first_waiting();
+    return any != nullptr && any->shards != 0;
 }
 
 void Election::on_session(const SessionEvent& event) {
@@ -65,7 +72,7 @@ void Election::on_session(const SessionEvent& event) {
 void Election::note_resignation(const Session& session, const SessionResign& resign) {
     if (resign.was_stopped()) sessions_.note_stop();
     const bool is_in_order = resign.was_stopped() || (!resign.exit_status && !resign.late);
-    if (session.is_service && is_in_order) service_.note(Service::stopped);
+    if (session.is_service && is_in_order) service_.note_stop();
 }
 
 // Its process is dead; those that it named may live.
@@ -139,12 +146,19 @@ bool Election::may_be_extended(const Holder& holder) const {
     return holds(holder) && holder.end == SessionEnd::none && host_.now < holder.stop_by;
 }
 
+// All shards of a host are extended at the same moments, so that one wake-up and one message serve them all.
+Time Election::next_extension(const Holder& holder) const {
+    const Duration early =
+        holder.session.shards == 0 ? Duration{} : holder.told_at.time_since_epoch() % host_.interval();
+    return holder.told_at - early + host_.interval();
+}
+
 void Election::drive_holder(Holder& holder) {
     const Duration margin = host_.kill_margin();
     const bool is_extended = may_be_extended(holder);
     if (is_extended) {
         const Time until = lease_until();
-        const Time due = std::min(holder.told_at + host_.interval(), holder.valid_until - margin);
+        const Time due = std::min(next_extension(holder), holder.valid_until - margin);
         if (host_.now >= due && until > holder.valid_until) {
             holder.valid_until = until;
             holder.told_at = host_.now;
@@ -177,6 +191,9 @@ void Election::kill_held(Holder& holder) {
 bool Election::has_work() const {
     const Session* first = sessions_.front();
     if (first == nullptr) return false;
+    // 20.2. If two counts have begun at the same moment, the higher one gives way.
+    if (const auto rival = rival_count(); rival && (sessions_.holder() == nullptr || rival->count < first->shards))
+        return false;
     if (!first->is_job || sessions_.holder() != nullptr) return true;
     return !is_drained() && condition().health == Health::passes && preemptor() == nobody;
 }
@@ -223,7 +240,7 @@ void Election::grant(Leader& leader) {
     const Token token = leader.token();
     leader_view_.note_claim(token);
     const Holder& holder = sessions_.grant(token, lease_until(), host_.now);
-    service_.note(holder.session.is_service ? Service::wanted : Service::no);
+    service_.note(holder.session);
     decide({.rule = Rule::session_granted,
             .span = holder.valid_until - host_.now,
             .session = holder.session.id,
@@ -299,6 +316,7 @@ Time Election::next_session_deadline() const {
     }
     consider(silent_at(sessions_.heard_since()));
     if (const Session* first = sessions_.front()) consider(first->patient_until);
+    if (const auto rival = rival_count()) consider(rival->until);
     const auto* leader = std::get_if<Leader>(&role_);
     const Holder* holder = sessions_.holder();
     if (leader != nullptr && !leader->handover) {
@@ -312,7 +330,7 @@ Time Election::next_session_deadline() const {
         consider(holder->stop_by);
     }
     if (may_be_extended(*holder)) {
-        consider(holder->told_at + host_.interval());
+        consider(next_extension(*holder));
     }
     if (!holder->killed) {
         consider(holder->valid_until - host_.kill_margin());

@@ -91,6 +91,7 @@ std::string Election::hindrance() const {
         case Obstacle::not_listed:
             return "it is not among the voters of the mesh yet: it is added when a majority of them has a file with it";
         case Obstacle::to_leave_voters: return "it is to leave the voters of the mesh";
+        case Obstacle::other_count: return "this name is led with another count of shards";
         case Obstacle::nothing_to_change:
         case Obstacle::none: break;
     }
@@ -134,8 +135,12 @@ Service Election::service() const {
 Remarks Election::remarks() const {
     Remarks own{.fallen_from = tokens_.fallen_from(host_, others_),
                 .job_stopped = sessions_.was_stopped(),
-                .service = service()};
-    if (sessions_.failing() != nullptr) {
+                .service = service(),
+                .shards = service_.shards()};
+    if (!is_leading() && rival_count()) {
+        own.shards = sessions_.front()->shards;
+        own.waits_for_count = true;
+    } else if (sessions_.failing() != nullptr) {
         own.hindered = Hindered::by_check;
     } else if (sessions_.front() != nullptr && shown_.eligible == Eligible::no) {
         own.hindered = Hindered::by_node;
@@ -206,6 +211,8 @@ ElectionStatus Election::status(Time now) const {
     status.cooldown_left = left(backoff_.cools_down_until());
     status.required = settings_.required;
     status.service = service();
+    status.shards = service_.shards();
+    status.waits_for_count = remarks().waits_for_count;
     if (const Session* failing = sessions_.failing()) status.job_condition = failing->condition;
     add_remarks(status, now);
     return status;

@@ -100,6 +100,7 @@ void Jobs::add_times_of_day(Status& status, Moment now) const {
 
 void Jobs::add_to(Status& status, Moment now) const {
     add_times_of_day(status, now);
+    status.job_records = ledger_.size();
     const bool is_uncertain = !knows_what_majority_knows(now.steady);
     const bool knows_callers = knows_all_callers(now.steady);
     for (const ElectionName& election : ledger_.shown_jobs(now.time_of_day, declared_)) {

@@ -86,6 +86,8 @@ void status_fields(auto& map, MaybeConst<ElectionStatus> auto& election) {
     map.node("waiting_node", election.waiting_node);
     map.time("preemption_wait_ms", election.preemption_wait, 1ms);
     map.word("service", election.service, Service::stopped);
+    map.field("shards", election.shards);
+    map.field("waits_for_count", election.waits_for_count);
 }
 
 void status_fields(auto& map, MaybeConst<PeerStatus> auto& peer) {
@@ -121,6 +123,18 @@ void status_fields(auto& map, MaybeConst<PeerStatus> auto& peer) {
     status_fields(map, peer.report);
     map.field("crashes", peer.crashes);
     map.field("unix_s", peer.unix_s);
+}
+
+void status_fields(auto& map, MaybeConst<ShardSet::Waiting> auto& waiting) {
+    map.node("node", waiting.node);
+    map.field("shards", waiting.shards);
+}
+
+void status_fields(auto& map, MaybeConst<ShardSet> auto& set) {
+    map.field("name", set.name);
+    map.field("shards", set.shards);
+    map.nodes("owners", set.owners);
+    map.parts("waiting", set.waiting);
 }
 
 void status_fields(auto& map, MaybeConst<Loss> auto& loss) {
@@ -193,6 +207,8 @@ void status_fields(auto& map, MaybeConst<Status> auto& status) {
     map.time("lease_used_ago_ms", status.lease_use.ago, 1ms);
     status_fields(map, status.report);
     map.field("unix_s", status.unix_s);
+    map.field("job_records", status.job_records);
+    map.parts("shard_sets", status.shard_sets);
     map.parts("losses", status.losses);
     map.parts("elections", status.elections);
     map.parts("peers", status.peers);

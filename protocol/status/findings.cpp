@@ -71,6 +71,7 @@ Findings findings(const Status& status, const std::vector<const Status*>& others
         look_at_timing(found, *other);
         compare_leaders(found, status, *other);
     }
+    look_at_shard_counts(found, status);
     look_at_services(found, status);
     look_at_losses(found, status);
     look_at_schedules(found, status);

@@ -81,8 +81,12 @@ std::string remedy_for_no_majority(const Status& status) {
            "that you miss may lead beside the others, and a token that only lost disks knew may be given again";
 }
 
-Finding without_leader(const Status& status, const ElectionStatus& election) {
-    const std::string lack = election.name.str() + " has no leader";
+// Of several shards, the first stands for all.
+Finding without_leader(const Status& status, const ElectionGroup& group) {
+    const ElectionStatus not_begun{.name = group.elections.front(), .candidate = Candidacy::session};
+    const ElectionStatus* known = status.find(not_begun.name);
+    const ElectionStatus& election = known != nullptr ? *known : not_begun;
+    const std::string lack = group.label + (group.elections.size() == 1 ? " has" : " have") + " no leader";
     if (!status.has_applicant(election)) {
         return {Severity::critical, "no_process", lack + ": it is required, and no process is a candidate",
                 "start the service; `bellwether why --election " + election.name.str() + "` says how it ended"};
@@ -118,12 +122,12 @@ void look_at_leaders(Findings& found, const Status& status) {
                          is_only_starting ? "wait until this node votes" : remedy_for_no_majority(status)});
         return;
     }
+    std::vector<ElectionName> leaderless;
     for (const ElectionStatus& election : status.elections) {
-        if (status.lacks_leader(election)) found.push_back(without_leader(status, election));
+        if (status.lacks_leader(election)) leaderless.push_back(election.name);
     }
-    for (const ElectionName& name : never_begun(status)) {
-        found.push_back(without_leader(status, {.name = name, .candidate = Candidacy::session}));
-    }
+    std::ranges::copy(never_begun(status), std::back_inserter(leaderless));
+    for (const ElectionGroup& group : status.grouped(leaderless)) found.push_back(without_leader(status, group));
 }
 
 // Elections that only one node may lead. If the majority is at risk, other findings say why.
@@ -135,25 +139,53 @@ void look_at_successors(Findings& found, const Status& status) {
         if (status.is_scheduled(election)) scheduled.insert(election.name.str());
     }
     for (const HostDeath& death : forecast->deaths) {
-        std::vector<std::string> elections;
+        std::vector<ElectionName> elections;
         for (const Succession& change : death.changes) {
             if (scheduled.contains(change.election)) continue;
-            if (death.has_quorum && change.next.empty()) elections.push_back(change.election);
+            if (death.has_quorum && change.next.empty())
+                elections.push_back(ElectionName::parse(change.election).value_or(ElectionName{}));
         }
         if (elections.empty()) continue;
-        found.push_back({Severity::warning, "no_successor", "only " + death.host + " may lead " + joined(elections),
+        found.push_back({Severity::warning, "no_successor",
+                         "only " + death.host + " may lead " + status.label_of(elections),
                          "let another host lead: start the job there, undrain it, or give it a priority above 0"});
     }
 }
 
 void look_at_waits(Findings& found, const Status& status) {
+    std::map<NodeId, std::vector<ElectionName>> waits;
     for (const ElectionStatus& election : status.elections) {
-        if (election.waiting_node == nobody) continue;
-        const std::string node = status.name_of(election.waiting_node);
-        found.push_back({Severity::info, "preemption_waits",
-                         node + " has lost the lead before, so it waits" + for_more(election.preemption_wait) +
-                             " before it takes over " + election.name.str(),
-                         "`bellwether transfer " + node + " --election " + election.name.str() + "` ends the wait"});
+        if (election.waiting_node != nobody) waits[election.waiting_node].push_back(election.name);
+    }
+    for (const auto& [id, names] : waits) {
+        const std::string node = status.name_of(id);
+        for (const auto& [label, elections] : status.grouped(names)) {
+            const ElectionStatus& first = *status.find(elections.front());
+            found.push_back({Severity::info, "preemption_waits",
+                             node + " has lost the lead before, so it waits" + for_more(first.preemption_wait) +
+                                 " before it takes over " + label,
+                             "`bellwether transfer " + node + " --election " + first.name.str() + "` ends the wait"});
+        }
+    }
+}
+
+void look_at_shard_counts(Findings& found, const Status& status) {
+    const auto as = [](std::uint16_t shards) {
+        return shards == 0 ? "without shards" : "as " + amount(shards, "shard");
+    };
+    for (const ShardSet& set : status.shard_sets) {
+        std::map<std::uint16_t, std::set<std::string>> hosts;
+        for (const ShardSet::Waiting& each : set.waiting) hosts[each.shards].insert(status.name_of(each.node));
+        const ElectionStatus* whole = status.find(set.name);
+        const bool is_whole = whole != nullptr && whole->leader != nobody;
+        for (const auto& [shards, names] : hosts) {
+            const bool is_known = is_whole || shards != set.shards;
+            found.push_back(
+                {Severity::warning, "shard_counts_differ",
+                 set.name.str() + " is led " + (is_known ? as(is_whole ? 0 : set.shards) : "with another count") +
+                     ", so it does not start " + as(shards) + " on " + joined({names.begin(), names.end()}),
+                 "give all hosts the same count; the new one begins a lease after the old one has stopped"});
+        }
     }
 }
 

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "protocol/jobs/ledger.hpp"
 #include "protocol/status/looks.hpp"
 #include "protocol/wording.hpp"
 
@@ -30,7 +31,7 @@ constexpr std::array<TroubleWords, 6> known_troubles{{
      "take load off that disk, use a faster one, or raise timing.lease on all nodes"},
     {"reload_refused", Severity::warning, "% has refused its changed files, and keeps its old settings and keys",
      "correct that before the daemon restarts, and reload"},
-    {"limit_near", Severity::warning, "% is near a limit", "raise the limit on %, or use less of it"},
+    {"limit_near", Severity::warning, "% is near a limit", "raise that limit on %, and restart its daemon"},
     {"no_pidfd", Severity::info, "% cannot watch processes, so the next leader waits for the lease of one that dies",
      "use Linux 5.3 or later on %, and let its container call pidfd_open"},
 }};
@@ -87,6 +88,21 @@ Finding finding_of(const std::string& host, const Trouble& trouble) {
 
 void look_at_own_host(Findings& found, const Status& status) {
     look_at_report(found, status, status.name, status.report);
+    const auto look_at_limit = [&](std::size_t used, std::size_t limit, const std::string& what) {
+        if (10 * used < 9 * limit) return;
+        found.push_back({Severity::warning, "limit_near",
+                         status.name + " is near a limit: it has " + text(used) + " " + what + " of " + text(limit),
+                         "use fewer names or shards, or a second mesh"});
+    };
+    std::size_t in_use = 0;
+    std::size_t sessions = 0;
+    for (const ElectionStatus& election : status.elections) {
+        in_use += election.leader != nobody || election.sessions > 0 || election.candidate == Candidacy::node ? 1U : 0U;
+        sessions += election.sessions;
+    }
+    look_at_limit(in_use, max_elections, "elections in use");
+    look_at_limit(sessions, max_sessions, "sessions");
+    look_at_limit(status.job_records, jobs::max_records, "records of scheduled jobs");
 }
 
 void look_at_other_hosts(Findings& found, const Status& status) {

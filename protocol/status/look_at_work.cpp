@@ -10,9 +10,10 @@ namespace bellwether::protocol {
 
 namespace {
 
-Finding failing_job(const ElectionName& election, const std::string& host, const std::string& output) {
+Finding failing_job(const ElectionGroup& job, const std::string& host, const std::string& output) {
     return {Severity::warning, "job_check_fails",
-            "the job " + election.str() + " does not pass its check on " + host + (output.empty() ? "" : ": " + output),
+            (job.elections.size() == 1 ? "the job " : "the job of ") + job.label + " does not pass its check on " +
+                host + (output.empty() ? "" : ": " + output),
             "repair what the check of the job tests on " + host};
 }
 
@@ -25,11 +26,9 @@ bool is_plain_failover(const Status& status, const Loss& loss) {
 }
 
 Finding finding_of(const Status& status, const Loss& loss) {
-    std::vector<std::string> names;
-    names.reserve(loss.elections.size());
-    for (const ElectionName& name : loss.elections) names.push_back(name.str());
+    std::vector<ElectionName> names = loss.elections;
     std::sort(names.begin(), names.end());
-    const std::string which = joined(names);
+    const std::string which = status.label_of(names);
     const std::string often = loss.times == 1 ? "" : text(loss.times) + " times in " + text(loss_memory) + ", last ";
     const std::string when = often + text(loss.ago) + " ago: " + loss.sentence;
     const std::string steadier =
@@ -67,30 +66,36 @@ bool is_told_by_last_runs(const Status& status, const Loss& loss) {
 // Without a majority there are no leaders at all, and a required election has a critical finding.
 void look_at_services(Findings& found, const Status& status) {
     if (status.voters_up() < status.quorum) return;
+    std::vector<ElectionName> idle;
     for (const ElectionStatus& election : status.elections) {
-        if (election.service == Service::no || !status.is_idle(election)) continue;
-        const std::string name = election.name.str();
-        const std::string lack = "the service " + name + " runs nowhere";
-        if (election.service == Service::stopped) {
+        if (election.service != Service::no && status.is_idle(election)) idle.push_back(election.name);
+    }
+    for (const auto& [label, elections] : status.grouped(idle)) {
+        const ElectionStatus& first = *status.find(elections.front());
+        const std::string lack = (elections.size() == 1 ? "the service " : "the service of ") + label + " runs nowhere";
+        if (first.service == Service::stopped) {
             found.push_back({Severity::warning, "service_stopped", lack + ": its last process was stopped in order",
                              "start it again; if it is retired, this ends after " + text(forget_after)});
         } else {
             found.push_back({Severity::warning, "service_gone", lack + ": its last process is gone",
-                             "start it again; `bellwether why --election " + name + "` says how it ended"});
+                             "start it again; `bellwether why --election " + first.name.str() + "` says how it ended"});
         }
-        found.back().election = name;
+        found.back().election = first.name.str();
     }
 }
 
 void look_at_job_checks(Findings& found, const Status& status) {
+    std::vector<ElectionName> failing;
     for (const ElectionStatus& election : status.elections) {
-        const Condition& condition = election.job_condition;
-        if (condition.health != Health::passes)
-            found.push_back(failing_job(election.name, status.name, condition.text));
+        if (election.job_condition.health != Health::passes) failing.push_back(election.name);
+    }
+    for (const ElectionGroup& job : status.grouped(failing)) {
+        found.push_back(failing_job(job, status.name, status.find(job.elections.front())->job_condition.text));
     }
     for (const PeerStatus& peer : status.peers) {
         if (!status.hears(peer)) continue;
-        for (const ElectionName& election : peer.failing_jobs) found.push_back(failing_job(election, peer.name, ""));
+        for (const ElectionGroup& job : status.grouped(peer.failing_jobs))
+            found.push_back(failing_job(job, peer.name, ""));
     }
 }
 

@@ -9,6 +9,7 @@ namespace bellwether::protocol {
 // look_at_elections.cpp: whether each election has one leader, and a successor.
 void look_at_leaders(Findings& found, const Status& status);
 void look_at_successors(Findings& found, const Status& status);
+void look_at_shard_counts(Findings& found, const Status& status);
 void look_at_waits(Findings& found, const Status& status);
 
 // look_at_work.cpp: whether the leaders get their work done.

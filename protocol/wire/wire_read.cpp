@@ -4,6 +4,7 @@
 #include "protocol/codec.hpp"
 #include "protocol/metadata.hpp"
 #include "protocol/params.hpp"
+#include "protocol/shards.hpp"
 #include "protocol/wire/wire.hpp"
 
 namespace bellwether::protocol::wire {
@@ -97,6 +98,8 @@ Remarks remarks(MsgpackReader& in) {
         said.fallen_from = {in.number(token_of(max_term, max_holder).value)};
         said.job_stopped = in.boolean();
         if (in.has_more()) said.service = enumerator(in, Service::stopped);
+        if (in.has_more()) said.shards = number16(in, max_shards);
+        said.waits_for_count = in.has_more() && in.boolean();
     });
     return said;
 }

@@ -38,6 +38,8 @@ SessionId Cluster::campaign(Id node, ProcessOptions options) {
         join.priority = Priority{*process.options.priority};
     }
     join.forks = process.options.forks;
+    join.is_service = process.options.is_service;
+    join.shards = process.options.shards;
     if (const auto& call = process.options.call) {
         const jobs::TimeOfDay time = host(node).moment(now_).time_of_day;
         process.slot = jobs::Slot::at(time, call->per, call->utc_offset);

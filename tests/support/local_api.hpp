@@ -54,6 +54,7 @@ protected:
 
     void announce(std::string_view election, std::optional<protocol::Time> valid_until = deadline) const {
         api->perform(protocol::Announce{announcement_of(election, valid_until)});
+        api->end_turn();
     }
 
     zmq::socket_t subscriber(const std::string& prefix) {

@@ -36,6 +36,8 @@ struct ProcessOptions {
     bool has_children = false;                // That it has named: they live on when it dies, until they are killed.
     std::optional<Duration> stops_after = 0ms;  // It was revoked; nothing: it never stops.
     std::optional<Call> call = {};
+    bool is_service = false;
+    std::uint16_t shards = 0;  // `election` is one of so many.
 };
 
 struct Process {

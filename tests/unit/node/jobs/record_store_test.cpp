@@ -24,9 +24,17 @@ TEST(RecordStore, SaysWhenAWriteIsOnDisk) {
     EXPECT_EQ(RecordStore{directory.path()}.read().size(), 1U);
 }
 
-TEST(RecordStore, ThrowsTheErrorOfAWriteInTheLoop) {
+TEST(RecordStore, SaysWhyAWriteFailsAndRepeatsIt) {
     const tests::TemporaryDirectory directory;
-    EXPECT_THROW(store_a_record(directory.path() / "missing"), DatabaseError);
+    RecordStore store{directory.path() / "missing"};
+    store.begin_write({.changed{tests::job_record(0)}});
+    pollfd item{.fd = store.event_fd(), .events = POLLIN, .revents = 0};
+    while (store.failure().empty()) ASSERT_EQ(::poll(&item, 1, 10), 0);
+
+    std::filesystem::create_directory(directory.path() / "missing");
+    ASSERT_EQ(::poll(&item, 1, 60'000), 1);
+    EXPECT_TRUE(store.take_stored());
+    EXPECT_EQ(store.failure(), "");
 }
 
 }  // namespace

@@ -51,6 +51,7 @@ TEST_F(AControlServer, TakesACommandToTheLoopAndItsAnswerToTheClient) {
     const auto& command = std::get<protocol::Command>(*event);
     EXPECT_EQ(command.kind, protocol::CommandKind::drain);
     api->perform(protocol::Answer{.id = command.id, .done = true});
+    api->end_turn();
     EXPECT_TRUE(is_answered(0));
 }
 

@@ -92,6 +92,7 @@ TEST(StatusCodec, ANodeIsShownWithUnitsInItsNames) {
               R"("health":"unsure","check":"no answer","voter_list":[],"voter_list_ids":[],"wanted_voters":[],)"
               R"("wanted_voters_ids":[],"change":"","first_boot_waits_for":[],"first_boot_waits_for_ids":[],)"
               R"("lease_used_ms":null,"lease_used_paused_ms":0,"lease_used_ago_ms":0,)"
+              R"("unreached":[],"unreached_ids":[],"troubles":[],"unix_s":0,"job_records":0,"shard_sets":[],)"
               R"("losses":[],"elections":[],"peers":[],"jobs":[],"counters":{"frames_refused":3}}})");
 }
 
@@ -108,7 +109,8 @@ TEST(StatusCodec, NodesAreShownByNameAndById) {
                          R"("candidate":"node","candidates":["a","9"],"candidates_ids":[1,9],)"
                          R"("priority":5,"health":"passes","check":"","stays_out_ms":0,"required":false,)"
                          R"("job":{"health":"passes","check":""},"challenger_wait_ms":0,"fallen_from":0,)"
-                         R"("waiting_node":null,"waiting_node_id":0,"preemption_wait_ms":0})"))
+                         R"("waiting_node":null,"waiting_node_id":0,"preemption_wait_ms":0,"service":"no",)"
+                         R"("shards":0,"waits_for_count":false})"))
         << shown(status);
 }
 
@@ -130,7 +132,8 @@ TEST(StatusCodec, APeerIsShownWithWhomItHears) {
                          R"x("differences":["lease (300ms here, 1s there)"],"namesakes":["10.0.0.2","10.0.0.9"],)x"
                          R"("draining":true,"unfit":true,"version":"0.2.0","own_priority":7,)"
                          R"("knows_later_life":false,"failing_jobs":[],"hindered_jobs":[],"other_mesh":false,)"
-                         R"("rival_list":false,"voter_list":[],"voter_list_ids":[]})"))
+                         R"("rival_list":false,"voter_list":[],"voter_list_ids":[],)"
+                         R"("unreached":[],"unreached_ids":[],"troubles":[],"crashes":0,"unix_s":0})"))
         << shown(status);
 }
 

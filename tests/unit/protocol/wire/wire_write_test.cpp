@@ -16,12 +16,13 @@ std::string frame_of(std::size_t type_code) {
 
 TEST(WireWrite, AHeartbeatIsTheseBytes) {
     EXPECT_EQ(frame_of(1),
-              "dc 00 13 01 01 cf 43 24 08 a2 e3 31 16 bc "
+              "dc 00 15 01 01 cf 43 24 08 a2 e3 31 16 bc "
               "01 cf 00 00 00 12 34 56 78 90 ce 3b 9a ca 07 ce 11 e1 a3 00 93 01 00 cd "
               "fe ed ce 00 c0 ff ee 15 03 08 ce 1d cd 65 00 92 94 02 16 cd 03 e7 07 95 "
               "03 21 cd 03 e8 08 c3 91 9f a4 6a 6f 62 73 02 08 02 92 01 cf 00 00 00 12 34 "
               "56 78 90 c3 08 0a 02 01 04 cd ea 60 ce ab cd ef 01 "
-              "ce 0e 4e 1c 00 95 02 02 10 cd 23 29 c2 a3 31 2e 32 92 01 02 91 03 ce 00 ab cd ef");
+              "ce 0e 4e 1c 00 98 02 02 10 cd 23 29 c2 01 0c c2 a3 31 2e 32 92 01 02 91 03 ce 00 ab cd ef "
+              "91 03 91 92 a1 78 a1 79");
 }
 
 TEST(WireWrite, AVoteRequestIsTheseBytes) {

@@ -1,0 +1,38 @@
+#pragma once
+
+// With which counts the shards of each name were led within the last lease. Different counts map keys differently, so
+// they must not work side by side: docs/rules.md 20.2. The election of that name itself has the count 0.
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "protocol/messages.hpp"
+
+namespace bellwether::protocol {
+
+class ShardCounts {
+public:
+    struct Rival {
+        std::uint16_t count{};  // The lowest, if there are several.
+        Time until{};
+    };
+
+    // Also for the own heartbeats. Returns whether a count is led that was not until now.
+    bool hear(const Heartbeat& heartbeat, Time now, Duration lease);
+
+    // From now on the election without shards is noted, too. Until this time it may have been led.
+    void watch(std::string_view set, Time led_until);
+
+    void keep_only(const std::function<bool(std::string_view set)>& is_in_use);
+
+    [[nodiscard]] std::optional<Rival> rival(std::string_view set, std::uint16_t count, Time now) const;
+
+private:
+    std::map<std::string, std::map<std::uint16_t, Time>, std::less<>> led_until_;
+};
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,190 @@
+// docs/rules.md, "Shards", 13.4, 16.5 and 16.6.
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "protocol/status/findings.hpp"
+#include "tests/support/cluster.hpp"
+
+namespace bellwether::tests {
+namespace {
+
+using namespace std::chrono_literals;
+using protocol::SessionId;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+
+std::string warnings_of(const Cluster& mesh, Id node) {
+    std::string all;
+    for (const protocol::Finding& finding : findings(mesh.status(node))) {
+        if (finding.severity != protocol::Severity::info) all += finding.code + ": " + finding.sentence + "\n";
+    }
+    return all;
+}
+
+class Shards : public ::testing::Test {
+protected:
+    Shards() { mesh.elapse(2s); }
+
+    // With 0, one process stands for the name itself.
+    void run_on(Id node, std::uint16_t shards) {
+        if (shards == 0) lines[node].push_back(mesh.campaign(node, {.election = "orders", .is_service = true}));
+        for (std::uint16_t shard = 0; shard < shards; ++shard) {
+            const std::string name = "orders-" + std::to_string(shard);
+            lines[node].push_back(mesh.campaign(node, {.election = name, .is_service = true, .shards = shards}));
+        }
+    }
+
+    void stop_on(Id node) {
+        for (const SessionId session : std::exchange(lines[node], {})) mesh.resign(session);
+    }
+
+    [[nodiscard]] long share(Id node) {
+        return std::ranges::count_if(lines[node], [&](SessionId session) { return mesh.acts(session); });
+    }
+
+    [[nodiscard]] std::vector<long> shares() { return {share(1), share(2), share(3)}; }
+
+    void declare(protocol::ElectionSettings table) {
+        table.candidate = protocol::Candidacy::session;
+        for (const Id node : mesh.nodes()) {
+            mesh.change(node, [&](auto& setup) {
+                setup.elections.emplace_back(*protocol::ElectionName::parse("orders"), table);
+            });
+        }
+    }
+
+    Cluster mesh{{.nodes = 3, .keeps_story = false}};
+    std::map<Id, std::vector<SessionId>> lines;
+};
+
+TEST_F(Shards, EachStartsOnceIfTheHostsStartWithinASecond) {
+    for (const Id node : mesh.nodes()) {
+        run_on(node, 6);
+        mesh.elapse(500ms);
+    }
+    mesh.elapse(4s);
+    EXPECT_THAT(shares(), ElementsAre(2, 2, 2));
+    EXPECT_EQ(mesh.decisions(protocol::Rule::session_granted), 6U);
+    EXPECT_EQ(warnings_of(mesh, 1), "");
+}
+
+TEST_F(Shards, OnlyThoseOfADrainedOrUnfitHostMoveAndTheyReturn) {
+    for (const Id node : mesh.nodes()) run_on(node, 6);
+    mesh.elapse(1s);
+    mesh.drain(3);
+    mesh.elapse(1s);
+    EXPECT_THAT(shares(), ElementsAre(3, 3, 0));
+    mesh.undrain(3);
+    mesh.check(1, protocol::Health::fails);
+    mesh.elapse(4s);
+    EXPECT_THAT(shares(), ElementsAre(0, 3, 3));
+    mesh.check(1, protocol::Health::passes);
+    mesh.elapse(15s);
+    EXPECT_THAT(shares(), ElementsAre(2, 2, 2));
+}
+
+TEST_F(Shards, FollowTheTableOfTheirName) {
+    declare({.required = true, .priorities = {{{3}, {0}}}});
+    mesh.elapse(1s);
+    EXPECT_THAT(warnings_of(mesh, 1), HasSubstr("no_process: orders has no leader"));
+    for (const Id node : mesh.nodes()) run_on(node, 6);
+    mesh.elapse(1s);
+    EXPECT_THAT(shares(), ElementsAre(3, 3, 0));
+    EXPECT_EQ(warnings_of(mesh, 3), "");
+    for (const Id node : mesh.nodes()) stop_on(node);
+    mesh.elapse(1s);
+    EXPECT_THAT(warnings_of(mesh, 3), HasSubstr("no_process: 6 shards of orders have no leader"));
+}
+
+TEST_F(Shards, AnotherCountBeginsALeaseAfterTheLastLeaderOfTheOldOne) {
+    std::uint16_t before = 0;
+    for (const Id node : mesh.nodes()) run_on(node, before);
+    for (const std::uint16_t after : std::vector<std::uint16_t>{6, 9, 3, 0}) {
+        mesh.elapse(5s);
+        for (const Id node : {Id{1}, Id{2}}) {
+            stop_on(node);
+            run_on(node, after);
+            mesh.elapse(3s);
+            EXPECT_EQ(share(node), 0) << "UNSAFE: " << after << " beside " << before;
+        }
+        EXPECT_EQ(share(3), std::max(long{before}, 1L));
+        for (const Id node : mesh.nodes()) {
+            EXPECT_THAT(warnings_of(mesh, node), HasSubstr("shard_counts_differ: orders is led"));
+            EXPECT_LT(findings(mesh.status(node)).front().severity, protocol::Severity::critical);
+        }
+        stop_on(3);
+        run_on(3, after);
+        mesh.elapse(200ms);
+        EXPECT_THAT(shares(), ElementsAre(0, 0, 0)) << "UNSAFE: " << after << " after " << before;
+        mesh.elapse(1s);
+        EXPECT_EQ(share(1) + share(2) + share(3), std::max(long{after}, 1L));
+        EXPECT_EQ(warnings_of(mesh, 1), "") << after;
+        before = after;
+    }
+}
+
+TEST_F(Shards, OfTwoCountsThatBeginAtOnceTheHigherOneGivesWay) {
+    run_on(1, 3);
+    run_on(2, 6);
+    mesh.elapse(5s);
+    EXPECT_THAT(shares(), ElementsAre(3, 0, 0));
+}
+
+TEST(UsedNames, MakeRoomAndThatOfAServiceGoesLast) {
+    Cluster mesh{{.nodes = 1, .keeps_story = false}};
+    mesh.elapse(2s);
+    const auto use = [&](ProcessOptions options) {
+        const SessionId session = mesh.campaign(1, std::move(options));
+        mesh.elapse_until({"it acts", [&](const Cluster&) { return mesh.acts(session); }});
+        mesh.kill_process(session);
+        mesh.elapse(1ms);
+    };
+    use({.election = "indexer", .is_service = true});
+    for (std::size_t order = 0; order < protocol::max_elections + 10; ++order)
+        use({.election = "o" + std::to_string(order)});
+    EXPECT_EQ(warnings_of(mesh, 1), "service_gone: the service indexer runs nowhere: its last process is gone\n");
+}
+
+TEST(AServiceWithoutAProcess, IsGoneOrStoppedByItsLastLeaderAlsoForANodeThatRestarts) {
+    Cluster mesh{{.nodes = 3}};
+    const auto start_on = [&](Id node) {
+        const SessionId session = mesh.campaign(node, {.election = "indexer", .is_service = true});
+        mesh.elapse(2s);
+        return session;
+    };
+    const auto expect_everywhere = [&](const char* code) {
+        for (const Id node : mesh.nodes()) {
+            mesh.shutdown(node);
+            mesh.elapse(1s);
+            mesh.start(node);
+            mesh.elapse(2s);
+            EXPECT_THAT(warnings_of(mesh, node), ::testing::StartsWith(code)) << node;
+        }
+    };
+    mesh.resign(start_on(3), {.exit_status = 143});
+    mesh.elapse(1s);
+    expect_everywhere("service_stopped");
+    mesh.kill_process(start_on(2));
+    mesh.elapse(1s);
+    expect_everywhere("service_gone");
+    mesh.suspend_all(61min);
+    mesh.elapse(2s);
+    EXPECT_EQ(warnings_of(mesh, 1), "");
+}
+
+TEST(ANewLeader, IsAnnouncedWithItsMetadata) {
+    Cluster mesh{{.nodes = 3}};
+    mesh.elapse(2s);
+    const std::vector<std::uint8_t> address{0x81, 0xa1, 'p', 80};
+    mesh.campaign(3, {.election = "web", .metadata = address});
+    mesh.elapse(1ms);
+    mesh.elapse_until({"1 names it", [](const Cluster& all) {
+                           return all.status(1).elections.size() == 2 &&
+                                  all.announcement(1, "web").leader_id.value == 3;
+                       }});
+    EXPECT_EQ(mesh.announcement(1, "web").metadata, address);
+}
+
+}  // namespace
+}  // namespace bellwether::tests

@@ -1,0 +1,39 @@
+#include "node/health/disk_probe.hpp"
+
+#include <gtest/gtest.h>
+
+#include <thread>
+
+#include "node/os/clock.hpp"
+#include "tests/support/temporary_directory.hpp"
+
+namespace bellwether::node {
+namespace {
+
+using namespace std::chrono_literals;
+
+bool comes_to_say(const DiskProbe& probe, const std::string& code) {
+    for (const protocol::Time end = clock_now() + 60s; clock_now() < end; std::this_thread::sleep_for(10ms)) {
+        if (probe.trouble(clock_now()).value_or(protocol::Trouble{}).code == code) return true;
+    }
+    return false;
+}
+
+TEST(ADiskProbeInRealTime, ReportsADirectoryThatCannotBeWrittenUntilItCan) {
+    const tests::TemporaryDirectory directory;
+    const DiskProbe probe{directory.path() / "state", 1min};
+    EXPECT_TRUE(comes_to_say(probe, "disk_fails"));
+    std::filesystem::create_directory(directory.path() / "state");
+    EXPECT_TRUE(comes_to_say(probe, ""));
+    EXPECT_TRUE(std::filesystem::is_empty(directory.path() / "state"));
+}
+
+TEST(ADiskProbeInRealTime, ReportsWritesThatOutlastTheLease) {
+    const tests::TemporaryDirectory directory;
+    DiskProbe probe{directory.path(), 1ns};
+    probe.suspect();
+    EXPECT_TRUE(comes_to_say(probe, "slow_disk"));
+}
+
+}  // namespace
+}  // namespace bellwether::node
