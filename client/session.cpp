@@ -317,7 +317,7 @@ void Session::end_with(const protocol::session::Resign& last_message) {
     send(last_message);
     const bool has_news =
         campaign_.once || campaign_.is_service || last_message.late || last_message.exit_status.value_or(0) != 0;
-    if (has_news && stage_ == Stage::joined) wait_until_resign_is_read(*connection_);
+    if (has_news && waits_for_daemon_ && stage_ == Stage::joined) wait_until_resign_is_read(*connection_);
     // The connection is closed only when the session is destroyed: closing it keeps the daemon busy, and the next
     // leader would have to wait for that.
     ignore_connection();

@@ -101,6 +101,9 @@ public:
     void started();
     void ended(std::uint8_t exit_status);
     void ended(std::uint8_t exit_status, protocol::session::Failure failure);
+    // For a process that goes on, with many sessions on one thread: no end of this one waits for the daemon.
+    void never_wait() { waits_for_daemon_ = false; }
+
     // In place of revoked() and resign(), if the job has not started: its slot is free again, for this call or another.
     void leave_unused();
     void resign_unused();
@@ -171,6 +174,7 @@ private:
     protocol::Duration back_off_;
     std::optional<protocol::Incarnation> incarnation_;  // Incarnation of the connected daemon.
     std::optional<Holding> holding_;
+    bool waits_for_daemon_ = true;
     bool was_late_{};  // The last grant had already expired when it arrived.
     std::string said_;  // Text of the last Waiting, which is not repeated.
 };

@@ -17,6 +17,7 @@
 #include <unistd.h>
 #include <zmq.hpp>
 
+#include <sys/resource.h>
 #include "client/clock.hpp"
 #include "client/control.hpp"
 #include "node/os/descriptor.hpp"
@@ -28,13 +29,10 @@
 #include "tools/cli/options/session_options.hpp"
 #include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/subcommands.hpp"
-#include "tools/run/attempt.hpp"
-#include "tools/run/back_off.hpp"
 #include "tools/run/check_process.hpp"
-#include "tools/run/guardian.hpp"
 #include "tools/run/say.hpp"
 #include "tools/run/signals.hpp"
-#include "tools/run/terminal.hpp"
+#include "tools/run/supervisor.hpp"
 
 namespace bellwether::cli {
 
@@ -52,6 +50,7 @@ struct RunOptions : ElectionOptions {
     std::optional<protocol::Duration> wait;
     bool restart{};
     bool again{};
+    std::uint16_t shards{};
     std::string check;
     std::chrono::milliseconds check_interval{node::HealthCheck{}.interval / 1ms};
     std::optional<protocol::Duration> check_timeout;
@@ -96,12 +95,6 @@ void die_if_told(const Outcome& outcome) {
     ::kill(outcome.was_typed ? 0 : ::getpid(), signal);
 }
 
-bool may_restart(const Outcome& outcome) {
-    using Kind = Outcome::Kind;
-    const bool has_led = outcome.kind == Kind::ended || outcome.kind == Kind::lost || outcome.kind == Kind::broken;
-    return has_led && !outcome.was_told_to_end;
-}
-
 Outcome told_off(int signal) { return {.kind = Outcome::Kind::told_off, .wait_status = signal}; }
 
 // Returns the signal that ended the wait, if there was one.
@@ -128,68 +121,58 @@ run::Program program_of(const RunOptions& options, const std::filesystem::path& 
     return program;
 }
 
-std::unique_ptr<run::CheckProcess> start_check(const RunOptions& options) {
-    if (options.check.empty()) return nullptr;
+std::optional<node::HealthCheck> check_of(const RunOptions& options) {
+    if (options.check.empty()) return std::nullopt;
     node::HealthCheck check{.command = options.check, .interval = options.check_interval};
     check.timeout = options.check_timeout.value_or(std::min(check.timeout, check.interval));
-    return std::make_unique<run::CheckProcess>(check);
+    return check;
 }
 
-protocol::Duration pause_after(const Outcome& outcome, run::BackOff& back_off) {
-    using End = run::BackOff::End;
-    if (outcome.kind != Outcome::Kind::ended) return back_off.after(outcome.ran, End::lost_leadership);
-    const int status = status_of(outcome);
-    const auto pause = back_off.after(outcome.ran, status == 0 ? End::succeeded : End::failed);
-    run::say("the command ended with status " + std::to_string(status) + "; again in " + protocol::text(pause));
-    if (back_off.keeps_failing()) {
-        run::say_once("the command keeps failing here, so other hosts go first; restart `run` after the repair");
+// Returns the limit as it was, for the commands.
+rlimit make_room_for_shards(std::uint16_t shards) {
+    const rlim_t needed = 64 + 5 * rlim_t{shards};
+    rlimit before{};
+    (void)::getrlimit(RLIMIT_NOFILE, &before);
+    const rlimit raised{.rlim_cur = std::max(before.rlim_cur, needed), .rlim_max = before.rlim_max};
+    if (::setrlimit(RLIMIT_NOFILE, &raised) == 0) return before;
+    throw Failure{exit_bad_call,
+                  "so many shards need " + std::to_string(needed) + " descriptors: raise the limit with ulimit -n"};
+}
+
+std::vector<run::Supervisor::Work> for_each_shard(run::Supervisor::Work work, std::uint16_t shards) {
+    work.program.descriptors = make_room_for_shards(shards);
+    work.plan.shards = shards;
+    std::vector<run::Supervisor::Work> all(shards, work);
+    for (std::uint16_t shard = 0; shard < shards; ++shard) {
+        auto& [program, plan] = all[shard];
+        plan.shard = shard;
+        program.environment.insert(program.environment.end(), {{"BELLWETHER_ELECTION", plan.name().str()},
+                                                               {"BELLWETHER_SHARD", std::to_string(shard)},
+                                                               {"BELLWETHER_SHARDS", std::to_string(shards)}});
     }
-    return pause;
+    run::say("waiting to lead a share of the " + protocol::amount(shards, "shard") + " of " + work.plan.election.str());
+    return all;
 }
 
 Outcome lead_and_run(const RunOptions& options, const std::filesystem::path& run_dir, protocol::Time lead_before) {
     // If SIGCHLD is ignored, as some programs leave it for their children, the end of the command would go unnoticed.
     std::signal(SIGCHLD, SIG_DFL);
-    // Remembers the present signal settings for the command.
-    const run::Program program = program_of(options, run_dir);
-    auto check = start_check(options);
-    auto guardian = std::make_unique<run::Guardian>(program);  // Forks, so no other thread may exist yet.
-    std::signal(SIGPIPE, SIG_IGN);
-    const run::Signals signals;
-    run::Terminal terminal;
-    zmq::context_t context;
-    run::Plan plan{.run_dir = run_dir,
-                   .election = options.election,
-                   .grace = options.grace.value_or(usual_grace),
-                   .lead_before = lead_before,
-                   .priority = options.session.priority,
-                   .metadata = options.session.metadata,
-                   .once = options.session.once,
-                   .is_quiet = is_quiet(options),
-                   .is_service = options.restart};
-    if (!plan.is_quiet) {
-        run::say("waiting to lead " + options.election.str() + "; the command is held by " + guardian->means());
-    }
-    for (run::BackOff back_off;;) {
-        if (check && check->is_dead()) check = start_check(options);
-        run::Attempt attempt{{context, *guardian, signals, terminal, check.get()}, plan};
-        Outcome outcome = attempt.run();
-        if (outcome.kind == Outcome::Kind::checked) continue;
-        if (!outcome.text.empty()) run::say(outcome.text);
-        if (!options.restart || !may_restart(outcome)) return outcome;
-        plan.lead_before = protocol::never;
-        // Other threads exist by now, but the guardian needs none of them and no lock that they may hold.
-        if (guardian->is_dead()) {
-            guardian.reset();  // First remove the old one, so that the next one does not inherit its descriptors.
-            guardian = std::make_unique<run::Guardian>(program);
-            run::say("the command is held by " + guardian->means());
-        }
-        const auto pause = pause_after(outcome, back_off);
-        plan.too_short = back_off.too_short();
-        // The lowest priority that leads: it takes the job from no other host, but does it if no other can.
-        plan.priority = back_off.keeps_failing() ? protocol::Priority{1} : options.session.priority;
-        if (const auto signal = pause_for(pause, signals)) return told_off(*signal);
-    }
+    // The program remembers the present signal settings for the command.
+    const run::Supervisor::Work work{program_of(options, run_dir),
+                                     {.run_dir = run_dir,
+                                      .election = options.election,
+                                      .grace = options.grace.value_or(usual_grace),
+                                      .lead_before = lead_before,
+                                      .priority = options.session.priority,
+                                      .metadata = options.session.metadata,
+                                      .once = options.session.once,
+                                      .is_quiet = is_quiet(options),
+                                      .is_service = options.restart}};
+    if (options.shards == 0) return run::Supervisor{{work}, check_of(options)}.run();
+    Outcome outcome = run::Supervisor{for_each_shard(work, options.shards), check_of(options)}.run();
+    // No shard has waited until its last words were read. The answer to a later question shows that they were.
+    (void)read_status(run_dir, 1s);
+    return outcome;
 }
 
 // With --restart, a session waits for a daemon that has its directory already.
@@ -291,6 +274,21 @@ void require_descriptors() {
     }
 }
 
+void require_fit_for_shards(const RunOptions& options) {
+    if (options.session.once) {
+        throw Failure{exit_bad_call,
+                      "a scheduled job has no shards: leave out --shards, or give each piece a line of its own"};
+    }
+    if (options.session.priority) {
+        throw Failure{exit_bad_call,
+                      "with --shards the daemon chooses the priorities: to prefer hosts, set priority below "
+                      "[elections." +
+                          options.election.str() + "]"};
+    }
+    const std::string objection = protocol::objection_to_shard(options.election, 0, options.shards);
+    if (!objection.empty()) throw Failure{exit_bad_call, objection};
+}
+
 int run_run(const RunOptions& options) {
     try {
         require_descriptors();
@@ -301,6 +299,7 @@ int run_run(const RunOptions& options) {
             throw Failure{exit_bad_call,
                           "--once-per never repeats a command: leave out --restart, and call it from cron or a timer"};
         }
+        if (options.shards != 0) require_fit_for_shards(options);
         if (options.again && !options.session.once) {
             throw Failure{exit_bad_call, "--again repeats a scheduled job: add the --once-per of its line"};
         }
@@ -341,6 +340,11 @@ void add_run(CLI::App& app, std::vector<std::string> command, std::span<char*> a
     add_duration(*run, "--wait", options->wait,
                  "Give up if this host does not lead within this time; also waits for a daemon that is starting");
     add_session_options(*run, options->session);
+    run->add_option("--shards", options->shards,
+                    "Split the work into this many elections, NAME-0 and so on, and run the command once for each that "
+                    "this host owns; the hosts share them evenly")
+        ->check(CLI::Range(1, int{protocol::max_shards}).description(""))
+        ->type_name("N");
     run->add_flag("--again", options->again,
                   "With --once-per: repeat the last slot that was run or missed, unless a run is under way");
     run->add_flag("--restart", options->restart,
@@ -367,8 +371,10 @@ void add_run(CLI::App& app, std::vector<std::string> command, std::span<char*> a
         "With --once-per: 0 also if another call has started the command of this slot, 124 if none is known to have, "
         "and with --again if a run is under way. "
         "BELLWETHER_SLOT is the beginning of the slot, in seconds since 1970.\n"
+        "With --shards: BELLWETHER_SHARD is the number of the shard, from 0, and BELLWETHER_SHARDS their count.\n"
         "Examples:\n"
         "  bellwether run --election scheduler --restart -- /usr/local/bin/scheduler --foreground\n"
+        "  bellwether run --election orders --shards 12 --restart -- consumer\n"
         "  bellwether run --election backups --once-per 1d -- /usr/local/bin/backup --all");
     run->callback([options, arguments, &exit_status] {
         run::hide_check(options->check, arguments);

@@ -1,6 +1,5 @@
 #include "tools/run/attempt.hpp"
 
-#include <poll.h>
 #include <sys/wait.h>
 
 #include <algorithm>
@@ -11,8 +10,8 @@
 #include <utility>
 #include <variant>
 
+#include <system_error>
 #include "client/clock.hpp"
-#include "tools/run/children.hpp"
 #include "tools/run/say.hpp"
 
 namespace bellwether::run {
@@ -52,6 +51,10 @@ bool is_of_the_terminal(std::int64_t signal) { return signal == SIGTSTP || signa
 
 }  // namespace
 
+void say_about(const Plan& plan, const std::string& text) {
+    say(plan.shards == 0 ? text : plan.name().str() + ": " + text);
+}
+
 int as_a_shell_says(int wait_status) {
     return WIFSIGNALED(wait_status) ? 128 + WTERMSIG(wait_status) : WEXITSTATUS(wait_status);
 }
@@ -68,34 +71,38 @@ Attempt::Attempt(const Surroundings& surroundings, const Plan& plan)
                 .news = false,
                 .condition = surroundings.check == nullptr ? protocol::Condition{} : surroundings.check->condition(),
                 .once = plan.once,
-                .is_service = plan.is_service}} {}
-
-Outcome Attempt::run() {
-    around_.guardian.order(Order::Kind::prepare);
-    for (take_events(); !outcome_;) {
-        wait();
-        take_reports();
-        take_signals();
-        take_events();
-        take_checks();
-        watch_the_time();
-    }
-    return *outcome_;
+                .is_service = plan.is_service,
+                .shards = plan.shards,
+                .shard = plan.shard}} {
+    if (around_.guardian) guardian().order(Order::Kind::prepare);
 }
 
-void Attempt::wait() const {
-    const auto left = std::chrono::ceil<std::chrono::milliseconds>(next_deadline() - client::now());
-    const auto span = std::clamp<std::int64_t>(left.count(), 0, 60'000);
-    std::array<pollfd, 4> items{{{session_.fd(), POLLIN, 0},
-                                 {around_.guardian.fd(), POLLIN, 0},
-                                 {around_.signals.fd(), POLLIN, 0},
-                                 {around_.check == nullptr ? -1 : around_.check->fd(), POLLIN, 0}}};
-    (void)::poll(items.data(), items.size(), static_cast<int>(span));
-    reap_orphans(around_.guardian.pid());
+std::array<int, 2> Attempt::descriptors() const { return {session_.fd(), around_.guardian ? guardian().fd() : -1}; }
+
+void Attempt::go_on() {
+    take_events();
+    if (awaits_check_ && !outcome_ && around_.check->has_passed()) {
+        finish({.kind = Outcome::Kind::checked});
+    }
+    watch_the_time();
+}
+
+// A shard that only waits needs no process.
+void Attempt::summon_guardian() {
+    if (around_.guardian) return;
+    try {
+        around_.guardian = std::make_unique<Guardian>(around_.program);
+    } catch (const std::system_error& error) {
+        return finish(
+            {.kind = Outcome::Kind::broken, .text = std::string{"the command cannot start: "} + error.what()});
+    }
+    session_.hold(static_cast<std::uint32_t>(guardian().pid()), false);
+    guardian().order(Order::Kind::prepare);
 }
 
 void Attempt::take_reports() {
-    while (const auto report = around_.guardian.next_report()) {
+    if (!around_.guardian || outcome_) return;
+    while (const auto report = guardian().next_report()) {
         switch (report->kind) {
             case Report::Kind::ready:
                 command_ = static_cast<pid_t>(report->value);
@@ -107,13 +114,13 @@ void Attempt::take_reports() {
             case Report::Kind::ended:
                 // A command that was asked to stop has lost leadership, whatever its exit status.
                 if (phase_ == Phase::stopping || has_run_out_of_time(*report)) return finish_lost(report->time);
-                if (report->had_left_others) say(left_behind);
+                if (report->had_left_others) say_about(plan_, left_behind);
                 return finish({.kind = Outcome::Kind::ended, .wait_status = static_cast<int>(report->value)});
             case Report::Kind::expired: return finish_lost(report->time);
         }
     }
-    if (!around_.guardian.is_dead() || outcome_) return;
-    around_.guardian.replace(command_);
+    if (!guardian().is_dead() || outcome_) return;
+    guardian().replace(command_);
     finish({.kind = Outcome::Kind::broken, .text = "the guardian process was killed" + what_is_left(client::now())});
 }
 
@@ -135,7 +142,7 @@ std::string Attempt::what_is_left(Time gone) const {
 protocol::session::Failure Attempt::failure_of(int exit_status) const {
     using protocol::session::Failure;
     if (exit_status == 128 + SIGKILL && memory_kills_->has_hit(*command_)) {
-        say("the kernel has killed the command, as memory had run out");
+        say_about(plan_, "the kernel has killed the command, as memory had run out");
         return Failure::out_of_memory;
     }
     return exit_status == 0 && client::now() - began_ < plan_.too_short ? Failure::early : Failure::none;
@@ -163,19 +170,14 @@ void Attempt::finish(Outcome outcome) {
     outcome_ = std::move(outcome);
 }
 
-void Attempt::take_signals() {
-    // Signals that arrive after the end of this attempt are left for the next wait.
-    while (!outcome_) {
-        const auto signal = around_.signals.next();
-        if (!signal) return;
-        if (phase_ == Phase::standing) {
-            if (!around_.signals.ends_a_wait(*signal)) continue;
-            return finish({.kind = Outcome::Kind::told_off, .wait_status = *signal});
-        }
-        told_to_end_ |= is_for_all(*signal);
-        passed_on_.insert(*signal);
-        around_.guardian.order(is_for_all(*signal) ? Order::Kind::signal_all : Order::Kind::signal_one, *signal);
+void Attempt::take_signal(int signal) {
+    if (phase_ == Phase::standing) {
+        if (around_.signals.ends_a_wait(signal)) finish({.kind = Outcome::Kind::told_off, .wait_status = signal});
+        return;
     }
+    told_to_end_ |= is_for_all(signal);
+    passed_on_.insert(signal);
+    guardian().order(is_for_all(signal) ? Order::Kind::signal_all : Order::Kind::signal_one, signal);
 }
 
 void Attempt::take_events() {
@@ -186,25 +188,12 @@ void Attempt::take_events() {
     }
 }
 
-void Attempt::take_checks() {
-    if (around_.check == nullptr || outcome_) return;
-    auto before = around_.check->condition().health;
-    while (const auto condition = around_.check->next()) {
-        if (std::exchange(before, condition->health) != condition->health) {
-            narrate("the check " + words(*condition));
-        }
-        session_.report(*condition);
-    }
-    if (awaits_check_ && (around_.check->has_passed() || around_.check->is_dead()))
-        finish({.kind = Outcome::Kind::checked});
-}
-
 void Attempt::on(const client::Joined& /*joined*/) {
     has_joined_ = true;
     command_held_ = false;
     waits_for_.clear();
     // If this process is killed, the guardian still has to end what the command leaves behind.
-    session_.hold(static_cast<std::uint32_t>(around_.guardian.pid()), false);
+    if (around_.guardian) session_.hold(static_cast<std::uint32_t>(guardian().pid()), false);
     if (command_) session_.hold(static_cast<std::uint32_t>(*command_));
 }
 
@@ -225,6 +214,7 @@ void Attempt::on(const client::Granted& granted) {
     learn_lease(granted.valid_until - granted.clock);
     valid_until_ = granted.valid_until;
     slot_ = granted.slot;
+    summon_guardian();
     start_if_possible();
     // If its lease ran out here, the slot would be lost. The daemon grants it again.
     if (phase_ == Phase::standing && plan_.once) session_.leave_unused();
@@ -243,18 +233,18 @@ void Attempt::on(const client::Revoke& revoke) {
     if (phase_ == Phase::stopping) return;
     phase_ = Phase::stopping;
     why_lost_ = "it was revoked (" + std::string{protocol::to_string(revoke.reason)} + ')';
-    say("asked to stop (" + std::string{protocol::to_string(revoke.reason)} + "), stopping the command");
+    say_about(plan_, "asked to stop (" + std::string{protocol::to_string(revoke.reason)} + "), stopping the command");
     const Time by = std::min(client::now() + plan_.grace, revoke.deadline);
-    around_.guardian.order(Order::Kind::stop, by.time_since_epoch().count());
+    guardian().order(Order::Kind::stop, by.time_since_epoch().count());
 }
 
 void Attempt::on(const client::Lost& /*lost*/) {
     if (phase_ == Phase::standing) return;
-    around_.guardian.order(Order::Kind::kill);
+    guardian().order(Order::Kind::kill);
 }
 
 void Attempt::on(const client::Refused& refused) {
-    if (plan_.once && phase_ != Phase::standing) return around_.guardian.order(Order::Kind::kill);
+    if (plan_.once && phase_ != Phase::standing) return guardian().order(Order::Kind::kill);
     if (refused.reason == "done") {
         narrate(refused.text);
         return finish({.kind = Outcome::Kind::skipped});
@@ -262,7 +252,7 @@ void Attempt::on(const client::Refused& refused) {
     if (plan_.once && leaves_job_undone(refused.reason)) {
         return finish({.kind = Outcome::Kind::not_led, .text = "the command was not started: " + refused.text});
     }
-    if (phase_ != Phase::standing) around_.guardian.replace(command_);
+    if (phase_ != Phase::standing) guardian().replace(command_);
     std::string text = refused.reason == "node_stands" ? nodes_stand(plan_.election)
                        : refused.text.empty()          ? refused.reason
                                                        : refused.text;
@@ -271,7 +261,7 @@ void Attempt::on(const client::Refused& refused) {
 
 void Attempt::on(const client::Waiting& waiting) {
     waits_for_ = waiting.text;
-    narrate(waiting.text + "; waiting");
+    if (plan_.shard == 0) narrate(waiting.text + "; waiting");
 }
 
 void Attempt::narrate(const std::string& text) const {
@@ -294,10 +284,9 @@ void Attempt::start_if_possible() {
     phase_ = Phase::leading;
     token_ = session_.token();
     began_ = client::now();
-    around_.terminal.lend(*command_);
-    narrate("leading " + plan_.election.str() + " with token " + std::to_string(token_.value));
-    around_.guardian.go({token_.value, slot_.value_or(std::chrono::sys_seconds{}).time_since_epoch().count()},
-                        kill_at());
+    if (plan_.shards == 0) around_.terminal.lend(*command_);
+    narrate("leading " + plan_.name().str() + " with token " + std::to_string(token_.value));
+    guardian().go({token_.value, slot_.value_or(std::chrono::sys_seconds{}).time_since_epoch().count()}, kill_at());
     if (plan_.once) session_.started();
     memory_kills_.emplace();
 }
@@ -308,13 +297,13 @@ void Attempt::suspend() {
     around_.terminal.take_back();
     ::kill(0, SIGTSTP);
     if (!command_) return;
-    around_.terminal.lend(*command_);
-    around_.guardian.order(Order::Kind::signal_all, SIGCONT);
+    if (plan_.shards == 0) around_.terminal.lend(*command_);
+    guardian().order(Order::Kind::signal_all, SIGCONT);
 }
 
 void Attempt::set_deadline() {
     if (phase_ == Phase::standing) return;
-    around_.guardian.order(Order::Kind::deadline, kill_at().time_since_epoch().count());
+    guardian().order(Order::Kind::deadline, kill_at().time_since_epoch().count());
 }
 
 void Attempt::watch_the_time() {
@@ -327,7 +316,7 @@ void Attempt::watch_the_time() {
     // The guardian may have killed the command while this process was stopped.
     take_reports();
     if (outcome_) return;
-    around_.guardian.replace(command_);
+    guardian().replace(command_);
     finish({.kind = Outcome::Kind::broken, .text = "the guardian process was late" + what_is_left(client::now())});
 }
 

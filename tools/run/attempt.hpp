@@ -12,7 +12,10 @@
 
 #include <zmq.hpp>
 
+#include <array>
+#include <memory>
 #include "client/session.hpp"
+#include "protocol/shards.hpp"
 #include "protocol/time.hpp"
 #include "tools/run/check_process.hpp"
 #include "tools/run/guardian.hpp"
@@ -31,17 +34,25 @@ struct Plan {
     std::vector<std::uint8_t> metadata{};
     std::optional<protocol::session::Once> once{};
     bool is_quiet{};  // Only failures are printed.
-    bool is_service{};
+    bool is_service{};  // It is started again whenever it has ended.
+    std::uint16_t shards{};  // If not 0, `election` is a set of so many,
+    std::uint16_t shard{};  // and this is the one.
     protocol::Duration too_short{};  // A run that ends by itself within this time has failed.
+
+    [[nodiscard]] protocol::ElectionName name() const { return shards == 0 ? election : shard_name(election, shard); }
 };
+
+// Says which shard the text is about, if there are shards.
+void say_about(const Plan& plan, const std::string& text);
 
 // What an attempt uses. All of it outlives the attempt and is used by the next one.
 struct Surroundings {
     zmq::context_t& context;
-    Guardian& guardian;
+    const Program& program;
+    std::unique_ptr<Guardian>& guardian;  // If there is none, the attempt makes one when it leads.
     const Signals& signals;
     Terminal& terminal;
-    CheckProcess* check;  // Null if there is none.
+    const CheckProcess* check;  // Null if there is none.
 };
 
 struct Outcome {
@@ -70,7 +81,20 @@ struct Outcome {
 class Attempt {
 public:
     Attempt(const Surroundings& surroundings, const Plan& plan);
-    Outcome run();
+    // Call take_reports() and then go_on() when one of these is readable, at the deadline, and after the two below.
+    [[nodiscard]] std::array<int, 2> descriptors() const;
+    [[nodiscard]] protocol::Time next_deadline() const;
+    void take_reports();
+    void go_on();
+
+    void take_signal(int signal);
+    void take_check(const protocol::Condition& condition) { session_.report(condition); }
+
+    // Other attempts of this process must not wait while this one ends.
+    void never_wait() { session_.never_wait(); }
+
+    [[nodiscard]] bool has_started() const { return phase_ != Phase::standing; }
+    [[nodiscard]] const std::optional<Outcome>& outcome() const { return outcome_; }
 
 private:
     enum class Phase : std::uint8_t {
@@ -79,11 +103,9 @@ private:
         stopping,  // The command was told to end.
     };
 
-    void wait() const;
-    void take_signals();
-    void take_reports();
     void take_events();
-    void take_checks();
+    void summon_guardian();
+    [[nodiscard]] Guardian& guardian() const { return *around_.guardian; }
     void watch_the_time();
 
     void on(const client::Joined& joined);
@@ -114,7 +136,6 @@ private:
     [[nodiscard]] protocol::Time kill_at() const;
     [[nodiscard]] protocol::Time replace_at() const;
     [[nodiscard]] protocol::Duration margin() const;
-    [[nodiscard]] protocol::Time next_deadline() const;
 
     Surroundings around_;
     const Plan& plan_;

@@ -92,11 +92,11 @@ void adopt_orphans() {
     }
 }
 
-void reap_orphans(pid_t own) {
+void reap_orphans(const std::set<pid_t>& own) {
     for (;;) {
         siginfo_t dead{};
         if (::waitid(P_ALL, 0, &dead, WEXITED | WNOHANG | WNOWAIT) != 0) return;
-        if (dead.si_pid == 0 || dead.si_pid == own) return;
+        if (dead.si_pid == 0 || own.contains(dead.si_pid)) return;
         (void)::waitpid(dead.si_pid, nullptr, WNOHANG);
     }
 }
@@ -133,6 +133,18 @@ void kill_children(const std::function<void(pid_t, int)>& reaped) {
             const bool is_out_of_reach = ::kill(child, SIGKILL) != 0 && errno == EPERM;
             if (is_out_of_reach && !std::exchange(has_said, true)) say_that_it_lives(child);
         }
+    }
+}
+
+void kill_children_but(const std::set<pid_t>& spared) {
+    for (;;) {
+        std::vector<pid_t> children = children_of(::getpid());
+        std::erase_if(children, [&](pid_t child) { return spared.contains(child); });
+        if (children.empty()) return;
+        for (const pid_t child : children) {
+            if (::kill(child, SIGKILL) != 0 && errno == EPERM) say_that_it_lives(child);
+        }
+        for (const pid_t child : children) (void)::waitpid(child, nullptr, 0);
     }
 }
 

@@ -5,6 +5,7 @@
 #include <sys/types.h>
 
 #include <functional>
+#include <set>
 #include <vector>
 
 namespace bellwether::run {
@@ -12,9 +13,9 @@ namespace bellwether::run {
 // Makes this process the parent of all its orphaned descendants. Throws std::system_error.
 void adopt_orphans();
 
-// Reaps ended orphans: the first process of a container gets all orphans of that container. Process `own` is left to
-// the code that waits for it.
-void reap_orphans(pid_t own);
+// Reaps ended orphans: the first process of a container gets all orphans of that container. Those in `own` are left to
+// the code that waits for them.
+void reap_orphans(const std::set<pid_t>& own);
 
 [[nodiscard]] std::vector<pid_t> children_of(pid_t parent);
 
@@ -25,5 +26,8 @@ void reap_orphans(pid_t own);
 // as long as one of them does not end, because it could still act. Says so on stderr if a process belongs to another
 // user and cannot be killed. Calls `reaped` for each child. SIGCHLD stays blocked in this thread.
 void kill_children(const std::function<void(pid_t, int wait_status)>& reaped);
+
+// The same, but these children and their descendants live on.
+void kill_children_but(const std::set<pid_t>& spared);
 
 }  // namespace bellwether::run

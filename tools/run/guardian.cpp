@@ -9,12 +9,32 @@
 #include <system_error>
 #include <utility>
 
+#include <fcntl.h>
+#include <set>
 #include "client/clock.hpp"
 #include "node/os/child.hpp"
 #include "tools/run/children.hpp"
 #include "tools/run/guardian_process.hpp"
 
 namespace bellwether::run {
+
+namespace {
+
+// All of this process: one for each shard that it owns.
+std::set<pid_t>& guardians() {
+    static std::set<pid_t> pids;
+    return pids;
+}
+
+// Another guardian would not notice the end of `run` as long as this one had its channel. What `run` has inherited
+// stays open for the command.
+void close_descriptors_of_run(int but) {
+    for (int fd = STDERR_FILENO + 1; fd < most_descriptors; ++fd) {
+        if (fd != but && ::fcntl(fd, F_GETFD) == FD_CLOEXEC) ::close(fd);
+    }
+}
+
+}  // namespace
 
 Guardian::Guardian(const Program& program) {
     adopt_orphans();
@@ -25,13 +45,16 @@ Guardian::Guardian(const Program& program) {
     means_ = cgroup_ ? "cgroup " + cgroup_->path().string()
                      : "its process group, and by adopting processes that leave the group";
     node::Child child = node::Child::fork([&](node::Descriptor channel) {
+        close_descriptors_of_run(channel.get());
         GuardianProcess{std::move(channel), program, std::move(cgroup_)}.run();
     });
     pid_ = child.pid;
+    guardians().insert(pid_);
     channel_ = std::move(child.channel);
 }
 
 Guardian::~Guardian() {
+    guardians().erase(pid_);
     channel_ = node::Descriptor{};
     if (!dead_) ::kill(pid_, SIGCONT);
     while (::waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
@@ -59,7 +82,10 @@ void Guardian::replace(std::optional<pid_t> command) {
     dead_ = true;
     if (cgroup_) cgroup_->kill();
     if (command) ::kill(-*command, SIGKILL);
-    kill_children([](pid_t, int) {});
+    guardians().erase(pid_);
+    guardians().empty() ? kill_children([](pid_t, int) {}) : kill_children_but(guardians());
 }
+
+void Guardian::reap_orphans() { run::reap_orphans(guardians()); }
 
 }  // namespace bellwether::run

@@ -55,10 +55,12 @@ struct Report {
     bool had_left_others{};  // For `ended`: the command had left processes behind, which were killed.
 };
 
+inline constexpr int most_descriptors = 2048;  // That `run` opens, with as many shards as there may be.
+
 // The guardian as `run` sees it.
 class Guardian {
 public:
-    // Forks, so there must be no other thread yet. Throws std::system_error.
+    // Forks. The guardian needs no lock that another thread may hold. Throws std::system_error.
     explicit Guardian(const Program& program);
     ~Guardian();  // Makes the guardian end everything that is left, and then itself.
     Guardian(const Guardian&) = delete;
@@ -75,8 +77,11 @@ public:
     [[nodiscard]] bool is_dead() const { return dead_; }
 
     // Does the work of a guardian that is dead or too slow: kills the guardian, the process group and all orphans.
-    // Returns when nothing is left.
+    // Returns when nothing is left of them. Other guardians go on.
     void replace(std::optional<pid_t> command);
+
+    // Reaps the children of this process that have ended and are no guardians.
+    static void reap_orphans();
 
 private:
     void send(const Order& order);

@@ -39,6 +39,7 @@ int status_of(const std::string& path) {
     if (!node::die_with(parent)) ::_exit(exit_cannot_execute);
     in_child();
     program.signals.restore();
+    if (program.descriptors) ::setrlimit(RLIMIT_NOFILE, &*program.descriptors);
     Start start;
     if (::write(starter, "", 1) != 1 || ::read(starter, &start, sizeof start) != sizeof start) {
         ::_exit(exit_cannot_execute);  // The parent has ended.

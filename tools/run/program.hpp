@@ -10,6 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include <sys/resource.h>
+#include <optional>
 #include "node/os/descriptor.hpp"
 #include "protocol/time.hpp"
 #include "tools/run/signals.hpp"
@@ -25,6 +27,7 @@ inline constexpr int exit_not_found = 127;
 struct Program {
     std::vector<std::string> words;  // The command and its arguments.
     std::vector<std::pair<std::string, std::string>> environment;  // Added to the environment of this process.
+    std::optional<rlimit> descriptors{};  // Its limit, if `run` has raised its own.
     InheritedSignals signals{};  // The signal settings at the time when this struct is created.
     // How long its other processes, such as the logger of a script, may go on after the command has ended. The next
     // leader waits for them.

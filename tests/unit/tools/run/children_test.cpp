@@ -67,7 +67,7 @@ TEST(ReapingOrphansInRealTime, LeavesTheOwnChildToWhoeverWaitsForIt) {
                   const pid_t own = ::fork();
                   if (own == 0) ::_exit(7);
                   if (::waitid(P_PID, static_cast<id_t>(own), &dead, WEXITED | WNOWAIT) != 0) return false;
-                  reap_orphans(own);
+                  reap_orphans({own});
                   int status = 0;
                   return ::waitpid(orphan, nullptr, WNOHANG) < 0 && ::waitpid(own, &status, 0) == own &&
                          WEXITSTATUS(status) == 7;

@@ -1,4 +1,4 @@
-#include "tools/run/attempt.hpp"
+#include "tools/run/supervisor.hpp"
 
 #include <gtest/gtest.h>
 
@@ -30,16 +30,12 @@ bool holds_of_attempt(const std::string& script, const std::function<void(client
     const pid_t child = ::fork();
     if (child == 0) {
         const Program program{.words = {"/bin/sh", "-c", script}, .environment = {{"RUN", std::to_string(::getpid())}}};
-        Guardian guardian{program};
-        const Signals signals;
-        Terminal terminal;
+        Supervisor supervisor{{{program, {.run_dir = directory.path(), .election = {}, .grace = 1s}}}, std::nullopt};
         client::FakeNode node{directory.path()};
         std::thread life{[&] { node_life(node); }};
-        zmq::context_t context;
-        const Plan plan{.run_dir = directory.path(), .election = {}, .grace = 1s};
-        const Outcome outcome = Attempt{{context, guardian, signals, terminal}, plan}.run();
+        const Outcome outcome = supervisor.run();
         life.join();
-        ::_exit(holds(outcome, signals) ? 0 : 1);
+        ::_exit(holds(outcome, supervisor.signals()) ? 0 : 1);
     }
     int status = 0;
     while (::waitpid(child, &status, WUNTRACED) == child && WIFSTOPPED(status)) {

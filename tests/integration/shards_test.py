@@ -1,0 +1,131 @@
+"""`run --shards` with real daemons, judged by the journal of the commands."""
+
+import os
+import signal
+from collections import Counter
+
+import harness
+import manual
+from harness import until
+
+# The lock is the work: a second owner would find it taken.
+CONSUMER = """exec 9>../$BELLWETHER_ELECTION.lock
+flock -n 9 || echo $BELLWETHER_SHARD >>../twice
+echo $BELLWETHER_SHARD $BELLWETHER_SHARDS $HOST $BELLWETHER_TOKEN $$ >>../journal
+exec sleep 1000"""
+
+
+class _Shards(harness.TestCase):
+    def begin(self, nodes="a b c", config=""):
+        self.hosts = self.mesh(nodes, config)
+        self.addCleanup(lambda: self.assertFalse((self.hosts.folder / "twice").exists(), "UNSAFE: two owners"))
+        (self.hosts.folder / "journal").touch()
+        return self.hosts
+
+    def run_on(self, node, shards, *flags):
+        return node.spawn("bellwether", "run", "--election", "orders", "--shards", shards, "--restart", *flags, "--",
+                          "sh", "-c", CONSUMER)
+
+    def starts(self):
+        return [line.split() for line in (self.hosts.folder / "journal").read_text().splitlines()]
+
+    def living(self):
+        return [start for start in self.starts() if os.path.exists(f"/proc/{start[-1]}")]
+
+    def until_shares(self, **shares):
+        until(lambda: Counter(host for _, _, host, *_ in self.living()) == shares, f"the shares are {shares}")
+
+
+class TheSameLineOnAllHosts(_Shards):
+    def test_starts_each_shard_once_and_moves_only_those_of_a_host_that_leaves(self):
+        a, b, c = self.begin(config=manual.blocks("docs/shards.md", "toml")[0])
+        line = manual.blocks("docs/shards.md", "sh")[0].split(" -- ")[0].split()
+        runs = {node: node.spawn(*line, "--", "sh", "-c", CONSUMER) for node in (c, b, a)}
+        self.until_shares(a=4, b=4, c=4)
+        self.assertEqual(sorted((int(shard), count) for shard, count, *_ in self.starts()), [(n, "12") for n in range(12)])
+        self.assertEqual(len(os.listdir(f"/proc/{runs[a].pid}/task")), 3)  # Two are those of ZeroMQ.
+        self.assertEqual(len(runs[a].session()), 1 + 2 * 4)  # A guardian and a command for each shard that it owns.
+        until(lambda: b.cli("status", "--check", status=None).status == 0, "all is well")
+
+        a.cli("drain")
+        self.until_shares(b=6, c=6)
+        a.cli("undrain")
+        self.until_shares(a=4, b=4, c=4)
+        self.assertEqual(runs[c].stop(), -signal.SIGTERM)
+        self.until_shares(a=6, b=6)
+        self.assertEqual(len(self.starts()), 12 + 4 + 4 + 4)
+        self.assertEqual([each for each in b.http("/mesh").json["findings"] if each["severity"] != "info"], [])
+
+    def test_a_host_whose_check_fails_gets_none(self):
+        a, b, _ = self.begin()
+        (b.home / "fit").touch()
+        for node in (a, b):
+            self.run_on(node, 4, "--check", "test -e fit", "--check-interval", "100ms")
+        self.until_shares(b=4)
+        self.assertIn("4 shards of orders does not pass its check on a", b.until_finding("job_check_fails")["sentence"])
+        (a.home / "fit").touch()
+        self.until_shares(a=2, b=2)
+
+    def test_the_count_is_changed_host_by_host(self):
+        a, b, _ = self.begin()
+        runs = {node: self.run_on(node, 2) for node in (a, b)}
+        until(lambda: len(self.living()) == 2)
+        runs[a].stop()
+        self.run_on(a, 3)
+        self.assertIn("does not start as 3 shards on a", b.until_finding("shard_counts_differ")["sentence"])
+        self.until_shares(b=2)
+        runs[b].stop()
+        self.until_shares(a=3)
+
+
+class OneHost(_Shards):
+    def test_a_dead_command_or_guardian_ends_only_its_shard(self):
+        a, = self.begin("a")
+        self.run_on(a, 3)
+        self.until_shares(a=3)
+        first, second, third = (int(start[-1]) for start in self.starts())
+        os.kill(first, signal.SIGKILL)
+        os.kill(int(harness.run("ps", "-o", "ppid=", "-p", second).text), signal.SIGKILL)
+        until(lambda: len(self.starts()) == 5)
+        self.until_shares(a=3)
+        self.assertIn(str(third), [start[-1] for start in self.living()])
+
+    def test_nothing_outlives_a_run_that_is_killed_or_a_daemon_that_hangs(self):
+        a, = self.begin("a")
+        run = self.run_on(a, 20)
+        self.until_shares(a=20)
+        a.pause()
+        self.until_shares()
+        a.resume()
+        self.until_shares(a=20)
+        run.stop(signal.SIGKILL)
+        self.until_shares()
+
+    def test_256_fit_the_usual_limit_of_descriptors_which_the_commands_keep(self):
+        a, = self.begin("a")
+        done = a.run("sh", "-c", "ulimit -Sn 1024; bellwether run --election all --shards 256 -- sh -c 'ulimit -n'")
+        self.assertEqual(done.out.split(), ["1024"] * 256)
+
+    def test_wrong_calls_are_refused_once(self):
+        a, = self.begin("a")
+        for flags, words in ((["--shards", "257"], "257"), (["--shards", "2", "--once-per", "1d"], "has no shards"),
+                             (["--shards", "2", "--priority", "5"], "[elections.default]"),
+                             (["--shards", "9"], "add --election")):
+            self.assertEqual(a.cli("run", *flags, "--", "true", status=125).text.count(words), 1, flags)
+
+
+class BesideAnOlderVersion(_Shards):
+    def test_its_voters_elect_and_its_host_says_what_is_missing(self):
+        a, b, c = self.hosts = self.mesh(start=False)
+        b.bin = c.bin = harness.release("903320c")
+        self.hosts.boot()
+        (self.hosts.folder / "journal").touch()
+        self.run_on(a, 6)
+        self.until_shares(a=6)
+        refused = b.run(harness.BIN / "bellwether", "run", "--election", "mail", "--shards", 6, "--", "echo", "ran", status=125)
+        self.assertEqual(refused.out, "")
+        self.assertIn("older version that does not know shards", refused.err)
+
+
+if __name__ == "__main__":
+    harness.main()
