@@ -62,7 +62,8 @@ const std::vector<MeshTable>& mesh_tables() {
         }},
         {"local", {
             {"group", restart, may_differ,
-             stored(one_line(max_group_name), &Config::local, &Local::group), &Places::local_group},
+             stored(read_by(&TableReader::group, max_group_name), &Config::local, &Local::group),
+             &Places::local_group},
             {"watch", restart, may_differ,
              stored(one_of<Watchers>({"group", "everybody"}), &Config::local, &Local::watch)},
             {"tcp", restart, may_differ,

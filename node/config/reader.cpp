@@ -93,6 +93,15 @@ std::optional<Place> TableReader::lines(std::string_view key, std::string& into,
     });
 }
 
+std::optional<Place> TableReader::group(std::string_view key, std::string& into, std::size_t max_size) {
+    const Entry* entry = table_.find(key);
+    if (entry == nullptr || !std::holds_alternative<std::int64_t>(entry->value.data)) return text(key, into, max_size);
+    std::int64_t number{};
+    const auto place = integer_in(key, number, 0, max_group_id);
+    if (place) into = std::to_string(number);
+    return place;
+}
+
 std::optional<Place> TableReader::directory(std::string_view key, std::filesystem::path& into, std::size_t max_size) {
     std::string written = into.string();
     const auto place = text(key, written, max_size);

@@ -31,6 +31,8 @@ public:
     // Also accepts line breaks and tabs.
     std::optional<Place> lines(std::string_view key, std::string& into, std::size_t max_size);
     std::optional<Place> directory(std::string_view key, std::filesystem::path& into, std::size_t max_size);
+    // Accepts a name, or a number with or without quotes.
+    std::optional<Place> group(std::string_view key, std::string& into, std::size_t max_size);
     // Accepts 1 to max_size characters of [a-zA-Z0-9_-].
     std::optional<Place> name(std::string_view key, std::string& into, std::size_t max_size);
     std::optional<Place> boolean(std::string_view key, bool& into);

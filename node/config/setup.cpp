@@ -4,7 +4,10 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <charconv>
 #include <vector>
+
+#include "node/config/values.hpp"
 
 namespace bellwether::node {
 
@@ -15,7 +18,11 @@ std::optional<gid_t> find_group(const std::string& name) {
     while (getgrnam_r(name.c_str(), &entry, text.data(), text.size(), &found) == ERANGE) {
         text.resize(text.size() * 2);
     }
-    return found == nullptr ? std::nullopt : std::optional{entry.gr_gid};
+    if (found != nullptr) return entry.gr_gid;
+    gid_t number{};
+    const char* const end = name.data() + name.size();
+    const auto [rest, error] = std::from_chars(name.data(), end, number);
+    return error == std::errc{} && rest == end && number <= max_group_id ? std::optional{number} : std::nullopt;
 }
 
 ConfigErrors errors_on_this_host(const Config& config) {
@@ -23,7 +30,7 @@ ConfigErrors errors_on_this_host(const Config& config) {
     if (const std::string& group = config.local.group; !group.empty() && !find_group(group)) {
         report(errors, config.local.group_place,
                "local.group: this host has no group " + quote(group) +
-                   ": create it, or name one that exists on every host");
+                   ": create it, name one that exists on every host, or give its number");
     }
     return errors;
 }

@@ -20,7 +20,7 @@ namespace bellwether::node {
 // The check that this node makes: none if it is an observer that votes no more.
 [[nodiscard]] HealthCheck check_of(const Config& config, const NodeConfig& self);
 
-// Returns nothing if this host has no group with that name.
+// Returns nothing if this host has no group with that name. A number needs no entry in /etc/group.
 [[nodiscard]] std::optional<gid_t> find_group(const std::string& name);
 
 // ConfigErrors that prevent a daemon from starting on this host, although the file may be right for other hosts.

@@ -12,6 +12,8 @@
 
 namespace bellwether::node {
 
+inline constexpr std::uint32_t max_group_id = 0xFFFF'FFFE;  // For chown(), the next one means no group.
+
 // Accepts a whole number and one of the units ns, us, ms, s, m, h, as in "50ms".
 [[nodiscard]] std::variant<protocol::Duration, Refusal> parse_duration(std::string_view text);
 

@@ -27,8 +27,19 @@ TEST(ErrorsOnThisHost, TellOfAGroupThatIsMissingWhereTheFileNamesIt) {
     const ConfigErrors errors = errors_on_this_host(config);
     ASSERT_EQ(errors.size(), 1U);
     EXPECT_EQ(to_line("mesh.toml", errors[0]),
-              "mesh.toml:19:9: local.group: this host has no group \"no-such-group-here\": create it, or name one that "
-              "exists on every host");
+              "mesh.toml:19:9: local.group: this host has no group \"no-such-group-here\": create it, name one that "
+              "exists on every host, or give its number");
+}
+
+TEST(ErrorsOnThisHost, AreNoneForTheNumberOfAGroupWithoutAName) {
+    for (const std::string written : {"61234", "\"61234\""}) {
+        const Config config = parsed(with("[local]\ngroup = " + written + "\n"));
+        EXPECT_TRUE(errors_on_this_host(config).empty());
+        EXPECT_EQ(find_group(config.local.group), 61234U);
+    }
+    for (const char* wrong : {"-1", "4294967295", "4294967296", "61234x", " 61234"}) {
+        EXPECT_EQ(find_group(wrong), std::nullopt) << wrong;
+    }
 }
 
 using protocol::ElectionName;

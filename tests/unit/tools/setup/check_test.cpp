@@ -113,7 +113,7 @@ group = "no-such-group-here"
     EXPECT_EQ(outcome.exit_status, 0);
     EXPECT_EQ(outcome.err, file +
                                ":8:9: warning: local.group: this host has no group \"no-such-group-here\": create it, "
-                               "or name one that exists on every host\n");
+                               "name one that exists on every host, or give its number\n");
 }
 
 TEST_F(Check, WarnsWithoutRefusing) {
