@@ -37,19 +37,44 @@ constexpr std::size_t longest_line = 200;
 constexpr Duration look_interval = 20ms;  // The end of a process that has closed its output is found by looking.
 constexpr Duration time_to_die = 500ms;
 
-// `timeout` ends the check even if this process is killed.
-pid_t start(const HealthCheck& check, int output) {
-    const std::string limit = std::to_string(check.timeout / 1s + 2);
+// Ends the check even if this process is killed: a second shell waits for the end of its input, a pipe from this
+// process, and then kills the process group. It is no child of the check, whose `wait` would wait for it.
+constexpr const char* watchdog = "( (read -r _ <&3; kill -s KILL 0) >&- 2>&- & ) 3<&0; exec </dev/null; ";
+
+struct Pipe {
+    Descriptor read_end;
+    Descriptor write_end;
+};
+
+Pipe open_pipe() {
+    std::array<int, 2> ends{};
+    if (::pipe2(ends.data(), O_CLOEXEC) != 0) throw std::system_error{errno, std::generic_category(), "cannot start"};
+    return {.read_end = Descriptor{ends[0]}, .write_end = Descriptor{ends[1]}};
+}
+
+struct Started {
+    pid_t pid{};
+    Descriptor output;
+    Descriptor input;  // The check is killed when this is closed.
+};
+
+// Throws std::system_error.
+Started start(const HealthCheck& check) {
+    Pipe input = open_pipe();
+    Pipe output = open_pipe();
+    (void)::fcntl(output.read_end.get(), F_SETFL, O_NONBLOCK);
+    const std::string script = watchdog + script_of(check);
     // The script is not among the arguments, where `pgrep -f PATTERN` would find itself. A service manager would take
     // messages of the check for the daemon's.
-    const Child child = Child::execute(
-        {.words = {"timeout", "-s", "KILL", limit, "/bin/sh", "-c", "eval \"$BELLWETHER_CHECK\""},
-         .variables = {"BELLWETHER_CHECK=" + script_of(check), "NOTIFY_SOCKET", "WATCHDOG_PID", "WATCHDOG_USEC"},
-         .output = output,
-         .dies_with_thread = false});
+    const Child child =
+        Child::execute({.words = {"/bin/sh", "-c", "eval \"$BELLWETHER_CHECK\""},
+                        .variables = {"BELLWETHER_CHECK=" + script, "NOTIFY_SOCKET", "WATCHDOG_PID", "WATCHDOG_USEC"},
+                        .input = input.read_end.get(),
+                        .output = output.write_end.get(),
+                        .dies_with_thread = false});
     // The daemon runs before other work; its check does not.
     (void)::setpriority(PRIO_PGRP, static_cast<id_t>(child.pid), 0);
-    return child.pid;
+    return {.pid = child.pid, .output = std::move(output.read_end), .input = std::move(input.write_end)};
 }
 
 // Reads what is there, and keeps the end. False once all writers have closed it.
@@ -150,26 +175,18 @@ bool CheckRun::is_stuck() {
 
 std::optional<CheckResult> CheckRun::run(const HealthCheck& check, int stop) {
     if (is_stuck()) return failure("the last check hangs in the kernel and cannot be ended");
-    std::array<int, 2> ends{};
-    if (::pipe2(ends.data(), O_CLOEXEC) != 0) {
-        return failure("cannot start: " + std::generic_category().message(errno));
-    }
-    const Descriptor output_end{ends[0]};
-    (void)::fcntl(output_end.get(), F_SETFL, O_NONBLOCK);
-    Descriptor input_end{ends[1]};
     const Time deadline = clock_now() + check.timeout;
-    pid_t pid = 0;
+    Started started;
     try {
-        pid = start(check, input_end.get());
+        started = start(check);
     } catch (const std::system_error& error) {
         return failure(error.what());
     }
-    input_end = Descriptor{};
     std::string output;
-    const End end = await(pid, output_end.get(), stop, deadline, output);
-    const auto status = end_group(pid);
+    const End end = await(started.pid, started.output.get(), stop, deadline, output);
+    const auto status = end_group(started.pid);
     reap_adopted();
-    if (!status) last_ = pid;
+    if (!status) last_ = started.pid;
     if (end == End::stopped) return std::nullopt;
     std::string line = last_line(output);
     if (end == End::late)

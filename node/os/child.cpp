@@ -40,14 +40,16 @@ void reset_signals() {
 }
 
 // Leaves only the three standard descriptors, and the channel until the program is executed. Returns the channel.
-int arrange_descriptors(int output, int channel) {
+int arrange_descriptors(int input, int output, int channel) {
     constexpr int kept = STDERR_FILENO + 1;
+    if (input >= 0) ::dup2(input, STDIN_FILENO);
     if (output >= 0) {
         ::dup2(output, STDOUT_FILENO);
         ::dup2(output, STDERR_FILENO);
     }
     if (channel != kept) ::dup3(channel, kept, O_CLOEXEC);
     close_from(kept + 1);
+    if (input >= 0) return kept;
     ::close(STDIN_FILENO);
     (void)::open("/dev/null", O_RDONLY);  // Gets the lowest number.
     return kept;
@@ -79,7 +81,7 @@ Child Child::execute(const Program& program) {
     const pid_t parent = ::getpid();
     const Child child = fork([&](Descriptor to_parent) {
         if (program.dies_with_thread && !die_with(parent)) ::_exit(exit_not_started);
-        const int report = arrange_descriptors(program.output, to_parent.release());
+        const int report = arrange_descriptors(program.input, program.output, to_parent.release());
         reset_signals();
         ::execvpe(words.front(), words.data(), variables.data());
         const int error = errno;

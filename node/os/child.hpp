@@ -16,12 +16,13 @@ struct Child {
     struct Program {
         std::vector<std::string> words;  // The first one is looked for in PATH, unless it has a slash.
         std::vector<std::string> variables{};  // NAME=VALUE adds to the environment of this process; NAME removes.
+        int input = -1;  // For standard input; -1: /dev/null.
         int output = -1;  // For standard output and standard error; -1: those of this process.
         bool dies_with_thread = true;  // The kernel kills it when the thread that started it ends.
     };
 
-    // Executes the program without input, and with none of our other descriptors and signal settings. Throws
-    // std::system_error, which names the program.
+    // Executes the program with none of our other descriptors and signal settings. Throws std::system_error, which
+    // names the program.
     [[nodiscard]] static Child execute(const Program& program);
     // Runs `life` in a copy of this process, with the other end of `channel`. It must need no lock that another thread
     // may hold. Throws std::system_error.

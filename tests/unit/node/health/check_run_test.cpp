@@ -91,6 +91,10 @@ TEST_F(ACheck, LeavesNothingInTheBackground) {
     EXPECT_TRUE(are_dead(pids));
 }
 
+TEST_F(ACheck, HasNoInputAndWaitsOnlyForItsOwnChildren) {
+    EXPECT_EQ(result_of("read -r line; true & wait; echo done").text, "done");
+}
+
 TEST_F(ACheck, ThatPrintsWithoutEndFillsNoMemory) {
     const CheckResult result =
         result_of("yes | head -c 50000000; printf 'done\\033[31m%s' $(yes ä | head -500 | tr -d '\\n')");
