@@ -33,6 +33,7 @@
 #include "node/health/check_run.hpp"
 #include "node/log/log.hpp"
 #include "node/os/file_watch.hpp"
+#include "node/os/time_zone.hpp"
 #include "node/service.hpp"
 #include "node/state/database.hpp"
 #include "node/state/state_file.hpp"
@@ -173,6 +174,11 @@ void warn_of_few_descriptors(const Config& config) {
                  allowed.rlim_cur, needed);
 }
 
+void warn_of_missing_time_zone() {
+    const auto missing = missing_time_zone();
+    if (missing) spdlog::warn("{}; until then, callers over HTTP that send no utc_offset get slots in UTC", *missing);
+}
+
 // All threads start and end within this function.
 ExitStatus run_daemon(const Options& options, const Config& config, const NodeConfig& self,
                       const Directories& directories) {
@@ -182,6 +188,7 @@ ExitStatus run_daemon(const Options& options, const Config& config, const NodeCo
     const Log log{log_options(options)};
     try {
         warn_of_few_descriptors(config);
+        warn_of_missing_time_zone();
         for (const ConfigError& warning : config.warnings) spdlog::warn("{}", to_line(config.file, warning));
         std::optional<FileWatch> watch;
         if (options.auto_reload) {

@@ -21,6 +21,7 @@
 #include "client/clock.hpp"
 #include "client/control.hpp"
 #include "node/os/descriptor.hpp"
+#include "node/os/time_zone.hpp"
 #include "protocol/jobs/slot.hpp"
 #include "protocol/wording.hpp"
 #include "tools/cli/exit_status.hpp"
@@ -292,6 +293,7 @@ void require_fit_for_shards(const RunOptions& options) {
 int run_run(const RunOptions& options) {
     try {
         require_descriptors();
+        if (options.session.once) node::require_time_zone();
         if (options.command.empty() || !options.misplaced.empty()) {
             throw Failure{exit_bad_call, "the command comes after --: bellwether run --election NAME -- COMMAND..."};
         }
