@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <poll.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -10,7 +9,9 @@
 #include <csignal>
 #include <system_error>
 
+#include "client/clock.hpp"
 #include "node/os/child.hpp"
+#include "node/os/descriptor.hpp"
 
 namespace bellwether::bench {
 
@@ -27,20 +28,21 @@ Process::Process(const std::vector<std::string>& words, const std::filesystem::p
     const node::Descriptor output{
         made(::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600), "cannot write a log")};
     pid_ = node::Child::execute({.words = words, .output = output.get()}).pid;
-    pidfd_ = node::Descriptor{static_cast<int>(::syscall(SYS_pidfd_open, pid_, 0))};
-    if (!pidfd_) {
-        const int error = errno;
-        kill();
-        throw std::system_error{error, std::generic_category(), "cannot watch a process"};
-    }
 }
 
 // It is not reaped before kill(), so the pid is not that of another process.
 void Process::send(int signal) const { ::kill(pid_, signal); }
 
+// It polls, because some sandboxes refuse pidfd_open. No figure is taken from this time.
 bool Process::has_ended(std::chrono::milliseconds within) const {
-    pollfd end{.fd = pidfd_.get(), .events = POLLIN, .revents = 0};
-    return ::poll(&end, 1, static_cast<int>(within.count())) > 0;
+    constexpr int poll_interval_ms = 5;
+    if (pid_ == 0) return true;
+    for (const protocol::Time deadline = client::now() + within;;) {
+        siginfo_t end{};
+        const int result = ::waitid(P_PID, static_cast<id_t>(pid_), &end, WEXITED | WNOHANG | WNOWAIT);
+        if (result != 0 || end.si_pid == pid_) return true;
+        if (client::now() >= deadline || ::poll(nullptr, 0, poll_interval_ms) < 0) return false;
+    }
 }
 
 void Process::kill() {

@@ -8,8 +8,6 @@
 #include <string>
 #include <vector>
 
-#include "node/os/descriptor.hpp"
-
 namespace bellwether::bench {
 
 // Start it on the main thread: the kernel kills it when the thread that started it ends.
@@ -30,7 +28,6 @@ public:
 
 private:
     pid_t pid_{};
-    node::Descriptor pidfd_;
 };
 
 }  // namespace bellwether::bench
