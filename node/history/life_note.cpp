@@ -88,7 +88,7 @@ void LifeNote::write(std::string_view words) const {
     std::replace(note.begin(), note.end(), '\n', ' ');
     note.resize(note_size - 1, ' ');
     note += '\n';
-    (void)::pwrite(file_.get(), note.data(), note.size(), 0);
+    [[maybe_unused]] const auto written = ::pwrite(file_.get(), note.data(), note.size(), 0);
 }
 
 }  // namespace bellwether::node
