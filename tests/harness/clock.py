@@ -5,7 +5,7 @@ import os
 import tempfile
 from pathlib import Path
 
-from .places import need
+from .places import need, need_preloading
 from .process import run
 
 
@@ -19,5 +19,6 @@ def _library() -> Path:
 
 def clock_ahead(seconds: int) -> dict[str, str]:
     """The variables for a daemon or command whose time of day is ahead by so much."""
+    need_preloading()
     return {"LD_PRELOAD": str(_library()), "CLOCK_AHEAD": str(seconds),
             "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"}

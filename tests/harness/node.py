@@ -144,6 +144,10 @@ class Node:
 
     # --- Commands on this host. They find its programs in PATH, its daemon, and its name in $HOST ---
 
+    def confine(self, *prefix: Word) -> None:
+        """From now on its daemon and its commands are started through this command."""
+        self._enter = [*self._enter, *prefix]
+
     def run(self, *command: Word, env: Variables = None, **options: Any) -> Result:
         return run(*self._enter, *command, **(self._surroundings(env) | options))
 

@@ -35,6 +35,11 @@ def need(*programs: str) -> None:
             raise SkipTest(f"{program} is not installed")
 
 
+def need_preloading() -> None:
+    if b"/ld-linux" not in (BIN / "bellwetherd").read_bytes()[:4096]:
+        raise SkipTest("static programs ignore LD_PRELOAD, with which it sets their clock")
+
+
 def need_root(purpose: str) -> None:
     if os.geteuid() != 0:
         raise SkipTest(f"it needs root {purpose}")

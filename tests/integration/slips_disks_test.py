@@ -128,6 +128,7 @@ class Restores(_Disks):
 
     def test_a_host_that_is_restored_with_the_time_of_its_backup_says_why_it_stays_out(self):
         harness.need("cc")
+        harness.places.need_preloading()
         _, _, c = mesh = self.mesh("a b c", ALL, lease=1, start=False)
         c.run("cc", "-shared", "-fPIC", "-x", "c", "-o", "yesterday.so", "-", input=YESTERDAY)
         yesterday = {"LD_PRELOAD": f"{c.home}/yesterday.so", "ASAN_OPTIONS": "verify_asan_link_order=0"}
