@@ -17,6 +17,7 @@ include(GNUInstallDirs)
 option(BELLWETHER_CRASH_POINTS "Let tests kill the daemon at named places of a write; never for use" OFF)
 option(BELLWETHER_PLANTED_BUGS "Build `mutants`, which breaks rules in a copy of protocol/ to see that tests notice" OFF)
 option(BELLWETHER_UNITY "Compile the sources of a library together, so that its templates are compiled once" ON)
+option(BELLWETHER_STATIC "For tools/release.sh, which links the programs statically" OFF)
 set(BELLWETHER_SANITIZE "" CACHE STRING "What -fsanitize= is given; see CMakePresets.json")
 
 # A compiler needs up to 2 GB for a whole library, and half of that for 16 sources.
@@ -214,6 +215,9 @@ bellwether_sources(sources tools/cli/main.cpp)
 bellwether_program(bellwether SOURCES ${sources} LINK bellwether_cli bellwether_client bellwether_config
                    bellwether_version CLI11::CLI11 nlohmann_json::nlohmann_json)
 
+if(BELLWETHER_STATIC)
+    include(packaging/static/programs.cmake)
+endif()
 include(packaging/install.cmake)
 include(packaging/packages.cmake)
 

@@ -4,12 +4,14 @@ set -euo pipefail
 
 usage() {
     cat <<'EOF'
-Usage: tools/install-dependencies.sh [--test] [--ci] [--package] [--list]
+Usage: tools/install-dependencies.sh [--test] [--ci] [--package] [--release=ARCH] [--list]
 
   --test     also install what tools/test.sh needs
   --ci       also install what .ci/run needs: linters, a browser, other languages, and the servers HAProxy, nginx and
              PostgreSQL, which Debian starts; of cron it only unpacks the program
   --package  also install what tools/package.sh needs
+  --release=ARCH
+             also install what tools/release.sh needs for amd64 or arm64
   --list     only print the names, one per line
 
 Installs the Debian packages that bellwether needs and that are missing.
@@ -47,6 +49,8 @@ ci_packages=(
     systemd                                                    # Checks the unit files; it need not run.
 )
 package_packages=(dpkg-dev file help2man) # For the dependencies of a package, the types of files, and the man pages.
+release_packages=(dpkg-dev make)          # Unpack and build Debian's sources.
+declare -A cross_compilers=([amd64]=g++-x86-64-linux-gnu [arm64]=g++-aarch64-linux-gnu)
 
 packages=("${build_packages[@]}")
 list_only=false unpacked=()
@@ -61,6 +65,11 @@ for argument in "$@"; do
             [[ -x /usr/sbin/cron || -x $cron ]] || unpacked+=(cron)
             ;;
         --package) packages+=("${package_packages[@]}") ;;
+        --release=amd64 | --release=arm64)
+            packages+=("${release_packages[@]}")
+            arch=${argument#*=}
+            [[ $arch == "$(dpkg --print-architecture 2>/dev/null)" ]] || packages+=("${cross_compilers[$arch]}")
+            ;;
         --list) list_only=true ;;
         -h | --help) usage && exit 0 ;;
         *) usage >&2 && exit 2 ;;
