@@ -1,6 +1,6 @@
 #!/usr/bin/python3 -B
 """Measures bellwether, etcd and keepalived one after the other on this host, five nodes each: how long there is no
-leader after kill -9 of the one there was, and how much processor time an idle node takes.
+leader after kill -9 of the one there was, and how much processor time and memory an idle node takes.
 
 With --fault it runs each timing of bellwether and `etcdctl lock` side by side in faulty networks instead, three nodes
 each, and counts how often a job loses its leadership though its host has not failed.
@@ -54,6 +54,10 @@ class Node:
     def cpu_seconds(self) -> float:
         return sum(each.ticks for each in self.process.session()) / os.sysconf("SC_CLK_TCK")
 
+    def resident_mb(self) -> float:
+        pages = sum(int(Path(f"/proc/{each.pid}/statm").read_text().split()[1]) for each in self.process.session())
+        return pages * os.sysconf("SC_PAGESIZE") / 1e6
+
 
 def hear(nodes: list[Node], seconds: float) -> Iterator[float]:
     """For that time, keeps up with the roles of the nodes, and yields the time whenever one comes to lead."""
@@ -99,7 +103,8 @@ def measure(nodes: list[Node], options: argparse.Namespace) -> dict[str, float]:
     await_calm(nodes, options.seconds)
     minutes = (time.monotonic() - begin) / 60
     idle = statistics.median((node.cpu_seconds() - spent) / minutes for node, spent in zip(nodes, before))
-    return {"crash": statistics.median(gaps), "idle": idle}
+    memory = statistics.median(node.resident_mb() for node in nodes)
+    return {"crash": statistics.median(gaps), "idle": idle, "memory": memory}
 
 
 def measure_bellwether(stack: ExitStack, folder: Path, options: argparse.Namespace) -> dict[str, float]:
@@ -108,7 +113,8 @@ def measure_bellwether(stack: ExitStack, folder: Path, options: argparse.Namespa
                 "--rounds", options.rounds, "--for", f"{options.seconds}s", "--json", *timing,
                 env=os.environ | {"TMPDIR": str(folder)}, stderr=None)
     figures = {figure["name"]: figure["median"] for figure in bench.json["figures"]}
-    return {"crash": figures["crash"] or float("nan"), "idle": figures["idle_voter"]}
+    return {"crash": figures["crash"] or float("nan"), "idle": figures["idle_voter"],
+            "memory": figures["memory_voter"]}
 
 
 def measure_etcd(stack: ExitStack, folder: Path, options: argparse.Namespace) -> dict[str, float]:
@@ -154,7 +160,7 @@ def main() -> None:
         with cleaning_up("compare") as stack:
             return side_by_side.compare(stack, tool, options.fault, options.seconds, options.every)
     measurements = {options.bellwether: measure_bellwether, "etcd": measure_etcd, "keepalived": measure_keepalived}
-    print(f"{'':12}{'kill -9 of the leader':>24}{'an idle node':>16}")
+    print(f"{'':12}{'kill -9 of the leader':>24}{'an idle node':>16}{'its memory':>13}")
     for program, function in measurements.items():
         if not shutil.which(program):
             print(f"{Path(program).name:12}{'not installed':>24}")
@@ -162,7 +168,8 @@ def main() -> None:
         with cleaning_up("compare") as stack:
             require_namespaces()
             figures = function(stack, temporary_folder(stack), options)
-        print(f"{Path(program).name:12}{figures['crash']:21.0f} ms{figures['idle']:10.2f} s/min", flush=True)
+        print(f"{Path(program).name:12}{figures['crash']:21.0f} ms{figures['idle']:10.2f} s/min"
+              f"{figures['memory']:10.1f} MB", flush=True)
 
 
 if __name__ == "__main__":
