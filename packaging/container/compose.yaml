@@ -1,4 +1,5 @@
 # Three nodes on one host, and with `--profile web` a service that runs beside one of them: docs/containers.md.
+# For that profile, append web/election.toml to mesh.toml.
 x-container: &container
   # The owner of the key files on the host, because a mount keeps their owner and mode.
   user: "${KEY_OWNER:-1000}"
