@@ -2,6 +2,7 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [statefulset.yaml]
+configurations: [labels.yaml]
 # For images in a registry, add newName: registry.example.org/NAME.
 images:
   - {name: bellwether, newTag: 0.2.0}
