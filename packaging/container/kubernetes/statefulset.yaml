@@ -102,9 +102,11 @@ spec:
             - {name: state, mountPath: /var/lib/bellwether}
             - {name: run, mountPath: /run/bellwether}
       containers:
-        # No probes: the service does not run in the pods that wait, and they must be ready, too.
+        # No probes: the service does not run in the pods that wait, and they must be ready, too. So a rollout does not
+        # notice a broken release; upgrade.sh does.
         - name: web
           image: bellwether-web:0.2.0
+          # With IPv6, write http://[$(POD_IP)]:8080.
           command: [bellwether, run, --election, web, --restart, --metadata, "url=http://$(POD_IP):8080", --, web]
           env:
             - name: POD_IP
