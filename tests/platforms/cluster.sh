@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # A Kubernetes of one node. Run it in an `engine` box (box.sh), after images.py; it ends with the box.
-# etcd, API server, controllers, scheduler, kubelet, containerd, runc, CNI bridge, CoreDNS, six local volumes; no kube-proxy.
+# etcd, API server, controllers, scheduler, kubelet, containerd, runc, CNI bridge, CoreDNS and eight local volumes.
+# It has no kube-proxy.
 set -euo pipefail
 [[ -e /run/booted && -z $(ip route) ]] || { echo "only in a new engine box" >&2 && exit 2; }
 mkdir -p /k /etc/cni/net.d && cd /k
@@ -85,7 +86,7 @@ cat >Corefile <<EOT
 }
 EOT
 start coredns
-for n in {1..6}; do
+for n in {1..8}; do
     mkdir -p "/k/volume$n"
     cat <<EOT
 ---

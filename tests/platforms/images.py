@@ -1,9 +1,13 @@
 """Builds the images as docs/containers.md says, and saves them in /share/images.tar for the other boxes."""
 
 import boxes
+import harness
 
 DAEMON, WEB = f"bellwether:{boxes.VERSION}", f"bellwether-web:{boxes.VERSION}"
-DOWNGRADE = "USER root\nRUN --mount=type=bind,source=old.deb,target=/old.deb dpkg --install /old.deb"
+DOWNGRADE = ("USER root\nRUN --mount=type=bind,source=old.deb,target=/old.deb apt-get update && "
+             "apt-get install --yes --no-install-recommends --allow-downgrades /old.deb")
+# Later releases of the service.
+RELEASES = {"good": "exec /job.sh /web.py", "ends": "exit 1", "hangs": "exec sleep infinity"}
 
 
 class Images(boxes.TestCase):
@@ -17,12 +21,17 @@ class Images(boxes.TestCase):
 
         box.sh("""podman import --change "ENV=PATH=$PATH" /share/base.tar localhost/debian:12-slim
             tar -C /usr/bin -c catatonit | podman import --change 'ENTRYPOINT=["/catatonit","-P"]' - localhost/pause""")
+        derive("python:3.12-slim", "debian:12-slim", "RUN apt-get update && apt-get install --yes "
+               "--no-install-recommends python3 && ln -s python3 /usr/bin/python")
         box.sh(boxes.printed("containers.md", "docker build"))
+        derive("bare", "scratch", boxes.printed("containers.md", "COPY --from"))
+        self.build_dockerfile_of_0_2_0(box)
         # The service also keeps the journal.
         box.sh(r"printf '#!/bin/sh\nexec /job.sh /web.py\n' | install /dev/stdin web")
         derive(WEB, WEB, "RUN mv /usr/local/bin/web /web.py", "COPY tests/platforms/job.sh /",
                "COPY web /usr/local/bin/")
-        derive("python:3.12-slim", WEB, "RUN ln -s python3 /usr/bin/python")
+        for tag, service in RELEASES.items():
+            derive(f"bellwether-web:{tag}", WEB, f"RUN sed -i 's|^exec.*|{service}|' /usr/local/bin/web")
         if (boxes.SHARE / "old.deb").exists():
             box.sh("cp /share/old.deb .")
             derive("bellwether:old", DAEMON, DOWNGRADE, "USER bellwether")
@@ -33,3 +42,9 @@ class Images(boxes.TestCase):
         (boxes.SHARE / "images.tar").unlink(missing_ok=True)
         box.sh("podman save --multi-image-archive --output /share/images.tar "
                + " ".join(f"docker.io/library/{name}" for name in names))
+
+    def build_dockerfile_of_0_2_0(self, box):
+        file = harness.run("git", "-C", harness.ROOT, "show", "903320c:packaging/container/web/Dockerfile").out
+        (boxes.SHARE / "Dockerfile").write_text(file.replace("bellwether:0.2.0", DAEMON))
+        box.sh("docker build -t earlier -f /share/Dockerfile packaging/container/web")
+        self.assertIn(boxes.VERSION, box.sh("docker run --rm --network none earlier bellwether --version"))

@@ -33,15 +33,19 @@ class Compose(boxes.TestCase):
         self.start_again(act.node)
         with self.step("all restart"):
             self.host.sh(printed("--force-recreate"))
+        self.host.sh(printed("--entrypoint tar") + "diff -r archives /srv/build/archives")
+        self.check_bare_image()
         self.check_revoked_key()
         self.check_orphans()
         self.host.sh("docker compose --profile web down")
+        self.host.sh("sed -i '/^.elections.web/,$d' mesh.toml")
         self.check_replicas()
 
     @boxes.needs_old_package
     def test_an_upgrade(self):
         self.tag(boxes.VERSION, "new")
         self.tag("old", boxes.VERSION)
+        self.host.sh("sed -i /^required/d web/election.toml")
         self.install()
         self.assertNotIn(boxes.VERSION, self.versions())
         with self.step("the upgrade"):
@@ -63,6 +67,16 @@ class Compose(boxes.TestCase):
     def start_again(self, node):
         self.host.sh("docker compose --profile web start")
         self.host.until(f"docker compose exec {node} bellwether status --ready")
+
+    def check_bare_image(self):
+        def run(options, status, zone="UTC"):
+            return self.host.sh(f"""docker run --rm --network none --user 1000 --env TZ={zone} \\
+                --volume container_run-a:/run/bellwether docker.io/library/bare \\
+                bellwether run --election bare {options} -- bellwether --version""", status)
+
+        self.assertIn(boxes.VERSION, run("--wait 30s", 0))
+        self.assertIn("cannot start /bin/sh", run("--wait 3s --check true", 124))
+        self.assertIn("no zone file /usr/share/zoneinfo/Asia/Tokyo", run("--once-per 1d", 125, "Asia/Tokyo"))
 
     def check_revoked_key(self):
         self.host.sh("for step in new use-new drop-old; do bellwether keygen --mesh mesh.toml --$step-key a; done")

@@ -8,6 +8,7 @@ import harness
 
 LOGS = "tail -n 500 /var/log/containers/*; timeout 10 kubectl get events,pods"
 ROLLOUT = "kubectl rollout status statefulset/bellwether"
+UNPACK = "tar -xf /srv/build/archives/*.tar.gz -C /tmp; /tmp/bellwether-*/install.sh\n"
 JOURNAL = {"name": "journal", "mountPath": "/share/journal"}
 
 
@@ -32,7 +33,7 @@ class Kubernetes(boxes.TestCase):
 
     def test_a_new_mesh(self):
         self.check_pod_security()
-        self.node.sh("apt install /share/new.deb\n" + printed("settings.toml"))
+        self.node.sh(UNPACK + printed("cat settings.toml"))
         self.check_callers()
         self.check_disruption_budget()
         for _ in range(3):
@@ -48,6 +49,34 @@ class Kubernetes(boxes.TestCase):
         self.until_well(voters=3)
         self.check_stopped_api_server()
 
+    def test_releases_of_the_service(self):
+        self.node.sh(UNPACK + printed("cat settings.toml"))
+        self.until_well(voters=3)
+        for tag in "ends", "hangs", "missing":
+            with self.step(f"a release that is taken back ({tag})", 30, restarts=tag != "missing"):
+                self.assertIn("all pods run the old release", self.upgrade_to(tag, status=1))
+            self.assertEqual(self.tags(), [boxes.VERSION] * 3)
+            self.until_well(voters=3)
+        with self.step("a good release", boxes.LEASE):
+            self.upgrade_to("good", status=0)
+        self.assertEqual(self.tags(), ["good"] * 3)
+        self.check_plain_rollout_of_broken_release()
+
+    def test_a_second_copy(self):
+        self.node.sh(UNPACK + printed("cat settings.toml"))
+        # Its job has a journal of its own, as its tokens are those of another mesh.
+        self.node.sh("install -m 666 /dev/null /run/second; sed -i 's|\"path\": \"[^\"]*|\"path\": \"/run/second|' "
+                     "journal.json")
+        self.node.sh(printed("namePrefix").replace("cp *.yaml", "cp journal.json *.yaml"))
+        self.node.sh("kubectl rollout status statefulset/shop-bellwether")
+        for name in "bellwether", "shop-bellwether":
+            self.node.until(f"curl --fail http://{name}:7180/elections/web && curl http://{name}:8080/")
+            self.assertRegex(self.node.sh(f"curl --silent http://{name}:8080/"), f"^{name}-. has token")
+            pods = self.node.sh(f"kubectl get endpointslices --selector kubernetes.io/service-name={name} "
+                                "--output jsonpath={..targetRef.name}")
+            self.assertEqual(sorted(pods.split()), [f"{name}-{number}" for number in range(3)])
+            self.node.until(f"kubectl get pdb/{name} --output jsonpath={{.status.expectedPods}} | grep -x 3")
+
     @boxes.needs_old_package
     def test_an_upgrade(self):
         manifest = harness.run("git", "-C", harness.ROOT, "show", "2b569dc:packaging/container/kubernetes.yaml").out
@@ -55,7 +84,7 @@ class Kubernetes(boxes.TestCase):
         job = {"name": "web", "image": "bellwether-web:old",
                "volumeMounts": [JOURNAL, {"name": "run", "mountPath": "/run/bellwether"}]}
         self.node.sh(f"""apt install /share/old.deb
-            {printed("settings.toml").splitlines()[0]}
+            {printed("cat settings.toml").splitlines()[0]}
             bellwether keygen --mesh mesh.toml
             kubectl create configmap bellwether --from-file=mesh.toml
             kubectl create secret generic bellwether-keys --from-file=keys
@@ -65,7 +94,7 @@ class Kubernetes(boxes.TestCase):
             kubectl apply -k .""")
         self.until_well(voters=3)
         with self.step("the upgrade"):
-            self.node.sh(f"grep -v ^names settings.toml >>mesh.toml; kubectl apply -k .; {ROLLOUT}")
+            self.node.sh(f"grep -Ev '^(names|required)' settings.toml >>mesh.toml; kubectl apply -k .; {ROLLOUT}")
         self.until_well(voters=3)
         self.assertNotIn(":old", self.node.sh("kubectl get pods --output yaml"))
 
@@ -74,6 +103,23 @@ class Kubernetes(boxes.TestCase):
             self.node.until(f"kubectl exec bellwether-{number} -c web -- bellwether status --check | "
                             f"grep 'voters_up={voters} voters={voters}'")
         self.node.sh(ROLLOUT)
+
+    def set_tag(self, tag):
+        self.node.sh(f"sed -i '/bellwether-web/s/newTag: [^}}]*/newTag: {tag}/' kustomization.yaml")
+
+    def upgrade_to(self, tag, status):
+        self.set_tag(tag)
+        return self.node.sh("export READY_SECONDS=90; exec 2>&1\n" + printed("./upgrade.sh"), status)
+
+    def tags(self):
+        images = self.node.sh("kubectl get pods --output jsonpath={.items[*].spec.containers[0].image}")
+        return [image.partition(":")[2] for image in images.split()]
+
+    def check_plain_rollout_of_broken_release(self):
+        """The docs warn of this."""
+        self.set_tag("hangs")
+        self.node.sh(f"kubectl apply -k .; {ROLLOUT}")
+        self.assertEqual(self.tags(), ["hangs"] * 3)
 
     def kill(self, pod, container):
         """Sends SIGKILL to all its processes, without the API server. With the container "" to the whole pod."""

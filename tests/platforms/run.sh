@@ -6,14 +6,16 @@ root=$here/../..
 
 usage() {
     cat <<'EOT'
-Usage: tests/platforms/run.sh [OPTIONS] [systemd] [compose] [kubernetes]
+Usage: tests/platforms/run.sh [OPTIONS] [archive] [systemd] [compose] [kubernetes]
 
+  --archive FILE      test this archive; default: build one with tools/release.sh
   --package FILE      test this package; default: build one with tools/package.sh
   --old-package FILE  from tools/package.sh in a checkout of 2b569dc; without it, the upgrades are skipped
   --lab DIR           keep the Debian root in this directory for the next run, and the logs
 
-Runs the commands of docs/install.md and docs/containers.md on these platforms, or on all three. Needs root on Debian
-12, 4 GB of disk and about 20 minutes. The engines were tried only on a host with cgroups version 1.
+Runs the commands of docs/install.md and docs/containers.md on these platforms, or on all: `archive` and `systemd` are
+hosts with the archive and with the package. Needs root on Debian 12, 4 GB of disk and about 30 minutes. The engines
+were tried only on a host with cgroups version 1.
 
 Compose and Kubernetes come from conda-forge. Add DIR/bin to the end of PATH after:
   micromamba create -p DIR -c conda-forge kubernetes-{server,client}=1.34 etcd coredns docker-compose
@@ -25,10 +27,11 @@ fail() {
     exit 2
 }
 
-package='' old_package='' kept_lab='' platforms=()
+archive='' package='' old_package='' kept_lab='' platforms=()
 while (($# > 0)); do
     case $1 in
-        systemd | compose | kubernetes) platforms+=("$1") ;;
+        archive | systemd | compose | kubernetes) platforms+=("$1") ;;
+        --archive) archive=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
         --package) package=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
         --old-package) old_package=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
         --lab) kept_lab=$(realpath -m "${2:?$1 needs a directory}") && shift ;;
@@ -37,7 +40,7 @@ while (($# > 0)); do
     esac
     shift
 done
-((${#platforms[@]} > 0)) || platforms=(systemd compose kubernetes)
+((${#platforms[@]} > 0)) || platforms=(archive systemd compose kubernetes)
 
 ((EUID == 0)) || fail "only root can create the namespaces"
 lent=() # The boxes get a copy of these programs.
@@ -50,6 +53,7 @@ for program in "${lent[@]}"; do
     command -v "$program" >/dev/null || fail "$program is missing: --help says how to get it from conda-forge"
 done
 [[ $package ]] || package=$root/$("$root/tools/package.sh" | grep /bellwether_)
+[[ $archive ]] || archive=$root/$("$root/tools/release.sh")
 
 # Runs a command in a PID namespace, so that all its processes end with this script, even after SIGKILL.
 confined() {
@@ -71,13 +75,14 @@ clean_up() {
     [[ $kept_lab ]] || rm -rf --one-file-system "$lab"
 }
 
-# What the boxes need of the repository. Its package.sh has nothing left to do.
+# What the boxes need of the repository. Its package.sh and release.sh have nothing left to do.
 share() {
     local share=$lab/share
     rm -rf "${share:?}"/{source,bin,old.deb}
-    mkdir -p "$share"/{bin,source/{tools,build/package}}
+    mkdir -p "$share"/{bin,source/{tools,build/{archives,package}}}
     tar -C "$root" --exclude mesh.toml --exclude keys -c packaging client/examples tests/platforms | tar -C "$share/source" -x
-    echo '#!/bin/sh' | install /dev/stdin "$share/source/tools/package.sh"
+    for script in package release; do echo '#!/bin/sh' | install /dev/stdin "$share/source/tools/$script.sh"; done
+    (cd "$share/source/build/archives" && cp "$archive" . && sha256sum ./*.tar.gz >SHA256SUMS)
     cp "$package" "$share/source/build/package/bellwether_new.deb"
     cp "$package" "$share/new.deb"
     [[ -z $old_package ]] || cp "$old_package" "$share/old.deb"
