@@ -1,0 +1,92 @@
+#!/usr/bin/env bash
+# What must hold for the archives of tools/release.sh.
+set -euo pipefail
+cd -P "$(dirname "${BASH_SOURCE[0]}")/../.."
+source tools/steps.sh
+
+usage() {
+    cat <<'END'
+Usage: tests/release/run.sh [STEP...]
+
+Builds the archives, and runs these steps, or all:
+
+  contents  the programs are static and hardened, and the archive names all that is linked in
+  roots     one mesh of nodes in an empty root, a busybox root, a root with glibc 2.17, and of 0.2.0
+  daemons   the Python tests with real daemons, with the static programs
+  systemd   the archive on three hosts with systemd; builds the Debian package, too
+  arm64     a job through a kill, on Debian's arm64 kernel under qemu-system
+  cost      memory beside etcd, failover and idle time beside the package; needs a quiet host
+  twice     a build in another directory gives the same bytes
+
+Needs root on Debian 12 for amd64, the packages of `tools/install-dependencies.sh --ci`, also busybox-static, cpio,
+etcd-server and qemu-system-arm, and for the old glibc micromamba. It keeps its files in build/release-tests.
+END
+}
+
+all=(contents roots daemons systemd arm64 cost twice)
+for word in "$@"; do
+    [[ $word != -h && $word != --help ]] || { usage && exit 0; }
+    [[ " ${all[*]} " == *" $word "* ]] || { usage >&2 && exit 2; }
+done
+(($# > 0)) || set -- "${all[@]}"
+((EUID == 0)) || { echo "release tests: only root can create the namespaces" >&2 && exit 2; }
+
+work=$PWD/build/release-tests
+export BELLWETHER_BIN=$work/amd64 BELLWETHER_RELEASES=${BELLWETHER_RELEASES:-$PWD/build/releases}
+export PYTHONPATH=$PWD/tests
+
+# unpack ARCH: builds its archive, and puts the files into $work/ARCH.
+unpack() {
+    local archive
+    archive=$(tools/release.sh "$1")
+    rm -rf "${work:?}/$1" && mkdir -p "$work/$1"
+    tar -xf "$archive" -C "$work/$1" --strip-components 1
+    # The job of these tests.
+    "$2-linux-gnu-g++" -std=c++20 -static -s -I. tests/system/only_one.cpp -o "$work/$1/only-one"
+}
+
+python() { /usr/bin/python3 -B "$@"; }
+
+check_contents() { python tests/release/contents_test.py Amd64; }
+
+check_roots() {
+    tests/build_releases.sh "$BELLWETHER_RELEASES" 903320c
+    [[ -d $work/old-glibc ]] ||
+        micromamba create --quiet --yes -p "$work/old-glibc" -c conda-forge sysroot_linux-64=2.17
+    python tests/release/roots_test.py
+}
+
+check_daemons() {
+    cmake --build build/static-amd64/programs --target bellwether-observe >"$work/observe.log"
+    cp build/static-amd64/programs/bin/bellwether-observe "$BELLWETHER_BIN"
+    tests/release/daemon_tests.sh "$work/logs"
+}
+
+check_systemd() { tests/platforms/run.sh --lab "$work/lab" archive; }
+
+check_arm64() {
+    unpack arm64 aarch64
+    python tests/release/contents_test.py Arm64
+    python tests/release/arm64_test.py
+}
+
+check_cost() {
+    tools/package.sh
+    python tests/release/cost_test.py
+}
+
+check_twice() {
+    local archive
+    archive=$(tools/release.sh amd64)
+    copy=$(mktemp -d)
+    trap 'rm -rf "$copy"' EXIT
+    git ls-files -z --cached --others --exclude-standard | tar --null --files-from - -c | tar -x -C "$copy"
+    (umask 077 && TZ=Asia/Tokyo SOURCE_DATE_EPOCH=$(git log -1 --format=%ct) "$copy/tools/release.sh" amd64)
+    cmp "$archive" "$copy/$archive"
+}
+
+step build unpack amd64 x86_64
+if ((${#failed_steps[@]} == 0)); then
+    for name in "$@"; do step "$name" "check_$name"; done
+fi
+report_steps
