@@ -92,6 +92,7 @@ class DevNode(harness.TestCase):
     def test_it_skips_the_quarantine_only_in_a_new_directory(self):
         def milliseconds_until_it_led():
             node = user.start_dev_node()
+            node.until_says("role=leader")  # Another thread writes the log.
             node.stop(signal.SIGKILL)
             started, led = (datetime.fromisoformat(re.search(rf"(?m)^(\S+) info .*{words}", node.output())[1])
                             for words in ("incarnation", "role=leader"))
