@@ -79,7 +79,7 @@ class Amd64(_Contents):
     ARCH, CPU = "amd64", "x86_64"
 
     def test_the_system_calls_after_linux_5_3_are_those_that_the_docs_name(self):
-        """The number of a call is loaded just before the instruction, or before a call of syscall()."""
+        # The number of a call is loaded just before the instruction, or before a call of syscall().
         loads = (r"mov +\$0x(\w+),%eax\n(?:(?!.*%eax).+\n){0,8}?.*\tsyscall *\n",
                  r"mov +\$0x(\w+),%edi\n(?:(?!.*%edi).+\n){0,8}?.*<syscall>\n")
         numbers = set()

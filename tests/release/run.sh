@@ -57,6 +57,7 @@ check_roots() {
 }
 
 check_daemons() {
+    tests/build_releases.sh "$BELLWETHER_RELEASES" 2b569dc 903320c
     cmake --build build/static-amd64/programs --target bellwether-observe >"$work/observe.log"
     cp build/static-amd64/programs/bin/bellwether-observe "$BELLWETHER_BIN"
     tests/release/daemon_tests.sh "$work/logs"
