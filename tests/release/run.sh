@@ -16,7 +16,7 @@ Builds the archives, and runs these steps, or all:
   systemd   the archive on three hosts with systemd; builds the Debian package, too
   arm64     a job through a kill, on Debian's arm64 kernel under qemu-system
   cost      memory beside etcd, failover and idle time beside the package; needs a quiet host
-  twice     a build in another directory gives the same bytes
+  twice     a build by another user in another directory gives the same bytes
 
 Needs root on Debian 12 for amd64, the packages of `tools/install-dependencies.sh --ci`, also busybox-static, cpio,
 etcd-server and qemu-system-arm, and for the old glibc micromamba. It keeps its files in build/release-tests.
@@ -82,7 +82,10 @@ check_twice() {
     copy=$(mktemp -d)
     trap 'rm -rf "$copy"' EXIT
     git ls-files -z --cached --others --exclude-standard | tar --null --files-from - -c | tar -x -C "$copy"
-    (umask 077 && TZ=Asia/Tokyo SOURCE_DATE_EPOCH=$(git log -1 --format=%ct) "$copy/tools/release.sh" amd64)
+    chown -R 65534:65534 "$copy"
+    umask 077
+    TZ=Asia/Tokyo HOME=$copy SOURCE_DATE_EPOCH=$(git log -1 --format=%ct) \
+        setpriv --reuid=65534 --regid=65534 --clear-groups "$copy/tools/release.sh" amd64
     cmp "$archive" "$copy/$archive"
 }
 
