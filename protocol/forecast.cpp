@@ -79,9 +79,9 @@ private:
 
     // Both hear each other. What a node hears that this one does not hear is unknown, and the word of the other counts.
     [[nodiscard]] bool counts_on(const KnownVoter& voter, const KnownVoter& other) const {
-        if (!can_vote_for(other, voter) || !can_vote_for(voter, voter)) return false;
         return voter.id != other.id && other.votes && (voter.is_known || other.is_known) &&
-               (!voter.is_known || voter.hears_node(other.id)) && (!other.is_known || other.hears_node(voter.id));
+               (!voter.is_known || voter.hears_node(other.id)) && (!other.is_known || other.hears_node(voter.id)) &&
+               can_vote_for(other, voter) && can_vote_for(voter, voter);
     }
 
     [[nodiscard]] bool can_vote_for(const KnownVoter& voter, const KnownVoter& candidate) const {
