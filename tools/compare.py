@@ -54,10 +54,6 @@ class Node:
     def cpu_seconds(self) -> float:
         return sum(each.ticks for each in self.process.session()) / os.sysconf("SC_CLK_TCK")
 
-    def resident_mb(self) -> float:
-        pages = sum(int(Path(f"/proc/{each.pid}/statm").read_text().split()[1]) for each in self.process.session())
-        return pages * os.sysconf("SC_PAGESIZE") / 1e6
-
 
 def hear(nodes: list[Node], seconds: float) -> Iterator[float]:
     """For that time, keeps up with the roles of the nodes, and yields the time whenever one comes to lead."""
@@ -103,7 +99,7 @@ def measure(nodes: list[Node], options: argparse.Namespace) -> dict[str, float]:
     await_calm(nodes, options.seconds)
     minutes = (time.monotonic() - begin) / 60
     idle = statistics.median((node.cpu_seconds() - spent) / minutes for node, spent in zip(nodes, before))
-    memory = statistics.median(node.resident_mb() for node in nodes)
+    memory = statistics.median(node.process.resident_mb() for node in nodes)
     return {"crash": statistics.median(gaps), "idle": idle, "memory": memory}
 
 

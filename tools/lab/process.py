@@ -67,6 +67,10 @@ class Process(subprocess.Popen[str]):
         """This process and all that it has started."""
         return [each for each in living_processes() if each.session == self.pid]
 
+    def resident_mb(self) -> float:
+        pages = sum(int(Path(f"/proc/{each.pid}/statm").read_text().split()[1]) for each in self.session())
+        return pages * os.sysconf("SC_PAGESIZE") / 1e6
+
     def signal_all(self, number: signal.Signals) -> None:
         for each in self.session():
             with suppress(ProcessLookupError):
