@@ -1,7 +1,12 @@
-"""`run --shards` with real daemons, judged by the journal of the commands."""
+"""`run --shards` with real daemons, judged by the journal of the commands.
+
+BELLWETHER_FAULTS=100 makes the campaign longer, and BELLWETHER_SEED=N plays other faults.
+"""
 
 import os
+import random
 import signal
+import time
 from collections import Counter
 
 import harness
@@ -16,8 +21,8 @@ exec sleep 1000"""
 
 
 class _Shards(harness.TestCase):
-    def begin(self, nodes="a b c", config=""):
-        self.hosts = self.mesh(nodes, config)
+    def begin(self, nodes="a b c", config="", **options):
+        self.hosts = self.mesh(nodes, config, **options)
         self.addCleanup(lambda: self.assertFalse((self.hosts.folder / "twice").exists(), "UNSAFE: two owners"))
         (self.hosts.folder / "journal").touch()
         return self.hosts
@@ -42,7 +47,7 @@ class TheSameLineOnAllHosts(_Shards):
         line = manual.blocks("docs/shards.md", "sh")[0].split(" -- ")[0].split()
         runs = {node: node.spawn(*line, "--", "sh", "-c", CONSUMER) for node in (c, b, a)}
         self.until_shares(a=4, b=4, c=4)
-        self.assertEqual(sorted((int(shard), count) for shard, count, *_ in self.starts()), [(n, "12") for n in range(12)])
+        self.assertCountEqual([start[:2] for start in self.starts()], [[str(shard), "12"] for shard in range(12)])
         self.assertEqual(len(os.listdir(f"/proc/{runs[a].pid}/task")), 3)  # Two are those of ZeroMQ.
         self.assertEqual(len(runs[a].session()), 1 + 2 * 4)  # A guardian and a command for each shard that it owns.
         until(lambda: b.cli("status", "--check", status=None).status == 0, "all is well")
@@ -114,6 +119,78 @@ class OneHost(_Shards):
             self.assertEqual(a.cli("run", *flags, "--", "true", status=125).text.count(words), 1, flags)
 
 
+class Campaign(_Shards):
+    def test_five_hosts_share_64_shards_through_faults(self):
+        self.begin("a b c d e", lan=True, lease=1)
+        self.dice = random.Random(int(os.environ.get("BELLWETHER_SEED", 1)))
+        self.runs = {node: self.run_on(node, 64) for node in self.hosts}
+        self.until_even()
+        faults = self.dice.choices([self.lose_power, self.kill_daemon, self.kill_run, self.deploy, self.pause_daemon,
+                                    self.cut_off, self.cut_off_two, self.drain],
+                                   k=int(os.environ.get("BELLWETHER_FAULTS", 2)))
+        for fault in faults:
+            fault(self.dice.choice(list(self.hosts)))
+            self.linger()
+        self.hosts.until_linked()
+        until(lambda: len(self.living()) == 64, "each shard works")
+        self.until_even()
+        tokens = {}
+        for shard, _, _, token, _ in self.starts():
+            self.assertGreaterEqual(int(token), tokens.get(shard, 0), f"UNSAFE: the token of shard {shard} fell")
+            tokens[shard] = int(token)
+        owners = {(shard, token, host) for shard, _, host, token, _ in self.starts()}
+        self.assertEqual(len(owners), len({owner[:2] for owner in owners}), "UNSAFE: two hosts had one token")
+        print(dict(Counter(fault.__name__ for fault in faults)), len(self.starts()), "starts")
+
+    def until_even(self):
+        """A host that has failed again and again waits for minutes before it takes its shards back (rule 11.9)."""
+        until(lambda: sorted(Counter(start[2] for start in self.living()).values()) == [12, 13, 13, 13, 13],
+              "the shares are even", 900)
+
+    def linger(self):
+        time.sleep(self.dice.uniform(0.1, 2.5))
+
+    def lose_power(self, node):
+        node.kill()
+        self.runs[node].close()
+        self.linger()
+        node.start()
+        self.runs[node] = self.run_on(node, 64)
+
+    def kill_daemon(self, node):
+        node.kill()
+        self.linger()
+        node.start()
+
+    def kill_run(self, node):
+        self.deploy(node, signal.SIGKILL)
+
+    def deploy(self, node, how=signal.SIGTERM):
+        self.runs[node].stop(how)
+        self.linger()
+        self.runs[node] = self.run_on(node, 64)
+
+    def pause_daemon(self, node):
+        node.pause()
+        self.linger()
+        node.resume()
+
+    def cut_off(self, *nodes):
+        for node in nodes:
+            node.unplug()
+        self.linger()
+        for node in nodes:
+            node.plug()
+
+    def cut_off_two(self, _):
+        self.cut_off(*self.dice.sample(list(self.hosts), 2))
+
+    def drain(self, node):
+        node.control("drain")
+        self.linger()
+        node.control("undrain")
+
+
 class BesideAnOlderVersion(_Shards):
     def test_its_voters_elect_and_its_host_says_what_is_missing(self):
         a, b, c = self.hosts = self.mesh(start=False)
@@ -122,7 +199,8 @@ class BesideAnOlderVersion(_Shards):
         (self.hosts.folder / "journal").touch()
         self.run_on(a, 6)
         self.until_shares(a=6)
-        refused = b.run(harness.BIN / "bellwether", "run", "--election", "mail", "--shards", 6, "--", "echo", "ran", status=125)
+        refused = b.run(harness.BIN / "bellwether", "run", "--election", "mail", "--shards", 6, "--", "echo", "ran",
+                        status=125)
         self.assertEqual(refused.out, "")
         self.assertIn("older version that does not know shards", refused.err)
 
