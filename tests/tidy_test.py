@@ -67,6 +67,7 @@ TESTED_BY = {
     "protocol/core/host.cpp": "tests/rules/departure_test.cpp",
     "protocol/election/token_watch.cpp": "tests/rules/identity_test.cpp",
     "protocol/core/identity.cpp": "tests/rules/identity_test.cpp",
+    "protocol/core/node_shards.cpp": "tests/rules/shards_test.cpp",
     "protocol/core/node_status.cpp": "tests/rules/identity_test.cpp",
     "protocol/core/lease.cpp": "tests/rules/leading_test.cpp",
     "protocol/core/liveness.cpp": "tests/rules/liveness_test.cpp",

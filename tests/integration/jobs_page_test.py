@@ -21,6 +21,10 @@ def blocks(language):
     return manual.blocks(PAGE, language)
 
 
+def fenced_write():
+    return next(block for block in blocks("sh") if "pass_fence" in block)
+
+
 def cron_lines():
     """For each election."""
     return {re.search(r"--election (\S+)", line)[1]: line for line in "".join(blocks("crontab")).splitlines()}
@@ -165,7 +169,7 @@ class Fencing(harness.TestCase):
 
     def write(self, token, election="reports", status=0):
         given = {"BELLWETHER_ELECTION": election, "BELLWETHER_TOKEN": str(token)}
-        return run("sh", "-c", blocks("sh")[0], env=self.server.env | given, status=status).text
+        return run("sh", "-c", fenced_write(), env=self.server.env | given, status=status).text
 
     def open_transaction(self, token, then="", level="READ COMMITTED"):
         """The server does not end it for being idle."""
@@ -181,7 +185,7 @@ class Fencing(harness.TestCase):
         tokens = []
         for node in mesh.nodes("a b"):
             run("bellwether", "run", "--run-dir", node.run_dir, "--election", "reports", "--",
-                "sh", "-c", blocks("sh")[0], env=self.server.env)
+                "sh", "-c", fenced_write(), env=self.server.env)
             tokens.append(self.sql("SELECT token FROM fence"))
         self.assertIn("reports has a newer leader", self.write(tokens[0], status=3))
         self.assertEqual(self.sql("SELECT count(*) FROM reports"), "2")

@@ -12,6 +12,7 @@ namespace {
 using namespace std::chrono_literals;
 using protocol::SessionId;
 using ::testing::ElementsAre;
+using ::testing::Gt;
 using ::testing::HasSubstr;
 
 std::string warnings_of(const Cluster& mesh, Id node) {
@@ -125,8 +126,13 @@ TEST_F(Shards, AnotherCountBeginsALeaseAfterTheLastLeaderOfTheOldOne) {
 }
 
 TEST_F(Shards, OfTwoCountsThatBeginAtOnceTheHigherOneGivesWay) {
+    mesh.cut(1, 2);
+    mesh.elapse(1s);
     run_on(1, 3);
     run_on(2, 6);
+    mesh.elapse(5s);
+    ASSERT_THAT(shares(), ElementsAre(Gt(0), Gt(0), 0));
+    mesh.heal();
     mesh.elapse(5s);
     EXPECT_THAT(shares(), ElementsAre(3, 0, 0));
 }

@@ -38,7 +38,7 @@ def compare(node, expected):
     assert kinds(named) == {(expected.code, expected.severity)} if expected.code else not found, found
     assert all(each["remedy"] for each in found if each["severity"] != "info"), found
 
-    samples = re.findall(r'(?m)^bellwether_finding{code="(\w+)",severity="(\w+)"} 1$', node.http("/metrics").text)
+    samples = re.findall(r'(?m)^bellwether_finding{code="(\w+)",severity="(\w+)".*} 1$', node.http("/metrics").text)
     assert set(samples) == kinds(found), samples
     printed = node.cli("status", "--json", status=None).json["findings"]
     assert kinds(printed) == kinds(found), printed
@@ -107,7 +107,7 @@ class Healthy(harness.TestCase):
 
     @finds("info", "", "jobs .* no candidate", DECLARED)
     def test_without_a_process_that_is_not_required(mesh, a, b, c):
-        job, _ = working_on_a(mesh)
+        job, _ = working_on_a(mesh, options=())
         for run in job.runs.values():
             run.terminate()
 
@@ -169,6 +169,12 @@ class Jobs(harness.TestCase):
     @finds("warning", "no_successor", "only b may lead jobs")
     def test_a_job_has_one_replica(mesh, a, b, c):
         mesh.job().run_on(b)
+
+    @finds("warning", "service_stopped", "the service jobs runs nowhere: its last process was stopped in order")
+    def test_all_replicas_of_a_service_are_stopped(mesh, a, b, c):
+        job, _ = working_on_a(mesh)
+        for run in job.runs.values():
+            run.terminate()
 
     @finds("warning", "job_check_fails", "the job jobs does not pass its check on c")
     def test_the_check_of_a_replica_fails(mesh, a, b, c):
@@ -368,7 +374,7 @@ class RollingRestart(_Probes):
 class Manual(harness.TestCase):
     def test_it_lists_each_code_and_the_alerts_know_no_other(self):
         source = "".join(path.read_text() for path in (harness.ROOT / "protocol/status").glob("*.cpp"))
-        codes = set(re.findall(r'Severity::\w+,\s+"(\w+)"', source))
+        codes = set(re.findall(r'(?:Severity::\w+|of_job\(\s*job),\s+"(\w+)"', source))
         self.assertEqual(set(re.findall(r"(?m)^\| `(\w+)` \|", (harness.ROOT / "docs/findings.md").read_text())), codes)
         watched = re.findall(r'code=~?"([\w|]+)"', (harness.ROOT / "configs/alerts.yml").read_text())
         self.assertLessEqual(set("|".join(watched).split("|")), codes)

@@ -4,9 +4,8 @@
 #include <gtest/gtest.h>
 
 #include <fstream>
-#include <thread>
 
-#include "node/os/clock.hpp"
+#include "tests/support/mesh_sockets.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::node {
@@ -24,8 +23,7 @@ TEST(ASelfCheckInRealTime, ReportsAFileWithWhichTheDaemonWouldNotStartUntilItIsM
     const Config config = std::get<Config>(load(file));
     const SelfCheck check{config, config.nodes.front()};
     const auto await_troubles = [&](std::size_t count) {
-        const protocol::Time end = clock_now() + 60s;
-        while (check.troubles().size() != count && clock_now() < end) std::this_thread::sleep_for(10ms);
+        EXPECT_TRUE(tests::eventually([&] { return check.troubles().size() == count; }, 60s));
         return check.troubles();
     };
 

@@ -2,9 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include <thread>
-
 #include "node/os/clock.hpp"
+#include "tests/support/mesh_sockets.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::node {
@@ -13,10 +12,8 @@ namespace {
 using namespace std::chrono_literals;
 
 bool comes_to_say(const DiskProbe& probe, const std::string& code) {
-    for (const protocol::Time end = clock_now() + 60s; clock_now() < end; std::this_thread::sleep_for(10ms)) {
-        if (probe.trouble(clock_now()).value_or(protocol::Trouble{}).code == code) return true;
-    }
-    return false;
+    return tests::eventually([&] { return probe.trouble(clock_now()).value_or(protocol::Trouble{}).code == code; },
+                             60s);
 }
 
 TEST(ADiskProbeInRealTime, ReportsADirectoryThatCannotBeWrittenUntilItCan) {

@@ -202,7 +202,7 @@ TEST_F(AnHttpApi, TakesAProcessThroughItsWholeLead) {
 
     client.hang_up();
     EXPECT_TRUE(eventually([&] {
-        tell(*caller, session::Joined{1});  // Any line.
+        tell(*caller, session::Revoke{.token = {1001}});  // Any line.
         const std::lock_guard lock{mutex};
         return lost == std::vector{*caller};
     }));

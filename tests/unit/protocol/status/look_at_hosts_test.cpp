@@ -21,8 +21,10 @@ TEST(LookingAtHosts, ShowsWhatAPeerReportsEvenUnderACodeOfALaterVersion) {
 
 TEST(LookingAtHosts, AVoteThatCannotBeGivenCountsOnNoSurface) {
     Status closed = seen_mesh();
+    closed.elections[0].leader = {2};
+    Status read_only = closed;
     closed.peers[0].report.unreached = closed.peers[1].report.unreached = {{1}};
-    Status read_only = seen_mesh();
+    closed.report.unreached = {{3}};
     read_only.report.troubles = {{"disk_fails", ""}};
     for (const Status& status : {closed, read_only}) {
         EXPECT_EQ(forecast(as_received(status)).survivable_failures, 0U);
