@@ -9,6 +9,7 @@ from contextlib import suppress
 from pathlib import Path
 
 import harness
+import manual
 from harness.places import environment
 from harness.process import living_processes
 
@@ -38,6 +39,15 @@ class Tcp(harness.TestCase):
         for each in self.connections_of(pid):
             with suppress(OSError):  # Before Linux 6.15.
                 self.assertAlmostEqual(each.getsockopt(socket.IPPROTO_TCP, TCP_RTO_MIN_US), 66_000, delta=10_000)
+
+    def test_the_setting_for_debian_13_shortens_the_wait_of_new_connections(self):
+        if tuple(map(int, os.uname().release.split(".")[:2])) < (6, 15):
+            self.skipTest("only Linux 6.15 and later tell the wait of a socket")
+        host, = self.mesh("a", lan=True, start=False)
+        (host.home / "tcp.conf").write_text(manual.blocks("docs/networks.md", "ini")[0])
+        host.run("/sbin/sysctl", "--load", "tcp.conf")
+        ask = f"import socket; print(socket.socket().getsockopt(socket.IPPROTO_TCP, {TCP_RTO_MIN_US}))"
+        self.assertEqual(host.run(harness.PYTHON, "-c", ask).text, "20000")
 
 
 class Firewall(harness.TestCase):

@@ -45,6 +45,7 @@ class TheSameLineOnAllHosts(_Shards):
     def test_starts_each_shard_once_and_moves_only_those_of_a_host_that_leaves(self):
         a, b, c = self.begin(config=manual.blocks("docs/shards.md", "toml")[0])
         line = manual.blocks("docs/shards.md", "sh")[0].split(" -- ")[0].split()
+        self.assertIn(" ".join(line), (harness.ROOT / "README.md").read_text())
         runs = {node: node.spawn(*line, "--", "sh", "-c", CONSUMER) for node in (c, b, a)}
         self.until_shares(a=4, b=4, c=4)
         self.assertCountEqual([start[:2] for start in self.starts()], [[str(shard), "12"] for shard in range(12)])

@@ -14,16 +14,18 @@ README = (harness.ROOT / "README.md").read_text()
 class Service(harness.TestCase):
     def test_it_runs_on_one_host_and_is_started_again_whenever_it_ends(self):
         line = re.search(r"^(bellwether run --election (\S+) .*--restart.* --) ", README, re.MULTILINE)
-        mesh = self.mesh("a b c")
+        mesh = self.mesh("a b c", re.search(rf"(?s)```toml\n(\[elections.{line[2]}].*?)```", README)[1])
         service = mesh.job(line[2])
-        for node in mesh:
-            node.spawn(*shlex.split(line[1]), *service.command)
+        runs = [node.spawn(*shlex.split(line[1]), *service.command) for node in mesh]
         first = service.working(on=mesh["a"])
         holds(lambda: service.acts()[-1].pid == first.pid, "a service that works is left alone", mesh.lease)
         mesh["a"].kill()
         second = service.working(on=mesh["b"], after=first)
         os.kill(second.pid, signal.SIGTERM)  # It ends with status 0.
         service.working(on=mesh["b"], after=second)
+        for run in runs:
+            run.stop()
+        self.assertEqual(mesh["c"].until_finding("no_process")["severity"], "critical")
 
 
 class CronGuard(harness.TestCase):
