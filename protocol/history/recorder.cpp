@@ -113,6 +113,7 @@ void Recorder::see(Time now, const Announce& announce) {
     if (said.leader_id != nobody && term == Term{}) return;  // Only others hear it, so its term is not known here.
     Track& track = tracks_[said.election];
     if (said.leader_id == nobody) {
+        suspect_brief_leader(now, track);
         if (!track.loss) {
             lose(now, said, track);
             // The others cannot see that a process has failed, and ask only once.
@@ -136,6 +137,13 @@ void Recorder::see(Time now, const Announce& announce) {
         track.loss.reset();
         track.is_of_last_life = false;
     }
+}
+
+// The winner of a campaign may have let go again before this node could announce it. Then only the others know of it.
+void Recorder::suspect_brief_leader(Time now, Track& track) {
+    if (track.campaigns.empty() || now < track.campaigns.back().begun + long_absence) return;
+    const Term term = track.campaigns.back().term;
+    has_returned_ |= std::exchange(track.suspected, term) != term;
 }
 
 // More voters may be gone since. What a leader lost its majority by is known already.

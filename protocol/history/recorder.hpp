@@ -52,7 +52,8 @@ public:
 
     // The voters that can be asked for their history now.
     [[nodiscard]] std::vector<NodeId> heard(Time now) const;
-    // Whether a voter may have more to tell since the last call: it is heard again, or leads through another process.
+    // Whether a voter may have more to tell since the last call: it is heard again, leads through another process, or
+    // may have led for a moment.
     [[nodiscard]] bool take_return() { return std::exchange(has_returned_, false); }
 
 private:
@@ -88,6 +89,7 @@ private:
         Time led_until{};
         Duration slow_disk{};  // So long it waited for its vote to be written, in vain.
         std::vector<Campaign> campaigns{};
+        Term suspected{};  // The others were asked what came of that campaign.
         std::vector<Account::Ballot> ballots{};
         Token token{};  // The newest one of this term.
         std::optional<SessionWitness::End> session_end{};  // No other session was granted a token since.
@@ -98,6 +100,7 @@ private:
     void find(Time now, const Announcement& said, Track& track);
     void note_grant(Time now, const Decision& grant, Track& track);
     void tell_absence(Loss& loss);
+    void suspect_brief_leader(Time now, Track& track);
     void look_around(Time now, Track& track);
     void end_own(Time now, Duration ago, Track& track) const;
     void add_own_part(Time now, const Track& track, Account& account) const;

@@ -248,7 +248,8 @@ class Failures(harness.TestCase):
     @finds("warning", "job_failed", "the job of jobs failed", "".join(f"[elections.e{i}]\n" for i in range(110)))
     def test_many_other_changes_have_followed(mesh, a, b, c):
         b.cli("run", "--election", "jobs", "--", "false", status=1)
-        b.until_finding("job_failed")
+        for node in mesh:
+            node.until_finding("job_failed")
         a.cli("drain")
         until(lambda: b.http("/mesh").json["changes"][-1]["cause"] == "drain", "these changes fill the list")
         a.cli("undrain")

@@ -204,6 +204,18 @@ TEST(ARecorder, AsksNoNodeOfTheFirstReleaseForItsHistory) {
     EXPECT_FALSE(recorder.take_return());
 }
 
+TEST(ARecorder, AsksTheOthersOnceWhatCameOfACampaignWhoseWinnerItNeverAnnounced) {
+    Recorder recorder{protocol::Setup{.self = {1}, .members = {{{1}}, {{2}}}}, {}};
+    const Time now{1h};
+    recorder.see(now, Decision{.rule = Rule::vote_judged, .peer = {2}, .term = {4}});
+    std::vector<bool> asks;
+    for (const Duration later : {1s, 2s, 3s}) {
+        recorder.see(now + later, Announce{});
+        asks.push_back(recorder.take_return());
+    }
+    EXPECT_EQ(asks, (std::vector{false, true, false}));
+}
+
 TEST(ARecorder, KeepsTheLastLeadersOfSoManyElectionsOnly) {
     protocol::Setup setup{.self = {1}, .members = {{{1}}}};
     Recorder recorder{setup, {}};
