@@ -1,0 +1,84 @@
+"""The clock and the disk of a host, which a test can spoil while its daemon runs."""
+
+import ctypes
+import errno
+import functools
+import itertools
+import os
+import struct
+import tempfile
+from pathlib import Path
+from unittest import SkipTest
+
+import harness
+from harness.places import need_preloading
+
+_CLONE_NEWNS = 0x20000
+
+
+def use_own_mounts():
+    """What this thread mounts from now on is seen only by it and by what it starts, and ends with them."""
+    harness.need_root("to mount small disks")
+    if ctypes.CDLL(None).unshare(_CLONE_NEWNS) != 0:
+        raise SkipTest("this host makes no mount namespaces")
+    harness.run("mount", "--make-rprivate", "/")
+
+
+@functools.cache
+def library():
+    harness.need("cc")
+    need_preloading()
+    built = Path(tempfile.mkdtemp(prefix="")) / "dials.so"
+    harness.run("cc", "-shared", "-fPIC", "-o", built, Path(__file__).with_name("dials.c"))
+    return built
+
+
+class Dials:
+    """For all processes that the host starts from now on; see dials.c."""
+
+    def __init__(self, node):
+        self.settings = {"seconds_ahead": 0, "sync_seconds": 0, "sync_errno": 0}
+        self._file = node.home / "dials"
+        self._file.touch()
+        self.set()
+        node.confine("env", f"LD_PRELOAD={library()}", f"DIALS={self._file}",
+                     f"ASAN_OPTIONS={os.environ.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0")
+
+    def set(self, **settings):
+        self.settings |= settings
+        with self._file.open("r+b") as file:  # A mapped file must not shrink.
+            file.write(struct.pack("3q", *self.settings.values()))
+
+
+class Disk:
+    """A small file system for the state of a host. Call use_own_mounts() first."""
+
+    def __init__(self, node):
+        self._path = node.state_dir
+        self._path.mkdir(parents=True)
+        harness.run("mount", "-t", "tmpfs", "-o", "size=16m,nr_inodes=64,mode=700", "disk", self._path)
+
+    def use_up_room(self):
+        self._fill(bytes(16 << 20))
+
+    def use_up_inodes(self):
+        self._fill(b"")
+
+    def make_room(self):
+        for file in self._path.glob("filler-*"):
+            file.unlink()
+
+    def set_read_only(self, read_only):
+        """Files that are open stay writable, as only an error of a disk can take that from them: see `sync_errno`."""
+        if read_only:
+            harness.run("mount", "--bind", "-o", "ro", self._path, self._path)
+        else:
+            harness.run("umount", "--lazy", self._path)
+
+    def _fill(self, content):
+        try:
+            for number in itertools.count():
+                (self._path / f"filler-{number}").write_bytes(content)
+        except OSError as error:
+            if error.errno != errno.ENOSPC:
+                raise
