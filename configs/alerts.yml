@@ -21,11 +21,13 @@ groups:
           summary: No node of {{ $labels.job }} answers
           description: All daemons are dead, or Prometheus reaches none of them.
 
-      # If only the scrape of the leader fails, the other nodes still name it.
+      # If only the scrape of the leader fails, the other nodes still name it. The call of a scheduled job is a candidate
+      # while it waits for a better host, and each scrape may meet that moment.
       - alert: BellwetherNoLeader
         expr: |
           max by (job, election) (bellwether_is_leader) == 0
-            and on (job, election) (bellwether_lacks_leader > 0 or bellwether_candidates > 0)
+            and on (job, election) (bellwether_lacks_leader > 0
+              or (bellwether_candidates > 0 unless on (job, election) bellwether_job_period_seconds))
             unless on (job, election) bellwether_leader_info
         for: 15s
         labels: {severity: critical}

@@ -157,6 +157,8 @@ tests:
     input_series:
       - {series: 'bellwether_job_period_seconds{job="demo", instance="a", election="weekdays"}', values: '60x20'}
       - {series: 'bellwether_job_last_success_timestamp_seconds{job="demo", instance="a", election="weekdays"}', values: '1x20'}
+      - {series: 'bellwether_is_leader{job="demo", instance="a", election="weekdays"}', values: '0x20'}
+      - {series: 'bellwether_candidates{job="demo", instance="a", election="weekdays"}', values: '1x20'}
       - {series: 'bellwether_finding{job="demo", instance="a", code="job_missed", severity="warning", election="late"}', values: '1x20'}
       - {series: 'bellwether_finding{job="demo", instance="a", code="job_overdue", severity="warning", election="never"}', values: '1x20'}
       - {series: 'bellwether_has_majority{job="demo", instance="a"}', values: '1x20'}
