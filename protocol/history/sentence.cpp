@@ -59,10 +59,10 @@ std::string no_majority(const std::string& node, const std::vector<Fate>& lost) 
 
 std::string failure_of(const std::string& job, const Circumstances& circumstances) {
     using session::Failure;
-    if (circumstances.failure == Failure::out_of_memory) return "the kernel killed " + job + ", as memory had run out";
+    if (circumstances.failure == Failure::out_of_memory) return "the kernel killed " + job + memory_ran_out;
     std::string end = job + " ended with status " + std::to_string(circumstances.exit_status);
     if (circumstances.failure != Failure::early) return end;
-    return end + " soon after its start, again and again; a service must stay in the foreground";
+    return end + ended_early + "; a service must stay in the foreground";
 }
 
 std::string cause(const Change& change, const Circumstances& circumstances) {

@@ -34,6 +34,10 @@ struct Circumstances {
     std::uint8_t exit_status{};  // Of its job, if that has failed.
 };
 
+// Words by which a sentence tells how a job has failed. The findings choose their remedy by them.
+inline constexpr const char* memory_ran_out = ", as memory had run out";
+inline constexpr const char* ended_early = " soon after its start, again and again";
+
 [[nodiscard]] std::string sentence(const Change& change, const Circumstances& circumstances);
 
 // Whether people or the configuration wanted the change: nothing is wrong then.

@@ -51,19 +51,31 @@ void look_at_report(Findings& found, const Status& status, const std::string& ho
                          " says what the connection does"});
 }
 
-// The time of day that most hosts are near counts as right. Of two, it is that of this node.
-void look_at_times_of_day(Findings& found, const Status& status) {
-    constexpr std::uint64_t tolerance_s = 120;
-    std::vector<std::pair<std::string, std::uint64_t>> times{{status.name, status.unix_s}};
+constexpr std::uint64_t tolerance_s = 120;
+using HostTime = std::pair<std::string, std::uint64_t>;
+
+std::uint64_t between(std::uint64_t a, std::uint64_t b) { return std::max(a, b) - std::min(a, b); }
+
+std::vector<HostTime> times_of_day(const Status& status) {
+    std::vector<HostTime> times{{status.name, status.unix_s}};
     for (const PeerStatus& peer : status.peers) {
         if (peer.unix_s != 0 && status.hears(peer)) times.emplace_back(peer.name, peer.unix_s);
     }
-    const auto between = [](std::uint64_t a, std::uint64_t b) { return std::max(a, b) - std::min(a, b); };
+    return times;
+}
+
+// The time of day that most hosts are near counts as right. Of two, it is that of this node.
+HostTime right_time(const std::vector<HostTime>& times) {
     const auto agreeing = [&](const auto& one) {
         return std::ranges::count_if(times,
                                      [&](const auto& each) { return between(one.second, each.second) < tolerance_s; });
     };
-    const auto& [witness, right] = *std::ranges::max_element(times, {}, agreeing);
+    return *std::ranges::max_element(times, {}, agreeing);
+}
+
+void look_at_times_of_day(Findings& found, const Status& status) {
+    const std::vector<HostTime> times = times_of_day(status);
+    const auto [witness, right] = right_time(times);
     for (const auto& [host, time] : times) {
         if (between(time, right) < tolerance_s) continue;
         const std::string minutes = std::to_string((between(time, right) + 30) / 60) + " min";
@@ -84,6 +96,10 @@ Finding finding_of(const std::string& host, const Trouble& trouble) {
     return {words.severity, std::string{words.code},
             about_host(host, words.sentence) + (trouble.text.empty() ? "" : ": " + trouble.text),
             about_host(host, words.remedy)};
+}
+
+bool is_clock_ahead(const Status& status) {
+    return status.unix_s >= right_time(times_of_day(status)).second + tolerance_s;
 }
 
 void look_at_own_host(Findings& found, const Status& status) {

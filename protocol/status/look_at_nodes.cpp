@@ -29,6 +29,16 @@ std::string remedy_for_running(const Status& status, const PeerStatus& peer) {
     return peer.hindrance.ends_with(" only") ? "give all hosts the same security.mode, and restart what differs" : "";
 }
 
+// A host that is up refuses the connection if its daemon does not run.
+std::string remedy_for_silent(const Status& status, const PeerStatus& peer, bool runs) {
+    if (peer.hindrance.ends_with("cannot be resolved")) return "make that name resolve again, in DNS or /etc/hosts";
+    if (runs) return "repair the connection from " + status.name + " to " + peer.name;
+    if (peer.hindrance.ends_with("no answer") && !peer.leaving) {
+        return "see that the host of " + peer.name + " is up, and that no firewall closes its two ports";
+    }
+    return "start the daemon of " + peer.name + ", or repair the connection to it";
+}
+
 Finding silent_peer(const Status& status, const PeerStatus& peer) {
     if (const std::string remedy = remedy_for_running(status, peer); !remedy.empty()) {
         return {Severity::warning, "node_silent", peer.name + " runs, and is not heard: " + peer.hindrance, remedy};
@@ -44,9 +54,7 @@ Finding silent_peer(const Status& status, const PeerStatus& peer) {
     const bool runs = listener != status.peers.end();
     return {Severity::warning, "node_silent",
             silence_of(peer) + (runs ? ", though " + listener->name + " hears it" : "") + after_colon(peer.hindrance),
-            peer.hindrance.ends_with("cannot be resolved") ? "make that name resolve again, in DNS or /etc/hosts"
-            : runs ? "repair the connection from " + status.name + " to " + peer.name
-                   : "start the daemon of " + peer.name + ", or repair the connection to it"};
+            remedy_for_silent(status, peer, runs)};
 }
 
 // The voters that are up and that this peer does not hear.

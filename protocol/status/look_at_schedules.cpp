@@ -84,9 +84,10 @@ void look_at_callers(Findings& found, const Status& status, const JobStatus& job
 }  // namespace
 
 void look_at_schedules(Findings& found, const Status& status) {
+    const bool knows_what_is_due = !is_clock_ahead(status);  // Else it would have a run repeated that has succeeded.
     for (const JobStatus& job : status.jobs) {
         look_at_last_run(found, status, job);
-        look_at_due_runs(found, job);
+        if (knows_what_is_due) look_at_due_runs(found, job);
         look_at_callers(found, status, job);
         if (!delays_handover(status, job)) continue;
         found.push_back({Severity::info, "handover_waits",

@@ -2,6 +2,7 @@
 #include <string>
 #include <vector>
 
+#include "protocol/history/sentence.hpp"
 #include "protocol/status/looks.hpp"
 #include "protocol/status/losses.hpp"
 #include "protocol/wording.hpp"
@@ -25,6 +26,25 @@ bool is_plain_failover(const Status& status, const Loss& loss) {
            });
 }
 
+// A program that is killed, or that goes into the background, prints no reason.
+std::string remedy_for_failure(const Loss& loss) {
+    if (loss.sentence.find(memory_ran_out) != std::string::npos) return "give it more memory";
+    if (loss.sentence.find(ended_early) != std::string::npos) {
+        return "start the program with its option for the foreground; for one that is meant to end, use --once-per";
+    }
+    return "the output of the job on that host says why";
+}
+
+// `run --restart` is no candidate while it pauses after a failure, so it may still be there.
+std::string remedy_for_gone(const Status& status, const ElectionName& service) {
+    const bool has_failed = std::ranges::any_of(status.losses, [&](const Loss& loss) {
+        return loss.kind == LossKind::job_failed && std::ranges::count(loss.elections, service) > 0;
+    });
+    const std::string step =
+        has_failed ? "repair what makes it fail, and start it again where its `run` has ended" : "start it again";
+    return step + "; `bellwether why --election " + service.str() + "` says how it ended";
+}
+
 Finding finding_of(const Status& status, const Loss& loss) {
     std::vector<ElectionName> names = loss.elections;
     std::sort(names.begin(), names.end());
@@ -41,7 +61,7 @@ Finding finding_of(const Status& status, const Loss& loss) {
                     "find out what has stopped or blocked that process"};
         case LossKind::job_failed:
             return {Severity::warning, "job_failed", "the job of " + which + " failed " + when,
-                    "the output of the job on that host says why"};
+                    remedy_for_failure(loss)};
         case LossKind::job_died:  // A deployment may end one or two like that.
             return {loss.times < 3 ? Severity::info : Severity::warning, "job_died",
                     "the job of " + which + " died " + when, "the log of that process, or of the kernel, says why"};
@@ -78,7 +98,7 @@ void look_at_services(Findings& found, const Status& status) {
                              "start it again; if it is retired, this ends after " + text(forget_after)});
         } else {
             found.push_back({Severity::warning, "service_gone", lack + ": its last process is gone",
-                             "start it again; `bellwether why --election " + first.name.str() + "` says how it ended"});
+                             remedy_for_gone(status, first.name)});
         }
         found.back().election = first.name.str();
     }

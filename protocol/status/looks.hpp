@@ -32,6 +32,7 @@ void look_at_self(Findings& found, const Status& status);
 // look_at_hosts.cpp: what the daemons report of their hosts.
 void look_at_own_host(Findings& found, const Status& status);
 void look_at_other_hosts(Findings& found, const Status& status);
+[[nodiscard]] bool is_clock_ahead(const Status& status);  // The time of day of this node, against that of most hosts.
 
 // look_at_timing.cpp: whether clocks, network and disk are good enough for the lease.
 void look_at_heartbeat(Findings& found, const Status& status);

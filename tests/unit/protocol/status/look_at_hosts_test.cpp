@@ -42,6 +42,16 @@ TEST(LookingAtHosts, BlamesTheClockThatMostHostsDisagreeWith) {
     EXPECT_THAT(findings(as_received(status)).at(0).sentence, StartsWith("the clock of alpha is 60 min behind"));
 }
 
+TEST(LookingAtHosts, AHostWhoseClockIsAheadCallsNoRunMissedOrOverdue) {
+    Status status = seen_mesh();
+    status.jobs = {{.result = "succeeded", .missed_slot = 13'600, .overdue_after_s = 60, .without_success_s = 3600}};
+    status.unix_s = 13'600;
+    status.peers[0].unix_s = status.peers[1].unix_s = 10'000;
+    EXPECT_EQ(codes_found(as_received(status)), "warning time_differs");
+    status.peers[0].unix_s = status.unix_s;
+    EXPECT_EQ(codes_found(status), "warning time_differs, warning job_missed, warning job_overdue");
+}
+
 TEST(LookingAtHosts, WarnsOfTheThirdCrashAndOfLimitsThatAreNear) {
     Status status = seen_mesh();
     status.peers[0].crashes = 2;

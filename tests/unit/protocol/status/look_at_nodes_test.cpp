@@ -23,5 +23,16 @@ TEST(LookingAtNodes, NamesTheTimeOfDayIfTheOthersKnowALaterRunOfThisOne) {
     EXPECT_THAT(findings(status)[0].sentence, ::testing::HasSubstr("time of day"));
 }
 
+TEST(LookingAtNodes, AsksForTheDaemonOnlyIfTheHostAnswers) {
+    Status status = seen_mesh();
+    status.peers[0].hears = {{1}};
+    status.peers[1].heard_ago = 5s;
+    status.peers[1].hindrance = "cannot reach it: connection refused";
+    EXPECT_THAT(findings(status).at(0).remedy, ::testing::StartsWith("start the daemon of charlie"));
+    status.peers[1].hindrance = "cannot reach it: no answer";
+    EXPECT_EQ(findings(status).at(0).remedy,
+              "see that the host of charlie is up, and that no firewall closes its two ports");
+}
+
 }  // namespace
 }  // namespace bellwether::protocol

@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "protocol/history/sentence.hpp"
 #include "protocol/status/findings.hpp"
 #include "tests/unit/protocol/status/seen_mesh.hpp"
 
@@ -45,6 +46,31 @@ TEST(LookingAtWork, WarnsOnceOfAScheduledJobUntilItsNextRun) {
     }
     status.jobs[0].result = "succeeded";
     EXPECT_EQ(codes_found(status), "");
+}
+
+TEST(LookingAtWork, TheRemedyFollowsHowTheJobHasFailed) {
+    const auto remedy_for = [](session::Failure failure) {
+        const Change change{.leader = "bravo", .previous = "alpha", .cause = Cause::job_failed};
+        Status status = seen_mesh();
+        status.losses = {{.kind = LossKind::job_failed,
+                          .elections = {ElectionName{}},
+                          .times = 1,
+                          .sentence = sentence(change, {.failure = failure})}};
+        return findings(as_received(status)).at(0).remedy;
+    };
+    EXPECT_THAT(remedy_for(session::Failure::none), ::testing::HasSubstr("output"));
+    EXPECT_THAT(remedy_for(session::Failure::early), ::testing::HasSubstr("foreground"));
+    EXPECT_THAT(remedy_for(session::Failure::out_of_memory), ::testing::HasSubstr("more memory"));
+}
+
+TEST(LookingAtWork, AServiceThatKeepsFailingNeedsARepairBeforeAStart) {
+    Status status = seen_mesh();
+    status.elections[0] = {.candidate = Candidacy::session};
+    status.elections[0].service = Service::wanted;
+    EXPECT_THAT(findings(status).at(0).remedy, ::testing::StartsWith("start it again"));
+    status.losses = {{.kind = LossKind::job_failed, .elections = {ElectionName{}}, .times = 9}};
+    EXPECT_EQ(codes_found(status), "warning service_gone, warning job_failed");
+    EXPECT_THAT(findings(status).at(0).remedy, ::testing::StartsWith("repair what makes it fail"));
 }
 
 }  // namespace
