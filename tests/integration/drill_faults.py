@@ -24,7 +24,8 @@ class Fault:
     code: str  # Of the finding; empty if no daemon is left to have one.
     cause: str  # A pattern for its sentence, and for the line of `status --check`.
     remedy: str  # A pattern.
-    alert: str  # Without "Bellwether". Empty if the finding is only `info`, so that `status --check` says OK.
+    alert: str | None  # Without "Bellwether"; None if no alert may fire.
+    is_named: bool = True  # False if the finding is only `info`, so that `status --check` says OK.
     stops_work: bool = False
     asked: str = "b"  # The host on which the operator asks.
     alert_minutes: int = 20  # The alert fires within this time.
@@ -59,7 +60,7 @@ def reload_all(stage, commands):
 
 # --- Hosts and the network ---
 
-@fault("node_silent", "a has been silent", "start the daemon of a, or repair the connection", "LinkDown")
+@fault("node_silent", "a has been silent .*cannot reach", "see that the host of a is up", "LinkDown")
 def a_host_is_down(stage, a, b, c):
     a.unplug()
     faults.kill(a)
@@ -69,14 +70,14 @@ def a_host_is_down(stage, a, b, c):
     stage.start_work(a)
 
 
-@fault("", "UNKNOWN - no daemon", "", "AllNodesDown", stops_work=True)
+@fault("", "CRITICAL - no daemon", "", "AllNodesDown", stops_work=True)
 def all_daemons_are_dead(stage, a, b, c):
     stage.mesh.kill()
     yield
     stage.mesh.start()
 
 
-@fault("node_silent", r"c has been silent .*cannot reach tcp://host-c.*firewall", "repair the connection", "LinkDown")
+@fault("node_silent", "c has been silent .*no answer", "no firewall closes its two ports", "LinkDown")
 def a_firewall_closes_both_ports_of_a_host(stage, a, b, c):
     c.block("heartbeat")
     c.block("vote")
@@ -97,8 +98,7 @@ def a_firewall_closes_all_vote_ports(stage, a, b, c):
         node.unblock("vote")
 
 
-@fault("node_silent", "c runs, and is not heard: .*key", "write the present public_key of c into the file", "LinkDown",
-       in_ci=True)
+@fault("node_silent", "c runs, and is not heard: .*key", "write the present public_key of c into the file", "LinkDown")
 def a_host_has_a_key_that_the_others_lack(stage, a, b, c):
     c.stop()
     c.new_key()
@@ -115,12 +115,13 @@ def a_host_has_a_wrong_key_for_another(stage, a, b, c):
 @fault("node_silent", "the host name host-c cannot be resolved", "make that name resolve again", "LinkDown")
 def a_name_is_gone_from_dns(stage, a, b, c):
     stage.resolve(a, b)
-    c.restart()  # Connections that stand need no name.
+    b.restart()  # A daemon keeps the addresses that it has found.
+    until(lambda: b.status()["linked"] == 2, "b is linked to a")
     yield
     stage.resolve(a, b, c)
 
 
-@fault("node_crashes", "the daemon of c keeps crashing", "restart its daemon", "HostAtRisk", in_ci=True)
+@fault("node_crashes", "the daemon of c keeps crashing", "restart its daemon", "HostAtRisk")
 def a_follower_keeps_crashing(stage, a, b, c):
     for _ in range(3):
         c.kill()
@@ -134,6 +135,8 @@ def a_follower_keeps_crashing(stage, a, b, c):
 def a_clock_is_an_hour_ahead(stage, a, b, c):
     stage.dials[c].set(seconds_ahead=3600)
     yield
+    until(lambda: c.status()["jobs"][0]["missed_slot"], "a call of c has failed")
+    until(lambda: "--again" not in c.cli("status", status=None).text, "c has no run repeated that has succeeded")
     stage.dials[c].set(seconds_ahead=0)
 
 
@@ -188,14 +191,16 @@ def two_disks_are_full(stage, a, b, c):
         stage.disks[node].make_room()
 
 
-@fault("disk_fails", "the disk of c cannot be written.*Read-only", "make the state directory of c writable",
-       "HostAtRisk", in_ci=True)
+@fault("node_silent", "c .*its disk cannot be written", "make the state directory of c writable again, and start",
+       "LinkDown", in_ci=True)
 def a_disk_is_read_only(stage, a, b, c):
     stage.disks[c].set_read_only(True)
     stage.dials[c].set(sync_errno=errno.EROFS)
+    c.until_exit(1)  # At its next vote.
     yield
     stage.dials[c].set(sync_errno=0)
     stage.disks[c].set_read_only(False)
+    c.start()
 
 
 @fault("slow_disk", "the disk of c is too slow", "use a faster one", "HostAtRisk")
@@ -211,7 +216,7 @@ def a_disk_is_slow(stage, a, b, c):
 def the_service_is_killed(stage, a, b, c):
     stage.kill_indexer()
     yield
-    assert "signal 9" in stage.services[a].output() or "137" in stage.services[a].output()
+    stage.services[a].until_says("status 137")
 
 
 @fault("job_failed", r"the job of indexer failed \d+ times .*status 3", "the output of the job", "WorkInterrupted",
@@ -238,7 +243,8 @@ def the_service_goes_into_the_background(stage, a, b, c):
 def no_replica_is_left(stage, a, b, c):
     for node in (c, b, a):
         stage.services[node].stop(signal.SIGKILL)
-    assert "ended without" in b.run(*quoted((yield), "bellwether why").split()).text
+    why = b.run(*quoted((yield), "bellwether why").split()).text
+    assert "the process that led through a" in " ".join(why.split()), why
     stage.start_service(a, b, c)
 
 
@@ -307,7 +313,8 @@ def cron_is_dead(stage, a, b, c):
     stage.call_job_on(a, b, c)
 
 
-@fault("job_on_one_host", "only a calls the job backups", "the crontab of the other hosts", "")
+@fault("job_on_one_host", "only a calls the job backups", "the crontab of the other hosts", None,
+       is_named=False)
 def the_cron_line_is_on_one_host(stage, a, b, c):
     stage.call_job_on(a)
     yield

@@ -8,11 +8,12 @@ chooses all. Without it, those with `in_ci` are tried.
 import os
 import re
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing
+from contextlib import closing, suppress
 
 import hardware
 import harness
 from drill_faults import DRILL
+from drill_further_faults import FURTHER
 from lab.process import wait_for
 from prometheus import alerts_if_it_lasts, scrape
 from stage import Stage
@@ -53,14 +54,11 @@ def told(stage, fault, before):
         assert re.search(fault.remedy, remedy), f"the remedy is: {remedy}"
         printed = asked.cli("status", "--verbose", status=None).text
         assert remedy in printed, printed
-    samples = scrape(stage.mesh)
+    samples = scrape(stage.mesh.running())
     check = asked.cli("status", "--check", status=None)
-    if fault.alert:
-        assert check.status != 0 and re.search(fault.cause, check.text), check.text
-        alerts = alerts_if_it_lasts(samples, before, fault.alert_minutes)
-        assert f"Bellwether{fault.alert}" in alerts, f"the alerts are {alerts}"
-    else:
-        assert check.status == 0, check.text
+    assert check.status != 0 and re.search(fault.cause, check.text) if fault.is_named else check.status == 0, check.text
+    alerts = alerts_if_it_lasts(samples, before, fault.alert_minutes)
+    assert f"Bellwether{fault.alert}" in alerts if fault.alert else not alerts, f"the alerts are {alerts}"
     if os.environ.get("SHOW"):
         print(f"\n{fault.name}: {check.text}\n  > {remedy}\n  {fault.alert and alerts}", flush=True)
     return remedy
@@ -85,18 +83,17 @@ def go_through(fault):
         alerts = alerts_if_it_lasts(all_is_well(stage, fault))
         assert not alerts, f"after the remedy, the alerts are {alerts}"
 
-    with closing(stage.mesh):
+    # What the row has made goes last, when no process uses it.
+    with closing(fault.steps(stage, *stage.mesh)) as steps, closing(stage.mesh):
         try:
             stage.open(fault.job_has_run)
             stage.mesh.until_leads("a", "indexer")
             before = eventually(lambda: all_is_well(stage, fault))
-            steps = fault.steps(stage, *stage.mesh)
             next(steps)
             remedy = eventually(lambda: told(stage, fault, before))
-            try:
+            with suppress(StopIteration):
                 steps.send(re.findall("`(.*?)`", remedy))
-            except StopIteration:
-                stage.until_work_is_done()
+            stage.until_work_is_done()
             eventually(no_alert)
         except AssertionError as failure:
             failure.add_note(stage.mesh.logs())
@@ -109,6 +106,8 @@ class _Drill(harness.TestCase):
         hardware.library()
         pattern = os.environ.get("BELLWETHER_DRILL")
         chosen = [fault for fault in table if (re.search(pattern, fault.name) if pattern else fault.in_ci)]
+        if not chosen:
+            self.skipTest(f"no fault of this table matches {pattern}")
         with ThreadPoolExecutor(AT_A_TIME) as pool:
             runs = [(fault, pool.submit(go_through, fault)) for fault in chosen]
         for fault, run in runs:
@@ -119,6 +118,17 @@ class _Drill(harness.TestCase):
 class Drill(_Drill):
     def test_each_fault_is_named_alerted_and_repaired(self):
         self.go_through_all(DRILL)
+
+    def test_no_fault_that_stops_the_work_is_well_and_the_manual_has_the_count(self):
+        named = [fault for fault in DRILL if fault.is_named]
+        self.assertEqual([fault.name for fault in DRILL if fault.stops_work and fault not in named], [])
+        self.assertGreaterEqual(len(named), 26)
+        self.assertIn(f"{len(named)} of the {len(DRILL)} faults", (harness.ROOT / "docs/findings.md").read_text())
+
+
+class FurtherFaults(_Drill):
+    def test_each_fault_is_named_alerted_and_repaired(self):
+        self.go_through_all(FURTHER)
 
 
 if __name__ == "__main__":

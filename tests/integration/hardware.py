@@ -7,6 +7,7 @@ import itertools
 import os
 import struct
 import tempfile
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from unittest import SkipTest
 
@@ -82,3 +83,25 @@ class Disk:
         except OSError as error:
             if error.errno != errno.ENOSPC:
                 raise
+
+
+@contextmanager
+def little_memory():
+    """A cgroup of 32 MB below that of this process. Yields the file to which a process writes its pid to enter it."""
+    groups = dict(line.split(":", 2)[1:] for line in Path("/proc/self/cgroup").read_text().splitlines())
+    if "memory" in groups:
+        own, limits = f"/sys/fs/cgroup/memory{groups['memory']}", {"memory.limit_in_bytes": 32 << 20,
+                                                                   "memory.swappiness": 0}
+    else:
+        own, limits = f"/sys/fs/cgroup{groups['']}", {"memory.max": 32 << 20, "memory.swap.max": 0}
+    with ExitStack() as stack:
+        try:
+            open("/dev/kmsg").close()
+            group = Path(tempfile.mkdtemp(prefix="bellwether-", dir=own))
+            stack.callback(group.rmdir)
+            for name, value in limits.items():
+                (group / name).write_text(str(value))
+        except OSError as error:
+            raise SkipTest(f"it cannot limit memory, or read what the kernel reports: {error}") from None
+        yield group / "cgroup.procs"
+        harness.until(lambda: not (group / "cgroup.procs").read_text(), "the cgroup is empty")

@@ -31,10 +31,10 @@ def _fired(scrapes, seconds_apart, look_every):
                         for before, samples in zip([{}, *scrapes], scrapes))
 
     end = f"{seconds_apart * (len(scrapes) - 1)}s"
+    fired = f'group by (alertname) (last_over_time(ALERTS{{alertstate="firing"}}[{end}]))'
     test = {"interval": f"{seconds_apart}s",
             "input_series": [{"series": series, "values": values(series)} for series in set().union(*scrapes)],
-            "promql_expr_test": [{"expr": f'group by (alertname) (last_over_time(ALERTS{{alertstate="firing"}}[{end}]))',
-                                  "eval_time": end, "exp_samples": []}]}
+            "promql_expr_test": [{"expr": fired, "eval_time": end, "exp_samples": []}]}
     with tempfile.NamedTemporaryFile("w") as file:
         json.dump({"rule_files": [str(ALERTS)], "evaluation_interval": f"{look_every}s", "tests": [test]}, file)
         file.flush()

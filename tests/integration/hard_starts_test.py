@@ -1,0 +1,69 @@
+"""Daemons that start at a bad moment: on a full disk, during a move of the voters, and after a lost majority."""
+
+import harness
+from hardware import Disk, use_own_mounts
+from harness import until
+
+
+class FullDisks(harness.TestCase):
+    def go_through(self, use_up):
+        """In the first run of a daemon, all its votes are still in the log of its database."""
+        use_own_mounts()
+        a, b, c = mesh = self.mesh(lease=1, start=False)
+        disk = Disk(c)
+        mesh.start()
+        mesh.settle()
+        use_up(disk)
+        self.assertIn("the disk of c is full", b.until_finding("disk_full")["sentence"])
+        for _ in ("in its first run", "after a start on that disk"):
+            before = mesh.leader()
+            b.stop()
+            a.restart()
+            mesh.leader(above=before.token)  # With the vote of c.
+            b.start()
+            c.restart()
+            mesh.settle()
+        b.until_finding("disk_full")
+        disk.make_room()
+        until(lambda: "disk" not in b.cli("status", "--check", status=None).text, "the finding ends")
+
+    def test_a_voter_without_room_votes_and_starts_again(self):
+        self.go_through(Disk.use_up_room)
+
+    def test_a_voter_without_inodes_votes_and_starts_again(self):
+        self.go_through(Disk.use_up_inodes)
+
+
+class ChangesThatWait(harness.TestCase):
+    def test_one_that_cannot_finish_names_the_repair_with_its_risk(self):
+        a, b, c = mesh = self.mesh(lease=1)
+        before = mesh.leader()
+        mesh.kill("b c")
+        b.wipe()
+        b.start()
+        a.cli("member", "add", "d")
+        a.cli("member", "remove", "--lost", "c")
+        mesh.reload(a.file.read_text())
+
+        def remedy():
+            return a.until_finding("no_majority")["remedy"]
+
+        until(lambda: "--adopt-voters" in remedy(), "a names the repair")
+        self.assertRegex(remedy(), "cannot finish without c.*stop every daemon, and start each once.*The risk: ")
+        self.assertNotIn("b leads", a.cli("forecast", status=None).text)
+        mesh.stop()
+        mesh.start("a b d", "--adopt-voters", file=a.file.read_text())
+        mesh.leader(above=before.token)
+        mesh.until_voters("a b d")
+
+    def test_the_old_voters_lead_on_through_restarts_while_the_new_hosts_are_not_up(self):
+        a, b, c = mesh = self.mesh()
+        mesh.reload(mesh.file("d e f", observers="a b c", top="established = true", c={"priority": 0}))
+        for node in (a, b, a):
+            node.restart()
+            until(mesh.leaders, "a node leads within two leases", 2 * mesh.lease)
+        self.assertIn("waits until it hears d, e, f", c.until_finding("voters_change")["sentence"])
+
+
+if __name__ == "__main__":
+    harness.main()
