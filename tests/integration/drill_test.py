@@ -59,8 +59,7 @@ def told(stage, fault, before):
     assert check.status != 0 and re.search(fault.cause, check.text) if fault.is_named else check.status == 0, check.text
     alerts = alerts_if_it_lasts(samples, before, fault.alert_minutes)
     assert f"Bellwether{fault.alert}" in alerts if fault.alert else not alerts, f"the alerts are {alerts}"
-    if os.environ.get("SHOW"):
-        print(f"\n{fault.name}: {check.text}\n  > {remedy}\n  {fault.alert and alerts}", flush=True)
+    print(f"{fault.name}\n  {check.text}\n  > {remedy}\n  alerts: {sorted(alerts)}\n", end="", flush=True)
     return remedy
 
 
