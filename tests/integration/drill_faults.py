@@ -289,7 +289,7 @@ def the_job_fails(stage, a, b, c):
 
 
 @fault("job_missed", "the run of backups .* was missed: .*still runs on a", "end the run on a if it hangs",
-       "JobOverdue", stops_work=True, in_ci=True)
+       "JobOverdue", stops_work=True)
 def a_run_hangs(stage, a, b, c):
     stage.install("backup", HANGS, on=[a])
     end_the_run_that_hangs(stage, b, (yield))

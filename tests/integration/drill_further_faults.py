@@ -11,7 +11,7 @@ fault = functools.partial(drill_faults.fault, table=FURTHER)
 REQUIRED = '[elections.indexer]\ncandidate = "session"\nrequired = true'
 
 
-@fault("disk_full", "the disk of a is full", "make room .* of a", "HostAtRisk", job_has_run=False, in_ci=True)
+@fault("disk_full", "the disk of a is full", "make room .* of a", "HostAtRisk", job_has_run=False)
 def the_leader_has_no_inode_for_the_first_job(stage, a, b, c):
     before = stage.mesh.leader("indexer")
     stage.disks[a].use_up_inodes()

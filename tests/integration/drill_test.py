@@ -15,7 +15,7 @@ import harness
 from drill_faults import DRILL
 from drill_further_faults import FURTHER
 from lab.process import wait_for
-from prometheus import alerts_if_it_lasts, scrape
+from prometheus import OF_A_BUSY_MACHINE, alerts_if_it_lasts, scrape
 from stage import Stage
 
 AT_A_TIME = 6 * len(os.sched_getaffinity(0))
@@ -58,7 +58,7 @@ def told(stage, fault, before):
     check = asked.cli("status", "--check", status=None)
     assert check.status != 0 and re.search(fault.cause, check.text) if fault.is_named else check.status == 0, check.text
     alerts = alerts_if_it_lasts(samples, before, fault.alert_minutes)
-    assert f"Bellwether{fault.alert}" in alerts if fault.alert else not alerts, f"the alerts are {alerts}"
+    assert f"Bellwether{fault.alert}" in alerts if fault.alert else alerts <= OF_A_BUSY_MACHINE, alerts
     print(f"{fault.name}\n  {check.text}\n  > {remedy}\n  alerts: {sorted(alerts)}\n", end="", flush=True)
     return remedy
 

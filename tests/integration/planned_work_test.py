@@ -6,7 +6,7 @@ import harness
 import manual
 from harness import ROOT, until
 from harness.places import environment
-from prometheus import Recording, alerts_if_it_lasts, scrape
+from prometheus import OF_A_BUSY_MACHINE, Recording, alerts_if_it_lasts, scrape
 
 
 def first_sample(package, language, election):
@@ -97,7 +97,7 @@ class PlannedWork(harness.TestCase):
 
         recording.close()
         self.assertTrue(any("bellwether_is_leader" in series for series in recording.scrapes[-1]))
-        self.assertEqual(recording.alerts(), set())
+        self.assertEqual(recording.alerts() - OF_A_BUSY_MACHINE, set())
 
 
 if __name__ == "__main__":

@@ -11,6 +11,7 @@ from http.client import HTTPException
 import harness
 
 ALERTS = harness.ROOT / "configs/alerts.yml"
+OF_A_BUSY_MACHINE = {"BellwetherHostPauses", "BellwetherSlowDisk"}  # Other tests may cause these, and they are true.
 _WATCHED = set(re.findall(r"bellwether_\w+", ALERTS.read_text()))
 
 
