@@ -133,11 +133,11 @@ def a_follower_keeps_crashing(stage, a, b, c):
 
 @fault("time_differs", "the clock of c is 60 min ahead", "set the clock", "HostAtRisk", in_ci=True)
 def a_clock_is_an_hour_ahead(stage, a, b, c):
-    stage.dials[c].set(seconds_ahead=3600)
+    stage.dials[c].move_clock(3600)
     yield
     until(lambda: c.status()["jobs"][0]["missed_slot"], "a call of c has failed")
     until(lambda: "--again" not in c.cli("status", status=None).text, "c has no run repeated that has succeeded")
-    stage.dials[c].set(seconds_ahead=0)
+    stage.dials[c].move_clock(-3600)
 
 
 @fault("limit_near", "c is near a limit: .*descriptors", "raise that limit on c, and restart", "HostAtRisk", in_ci=True)

@@ -72,10 +72,10 @@ def a_required_service_is_stopped_in_order(stage, a, b, c):
 
 @fault("time_differs", "the clock of a is 10 min behind", "set the clock", "HostAtRisk")
 def the_clock_of_the_leader_is_minutes_behind(stage, a, b, c):
-    stage.dials[a].set(seconds_ahead=-600)
+    stage.dials[a].move_clock(-600)
     yield
     stage.until_work_is_done()
-    stage.dials[a].set(seconds_ahead=0)
+    stage.dials[a].move_clock(600)
 
 
 @fault("reload_refused", "c .*would not start again.*c.secret", "correct that .*and reload", "Misconfigured")

@@ -18,7 +18,7 @@ from lab.process import wait_for
 from prometheus import OF_A_BUSY_MACHINE, alerts_if_it_lasts, scrape
 from stage import Stage
 
-AT_A_TIME = 6 * len(os.sched_getaffinity(0))
+AT_A_TIME = 4 * len(os.sched_getaffinity(0))
 FROM_THE_HISTORY = {"job_killed", "job_froze", "job_failed", "job_died", "lease_lost", "leader_died"}
 
 
@@ -29,7 +29,7 @@ def eventually(check):
     def passes():
         try:
             results.append(check())
-        except AssertionError as objection:
+        except (AssertionError, ConnectionError) as objection:  # A daemon drops a client that is too slow.
             objections.append(objection)
         return results
 

@@ -38,17 +38,20 @@ class Dials:
     """For all processes that the host starts from now on; see dials.c."""
 
     def __init__(self, node):
-        self.settings = {"seconds_ahead": 0, "sync_seconds": 0, "sync_errno": 0}
+        self._settings = {"seconds_ahead": 0, "sync_seconds": 0, "sync_errno": 0}
         self._file = node.home / "dials"
         self._file.touch()
         self.set()
         node.confine("env", f"LD_PRELOAD={library()}", f"DIALS={self._file}",
                      f"ASAN_OPTIONS={os.environ.get('ASAN_OPTIONS', '')}:verify_asan_link_order=0")
 
+    def move_clock(self, seconds):
+        self.set(seconds_ahead=self._settings["seconds_ahead"] + seconds)
+
     def set(self, **settings):
-        self.settings |= settings
+        self._settings |= settings
         with self._file.open("r+b") as file:  # A mapped file must not shrink.
-            file.write(struct.pack("3q", *self.settings.values()))
+            file.write(struct.pack("3q", *self._settings.values()))
 
 
 class Disk:

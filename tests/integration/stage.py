@@ -73,7 +73,7 @@ class Stage:
     def let_minutes_pass(self, minutes):
         """For the time of day, by which the history ages."""
         for dials in self.dials.values():
-            dials.set(seconds_ahead=dials.settings["seconds_ahead"] + 60 * minutes)
+            dials.move_clock(60 * minutes)
 
     # --- What its users see ---
 
