@@ -2,6 +2,7 @@
 // passes the token on with each action. `worker RUN_DIR ELECTION COMMAND...` runs the command with the token as its
 // last argument, every 100 ms while this host leads.
 #include <chrono>
+#include <csignal>
 #include <cstdio>
 #include <functional>
 #include <future>
@@ -21,6 +22,8 @@ namespace client = bellwether::client;
 namespace protocol = bellwether::protocol;
 
 namespace {
+
+volatile std::sig_atomic_t is_asked_to_end = 0;
 
 // The resource must refuse a token that is smaller than one it has seen. Then a pause right here does no harm.
 void act(protocol::Token token, std::vector<std::string> command) {
@@ -60,7 +63,9 @@ int main(int argc, char** argv) {
         stop.set_value();
         worker.join();
     };
-    while (!session.is_over()) {
+    // The session resigns at the end of main(). Dying of the signal would count as a crash.
+    (void)std::signal(SIGTERM, [](int) { is_asked_to_end = 1; });
+    while (!session.is_over() && is_asked_to_end == 0) {
         const auto event = session.next(1s);
         if (!event) continue;
         if (const auto* granted = std::get_if<client::Granted>(&*event)) {
@@ -81,5 +86,5 @@ int main(int argc, char** argv) {
         std::fflush(stdout);
     }
     stop_work();
-    return 1;
+    return is_asked_to_end != 0 ? 0 : 1;
 }

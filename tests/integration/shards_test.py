@@ -35,7 +35,10 @@ class _Shards(harness.TestCase):
         return [line.split() for line in (self.hosts.folder / "journal").read_text().splitlines()]
 
     def living(self):
-        return [start for start in self.starts() if os.path.exists(f"/proc/{start[-1]}")]
+        """The newest start of each shard, if it still works. A process id may have been used again."""
+        newest = {start[0]: start for start in self.starts()}
+        return [start for shard, start in newest.items()
+                if os.path.realpath(f"/proc/{start[-1]}/fd/9").endswith(f"/orders-{shard}.lock")]
 
     def until_shares(self, **shares):
         until(lambda: Counter(host for _, _, host, *_ in self.living()) == shares, f"the shares are {shares}")

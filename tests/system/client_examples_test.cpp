@@ -110,6 +110,8 @@ TEST_F(ClientExampleInRealTime, AWorkerActsFromTheGrantToTheRevocation) {
     const std::string count = content_of(counter_);
     EXPECT_TRUE(await_output("asked to stop"));
     EXPECT_EQ(content_of(counter_), count);
+    ::kill(worker->pid(), SIGTERM);
+    EXPECT_TRUE(node_.await<session::Resign>());
 }
 
 // It begins while it leads, stands still in the middle of its act, and goes on when another leads.
