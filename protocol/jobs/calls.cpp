@@ -22,11 +22,16 @@ constexpr Duration explain_after = 250ms;
 // So long a repetition waits before it claims, so that another one that was asked for at once gets the same round.
 constexpr Duration gathering = 1s;
 
+// A repetition with another length takes no slot away, as when one host has a wrong line and gets its remedy.
+bool stands_in_the_way(const Record& record, const Slot& slot) {
+    return record.slot.collides_with(slot) && (record.details.round == 0 || record.slot.period == slot.period);
+}
+
 // The beginning of the first slot like this one that no run of another length overlaps.
 TimeOfDay first_free_begin(const Records& records, const Slot& slot) {
     TimeOfDay free = slot.end();
     for (const Record* record : records) {
-        if (record->is_run() && record->slot.collides_with(slot)) free = std::max(free, record->slot.end());
+        if (record->is_run() && stands_in_the_way(*record, slot)) free = std::max(free, record->slot.end());
     }
     return Slot::at(free - 1s, slot.period, slot.utc_offset).end();
 }
@@ -91,7 +96,7 @@ const Record* Jobs::rival_of(const Call& call) const {
     const Record* rival = nullptr;
     for (const Record* record : ledger_.of(call.election)) {
         const bool is_own = call.claim && call.claim->record.claim == record->claim;
-        if (is_own || record->stage == Stage::withdrawn || !record->slot.collides_with(call.slot)) continue;
+        if (is_own || record->stage == Stage::withdrawn || !stands_in_the_way(*record, call.slot)) continue;
         if (record->details.round < call.round) continue;
         if (rival == nullptr || record->stage > rival->stage) rival = record;
     }
@@ -126,7 +131,10 @@ std::optional<Hindrance> Jobs::hindrance_of_repetition(const Call& call) const {
     if (call.round != 0 || now_.steady < call.called_at + patience_for_voters) {
         return Hindrance{"not_leading", "the voters are asked which slot was run or missed last"};
     }
-    return Hindrance{"no_run", "no run of this job is known, and no missed one: there is nothing to repeat", true};
+    return Hindrance{"no_run",
+                     "no run of this job once per " + period_text(call.slot.period) +
+                         " is known, and no missed one: there is nothing to repeat",
+                     true};
 }
 
 Hindrance Jobs::hindrance_by(const Record& rival, const Call& call) const {
@@ -193,7 +201,9 @@ void Jobs::choose_slot(Call& call) {
     const bool has_waited = voters.is_complete() || now_.steady >= call.called_at + patience_for_voters;
     if (!voters.has_majority() || !has_waited || under_way(call) != nullptr) return;
     const Records records = ledger_.of(call.election);
-    if (const Record* last = Outline{records, now_.time_of_day}.to_repeat()) {
+    Records of_its_length = records;
+    std::erase_if(of_its_length, [&](const Record* record) { return record->slot.period != call.slot.period; });
+    if (const Record* last = Outline{of_its_length, now_.time_of_day}.to_repeat()) {
         call.slot = last->slot;
         call.round = last_round(records, call.slot) + 1;
     }

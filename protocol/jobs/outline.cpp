@@ -13,7 +13,9 @@ bool is_newer(const Record& one, const Record* other, TimeOfDay now) {
     if (other == nullptr) return true;
     if (one.is_run() && other->is_run() && one.details.round != other->details.round &&
         one.slot.collides_with(other->slot)) {
-        return one.details.round > other->details.round;
+        const bool are_as_long = one.slot.period == other->slot.period;
+        return are_as_long || one.since == other->since ? one.details.round > other->details.round
+                                                        : one.since > other->since;
     }
     const auto order = [now](const Record& record) {
         return std::tuple{record.slot.begin <= now + clock_tolerance, record.slot.begin, record.stage, record.since};
@@ -27,7 +29,8 @@ std::pair<Seconds, TimeOfDay> name_of(const Slot& slot) { return {slot.period, s
 // A run that was under way at the time makes up for nothing, nor does the run of another command in that slot.
 bool makes_up_for(const Record& success, const Record& note) {
     const bool is_repetition = success.slot.collides_with(note.slot) && success.details.round > note.details.round;
-    return is_repetition || (success.slot.begin > note.slot.begin && success.since >= note.since);
+    const TimeOfDay missed = success.slot.period == note.slot.period ? note.slot.begin : note.since;
+    return is_repetition || (success.slot.begin > missed && success.since >= note.since);
 }
 
 const Record* newest_miss(const Records& records, const Record* success, TimeOfDay now) {

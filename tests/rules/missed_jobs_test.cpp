@@ -107,6 +107,16 @@ TEST(AMissedRun, IsAFindingOnEveryHostUntilALaterSlotSucceeds) {
     EXPECT_EQ(mesh.warnings(3), "");
 }
 
+TEST(AMissedRun, OutlastsTheShorterRunThatWasInItsWay) {
+    JobCluster mesh{3};
+    mesh.suspend_all(1h);
+    const Process& shorter = mesh.call(1, {.per = 1h, .takes = 10s});
+    mesh.elapse(3s);
+    EXPECT_EQ(mesh.end_of(mesh.call(2, {.per = 24h})), "overlap");
+    EXPECT_EQ(mesh.end_of(shorter), "ran");
+    EXPECT_THAT(mesh.warnings(3), HasSubstr("job_missed"));
+}
+
 TEST(AMissedRun, IsReportedAlsoIfItIsTheFirst) {
     for (const Call& wish : {Call{.condition = {Health::fails, "no volume"}}, Call{.obstacle = "no volume"}}) {
         JobCluster mesh{3};
@@ -240,6 +250,20 @@ TEST(ARepetition, MakesUpForASlotThatAnotherDurationHasKeptFromRunning) {
     EXPECT_THAT(mesh.warnings(3), HasSubstr("--once-per 1d --again"));
     EXPECT_EQ(mesh.end_of(mesh.call(1, {.per = 24h, .again = true})), "ran");
     EXPECT_EQ(mesh.warnings(3), "");
+}
+
+TEST(ARepetition, TakesNoSlotFromTheJobIfOneHostHasALongerDuration) {
+    JobCluster mesh{3};
+    const Process& first = mesh.call(1, {.per = 1h});
+    mesh.end_of(first);
+    EXPECT_EQ(mesh.end_of(mesh.call(3, {.per = 24h})), "overlap");
+    const Process& again = mesh.call(2, {.per = 1h, .again = true});
+    EXPECT_EQ(mesh.end_of(again), "ran");
+    EXPECT_EQ(again.slot, first.slot);
+    EXPECT_EQ(mesh.end_of(mesh.call(3, {.per = 24h, .again = true})), "ran");
+    mesh.suspend_all(1h);
+    EXPECT_EQ(mesh.end_of(mesh.call(1, {.per = 1h, .exit_status = 3})), "ran");
+    EXPECT_THAT(mesh.warnings(2), HasSubstr("ended with status 3"));
 }
 
 TEST(ARepetition, TwoAtOnceStartOneRunAndTwoInARowStartTwo) {
