@@ -42,6 +42,12 @@ class MissedRuns(harness.TestCase):
         until_no_finding(mesh, "job_missed")
         self.assertEqual(a.run(*line("echo twice"), env=NOON).text, "")
 
+    def test_a_line_that_does_not_fit_the_settings_of_the_daemon_is_a_cause(self):
+        a, b, _ = self.mesh()
+        a.run(*line("true", "--grace", "1h"), env=NOON, status=125)
+        self.assertIn("handover_timeout", b.until_finding("job_missed")["sentence"])
+        self.assertIn("--wait 2s or more", a.run(*line("true", "--again", "--wait", "1s"), status=125).text)
+
     def test_a_second_command_in_one_election_is_told_and_its_words_are_not_kept(self):
         a, b, _ = self.mesh()
         a.run(*line("true hunter2"), env=NOON)

@@ -231,15 +231,6 @@ void fit_to_daemon(RunOptions& options, const std::filesystem::path& run_dir) {
                                      std::to_string(limit.count()) + " ms, or a hand-over never succeeds"};
 }
 
-Outcome run_when_there_is_a_daemon(RunOptions options) {
-    const protocol::Time lead_before = options.wait ? client::now() + *options.wait : protocol::never;
-    const auto found = await_daemon(options, lead_before);
-    if (const auto* outcome = std::get_if<Outcome>(&found)) return *outcome;
-    const auto& run_dir = std::get<std::filesystem::path>(found);
-    fit_to_daemon(options, run_dir);
-    return lead_and_run(options, run_dir, lead_before);
-}
-
 // Few bits, because a command may hold a password.
 std::uint32_t digest_of(const std::vector<std::string>& command) {
     std::string words;
@@ -250,6 +241,7 @@ std::uint32_t digest_of(const std::vector<std::string>& command) {
 
 // So that all hosts can say why the job has not run. Without a daemon, only cron's mail says it.
 void report_obstacle(const RunOptions& options, const std::string& obstacle) {
+    if (!options.session.once || options.again) return;
     try {
         protocol::session::Once once = *options.session.once;
         once.obstacle = obstacle;
@@ -261,6 +253,20 @@ void report_obstacle(const RunOptions& options, const std::string& obstacle) {
     } catch (const Failure&) {
         return;
     }
+}
+
+Outcome run_when_there_is_a_daemon(RunOptions options) {
+    const protocol::Time lead_before = options.wait ? client::now() + *options.wait : protocol::never;
+    const auto found = await_daemon(options, lead_before);
+    if (const auto* outcome = std::get_if<Outcome>(&found)) return *outcome;
+    const auto& run_dir = std::get<std::filesystem::path>(found);
+    try {
+        fit_to_daemon(options, run_dir);
+    } catch (const Failure& misfit) {
+        report_obstacle(options, misfit.what());
+        throw;
+    }
+    return lead_and_run(options, run_dir, lead_before);
 }
 
 // ZeroMQ aborts the process if no descriptors are left for it.
@@ -305,6 +311,10 @@ int run_run(const RunOptions& options) {
         if (options.again && !options.session.once) {
             throw Failure{exit_bad_call, "--again repeats a scheduled job: add the --once-per of its line"};
         }
+        if (options.again && options.wait && *options.wait < 2s) {
+            throw Failure{exit_bad_call,
+                          "--again first listens a second for other repetitions: give --wait 2s or more"};
+        }
         if (options.check_timeout > options.check_interval) {
             throw Failure{exit_bad_call, "--check-timeout must be at most --check-interval"};
         }
@@ -313,7 +323,7 @@ int run_run(const RunOptions& options) {
                 options.command.front() +
                 (status == run::exit_not_found ? ": there is no such command" : ": it cannot be executed");
             run::say(obstacle);
-            if (options.session.once && !options.again) report_obstacle(options, obstacle);
+            report_obstacle(options, obstacle);
             return status;
         }
         const Outcome outcome = run_when_there_is_a_daemon(options);
