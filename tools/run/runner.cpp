@@ -60,7 +60,7 @@ void Runner::go_on() {
 }
 
 void Runner::end_attempt_if_over() {
-    has_led_ |= attempt_ && attempt_->has_started();
+    has_led_ |= works();
     if (!attempt_ || !attempt_->outcome()) return;
     const Outcome outcome = *attempt_->outcome();
     const bool is_about_all = outcome.kind == Outcome::Kind::refused || outcome.kind == Outcome::Kind::not_led;
@@ -68,7 +68,9 @@ void Runner::end_attempt_if_over() {
     attempt_.reset();
     if (plan_.shards != 0) guardian_.reset();
     if (outcome.kind == Outcome::Kind::checked) return;
-    if (plan_.is_service && may_restart(outcome)) return pause_after(outcome);
+    // Shards move between hosts that are well, and one that has left may have to come back.
+    const bool has_moved = plan_.shards != 0 && outcome.kind == Outcome::Kind::lost;
+    if ((plan_.is_service || has_moved) && may_restart(outcome)) return pause_after(outcome);
     outcome_ = outcome;
 }
 

@@ -34,6 +34,7 @@ public:
     void take_check(const protocol::Condition& condition);
     void go_on();
 
+    [[nodiscard]] bool works() const { return attempt_ && attempt_->has_started(); }
     [[nodiscard]] bool has_led() const { return has_led_; }
     void wait_without_limit() { plan_.lead_before = protocol::never; }
 

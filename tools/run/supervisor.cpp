@@ -40,6 +40,7 @@ Outcome Supervisor::run() {
             for (Runner& runner : runners_) due.push_back(&runner);
         }
         for (Runner* runner : due) runner->go_on();
+        end_together();
         // --wait is about the first shard. The others are the standbys of other hosts.
         if (has_led || std::ranges::none_of(due, &Runner::has_led)) continue;
         has_led = true;
@@ -81,10 +82,23 @@ std::vector<Runner*> Supervisor::wait() {
 bool Supervisor::take_signals() {
     bool had_any = false;
     while (const auto signal = is_over() ? std::nullopt : signals_.next()) {
-        for (Runner& runner : runners_) runner.take_signal(*signal);
+        is_ending_ |= is_for_all(*signal);
+        // A signal such as SIGHUP is for the commands, if there are any. The other shards keep waiting.
+        const bool is_for_commands = !is_for_all(*signal) && std::ranges::any_of(runners_, &Runner::works);
+        for (Runner& runner : runners_) {
+            if (!is_for_commands || runner.works()) runner.take_signal(*signal);
+        }
         had_any = true;
     }
     return had_any;
+}
+
+// If a command dies of such a signal, its runner ends. A `run` that stood for only some shards would look well.
+void Supervisor::end_together() {
+    const auto was_told = [](const Runner& runner) { return runner.outcome() && runner.outcome()->was_told_to_end; };
+    if (is_ending_ || std::ranges::none_of(runners_, was_told)) return;
+    is_ending_ = true;
+    for (Runner& runner : runners_) runner.take_signal(SIGTERM);
 }
 
 bool Supervisor::take_checks() {

@@ -30,6 +30,7 @@ public:
 private:
     [[nodiscard]] std::vector<Runner*> wait();  // Returns the runners that have something to do.
     [[nodiscard]] bool take_signals();
+    void end_together();
     [[nodiscard]] bool take_checks();
     [[nodiscard]] bool is_over() const;
 
@@ -37,6 +38,7 @@ private:
     const bool is_quiet_;
     std::optional<CheckProcess> check_;
     protocol::Time check_again_at_ = protocol::never;  // Its process has ended.
+    bool is_ending_ = false;  // All runners were told to end.
     const Signals signals_;
     Terminal terminal_;
     zmq::context_t context_;
