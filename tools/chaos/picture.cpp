@@ -7,6 +7,7 @@
 
 #include "page.hpp"
 #include "protocol/wording.hpp"
+#include "tools/chaos/report_text.hpp"
 
 namespace bellwether::chaos {
 
@@ -138,8 +139,6 @@ ordered_json changes_of(const ElectionReport& report, const History& history, co
     }
     return all;
 }
-
-std::string times(std::size_t count) { return count == 1 ? "once" : std::to_string(count) + " times"; }
 
 // "The leader was killed 12 times. The next one led after 281 ms, and after 301 ms at the latest."
 std::string about_takeovers(const ElectionReport& report) {

@@ -33,7 +33,7 @@ std::string of_election(const ElectionReport& report) { return "  " + report.ele
 using Entry = std::pair<Time, std::string>;
 
 std::string words(const Gap& gap) {
-    const std::string length = gap.length > Duration{} ? "nobody for " + ms(gap.length) : "no gap";
+    const std::string length = gap.length > Duration{} ? "no leader for " + ms(gap.length) : "no gap";
     return (gap.is_lapse() ? "leads on after a lapse: " : "") + length + (gap.observer_late ? ", observer late" : "");
 }
 
@@ -95,13 +95,13 @@ Account account_of(const ElectionReport& report) {
 std::string account_line(const ElectionReport& report) {
     const Account account = account_of(report);
     if (account.silenced == 0) return "";
-    std::string text = of_election(report) + "silenced " + std::to_string(account.silenced) +
-                       " times: " + std::to_string(account.measured) + " measured";
+    std::string text = of_election(report) + "silenced " + times(account.silenced) + ": " +
+                       std::to_string(account.measured) + " measured";
     const auto add = [&text](std::size_t count, const char* what) {
         if (count > 0) text += ", " + std::to_string(count) + ' ' + what;
     };
     add(account.apart, "listed apart, the observer was late");
-    add(account.unanswered, "after which nobody led");
+    add(account.unanswered, "after which no node led");
     add(account.did_not_lead, "of nodes that did not lead");
     return text + '\n';
 }
@@ -110,7 +110,7 @@ std::string spread_line(const ElectionReport& report, const std::string& what, s
     const auto spread = spread_of(std::move(lengths));
     if (!spread) return "";
     return of_election(report) + what + ": median " + ms(spread->median) + ", longest " + ms(spread->max) + " (" +
-           std::to_string(spread->count) + " times)\n";
+           times(spread->count) + ")\n";
 }
 
 std::string doubtful_lines(const ElectionReport& report) {
@@ -132,9 +132,10 @@ std::string doubtful_lines(const ElectionReport& report) {
 std::string lapse_line(const ElectionReport& report) {
     const auto lapses =
         std::count_if(report.gaps.begin(), report.gaps.end(), [](const Gap& g) { return g.is_lapse(); });
-    return lapses == 0 ? ""
-                       : of_election(report) +
-                             "deadlines lapsed under a leader that went on: " + std::to_string(lapses) + " times\n";
+    return lapses == 0
+               ? ""
+               : of_election(report) +
+                     "deadlines lapsed under a leader that went on: " + times(static_cast<std::size_t>(lapses)) + '\n';
 }
 
 std::string fault_lines(const ElectionReport& report) {
@@ -151,9 +152,9 @@ std::string fault_lines(const ElectionReport& report) {
 }
 
 std::string election_lines(const ElectionReport& report) {
-    std::string text = of_election(report) + "the leader changed " + std::to_string(report.changes) + " times\n";
+    std::string text = of_election(report) + "the leader changed " + times(report.changes) + '\n';
     const bool is_exact = !gap_lengths(report).empty();
-    text += spread_line(report, is_exact ? "nobody led in between" : "nobody led in between, roughly",
+    text += spread_line(report, is_exact ? "no node led in between" : "no node led in between, roughly",
                         gap_lengths(report, !is_exact));
     text += account_line(report);
     const bool is_measured = !takeover_lengths(report, Until::leader).empty();
@@ -162,7 +163,7 @@ std::string election_lines(const ElectionReport& report) {
     text += spread_line(report, "silenced -> told on another node", takeover_lengths(report, Until::first_told));
     text += spread_line(report, "silenced -> told on all others", takeover_lengths(report, Until::all_told));
     for (const Mark& mark : report.unanswered) {
-        text += of_election(report) + "nobody led after: " + mark.verb + ' ' + mark.node + '\n';
+        text += of_election(report) + "no node led after: " + mark.verb + ' ' + mark.node + '\n';
     }
     return text + lapse_line(report) + doubtful_lines(report) + fault_lines(report);
 }
@@ -171,12 +172,11 @@ std::string lateness_line(const History& history) {
     if (history.lates().empty()) return "";
     Duration longest{};
     for (const Late& late : history.lates()) longest = std::max(longest, late.end - late.begin);
-    return "  the observer itself was late " + std::to_string(history.lates().size()) + " times, at most by " +
-           ms(longest) + '\n';
+    return "  the observer itself was late " + times(history.lates().size()) + ", at most by " + ms(longest) + '\n';
 }
 
 std::string verdict(const Report& report) {
-    if (report.elections.empty()) return "  NOBODY LED: no announcement of a leader was heard\n";
+    if (report.elections.empty()) return "  NO NODE LED: no announcement of a leader was heard\n";
     return report.is_safe() ? "  never two leaders, tokens only grew\n" : "  UNSAFE\n";
 }
 
@@ -225,6 +225,8 @@ nlohmann::ordered_json election_json(const ElectionReport& report, Time begin) {
 }
 
 }  // namespace
+
+std::string times(std::size_t count) { return count == 1 ? "once" : std::to_string(count) + " times"; }
 
 std::string timeline(const History& history, const Report& report, Time begin) {
     std::vector<Entry> entries;

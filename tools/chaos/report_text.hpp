@@ -1,6 +1,7 @@
 // Prints a report as text and as JSON.
 #pragma once
 
+#include <cstddef>
 #include <string>
 
 #include <nlohmann/json.hpp>
@@ -9,6 +10,9 @@
 #include "tools/chaos/report.hpp"
 
 namespace bellwether::chaos {
+
+// "once", "3 times"
+[[nodiscard]] std::string times(std::size_t count);
 
 // All marks, leaders and gaps in the order of time, in seconds since `begin`.
 [[nodiscard]] std::string timeline(const History& history, const Report& report, protocol::Time begin);

@@ -129,7 +129,7 @@ TEST(Report, WhatWasMeasuredWhileTheObserverDidNotRunIsSetApart) {
     EXPECT_TRUE(report_of(history).gaps[0].observer_late);
     const std::string text = summary(history, make_report(history));
     EXPECT_NE(text.find("not counted, the observer was late"), std::string::npos);
-    EXPECT_NE(text.find("  default: nobody led in between, roughly: median 50.0 ms"), std::string::npos) << text;
+    EXPECT_NE(text.find("  default: no node led in between, roughly: median 50.0 ms"), std::string::npos) << text;
 }
 
 // Five nodes are silenced: one takeover is measured, in one the observer did not run, after one no node led, and two of
@@ -150,7 +150,7 @@ TEST(Report, EveryBlowIsCountedOnce) {
     const Report report = make_report(history);
     const std::string text = summary(history, report);
     EXPECT_NE(text.find("  default: silenced 5 times: 1 measured, 1 listed apart, the observer was late, 1 after which "
-                        "nobody led, 2 of nodes that did not lead\n"),
+                        "no node led, 2 of nodes that did not lead\n"),
               std::string::npos)
         << text;
     EXPECT_NE(
@@ -173,25 +173,25 @@ TEST(ReportText, TellsTheStoryInItsOrder) {
     EXPECT_EQ(timeline(history, make_report(history), at(0ms)),
               "    0.000  default: alpha (token 1000) leads, elected\n"
               "    0.100  kill alpha\n"
-              "    0.300  default: bravo (token 2000) leads, elected; nobody for 50.0 ms\n");
+              "    0.300  default: bravo (token 2000) leads, elected; no leader for 50.0 ms\n");
 }
 
 TEST(ReportText, SumsUp) {
     const History history = killed_leader();
     EXPECT_EQ(summary(history, make_report(history)),
               "  5 announcements heard\n"
-              "  default: the leader changed 1 times\n"
-              "  default: nobody led in between: median 50.0 ms, longest 50.0 ms (1 times)\n"
-              "  default: silenced 1 times: 1 measured\n"
-              "  default: silenced -> next leader announced: median 200.0 ms, longest 200.0 ms (1 times)\n"
-              "  default: silenced -> told on another node: median 201.0 ms, longest 201.0 ms (1 times)\n"
-              "  default: silenced -> told on all others: median 204.0 ms, longest 204.0 ms (1 times)\n"
+              "  default: the leader changed once\n"
+              "  default: no node led in between: median 50.0 ms, longest 50.0 ms (once)\n"
+              "  default: silenced once: 1 measured\n"
+              "  default: silenced -> next leader announced: median 200.0 ms, longest 200.0 ms (once)\n"
+              "  default: silenced -> told on another node: median 201.0 ms, longest 201.0 ms (once)\n"
+              "  default: silenced -> told on all others: median 204.0 ms, longest 204.0 ms (once)\n"
               "  never two leaders, tokens only grew\n");
 }
 
 TEST(ReportText, SaysThatNobodyLed) {
     const History history;
-    EXPECT_NE(summary(history, make_report(history)).find("NOBODY LED"), std::string::npos);
+    EXPECT_NE(summary(history, make_report(history)).find("NO NODE LED"), std::string::npos);
 }
 
 TEST(ReportText, SaysTheSameToPrograms) {
