@@ -34,6 +34,7 @@ struct Publish {
 // To leader/<election>/ and, without valid_until, view/<election>/.
 struct Announce {
     Announcement announcement{};
+    std::uint16_t shards{};  // The election is one of so many; 0: it is no shard. For the history.
 };
 
 // Show no subscriber this deadline, the last one announced, from now on. The event Hidden follows, sooner or later.

@@ -80,7 +80,19 @@ const ShardSet* Status::set_of(const ElectionName& shard) const {
     const auto parts = split_shard_name(shard);
     if (!parts) return nullptr;
     const auto set = std::ranges::find(shard_sets, parts->set, [](const ShardSet& each) { return each.name.view(); });
-    return set == shard_sets.end() ? nullptr : &*set;
+    if (set == shard_sets.end()) return nullptr;
+    // Beyond the count, it is a shard of an earlier or a later count, or only has such a name.
+    const ElectionStatus* election = parts->shard < set->shards ? nullptr : find(shard);
+    if (election == nullptr || election->shards != 0) return &*set;
+    const auto is_awaited = [&](const ShardSet::Waiting& each) { return parts->shard < each.shards; };
+    return election->leader == nobody && std::ranges::any_of(set->waiting, is_awaited) ? &*set : nullptr;
+}
+
+const ShardSet* Status::set_named(const ElectionName& set_name) const {
+    const auto set = std::ranges::find(shard_sets, set_name, &ShardSet::name);
+    if (set == shard_sets.end() || set->shards == 0) return nullptr;
+    const ElectionStatus* whole = find(set_name);
+    return whole == nullptr || whole->leader == nobody ? &*set : nullptr;
 }
 
 std::vector<ElectionGroup> Status::grouped(const std::vector<ElectionName>& names) const {

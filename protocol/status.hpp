@@ -210,6 +210,8 @@ struct Status {
     [[nodiscard]] std::uint64_t counter(std::string_view counter_name) const;  // 0 if there is none.
 
     [[nodiscard]] const ShardSet* set_of(const ElectionName& shard) const;  // Null if it is no shard.
+    // Null if there is no such set, or if that name is led without shards now.
+    [[nodiscard]] const ShardSet* set_named(const ElectionName& set_name) const;
     [[nodiscard]] std::vector<ElectionGroup> grouped(const std::vector<ElectionName>& names) const;
     [[nodiscard]] std::string label_of(
         const std::vector<ElectionName>& names) const;  // "indexer and 4 shards of orders"

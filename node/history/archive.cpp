@@ -10,6 +10,7 @@
 #include "node/os/clock.hpp"
 #include "protocol/history/history_codec.hpp"
 #include "protocol/history/sentence.hpp"
+#include "protocol/history/shard_events.hpp"
 #include "protocol/history/telling.hpp"
 #include "protocol/status/losses.hpp"
 
@@ -25,6 +26,7 @@ namespace {
 
 constexpr protocol::Duration peer_patience = 1s;
 constexpr protocol::Duration settled_after = 10s;
+constexpr protocol::Duration shards_gathered_for = 1s;
 constexpr std::size_t most_unsettled = 500;
 constexpr std::size_t accounts_to_show = 600;
 constexpr std::size_t most_with_losses = 3 * RecentChanges::most;
@@ -47,11 +49,19 @@ void keep_losses(const std::vector<Change>& before, std::vector<Change>& changes
     }
 }
 
-void log(const Change& change, std::string_view beginning) {
+constexpr std::string_view more_is_known = "more is known now: ";
+
+void log(const std::vector<Change>& changes, std::string_view beginning) {
     static const protocol::ElectionName usual;
-    const std::string election = change.election == usual ? "" : change.election.str() + ": ";
-    spdlog::log(protocol::is_planned(change.cause) ? spdlog::level::info : spdlog::level::warn, "{}{}{}", election,
-                beginning, change.sentence);
+    for (const protocol::ShardEvent& event : protocol::events_of(changes)) {
+        const Change& change = event.summary;
+        spdlog::log(protocol::is_planned(change.cause) ? spdlog::level::info : spdlog::level::warn, "{}{}{}",
+                    change.election == usual ? "" : event.label + ": ", beginning, change.sentence);
+    }
+}
+
+bool has_shards(const std::vector<Account>& accounts) {
+    return std::any_of(accounts.begin(), accounts.end(), [](const Account& account) { return account.shards != 0; });
 }
 
 }  // namespace
@@ -65,7 +75,10 @@ Archive::Archive(const std::filesystem::path& file, protocol::Setup setup, proto
         lose_file(error);
     }
     use([this](AccountFile& known) { position_ = known.last_position(setup_.self); });
+    have_shards_moved_ = has_shards(last_accounts());
 }
+
+Archive::~Archive() { log_waiting(); }
 
 void Archive::lose_file(const DatabaseError& error) {
     if (!std::exchange(is_in_memory_, true)) {
@@ -104,6 +117,7 @@ void Archive::write(const Accounts& accounts, std::uint64_t position) {
     use([&](AccountFile& file) { file.add(accounts, position); });
     unsettled_ += accounts.size();
     is_out_of_date_ = true;
+    have_shards_moved_ = have_shards_moved_ || has_shards(accounts);
 }
 
 void Archive::add(Accounts accounts) {
@@ -112,8 +126,15 @@ void Archive::add(Accounts accounts) {
     position_ = std::max(position_ + accounts.size(), 1000 * time_of_day_ms());
     write(accounts, position_);
     for (const Account& account : accounts) {
-        for (const Change& change : protocol::tell(setup_, {account})) log(change, "");
+        for (const Change& change : protocol::tell(setup_, {account})) {
+            change.shards == 0 ? log({change}, "") : unlogged_.push_back(change);
+        }
     }
+}
+
+void Archive::log_waiting() {
+    log(std::exchange(unlogged_, {}), "");
+    log(std::exchange(unlogged_causes_, {}), more_is_known);
 }
 
 // --- The other nodes ---
@@ -242,11 +263,26 @@ void Archive::show() {
         const auto now = std::find_if(changes.begin(), changes.end(), [&](const Change& change) {
             return change.token == before.token && change.election == before.election && !change.leader.empty();
         });
-        if (now != changes.end() && now->cause != before.cause && is_final(now->cause))
-            log(*now, "more is known now: ");
+        if (now == changes.end() || now->cause == before.cause || !is_final(now->cause)) continue;
+        now->shards == 0 ? log({*now}, more_is_known) : unlogged_causes_.push_back(*now);
     }
     keep_losses(*shown_.shown(), changes);
     shown_.show(std::move(changes));
+}
+
+// Reads the whole history, because one event of a large set has more accounts than show() reads.
+void Archive::show_shard_events() {
+    have_shards_moved_ = false;
+    Accounts accounts;
+    use([&](AccountFile& file) { accounts = file.newest(AccountFile::max_accounts); });
+    std::vector<Change> changes = protocol::tell(setup_, accounts);
+    std::erase_if(changes, [](const Change& change) { return change.shards == 0; });
+    std::reverse(changes.begin(), changes.end());
+    for (Change& change : changes) change.votes = std::vector<protocol::Vote>{};  // Most of its memory.
+    std::vector<protocol::ShardEvent> events = protocol::events_of(changes);
+    std::reverse(events.begin(), events.end());
+    if (events.size() > RecentChanges::most) events.resize(RecentChanges::most);
+    shown_.show_shard_events(std::move(events));
 }
 
 Time Archive::keep_deadlines(Time now) {
@@ -257,13 +293,19 @@ Time Archive::keep_deadlines(Time now) {
         answer_clients(now);
     }
     if (is_out_of_date_) show();
+    if (have_shards_moved_ || !unlogged_causes_.empty()) gather_at_ = std::min(gather_at_, now + shards_gathered_for);
+    if (gather_at_ <= now) {
+        gather_at_ = protocol::never;
+        log_waiting();
+        show_shard_events();
+    }
     if (unsettled_ > 0 && tidy_at_ == protocol::never) tidy_at_ = now + settled_after;
     if (tidy_at_ <= now || unsettled_ > most_unsettled) {
         use([](AccountFile& file) { file.tidy(); });
         unsettled_ = 0;
         tidy_at_ = protocol::never;
     }
-    return std::min({ask_at_, give_up_at_, tidy_at_});
+    return std::min({ask_at_, give_up_at_, gather_at_, tidy_at_});
 }
 
 }  // namespace bellwether::node

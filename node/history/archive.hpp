@@ -37,6 +37,9 @@ public:
     // and the log says so once.
     Archive(const std::filesystem::path& file, protocol::Setup setup, protocol::Incarnation incarnation,
             RecentChanges& shown, Interfaces interfaces);
+    ~Archive();
+    Archive(const Archive&) = delete;
+    Archive& operator=(const Archive&) = delete;
 
     // After a reload: other nodes. Those that are gone keep their names here.
     void change(protocol::Setup setup);
@@ -44,7 +47,7 @@ public:
     // The last account of this node of each election.
     [[nodiscard]] std::vector<protocol::Account> last_accounts();
 
-    // Accounts of this node. The log has them as sentences.
+    // Accounts of this node. The log has them as sentences; those of shards a second later, one for each event.
     void add(std::vector<protocol::Account> accounts);
 
     // The elections of this node that have no leader now. Only clients are told of them.
@@ -80,6 +83,8 @@ private:
     [[nodiscard]] std::vector<protocol::Change> one_change(protocol::Time now, const protocol::ElectionName& election,
                                                            protocol::Term term);
     void show();
+    void log_waiting();
+    void show_shard_events();
 
     protocol::Setup setup_;
     const protocol::Incarnation incarnation_;
@@ -97,9 +102,13 @@ private:
     std::vector<protocol::NodeId> reachable_;
 
     bool is_out_of_date_ = true;  // What is shown.
+    bool have_shards_moved_ = false;  // Since their events were shown.
+    std::vector<protocol::Change> unlogged_;  // Of shards.
+    std::vector<protocol::Change> unlogged_causes_;  // The same, if more is known now.
     std::size_t unsettled_ = 0;  // Accounts written since the last tidy().
     protocol::Time ask_at_ = protocol::never;
     protocol::Time give_up_at_ = protocol::never;
+    protocol::Time gather_at_ = protocol::never;  // The events of shards.
     protocol::Time tidy_at_ = protocol::never;
 };
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "protocol/history/change.hpp"
+#include "protocol/history/shard_events.hpp"
 
 namespace bellwether::node {
 
@@ -36,9 +37,24 @@ public:
         return changes_;
     }
 
+    using Events = std::shared_ptr<const std::vector<protocol::ShardEvent>>;
+
+    // Of all sets of shards, newest first. They reach further back than the changes, and are up to a second late.
+    [[nodiscard]] Events shard_events() const {
+        const std::lock_guard lock{mutex_};
+        return events_;
+    }
+
+    void show_shard_events(std::vector<protocol::ShardEvent> events) {
+        auto next = std::make_shared<const std::vector<protocol::ShardEvent>>(std::move(events));
+        const std::lock_guard lock{mutex_};
+        events_.swap(next);
+    }
+
 private:
     mutable std::mutex mutex_;  // Held for moments only.
     Shown changes_ = std::make_shared<const std::vector<protocol::Change>>();
+    Events events_ = std::make_shared<const std::vector<protocol::ShardEvent>>();
 };
 
 }  // namespace bellwether::node

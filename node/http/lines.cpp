@@ -134,7 +134,9 @@ HttpReply probe_reply(const char* quality, std::string_view why_not) {
     return {.status = why_not.empty() ? 200U : 503U, .text = text_of({{quality, why_not.empty()}, {"why", why_not}})};
 }
 
-std::string mesh_line(const protocol::Status& status, const std::vector<protocol::Change>& changes) {
+std::string mesh_line(const protocol::Status& status, const std::vector<protocol::Change>& changes,
+                      const std::vector<protocol::ShardEvent>& events,
+                      const std::vector<LeaderMetadata::Shared>& metadata) {
     const auto write = [](protocol::MapWriter& entry, const auto& each) { write_fields(entry, each); };
     protocol::Frame frame;
     protocol::MapWriter map{frame};
@@ -144,6 +146,12 @@ std::string mesh_line(const protocol::Status& status, const std::vector<protocol
     write(forecast, forecast_of(status).value_or(protocol::MeshForecast{}));
     write_findings(map, findings(status));
     map.maps("changes", changes, write);
+    map.maps("shard_events", events, write);
+    map.maps("metadata", metadata, [](protocol::MapWriter& entry, const LeaderMetadata::Shared& shared) {
+        entry.field("leader", shared.leader);
+        entry.list("elections", shared.elections);
+        entry.embed("value", shared.value);
+    });
     return protocol::to_json(frame).value_or("{}") + "\n";
 }
 

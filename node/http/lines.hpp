@@ -9,8 +9,10 @@
 #include <variant>
 #include <vector>
 
+#include "node/http/leader_metadata.hpp"
 #include "node/http/server.hpp"
 #include "protocol/history/change.hpp"
+#include "protocol/history/shard_events.hpp"
 #include "protocol/local_codec.hpp"
 #include "protocol/session_messages.hpp"
 #include "protocol/status.hpp"
@@ -28,8 +30,11 @@ inline constexpr std::string_view alive_line = "{\"event\":\"alive\"}\n";
 // 200 with {"ready":true,"why":""}, or 503 with the reason.
 [[nodiscard]] HttpReply probe_reply(const char* quality, std::string_view why_not);
 
-// The answer of control.sock to `status`, and beside it the forecast, the findings and the newest changes of leader.
-[[nodiscard]] std::string mesh_line(const protocol::Status& status, const std::vector<protocol::Change>& changes);
+// The answer of control.sock to `status`, and beside it the forecast, the findings, the newest changes of leader
+// and the metadata of the leaders.
+[[nodiscard]] std::string mesh_line(const protocol::Status& status, const std::vector<protocol::Change>& changes,
+                                    const std::vector<protocol::ShardEvent>& events,
+                                    const std::vector<LeaderMetadata::Shared>& metadata);
 
 // The line of a stream for what the node tells a session; nothing if the process need not know it. Each time stands
 // there twice: for CLOCK_BOOTTIME and for CLOCK_MONOTONIC, which is the only one that some languages can read.

@@ -24,6 +24,7 @@ constexpr protocol::Duration status_patience = 2s;
 struct Overview::Seen {
     protocol::Status status;
     LeaderChanges leader_changes;
+    std::vector<LeaderMetadata::Shared> metadata;
     protocol::Time at{};
     std::mutex mutex;  // Held while a text is made.
     std::array<std::shared_ptr<const std::string>, 2> texts;
@@ -59,7 +60,7 @@ HttpReply Overview::reply(Form form, Seen& seen) const {
 
 std::string Overview::write(Form form, const Seen& seen) const {
     const auto changes = changes_.newest();
-    if (form == Form::json) return mesh_line(seen.status, changes);
+    if (form == Form::json) return mesh_line(seen.status, changes, *changes_.shard_events(), seen.metadata);
     return metrics_of({.status = seen.status, .leader_changes = seen.leader_changes, .changes = changes});
 }
 
@@ -72,6 +73,7 @@ void Overview::show(protocol::Status status, std::vector<protocol::Counter> coun
     const std::lock_guard lock{mutex_};
     leader_changes_.keep_only(seen->status.elections);
     seen->leader_changes = leader_changes_;
+    seen->metadata = metadata_.of(seen->status);
     seen_ = std::move(seen);
     asked_at_.reset();
     end_pauses();
@@ -80,6 +82,7 @@ void Overview::show(protocol::Status status, std::vector<protocol::Counter> coun
 void Overview::hear(const protocol::Announcement& announcement) {
     const std::lock_guard lock{mutex_};
     leader_changes_.hear(announcement);
+    metadata_.hear(announcement);
 }
 
 void Overview::end_pauses() {

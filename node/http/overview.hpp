@@ -13,6 +13,7 @@
 
 #include "node/history/recent_changes.hpp"
 #include "node/http/leader_changes.hpp"
+#include "node/http/leader_metadata.hpp"
 #include "node/http/server.hpp"
 #include "protocol/local_codec.hpp"
 #include "protocol/local_messages.hpp"
@@ -49,6 +50,7 @@ private:
     std::optional<protocol::Time> asked_at_;  // The loop has not answered yet.
     std::vector<std::shared_ptr<HttpPause>> waiting_;
     LeaderChanges leader_changes_;
+    LeaderMetadata metadata_;
 };
 
 }  // namespace bellwether::node

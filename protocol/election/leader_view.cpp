@@ -179,12 +179,12 @@ Time LeaderView::next_deadline(Time now, Duration interval) const {
     return next;
 }
 
-void LeaderView::announce(const Context& context, Announcement said) {
+void LeaderView::announce(const Context& context, Announcement said, std::uint16_t shards) {
     said.clock = context.host.now;
     said.seq = ++seq_;
     announced_at_ = context.host.now;
     announced_ = said;
-    context.host.actions.emplace_back(Announce{std::move(said)});
+    context.host.actions.emplace_back(Announce{std::move(said), shards});
 }
 
 }  // namespace bellwether::protocol

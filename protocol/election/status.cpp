@@ -57,7 +57,7 @@ void Election::announce() {
             said->valid_until = leader->valid_until;
         }
     }
-    leader_view_.announce(context(), std::move(*said));
+    leader_view_.announce(context(), std::move(*said), service_.shards());
 }
 
 // The first thing that keeps this node from leading, as a sentence for people.

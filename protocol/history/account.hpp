@@ -67,6 +67,8 @@ struct Account {
     bool process_died{};  // With session_ended: it has not resigned.
     session::Failure failure{};  // With job_failed.
 
+    std::uint16_t shards{};  // The election was one of so many; 0: it was no shard.
+
     [[nodiscard]] Term term() const { return term_of(token); }
     // The leadership went on; this node did not hear of it for a while.
     [[nodiscard]] bool is_interruption() const { return leader != nobody && term() == previous_term; }

@@ -53,6 +53,7 @@ void write_fields(MapWriter& map, const Change& change) {
         entry.field("verdict", to_string(vote.verdict));
         field_us(entry, "after_us", vote.after);
     });
+    if (change.shards != 0) map.field("shards", change.shards);
 }
 
 std::string json_of(const Change& change) {

@@ -83,6 +83,7 @@ struct Change {
     std::optional<Duration> process_gap{};
     bool process_died{};  // With session_ended: it has not resigned. Only for the status.
     bool is_doubtful{};  // This node hears no majority, so the leader may lead on. Only for the status.
+    std::uint16_t shards{};  // The election was one of so many; 0: it was no shard.
     friend bool operator==(const Change&, const Change&) = default;
 };
 

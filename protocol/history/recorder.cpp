@@ -35,6 +35,7 @@ Recorder::Recorder(const Setup& setup, Past past) : past_{std::move(past)}, sess
     for (Account& account : std::exchange(past_.accounts, {})) {
         Track& track = tracks_[account.election];
         track.is_of_last_life = true;
+        track.shards = account.shards;
         if (account.leader != nobody) {
             track.leader = account.leader;
             track.term = account.term();
@@ -112,6 +113,7 @@ void Recorder::see(Time now, const Announce& announce) {
     const Term term = term_of(said.token);
     if (said.leader_id != nobody && term == Term{}) return;  // Only others hear it, so its term is not known here.
     Track& track = tracks_[said.election];
+    if (said.leader_id != nobody || announce.shards != 0) track.shards = announce.shards;
     if (said.leader_id == nobody) {
         suspect_brief_leader(now, track);
         if (!track.loss) {
@@ -169,6 +171,7 @@ void Recorder::lose(Time now, const Announcement& said, Track& track) {
     account.election = said.election;
     account.previous = track.leader;
     account.previous_term = track.term;
+    account.shards = track.shards;
     account.reason = said.reason;
     add_own_part(now, track, account);
     const auto wish = this->wish(said.reason, track);
@@ -218,6 +221,7 @@ void Recorder::find(Time now, const Announcement& said, Track& track) {
     Account account = loss.account;
     account.leader = said.leader_id;
     account.token = said.token;
+    account.shards = track.shards;
     account.reason = said.reason;
     account.cause = wish(said.reason, track).value_or(account.cause);
     add_own_part(now, track, account);
@@ -232,7 +236,7 @@ void Recorder::find(Time now, const Announcement& said, Track& track) {
         if (ballot.term > account.previous_term && ballot.term <= account.term()) account.ballots.push_back(ballot);
     }
     is_lost_new_ = true;
-    track = Track{.leader = account.leader, .term = account.term(), .token = account.token};
+    track = Track{.leader = account.leader, .term = account.term(), .token = account.token, .shards = track.shards};
     told_.push_back(std::move(account));
 }
 
@@ -251,7 +255,8 @@ void Recorder::note_grant(Time now, const Decision& grant, Track& track) {
                     .session_end = end->cause,
                     .session_silence = now - end->last_sign,
                     .exit_status = end->exit_status,
-                    .failure = end->failure};
+                    .failure = end->failure,
+                    .shards = track.shards};
     add_own_part(now, track, account);
     told_.push_back(std::move(account));
 }

@@ -93,6 +93,7 @@ private:
         std::vector<Account::Ballot> ballots{};
         Token token{};  // The newest one of this term.
         std::optional<SessionWitness::End> session_end{};  // No other session was granted a token since.
+        std::uint16_t shards{};  // As announced last.
     };
 
     [[nodiscard]] std::optional<Cause> wish(Reason reason, const Track& track) const;

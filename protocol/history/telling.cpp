@@ -49,6 +49,9 @@ public:
             change.announce = announce(*winner);
         }
         change.votes = votes();
+        change.shards = best_.shards;
+        // An older version does not know.
+        for (const Account* account : begins_) change.shards = std::max(change.shards, account->shards);
         const Account& witness = this->witness();
         const Circumstances all = circumstances(witness);
         const bool have_others_ended =

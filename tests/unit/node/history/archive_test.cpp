@@ -71,6 +71,21 @@ protected:
     Time now{1h};
 };
 
+TEST_F(AnArchive, ShowsAllShardsOfAFailoverAsOneEventASecondLater) {
+    std::vector<Account> accounts(256, account(Cause::ended));
+    for (std::size_t shard = 0; shard < accounts.size(); ++shard) {
+        accounts[shard].election = *protocol::ElectionName::parse("orders-" + std::to_string(shard));
+        accounts[shard].shards = 256;
+    }
+    accounts.push_back(account(Cause::ended));
+    alpha.archive.add(accounts);
+    EXPECT_EQ(alpha.archive.keep_deadlines(now), now + 1s);
+    (void)alpha.archive.keep_deadlines(now + 1s);
+    const auto events = alpha.shown.shard_events();
+    ASSERT_EQ(events->size(), 1U);
+    EXPECT_EQ(events->front().label, "256 shards of orders");
+}
+
 TEST_F(AnArchive, IsCompletedByWhatTheOthersKnow) {
     alpha.archive.add({account(Cause::silent)});
     bravo.archive.add({account(Cause::ended)});

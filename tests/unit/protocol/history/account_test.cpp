@@ -28,7 +28,8 @@ Account full() {
             .lost_ms = 1'789'999'000'000,
             .session_end = Cause::session_silent,
             .session_silence = 11s,
-            .exit_status = 139};
+            .exit_status = 139,
+            .shards = 256};
 }
 
 TEST(AccountBytes, AreReadAsTheyWereWritten) {
@@ -51,7 +52,7 @@ TEST(AccountBytes, OfAnOlderVersionSayNothingOfSessions) {
     const std::vector<Account> accounts{{.cause = Cause::session_ended}};
     AccountBytes bytes = encode(accounts);
     bytes.at(3) = 17;  // The number of fields.
-    bytes.resize(bytes.size() - 5);
+    bytes.resize(bytes.size() - 6);
     EXPECT_EQ(decode_accounts(bytes), accounts);
 }
 

@@ -1,0 +1,135 @@
+#include "protocol/history/shard_events.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <tuple>
+
+#include "protocol/history/sentence.hpp"
+#include "protocol/shards.hpp"
+#include "protocol/wording.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+using ChangePlaces = std::vector<std::size_t>;
+
+// Between one change of an event and the next.
+constexpr std::uint64_t longest_pause_in_event_ms = 5000;
+
+// A person moves each shard by a command of its own.
+bool stands_alone(const Change& change) {
+    return set_of(change).empty() || change.cause == Cause::transfer || change.cause == Cause::stepdown;
+}
+
+// What the changes of an event have in common. One failure of a host can end each of its shards in another way: some
+// jobs are killed before the lease is lost, and some after it.
+auto kind_of_event(const Change& change) {
+    const bool is_of_host = !is_planned(change.cause) && change.cause != Cause::job_failed;
+    return std::tuple{set_of(change), is_of_host ? Cause::unknown : change.cause,
+                      change.cause == Cause::preempted ? change.leader : change.previous, change.leader.empty(),
+                      change.leader == change.previous};
+}
+
+// A failure hits all shards at once, however long each waits for its next owner.
+std::uint64_t moment_of_event(const Change& change) {
+    if (is_planned(change.cause) || change.leader.empty() || !change.gap) return change.unix_ms;
+    return change.unix_ms - std::min(change.unix_ms, static_cast<std::uint64_t>(*change.gap / 1ms));
+}
+
+std::vector<ChangePlaces> places_of_events(const std::vector<Change>& changes) {
+    struct Open {
+        std::size_t event{};
+        std::uint64_t moment{};
+        std::set<ElectionName> elections{};
+    };
+    std::vector<ChangePlaces> events;
+    std::map<decltype(kind_of_event({})), Open> open;
+    for (std::size_t place = 0; place < changes.size(); ++place) {
+        const Change& change = changes[place];
+        if (stands_alone(change)) {
+            events.push_back({place});
+            continue;
+        }
+        Open& last = open[kind_of_event(change)];
+        const std::uint64_t moment = moment_of_event(change);
+        const bool is_near = std::max(moment, last.moment) - std::min(moment, last.moment) <= longest_pause_in_event_ms;
+        if (last.elections.empty() || !is_near || last.elections.contains(change.election)) {
+            last = {.event = events.size()};
+            events.emplace_back();
+        }
+        last.moment = moment;
+        last.elections.insert(change.election);
+        events[last.event].push_back(place);
+    }
+    std::sort(events.begin(), events.end(), [](const auto& a, const auto& b) { return a.back() < b.back(); });
+    return events;
+}
+
+std::string hosts_among(const std::vector<Change>& changes, std::string Change::*role) {
+    std::set<std::string> names;
+    for (const Change& change : changes) names.insert(change.*role);
+    names.erase("");
+    return joined({names.begin(), names.end()});
+}
+
+// Only the opening of a sentence names the hosts (sentence.cpp). The gap or the cause follows it.
+void name_all_hosts(Change& summary, const std::vector<Change>& changes) {
+    const std::string leaders = hosts_among(changes, &Change::leader);
+    const std::string previous = hosts_among(changes, &Change::previous);
+    if (leaders == summary.leader && previous == summary.previous) return;
+    std::string& said = summary.sentence;
+    said.replace(0, std::min(said.find(" after "), said.find(':')),
+                 previous.empty() ? leaders + " lead" : leaders + " took over from " + previous);
+    summary.leader = leaders;
+    summary.previous = previous;
+}
+
+ShardEvent event_at(const ChangePlaces& places, const std::vector<Change>& changes) {
+    const auto weight = [&](std::size_t place) {
+        return std::pair{changes[place].cause != Cause::unknown, changes[place].gap.value_or(Duration{})};
+    };
+    ShardEvent event;
+    for (const std::size_t place : places) event.changes.push_back(changes[place]);
+    event.longest = *std::max_element(places.begin(), places.end(),
+                                      [&](std::size_t a, std::size_t b) { return weight(a) < weight(b); });
+    event.summary = changes[event.longest];
+    event.summary.unix_ms = event.changes.back().unix_ms;
+    event.label =
+        places.size() == 1 ? event.summary.election.str() : text(places.size()) + " shards of " + set_of(event.summary);
+    name_all_hosts(event.summary, event.changes);
+    return event;
+}
+
+}  // namespace
+
+std::string set_of(const Change& change) {
+    const auto shard = split_shard_name(change.election, change.shards);
+    return shard ? std::string{shard->set} : "";
+}
+
+std::vector<ShardEvent> events_of(const std::vector<Change>& changes) {
+    std::vector<ShardEvent> events;
+    for (const ChangePlaces& places : places_of_events(changes)) events.push_back(event_at(places, changes));
+    return events;
+}
+
+void write_fields(MapWriter& map, const ShardEvent& event) {
+    const Change& summary = event.summary;
+    map.field("set", set_of(summary));
+    map.field("unix_ms", summary.unix_ms);
+    map.field("cause", to_string(summary.cause));
+    map.field("planned", is_planned(summary.cause));
+    map.field("sentence", event.label + ": " + summary.sentence);
+    map.field("gap_us", static_cast<std::uint64_t>(std::max(summary.gap.value_or(Duration{}), Duration{}) / 1us));
+    map.maps("moves", event.changes, [](MapWriter& entry, const Change& change) {
+        entry.field("shard", split_shard_name(change.election).value_or(ShardName{}).shard);
+        entry.name_or_nil("previous", change.previous);
+        entry.name_or_nil("leader", change.leader);
+    });
+}
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,32 @@
+// A host that fails or returns moves many shards of a set. People are told of that once.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "protocol/history/change.hpp"
+#include "protocol/wire/map_writer.hpp"
+
+namespace bellwether::protocol {
+
+// The changes that one cause has made in one set at about one time, or a single change of any election.
+struct ShardEvent {
+    std::vector<Change> changes;  // At least one, and one for each shard.
+    // That of the longest gap, with all leaders and all previous ones, as in "b and c", and the time of the last
+    // change.
+    Change summary;
+    std::string label;    // "4 shards of orders", or the election.
+    std::size_t longest{};  // The place of that change among those that were given.
+};
+
+// The set of which the election was a shard; "" if it was none.
+[[nodiscard]] std::string set_of(const Change& change);
+
+// Both are oldest first.
+[[nodiscard]] std::vector<ShardEvent> events_of(const std::vector<Change>& changes);
+
+// As /mesh has it.
+void write_fields(MapWriter& map, const ShardEvent& event);
+
+}  // namespace bellwether::protocol
