@@ -9,6 +9,7 @@
 
 #include "node/config/values.hpp"
 #include "tools/cli/exit_status.hpp"
+#include "tools/cli/history/history_events.hpp"
 #include "tools/cli/history/history_reply.hpp"
 #include "tools/cli/history/history_tables.hpp"
 #include "tools/cli/options/daemon_options.hpp"
@@ -58,7 +59,7 @@ std::optional<protocol::ElectionName> chosen_election(const HistoryOptions& opti
 }
 
 void print_for_people(const HistoryReply& reply, const HistoryOptions& options) {
-    std::vector<Json> changes = reply.changes;
+    std::vector<Json> changes = as_events(reply.changes);
     const std::size_t left_out = options.since || changes.size() <= usual_lines ? 0 : changes.size() - usual_lines;
     changes.erase(changes.begin(), changes.begin() + static_cast<std::ptrdiff_t>(left_out));
     if (changes.empty()) {
@@ -96,10 +97,11 @@ void add_history(CLI::App& app, int& exit_status) {
         ->type_name("DURATION");
     add_election_options(*history, *options);
     CLI::Option* election = history->get_option("--election");
-    election->default_str("")->description("Only the changes of this election (default: of all)");
+    election->default_str("")->description("Only the changes of this election or set of shards (default: of all)");
     history->add_flag("--json", options->json, "Print each change as one JSON object and line, the oldest first");
     history->footer(
-        "`bellwether why TERM` explains one of them.\n"
+        "`bellwether why TERM` explains one of them. Shards that one cause has moved are one line, with the longest "
+        "gap.\n"
         "Example:\n"
         "  bellwether history --since 1d");
     history->callback([options, election, &exit_status] {

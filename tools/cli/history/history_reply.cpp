@@ -9,6 +9,7 @@
 #include "protocol/local_codec.hpp"
 #include "protocol/wording.hpp"
 #include "tools/cli/exit_status.hpp"
+#include "tools/cli/history/history_events.hpp"
 
 namespace bellwether::cli {
 
@@ -41,8 +42,9 @@ HistoryReply ask_history(const std::filesystem::path& run_dir, const std::option
     HistoryReply history;
     for (const Json& change : list_of(reply, "changes")) {
         const std::string name = text_of(change, "election");
-        add_once(history.elections, name);
-        if (!election || election->view() == name) history.changes.push_back(change);
+        const std::string set = set_of_change(change);
+        add_once(history.elections, set.empty() ? name : set);
+        if (!election || election->view() == name || election->view() == set) history.changes.push_back(change);
     }
     std::reverse(history.changes.begin(), history.changes.end());
     for (const Json& node : list_of(reply, "silent")) {

@@ -13,8 +13,8 @@
 namespace bellwether::cli {
 
 struct HistoryReply {
-    std::vector<Json> changes;  // Of one election or all, oldest first.
-    std::vector<std::string> elections;  // All that have changes.
+    std::vector<Json> changes;  // Of one election, one set of shards or all, oldest first.
+    std::vector<std::string> elections;  // All that have changes; shards by the name of their set.
     std::vector<std::string> silent;     // Voters that have not answered.
 };
 

@@ -81,7 +81,7 @@ std::string local_time(std::uint64_t unix_ms) {
 
 std::string history_table(const std::vector<Json>& changes, const Screen& screen) {
     const bool are_several = std::any_of(changes.begin(), changes.end(), [&](const Json& change) {
-        return text_of(change, "election") != text_of(changes.front(), "election");
+        return text_of(change, "election") != text_of(changes.front(), "election") || number_of(change, "shards") != 0;
     });
     std::vector<Row> rows{heading({"TIME", "TERM", "LEADER", "BEFORE", "GAP", "CAUSE"})};
     rows.front().front().is_whole = true;

@@ -10,7 +10,8 @@
 
 namespace bellwether::cli {
 
-// The newest change as a sentence, then one line for each, with the election if there are several. There must be one.
+// The newest change as a sentence, then one line for each, with the election if there are several or it is a shard.
+// There must be one.
 [[nodiscard]] std::string history_table(const std::vector<Json>& changes, const Screen& screen);
 
 // The sentence, how long each part took, and the votes.

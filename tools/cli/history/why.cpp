@@ -11,6 +11,7 @@
 #include "tools/cli/history/history_reply.hpp"
 #include "tools/cli/history/history_tables.hpp"
 #include "tools/cli/options/daemon_options.hpp"
+#include "tools/cli/status/shard_table.hpp"
 #include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/subcommands.hpp"
 #include "tools/cli/text/json_line.hpp"
@@ -47,6 +48,9 @@ std::string why_not_found(const HistoryReply& reply, const WhyOptions& options) 
 std::string why_none_follows(const std::filesystem::path& run_dir, const protocol::ElectionName& name) {
     const auto answer = read_status(run_dir, answer_timeout);
     const auto* reply = std::get_if<StatusReply>(&answer);
+    if (const auto* set = reply == nullptr ? nullptr : reply->status.set_named(name)) {
+        return ask_for_one_shard(name.str(), set->shards);
+    }
     const protocol::ElectionStatus* election = reply == nullptr ? nullptr : reply->status.find(name);
     if (election == nullptr || election->leader != protocol::nobody || !election->candidates.empty()) return "";
     return reply->status.name + " hears no node that may lead now, and may not lead itself: " + election->hindrance;
@@ -61,6 +65,9 @@ int explain(const WhyOptions& options) {
     // To say what there is instead: other terms, or else other elections, for which the daemon reads all that it has.
     if (reply.changes.empty() && options.term != 0) reply = ask_history(run_dir, options.election, protocol::Term{});
     if (reply.changes.empty()) reply = ask_history(run_dir, options.election);
+    if (!reply.changes.empty() && text_of(reply.changes.back(), "election") != options.election.view()) {
+        throw Failure{exit_no, ask_for_one_shard(options.election.str(), number_of(reply.changes.back(), "shards"))};
+    }
     const Json* change = options.term != 0       ? change_to(reply.changes, options.term)
                          : reply.changes.empty() ? nullptr
                                                  : &reply.changes.back();

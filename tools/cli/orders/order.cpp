@@ -10,6 +10,7 @@
 #include "protocol/local_codec.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/duration_option.hpp"
+#include "tools/cli/status/shard_table.hpp"
 #include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/text/terminal.hpp"
 #include "tools/run/say.hpp"
@@ -69,10 +70,24 @@ protocol::Frame reply_after_job(const std::string& type, const OrderOptions& opt
     }
 }
 
+// To the daemon, the name of a set of shards is an election that it does not know, or that has no leader.
+protocol::Frame with_word_on_set(protocol::Frame frame, const OrderOptions& options) {
+    auto refusal = protocol::decode_reply(frame);
+    const bool may_be_set = refusal && (refusal->reason == "unknown_election" || refusal->reason == "unknown_leader" ||
+                                        refusal->reason == "not_leader");
+    if (!may_be_set || options.election == protocol::ElectionName{}) return frame;
+    const auto answer = read_status(locate_any_daemon(options.daemon), answer_timeout);
+    const auto* reply = std::get_if<StatusReply>(&answer);
+    const protocol::ShardSet* set = reply == nullptr ? nullptr : reply->status.set_named(options.election);
+    if (set == nullptr) return frame;
+    refusal->text = ask_for_one_shard(set->name.str(), set->shards) + ", and `bellwether drain` moves all of a host";
+    return protocol::encode_reply(*refusal);
+}
+
 }  // namespace
 
 int give_order(const std::string& type, const OrderOptions& options) {
-    const protocol::Frame frame = reply_after_job(type, options);
+    const protocol::Frame frame = with_word_on_set(reply_after_job(type, options), options);
     const auto reply = protocol::decode_reply(frame);
     if (!reply)
         throw Failure{

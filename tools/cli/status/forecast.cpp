@@ -1,9 +1,9 @@
 // bellwether forecast: tells what would happen if one more host died.
 #include <chrono>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -13,19 +13,18 @@
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/options/duration_option.hpp"
+#include "tools/cli/status/forecast_table.hpp"
+#include "tools/cli/status/shard_table.hpp"
 #include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/status/summary.hpp"
 #include "tools/cli/subcommands.hpp"
 #include "tools/cli/text/screen.hpp"
-#include "tools/cli/text/table.hpp"
 #include "tools/cli/text/terminal.hpp"
 
 namespace bellwether::cli {
 
-using protocol::HostDeath;
 using protocol::MeshForecast;
 using protocol::Status;
-using protocol::Succession;
 
 namespace {
 
@@ -45,33 +44,18 @@ std::string as_json(const Status& status, const MeshForecast& forecast, const pr
     return protocol::to_json(frame).value_or("{}");
 }
 
-// "bravo leads default, jobs; no node leads backups"
-Cell consequence(const HostDeath& death, const std::vector<std::string>& without_leader) {
-    std::map<std::string, std::vector<std::string>> led;
-    for (const Succession& change : death.changes) led[change.next].push_back(change.election);
-    if (led.empty())
-        return without_leader.empty() ? "no change" : "still no node leads " + protocol::joined(without_leader);
-    std::string text;
-    for (const auto& [leader, elections] : led) {
-        text += (text.empty() ? "" : "; ") + (leader.empty() ? "no node" : leader) + " leads " +
-                protocol::joined(elections);
-    }
-    if (!led.contains("")) return text;
-    return {text + (death.has_quorum ? "" : ", as no majority is left"), Colour::bad};
-}
-
 std::string as_text(const Status& status, const MeshForecast& forecast, const protocol::Findings& faults,
                     const Screen& screen) {
     const std::vector<std::string>& without_leader = forecast.without_leader;
     const bool survives = without_leader.empty() && forecast.survivable_failures > 0;
     const std::string sentence =
-        !without_leader.empty() ? ": no node leads " + protocol::joined(without_leader) + " now"
+        !without_leader.empty() ? ": no node leads " + label_without_leader(status) + " now"
         : survives ? " survives the failure of any " + protocol::amount(forecast.survivable_failures, "host")
                    : " may not survive the next failure";
-    std::vector<Row> rows{heading({"IF IT FAILS", "THEN"})};
-    for (const HostDeath& death : forecast.deaths) rows.push_back({death.host, consequence(death, without_leader)});
+    const std::string sets = shard_table(status, screen);
     return screen.show(status.cluster + sentence, survives ? Colour::good : Colour::bad) + "\n" +
-           finding_lines(faults, screen, /*all=*/false) + "\n" + table(rows, screen);
+           finding_lines(faults, screen, /*all=*/false) + "\n" + (sets.empty() ? "" : sets + "\n") +
+           forecast_table(status, forecast, screen);
 }
 
 int run_forecast(const ForecastOptions& options) {
@@ -83,10 +67,16 @@ int run_forecast(const ForecastOptions& options) {
         return finding.severity == protocol::Severity::info && finding.code != "job_on_one_host";
     });
     if (options.is_for_one) {
-        if (const std::string why = why_unknown({&status}, options.election); !why.empty()) {
+        const bool is_set = status.set_named(options.election) != nullptr;
+        if (const std::string why = why_unknown({&status}, options.election); !why.empty() && !is_set) {
             throw Failure{exit_unknown, why};
         }
-        std::erase_if(status.elections, [&](const auto& election) { return election.name != options.election; });
+        std::erase_if(status.shard_sets, [&](const auto& set) { return !is_set || set.name != options.election; });
+        std::vector<protocol::ElectionStatus> meant;
+        for (const protocol::ElectionStatus& election : status.elections) {
+            if (is_meant_by(status, options.election, election.name)) meant.push_back(election);
+        }
+        status.elections = std::move(meant);
     }
     const auto forecast = forecast_of(status);
     if (!forecast) {
@@ -110,7 +100,7 @@ void add_forecast(CLI::App& app, int& exit_status) {
     add_duration(*forecast, "--timeout", options->timeout, "Wait up to this long for the answer");
     forecast->add_flag("--json", options->json, "Print one JSON object");
     forecast->footer(
-        "Looks at all elections, or only at the one that --election names.\n"
+        "Looks at all elections, or only at the election or set of shards that --election names.\n"
         "Exit status: 0 if any one host may fail, 1 if the next failure may end a leadership or an election has no "
         "leader now, 4 if no daemon answered.\n"
         "Example:\n"

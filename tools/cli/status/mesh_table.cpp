@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "protocol/shards.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/text/table.hpp"
 
@@ -116,6 +117,15 @@ Lines lines_of(const std::vector<Account>& accounts) {
     return lines;
 }
 
+bool name_one_leader(const std::vector<const Status*>& statuses, const protocol::ElectionName& election) {
+    std::set<std::string> leaders;
+    for (const Status* status : statuses) {
+        const ElectionStatus* known = status->find(election);
+        if (known != nullptr && known->leader != protocol::nobody) leaders.insert(status->name_of(known->leader));
+    }
+    return leaders.size() == 1;
+}
+
 }  // namespace
 
 std::vector<const Status*> statuses_of(const std::vector<Account>& accounts) {
@@ -155,12 +165,12 @@ std::string mesh_table(const std::vector<Account>& accounts, const Screen& scree
 int mesh_status(const std::vector<Account>& accounts, const protocol::ElectionName& election) {
     const std::vector<const Status*> statuses = statuses_of(accounts);
     if (statuses.empty()) return exit_no_daemon;
-    std::set<std::string> leaders;
-    for (const Status* status : statuses) {
-        const ElectionStatus* known = status->find(election);
-        if (known != nullptr && known->leader != protocol::nobody) leaders.insert(status->name_of(known->leader));
+    const protocol::ShardSet* set = best_status(accounts)->set_named(election);
+    if (set == nullptr) return name_one_leader(statuses, election) ? exit_done : exit_unknown;
+    for (std::uint16_t shard = 0; shard < set->shards; ++shard) {
+        if (!name_one_leader(statuses, shard_name(election, shard))) return exit_unknown;
     }
-    return leaders.size() == 1 ? exit_done : exit_unknown;
+    return exit_done;
 }
 
 }  // namespace bellwether::cli

@@ -32,7 +32,7 @@ struct Account {
 [[nodiscard]] std::string mesh_table(const std::vector<Account>& accounts, const Screen& screen, bool all);
 
 // Returns 0 if all nodes that answered and know a leader name the same one, 3 if no node knows a leader or they name
-// different ones, and 4 if no node answered.
+// different ones, and 4 if no node answered. For a set, that must hold for each shard.
 [[nodiscard]] int mesh_status(const std::vector<Account>& accounts, const protocol::ElectionName& election);
 
 }  // namespace bellwether::cli

@@ -16,6 +16,7 @@
 #include "tools/cli/options/duration_option.hpp"
 #include "tools/cli/status/job_table.hpp"
 #include "tools/cli/status/mesh_table.hpp"
+#include "tools/cli/status/shard_table.hpp"
 #include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/status/status_tables.hpp"
 #include "tools/cli/status/summary.hpp"
@@ -30,6 +31,7 @@ namespace {
 
 struct StatusOptions : ElectionOptions {
     std::chrono::milliseconds timeout{2000};
+    bool has_election{};  // It was given.
     bool verbose{};
     bool all{};
     bool json{};
@@ -92,8 +94,9 @@ std::string report(const std::vector<Account>& accounts, const StatusOptions& op
     const protocol::MeshForecast* next = forecast ? &*forecast : nullptr;
     std::string text = headline(best->cluster, summary_of(accounts, next), screen, verbose) + "\n" +
                        mesh_table(accounts, screen, verbose);
-    if (const std::string elections = election_table(*best, next, screen, verbose); !elections.empty()) {
-        text += "\n" + elections;
+    const auto chosen = options.has_election ? std::optional{options.election} : std::nullopt;
+    for (const std::string& part : {election_table(*best, next, screen, verbose, chosen), shard_table(*best, screen)}) {
+        if (!part.empty()) text += "\n" + part;
     }
     if (!best->jobs.empty()) text += "\n" + job_table(best->jobs, std::chrono::system_clock::now(), screen);
     for (const Account& account : accounts) {
@@ -112,7 +115,10 @@ int show(const std::vector<Account>& accounts, const StatusOptions& options) {
     } else {
         (void)print_shown(report(accounts, options));
     }
-    say(why_unknown(statuses_of(accounts), options.election));
+    const protocol::Status* best = best_status(accounts);
+    if (best == nullptr || best->set_named(options.election) == nullptr) {
+        say(why_unknown(statuses_of(accounts), options.election));
+    }
     explain_no_access(accounts);
     return mesh_status(accounts, options.election);
 }
@@ -213,6 +219,7 @@ void add_status(CLI::App& app, int& exit_status) {
     status->footer(
         "Asks the node of this host, or all nodes of one mesh that run here, below --run-dir or as --config names "
         "them.\n"
+        "A set of shards is one line. --election with its name lists each shard, and all need a leader for status 0.\n"
         "Exit status: 0 if a leader is known, 3 if none is known or the nodes name different ones, 4 if no daemon "
         "answered or this user may not ask it.\n"
         "With --check: 0 if all is well, 1 if the mesh is degraded, 2 if a finding is critical or no daemon answers, "
@@ -222,7 +229,8 @@ void add_status(CLI::App& app, int& exit_status) {
         "Examples:\n"
         "  bellwether status --run-dir /run/bellwether/demo/alpha\n"
         "  bellwether status --config configs/five-nodes.toml");
-    status->callback([options, &exit_status] {
+    status->callback([options, status, &exit_status] {
+        options->has_election = status->count("--election") > 0;
         exit_status = options->check   ? run_check(*options)
                       : options->ready ? run_ready(accounts_of(*options))
                                        : show(accounts_of(*options), *options);

@@ -3,7 +3,9 @@
 #include <set>
 #include <utility>
 
+#include "protocol/shards.hpp"
 #include "protocol/status/codec.hpp"
+#include "tools/cli/status/shard_table.hpp"
 
 namespace bellwether::cli {
 
@@ -27,12 +29,24 @@ std::variant<StatusReply, client::NoReply> read_status(const std::filesystem::pa
 std::string why_unknown(const std::vector<const protocol::Status*>& statuses, const protocol::ElectionName& election) {
     std::set<std::string> known;
     for (const protocol::Status* status : statuses) {
-        for (const protocol::ElectionStatus& one : status->elections) known.insert(one.name.str());
+        if (const protocol::ShardSet* set = status->set_named(election))
+            return ask_for_one_shard(election.str(), set->shards);
+        if (status->find(election) != nullptr) return "";
+        for (const protocol::ElectionStatus& one : status->elections) {
+            const protocol::ShardSet* set = status->set_of(one.name);
+            if (set != nullptr && set->shards > 1) {
+                known.insert(shard_name(set->name, 0).str() + " to " +
+                             shard_name(set->name, static_cast<std::uint16_t>(set->shards - 1)).str());
+            } else if (status->set_named(one.name) == nullptr) {
+                known.insert(one.name.str());
+            }
+        }
     }
-    if (statuses.empty() || known.contains(election.str())) return "";
+    if (statuses.empty()) return "";
     std::string names;
     for (const std::string& name : known) names += (names.empty() ? "" : ", ") + name;
-    return "no election \"" + election.str() + "\" is known; there " + (known.size() == 1 ? "is " : "are ") +
+    return "no election \"" + election.str() + "\" is known; there " +
+           (known.size() == 1 && names.find(' ') == std::string::npos ? "is " : "are ") +
            (names.empty() ? "none" : names);
 }
 

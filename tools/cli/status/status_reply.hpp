@@ -30,7 +30,7 @@ struct StatusReply {
                                                                      std::chrono::milliseconds timeout);
 
 // Returns "" if one of these nodes knows the election, or if there are no nodes; otherwise a sentence that lists the
-// known elections.
+// known elections, or says that this is a set of shards.
 [[nodiscard]] std::string why_unknown(const std::vector<const protocol::Status*>& statuses,
                                       const protocol::ElectionName& election);
 

@@ -1,6 +1,7 @@
 // Formats the status of a node as tables for people.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "protocol/status.hpp"
@@ -9,9 +10,11 @@
 
 namespace bellwether::cli {
 
-// `forecast` may be null. Many elections are shortened to those without a leader, unless `all`.
+// `forecast` may be null. Many elections are shortened to those without a leader, and shards and scheduled jobs
+// between their runs are left to their own tables, unless `all`. The election or set `chosen` is always there.
 [[nodiscard]] std::string election_table(const protocol::Status& status, const protocol::MeshForecast* forecast,
-                                         const Screen& screen, bool all);
+                                         const Screen& screen, bool all,
+                                         const std::optional<protocol::ElectionName>& chosen = {});
 
 // All below, with blank lines between them.
 [[nodiscard]] std::string details(const protocol::Status& status, const Screen& screen, bool all_counters);

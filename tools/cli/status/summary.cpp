@@ -7,6 +7,7 @@
 
 #include "node/config/config_error.hpp"
 #include "protocol/wording.hpp"
+#include "tools/cli/status/shard_table.hpp"
 
 namespace bellwether::cli {
 
@@ -37,27 +38,54 @@ std::string line_of(int exit_status, const std::string& text) {
     return std::string{words.at(static_cast<std::size_t>(exit_status))} + " - " + node::printable(text);
 }
 
-std::string leadership(const Status& status) {
+// Of the elections that are no shards; "" if none has a candidate. With `is_named`, a single one is named.
+std::string leaders_of_elections(const Status& status, bool is_named) {
     std::set<std::string> leaders;
     std::size_t elections = 0;
     std::size_t without = 0;
+    std::string name;
     for (const ElectionStatus& election : status.elections) {
-        if (status.is_idle(election)) continue;
+        if (status.is_idle(election) || status.set_of(election.name) != nullptr) continue;
         ++elections;
+        if (is_named) name = " " + election.name.str();
         const std::string leader = status.name_of(election.leader);
         leader.empty() ? void(++without) : void(leaders.insert(leader));
     }
-    if (elections == 0) return "no election has a candidate";
+    if (elections == 0) return "";
     const std::string all = std::to_string(elections);
     if (without > 0)
-        return elections == 1 ? "no node leads"
+        return elections == 1 ? "no node leads" + name
                               : std::to_string(without) + " of " + all + " elections " +
                                     (without == 1 ? "has" : "have") + " no leader";
     if (leaders.size() == 1) {
-        const std::string led = elections == 1 ? "" : elections == 2 ? " both elections" : " all " + all + " elections";
+        const std::string led = elections == 1   ? name
+                                : elections == 2 ? " both elections"
+                                                 : " all " + all + " elections";
         return *leaders.begin() + " leads" + led;
     }
     return std::to_string(leaders.size()) + " nodes lead " + all + " elections";
+}
+
+// "" if none has a candidate.
+std::string owners_of_shards(const Status& status) {
+    std::size_t shards = 0;
+    std::size_t without = 0;
+    for (const ElectionStatus& election : status.elections) {
+        if (status.is_idle(election) || status.set_of(election.name) == nullptr) continue;
+        ++shards;
+        without += election.leader == protocol::nobody ? 1U : 0U;
+    }
+    if (shards == 0) return "";
+    const std::string all = protocol::amount(shards, "shard");
+    if (without == 0) return all + (shards == 1 ? " has" : " have") + " an owner";
+    return std::to_string(without) + " of " + all + (without == 1 ? " has" : " have") + " no owner";
+}
+
+std::string leadership(const Status& status) {
+    std::string shards = owners_of_shards(status);
+    std::string elections = leaders_of_elections(status, !shards.empty());
+    if (shards.empty()) return elections.empty() ? "no election has a candidate" : elections;
+    return elections.empty() ? shards : elections + ", " + shards;
 }
 
 std::string facts_of(const Status& status, const MeshForecast* forecast) {
@@ -88,9 +116,14 @@ Summary summary_of(const std::vector<Account>& accounts, const MeshForecast* for
     Summary summary{
         .facts = facts_of(best, forecast), .findings = findings(best, others), .numbers = numbers_of(best, forecast)};
     if (!summary.findings.empty()) summary.severity = summary.findings.front().severity;
+    std::vector<protocol::ElectionName> idle;
     for (const ElectionStatus& election : best.elections) {
-        if (best.is_idle(election) && !best.is_scheduled(election)) summary.idle.push_back(election.name.str());
+        if (!best.is_idle(election) || best.is_scheduled(election)) continue;
+        // Neither the name of a set nor what is left of an earlier count wants a candidate.
+        const protocol::ShardSet* set = best.set_of(election.name);
+        if (is_meant_by(best, set == nullptr ? election.name : set->name, election.name)) idle.push_back(election.name);
     }
+    for (const protocol::ElectionGroup& group : best.grouped(idle)) summary.idle.push_back(group.label);
     return summary;
 }
 

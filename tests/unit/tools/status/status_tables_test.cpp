@@ -38,6 +38,14 @@ TEST(StatusTables, SayThatAnElectionHasNoLeaderOrNoCandidate) {
               "jobs      -       -            -      no candidate\n");
 }
 
+TEST(StatusTables, LeaveAScheduledJobToItsOwnTableBetweenItsRuns) {
+    Status status = seen_mesh();
+    const auto report = *protocol::ElectionName::parse("report");
+    status.elections.push_back({.name = report, .candidate = protocol::Candidacy::session});
+    status.jobs.push_back({.election = report});
+    EXPECT_EQ(elections_of(status), elections_of(seen_mesh()));
+}
+
 TEST(StatusTables, SayHowLongTheLeaderIsHeldAndToWhichNodeItHandsOver) {
     Status status = seen_mesh();
     status.elections[0].hold_left = 59min;

@@ -1,0 +1,53 @@
+#include "tools/cli/history/history_events.hpp"
+
+#include <chrono>
+#include <cstdint>
+
+#include "protocol/history/shard_events.hpp"
+
+namespace bellwether::cli {
+
+namespace {
+
+protocol::Cause cause_named(const std::string& word) {
+    for (std::uint8_t number = 0; number < protocol::cause_count; ++number) {
+        if (to_string(protocol::Cause{number}) == word) return protocol::Cause{number};
+    }
+    return protocol::Cause::unknown;
+}
+
+// As much of it as events need.
+protocol::Change change_in(const Json& change) {
+    return {.election = protocol::ElectionName::parse(text_of(change, "election")).value_or(protocol::ElectionName{}),
+            .leader = text_of(change, "leader"),
+            .previous = text_of(change, "previous"),
+            .unix_ms = number_of(change, "unix_ms"),
+            .cause = cause_named(text_of(change, "cause")),
+            .sentence = text_of(change, "sentence"),
+            .gap = std::chrono::microseconds{number_of(change, "gap_us")},
+            .shards = static_cast<std::uint16_t>(number_of(change, "shards"))};
+}
+
+}  // namespace
+
+std::string set_of_change(const Json& change) { return set_of(change_in(change)); }
+
+std::vector<Json> as_events(const std::vector<Json>& changes) {
+    std::vector<protocol::Change> read;
+    read.reserve(changes.size());
+    for (const Json& change : changes) read.push_back(change_in(change));
+    std::vector<Json> events;
+    for (const protocol::ShardEvent& event : events_of(read)) {
+        Json& shown = events.emplace_back(changes[event.longest]);
+        if (event.summary.shards != 0) shown["sentence"] = event.label + ": " + event.summary.sentence;
+        if (event.changes.size() == 1) continue;
+        shown["election"] = event.label;
+        shown["term"] = 0U;
+        shown["leader"] = event.summary.leader;
+        shown["previous"] = event.summary.previous;
+        shown["unix_ms"] = event.summary.unix_ms;
+    }
+    return events;
+}
+
+}  // namespace bellwether::cli

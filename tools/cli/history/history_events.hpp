@@ -1,0 +1,18 @@
+// The changes of a daemon's answer, with all shards that one cause has moved as one.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "tools/cli/text/json_fields.hpp"
+
+namespace bellwether::cli {
+
+// The set of which its election was a shard; "" if it was none.
+[[nodiscard]] std::string set_of_change(const Json& change);
+
+// Both are oldest first. An event of several shards looks like a change without a term, whose election is "4 shards of
+// orders".
+[[nodiscard]] std::vector<Json> as_events(const std::vector<Json>& changes);
+
+}  // namespace bellwether::cli

@@ -1,0 +1,18 @@
+// What the failure of each host would change, for people.
+#pragma once
+
+#include <string>
+
+#include "protocol/status.hpp"
+#include "protocol/status/mesh_forecast.hpp"
+#include "tools/cli/text/screen.hpp"
+
+namespace bellwether::cli {
+
+// "backups and 4 shards of orders"
+[[nodiscard]] std::string label_without_leader(const protocol::Status& status);
+
+[[nodiscard]] std::string forecast_table(const protocol::Status& status, const protocol::MeshForecast& forecast,
+                                         const Screen& screen);
+
+}  // namespace bellwether::cli

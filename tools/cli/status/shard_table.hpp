@@ -1,0 +1,28 @@
+// A set of shards in one line.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "protocol/status.hpp"
+#include "tools/cli/text/screen.hpp"
+
+namespace bellwether::cli {
+
+// "a 4, b 4, c 4", or "a 4, b 6; no owner for shards 2 and 5". `owners` has a name for each shard, or "".
+[[nodiscard]] std::string shares_text(const std::vector<std::string>& owners);
+
+// "" if there is no set.
+[[nodiscard]] std::string shard_table(const protocol::Status& status, const Screen& screen);
+
+// It is a shard, or has the name of a set and is not led itself.
+[[nodiscard]] bool is_shown_by_set(const protocol::Status& status, const protocol::ElectionStatus& election);
+
+// The name is that of the election, or of the set of which it is a shard of the present count.
+[[nodiscard]] bool is_meant_by(const protocol::Status& status, const protocol::ElectionName& name,
+                               const protocol::ElectionName& election);
+
+// For a command that takes one election, and was given a set: "orders is a set of 12 shards: name one of them, ..."
+[[nodiscard]] std::string ask_for_one_shard(const std::string& set, std::size_t shards);
+
+}  // namespace bellwether::cli
