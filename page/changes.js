@@ -37,5 +37,5 @@ function changes(drawing, election) {
   const table = html('table', { class: 'changes' }, html('thead', {}, html('tr', {}, ...heads)),
     html('tbody', {}, ...(drawing.isLive ? [...rows].reverse() : rows)));
   const summary = rows.length === 1 ? '1 change' : `All ${rows.length} changes`;
-  return [close, html('details', {}, html('summary', {}, summary), table)];
+  return [close, folded('changes', summary, table)];
 }

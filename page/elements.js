@@ -1,5 +1,9 @@
 'use strict';
 
+// Characters that cannot be seen, or that turn the direction of the text, are spelled out as in "\u{202e}".
+const visible = (text) =>
+  text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (each) => `\\u{${each.codePointAt(0).toString(16)}}`);
+
 // Makes an element. Children that are strings become text, never markup, whatever a name contains.
 function make(space, name, attributes, children) {
   const element = document.createElementNS(space, name);
@@ -7,7 +11,7 @@ function make(space, name, attributes, children) {
     if (typeof value === 'function') element.addEventListener(key, value);
     else if (value !== undefined) element.setAttribute(key, value);
   }
-  element.append(...children);
+  element.append(...children.map((child) => (typeof child === 'string' ? visible(child) : child)));
   return element;
 }
 
@@ -35,4 +39,41 @@ function moment(time) {
   const two = (number) => String(number).padStart(2, '0');
   const clock = [date.getHours(), date.getMinutes(), date.getSeconds()].map(two).join(':');
   return `${date.getFullYear()}-${two(date.getMonth() + 1)}-${two(date.getDate())} ${clock}`;
+}
+
+// "1 shard", "4 shards"
+const amount = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
+// "a", "a and b", "a, b and c", "a, b and 5 more"
+function joined(names, most = 3, last = ' and ') {
+  if (names.length > most) return `${names.slice(0, most - 1).join(', ')} and ${names.length - most + 1} more`;
+  return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')}${last}${names.at(-1)}`;
+}
+
+// A map from each key to its items, in the order in which they come.
+function grouped(items, keyOf) {
+  const groups = new Map();
+  for (const item of items) {
+    const key = keyOf(item);
+    if (!groups.has(key)) groups.set(key, []);
+    groups.get(key).push(item);
+  }
+  return groups;
+}
+
+// By its key, it stays open when the page is made again.
+const folded = (key, summary, ...children) =>
+  html('details', { 'data-key': key }, html('summary', {}, summary), ...children);
+
+const mostRows = 8;
+
+// The first rows, and the rest for the reader to open. Nothing if there are none.
+function shortTable(kind, heads, rows, noun) {
+  if (rows.length === 0) return [];
+  const table = (some) => html('table', { class: kind },
+    html('thead', {}, html('tr', {}, ...heads.map((text) => html('th', { scope: 'col' }, text)))),
+    html('tbody', {}, ...some));
+  const rest = rows.slice(mostRows);
+  return [html('section', { class: 'wide' }, table(rows.slice(0, mostRows)),
+    ...(rest.length > 0 ? [folded(kind, amount(rest.length, `more ${noun}`), table(rest))] : []))];
 }

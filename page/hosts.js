@@ -12,7 +12,7 @@ function hosts(all) {
 }
 
 // What the answer of /mesh says of each.
-function hostsOf({ status, forecast, unix_ms: now }) {
+function hostsOf({ status, forecast, unix_ms: now }, shards) {
   const isHeard = ({ heard_ago_ms: ago }) => ago !== null && ago < status.lease_ms;
   const self = {
     ...status,
@@ -26,7 +26,7 @@ function hostsOf({ status, forecast, unix_ms: now }) {
     const missed = all.filter(({ name, voter }) => voter && name !== host.name && !host.hears.includes(name))
       .map(({ name }) => name);
     const successions = forecast.if_it_fails[host.name] ?? [];
-    const state = stateOf(host, status, isHeard(host), now);
+    const state = stateOf(host, status, isHeard(host), now, shards);
     return {
       name: host.name,
       since: host.heard_ago_ms,
@@ -34,13 +34,13 @@ function hostsOf({ status, forecast, unix_ms: now }) {
       isWell: state.isWell,
       state: state.text,
       hears: !isHeard(host) ? '' : missed.length === 0 ? 'all others' : `all but ${missed.join(', ')}`,
-      failure: failureOf(successions, status.elections.length),
+      failure: failureOf(successions, status.elections.length, shards),
       isRisk: successions.some(({ next }) => next === null),
     };
   });
 }
 
-function stateOf(host, status, isHeard, now) {
+function stateOf(host, status, isHeard, now, shards) {
   const led = status.elections.filter(({ leader }) => leader === host.name).map(({ name }) => name);
   const bad = (text) => ({ text, isWell: false });
   if (host.heard_ago_ms === null) return bad('was never heard');
@@ -49,7 +49,7 @@ function stateOf(host, status, isHeard, now) {
   if (host.rival_list) return bad('has a rival list of voters');
   if (status.voter && !host.link_up) return bad('does not hear this node');  // No node hears an observer.
   const well = (text) => ({ text, isWell: true });
-  if (led.length > 0) return well(status.elections.length === 1 ? 'leads' : `leads ${led.join(', ')}`);
+  if (led.length > 0) return well(status.elections.length === 1 ? 'leads' : `leads ${joined(labelsOf(led, shards))}`);
   if (host.leaving) return bad('shuts down');
   if (host.draining) return bad('drained');
   if (host.unfit) return bad('fails its check');
@@ -57,10 +57,20 @@ function stateOf(host, status, isHeard, now) {
   return well(host.voter ? 'follows' : 'observes');
 }
 
-function failureOf(successions, elections) {
+// "b leads default; shares of orders: b 6, c 6"
+function failureOf(successions, elections, shards) {
   if (successions.length === 0) return 'no change';
-  const led = new Map();
-  for (const { election, next } of successions) led.set(next, [...(led.get(next) ?? []), election]);
-  const what = (names) => (elections === 1 ? '' : ` ${names.join(', ')}`);
-  return [...led].map(([next, names]) => `${next ?? 'no node'} leads${what(names)}`).join('; ');
+  const setOf = ({ election, next }) => (next === null ? undefined : shards.get(election)?.set);
+  const led = grouped(successions.filter((each) => !setOf(each)), ({ next }) => next);
+  const what = (changes) =>
+    (elections === 1 ? '' : ` ${joined(labelsOf(changes.map(({ election }) => election), shards))}`);
+  const shares = [...new Set(successions.map(setOf))].filter(Boolean).map((set) => {
+    const owners = [...set.owners];
+    for (const { election, next } of successions) {
+      if (shards.get(election)?.set === set) owners[shards.get(election).shard] = next;
+    }
+    return `shares of ${set.name}: ${sharesText(owners)}`;
+  });
+  if (shares.length > 3) shares.splice(2, Infinity, `${shares.length - 2} more sets move`);
+  return [...[...led].map(([next, changes]) => `${next ?? 'no node'} leads${what(changes)}`), ...shares].join('; ');
 }

@@ -53,7 +53,7 @@ function drawLanes(plot, drawing, election, view) {
       height: bottom - roomAbove,
     }, svg('title', {}, words(gap)))),
     ...drawing.nodes.flatMap((node) => lives(node, away, view)).map((time) => bar('lives', 2, time, time.node)),
-    ...led.map((time) => bar('leads', 16, time, `${time.node} led${time.token ? ` with token ${time.token}` : ''}`)),
+    ...led.map((time) => bar(time.shards ? 'leads shares' : 'leads', 16, time, ledText(time))),
     // It is away, and its last deadline runs on.
     ...away.flatMap((gone) => led.filter(({ node, from, until }) =>
       node === gone.node && from < gone.from && until > gone.from).map(({ node, until }) =>
@@ -67,11 +67,23 @@ function drawLanes(plot, drawing, election, view) {
   label(plot, width, gaps.map((gap) => ({
     at: (x(gap.from) + x(gap.until)) / 2, text: text(gap), size: gap.until - gap.from,
   })));
-  if (view.told) explain(plot, x, y, led, away, view);
+  for (const { node, from, until, shards } of led) {
+    if (shards) writeBetween(plot, 'inside', x(from), x(until), y(node), String(shards));
+  }
+  if (view.told) explain(plot, x, y, led.filter(({ shards }) => !shards), away, view);
 }
 
 const lengthOf = ({ from, until, inexact }) => (inexact ? '≈ ' : '') + length(until - from);
-const words = (gap) => `${gap.kind === 'two' ? 'two leaders' : 'no leader'} for ${lengthOf(gap)}`;
+const words = (gap) => `${gap.kind === 'two' ? 'two leaders' : gap.lack ?? 'no leader'} for ${lengthOf(gap)}`;
+const ledText = ({ node, token, shards }) =>
+  (shards ? `${node} owned ${amount(shards, 'shard')}` : `${node} led${token ? ` with token ${token}` : ''}`);
+
+// Unless there is no room.
+function writeBetween(plot, kind, left, right, height, text) {
+  const element = svg('text', { class: kind, x: (left + right) / 2, y: height + 4 }, text);
+  plot.append(element);
+  if (element.getComputedTextLength() + 8 > right - left) element.remove();
+}
 
 // When the node is not away.
 function lives(node, away, view) {
@@ -85,11 +97,7 @@ function lives(node, away, view) {
 
 // Up close, words say what the colours mean.
 function explain(plot, x, y, led, away, { told, word = 'knows' }) {
-  const write = (kind, from, until, height, text) => {
-    const element = svg('text', { class: kind, x: (x(from) + x(until)) / 2, y: height + 4 }, text);
-    plot.append(element);
-    if (element.getComputedTextLength() + 8 > x(until) - x(from)) element.remove();
-  };
+  const write = (kind, from, until, height, text) => writeBetween(plot, kind, x(from), x(until), height, text);
   for (const { node, at } of told) {
     if (led.some((time) => time.node === node)) continue;
     plot.append(svg('text', { class: 'beside', x: x(at) + 8, y: y(node) + 4 }, word));

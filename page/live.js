@@ -5,19 +5,30 @@ const askEvery = 2000;  // Milliseconds.
 function drawingOf(mesh) {
   const { status } = mesh;
   const until = mesh.unix_ms * millisecond;
-  const all = hostsOf(mesh);
+  const shards = shardsOf(status);
+  const all = hostsOf(mesh, shards);
   const isCut = status.voter && !status.quorum_linked;
   const without = mesh.forecast.without_leader;
   const isWanted = ({ name, leader }) => leader !== null || without.includes(name);
-  const wanted = status.elections.filter(isWanted);
-  const elections = status.elections.map((election) => ({
+  const metadataFor = (isMeant) => mesh.metadata.filter(({ elections }) => elections.some(isMeant));
+  // A name that is led without shards is an election, whatever it was before.
+  const isLedWhole = (set) => status.elections.some(({ name, leader }) => name === set.name && leader !== null);
+  const sets = status.shard_sets.filter((set) => set.shards > 0 && !isLedWhole(set)).map((set) => {
+    const isOfSet = (name) => shards.get(name)?.set === set;
+    const isLacking = without.some(isOfSet);
+    return { ...set, isLacking, isIdle: !isLacking && !set.owners.some(Boolean), metadata: metadataFor(isOfSet) };
+  });
+  const singles = status.elections.filter(({ name }) => !shards.has(name) && !sets.some((set) => set.name === name));
+  const isScheduled = ({ name }) => status.jobs.some(({ election }) => election === name);
+  const timelines = sets.map((set) => ({ ...timelineOfSet(set, mesh.shard_events, until), isIdle: set.isIdle }));
+  const elections = [...timelines, ...singles.map((election) => ({
     ...electionOf(election, mesh.changes, until), isIdle: !isWanted(election),
-  }));
+  }))];
   const failures = mesh.forecast.survivable_failures;
   const forecast = isCut ? `needs ${status.quorum} of its ${status.voters} voters` :
     failures === 0 ? 'may not survive the next failure' :
       `survives the failure of any ${failures === 1 ? 'host' : `${failures} hosts`}`;
-  const leaders = leadersOf(wanted, without, elections.length);
+  const leaders = leadersOf(singles.filter(isWanted), sets, labelsOf(without, shards), elections.length);
   const worst = mesh.findings.find(({ severity }) => severity !== 'info');
   const opening = worst ? `${leaders}. ` : sinceOf(elections);
   return {
@@ -26,14 +37,18 @@ function drawingOf(mesh) {
     title: worst ? worst.sentence.split(': ')[0] : leaders,
     text: `${opening}The mesh ${status.cluster} ${forecast}.`,
     findings: mesh.findings,
-    leaders: status.elections.map((election) => ({
+    leaders: singles.filter((election) => isWanted(election) || !isScheduled(election)).map((election) => ({
       name: election.name,
       leader: election.leader,
       token: election.token,
       waiting: election.candidates.filter((name) => name !== election.leader),
       ofProcesses: election.candidate === 'session',
       isIdle: !isWanted(election),
+      isLacking: without.includes(election.name),
+      metadata: metadataFor((name) => name === election.name),
     })),
+    sets,
+    jobs: jobsOf(mesh),
     until,
     nodes: all.map(({ name }) => name),
     hosts: all,
@@ -42,18 +57,21 @@ function drawingOf(mesh) {
     })),
     marks: mesh.changes.filter(({ planned, previous }) => previous && !planned).map((change) => ({
       node: change.previous, election: change.election, at: endOf(change), text: change.sentence,
-    })),
+    })).concat(timelines.flatMap(({ marks }) => marks)),
     elections,
     note: `As ${status.node} sees it, with bellwether ${status.version}.`,
   };
 }
 
-function leadersOf(wanted, without, elections) {
-  if (wanted.length === 0) return 'No process wants to lead';
-  const name = elections === 1 ? '' : ` ${wanted[0].name}`;
-  if (wanted.length === 1) return `${wanted[0].leader ?? 'No node'} leads${name}`;
-  if (without.length === 0) return `${wanted.length === 2 ? 'Both' : `All ${wanted.length}`} elections have a leader`;
-  return without.length > 3 ? `${without.length} elections have no leader` : `No node leads ${without.join(', ')}`;
+// `without` has the labels of what lacks a leader.
+function leadersOf(wanted, sets, without, elections) {
+  if (without.length > 0) return `No node leads${elections === 1 && sets.length === 0 ? '' : ` ${joined(without)}`}`;
+  const owned = sets.reduce((sum, { owners }) => sum + owners.filter(Boolean).length, 0);
+  const ofShards = `${amount(owned, 'shard')} ${owned === 1 ? 'has' : 'have'} an owner`;
+  if (wanted.length === 0) return owned === 0 ? 'No process wants to lead' : ofShards;
+  const ofElections = wanted.length === 1 ? `${wanted[0].leader} leads${elections === 1 ? '' : ` ${wanted[0].name}`}` :
+    `${wanted.length === 2 ? 'Both' : `All ${wanted.length}`} elections have a leader`;
+  return owned === 0 ? ofElections : `${ofElections}, and ${ofShards}`;
 }
 
 function sinceOf(elections) {
@@ -120,17 +138,22 @@ function changeOf(change) {
   };
 }
 
+// Metadata may have numbers of 64 bits, which JavaScript would round.
+const keepDigits = (key, value, context) =>
+  (typeof value === 'number' && !Number.isSafeInteger(value) ? context?.source ?? value : value);
+
 async function follow() {
   let shown;
   let heardAt = Date.now();
   for (;;) {
     try {
       const answer = await fetch('mesh', { signal: AbortSignal.timeout(5000) });
-      const mesh = await answer.json();
+      const mesh = JSON.parse(await answer.text(), keepDigits);
       if (!answer.ok) throw new Error(mesh.error);
       const drawing = drawingOf(mesh);
       const states = drawing.hosts.map(({ since, ...host }) => host);
-      const words = JSON.stringify([drawing.leaders, states, mesh.changes]);
+      const words = JSON.stringify([drawing.leaders, drawing.sets, drawing.jobs, states, mesh.changes,
+        mesh.shard_events]);
       if (words === shown) move(drawing);
       else show(drawing);
       shown = words;

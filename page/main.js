@@ -48,7 +48,7 @@ function show(drawing) {
     choices.push(choice('Election', names, election.name, again('election')));
   }
   const parts = [verdict(drawing)];
-  if (drawing.leaders) parts.push(leaderTable(drawing.leaders, election?.name));
+  if (drawing.isLive) parts.push(...leaderTable(drawing.leaders), ...setTable(drawing.sets), ...jobTable(drawing.jobs));
   if (drawing.hosts) parts.push(hosts(drawing.hosts));
   if (election) {
     const view = viewOf(drawing, election);
@@ -66,10 +66,10 @@ function show(drawing) {
 function replaceKeeping(main, parts) {
   const all = () => [...main.querySelectorAll('button, select, summary')];
   const focused = all().indexOf(document.activeElement);
-  const isOpen = main.querySelector('details')?.open ?? false;
+  const opened = new Set([...main.querySelectorAll('details[open]')].map(({ dataset }) => dataset.key));
   main.replaceChildren(...parts);
-  main.querySelector('details')?.toggleAttribute('open', isOpen);
-  all()[focused]?.focus();
+  for (const details of main.querySelectorAll('details')) details.open = opened.has(details.dataset.key);
+  all()[focused]?.focus({ preventScroll: true });
 }
 
 const report = JSON.parse(document.getElementById('drawing').textContent);

@@ -1,6 +1,7 @@
 """Looks at the pages of bellwether in a headless Chromium: they say what happened, ask no other server, and show names
 as text."""
 
+import json
 import socket
 import tempfile
 import time
@@ -11,7 +12,7 @@ import zmq
 
 import harness
 from browser import Browser
-from harness import now
+from harness import now, until
 
 MARKUP = "<img src=x onerror=document.title='owned'>"  # A name that would do something if it became markup.
 CHANGES = 40
@@ -170,6 +171,52 @@ class Live(_Page):
         self.browser.wait_for("document.querySelector('.findings')?.innerText.includes('<img src=x')")
         self.assertEqual(self.browser.run("document.title"), "alpha does not pass its check")
         self.assertEqual(self.browser.run("document.querySelectorAll('img').length"), 0)
+
+
+class Shards(_Page):
+    def text(self, selector):
+        return self.browser.wait_for(f"document.querySelector('{selector}')?.innerText")
+
+    def test_a_set_is_one_line_and_a_failover_one_event(self):
+        a, b, c = self.mesh(http=True)
+        for node in (a, b, c):
+            node.stream("/lead/orders?shards=12", body=json.dumps({"at": f"{node}\u202e{MARKUP}"}))
+        until(lambda: "orders  12 shards  a 4, b 4, c 4" in b.cli("status", status=None).text, "status has the shares")
+        self.assertEqual(b.cli("status", "--election", "orders").text.count("\norders-"), 12)
+        self.assertIn("shares of orders: b 6, c 6", b.cli("forecast", "--election", "orders").text)
+        for command in (["why"], ["transfer", "c"]):
+            self.assertIn("as in --election orders-0", b.cli(*command, "--election", "orders", status=1).text)
+        origin = f"http://127.0.0.1:{b.http_port}/"
+        self.browser.look(360)
+        self.browser.open(origin)
+        self.browser.wait_for("document.querySelector('.sets summary')?.innerText === 'a 4, b 4, c 4'")
+        self.browser.run("document.querySelector('.sets summary').click()")
+        self.assertEqual(self.text(".sets .metadata"), f"at a\\u{{202e}}{MARKUP}")
+
+        a.kill()
+        event = "4 shards of orders: b and c took over from a after "
+        self.browser.wait_for(f"document.querySelector('.close h2')?.innerText.startsWith('{event}')")
+        self.assertEqual(self.text(".sets details[open] summary"), "b 6, c 6")
+        self.assertEqual(self.browser.run("document.querySelectorAll('img').length"), 0)
+        self.assertLessEqual(self.browser.run("document.documentElement.scrollWidth"), 360)
+        self.assertIn(event, b.cli("history", "--election", "orders").text)
+        changes = [json.loads(line) for line in b.cli("history", "--json").out.splitlines()]
+        self.assertEqual(sum(each.get("shards") == 12 and not each["planned"] for each in changes), 4)
+        until(lambda: "shards of orders: " in b.log(), "the log tells events")
+        self.expect_quiet(origin)
+
+    def test_a_phone_shows_jobs_and_200_elections_on_a_short_page(self):
+        tables = "".join(f"[elections.web-{number}]\n" for number in range(199))
+        a, = self.mesh("a", tables, http=True, judged=False)
+        a.cli("run", "--election", "report", "--once-per", "1d", "--", "sh", "-c", "exit 3", status=3)
+        self.browser.look(360)
+        self.browser.open(f"http://127.0.0.1:{a.http_port}/")
+        self.browser.wait_for("document.querySelector('.jobs tbody')?.innerText.includes('failed (3)')")
+        self.assertRegex(self.text(".jobs tbody"), r"^report.+a\s+failed \(3\)\nthe run of report ")
+        self.assertEqual(self.text("[data-key=leaders] > summary"), "192 more elections")
+        self.assertEqual(self.browser.run("document.querySelectorAll('.sets').length"), 0, "web-1 is no shard")
+        self.assertLessEqual(self.browser.run("document.documentElement.scrollWidth"), 360)
+        self.assertLess(self.browser.run("document.documentElement.scrollHeight"), 2000)
 
 
 if __name__ == "__main__":

@@ -1,0 +1,47 @@
+// Which node leads each election, what it says of itself, and the shares of each set of shards.
+
+const longestMetadata = 80;  // Characters that are shown before the reader opens it.
+
+// Each key and value has a direction of its own, so that none can reorder its neighbours.
+function metadataOf(key, value) {
+  const pairs = Object.entries(value).map(([name, each]) =>
+    [name, typeof each === 'string' ? each : JSON.stringify(each)]);
+  const whole = html('div', { class: 'metadata' }, ...pairs.map(([name, text]) =>
+    html('div', {}, html('bdi', { class: 'key' }, name), ' ', html('bdi', {}, text))));
+  if (pairs.length <= 3 && whole.textContent.length <= longestMetadata) return whole;
+  return folded(`metadata ${key}`, `metadata, ${amount(pairs.length, 'key')}`, whole);
+}
+
+function electionRow({ name, leader, token, waiting, ofProcesses, isIdle, metadata }) {
+  return html('tr', {},
+    html('th', { scope: 'row' }, name),
+    leader === null ? html('td', { class: isIdle ? '' : 'bad' }, isIdle ? 'no process' : 'none') :
+      html('td', {}, ofProcesses ? `a process on ${leader}` : leader,
+        ...metadata.map(({ value }) => metadataOf(name, value))),
+    html('td', { class: 'time' }, leader === null ? '' : String(token)),
+    html('td', {}, joined(waiting, 5, ', ') || 'none'));
+}
+
+function setRow({ name, owners, isIdle, isLacking, metadata }) {
+  const shares = sharesOf(owners);
+  const unowned = isIdle ? 'no process' : unownedText(owners);
+  const ofHost = ([host, own]) => html('div', { class: 'share' }, `${host}: ${own.join(', ')}`,
+    ...metadata.filter(({ leader }) => leader === host).map(({ value }, index) =>
+      metadataOf(`${name} ${host} ${index}`, value)));
+  return html('tr', {},
+    html('th', { scope: 'row' }, name),
+    html('td', { class: 'time' }, amount(owners.length, 'shard')),
+    html('td', {}, ...(shares.length > 0 ? [folded(`set ${name}`, sharesText(owners), ...shares.map(ofHost))] : []),
+      ...(unowned ? [html('div', { class: isLacking ? 'bad' : '' }, unowned)] : [])));
+}
+
+// What lacks a leader comes first, and what needs none last.
+function byNeed(all) {
+  const need = ({ isLacking, isIdle }) => (isLacking ? 0 : isIdle ? 2 : 1);
+  return all.length <= mostRows ? all : [...all].sort((a, b) => need(a) - need(b));
+}
+
+const leaderTable = (all) =>
+  shortTable('leaders', ['election', 'leader', 'token', 'waiting'], byNeed(all).map(electionRow), 'election');
+
+const setTable = (all) => shortTable('sets', ['set', 'size', 'owners'], byNeed(all).map(setRow), 'set');
