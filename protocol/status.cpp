@@ -112,7 +112,12 @@ std::vector<ElectionGroup> Status::grouped(const std::vector<ElectionName>& name
 
 std::string Status::label_of(const std::vector<ElectionName>& names) const {
     std::vector<std::string> labels;
-    for (ElectionGroup& group : grouped(names)) labels.push_back(std::move(group.label));
+    std::vector<ElectionGroup> groups = grouped(names);
+    // "2 more" should not stand for many shards.
+    if (groups.size() > 3)
+        std::ranges::stable_partition(groups, [](const auto& each) { return each.elections.size() > 1; });
+    labels.reserve(groups.size());
+    for (ElectionGroup& group : groups) labels.push_back(std::move(group.label));
     return joined(labels);
 }
 

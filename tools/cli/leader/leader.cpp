@@ -49,6 +49,18 @@ std::string why_silent(const std::filesystem::path& run_dir, const protocol::Ele
     return why.empty() ? "no announcement received for the election " + election.str() : why;
 }
 
+// A set of shards with a table in the file is announced as an election that has never had a leader.
+std::string why_no_leader(const std::filesystem::path& run_dir, const protocol::Announcement& said) {
+    if (said.reason == protocol::Reason::unknown && said.election != protocol::ElectionName{}) {
+        const auto answer = read_status(run_dir, answer_timeout);
+        const auto* reply = std::get_if<StatusReply>(&answer);
+        if (reply != nullptr && reply->status.set_named(said.election) != nullptr) {
+            return why_unknown({&reply->status}, said.election);
+        }
+    }
+    return "no leader known: " + std::string{protocol::to_string(said.reason)};
+}
+
 std::filesystem::path find_daemon(const DaemonOptions& options) {
     auto run_dir = locate_any_daemon(options);
     const auto hindrance = client::why_not_reachable(run_dir);
@@ -86,10 +98,7 @@ int run_leader(const LeaderOptions& options) {
         const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - client::now());
         auto news = left.count() > 0 ? watch.next(left) : std::nullopt;
         if (!news && !last) throw Failure{exit_unknown, why_silent(run_dir, options.election)};
-        if (!news) {
-            throw Failure{exit_unknown,
-                          "no leader known: " + std::string{protocol::to_string(last->announcement.reason)}};
-        }
+        if (!news) throw Failure{exit_unknown, why_no_leader(run_dir, last->announcement)};
         if (news->is_known()) return print_leader(*news, options);
         last = std::move(news);
     }

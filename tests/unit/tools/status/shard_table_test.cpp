@@ -61,6 +61,9 @@ TEST_F(ASetOfShards, NamesThoseWithoutAnOwner) {
     EXPECT_THAT(summary_of(accounts(), nullptr).facts, HasSubstr("2 of 12 shards have no owner"));
     EXPECT_EQ(label_without_leader(status), "2 shards of orders");
     EXPECT_EQ(mesh_status(accounts(), orders), exit_unknown);
+    const auto named = [](const char* name) { return *protocol::ElectionName::parse(name); };
+    EXPECT_EQ(status.label_of({named("a"), named("b"), named("c"), named("orders-2"), named("orders-5")}),
+              "2 shards of orders, a and 2 more");
     std::vector<std::string> owners(256);
     owners[0] = "a";
     EXPECT_EQ(shares_text(owners), "a 1; no owner for shards 1, 2, 3, 4, 5, 6, 7 and 248 more");
