@@ -81,9 +81,9 @@ TEST_F(ASetOfShards, ThatRunsNowhereHasNoCandidate) {
 TEST_F(ASetOfShards, ListsEachOwnerWhenItIsChosen) {
     std::swap(status.elections[3], status.elections[12]);
     EXPECT_THAT(elections(orders), ::testing::ContainsRegex("orders-9 +alpha[^\n]*\norders-10 +bravo"));
-    const std::string one = elections(shard_name(orders, 3));
-    EXPECT_THAT(one, HasSubstr("orders-3"));
-    EXPECT_THAT(one, Not(HasSubstr("orders-4")));
+    const std::string third = elections(shard_name(orders, 3));
+    EXPECT_THAT(third, HasSubstr("orders-3"));
+    EXPECT_THAT(third, Not(HasSubstr("orders-4")));
 }
 
 TEST_F(ASetOfShards, HidesNoElectionThatOnlyHasSuchAName) {
