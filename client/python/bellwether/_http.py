@@ -5,12 +5,14 @@ http.client would not do: it cannot go on reading after a timeout.
 
 from __future__ import annotations
 
+import collections
 import contextlib
 import json
 import socket
 from pathlib import Path
 from typing import Any
 
+from bellwether import _platform
 from bellwether._node import Error
 
 SHORTEST_WAIT = 0.001  # Seconds. With 0, a socket would report a timeout as another error.
@@ -21,13 +23,14 @@ class Answer:
     """The answer to one request. One thread reads it; any thread may hang up."""
 
     def __init__(self, node: Path, method: str, target: str, body: str = "", *, timeout: float) -> None:
-        self._socket = socket.socket(socket.AF_UNIX)
+        self._socket = socket.socket(socket.AF_UNIX if _platform.IS_LINUX else socket.AF_INET)
+        self._lines: collections.deque[bytes] = collections.deque()
         self._unread = b""
         content = body.encode()
         head = f"{method} {target} HTTP/1.0\r\nHost: localhost\r\nContent-Length: {len(content)}\r\n\r\n"
         try:
             self._wait_at_most(timeout)
-            self._socket.connect(str(node))
+            self._socket.connect(str(node) if _platform.IS_LINUX else ("127.0.0.1", int(node.read_text())))
             self._socket.sendall(head.encode() + content)
             self.is_ok = self.line(timeout).split()[1:2] == [b"200"]
             while self.line(timeout).strip():
@@ -51,14 +54,14 @@ class Answer:
 
     def line(self, timeout: float) -> bytes:
         """Raises socket.timeout, or a ConnectionError at the end. A line that has arrived is never too late."""
-        self._wait_at_most(timeout)
-        while b"\n" not in self._unread:
+        while not self._lines:
+            self._wait_at_most(timeout)
             more = self._socket.recv(65536)
             if not more:
                 raise ConnectionError("the daemon has closed the connection")
-            self._unread += more
-        line, _, self._unread = self._unread.partition(b"\n")
-        return line
+            *lines, self._unread = (self._unread + more).split(b"\n")
+            self._lines.extend(lines)
+        return self._lines.popleft()
 
     def message(self, timeout: float) -> dict[str, Any]:
         """The next line as a JSON object. Raises the mistake that the daemon reports."""

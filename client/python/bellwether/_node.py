@@ -5,16 +5,20 @@ from __future__ import annotations
 import os
 import socket
 import stat
+import sys
 from pathlib import Path
 from typing import Union
 
+from bellwether import _platform
+
 Folder = Union[str, "os.PathLike[str]", None]
 
+USER = os.geteuid() if _platform.IS_LINUX else -1
 SYSTEM_BASE = Path("/run/bellwether")
-MESHES = Path(f"/tmp/bellwether-mesh-{os.geteuid()}")  # Where tools/mesh.sh runs its nodes.
-DEV = Path(f"/tmp/bellwether-dev-{os.geteuid()}")  # Where `bellwetherd --dev` runs.
+MESHES = Path(f"/tmp/bellwether-mesh-{USER}")  # Where tools/mesh.sh runs its nodes.
+DEV = Path(f"/tmp/bellwether-dev-{USER}")  # Where `bellwetherd --dev` runs.
 SIGNS_OF_REAL_MESH = [Path("/etc/bellwether/mesh.toml"), Path("/etc/bellwether.toml"),
-                      Path(f"/tmp/bellwether-{os.geteuid()}"), Path(f"/run/user/{os.geteuid()}/bellwether")]
+                      Path(f"/tmp/bellwether-{USER}"), Path(f"/run/user/{USER}/bellwether")]
 SOCKET = "http.sock"
 DEEPEST = 4  # A limit in case that a large folder is searched.
 
@@ -33,6 +37,8 @@ def find(run_dir: Folder) -> Path:
     Raises an Error if several fit, and an OSError if there is none yet.
     """
     given = run_dir or os.environ.get("BELLWETHER_RUN_DIR")
+    if not _platform.IS_LINUX:
+        return _find_fake(given)
     bases = [Path(given)] if given else _default_bases()
     closed: list[str] = []
     nodes = [node for base in bases for node in _nodes_below(base, closed)]
@@ -52,6 +58,13 @@ def find(run_dir: Folder) -> Path:
     places = " or ".join(map(str, bases))
     raise FileNotFoundError(f"no daemon has run at or below {places}: start bellwetherd, or name its run directory "
                             "with run_dir= or with BELLWETHER_RUN_DIR in the environment")
+
+
+def _find_fake(given: Folder) -> Path:
+    if given and Path(given, _platform.PORT_FILE).exists():
+        return Path(given, _platform.PORT_FILE)
+    raise Error(f"bellwether needs Linux, and this is {sys.platform}: run the program in a container beside "
+                "bellwetherd, or test it with bellwether.testing.FakeNode")
 
 
 def _default_bases() -> list[Path]:

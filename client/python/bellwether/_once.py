@@ -2,38 +2,46 @@
 
 from __future__ import annotations
 
+import math
 import time
 from collections.abc import Mapping
-from datetime import timedelta
+from datetime import datetime, timedelta
 from types import TracebackType
 from typing import Any
 
-from bellwether._lead import Lead, log, request
+from bellwether._lead import Lead
 from bellwether._node import Error, Folder
-from bellwether._session import Session
+from bellwether._session import UNKNOWN_PARAMETER, Session, request
 
-OLD_REFUSAL = "?forks=1, both or none"  # How a daemon without jobs ends its answer to `once_per`.
 TOO_OLD = "this daemon cannot run a job once per slot: upgrade bellwetherd"
+EARLY = 0.25  # Seconds. A timer that fires so much too early still means the next slot.
+LONGEST_WAIT = 3600  # What the daemon is told of a longer timeout. It needs to know only of short ones.
 
 
-def once(election: str, *, per: str | float | timedelta, metadata: Mapping[str, object] | None = None,
-         priority: int | None = None, forks: bool = False, run_dir: Folder = None, timeout: float | None = 60,
-         stuck_after: float | None = None) -> Once:
+def once(election: str, *, per: str | float | timedelta, at: datetime | float | None = None,
+         metadata: Mapping[str, object] | None = None, priority: int | None = None, forks: bool = False,
+         run_dir: Folder = None, timeout: float | None = 60, stuck_after: float | None = None) -> Once:
     """Of all calls in one slot of time, on all hosts, at most one gets a Job. The others get None.
 
         with bellwether.once("report", per="1d") as job:
             if job:
                 send_report()
 
-    `per` is a text such as "5m", a number of seconds or a timedelta. Entering the block raises Timeout if the job is
-    not known to have started anywhere after `timeout` seconds. The other arguments are those of lead().
+    `per` is a text such as "5m", a number of seconds or a timedelta. `at` is the time for which the run was planned,
+    as a datetime or in seconds since 1970. Days begin in the zone of that datetime, or else in that of this process.
+    Entering the block raises Timeout if the job is not known to have started anywhere after `timeout` seconds. The
+    other arguments are those of lead().
     """
     if isinstance(per, timedelta):
         per = per.total_seconds()
-    now = int(time.time())  # Read once, so that a second connection asks for the same slot.
-    asked = request(election, metadata, once_per=per if isinstance(per, str) else f"{per:.15g}", time=now,
-                    utc_offset=time.localtime(now).tm_gmtoff, priority=priority, forks=int(forks))
-    return Once(Job(*asked, run_dir, timeout, stuck_after))
+    if at is None:
+        at = time.time() + EARLY  # Read once, so that a second connection asks for the same slot.
+    seconds = math.floor(at.timestamp() if isinstance(at, datetime) else at)
+    offset = at.utcoffset() if isinstance(at, datetime) else None
+    asked = request(election, metadata, once_per=per if isinstance(per, str) else f"{per:.15g}", time=seconds,
+                    utc_offset=time.localtime(seconds).tm_gmtoff if offset is None else int(offset.total_seconds()),
+                    wait_ms=int(1000 * min(LONGEST_WAIT, timeout or math.inf)), priority=priority, forks=int(forks))
+    return Once(Job(asked, run_dir, timeout, stuck_after))
 
 
 class Interrupted(Error):
@@ -48,6 +56,8 @@ class Job(Lead):
     """The leadership for the job of one slot. The mesh records an exception in the block as a failure."""
 
     slot = 0  # When the slot began, in seconds since 1970.
+    _NOT_BEGUN = {"unused": 1}
+    _has_said_started = False
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None,
                  trace: TracebackType | None) -> None:
@@ -55,27 +65,36 @@ class Job(Lead):
             self._leave(has_stopped=kind is None)
             if kind is None:
                 raise Interrupted(f"the leadership ended while the job ran: {reason}")
-        elif isinstance(error, SystemExit):
-            self._leave(has_stopped=True, status=0 if error.code in (None, 0) else 1)
+        elif kind is None or isinstance(error, SystemExit) and error.code in (None, 0):
+            if not self._leave(has_stopped=True, status=0):
+                raise Interrupted("the leadership ended while the job ran: the daemon has not accepted its success")
         else:  # A job that was cancelled has neither succeeded nor failed.
-            self._leave(has_stopped=kind is None or issubclass(kind, Exception), status=0 if kind is None else 1)
+            self._leave(has_stopped=issubclass(kind, (Exception, SystemExit)), status=1)
+
+    def _take_part(self, give_up_at: float) -> None:
+        try:
+            super()._take_part(give_up_at)
+        except Error as error:
+            if not str(error).startswith(UNKNOWN_PARAMETER):
+                raise
+            if self._request.wishes.pop("wait_ms", None) is None:  # 0.2.0 has jobs, but not this parameter.
+                raise Error(TOO_OLD) from None
+            self._take_part(give_up_at)
 
     def _await_grant(self, session: Session, give_up_at: float) -> None:
-        try:
-            super()._await_grant(session, give_up_at)
-            if not self._is_over.is_set():
-                session.report("started")
-                super()._await_grant(session, give_up_at)  # The report may have outlasted the deadline.
-        except OSError as error:
-            if self.token:
-                raise Interrupted(f"this process has claimed the slot, but could not begin: {error}") from error
-            raise
-        except Error as error:
-            if str(error).endswith(OLD_REFUSAL):
-                raise Error(TOO_OLD) from None
-            raise
+        super()._await_grant(session, give_up_at)
+        if not self._has_left.is_set():
+            self._has_said_started = True
+            session.report("started")
+            super()._await_grant(session, give_up_at)  # The report may have outlasted the deadline.
 
-    def _hear_as_candidate(self, heard: dict[str, Any]) -> None:
+    def _give_back(self, session: Session, cause: Exception) -> bool:
+        is_free = super()._give_back(session, cause)
+        if session.token and isinstance(cause, OSError) and (self._has_said_started or not is_free):
+            raise Interrupted(f"this process has claimed the slot, but could not begin: {cause}") from cause
+        return is_free
+
+    def _hear_as_candidate(self, session: Session, heard: dict[str, Any]) -> None:
         event = heard["event"]
         if event == "joined":
             if "slot" not in heard:
@@ -83,12 +102,10 @@ class Job(Lead):
             self.slot = heard["slot"]
         elif event == "pending":
             self._obstacle = heard["text"]
-        elif event == "lost" and heard["reason"] in ("done", "overlap"):
-            if heard["reason"] == "overlap":
-                log.warning("skipping the job: %s", heard["text"])
+        elif event == "lost" and heard["reason"] == "done":
             raise _Taken
         else:
-            super()._hear_as_candidate(heard)
+            super()._hear_as_candidate(session, heard)
 
 
 class Once:

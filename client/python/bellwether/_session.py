@@ -2,36 +2,102 @@
 
 from __future__ import annotations
 
-import contextlib
+import json
+import math
+from collections.abc import Mapping
 from pathlib import Path
-from typing import Any
-from urllib.parse import urlencode
+from typing import Any, NamedTuple
+from urllib.parse import quote, urlencode
 
+from bellwether import _platform
 from bellwether._http import Answer
+from bellwether._node import Error
 
 REPORT_TIMEOUT = 2.0  # Seconds.
+RETRY_AFTER = 0.2
+RETRY_AFTER_LATE = 5.0  # Each such attempt keeps the other hosts from the work for a lease.
+LONGEST_PARTING = 5.0  # A program that ends waits so long at most for a deadline, in order to say `stopped`.
+UNKNOWN_PARAMETER = "write ?priority="  # How each version of the daemon begins that refusal.
+# After these reasons of `lost`, another attempt would not help.
+FINAL = {"node_stands", "observer", "forbidden", "exists", "bad_request", "clock", "overlap", "other_command"}
+
+
+class Request(NamedTuple):
+    """What opens a session."""
+
+    path: str
+    wishes: dict[str, object]
+    metadata: str
+
+
+def request(election: str, metadata: Mapping[str, object] | None, **wishes: object) -> Request:
+    given = {name: wish for name, wish in wishes.items() if wish is not None}
+    return Request(f"/lead/{quote(election, safe='')}", given, json.dumps(dict(metadata or {})))
+
+
+class Late(ConnectionError):
+    """The process holds the lead and cannot act."""
+
+
+def refusal(lost: Mapping[str, Any]) -> Exception:
+    return Error(lost["text"]) if lost["reason"] in FINAL else ConnectionError(lost["text"])
+
+
+def pause_after(error: OSError) -> float:
+    return RETRY_AFTER_LATE if isinstance(error, Late) else RETRY_AFTER
 
 
 class Session:
-    def __init__(self, node: Path, path: str, wishes: str, metadata: str, timeout: float) -> None:
-        self.stream = Answer(node, "POST", f"{path}?{wishes}", metadata, timeout=timeout)
+    def __init__(self, node: Path, asked: Request, timeout: float) -> None:
+        self.stream = Answer(node, "POST", f"{asked.path}?{urlencode(asked.wishes)}", asked.metadata, timeout=timeout)
+        self.token = 0  # The newest: the daemon grants another one if the work is slow to stop.
+        self.is_lost = False
         self._node = node
-        self._path = path
+        self._path = asked.path
         self._secret = ""
-        self._token = 0  # The newest: the daemon grants another one if the work is slow to stop.
+        self._late_since = math.inf
 
     def next_event(self, timeout: float) -> dict[str, Any]:
         heard = self.stream.message(timeout)
         if heard["event"] == "joined":
             self._secret = heard.get("secret", "")
         elif heard["event"] == "granted":
-            self._token = heard["token"]
+            self.token = heard["token"]
+        elif heard["event"] == "lost":
+            self.is_lost = True
         return heard
 
-    def report(self, what: str, **more: int) -> None:
-        """Says `started` or `stopped`. If that fails, the daemon waits until the last deadline has passed."""
-        if not self._token:
-            return
-        target = f"{self._path}/{what}?" + urlencode({"token": self._token, "secret": self._secret, **more})
-        with contextlib.suppress(OSError), Answer(self._node, "POST", target, timeout=REPORT_TIMEOUT):
-            pass
+    def deadlines(self, heard: Mapping[str, Any]) -> tuple[float, float]:
+        """The deadline of this line, and the time by which the next one is due.
+
+        The two are the same, unless the line has waited for a paused process. The daemon may hold newer deadlines back
+        until that line is read, so its time to send the next one counts from now.
+        """
+        now, sent_at, valid_until = _platform.now(), heard["clock_ns"] / 1e9, heard["valid_until_ns"] / 1e9
+        if now < sent_at:
+            raise Error("the clock of the daemon is ahead of that of this process, so its deadlines mean nothing here: "
+                        "run both on one kernel and in one time namespace")
+        if now < valid_until:
+            self._late_since = math.inf
+        elif now - self._late_since > valid_until - sent_at:
+            raise Late("each deadline has passed when it arrives, so this process gives up the lead: its clock is ahead "
+                       "of the daemon's (run both on one kernel and in one time namespace), or this host is too slow "
+                       "for the lease")
+        else:
+            self._late_since = min(self._late_since, now)
+        return valid_until, now + valid_until - sent_at
+
+    def report(self, what: str, **more: int) -> bool:
+        """Says `started` or `stopped` of the newest token, and returns whether the daemon has accepted that.
+
+        If it has not, it waits until the last deadline has passed.
+        """
+        try:
+            return bool(self.token) and self.post(f"/{what}", token=self.token, **more)
+        except OSError:
+            return False
+
+    def post(self, suffix: str, **fields: int) -> bool:
+        target = f"{self._path}{suffix}?" + urlencode({**fields, "secret": self._secret})
+        with Answer(self._node, "POST", target, timeout=REPORT_TIMEOUT) as answer:
+            return answer.is_ok

@@ -15,6 +15,7 @@ from bellwether._node import Error, Folder, find
 
 SILENCE = 3.0  # Seconds. The daemon says something every second.
 RETRY_AFTER = 0.2
+ASK_EVERY = 0.02
 
 log = logging.getLogger("bellwether")
 
@@ -43,6 +44,20 @@ def leader(election: str, *, run_dir: Folder = None) -> Announcement:
             return _announcement(answer.message(SILENCE))
     except OSError as error:
         raise Error(str(error)) from error
+
+
+def owner(election: str, shard: int, *, wait: float = 0, run_dir: Folder = None) -> Announcement:
+    """Asks which node owns a shard.
+
+    In a failover there is no owner for a moment, and its metadata may arrive after its name. The call waits up to
+    `wait` seconds for both, and then returns what is known.
+    """
+    give_up_at = time.monotonic() + wait
+    while True:
+        news = leader(f"{election}-{shard}", run_dir=run_dir)
+        if news.leader and news.metadata or time.monotonic() >= give_up_at:
+            return news
+        time.sleep(ASK_EVERY)
 
 
 def watch(election: str, *, run_dir: Folder = None) -> Iterator[Announcement]:

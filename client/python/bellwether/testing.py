@@ -24,6 +24,8 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
+from bellwether import _platform
+
 PATIENCE = 5.0  # Seconds that a test waits for the program.
 
 
@@ -31,7 +33,7 @@ class FakeNode:
     """Any thread may call its functions. It knows one election, whatever the program calls it.
 
     It speaks to the process that asked last to lead. Deadlines are in seconds from now. Each call of once() has a slot
-    of its own, which begins with the call.
+    of its own, which begins with the call. For lead_shards(), name the `shard`. It works on macOS and Windows, too.
     """
 
     def __init__(self) -> None:
@@ -41,9 +43,10 @@ class FakeNode:
         self._changed = threading.Condition()
         self._candidates: list[_Request] = []
         self._watchers: list[_Request] = []
-        self._news: dict[str, Any] = {}
+        self._news: dict[int | None, dict[str, Any]] = {}  # For each shard, and for the election.
         self._token = 1000
-        self._held = 0  # The token that a process may act with.
+        self._tokens: dict[int | None, int] = {}  # The last one of each shard, and of the election.
+        self._held: dict[int | None, int] = {}  # Those that a process may act with.
         self._holder: _Request | None = None
         self._is_revoked = False
         self._secret = secrets.token_hex(16)
@@ -60,24 +63,35 @@ class FakeNode:
         self.vanish()
         self._folder.cleanup()
 
-    def grant(self, seconds: float = 60) -> int:
+    def grant(self, seconds: float = 60, *, shard: int | None = None) -> int:
         """Waits until a process wants to lead, and lets it. Returns the token."""
         with self._changed:
             self._await(lambda: bool(self._candidates), "no process wants to lead")
+            shards = self._candidates[-1].shards
+            if shard not in (range(shards) if shards else [None]):
+                raise ValueError(f"the process stands for {shards or 'no'} shards, so shard={shard} does not fit")
             self._token += 1
-            self._held, self._holder, self._is_revoked = self._token, self._candidates[-1], False
-            self._say("granted", **_lease(seconds))
-            self.announce("fake", is_leader=True, token=self._token, reason="elected", metadata=self.metadata)
+            self._tokens[shard] = self._held[shard] = self._token
+            self._holder, self._is_revoked = self._candidates[-1], False
+            self._say("granted", **_named(shard), **_lease(seconds))
+            self.announce("fake", is_leader=True, token=self._token, metadata=self.metadata, shard=shard)
             return self._token
 
-    def extend(self, seconds: float = 60) -> None:
-        """Moves the deadline of the last grant."""
-        self._say("extended", **_lease(seconds))
+    def extend(self, seconds: float = 60, *, shard: int | None = None) -> None:
+        """Moves the deadline of the last grant. With shards it moves those of all, unless one is named."""
+        with self._changed:
+            shards = [each for each in self._held if each is not None and shard in (None, each)]
+            self._say("extended", **({"shards": shards} if self._holder and self._holder.shards else {}),
+                      **_lease(seconds))
 
-    def revoke(self, seconds: float = 60, reason: str = "stepdown") -> None:
+    def revoke(self, seconds: float = 60, reason: str = "stepdown", *, shard: int | None = None) -> None:
         """Asks the process to stop. As with a real node, the process may finish what it has begun."""
-        self._is_revoked = True
-        self._say("revoke", reason=reason, deadline_ns=_lease(seconds)["valid_until_ns"])
+        with self._changed:
+            if self._holder and self._holder.shards and (shard is None or shard not in self._tokens):
+                raise ValueError("name a shard that was granted, as in revoke(shard=3)")
+            self._is_revoked = True
+            self._say("revoke", token=self._tokens.get(shard, self._token), reason=reason,
+                      deadline_ns=_lease(seconds)["valid_until_ns"], **_named(shard))
 
     def lose(self, reason: str = "unknown", text: str = "this node knows no session of this connection") -> None:
         """Ends the session of the process, which must stop at once."""
@@ -103,17 +117,18 @@ class FakeNode:
         return token in self._started
 
     def status(self, token: int) -> int | None:
-        """How the job of a call of once() has ended: 0 for success, None if it did not say."""
+        """How the job of once() or the work of a shard has ended: 0 for success, None if it did not say."""
         return self._stopped.get(token)
 
     def announce(self, leader: str | None, *, is_leader: bool = False, token: int = 0, reason: str = "elected",
-                 metadata: Mapping[str, Any] | None = None) -> None:
-        """Tells all that ask which node leads."""
+                 metadata: Mapping[str, Any] | None = None, shard: int | None = None) -> None:
+        """Tells all that ask which node leads, or owns that shard."""
         with self._changed:
-            self._news = {"leader": leader, "is_leader": is_leader, "token": token, "reason": reason,
-                          "metadata": dict(metadata or {})}
+            self._news[shard] = {"leader": leader, "is_leader": is_leader, "token": token, "reason": reason,
+                                 "metadata": dict(metadata or {})}
             for watcher in self._watchers:
-                watcher.write(self._event())
+                if self._shard_of(watcher) == shard:
+                    watcher.write(self._event(watcher))
 
     def vanish(self) -> None:
         """Ends like a daemon that was killed."""
@@ -129,9 +144,7 @@ class FakeNode:
 
     def appear(self) -> None:
         """Starts again after vanish()."""
-        path = self.run_dir / "http.sock"
-        path.unlink(missing_ok=True)
-        self._server = _Server(str(path), self)
+        self._server = _Server(self)
         threading.Thread(target=self._server.serve_forever, args=(0.02,), daemon=True).start()
 
     def _await(self, condition: Callable[[], bool], complaint: str) -> None:
@@ -141,26 +154,33 @@ class FakeNode:
     def _say(self, event: str, **fields: object) -> None:
         with self._changed:
             if self._candidates:
-                self._candidates[-1].write(_line(event=event, token=self._token, **fields))
+                self._candidates[-1].write(_line(**{"event": event, "token": self._token, **fields}))
 
     def _drop(self, candidate: _Request) -> None:
         """Forgets it at once, so that the next grant() waits for a new session."""
         candidate.hang_up()
         self._forget(candidate, self._candidates)
 
-    def _event(self) -> str:
-        return f"event: leader\ndata: {json.dumps(self._news)}\n\n"
+    def _shard_of(self, request: _Request) -> int | None:
+        """A name such as `orders-3` means a shard only if the test has spoken of that shard."""
+        number = request.path.rpartition("-")[2]
+        return int(number) if number.isdigit() and int(number) in self._news else None
+
+    def _event(self, watcher: _Request) -> str:
+        return f"event: leader\ndata: {json.dumps(self._news[self._shard_of(watcher)])}\n\n"
 
     # What a program asks.
 
     def _lead(self, request: _Request, query: Mapping[str, str], metadata: Mapping[str, Any]) -> None:
-        slot = {"slot": int(query.get("time", time.time()))} if "once_per" in query else {}
+        more = {"slot": int(query.get("time", time.time()))} if "once_per" in query else {}
+        if "shards" in query:
+            request.shards = more["shards"] = int(query["shards"])
         with self._changed:
             if request.server is not self._server:
                 return  # It was accepted just before vanish().
             self.metadata = metadata
             self._candidates.append(request)
-            request.reply(_line(event="joined", session=1, secret=self._secret, **slot))
+            request.reply(_line(event="joined", session=1, secret=self._secret, **more))
             self._changed.notify_all()
         request.await_end('{"event": "alive"}\n')
         self._forget(request, self._candidates)
@@ -170,7 +190,7 @@ class FakeNode:
             if request.server is not self._server:
                 return
             self._watchers.append(request)
-            request.reply(self._event())
+            request.reply(self._event(request))
         request.await_end(":\n\n")
         self._forget(request, self._watchers)
 
@@ -185,42 +205,53 @@ class FakeNode:
         request.reply(_line(started=int(query["token"])))
 
     def _stop(self, request: _Request, query: Mapping[str, str]) -> None:
-        token = int(query["token"])
+        token = int(query.get("token", 0))  # Without one, a process gives up all its shards.
         with self._changed:
-            if token != self._held:
+            shards = [shard for shard, held in self._held.items() if token in (0, held)]
+            if token and not shards:
                 request.reply(_line(error="no process leads here with this token"), 404)
                 return
-            self._held = 0
-            self._stopped[token] = int(query["status"]) if "status" in query else None
+            for shard in shards:
+                self._stopped[self._held.pop(shard)] = int(query["status"]) if "status" in query else None
+                self.announce(None, reason="session_ended", shard=shard)
             self._changed.notify_all()
-            self.announce(None, reason="session_ended")
             request.reply(_line(stopped=token))
-            if self._holder and not self._is_revoked:
+            if self._holder and (not token if self._holder.shards else not self._is_revoked):
                 self._drop(self._holder)
 
 
-class _Server(socketserver.ThreadingMixIn, socketserver.UnixStreamServer):
+class _Server(socketserver.ThreadingTCPServer):
     daemon_threads = True
 
-    def __init__(self, path: str, node: FakeNode) -> None:
-        super().__init__(path, _Request)
+    def __init__(self, node: FakeNode) -> None:
         self.node = node
+        if _platform.IS_LINUX:
+            path: Any = str(node.run_dir / "http.sock")
+            Path(path).unlink(missing_ok=True)
+            self.address_family = socket.AF_UNIX
+            super().__init__(path, _Request)
+        else:
+            super().__init__(("127.0.0.1", 0), _Request)
+            draft = node.run_dir / "draft"  # So that a program never reads half a number.
+            draft.write_text(str(self.server_address[1]))
+            draft.replace(node.run_dir / _platform.PORT_FILE)
 
 
 class _Request(BaseHTTPRequestHandler):
     server: _Server
+    shards = 0
 
     def do_GET(self) -> None:
         if self.path.startswith("/events/"):
             self.server.node._follow(self)
         else:
-            self.reply(_line(**self.server.node._news))
+            self.reply(_line(**self.server.node._news[self.server.node._shard_of(self)]))
 
     def do_POST(self) -> None:
         url = urlsplit(self.path)
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         query = dict(parse_qsl(url.query))
-        if "token" not in query:
+        if "token" not in query and "secret" not in query:
             self.server.node._lead(self, query, json.loads(body or b"{}"))
         elif url.path.endswith("/started"):
             self.server.node._start(self, query)
@@ -256,11 +287,15 @@ class _Request(BaseHTTPRequestHandler):
         pass
 
 
+def _named(shard: int | None) -> dict[str, int]:
+    return {} if shard is None else {"shard": shard}
+
+
 def _line(**fields: object) -> str:
     return json.dumps(fields) + "\n"
 
 
 def _lease(seconds: float) -> dict[str, int]:
-    now, monotonic, span = time.clock_gettime_ns(time.CLOCK_BOOTTIME), time.monotonic_ns(), int(seconds * 1e9)
+    now, monotonic, span = _platform.now_ns(), time.monotonic_ns(), int(seconds * 1e9)
     return {"clock_ns": now, "valid_until_ns": now + span,
             "monotonic_clock_ns": monotonic, "monotonic_valid_until_ns": monotonic + span}

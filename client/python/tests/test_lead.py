@@ -6,7 +6,7 @@ import unittest
 from unittest import mock
 
 import bellwether
-from bellwether import _lead
+from bellwether import _platform
 from bellwether.testing import FakeNode
 from tests import PATIENCE
 
@@ -56,8 +56,8 @@ class LeadTest(unittest.TestCase):
 
     def let_pass(self, seconds):
         """Moves the clock of the package, but not that of the node."""
-        before = _lead._now
-        self.enter(mock.patch.object(_lead, "_now", lambda: before() + seconds))
+        before = _platform.now
+        self.enter(mock.patch.object(_platform, "now", lambda: before() + seconds))
 
     def test_leads_from_the_grant_to_the_end_of_the_block(self):
         worker = self.start(metadata={"api": "http://here"}, priority=3, forks=True)

@@ -5,7 +5,7 @@ from datetime import timedelta
 from unittest import mock
 
 import bellwether
-from bellwether import _lead
+from bellwether import _platform
 from bellwether.testing import FakeNode
 from tests.test_lead import eventually
 
@@ -47,9 +47,10 @@ class OnceTest(unittest.IsolatedAsyncioTestCase):
                     self.assertIsNone(job)
                 self.assertEqual(asked.call_args.args[1]["once_per"], sent)
 
-    def test_an_overlap_is_skipped_with_a_warning(self):
-        with self.assertLogs("bellwether"), self.once(lambda: self.node.lose("overlap")) as job:
-            self.assertIsNone(job)
+    def test_a_slot_of_another_length_is_an_error(self):
+        with self.assertRaisesRegex(bellwether.Error, "runs again on Monday"):
+            with self.once(lambda: self.node.lose("overlap", "the job runs again on Monday")):
+                self.fail("the job does not run")
 
     def test_a_timeout_says_what_the_call_waited_for(self):
         now = [0]
@@ -59,7 +60,7 @@ class OnceTest(unittest.IsolatedAsyncioTestCase):
             self.node._say("pending", reason="no_majority", text="only 1 of 3 voters is up")
             now[0] = 61
 
-        with mock.patch.object(_lead, "_now", lambda: now[0]):
+        with mock.patch.object(_platform, "now", lambda: now[0]):
             with self.assertRaisesRegex(bellwether.Timeout, "within 60 s: only 1 of 3"), self.once(keep_waiting):
                 self.fail("the job does not run")
 

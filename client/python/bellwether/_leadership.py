@@ -1,0 +1,79 @@
+"""The right to act under one token."""
+
+from __future__ import annotations
+
+import asyncio
+import concurrent.futures
+import os
+import threading
+
+from bellwether import _platform
+
+
+class Leadership:
+    """What lead(), once() and lead_shards() give to the work. Any thread may ask it."""
+
+    def __init__(self) -> None:
+        self.token = 0
+        self.reason: str | None = None  # Why the leadership has ended.
+        self._pid = 0
+        self._has_begun = False
+        self._valid_until = 0.0
+        self._extension_due = 0.0
+        self._asked_at = 0.0
+        self._is_frozen = False  # The deadline moves no more.
+        self._is_over = False  # The deadline counts no more.
+        self._awaiting = 0  # Threads that wait for a deadline. Others are not woken by one.
+        self._changed = threading.Condition()
+        self._ends: concurrent.futures.Future[str] = concurrent.futures.Future()
+        self._ends.set_running_or_notify_cancel()  # So that a cancelled task does not cancel it.
+
+    def may_act(self) -> bool:
+        """Ask this right before each act. It takes about a microsecond, and once false in the work it stays false.
+
+        If this process was paused beyond its deadline, the call waits for the next one, for one lease at most.
+        """
+        self._asked_at = _platform.now()
+        if self.reason is None and self.seconds_left() > 0:
+            return True
+        if os.getpid() != self._pid or not self._has_begun:
+            return False
+        with self._changed:
+            self._awaiting += 1
+            try:
+                self._changed.wait_for(lambda: self.reason or self.seconds_left() > 0)
+            finally:
+                self._awaiting -= 1
+            return self.reason is None
+
+    def seconds_left(self) -> float:
+        """How long an act that has begun may go on. The node moves the deadline on while it can."""
+        if self._is_over or os.getpid() != self._pid:  # The node does not watch a child made by fork().
+            return 0.0
+        valid_until = self._valid_until  # Before the clock: a pause between the two must not lead to a late yes.
+        return max(0.0, valid_until - _platform.now())
+
+    def wait(self, timeout: float | None = None) -> str | None:
+        """Sleeps until the leadership ends, and returns the reason; or None after `timeout` seconds."""
+        with self._changed:
+            return self._changed.wait_for(lambda: self.reason, timeout)
+
+    async def ended(self) -> str:
+        """Returns the reason when the leadership ends."""
+        return await asyncio.wrap_future(self._ends)
+
+    def _extend(self, valid_until: float, extension_due: float) -> None:
+        if self._is_frozen:
+            return
+        self._extension_due = extension_due
+        self._valid_until = valid_until
+        if self._awaiting:
+            with self._changed:
+                self._changed.notify_all()
+
+    def _end(self, reason: str) -> None:
+        with self._changed:
+            if self.reason is None:
+                self.reason = reason
+                self._ends.set_result(reason)
+                self._changed.notify_all()
