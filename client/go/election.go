@@ -1,5 +1,5 @@
 // Package bellwether lets one process among a few hosts do the work, and tells which host leads. It talks to the
-// bellwetherd daemon of its host, and needs Linux.
+// bellwetherd daemon of its host, which needs Linux. On other systems it works with package bellwethertest only.
 package bellwether
 
 import (
@@ -14,11 +14,14 @@ import (
 	"net/http"
 	"net/url"
 	"time"
+
+	"bellwether/internal/platform"
 )
 
 const (
-	retryAfter = 200 * time.Millisecond
-	silence    = 3 * time.Second // The daemon sends a line every second.
+	retryAfter     = 200 * time.Millisecond
+	retryAfterLate = 5 * time.Second // Each such attempt keeps the other hosts from the work for a lease.
+	silence        = 3 * time.Second // The daemon sends a line every second.
 )
 
 // An Election names an election, and says how this process takes part. Only Name is required.
@@ -74,10 +77,14 @@ func (e Election) retry(ctx context.Context, attempt func() error) error {
 			logged = err.Error()
 			e.logf("waiting: %v", err)
 		}
+		pause := retryAfter
+		if errors.Is(err, errLate) {
+			pause = retryAfterLate
+		}
 		select {
 		case <-ctx.Done():
 			return err
-		case <-time.After(retryAfter):
+		case <-time.After(pause):
 		}
 	}
 }
@@ -91,6 +98,9 @@ func ask(ctx context.Context, socket, method, target string, body []byte) (io.Re
 	transport := http.Transport{
 		DisableKeepAlives: true,
 		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
+			if !platform.IsLinux {
+				return new(net.Dialer).DialContext(ctx, "tcp", socket)
+			}
 			return new(net.Dialer).DialContext(ctx, "unix", socket)
 		},
 	}

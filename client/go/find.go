@@ -7,9 +7,11 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
-	"syscall"
 	"time"
+
+	"bellwether/internal/platform"
 )
 
 const (
@@ -22,6 +24,9 @@ const (
 func find(runDir string) (string, error) {
 	if runDir == "" {
 		runDir = os.Getenv("BELLWETHER_RUN_DIR")
+	}
+	if !platform.IsLinux {
+		return findFake(runDir)
 	}
 	var s search
 	if runDir != "" {
@@ -45,12 +50,21 @@ func find(runDir string) (string, error) {
 	return s.result(bases...)
 }
 
+// findFake returns the address of a fake node.
+func findFake(runDir string) (string, error) {
+	if port, err := os.ReadFile(filepath.Join(runDir, platform.PortFile)); runDir != "" && err == nil {
+		return "127.0.0.1:" + string(port), nil
+	}
+	return "", &RefusedError{"forbidden", "bellwether needs Linux, and this is " + runtime.GOOS +
+		": run the program in a container beside bellwetherd, or test it with bellwethertest.NewNode"}
+}
+
 func defaultBases() []string {
 	if os.Geteuid() == 0 {
 		return []string{systemBase}
 	}
-	if runtime := os.Getenv("XDG_RUNTIME_DIR"); filepath.IsAbs(runtime) {
-		return []string{filepath.Join(runtime, "bellwether"), systemBase}
+	if folder := os.Getenv("XDG_RUNTIME_DIR"); filepath.IsAbs(folder) {
+		return []string{filepath.Join(folder, "bellwether"), systemBase}
 	}
 	if own := fmt.Sprint("/tmp/bellwether-", os.Geteuid()); isOurs(own) {
 		return []string{own, systemBase}
@@ -75,7 +89,7 @@ func trialBases() []string {
 // isOurs is asked of folders in /tmp, because any user can make them.
 func isOurs(folder string) bool {
 	info, err := os.Lstat(folder)
-	return err == nil && info.IsDir() && int(info.Sys().(*syscall.Stat_t).Uid) == os.Geteuid()
+	return err == nil && info.IsDir() && platform.IsOurs(info)
 }
 
 func answering(nodes []string) (alive []string) {

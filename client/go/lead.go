@@ -6,19 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"strconv"
 	"time"
 )
 
-var (
-	// ErrTimeout means that the wait for the leadership took longer than Election.Timeout.
-	ErrTimeout = errors.New("this process did not lead in time")
-
-	// ErrInterrupted means that the leadership ended while the job of Once ran. No host repeats it in this slot.
-	ErrInterrupted = errors.New("the leadership ended while the job ran")
-)
-
-const notBegun = "this process has claimed the slot, but could not begin"
+// ErrTimeout means that the wait for the leadership took longer than Election.Timeout.
+var ErrTimeout = errors.New("this process did not lead in time")
 
 // Work is what the leader does. Its context ends when the process shall stop, at the latest shortly before its
 // deadline. Work must return only when all its goroutines and child processes have stopped, because the next leader
@@ -55,59 +47,6 @@ func (e Election) serveTerm(ctx context.Context, work Work) (again bool, err err
 	return reason != "", err
 }
 
-// Once calls job unless another call, on any host, has started it in the present slot of the length per. It reports
-// whether the job ran here. Without an error, the job has succeeded here or has started elsewhere.
-func (e Election) Once(ctx context.Context, per time.Duration, job Work) (ran bool, err error) {
-	if e.Timeout == 0 {
-		e.Timeout = time.Minute
-	}
-	now := time.Now() // Read once, so that a second connection asks for the same slot.
-	_, offset := now.Zone()
-	s, grant, err := e.campaign(ctx, url.Values{
-		"once_per":   {strconv.FormatFloat(per.Seconds(), 'f', -1, 64)},
-		"time":       {fmt.Sprint(now.Unix())},
-		"utc_offset": {fmt.Sprint(offset)},
-	})
-	if err != nil {
-		return false, e.unlessTaken(err)
-	}
-	defer s.close()
-	reason, err := s.hold(ctx, grant, func(ctx context.Context, lead *Leadership) error {
-		s.report("started", lead.Token, url.Values{})
-		if ran = lead.MayAct(); !ran { // The report may have outlasted the deadline.
-			return errors.New(notBegun)
-		}
-		return job(ctx, lead)
-	})
-	outcome := url.Values{}
-	switch {
-	case reason != "" && err != nil:
-		err = fmt.Errorf("%w: %s: %v", ErrInterrupted, reason, err)
-	case reason != "":
-		err = fmt.Errorf("%w: %s", ErrInterrupted, reason)
-	case ctx.Err() != nil:
-		err = ctx.Err()
-	case err != nil:
-		outcome.Set("status", "1")
-	default:
-		outcome.Set("status", "0")
-	}
-	s.report("stopped", s.token, outcome)
-	return ran, err
-}
-
-// unlessTaken returns nil if err only says that another call has the slot.
-func (e Election) unlessTaken(err error) error {
-	var refused *RefusedError
-	if !errors.As(err, &refused) || refused.Reason != "done" && refused.Reason != "overlap" {
-		return err
-	}
-	if refused.Reason == "overlap" {
-		e.logf("skipping the job: %v", err)
-	}
-	return nil
-}
-
 // campaign opens one session after the other, until one leads.
 func (e Election) campaign(ctx context.Context, query url.Values) (s *session, grant event, err error) {
 	metadata, err := e.wishes(query)
@@ -124,13 +63,10 @@ func (e Election) campaign(ctx context.Context, query url.Values) (s *session, g
 		if err != nil {
 			return err
 		}
-		s = open(socket, e.path("/lead/"), query, metadata)
-		if grant, err = s.awaitGrant(waiting); err == nil {
-			return nil
-		}
-		s.close()
-		if s.token != 0 && s.joined.Slot != 0 {
-			return &RefusedError{"interrupted", notBegun + ": " + err.Error()}
+		s, grant, err = takePart(waiting, socket, e.path("/lead/"), query, metadata)
+		if errors.Is(err, errNoJobs) && query.Has("wait_ms") { // 0.2.0 has jobs, but not this parameter.
+			query.Del("wait_ms")
+			s, grant, err = takePart(waiting, socket, e.path("/lead/"), query, metadata)
 		}
 		return err
 	})
@@ -140,6 +76,25 @@ func (e Election) campaign(ctx context.Context, query url.Values) (s *session, g
 		err = fmt.Errorf("%w (%v): %v", ErrTimeout, e.Timeout, err)
 	}
 	return s, grant, err
+}
+
+// takePart opens one session, and waits until it leads. Otherwise it gives back what it was granted.
+func takePart(ctx context.Context, socket, path string, query url.Values, metadata []byte) (*session, event, error) {
+	s := open(socket, path, query, metadata)
+	grant, err := s.awaitGrant(ctx)
+	if err == nil {
+		return s, grant, nil
+	}
+	defer s.close()
+	outcome := url.Values{}
+	if s.slot != 0 {
+		outcome.Set("unused", "1")
+	}
+	isFree := s.token == 0 || !s.isLost && s.report("stopped", s.token, outcome)
+	if !isFree && s.slot != 0 {
+		err = &RefusedError{"interrupted", notBegun + ": " + err.Error()}
+	}
+	return nil, event{}, err
 }
 
 // wishes adds the parameters of a session to query, and returns the body of its request.

@@ -3,9 +3,9 @@ package bellwether
 import (
 	"context"
 	"sync/atomic"
-	"syscall"
 	"time"
-	"unsafe"
+
+	"bellwether/internal/platform"
 )
 
 // A Leadership is the right of this process to act, under one token. Any goroutine may ask it.
@@ -15,6 +15,9 @@ type Leadership struct {
 
 	// Slot is when the slot of Once began. It is zero under Lead.
 	Slot time.Time
+
+	// Under LeadShards, this is the leadership of Shard, from 0, of so many Shards. Otherwise both are zero.
+	Shard, Shards int
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -44,7 +47,7 @@ func (l *Leadership) MayAct() bool {
 // TimeLeft is how long a step that has begun may go on. The daemon moves the deadline on while it can.
 func (l *Leadership) TimeLeft() time.Duration {
 	stopAt := time.Duration(l.stopAt.Load()) // Before the clock: a pause between the two must not give a late yes.
-	if left := stopAt - bootTime(); left > 0 {
+	if left := stopAt - platform.Now(); left > 0 {
 		return left
 	}
 	return 0
@@ -59,15 +62,4 @@ func (l *Leadership) Reason() string {
 func (l *Leadership) end(reason string) {
 	l.reason.CompareAndSwap(nil, reason)
 	l.cancel()
-}
-
-// bootTime reads CLOCK_BOOTTIME. Unlike the clock of package time, it goes on while the host sleeps.
-func bootTime() time.Duration {
-	const clockBoottime = 7
-	var now syscall.Timespec
-	_, _, errno := syscall.RawSyscall(syscall.SYS_CLOCK_GETTIME, clockBoottime, uintptr(unsafe.Pointer(&now)), 0)
-	if errno != 0 {
-		panic("bellwether: cannot read CLOCK_BOOTTIME: " + errno.Error())
-	}
-	return time.Duration(now.Nano())
 }

@@ -8,27 +8,55 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"sync/atomic"
 	"time"
+
+	"bellwether/internal/platform"
 )
 
 // After these reasons of "lost", another session would be refused as well.
 var final = map[string]bool{
 	"node_stands": true, "observer": true, "forbidden": true, "exists": true, "bad_request": true,
-	"clock": true, "done": true, "overlap": true,
+	"clock": true, "done": true, "overlap": true, "other_command": true,
 }
 
-// How a daemon without jobs ends its answer to once_per.
-const oldRefusal = "?forks=1, both or none"
+// How each version of the daemon begins that refusal.
+const unknownParameter = "write ?priority="
 
-var errTooOld = &RefusedError{"bad_request", "this daemon cannot run a job once per slot: upgrade bellwetherd"}
+var (
+	errNoJobs   = &RefusedError{"bad_request", "this daemon cannot run a job once per slot: upgrade bellwetherd"}
+	errNoShards = &RefusedError{"bad_request", "this daemon is too old for shards: upgrade bellwetherd to 0.3.0 or later"}
+	errLate     = errors.New("each deadline has passed when it arrives, so this process gives up the lead: its clock is " +
+		"ahead of the daemon's (run both on one kernel and in one time namespace), or this host is too slow for the lease")
+)
 
 // An event is one line of the answer to POST /lead. Times are those of CLOCK_BOOTTIME.
 type event struct {
 	Event, Secret, Reason, Text string
 	Token                       uint64
 	Slot                        int64
+	Shard                       int
+	Shards                      shardList
 	SentAt                      time.Duration `json:"clock_ns"`
 	ValidUntil                  time.Duration `json:"valid_until_ns"`
+}
+
+// A shardList is "shards" in the line "extended". In "joined" that key has their count, which is not needed.
+type shardList []int
+
+func (l *shardList) UnmarshalJSON(text []byte) error {
+	if text[0] != '[' {
+		return nil
+	}
+	return json.Unmarshal(text, (*[]int)(l))
+}
+
+// refusal is the error of the line "lost".
+func (e event) refusal() error {
+	if final[e.Reason] {
+		return &RefusedError{e.Reason, e.Text}
+	}
+	return errors.New(e.Text)
 }
 
 // stopAt is a tenth of the lease before the deadline, so that the work has time to notice.
@@ -40,40 +68,56 @@ type session struct {
 	close        context.CancelFunc
 	events       chan event
 	err          error // Why events was closed.
-	joined       event
+	secret       atomic.Value
+	slot         int64
 	token        uint64 // The newest: the daemon grants another one if the work is slow to stop.
+	isLost       bool
 }
 
 func open(socket, path string, query url.Values, metadata []byte) *session {
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &session{socket: socket, path: path, close: cancel, events: make(chan event)}
+	s.secret.Store("")
+	target, wantsSlot, wantsShards := path+"?"+query.Encode(), query.Has("once_per"), query.Has("shards")
 	go func() {
-		s.err = s.read(ctx, query, metadata)
-		close(s.events)
+		defer close(s.events)
+		body, err := ask(ctx, socket, http.MethodPost, target, metadata)
+		switch isTooOld := err != nil && strings.HasPrefix(err.Error(), unknownParameter); {
+		case isTooOld && wantsSlot:
+			s.err = errNoJobs
+		case isTooOld && wantsShards:
+			s.err = errNoShards
+		case err != nil:
+			s.err = err
+		default:
+			s.err = s.read(ctx, json.NewDecoder(body), wantsSlot) // The connection lasts until close, for the reports.
+		}
 	}()
 	return s
 }
 
-func (s *session) read(ctx context.Context, query url.Values, metadata []byte) error {
-	body, err := ask(ctx, s.socket, http.MethodPost, s.path+"?"+query.Encode(), metadata)
-	if err != nil {
-		if query.Has("once_per") && strings.HasSuffix(err.Error(), oldRefusal) {
-			return errTooOld
-		}
-		return err
-	}
-	defer body.Close()
-	for lines := json.NewDecoder(body); ; {
+func (s *session) read(ctx context.Context, lines *json.Decoder, wantsSlot bool) error {
+	var lateSince time.Duration
+	for {
 		var heard event
 		if err := lines.Decode(&heard); err != nil {
 			return fmt.Errorf("the session has ended: %w", err)
 		}
-		if heard.Event == "joined" && query.Has("once_per") && heard.Slot == 0 {
-			return errTooOld
-		}
-		if bootTime() < heard.SentAt {
+		switch now := platform.Now(); {
+		case heard.Event == "joined" && wantsSlot && heard.Slot == 0:
+			return errNoJobs
+		case heard.Event == "joined":
+			s.secret.Store(heard.Secret)
+		case heard.ValidUntil == 0:
+		case now < heard.SentAt:
 			return &RefusedError{"clock", "the clock of the daemon is ahead of that of this process: " +
 				"run both on one kernel and in one time namespace"}
+		case now < heard.stopAt():
+			lateSince = 0
+		case lateSince == 0:
+			lateSince = now
+		case now-lateSince > heard.ValidUntil-heard.SentAt: // Lines that have waited for a pause are read faster.
+			return errLate
 		}
 		select {
 		case s.events <- heard:
@@ -96,22 +140,20 @@ func (s *session) awaitGrant(ctx context.Context) (event, error) {
 			}
 			switch heard.Event {
 			case "joined":
-				s.joined = heard
+				s.slot = heard.Slot
 				obstacle = "another process leads, or this host reaches no majority"
 			case "pending":
 				obstacle = heard.Text
 			case "granted", "extended":
 				s.token = heard.Token
-				if bootTime() < heard.stopAt() {
+				if platform.Now() < heard.stopAt() {
 					return heard, nil
 				}
 			case "revoke":
 				return event{}, errors.New("the leadership was revoked before the work could begin")
 			case "lost":
-				if final[heard.Reason] {
-					return event{}, &RefusedError{heard.Reason, heard.Text}
-				}
-				return event{}, errors.New(heard.Text)
+				s.isLost = true
+				return event{}, heard.refusal()
 			}
 		}
 	}
@@ -119,7 +161,7 @@ func (s *session) awaitGrant(ctx context.Context) (event, error) {
 
 // hold runs work, and follows the session meanwhile. The reason is empty if the leadership outlasted the work.
 func (s *session) hold(ctx context.Context, grant event, work Work) (reason string, err error) {
-	lead := newLeadership(ctx, grant, s.joined.Slot)
+	lead := newLeadership(ctx, grant, s.slot)
 	returned := make(chan struct{})
 	go s.follow(lead, returned)
 	defer func() {
@@ -158,13 +200,19 @@ func (s *session) follow(lead *Leadership, returned <-chan struct{}) {
 	}
 }
 
-// report says "started" or "stopped". If that fails, the daemon waits until the last deadline has passed.
-func (s *session) report(what string, token uint64, query url.Values) {
+// report says "started" or "stopped". Unless the daemon accepts that, it waits until the last deadline has passed.
+func (s *session) report(what string, token uint64, query url.Values) (isAccepted bool) {
 	query.Set("token", fmt.Sprint(token))
-	query.Set("secret", s.joined.Secret)
+	return s.post("/"+what, query) == nil
+}
+
+func (s *session) post(suffix string, query url.Values) error {
+	query.Set("secret", s.secret.Load().(string))
 	ctx, cancel := context.WithTimeout(context.Background(), silence)
 	defer cancel()
-	if body, err := ask(ctx, s.socket, http.MethodPost, s.path+"/"+what+"?"+query.Encode(), nil); err == nil {
+	body, err := ask(ctx, s.socket, http.MethodPost, s.path+suffix+"?"+query.Encode(), nil)
+	if err == nil {
 		body.Close()
 	}
+	return err
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"reflect"
 	"time"
@@ -35,6 +36,29 @@ func (e Election) Leader(ctx context.Context) (news Announcement, err error) {
 	defer body.Close()
 	err = json.NewDecoder(body).Decode(&news)
 	return news, err
+}
+
+// Owner asks once which node owns a shard.
+func (e Election) Owner(ctx context.Context, shard int) (Announcement, error) {
+	e.Name = fmt.Sprintf("%s-%d", e.Name, shard)
+	return e.Leader(ctx)
+}
+
+// AwaitOwner waits until a shard has an owner with metadata. In a failover there is no owner for a moment, and its
+// metadata may arrive after its name.
+func (e Election) AwaitOwner(ctx context.Context, shard int) (Announcement, error) {
+	const askEvery = 20 * time.Millisecond
+	for {
+		news, err := e.Owner(ctx, shard)
+		if err == nil && news.Leader != "" && len(news.Metadata) > 0 || err != nil && ctx.Err() == nil {
+			return news, err
+		}
+		select {
+		case <-ctx.Done():
+			return news, ctx.Err()
+		case <-time.After(askEvery):
+		}
+	}
 }
 
 // Watch calls changed at once and after each change. While the daemon is away, the leader is unknown. Watch returns

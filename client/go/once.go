@@ -1,0 +1,74 @@
+package bellwether
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"strconv"
+	"time"
+)
+
+// ErrInterrupted means that the leadership ended while the job of Once ran. No host repeats it in this slot.
+var ErrInterrupted = errors.New("the leadership ended while the job ran")
+
+const (
+	notBegun = "this process has claimed the slot, but could not begin"
+	early    = 250 * time.Millisecond // A timer that fires so much too early still means the next slot.
+)
+
+// Once calls job unless another call, on any host, has started it in the present slot of the length per. It reports
+// whether the job ran here. Without an error, the job has succeeded here or has started elsewhere.
+func (e Election) Once(ctx context.Context, per time.Duration, job Work) (ran bool, err error) {
+	return e.OnceAt(ctx, time.Now().Add(early), per, job)
+}
+
+// OnceAt is Once for the slot of the time for which the run was planned. Days begin in the location of that time.
+func (e Election) OnceAt(ctx context.Context, planned time.Time, per time.Duration, job Work) (ran bool, err error) {
+	if e.Timeout == 0 {
+		e.Timeout = time.Minute
+	}
+	_, offset := planned.Zone()
+	query := url.Values{
+		"once_per":   {strconv.FormatFloat(per.Seconds(), 'f', -1, 64)},
+		"time":       {fmt.Sprint(planned.Unix())},
+		"utc_offset": {fmt.Sprint(offset)},
+	}
+	if e.Timeout > 0 {
+		query.Set("wait_ms", fmt.Sprint(e.Timeout.Milliseconds()))
+	}
+	s, grant, err := e.campaign(ctx, query)
+	if refused := new(RefusedError); errors.As(err, &refused) && refused.Reason == "done" {
+		return false, nil
+	} else if err != nil {
+		return false, err
+	}
+	defer s.close()
+	reason, err := s.hold(ctx, grant, func(ctx context.Context, lead *Leadership) error {
+		s.report("started", lead.Token, url.Values{})
+		if ran = lead.MayAct(); !ran { // The report may have outlasted the deadline.
+			return errors.New(notBegun)
+		}
+		return job(ctx, lead)
+	})
+	outcome := url.Values{}
+	if !ran {
+		outcome.Set("unused", "1")
+	}
+	switch {
+	case reason != "" && err != nil:
+		err = fmt.Errorf("%w: %s: %v", ErrInterrupted, reason, err)
+	case reason != "":
+		err = fmt.Errorf("%w: %s", ErrInterrupted, reason)
+	case ctx.Err() != nil:
+		err = ctx.Err()
+	case err != nil:
+		outcome.Set("status", "1")
+	default:
+		outcome.Set("status", "0")
+	}
+	if isAccepted := s.report("stopped", s.token, outcome); err == nil && !isAccepted {
+		err = fmt.Errorf("%w: the daemon has not accepted its success", ErrInterrupted)
+	}
+	return ran, err
+}
