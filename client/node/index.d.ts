@@ -18,6 +18,12 @@ export interface Job extends Leadership {
   readonly slot: Date;
 }
 
+export interface Shard extends Leadership {
+  /** Which shard this is, from 0. */
+  readonly shard: number;
+  readonly shards: number;
+}
+
 export interface Options {
   /** The run directory of the daemon. The default is $BELLWETHER_RUN_DIR, or the only node of this host. */
   runDir?: string;
@@ -36,6 +42,13 @@ export interface LeadOptions extends Options {
   forks?: boolean;
   /** Limits each wait for the leadership, in milliseconds. By default lead() waits for ever, and once() a minute. */
   timeout?: number;
+}
+
+export interface OnceOptions extends LeadOptions {
+  /** The time for which the run was planned. The default is 250 ms from now, as a timer may fire early. */
+  at?: Date;
+  /** Where days begin, such as 'Europe/London'. The default is the zone of this process. */
+  timeZone?: string;
 }
 
 /** What the node of this host knows about the leader. Use it to find the leader, never to act as it. */
@@ -69,7 +82,22 @@ export function lead(election: string, work: (lead: Leadership) => unknown, opti
  * Resolves to true if the job has succeeded here, and to false if it has started elsewhere. Otherwise it rejects.
  */
 export function once(election: string, per: string, job: (job: Job) => unknown,
-                     options?: LeadOptions): Promise<boolean>;
+                     options?: OnceOptions): Promise<boolean>;
+
+/**
+ * Calls `work` each time that this process gets one of the shards, also after a restart of the daemon. If `work`
+ * settles while it still leads, another host takes that shard; a failure is logged.
+ *
+ * Resolves after `options.signal`, or rejects with a BellwetherError. In both cases all work has settled.
+ */
+export function leadShards(election: string, shards: number, work: (lead: Shard) => unknown,
+                           options?: Omit<LeadOptions, 'priority' | 'timeout'>): Promise<void>;
+
+/**
+ * Asks which node owns a shard. In a failover there is no owner for a moment, and its metadata may arrive after its
+ * name. The call waits up to `wait` milliseconds for both, and then resolves to what is known.
+ */
+export function owner(election: string, shard: number, options?: Options & { wait?: number }): Promise<Announcement>;
 
 /** Asks once which node leads. */
 export function leader(election: string, options?: Options): Promise<Announcement>;

@@ -2,7 +2,9 @@
 'use strict';
 
 const { BellwetherError } = require('./lib/error');
-const { lead, once } = require('./lib/lead');
-const { leader, watch } = require('./lib/watch');
+const { lead } = require('./lib/lead');
+const { once } = require('./lib/once');
+const { leadShards } = require('./lib/shards');
+const { leader, owner, watch } = require('./lib/watch');
 
-module.exports = { BellwetherError, lead, leader, once, watch };
+module.exports = { BellwetherError, lead, leadShards, leader, once, owner, watch };

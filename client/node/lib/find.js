@@ -5,6 +5,7 @@ const fs = require('node:fs/promises');
 const net = require('node:net');
 const path = require('node:path');
 const { BellwetherError } = require('./error');
+const { IS_LINUX, PORT_FILE } = require('./platform');
 
 const SYSTEM_BASE = '/run/bellwether';
 const DEEPEST = 4; // A limit in case that a large folder is searched.
@@ -60,15 +61,23 @@ async function answering(nodes) {
   return nodes.filter((_, index) => answers[index]);
 }
 
-// Returns the socket of the one node that fits.
+async function findFake(runDir) {
+  const port = runDir && await fs.readFile(path.join(runDir, PORT_FILE), 'utf8').catch(() => '');
+  if (port) return { host: '127.0.0.1', port };
+  throw new BellwetherError('forbidden', `bellwether needs Linux, and this is ${process.platform}: run the program ` +
+    'in a container beside bellwetherd, or test it with the FakeNode of bellwether-client/testing.js');
+}
+
+// Returns the address of the one node that fits, as options of http.request().
 async function find(runDir) {
   const given = runDir || process.env.BELLWETHER_RUN_DIR;
+  if (!IS_LINUX) return findFake(given);
   const bases = given ? [given] : await defaultBases();
   const denied = [];
   let nodes = await nodesBelow(bases, denied);
   if (!given && !nodes.length && !denied.length) nodes = await nodesBelow(await trialBases(), denied);
   if (!given && nodes.length > 1) nodes = await answering(nodes); // A killed daemon leaves its folder behind.
-  if (nodes.length === 1) return socketOf(nodes[0]);
+  if (nodes.length === 1) return { socketPath: socketOf(nodes[0]) };
   if (nodes.length) {
     throw new BellwetherError('bad_request', `several nodes are on this host: ${nodes.join(', ')}; choose one ${HOW}`);
   }

@@ -22,8 +22,8 @@ function onAbort(signal, listener) {
 }
 
 // Sends one request on a connection of its own, and yields the lines of the answer. Their end is an error.
-async function* ask(socketPath, method, path, { body, signal, timeout }) {
-  const request = http.request({ socketPath, method, path, timeout, agent: false });
+async function* ask(address, method, path, { body, signal, timeout }) {
+  const request = http.request({ ...address, method, path, timeout, agent: false });
   const forget = onAbort(signal, () => request.destroy());
   request.on('timeout', () => request.destroy(new Error('it is silent')));
   try {
@@ -46,8 +46,8 @@ async function* ask(socketPath, method, path, { body, signal, timeout }) {
   }
 }
 
-async function askForLine(socketPath, method, path, signal) {
-  for await (const line of ask(socketPath, method, path, { signal, timeout: SILENCE })) return line;
+async function askForLine(address, method, path, signal) {
+  for await (const line of ask(address, method, path, { signal, timeout: SILENCE })) return line;
 }
 
 function warn(election, { log = console.warn }, text) {
@@ -61,8 +61,8 @@ function pauser(election, options, signal) {
     if (signal.aborted) return;
     if (error.message !== logged) warn(election, options, `waiting: ${error.message}`);
     logged = error.message;
-    await sleep(RETRY_AFTER, null, { signal }).catch(() => {});
+    await sleep(error.pause || RETRY_AFTER, null, { signal }).catch(() => {});
   };
 }
 
-module.exports = { SILENCE, ask, askForLine, onAbort, pathOf, pauser, warn };
+module.exports = { RETRY_AFTER, SILENCE, ask, askForLine, onAbort, pathOf, pauser, warn };

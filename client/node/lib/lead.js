@@ -55,38 +55,4 @@ async function lead(election, work, options = {}) {
   }
 }
 
-async function once(election, per, job, { timeout = 60000, ...options } = {}) {
-  if (typeof per !== 'string' || typeof job !== 'function') {
-    throw new TypeError('write once(election, per, job, options), with a text such as "5m" and a function');
-  }
-  const now = new Date(); // Read once, so that a second connection asks for the same slot.
-  const slot = { once_per: per, time: Math.floor(now / 1000), utc_offset: -60 * now.getTimezoneOffset() };
-  let session;
-  try {
-    session = await campaign(election, { timeout, ...options }, slot);
-  } catch (error) {
-    if (error.code === 'overlap') warn(election, options, `skipping the job: ${error.message}`);
-    if (error.code === 'overlap' || error.code === 'done') return false;
-    throw error;
-  }
-  if (!session) throw options.signal.reason;
-  await runJob(session, job, options.signal);
-  return true;
-}
-
-async function runJob(session, job, signal) {
-  const { ended, failed, error } = await session.hold(async (leadership) => {
-    await session.report('started');
-    if (!leadership.mayAct()) { // The report may have outlasted the deadline.
-      const { code } = leadership.signal.reason;
-      throw new BellwetherError('interrupted', `this process has claimed the slot, but could not begin: ${code}`);
-    }
-    await job({ ...leadership, slot: new Date(1000 * session.joined.slot) });
-  }, signal);
-  await session.report('stopped', ended ? {} : { status: Number(failed) });
-  session.close();
-  if (failed) throw error;
-  if (ended) throw new BellwetherError('interrupted', `the leadership ended while the job ran: ${ended.code}`);
-}
-
-module.exports = { lead, once };
+module.exports = { campaign, lead };

@@ -1,29 +1,44 @@
 // The deadline of one token.
 'use strict';
 
-const os = require('node:os');
 const { BellwetherError } = require('./error');
+const { monotonicNs, uptimeNs } = require('./platform');
 
-const monotonicNs = () => Number(process.hrtime.bigint());
+// In milliseconds. One clock is exact, and the other goes on while the host sleeps, so both are asked.
+const untilDeadlineOf = (line) =>
+  Math.min(line.monotonic_valid_until_ns - monotonicNs(), line.valid_until_ns - uptimeNs()) / 1e6;
+const spanOf = (line) => (line.valid_until_ns - line.clock_ns) / 1e6;
 
 // The milliseconds until a tenth of the lease before the deadline of this line, so that the work has time to notice.
-// The exact clock stands still while the host sleeps. The uptime goes on, but is coarse. So both are asked.
-function timeLeftOf(line) {
-  const left = Math.min(line.monotonic_valid_until_ns - monotonicNs(), line.valid_until_ns - os.uptime() * 1e9);
-  return Math.max(0, left - (line.valid_until_ns - line.clock_ns) / 10) / 1e6;
-}
+const timeLeftOf = (line) => Math.max(0, untilDeadlineOf(line) - spanOf(line) / 10);
 
 class Lease {
   constructor(grant) {
     this.token = grant.token;
     this.ending = new AbortController();
+    this.isDropped = false;
     this.extend(grant);
   }
 
-  extend(line) {
+  extend(line, left = timeLeftOf(line)) {
+    if (this.isDropped) return;
     this.line = line;
     clearTimeout(this.expiry);
-    this.expiry = setTimeout(() => this.end('expired'), this.timeLeft());
+    this.expiry = setTimeout(() => this.end('expired'), left);
+  }
+
+  // Runs the work. In the result, `ended` is the reason of the signal if the leadership did not outlast the work.
+  async run(work) {
+    const { signal } = this.ending;
+    try {
+      await work({ token: this.token, signal, mayAct: () => this.mayAct(), timeLeft: () => this.timeLeft() });
+      return { ended: signal.reason, failed: false };
+    } catch (error) {
+      const obeyed = signal.aborted && (error === signal.reason || Object(error).name === 'AbortError');
+      return { ended: signal.reason, failed: !obeyed, error };
+    } finally {
+      this.drop('left');
+    }
   }
 
   // No step may begin. One that has begun may go on until the deadline.
@@ -33,13 +48,17 @@ class Lease {
 
   // No step may go on, either.
   drop(reason) {
-    this.line = null;
+    this.isDropped = true;
     clearTimeout(this.expiry);
     this.end(reason);
   }
 
   timeLeft() {
-    return this.line ? timeLeftOf(this.line) : 0;
+    return this.isDropped ? 0 : timeLeftOf(this.line);
+  }
+
+  untilDeadline() {
+    return Math.max(0, untilDeadlineOf(this.line));
   }
 
   mayAct() {
@@ -48,4 +67,4 @@ class Lease {
   }
 }
 
-module.exports = { Lease, monotonicNs, timeLeftOf };
+module.exports = { Lease, spanOf, timeLeftOf };

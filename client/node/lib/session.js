@@ -3,23 +3,35 @@
 
 const { BellwetherError } = require('./error');
 const { ask, askForLine, onAbort } = require('./http');
-const { Lease, monotonicNs, timeLeftOf } = require('./lease');
+const { Lease, spanOf, timeLeftOf } = require('./lease');
+const { clockError, monotonicNs } = require('./platform');
 
 // After these reasons of `lost`, another session would be refused as well.
-const FINAL = new Set(['node_stands', 'observer', 'forbidden', 'exists', 'bad_request', 'clock', 'done', 'overlap']);
-const OLD_REFUSAL = '?forks=1, both or none'; // How a daemon without jobs ends its answer to `once_per`.
-const TOO_OLD = 'this daemon cannot run a job once per slot: upgrade bellwetherd';
+const FINAL = new Set(['node_stands', 'observer', 'forbidden', 'exists', 'bad_request', 'clock', 'done', 'overlap',
+  'other_command']);
+const UNKNOWN_PARAMETER = 'write ?priority='; // How each version of the daemon begins that refusal.
+const NO_JOBS = 'this daemon cannot run a job once per slot: upgrade bellwetherd';
+const NO_SHARDS = 'this daemon is too old for shards: upgrade bellwetherd to 0.3.0 or later';
+const LATE = 'each deadline has passed when it arrives, so this process gives up the lead: its clock is ahead of the ' +
+  'daemon\'s (run both on one kernel and in one time namespace), or this host is too slow for the lease';
+const RETRY_AFTER_LATE = 5000; // Milliseconds. Each such attempt keeps the other hosts from the work for a lease.
+
+const refusalOf = ({ reason, text }) => (FINAL.has(reason) ? new BellwetherError(reason, text) : new Error(text));
+const tooOld = (text) => Object.assign(new BellwetherError('bad_request', text), { isOfOldDaemon: true });
 
 class Session {
-  constructor(socket, path, query, body) {
-    this.socket = socket;
+  constructor(address, path, query, body) {
+    this.address = address;
     this.path = path;
     this.wantsSlot = query.has('once_per');
+    this.wantsShards = query.has('shards');
     this.closing = new AbortController();
-    this.lines = ask(socket, 'POST', `${path}?${query}`, { body, signal: this.closing.signal });
+    this.lines = ask(address, 'POST', `${path}?${query}`, { body, signal: this.closing.signal });
     this.joined = {};
     this.token = 0; // The newest: the daemon grants another one if the work is slow to stop.
     this.obstacle = 'the daemon does not answer';
+    this.isLost = false;
+    this.lateSince = Infinity;
   }
 
   close() {
@@ -27,30 +39,48 @@ class Session {
   }
 
   async nextEvent() {
-    const heard = JSON.parse((await this.lines.next()).value);
+    const { value } = await this.lines.next().catch((error) => {
+      const isTooOld = error.message.startsWith(UNKNOWN_PARAMETER) && (this.wantsSlot || this.wantsShards);
+      throw isTooOld ? tooOld(this.wantsSlot ? NO_JOBS : NO_SHARDS) : error;
+    });
+    const heard = JSON.parse(value);
+    if (heard.event === 'joined') this.joined = heard;
     if (heard.event === 'granted') this.token = heard.token;
-    if (monotonicNs() < heard.monotonic_clock_ns) {
-      throw new BellwetherError('clock', 'the clock of the daemon is ahead of that of this process: ' +
-        'run both on one kernel and in one time namespace');
-    }
+    if (heard.event === 'lost') this.isLost = true;
+    if (heard.valid_until_ns !== undefined) this.checkClock(heard);
     return heard;
+  }
+
+  checkClock(line) {
+    const now = monotonicNs();
+    if (now < line.monotonic_clock_ns) throw clockError();
+    if (timeLeftOf(line) > 0) {
+      this.lateSince = Infinity;
+    } else if (now - this.lateSince > 1e6 * spanOf(line)) { // Lines that have waited for a pause are read faster.
+      throw Object.assign(new Error(LATE), { pause: RETRY_AFTER_LATE });
+    } else {
+      this.lateSince = Math.min(this.lateSince, now);
+    }
   }
 
   // Waits for a deadline that leaves time to work. After `signal`, the error says what it waited for.
   async awaitGrant(signal) {
-    const forget = onAbort(signal, () => this.close());
+    let interrupt = () => {};
+    const forget = onAbort(signal, () => interrupt(signal.reason)); // The stream must stay open for the last report.
     try {
       while (!this.lease) {
-        const heard = await this.nextEvent();
         signal.throwIfAborted();
-        this.hearAsCandidate(heard);
+        this.hearAsCandidate(await new Promise((resolve, reject) => {
+          interrupt = reject;
+          this.nextEvent().then(resolve, reject);
+        }));
       }
     } catch (error) {
+      const isFree = !this.token || (!this.isLost && await this.report('stopped', this.wantsSlot ? { unused: 1 } : {}));
       this.close();
-      if (this.wantsSlot && this.token) {
+      if (this.wantsSlot && !isFree) {
         throw new BellwetherError('interrupted', `this process has claimed the slot, but could not begin: ${error}`);
       }
-      if (this.wantsSlot && error.message.endsWith(OLD_REFUSAL)) throw new BellwetherError('bad_request', TOO_OLD);
       throw signal.aborted ? new Error(this.obstacle) : error;
     } finally {
       forget();
@@ -59,8 +89,7 @@ class Session {
 
   hearAsCandidate(heard) {
     if (heard.event === 'joined') {
-      if (this.wantsSlot && !heard.slot) throw new BellwetherError('bad_request', TOO_OLD);
-      this.joined = heard;
+      if (this.wantsSlot && !heard.slot) throw tooOld(NO_JOBS);
       this.obstacle = 'another process leads, or this host reaches no majority';
     } else if (heard.event === 'pending') {
       this.obstacle = heard.text;
@@ -69,43 +98,37 @@ class Session {
     } else if (heard.event === 'revoke') {
       throw new Error('the leadership was revoked before the work could begin');
     } else if (heard.event === 'lost') {
-      throw FINAL.has(heard.reason) ? new BellwetherError(heard.reason, heard.text) : new Error(heard.text);
+      throw refusalOf(heard);
     }
   }
 
-  // Runs the work. In the result, `ended` is the reason of the signal if the leadership did not outlast the work.
+  // Runs the work, as Lease.run() does.
   async hold(work, cancel) {
-    const { lease } = this;
-    const { signal } = lease.ending;
-    const forget = onAbort(cancel, () => lease.end('cancelled'));
+    const forget = onAbort(cancel, () => this.lease.end('cancelled'));
     this.follow().catch(() => {}); // The deadline stays valid, even if the daemon has died.
-    try {
-      await work({ token: lease.token, signal, mayAct: () => lease.mayAct(), timeLeft: () => lease.timeLeft() });
-      return { ended: signal.reason, failed: false };
-    } catch (error) {
-      const obeyed = signal.aborted && (error === signal.reason || Object(error).name === 'AbortError');
-      return { ended: signal.reason, failed: !obeyed, error };
-    } finally {
-      forget();
-      lease.drop('left');
-    }
+    return this.lease.run(work).finally(forget);
   }
 
   // Goes on reading after the end of the leadership, so that the daemon waits for the work to settle.
   async follow() {
     const { lease } = this;
-    for (let heard = await this.nextEvent(); lease.line; heard = await this.nextEvent()) {
+    for (let heard = await this.nextEvent(); !lease.isDropped; heard = await this.nextEvent()) {
       if (heard.event === 'extended' && heard.token === lease.token) lease.extend(heard);
       if (heard.event === 'revoke') lease.end(heard.reason);
       if (heard.event === 'lost') lease.drop(heard.reason);
     }
   }
 
-  // Says `started` or `stopped`. If that fails, the daemon waits until the last deadline has passed.
-  async report(what, more = {}) {
-    const query = new URLSearchParams({ token: this.token, secret: this.joined.secret || '', ...more });
-    await askForLine(this.socket, 'POST', `${this.path}/${what}?${query}`).catch(() => {});
+  // Says `started` or `stopped`, and returns whether the daemon has accepted that. If it has not, it waits until the
+  // last deadline has passed.
+  report(what, more = {}) {
+    return this.post(`/${what}`, { token: this.token, ...more }).then(() => true, () => false);
+  }
+
+  post(suffix, fields = {}) {
+    const query = new URLSearchParams({ ...fields, secret: this.joined.secret || '' });
+    return askForLine(this.address, 'POST', `${this.path}${suffix}?${query}`);
   }
 }
 
-module.exports = { Session };
+module.exports = { Session, refusalOf };

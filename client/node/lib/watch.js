@@ -1,10 +1,14 @@
 // Tells which node leads.
 'use strict';
 
+const { setTimeout: sleep } = require('node:timers/promises');
 const { isDeepStrictEqual } = require('node:util');
 const { BellwetherError } = require('./error');
 const { find } = require('./find');
 const { SILENCE, ask, askForLine, pathOf, pauser } = require('./http');
+const { monotonicNs } = require('./platform');
+
+const ASK_EVERY = 20; // Milliseconds.
 
 function announcementOf(json) {
   const said = JSON.parse(json);
@@ -14,6 +18,13 @@ function announcementOf(json) {
 
 async function leader(election, { runDir, signal } = {}) {
   return announcementOf(await askForLine(await find(runDir), 'GET', pathOf('/elections/', election), signal));
+}
+
+async function owner(election, shard, { wait = 0, ...options } = {}) {
+  for (const giveUpAt = monotonicNs() + 1e6 * wait; ; await sleep(ASK_EVERY, null, { signal: options.signal })) {
+    const news = await leader(`${election}-${shard}`, options);
+    if ((news.leader && Object.keys(news.metadata).length) || !(monotonicNs() < giveUpAt)) return news;
+  }
 }
 
 async function* listen(election, options) {
@@ -41,4 +52,4 @@ async function* watch(election, options = {}) {
   }
 }
 
-module.exports = { leader, watch };
+module.exports = { leader, owner, watch };

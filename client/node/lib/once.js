@@ -1,0 +1,63 @@
+// Runs a scheduled job on one host only.
+'use strict';
+
+const { BellwetherError } = require('./error');
+const { campaign } = require('./lead');
+
+const EARLY = 250; // Milliseconds. A timer that fires so much too early still means the next slot.
+const LONGEST_WAIT = 3600000; // What the daemon is told of a longer timeout. It needs to know only of short ones.
+
+// Seconds east of UTC.
+function offsetOf(time, timeZone) {
+  if (timeZone === undefined) return -60 * time.getTimezoneOffset();
+  const name = new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' }).format(time);
+  const [, sign, hours = 0, minutes = 0] = name.match(/GMT(?:(.)(\d+):(\d+))?/);
+  return (sign === '+' ? 60 : -60) * (60 * hours + Number(minutes));
+}
+
+async function once(election, per, job, { timeout = 60000, at, timeZone, ...options } = {}) {
+  if (typeof per !== 'string' || typeof job !== 'function') {
+    throw new TypeError('write once(election, per, job, options), with a text such as "5m" and a function');
+  }
+  if (at !== undefined && (!(at instanceof Date) || isNaN(at))) throw new TypeError('at must be a valid Date');
+  const planned = at || new Date(Date.now() + EARLY); // Read once, so that a second connection asks for the same slot.
+  const slot = { once_per: per, time: Math.floor(planned / 1000), utc_offset: offsetOf(planned, timeZone) };
+  const ask = (wishes) => campaign(election, { timeout, ...options }, wishes);
+  let session;
+  try {
+    session = await ask({ ...slot, wait_ms: Math.floor(Math.min(timeout, LONGEST_WAIT)) }).catch((error) => {
+      if (!error.isOfOldDaemon) throw error;
+      return ask(slot); // 0.2.0 has jobs, but not that parameter.
+    });
+  } catch (error) {
+    if (error.code === 'done') return false;
+    throw error;
+  }
+  if (!session) throw options.signal.reason;
+  await runJob(session, job, options.signal);
+  return true;
+}
+
+async function runJob(session, job, signal) {
+  let hasBegun = false;
+  const { ended, failed, error } = await session.hold(async (leadership) => {
+    await session.report('started');
+    hasBegun = leadership.mayAct(); // The report may have outlasted the deadline.
+    if (!hasBegun) {
+      const { code } = leadership.signal.reason;
+      throw new BellwetherError('interrupted', `this process has claimed the slot, but could not begin: ${code}`);
+    }
+    await job({ ...leadership, slot: new Date(1000 * session.joined.slot) });
+  }, signal);
+  const outcome = ended ? {} : { status: Number(failed) };
+  // A job that blocks the event loop may have lost its session unnoticed. Only the daemon knows.
+  const isAccepted = await session.report('stopped', hasBegun ? outcome : { unused: 1 });
+  session.close();
+  if (failed) throw error;
+  if (ended || !isAccepted) {
+    const why = ended ? ended.code : 'the daemon has not accepted its success';
+    throw new BellwetherError('interrupted', `the leadership ended while the job ran: ${why}`);
+  }
+}
+
+module.exports = { once };

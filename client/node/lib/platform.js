@@ -1,0 +1,22 @@
+// What differs between Node.js on Linux and other systems and runtimes.
+'use strict';
+
+const os = require('node:os');
+const { BellwetherError } = require('./error');
+
+const IS_LINUX = process.platform === 'linux';
+const PORT_FILE = 'fake.port'; // In the run directory of a FakeNode on other systems. It names a port of 127.0.0.1.
+
+// The exact clock stands still while the host sleeps. The uptime goes on, but is coarse.
+const monotonicNs = () => Number(process.hrtime.bigint());
+const uptimeNs = () => (IS_LINUX ? os.uptime() * 1e9 : monotonicNs());
+
+// The error for a line that was sent later than now.
+function clockError() {
+  const runtime = (process.versions.bun && 'Bun') || (process.versions.deno && 'Deno');
+  return new BellwetherError('clock', runtime
+    ? `${runtime} cannot lead, because its process.hrtime is not that of the system: run this program with Node.js`
+    : 'the clock of the daemon is ahead of that of this process: run both on one kernel and in one time namespace');
+}
+
+module.exports = { IS_LINUX, PORT_FILE, clockError, monotonicNs, uptimeNs };

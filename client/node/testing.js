@@ -1,0 +1,208 @@
+// A fake node to test programs that lead or follow. testing.d.ts describes each function.
+'use strict';
+
+const events = require('node:events');
+const fs = require('node:fs');
+const http = require('node:http');
+const os = require('node:os');
+const path = require('node:path');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { IS_LINUX, PORT_FILE, monotonicNs, uptimeNs } = require('./lib/platform');
+
+const lineOf = (fields) => `${JSON.stringify(fields)}\n`;
+
+function leaseOf(milliseconds) {
+  const [now, monotonic, span] = [uptimeNs(), monotonicNs(), 1e6 * milliseconds];
+  return {
+    clock_ns: now, valid_until_ns: now + span,
+    monotonic_clock_ns: monotonic, monotonic_valid_until_ns: monotonic + span,
+  };
+}
+
+class FakeNode {
+  static async start(options) {
+    const node = new FakeNode(options);
+    await node.appear();
+    return node;
+  }
+
+  constructor({ patience = 5000 } = {}) {
+    this.runDir = fs.mkdtempSync(path.join(os.tmpdir(), 'bellwether-'));
+    this.patience = patience;
+    this.candidates = new Set();
+    this.watchers = new Set();
+    this.news = new Map(); // For each shard, and for `undefined`, the election.
+    this.grants = new Map();
+    this.lastToken = 1000;
+    this.announce({ leader: null, reason: 'unknown' });
+  }
+
+  async grant({ shard, lease = 60000 } = {}) {
+    const holder = await this.candidate();
+    if (holder.shards ? !(shard >= 0 && shard < holder.shards) : shard !== undefined) {
+      throw new RangeError(`the process stands for ${holder.shards || 'no'} shards, so shard: ${shard} does not fit`);
+    }
+    const token = ++this.lastToken;
+    this.grants.set(token, { holder, shard });
+    this.say(token, { event: 'granted', ...leaseOf(lease) });
+    this.announce({ leader: 'fake', isLeader: true, token, metadata: holder.metadata }, { shard });
+    return token;
+  }
+
+  extend(token, lease = 60000) {
+    this.say(token, { event: 'extended', shards: [this.grantOf(token).shard], ...leaseOf(lease) });
+  }
+
+  revoke(token, reason = 'stepdown') {
+    this.say(token, { event: 'revoke', reason });
+  }
+
+  async lose(reason = 'unknown', text = 'this node knows no session of this connection') {
+    const candidate = await this.candidate();
+    candidate.write(lineOf({ event: 'lost', reason, text }));
+    this.drop(candidate);
+  }
+
+  skip() {
+    return this.lose('done', 'the job of this slot has started on another host');
+  }
+
+  async stopped(token) {
+    await this.until(() => this.hasStopped(token), `no process has stopped acting with token ${token}`);
+    return this.grantOf(token).status;
+  }
+
+  hasStopped(token) {
+    return Boolean(this.grantOf(token).hasStopped);
+  }
+
+  hasStarted(token) {
+    return Boolean(this.grantOf(token).hasStarted);
+  }
+
+  announce({ leader, isLeader = false, token = 0, reason = 'elected', metadata = {} }, { shard } = {}) {
+    this.news.set(shard, { leader, is_leader: isLeader, token, reason, metadata });
+    for (const watcher of this.watchers) if (this.shardOf(watcher) === shard) this.tell(watcher);
+  }
+
+  async vanish() {
+    const { server } = this;
+    if (!server) return;
+    this.server = undefined;
+    this.candidates.clear();
+    const closed = events.once(server.close(), 'close');
+    for (const connection of server.open) connection.destroy();
+    await closed;
+    if (IS_LINUX) fs.renameSync(path.join(this.runDir, 'left.sock'), path.join(this.runDir, 'http.sock'));
+  }
+
+  async appear() {
+    const server = Object.assign(http.createServer((...exchange) => this.answer(...exchange)), { open: new Set() });
+    server.on('connection', (connection) => {
+      server.open.add(connection.on('close', () => server.open.delete(connection)));
+    });
+    const socket = path.join(this.runDir, 'http.sock');
+    fs.rmSync(socket, { force: true });
+    await events.once(server.listen(IS_LINUX ? socket : { host: '127.0.0.1', port: 0 }), 'listening');
+    // A daemon that is killed leaves its socket behind, but Node.js removes it.
+    if (IS_LINUX) fs.linkSync(socket, path.join(this.runDir, 'left.sock'));
+    else fs.writeFileSync(path.join(this.runDir, PORT_FILE), String(server.address().port));
+    this.server = server;
+  }
+
+  async close() {
+    await this.vanish();
+    fs.rmSync(this.runDir, { recursive: true, force: true });
+  }
+
+  grantOf(token) {
+    if (!this.grants.has(token)) throw new RangeError(`the token ${token} was not granted`);
+    return this.grants.get(token);
+  }
+
+  say(token, fields) {
+    const { holder, shard } = this.grantOf(token);
+    holder.write(lineOf({ ...fields, token, shard }));
+  }
+
+  candidate() {
+    return this.until(() => [...this.candidates].pop(), 'no process wants to lead');
+  }
+
+  async until(condition, complaint) {
+    for (const end = monotonicNs() + 1e6 * this.patience; !condition(); await sleep(2)) {
+      if (monotonicNs() > end) throw new Error(`${complaint} within ${this.patience} ms`);
+    }
+    return condition();
+  }
+
+  // Forgets it at once, so that the next grant() waits for a new session.
+  drop(stream) {
+    this.candidates.delete(stream);
+    this.watchers.delete(stream);
+    stream.end();
+  }
+
+  // A name such as `orders-3` means a shard only if the test has spoken of that shard.
+  shardOf(stream) {
+    const shard = Number(stream.path.split('-').pop());
+    return this.news.has(shard) ? shard : undefined;
+  }
+
+  tell(watcher) {
+    watcher.write(`event: leader\ndata: ${lineOf(this.news.get(this.shardOf(watcher)))}\n`);
+  }
+
+  // What a program asks.
+
+  answer(request, response) {
+    let body = '';
+    request.setEncoding('utf8').on('data', (chunk) => { body += chunk; }).on('end', () => {
+      const url = new URL(request.url, 'http://localhost');
+      const query = Object.fromEntries(url.searchParams);
+      const stream = {
+        path: url.pathname, shards: Number(query.shards), metadata: JSON.parse(body || '{}'),
+        write: (text) => response.writableEnded || response.write(text), end: () => response.end(),
+      };
+      const keepOpen = (streams, signOfLife) => {
+        const timer = setInterval(() => stream.write(signOfLife), 1000);
+        streams.add(stream);
+        response.on('close', () => {
+          clearInterval(timer);
+          this.drop(stream);
+        });
+      };
+      if (stream.path.startsWith('/events/')) {
+        keepOpen(this.watchers, ':\n\n');
+        this.tell(stream);
+      } else if (request.method === 'GET') {
+        response.end(lineOf(this.news.get(this.shardOf(stream))));
+      } else if (!('secret' in query)) {
+        keepOpen(this.candidates, lineOf({ event: 'alive' }));
+        stream.write(lineOf({ event: 'joined', secret: 'fake', slot: query.time && Number(query.time) }));
+      } else if (this.hear(stream.path, query)) {
+        response.end(lineOf({}));
+      } else {
+        response.writeHead(404).end(lineOf({ error: 'no process leads here with this token' }));
+      }
+    });
+  }
+
+  // Takes `started` and `stopped`. Without a token, a process gives up all its shards.
+  hear(target, { token, status }) {
+    const held = (token ? [this.grants.get(Number(token))] : [...this.grants.values()])
+      .filter((grant) => grant && !grant.hasStopped);
+    for (const grant of held) {
+      if (target.endsWith('/started')) {
+        grant.hasStarted = true;
+        continue;
+      }
+      Object.assign(grant, { hasStopped: true, status: status && Number(status) });
+      this.announce({ leader: null, reason: 'session_ended' }, grant);
+      if (!token || !grant.holder.shards) this.drop(grant.holder);
+    }
+    return !token || held.length > 0;
+  }
+}
+
+module.exports = { FakeNode };
