@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import math
 from collections.abc import Mapping
@@ -80,9 +81,9 @@ class Session:
         if now < valid_until:
             self._late_since = math.inf
         elif now - self._late_since > valid_until - sent_at:
-            raise Late("each deadline has passed when it arrives, so this process gives up the lead: its clock is ahead "
-                       "of the daemon's (run both on one kernel and in one time namespace), or this host is too slow "
-                       "for the lease")
+            raise Late("each deadline has passed when it arrives, so this process gives up the lead: its clock is "
+                       "ahead of the daemon's (run both on one kernel and in one time namespace), or this host is too "
+                       "slow for the lease")
         else:
             self._late_since = min(self._late_since, now)
         return valid_until, now + valid_until - sent_at
@@ -96,6 +97,12 @@ class Session:
             return bool(self.token) and self.post(f"/{what}", token=self.token, **more)
         except OSError:
             return False
+
+    def give_up_shards(self) -> None:
+        """Says that the work of all shards has stopped."""
+        with contextlib.suppress(OSError):
+            if self._secret:
+                self.post("/stopped")
 
     def post(self, suffix: str, **fields: int) -> bool:
         target = f"{self._path}{suffix}?" + urlencode({**fields, "secret": self._secret})

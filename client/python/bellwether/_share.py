@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import math
 import os
 import queue
@@ -70,9 +69,8 @@ class Share:
             has_stopped = not self._last_deadline()
         self._is_closed.set()
         try:
-            with contextlib.suppress(OSError):
-                if has_stopped:
-                    self._session.post("/stopped")
+            if has_stopped:
+                self._session.give_up_shards()
         finally:
             self._session.stream.hang_up()
 
@@ -114,8 +112,7 @@ class Share:
                 self._changed.wait(min(RETRY_AFTER, self._check_at - _platform.now()))
                 self._check()
             if not self._last_deadline() and not self._session.is_lost:
-                with contextlib.suppress(OSError):
-                    self._session.post("/stopped")
+                self._session.give_up_shards()
 
     def _hear(self, heard: dict[str, Any]) -> None:
         event = heard["event"]

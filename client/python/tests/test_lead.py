@@ -1,4 +1,5 @@
 import asyncio
+import concurrent.futures
 import os
 import threading
 import time
@@ -192,6 +193,18 @@ class LeadTest(unittest.TestCase):
         self.assertTrue(eventually(lambda: not self.node._candidates))
         self.assertFalse(self.node.has_stopped(lead.token))
 
+    def test_an_orderly_end_says_stopped_only_when_the_last_deadline_has_passed(self):
+        threading.Thread(target=self.node.grant, args=[600]).start()
+        with self.assertRaises(SystemExit), bellwether.lead("jobs", run_dir=self.node.run_dir) as lead:
+            raise SystemExit
+        self.node.extend(9000)
+        self.assertEqual((lead.may_act(), lead.seconds_left()), (False, 0))
+        time.sleep(0.05)
+        self.assertFalse(self.node.has_stopped(lead.token))
+        self.let_pass(601)
+        self.node.extend(9000)
+        self.node.await_stopped(lead.token)
+
     def test_a_forked_child_neither_acts_nor_says_that_the_work_has_stopped(self):
         threading.Thread(target=self.node.grant).start()
         with bellwether.lead("jobs", run_dir=self.node.run_dir) as lead:
@@ -236,6 +249,17 @@ class AsyncLeadTest(unittest.IsolatedAsyncioTestCase):
                 await asyncio.wait_for(lead.ended(), 0.01)
             self.node.revoke(reason="drain")
             self.assertEqual(await lead.ended(), "drain")
+
+    async def test_it_does_not_need_the_executor_of_the_loop(self):
+        loop, is_free = asyncio.get_running_loop(), threading.Event()
+        loop.set_default_executor(concurrent.futures.ThreadPoolExecutor(1))
+        busy = loop.run_in_executor(None, is_free.wait, PATIENCE)
+        threading.Thread(target=self.node.grant).start()
+        async with bellwether.lead("jobs", run_dir=self.node.run_dir) as lead:
+            pass
+        is_free.set()
+        self.assertTrue(self.node.has_stopped(lead.token))
+        self.assertTrue(await busy)
 
     async def test_a_cancelled_task_stands_no_more(self):
         async def work():
