@@ -8,7 +8,8 @@ For each there is a driver in clients/, which takes one of these commands:
     once SECONDS    the same for the job "report"
     watch ELECTION  prints the leader
 
-Real daemons take the faults. A fake node sends what a real one sends only in a race.
+clients/shards.py names three more. Real daemons take the faults.
+A fake node sends what a real one sends only in a race.
 """
 
 import os
@@ -16,54 +17,39 @@ import re
 import shutil
 import signal
 import subprocess
-import sys
 import tempfile
 import time
-from contextlib import suppress
 from pathlib import Path
 
 import harness
+from clients.fake import Node, order
+from clients.once import Once
+from clients.shards import Shards
 from harness import PYTHON, ROOT, holds, run, until
 from harness.places import environment
 from harness.user import NewUser
 
-sys.path.insert(0, str(ROOT / "client/python"))
-from bellwether import testing  # noqa: E402
-
-testing.PATIENCE = harness.PATIENCE
 DRIVERS = Path(__file__).resolve().with_name("clients")
 # No package comes from the checkout or from the network.
 OFFLINE = {"PYTHONPATH": "", "PIP_NO_INDEX": "1", "GOPROXY": "off",
            "npm_config_offline": "true", "npm_config_audit": "false", "npm_config_update_notifier": "false",
            "SLEPT_NS": str(max(harness.now() - time.monotonic_ns() for _ in range(100)))}
 
+# What the test in the README of the Go package leaves out.
+GO_TEST = """package bellwethertest_test
+import ("bellwether"; "bellwether/bellwethertest"; "context"; "testing")
+func runMyService(ctx context.Context, runDir string) {
+    bellwether.Election{Name: "jobs", RunDir: runDir}.Lead(ctx,
+        func(ctx context.Context, _ *bellwether.Leadership) error { <-ctx.Done(); return nil })
+}
+"""
+
 
 def shell(script, folder):
     run("sh", "-ec", script, cwd=folder, env=environment() | OFFLINE, timeout=600)
 
 
-def order(driver, text):
-    with suppress(BrokenPipeError):  # A call that skips its job needs no order.
-        print(text, file=driver.stdin, flush=True)
-
-
-class _Node(testing.FakeNode):
-    """Keeps the parameters of the requests."""
-
-    def __init__(self):
-        self.sessions, self.stops = [], []
-        super().__init__()
-
-    def _lead(self, request, query, metadata):
-        self.sessions.append(query)
-        super()._lead(request, query, metadata)
-
-    def _stop(self, request, query):
-        self.stops.append(query)
-        super()._stop(request, query)
-
-
-class _Conformance:
+class _Conformance(Once, Shards):
     """A subclass names its folder in client/, and says how to install its package and to build a program."""
 
     @classmethod
@@ -95,7 +81,7 @@ class _Conformance:
         return process
 
     def leading(self, *words):
-        node = self.enterContext(_Node())
+        node = self.enterContext(Node())
         driver = self.start(node, *words)
         token = node.grant(600)
         driver.until_says(f"leads {token}")
@@ -133,20 +119,6 @@ class _Conformance:
         while workers:  # Each is still a candidate.
             workers.pop(mesh[job.working().node]).stop(signal.SIGKILL)
 
-    def test_a_slot_runs_on_one_of_three_hosts(self):
-        mesh = self.mesh("a b c")
-        calls = [self.start(node, "once", 3600) for node in mesh]
-        for call in calls:
-            order(call, "return")
-        for call in calls:
-            self.assert_ends(call, 0)
-        slots = re.findall(r"slot (\d+)", "".join(call.output() for call in calls))
-        self.assertTrue(slots)
-        self.assertCountEqual(slots, set(slots))  # There are two if an hour has just ended.
-        self.assertEqual(int(slots[0]) % 3600, 0)
-        until(lambda: "\nbellwether_job_last_success" in mesh["b"].http("/metrics").text, "the success is known")
-        self.assert_ends(self.start(mesh["a"], "once", 7), 1, "divide")
-
     def test_watches_the_leader_and_passes_refusals_on(self):
         mesh = self.mesh("a", lease=1)
         a = mesh["a"]
@@ -169,6 +141,20 @@ class _Conformance:
         mesh.job().working()
         self.assert_ends(self.start(a, "once", 60), 1, "upgrade bellwetherd")
 
+    def test_a_process_whose_clock_is_ahead_gives_up_the_lead(self):
+        harness.need_root("for a time namespace")
+        ahead = ["unshare", "--time", "--boottime", "5000", "--monotonic", "5000"]
+        if (trial := run(*ahead, "true", status=None)).status != 0:
+            self.skipTest(f"this host has no time namespaces: {trial.text}")
+        mesh = self.mesh("a", lease=0.6)
+        calls = [self.start(mesh["a"], *words, program=[*ahead, *self.driver])
+                 for words in (("lead", "jobs"), ("shards", 1), ("once", 3600))]
+        for call in calls:
+            call.until_says("its clock is ahead")
+        self.start(mesh["a"], "lead", "jobs").until_says("leads ")
+        self.start(mesh["a"], "once", 3600).until_says("leads ")  # The slot was given back.
+        self.assertNotIn("leads ", "".join(call.output() for call in calls))
+
     def test_finds_a_node_in_the_default_folders_and_that_of_dev_only_without_a_real_mesh(self):
         user = NewUser(self)
         user.variables |= OFFLINE
@@ -181,7 +167,7 @@ class _Conformance:
         for runtime, base in (("", Path(f"/tmp/bellwether-{user.uid}")), (user.home, user.home / "bellwether")):
             (base / "demo/a").mkdir(parents=True)
             self.assert_ends(lead(f"XDG_RUNTIME_DIR={runtime}", "TIMEOUT=1"), 1, "start bellwetherd")
-            node = self.enterContext(_Node())
+            node = self.enterContext(Node())
             (base / "demo/a/http.sock").symlink_to(node.run_dir / "http.sock")
             lead(f"XDG_RUNTIME_DIR={runtime}").until_says(f"leads {node.grant(600)}")
             shutil.rmtree(base)
@@ -193,12 +179,14 @@ class _Conformance:
     def test_the_readme_installs_from_a_clone_and_its_programs_work(self):
         project = self.project("from-clone", self.readme("sh")[0])
         for sample in self.samples():
-            with _Node() as node:
+            with Node() as node:
                 program = self.start(node, program=self.program(project, sample))
-                token = node.grant(600)
+                until(lambda: node.sessions, "it wants to lead")
+                shard = 3 if "shards" in node.sessions[0] else None
+                token = node.grant(600, shard=shard)
                 if "once_per" not in node.sessions[0]:
                     program.until_says(str(token))
-                    node.revoke()
+                    node.revoke(shard=shard)
                 node.await_stopped(token)
                 self.assertEqual(node.status(token), 0 if node.has_started(token) else None)
                 program.close()
@@ -231,15 +219,15 @@ class _Conformance:
             driver.until_says(f"ended {reason} false")
 
     def test_does_not_begin_with_a_late_grant_or_with_another_clock(self):
-        node = self.enterContext(_Node())
+        node = self.enterContext(Node())
         driver = self.start(node, "lead", "jobs")
         node.grant(-1)
-        node._say("extended", **{name: at + 10**12 for name, at in testing._lease(600).items()})
+        node._say("extended", **{name: at + 10**12 for name, at in node.lease(600).items()})
         self.assert_ends(driver, 1, "the clock of the daemon is ahead")
         self.assertNotIn("leads 1", driver.output())
 
     def test_finds_the_node_below_a_folder_or_says_why_not(self):
-        node, base = self.enterContext(_Node()), self.folder()
+        node, base = self.enterContext(Node()), self.folder()
 
         def start(*names, **variables):
             for name in names:
@@ -251,50 +239,6 @@ class _Conformance:
         start("a").until_says(f"leads {node.grant(600)}")
         self.assert_ends(start("b"), 1, "several nodes")
 
-    def test_a_job_reports_how_it_ended(self):
-        for last_order, status in (("return", 0), ("fail", 1)):
-            node, driver, token = self.leading("once", 60)
-            until(lambda: node.has_started(token), "it says started")
-            order(driver, last_order)
-            self.assert_ends(driver, status)
-            self.assertEqual(node.status(token), status)
-
-    def test_an_interrupted_job_is_an_error_and_is_not_repeated(self):
-        node, driver, token = self.leading("once", 60)
-        order(driver, "wait\nreturn")
-        node.revoke(reason="shutdown")
-        self.assert_ends(driver, 1, "ended while the job ran: shutdown")
-        self.assertEqual((node.has_stopped(token), node.status(token), len(node.sessions)), (True, None, 1))
-
-    def test_a_slot_that_was_claimed_too_late_is_an_error(self):
-        node = self.enterContext(_Node())
-        driver = self.start(node, "once", 60)
-        token = node.grant(-1)
-        node.lose()
-        self.assert_ends(driver, 1, "could not begin")
-        self.assertFalse(node.has_started(token))
-
-    def test_a_job_does_not_begin_if_its_deadline_passes_while_it_reports_the_start(self):
-        node = self.enterContext(_Node())
-        node._start = lambda *_: time.sleep(1)
-        driver = self.start(node, "once", 60)
-        order(driver, "return")
-        with node._changed:  # The driver must not leave between the two.
-            token = node.grant(1)
-            node.lose()
-        self.assert_ends(driver, 1, "could not begin")
-        self.assertNotIn(f"leads {token}", driver.output())
-
-    def test_asks_for_the_same_slot_after_a_restart_of_the_daemon(self):
-        node = self.enterContext(_Node())
-        driver = self.start(node, "once", 60, TZ="Asia/Kolkata")
-        until(lambda: node.sessions and time.time() > int(node.sessions[0]["time"]) + 1, "the next second begins")
-        node.lose("leaving")
-        node.skip()
-        self.assert_ends(driver, 0, "ran false")
-        self.assertEqual(node.sessions[0], node.sessions[1])
-        self.assertEqual(node.sessions[0]["utc_offset"], "19800")
-
 
 class _Cancellation(_Conformance):
     """For the packages that cancel the work."""
@@ -302,7 +246,7 @@ class _Cancellation(_Conformance):
     def test_cancels_a_tenth_of_the_lease_before_the_deadline(self):
         node, driver, _ = self.leading("lead", "jobs")
         order(driver, "wait")
-        long_ago = {name: at - 6000 * 10**9 for name, at in testing._lease(6600).items()}  # 600 s are left.
+        long_ago = {name: at - 6000 * 10**9 for name, at in node.lease(6600).items()}  # 600 s are left.
         node._say("extended", **long_ago)
         driver.until_says("ended expired false")
 
@@ -318,7 +262,7 @@ class _Cancellation(_Conformance):
 
     def test_a_call_that_waits_can_be_cancelled(self):
         for command in ("lead", "watch"):
-            node = self.enterContext(_Node())
+            node = self.enterContext(Node())
             driver = self.start(node, command, "jobs")
             until(lambda: node._candidates + node._watchers, "it has connected")
             self.assertEqual(driver.stop(), 0)
@@ -338,6 +282,18 @@ class Python(_Conformance, harness.TestCase):
 
     def samples(self):
         return [each for each in self.readme("python") if "FakeNode" not in each]
+
+    def test_sigterm_is_an_orderly_end_for_the_services_of_the_readme(self):
+        a, = self.mesh("a", lease=1)
+        with_thread = "import threading\nthreading.Thread(target=threading.Event().wait, daemon=True).start()\n"
+        plain, with_asyncio, *_ = self.samples()
+        for text in (plain, with_asyncio, with_thread + plain, plain):
+            service = self.start(a, program=[*self.driver[:2], "-c", text])
+            service.until_says("with token")
+            self.assertEqual(service.stop(), 0)
+        history = a.cli("history", "--election", "jobs").text
+        self.assertNotIn("died", history)
+        self.assertNotIn("job_", str(a.cli("status", "--json", status=None).json["findings"]))
 
     def test_keeps_the_lead_through_a_pause_that_is_longer_than_the_lease(self):
         mesh = self.mesh("a", '[local]\nsession_timeout = "60s"')
@@ -378,8 +334,29 @@ class Go(_Cancellation, harness.TestCase):
         return [project / "service"]
 
     def samples(self):
-        service, job = self.readme("go")
-        return [service, service[:service.index("\tjobs :=")] + job + "}\n"]
+        service, *parts, _ = self.readme("go")
+        return [service, *(service[:service.index("\tjobs :=")] + part + "}\n" for part in parts)]
+
+    def test_the_readme_installs_from_a_git_url(self):
+        config = self.folder() / "gitconfig"  # The URL leads to a folder, and git may reach nothing else.
+        config.write_text(f'[url "{self.home}/origin"]\ninsteadOf = https://git.example.org/bellwether\n'
+                          '[protocol]\nallow = never\n[protocol "file"]\nallow = always\n')
+        settings = f"GIT_CONFIG_GLOBAL={config} GOMODCACHE=$PWD/.modules GOFLAGS=-modcacherw"
+        shell("git branch -M main", self.home / "origin")
+        project = self.project("from-url", f"cp ../from-archive/main.go .; export {settings}\n"
+                                           f"{self.readme('sh')[1]}go build")
+        node = self.enterContext(Node())
+        self.start(node, "lead", "jobs", program=[project / "service"]).until_says(f"leads {node.grant(600)}")
+
+    def test_its_fake_works_also_without_linux(self):
+        project = self.project("elsewhere", self.from_archive)
+        service = self.readme("go")[-1]
+        (project / "client/bellwethertest/readme_test.go").write_text(GO_TEST + service)
+        shell("""go test -vet=off bellwether/bellwethertest
+                 rm client/internal/platform/linux.go; sed -i 1d client/internal/platform/other.go
+                 go test -vet=off bellwether/bellwethertest""", project)
+        elsewhere = self.program(project, (DRIVERS / self.source).read_text())
+        self.assert_ends(self.start(self.enterContext(Node()), "lead", "jobs", program=elsewhere), 1, "needs Linux")
 
 
 class NodeJs(_Cancellation, harness.TestCase):
@@ -394,7 +371,31 @@ class NodeJs(_Cancellation, harness.TestCase):
         return ["node", main]
 
     def samples(self):
-        return self.readme("js")
+        return [each for each in self.readme("js") if "FakeNode" not in each]
+
+    def pretending(self, code):
+        file = self.folder() / "pretend.js"
+        file.write_text(code)
+        return ["node", "--require", file]
+
+    def test_its_fake_works_also_without_linux(self):
+        tests = ROOT / "client/node/test/testing.test.js"
+        windows = self.pretending("require('node:os'); delete process.geteuid;"
+                                  "Object.defineProperty(process, 'platform', { value: 'win32' });")
+        run("node", tests)
+        run(*windows, tests)
+        run("node", "--input-type=module", "-e", "import { FakeNode } from 'bellwether-client/testing.js'",
+            cwd=self.driver[1].parent)
+        elsewhere = self.start(self.enterContext(Node()), "lead", "jobs", program=[*windows, self.driver[1]])
+        self.assert_ends(elsewhere, 1, "needs Linux, and this is win32")
+
+    def test_names_a_runtime_whose_clock_begins_with_the_process(self):
+        for runtime in ("Bun", "Deno"):
+            node = self.enterContext(Node())
+            other = self.pretending(f"process.versions.{runtime.lower()} = '1'; process.hrtime.bigint = () => 1n;")
+            driver = self.start(node, "lead", "jobs", program=[*other, self.driver[1]])
+            node.grant(600)
+            self.assert_ends(driver, 1, f"{runtime} cannot lead.*Node.js")
 
 
 if __name__ == "__main__":

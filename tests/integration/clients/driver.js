@@ -7,7 +7,7 @@ const readline = require('node:readline');
 const { setTimeout: sleep } = require('node:timers/promises');
 const bellwether = require('bellwether-client');
 
-const { HOST, SLEPT_NS, TIMEOUT } = process.env;
+const { AT, EARLY, HOST, SLEPT_NS, TIMEOUT, ZONE } = process.env;
 const stopping = new AbortController();
 process.once('SIGTERM', () => stopping.abort());
 const options = { signal: stopping.signal, timeout: TIMEOUT && 1000 * TIMEOUT };
@@ -23,23 +23,50 @@ async function obey({ token, signal, mayAct }) {
   if (order === 'fail') throw new Error('the work has failed');
 }
 
+async function writeSteps({ token, signal, mayAct }, journal) {
+  for (let word = 'start'; ; word = 'work') {
+    const at = Number(process.hrtime.bigint()) + Number(SLEPT_NS);
+    if (!mayAct()) return;
+    fs.appendFileSync(journal, `${word} ${at} ${token} ${process.pid} ${HOST}\n`);
+    await sleep(50, null, { signal });
+  }
+}
+
+const published = { ...options, metadata: { host: HOST } };
+
 const modes = {
-  work: (journal) => bellwether.lead('jobs', async ({ token, signal, mayAct }) => {
-    for (let word = 'start'; ; word = 'work') {
-      const at = Number(process.hrtime.bigint()) + Number(SLEPT_NS);
-      if (!mayAct()) return;
-      fs.appendFileSync(journal, `${word} ${at} ${token} ${process.pid} ${HOST}\n`);
-      await sleep(50, null, { signal });
-    }
-  }, { ...options, metadata: { host: HOST } }),
+  work: (journal) => bellwether.lead('jobs', (lead) => writeSteps(lead, journal), published),
+
+  share: (folder) =>
+    bellwether.leadShards('orders', 6, (lead) => writeSteps(lead, `${folder}/orders-${lead.shard}.journal`), published),
+
+  shards: (count) => bellwether.leadShards('orders', Number(count), async (lead) => {
+    const { shard, shards, token, signal, mayAct } = lead;
+    console.log('leads', shard, 'of', shards, 'with', token);
+    if (shard === 1) throw new Error('the work has failed');
+    if (shard === 0) return;
+    await events.once(signal, 'abort');
+    console.log('ended', shard, signal.reason.code, mayAct());
+    if (shard === 2) await orders.next();
+  }, options),
+
+  async owner(shard) {
+    const news = await bellwether.owner('orders', Number(shard), { wait: 60000 });
+    console.log('owner', news.leader, news.metadata.host);
+  },
 
   lead: (election) => bellwether.lead(election, obey, { ...options, priority: 7, forks: true }),
 
   async once(seconds) {
+    if (EARLY) {
+      const due = Math.floor(Date.now() / 1000 + 1.2);
+      console.log('due', due);
+      await sleep(1000 * due - 200 - Date.now());
+    }
     console.log('ran', await bellwether.once('report', `${seconds}s`, (job) => {
       console.log('slot', job.slot / 1000);
       return obey(job);
-    }, options));
+    }, { ...options, at: AT && new Date(1000 * AT), timeZone: ZONE }));
   },
 
   async watch(election) {

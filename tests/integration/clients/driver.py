@@ -1,23 +1,55 @@
 """Uses the Python package as tests/integration/clients_test.py asks."""
 
 import os
+import signal
 import sys
 import time
+from datetime import datetime
+from zoneinfo import ZoneInfo
 
 import bellwether
 
 TIMEOUT = {"timeout": float(os.environ["TIMEOUT"])} if "TIMEOUT" in os.environ else {}
 
 
-def work(path):
+def write_steps(lead, path):
     with open(path, "ab", buffering=0) as journal:
-        while True:
-            with bellwether.lead("jobs", metadata={"host": os.environ["HOST"]}) as lead:
-                word = "start"
-                while (at := time.clock_gettime_ns(time.CLOCK_BOOTTIME)) and lead.may_act():
-                    journal.write(f"{word} {at} {lead.token} {os.getpid()} {os.environ['HOST']}\n".encode())
-                    word = "work"
-                    lead.wait(0.05)
+        word = "start"
+        while (at := time.clock_gettime_ns(time.CLOCK_BOOTTIME)) and lead.may_act():
+            journal.write(f"{word} {at} {lead.token} {os.getpid()} {os.environ['HOST']}\n".encode())
+            word = "work"
+            lead.wait(0.05)
+
+
+def work(path):
+    while True:
+        with bellwether.lead("jobs", metadata={"host": os.environ["HOST"]}) as lead:
+            write_steps(lead, path)
+
+
+def share(folder):
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+    bellwether.lead_shards("orders", 6, lambda lead: write_steps(lead, f"{folder}/orders-{lead.shard}.journal"),
+                           metadata={"host": os.environ["HOST"]})
+
+
+def shards(count):
+    def by_number(lead):
+        sys.stdout.write(f"leads {lead.shard} of {lead.shards} with {lead.token}\n")
+        if lead.shard == 1:
+            raise RuntimeError("the work has failed")
+        if lead.shard > 1:
+            sys.stdout.write(f"ended {lead.shard} {lead.wait()} {str(lead.may_act()).lower()}\n")
+        if lead.shard == 2:
+            input()
+
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+    bellwether.lead_shards("orders", int(count), by_number)
+
+
+def owner(shard):
+    news = bellwether.owner("orders", int(shard), wait=60)
+    print("owner", news.leader, news.metadata["host"])
 
 
 def obey(lead):
@@ -37,7 +69,14 @@ def lead(election):
 
 
 def once(seconds):
-    with bellwether.once("report", per=int(seconds), **TIMEOUT) as job:
+    at = None
+    if "AT" in os.environ:
+        at = datetime.fromtimestamp(int(os.environ["AT"]), ZoneInfo(os.environ.get("ZONE", "UTC")))
+    if "EARLY" in os.environ:
+        due = int(time.time() + 1.2)
+        print("due", due)
+        time.sleep(max(0, due - 0.2 - time.time()))
+    with bellwether.once("report", per=int(seconds), at=at, **TIMEOUT) as job:
         if job:
             print("slot", job.slot)
             obey(job)
@@ -50,4 +89,5 @@ def watch(election):
         print("leader", news.leader or "-", news.metadata.get("host", "-"))
 
 
-{"work": work, "lead": lead, "once": once, "watch": watch}[sys.argv[1]](sys.argv[2])
+MODES = {mode.__name__: mode for mode in (work, lead, once, watch, share, shards, owner)}
+MODES[sys.argv[1]](sys.argv[2])

@@ -1,5 +1,6 @@
 // What the types of the Node.js package must accept and reject. tools/lint/clients.sh compiles this file.
-import { BellwetherError, lead, leader, once, watch } from '../../../client/node';
+import { BellwetherError, lead, leadShards, leader, once, owner, watch } from '../../../client/node';
+import { FakeNode } from '../../../client/node/testing';
 
 export async function accepted(signal: AbortSignal): Promise<string | null> {
   await lead('jobs', async ({ token, signal: ending, mayAct, timeLeft }) => {
@@ -14,7 +15,17 @@ export async function accepted(signal: AbortSignal): Promise<string | null> {
   return (await leader('jobs')).leader;
 }
 
+export async function withShards(): Promise<number | undefined> {
+  const node = await FakeNode.start({ patience: 100 });
+  await leadShards('orders', 12, ({ shard, shards, token }) => shard + shards + token, { runDir: node.runDir });
+  await once('report', '1d', () => {}, { at: new Date(), timeZone: 'Europe/London' });
+  node.announce(await owner('orders', 3, { wait: 500 }), { shard: 3 });
+  return node.stopped(await node.grant({ shard: 3 }));
+}
+
 export async function rejected(): Promise<string> {
+  // @ts-expect-error: the daemon derives the priority of a shard.
+  await leadShards('orders', 12, () => {}, { priority: 3 });
   // @ts-expect-error: a number could be seconds or milliseconds.
   await once('report', 60, () => {});
   // @ts-expect-error: only a job has a slot.

@@ -1,0 +1,1 @@
+"""The drivers and the parts of clients_test.py."""

@@ -1,0 +1,34 @@
+"""The fake node of the tests of all three packages, and the input of their drivers."""
+
+import sys
+from contextlib import suppress
+
+import harness
+
+sys.path.insert(0, str(harness.ROOT / "client/python"))
+from bellwether import testing  # noqa: E402
+
+testing.PATIENCE = harness.PATIENCE
+
+
+def order(driver, text):
+    with suppress(BrokenPipeError):  # A call that skips its job needs no order.
+        print(text, file=driver.stdin, flush=True)
+
+
+class Node(testing.FakeNode):
+    """Keeps the parameters of the requests."""
+
+    lease = staticmethod(testing._lease)
+
+    def __init__(self):
+        self.sessions, self.stops = [], []
+        super().__init__()
+
+    def _lead(self, request, query, metadata):
+        self.sessions.append(query)
+        super()._lead(request, query, metadata)
+
+    def _stop(self, request, query):
+        self.stops.append(query)
+        super()._stop(request, query)

@@ -1,0 +1,117 @@
+"""The tests of clients_test.py for shards. The drivers take these commands for them:
+
+    share FOLDER    works on its share of 6 shards of "orders", and writes each step to the journal of the shard
+    shards COUNT    the work of shard 0 returns at once and that of 1 fails. The others last as long as their
+                    leadership, and that of 2 then waits for a line of input
+    owner SHARD     prints the host that owns it, and the host that its metadata names
+"""
+
+import signal
+from collections import Counter
+
+import faults
+import harness
+from harness import holds, until
+
+from .fake import Node, order
+
+
+class Shards:
+    def sharing(self, *shards):
+        node = self.enterContext(Node())
+        driver = self.start(node, "shards", 12)
+        return node, driver, *(self.grant(node, driver, shard) for shard in shards)
+
+    def grant(self, node, driver, shard, seconds=600):
+        token = node.grant(seconds, shard=shard)
+        driver.until_says(f"leads {shard} of 12 with {token}")
+        return token
+
+    def test_three_hosts_share_the_shards_through_faults(self):
+        mesh = self.mesh("a b c", lease=1)
+        a, b, c = mesh
+        jobs = [mesh.job(f"orders-{shard}") for shard in range(6)]  # Their journals must show one owner at a time.
+        workers = {node: self.start(node, "share", mesh.folder) for node in mesh}
+
+        def until_shares(**shares):
+            def are_right():
+                since = harness.now() - 10**9
+                return Counter(act.node for job in jobs for act in job.acts()[-1:] if act.end > since) == shares
+
+            until(are_right, f"the shares are {shares}")
+
+        until_shares(a=2, b=2, c=2)
+        shard = next(shard for shard, job in enumerate(jobs) if job.acts()[-1].node == "a")
+        until(lambda: "owner a a" in c.run(*self.driver, "owner", shard).text, "c knows the owner")
+        self.assertEqual(workers[a].stop(), 0)
+        until_shares(b=3, c=3)
+        self.assertNotIn("job_", str(b.cli("status", "--json", status=None).json["findings"]))
+        b.kill()
+        b.start()
+        faults.drain(c)
+        until_shares(b=6)
+        workers[b].stop(signal.SIGKILL)
+        until_shares()
+
+    def test_shards_need_a_new_daemon_and_a_valid_count(self):
+        a, = self.mesh("a", lease=1, start=False)
+        a.start()
+        self.assert_ends(self.start(a, "shards", 257), 1, "256")
+        a.stop()
+        a.wipe()
+        a.bin = harness.release("903320c")
+        a.start()
+        self.assert_ends(self.start(a, "shards", 12), 1, "too old for shards: upgrade bellwetherd")
+
+    def test_each_shard_is_given_back_only_after_its_own_work_has_returned(self):
+        node, driver, slow, quick, kept = self.sharing(2, 3, 4)
+        node.revoke(shard=2, reason="drain")
+        driver.until_says("ended 2 drain false")
+        node.revoke(shard=3)
+        node.await_stopped(quick)
+        self.assertFalse(node.has_stopped(slow))
+        driver.terminate()
+        driver.until_says("ended 4")
+        holds(lambda: not node.has_stopped(slow), "it waits for the work", 0.2)
+        order(driver, "return")
+        self.assert_ends(driver, 0)
+        self.assertEqual([node.has_stopped(slow), node.has_stopped(kept), len(node.sessions)], [True, True, 1])
+
+    def test_work_that_ends_by_itself_gives_up_only_its_shard(self):
+        node, driver, _, returned = self.sharing(3, 0)
+        node.await_stopped(returned)
+        self.assertEqual(node.status(returned), 0)
+
+        def fails_in_time():
+            failed = node.grant(0.7, shard=1)  # After an exception, the report waits for the deadline.
+            until(lambda: node.extend(0.7, shard=1) or node.has_stopped(failed), "it gives up the shard")
+            return node.status(failed) == 1
+
+        until(fails_in_time, "the failure is reported")
+        driver.until_says("the work has failed")
+        self.assertNotIn("ended 3", driver.output())
+
+    def test_a_shard_expires_alone_and_all_end_with_the_stream(self):
+        node, driver, expiring, _ = self.sharing(3, 4)
+        node.extend(0.1, shard=3)
+        driver.until_says("ended 3 expired false")
+        node.await_stopped(expiring)
+        self.assertNotIn("ended 4", driver.output())
+        node.lose("leaving")
+        driver.until_says("ended 4 leaving false")
+        self.grant(node, driver, 5)
+
+    def test_a_new_token_waits_for_the_old_work_and_one_that_was_given_back_is_not_used_again(self):
+        node, driver, _ = self.sharing(2)
+        newer = node.grant(600, shard=2)
+        driver.until_says("ended 2 expired false")
+        given_back = self.grant(node, driver, 3)
+        self.assertNotIn(str(newer), driver.output())
+        order(driver, "return")
+        until(lambda: node.extend(600) or f"leads 2 of 12 with {newer}" in driver.output(), "the newer token works")
+
+        node.revoke(shard=3)
+        node.await_stopped(given_back)
+        node._say("granted", token=given_back, shard=3, **node.lease(600))
+        until(lambda: [stop.get("token") for stop in node.stops].count(str(given_back)) == 2, "it says stopped again")
+        self.assertEqual(driver.output().count("leads 3 of"), 1)
