@@ -2,7 +2,7 @@
 
 import os
 import signal
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 
 import faults
 import harness
@@ -33,10 +33,8 @@ class _Recipe(faults.Recipe, harness.TestCase):
         self.runs[node] = node.spawn("sh", "-c", f"PATH={PROGRAMS}:$PATH; exec {line}")
 
 
-class ReplicatingData(_Recipe):
-    """One server has both databases. It is on the network of the mesh, so a partition cuts the relay off from it."""
-
-    SECTION = "Replicating data"
+class _WithDatabase(_Recipe):
+    """The server is on the network of the mesh, so a partition cuts a host off from it."""
 
     def setUp(self):
         if harness.run("/usr/bin/python3", "-c", "import psycopg", status=None).status != 0:
@@ -44,6 +42,107 @@ class ReplicatingData(_Recipe):
         self.db = self.boot()["db"]
         self.server = Postgres(self.db)
         self.addCleanup(self.server.close)
+
+    @contextmanager
+    def held_at(self, statement, database):
+        """The program has a batch, and its next statement of that kind hangs in the server. Yields such a session."""
+        gate = self.server.session(f"""
+            CREATE OR REPLACE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS
+                'BEGIN PERFORM pg_advisory_xact_lock_shared(1); RETURN NULL; END';
+            CREATE OR REPLACE TRIGGER hold BEFORE {statement} EXECUTE FUNCTION hold();
+            SELECT pg_advisory_lock(1);""", database)
+        gate.until_says("1 row")
+        self.server.sql(self.insert(), "shop")
+        yield until(lambda: self.server.sql("SELECT pid FROM pg_locks WHERE NOT granted"), "the program is held")
+        gate.communicate()
+
+
+def owners_of_shards(node):
+    return next((each["owners"] for each in node.status()["shard_sets"]), [])
+
+
+class SharingTheLoad(_WithDatabase):
+    SECTION = "Sharing the load"
+
+    def setUp(self):
+        super().setUp()
+        self.server.sql("CREATE ROLE consumer LOGIN; CREATE DATABASE shop")
+        self.server.sql(manual.blocks("docs/jobs.md", "sql")[0] + self.blocks("sql")[0]
+                        + "GRANT ALL ON ALL TABLES IN SCHEMA public TO consumer", "shop")
+        self.rounds = 0
+
+    def start_on(self, node):
+        self.spawn_line(node, {"/opt/shop/.venv/bin/python": PYTHON, "/usr/local/bin": EXAMPLES,
+                               "db1": self.db.address})
+
+    def insert(self):
+        """Two more orders of each of 24 customers."""
+        self.rounds += 2
+        return (f"INSERT INTO orders (customer, body) SELECT customer, round FROM generate_series(1, 24) customer, "
+                f"generate_series({self.rounds - 1}, {self.rounds}) round ORDER BY round")
+
+    def until_served(self, without=None):
+        def shared():
+            owners = owners_of_shards(next(node for node in self.hosts.running() if node != without))
+            return len(owners) == 12 and all(owners) and str(without) not in owners and owners
+
+        owners = until(shared, f"each shard has an owner, and not {without}")
+        self.server.sql(self.insert(), "shop")
+        until(lambda: self.server.sql("SELECT count(*) FROM orders", "shop") == "0", "all orders are shipped")
+        shipped = self.server.sql("SELECT string_agg(body, ' ' ORDER BY id) FROM shipments GROUP BY customer", "shop")
+        self.assertEqual(shipped.splitlines(), 24 * [" ".join(map(str, range(1, self.rounds + 1)))])
+        return self.hosts[max(owners, key=owners.count)]
+
+    def at_worst_moment(self, fault):
+        """A hand-over waits for the transactions, so it cannot begin and end while they are held."""
+        return nullcontext() if fault == "hand-over" else self.held_at("INSERT ON shipments", "shop")
+
+    def test_each_order_is_shipped_once_and_those_of_a_customer_in_order(self):
+        for node in self.hosts:
+            self.start_on(node)
+        self.go_through_faults(self.hosts)
+
+
+class Routing(_Recipe):
+    SECTION = "Routing"
+    KEYS = 30  # They reach all 12 shards.
+
+    def start_on(self, node):
+        self.spawn_line(node, {"/opt/shop/.venv/bin/python": PYTHON, "/usr/local/bin": EXAMPLES,
+                               "$(hostname)": node.address})
+        until(lambda: node.run("ss", "-Hltn", "sport = 8080").out, f"{node} listens")
+
+    def until_served(self, without=None):
+        """The caller asks once. It is for the replicas to bridge a failover."""
+        owners = []
+        for node in self.hosts.running():
+            if node == without:
+                continue
+            lines = self.caller.run("curl", "--silent", "--show-error", "--fail", "--fail-early", "--request", "POST",
+                                    f"http://{node.address}:8080/key-[1-{self.KEYS}]").out.splitlines()
+            self.assertEqual(len(lines), self.KEYS)
+            for key, (token, number, address) in enumerate(map(str.split, lines)):
+                self.assertGreater((int(token), int(number)), self.tickets.get(key, ()), f"key {key} through {node}")
+                self.tickets[key] = int(token), int(number)
+                owners += [host for host in self.hosts if address == f"{host.address}:8080"]
+        self.assertNotIn(without, owners[-self.KEYS:])
+        return max(owners[-self.KEYS:], key=owners.count)
+
+    def test_each_replica_answers_for_each_key_with_rising_tickets(self):
+        harness.need("curl", "ss")
+        self.caller, self.tickets = self.boot()["caller"], {}
+        for node in self.hosts:
+            self.start_on(node)
+        self.go_through_faults(self.hosts)
+
+
+class ReplicatingData(_WithDatabase):
+    """One server has both databases."""
+
+    SECTION = "Replicating data"
+
+    def setUp(self):
+        super().setUp()
         self.server.sql("CREATE ROLE relay LOGIN; CREATE DATABASE shop; CREATE DATABASE reports")
         grant = "GRANT ALL ON ALL TABLES IN SCHEMA public TO relay"
         source, target = self.blocks("sql")
@@ -70,20 +169,6 @@ class ReplicatingData(_Recipe):
         self.server.sql(self.insert(), "shop")
         self.until_delivered(self.written)
         return leader
-
-    @contextmanager
-    def held_at(self, statement, database):
-        """The relay has a batch, and its next statement of that kind hangs in the server. Yields that session."""
-        gate = self.server.session(f"""
-            CREATE OR REPLACE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS
-                'BEGIN PERFORM pg_advisory_xact_lock(1); RETURN NULL; END';
-            CREATE OR REPLACE TRIGGER hold BEFORE {statement} EXECUTE FUNCTION hold();
-            SELECT pg_advisory_lock(1);""", database)
-        gate.until_says("1 row")
-        self.server.sql(self.insert(), "shop")
-        held = until(lambda: self.server.sql("SELECT pid FROM pg_locks WHERE NOT granted"), "the relay is held")
-        yield held
-        gate.communicate()
 
     @contextmanager
     def at_worst_moment(self, fault):
