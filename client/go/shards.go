@@ -203,7 +203,7 @@ func (s *share) giveBack(shard int, status string) {
 	at.givenBack, at.token, at.isRevoked = at.token, 0, false
 }
 
-// sendReports sends one at a time, as a drain revokes all shards at once. The daemon extends a token until it has heard.
+// sendReports sends one at a time, as a drain revokes all shards at once. The daemon extends a token until it hears.
 func (s *share) sendReports(ctx context.Context) {
 	for {
 		select {
