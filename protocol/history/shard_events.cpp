@@ -13,6 +13,8 @@
 
 namespace bellwether::protocol {
 
+using namespace std::chrono_literals;
+
 namespace {
 
 using ChangePlaces = std::vector<std::size_t>;
