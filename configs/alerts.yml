@@ -96,7 +96,7 @@ groups:
       - alert: BellwetherHostAtRisk
         expr: |
           group by (job, code) (bellwether_finding{code=~"disk_full|disk_fails|slow_disk|new_disk|connection_fails"}
-            or bellwether_finding{code=~"time_differs|node_crashes|limit_near|host_trouble"})
+            or bellwether_finding{code=~"time_differs|node_crashes|limit_near|state_deleted|host_trouble"})
         for: 2m
         labels: {severity: warning}
         annotations:

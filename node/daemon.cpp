@@ -118,7 +118,7 @@ Daemon::Daemon(const Config& config, const NodeConfig& self, const Directories& 
               own_keys_ ? own_keys_->public_key : "", present_voters(record_, setup_), &ids_),
       health_(check_of(reload_.config(), self)),
       disk_(directories.state, config.params.lease),
-      self_check_(config, self),
+      self_check_(config, self, directories.state),
       local_api_(config, self, setup_, record_.incarnation, directories.run),
       history_(directories.state, setup_, record_.incarnation, local_api_.changes(),
                [this](std::uint64_t caller, const protocol::Frame& frame) { local_api_.reply(caller, frame); }),

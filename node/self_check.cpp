@@ -1,14 +1,20 @@
 #include "node/self_check.hpp"
 
+#include <netdb.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <cerrno>
+#include <utility>
 
+#include "node/config/known_ids.hpp"
 #include "node/config/secret.hpp"
 #include "node/config/setup.hpp"
 #include "node/guard/descriptor_limit.hpp"
 #include "node/os/clock.hpp"
+#include "node/os/descriptor.hpp"
 #include "node/sessions/process_watch.hpp"
+#include "node/state/state_file.hpp"
 
 namespace bellwether::node {
 
@@ -19,10 +25,26 @@ bool can_watch_processes() {
     return watch.watch(static_cast<std::uint32_t>(::getpid())) || !is_without_pidfd(errno);
 }
 
+bool is_foreign_address(const std::string& address) {
+    const addrinfo wish{.ai_flags = AI_NUMERICHOST, .ai_socktype = SOCK_STREAM};
+    addrinfo* found = nullptr;
+    if (::getaddrinfo(address.c_str(), nullptr, &wish, &found) != 0) return false;
+    const Descriptor socket{::socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+    const bool is_foreign = ::bind(socket.get(), found->ai_addr, found->ai_addrlen) != 0 && errno == EADDRNOTAVAIL;
+    ::freeaddrinfo(found);
+    return is_foreign;
+}
+
 }  // namespace
 
-SelfCheck::SelfCheck(const Config& config, const NodeConfig& self)
-    : file_{config.file}, name_{self.name}, has_pidfd_{can_watch_processes()}, secret_file_{secret_file(config, self)} {
+SelfCheck::SelfCheck(const Config& config, const NodeConfig& self, std::filesystem::path state_directory)
+    : file_{config.file},
+      cluster_{config.cluster},
+      name_{self.name},
+      state_directory_{std::move(state_directory)},
+      had_state_{has_state()},
+      has_pidfd_{can_watch_processes()},
+      secret_file_{secret_file(config, self)} {
     if (std::error_code ignored; std::filesystem::is_regular_file(file_, ignored)) {
         changes_.emplace(std::vector{file_, secret_file_});
     }
@@ -43,10 +65,16 @@ Worker::Rest SelfCheck::turn() {
         obstacle_ = why_no_start();
     }
     if (!obstacle_.empty()) found.push_back({"reload_refused", "it would not start again: " + obstacle_});
+    if (had_state_ && !has_state()) found.push_back({"state_deleted", ""});
     if (!has_pidfd_) found.push_back({"no_pidfd", ""});
     const std::lock_guard lock{mutex_};
     troubles_ = std::move(found);
     return {.until = clock_now() + std::chrono::seconds{1}};
+}
+
+// A disk that cannot tell is a matter for the probe of the disk.
+bool SelfCheck::has_state() const {
+    return ::access((state_directory_ / StateFile::file_name).c_str(), F_OK) == 0 || errno != ENOENT;
 }
 
 std::string SelfCheck::why_no_start() {
@@ -55,10 +83,14 @@ std::string SelfCheck::why_no_start() {
     }
     const auto loaded = load(file_);
     const auto* config = std::get_if<Config>(&loaded);
-    const ConfigErrors errors = config == nullptr ? std::get<ConfigErrors>(loaded) : errors_on_this_host(*config);
-    if (!errors.empty()) return to_line(file_, errors.front());
+    if (config == nullptr) return to_line(file_, std::get<ConfigErrors>(loaded).front());
+    if (const ConfigErrors errors = errors_on_this_host(*config); !errors.empty())
+        return to_line(file_, errors.front());
     const NodeConfig* self = config->find(name_);
     if (self == nullptr) return file_.string() + " has no node " + name_;
+    if (config->cluster != cluster_) return file_.string() + " names another cluster, " + config->cluster;
+    if (auto objection = KnownIds::read(state_directory_).objection(*config, *self)) return *objection;
+    if (self->bind && is_foreign_address(self->bind->host)) return "its host lacks the address " + self->bind->host;
     if (const std::filesystem::path secret = secret_file(*config, *self); secret != secret_file_) {
         secret_file_ = secret;
         changes_.emplace(std::vector{file_, secret_file_});

@@ -1,7 +1,7 @@
 #pragma once
 
 // Looks, on a thread of its own, for faults of this daemon that wait for the worst moment: files with which it would
-// not start again, and a limit of descriptors that is near.
+// not start again, state that was deleted, and a limit of descriptors that is near.
 
 #include <filesystem>
 #include <mutex>
@@ -18,16 +18,20 @@ namespace bellwether::node {
 
 class SelfCheck {
 public:
-    SelfCheck(const Config& config, const NodeConfig& self);
+    SelfCheck(const Config& config, const NodeConfig& self, std::filesystem::path state_directory);
 
     [[nodiscard]] std::vector<protocol::Trouble> troubles() const;
 
 private:
     Worker::Rest turn();
+    [[nodiscard]] bool has_state() const;
     [[nodiscard]] std::string why_no_start();
 
     const std::filesystem::path file_;
+    const std::string cluster_;
     const std::string name_;
+    const std::filesystem::path state_directory_;
+    const bool had_state_;
     const bool has_pidfd_;
     std::filesystem::path secret_file_;
     std::optional<FileChanges> changes_;  // Nothing if the file cannot be read twice.

@@ -40,7 +40,7 @@ constexpr const char* settings = R"(
 
 // The size of a log with wal_autocheckpoint pages, each with its header.
 constexpr off_t log_header_size = 32;
-constexpr off_t full_log_size = log_header_size + 256 * (24 + 4096);
+constexpr off_t full_log_size = log_header_size + off_t{256} * (24 + 4096);
 
 // Exists while an operator keeps the node from leading.
 constexpr const char* drained_file = "drained";
@@ -77,7 +77,7 @@ std::runtime_error written_by_newer(const fs::path& file, std::int64_t version) 
 
 StateFile::StateFile(const fs::path& directory)
     : directory_(directory),
-      file_(directory / "state.sqlite3"),
+      file_(directory / file_name),
       is_drained_(::access((directory / drained_file).c_str(), F_OK) == 0) {
     try {
         open();

@@ -16,6 +16,8 @@ using protocol::state_version;
 
 class StateFile {
 public:
+    static constexpr const char* file_name = "state.sqlite3";
+
     // Opens or creates DIRECTORY/state.sqlite3. A damaged file is renamed, with an error in the log, and a new one is
     // created: the state is lost, so the next record must have new_state set. Throws std::runtime_error with a sentence
     // if a newer version wrote the file or the disk fails.

@@ -22,13 +22,15 @@ struct TroubleWords {
     std::string_view remedy;
 };
 
-constexpr std::array<TroubleWords, 6> known_troubles{{
+constexpr std::array<TroubleWords, 7> known_troubles{{
     {"disk_full", Severity::warning, "the disk of % is full, so it records no scheduled job",
      "make room on the file system of the state directory of %"},
     {"disk_fails", Severity::warning, "the disk of % cannot be written, so its next vote ends its daemon",
      "make the state directory of % writable again"},
     {"slow_disk", Severity::warning, "the disk of % is too slow, so its votes come too late",
      "take load off that disk, use a faster one, or raise timing.lease on all nodes"},
+    {"state_deleted", Severity::warning, "the state of % was deleted, so it forgets its votes when it restarts",
+     "restart the daemon of % while all other voters are up"},
     {"reload_refused", Severity::warning, "% has refused its changed files, and keeps its old settings and keys",
      "correct that before the daemon restarts, and reload"},
     {"limit_near", Severity::warning, "% is near a limit", "raise that limit on %, and restart its daemon"},
@@ -73,17 +75,21 @@ HostTime right_time(const std::vector<HostTime>& times) {
     return *std::ranges::max_element(times, {}, agreeing);
 }
 
+void compare_times(Findings& found, const HostTime& judged, const HostTime& trusted) {
+    const auto& [host, time] = judged;
+    const auto& [witness, right] = trusted;
+    if (between(time, right) < tolerance_s) return;
+    const std::string minutes = std::to_string((between(time, right) + 30) / 60) + " min";
+    found.push_back({Severity::warning, "time_differs",
+                     "the clock of " + host + " is " + minutes + (time > right ? " ahead of" : " behind") +
+                         " that of " + witness + ", and scheduled jobs need the time of day within 5 min",
+                     "set the clock that is wrong, and let NTP keep it right"});
+}
+
 void look_at_times_of_day(Findings& found, const Status& status) {
     const std::vector<HostTime> times = times_of_day(status);
-    const auto [witness, right] = right_time(times);
-    for (const auto& [host, time] : times) {
-        if (between(time, right) < tolerance_s) continue;
-        const std::string minutes = std::to_string((between(time, right) + 30) / 60) + " min";
-        found.push_back({Severity::warning, "time_differs",
-                         "the clock of " + host + " is " + minutes + (time > right ? " ahead of" : " behind") +
-                             " that of " + witness + ", and scheduled jobs need the time of day within 5 min",
-                         "set the clock that is wrong, and let NTP keep it right"});
-    }
+    const HostTime trusted = right_time(times);
+    for (const HostTime& each : times) compare_times(found, each, trusted);
 }
 
 }  // namespace

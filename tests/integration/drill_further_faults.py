@@ -87,6 +87,14 @@ def a_secret_key_is_deleted(stage, a, b, c):
     c.cli("reload")
 
 
+@fault("state_deleted", "the state of c was deleted", "restart the daemon of c", "HostAtRisk")
+def the_state_is_deleted(stage, a, b, c):
+    for file in c.state_dir.glob("*.sqlite3*"):
+        file.unlink()
+    yield
+    c.restart()
+
+
 @fault("node_silent", "c runs, and is not heard: takes connections and does not answer", "let the daemon of c go on",
        "LinkDown")
 def a_daemon_is_frozen(stage, a, b, c):

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <fstream>
+#include <map>
 
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/temporary_directory.hpp"
@@ -20,17 +21,26 @@ TEST(ASelfCheckInRealTime, ReportsAFileWithWhichTheDaemonWouldNotStartUntilItIsM
         "cluster = \"demo\"\n[[node]]\nname = \"a\"\nid = 1\n"
         "heartbeat = \"tcp://127.0.0.1:1\"\nvote = \"tcp://127.0.0.1:2\"\n";
     std::ofstream{file} << good;
+    std::ofstream{directory.path() / "state.sqlite3"} << "votes";
     const Config config = std::get<Config>(load(file));
-    const SelfCheck check{config, config.nodes.front()};
+    const SelfCheck check{config, config.nodes.front(), directory.path()};
     const auto await_troubles = [&](std::size_t count) {
         EXPECT_TRUE(tests::eventually([&] { return check.troubles().size() == count; }, 60s));
         return check.troubles();
     };
 
-    std::ofstream{file} << good << "priorty = 5\n";
-    EXPECT_THAT(await_troubles(1).at(0).text, ::testing::HasSubstr("mesh.toml:7:1"));
-    std::ofstream{file} << good;
-    EXPECT_TRUE(await_troubles(0).empty());
+    const std::map<std::string, std::string> bad_files{
+        {good + "priorty = 5\n", "mesh.toml:7:1"},
+        {good + "bind = \"192.0.2.77\"\n[security]\nallow_plaintext = true\n", "lacks the address 192.0.2.77"},
+        {"cluster = \"prod\"" + good.substr(good.find('\n')), "another cluster"}};
+    for (const auto& [text, cause] : bad_files) {
+        std::ofstream{file} << text;
+        EXPECT_THAT(await_troubles(1).at(0).text, ::testing::HasSubstr(cause));
+        std::ofstream{file} << good;
+        EXPECT_TRUE(await_troubles(0).empty());
+    }
+    std::filesystem::remove(directory.path() / "state.sqlite3");
+    EXPECT_EQ(await_troubles(1).at(0).code, "state_deleted");
 }
 
 }  // namespace
