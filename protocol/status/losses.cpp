@@ -48,6 +48,13 @@ std::uint64_t time_of_loss(const Change& change) {
 // A change lies in the future if the clock was set back.
 std::uint64_t apart(std::uint64_t a, std::uint64_t b) { return std::max(a, b) - std::min(a, b); }
 
+// The sentence of one change stands for all elections that a host has lost. They may have gone to different hosts.
+void admit_successor(std::string& sentence, const Change& change) {
+    const std::size_t end = sentence.find(" took over from ");
+    if (end == std::string::npos || change.leader.empty() || sentence.substr(0, end) == change.leader) return;
+    sentence.replace(0, end, "several hosts");
+}
+
 }  // namespace
 
 bool is_recent_loss(const Change& change, std::uint64_t unix_ms) {
@@ -73,6 +80,7 @@ std::vector<Loss> recent_losses(const std::vector<Change>& changes, std::uint64_
                 const std::chrono::milliseconds ago{unix_ms - std::min(unix_ms, time_of_loss(change))};
                 losses.push_back({.kind = kind, .ago = ago, .sentence = change.sentence});
             }
+            admit_successor(losses[count.loss].sentence, change);
             losses[count.loss].elections.push_back(change.election);
         }
         losses[count.loss].times = std::max(losses[count.loss].times, count.times);

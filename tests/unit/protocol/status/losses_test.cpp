@@ -36,6 +36,15 @@ TEST(RecentLosses, OfDifferentHostsAreToldApartAndCountedTogether) {
     EXPECT_EQ(losses[1].ago, 5s);
 }
 
+TEST(RecentLosses, NameNoSuccessorIfThereAreSeveral) {
+    const Change first{.leader = "b", .previous = "a", .cause = Cause::crashed, .sentence = "b took over from a: so"};
+    Change second = first;
+    second.election = *ElectionName::parse("other");
+    EXPECT_EQ(recent_losses({first, second}, 0).at(0).sentence, first.sentence);
+    second.leader = "c";
+    EXPECT_EQ(recent_losses({first, second}, 0).at(0).sentence, "several hosts took over from a: so");
+}
+
 TEST(RecentLosses, AreForgottenAfterFiveMinutesOrAStepOfTheClock) {
     const std::vector<Change> changes{{.unix_ms = 1'000'000, .cause = Cause::stopped}};
     EXPECT_EQ(recent_losses(changes, 1'299'999).size(), 1U);
