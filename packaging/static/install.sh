@@ -23,8 +23,8 @@ umask 022
 install_programs() {
     mkdir -p "$bin"
     for program in bellwether bellwetherd; do
-        install -m 755 $program "$bin/$program.new" ||
-            fail "cannot write to $bin: name another folder, such as /opt/bin"
+        cp -f $program "$bin/$program.new" || fail "cannot write to $bin: name another folder, such as /opt/bin"
+        chmod 755 "$bin/$program.new"
         mv -f "$bin/$program.new" "$bin/$program"
     done
 }

@@ -1,5 +1,6 @@
 """The static programs on hosts that are not Debian, and in an old sandbox. See run.sh."""
 
+import re
 import shutil
 import signal
 from pathlib import Path
@@ -11,6 +12,25 @@ HERE = Path(__file__).parent
 OLD_GLIBC = harness.BIN.with_name("old-glibc") / "x86_64-conda-linux-gnu/sysroot"
 # A static glibc would load these modules, where they exist.
 NSSWITCH = "passwd: compat files systemd\ngroup: compat files systemd\nhosts: myhostname nis files dns\n"
+
+
+def add_busybox(root):
+    for folder in "bin", "dev", "proc":
+        (root / folder).mkdir()
+    shutil.copy(shutil.which("busybox"), root / "bin")
+    harness.run("chroot", root, "/bin/busybox", "--install", "-s", "/bin")
+    harness.run("cp", "-a", "/dev/null", root / "dev")
+
+
+class TheReadme(harness.TestCase):
+    def test_its_lines_install_the_archive_with_busybox_alone(self):
+        root = self.folder()
+        add_busybox(root)
+        shutil.copytree(harness.ROOT / "build/archives", root / "new")
+        lines = re.search(r"(?s)```\n(sha256sum .*?)```", (harness.ROOT / "README.md").read_text())[1]
+        script = "cd /new\n" + lines.replace("sudo ", "") + "bellwetherd --version"
+        said = harness.run("chroot", root, "/bin/env", "PATH=/usr/bin:/bin", "sh", "-ec", script).out
+        self.assertRegex(said, r"is in /usr/bin.*\nbellwetherd \d")
 
 
 class Roots(harness.TestCase):
@@ -27,9 +47,9 @@ class Roots(harness.TestCase):
 
         empty.spawn(harness.PYTHON, HERE / "name_server.py", empty.address, *map("=".join, names.items()))
         self.move(empty, {"etc/resolv.conf": f"nameserver {empty.address}\n"})
-        self.add_busybox(self.move(busybox, {"etc/hosts": hosts_file}))
+        add_busybox(self.move(busybox, {"etc/hosts": hosts_file}))
         root = self.move(old_glibc, {"etc/hosts": hosts_file, "etc/nsswitch.conf": NSSWITCH})
-        self.add_busybox(root)
+        add_busybox(root)
         shutil.copytree(OLD_GLIBC / "lib64", root / "lib64", symlinks=True)
         self.assertTrue((root / "lib64/libnss_compat-2.17.so").exists())
         earlier.bin = harness.release("903320c")
@@ -44,13 +64,6 @@ class Roots(harness.TestCase):
             (root / name).write_text(text)
         node.confine("unshare", "--mount", HERE / "enter.sh", root, harness.BIN, self.hosts.folder, "--")
         return root
-
-    def add_busybox(self, root):
-        for folder in "bin", "dev", "proc":
-            (root / folder).mkdir()
-        shutil.copy(shutil.which("busybox"), root / "bin")
-        harness.run("chroot", root, "/bin/busybox", "--install", "-s", "/bin")
-        harness.run("cp", "-a", "/dev/null", root / "dev")
 
     def test_one_mesh_elects_runs_a_job_and_survives_kills(self):
         mesh = self.hosts
