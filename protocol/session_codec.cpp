@@ -66,8 +66,9 @@ std::string read(const ReceivedMap& map, Once& once) {
     if (!map.read("wait_ms", whole, std::numeric_limits<std::int64_t>::max()))
         return "wait_ms must be whole milliseconds";
     if (map.has("wait_ms")) once.wait = std::chrono::milliseconds{whole};
-    if (!map.read("command", whole = 0, UINT32_MAX)) return "command must be a digest of 32 bits";
-    once.command = static_cast<std::uint32_t>(whole);
+    std::uint64_t digest = 0;
+    if (!map.read("command", digest, UINT32_MAX)) return "command must be a digest of 32 bits";
+    once.command = static_cast<std::uint32_t>(digest);
     return map.read("obstacle", once.obstacle) ? "" : "obstacle must be a text";
 }
 

@@ -65,9 +65,9 @@ private:
         Priority priority{};  // Its priority while it is a candidate.
         Time called_at{};
         std::uint32_t command{};
+        std::uint32_t round{};  // With `is_again`, 0 until the slot that it repeats is known.
         Condition condition{};  // Of the process.
         bool is_again{};
-        std::uint32_t round{};  // With `is_again`, 0 until the slot that it repeats is known.
         bool has_joined{};
         bool is_candidate{};
         std::optional<session::Granted> lease{};  // From the election, with the newest deadline.

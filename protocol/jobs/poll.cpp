@@ -40,12 +40,10 @@ void Poll::count(NodeId voter, const Exchange::Partner* partner) {
     ++voters_;
     if (partner == nullptr || partner->has_new_state) {
         missing_.push_back(voter);
-    } else if (!partner->keeps_jobs) {
-        older_.push_back(voter);
-    } else if (partner->receipt.asked_at < since_ || partner->receipt.stored < position_) {
+    } else if (partner->keeps_jobs && (partner->receipt.asked_at < since_ || partner->receipt.stored < position_)) {
         missing_.push_back(voter);
         ++awaited_;
-    } else if (is_repetition_ && !partner->receipt.keeps_details) {
+    } else if (!partner->keeps_jobs || (is_repetition_ && !partner->receipt.keeps_details)) {
         older_.push_back(voter);
     } else if (!is_repetition_ && !is_accepted_at(partner->receipt.time_of_day)) {
         other_time_.push_back(voter);

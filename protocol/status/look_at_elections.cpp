@@ -158,13 +158,13 @@ void look_at_waits(Findings& found, const Status& status) {
         if (election.waiting_node != nobody) waits[election.waiting_node].push_back(election.name);
     }
     for (const auto& [id, names] : waits) {
-        const std::string node = status.name_of(id);
         for (const auto& [label, elections] : status.grouped(names)) {
             const ElectionStatus& first = *status.find(elections.front());
-            found.push_back({Severity::info, "preemption_waits",
-                             node + " has lost the lead before, so it waits" + for_more(first.preemption_wait) +
-                                 " before it takes over " + label,
-                             "`bellwether transfer " + node + " --election " + first.name.str() + "` ends the wait"});
+            found.push_back(
+                {Severity::info, "preemption_waits",
+                 status.name_of(id) + " has lost the lead before, so it waits" + for_more(first.preemption_wait) +
+                     " before it takes over " + label,
+                 "`bellwether transfer " + status.name_of(id) + " --election " + first.name.str() + "` ends the wait"});
         }
     }
 }

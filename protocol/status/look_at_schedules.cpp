@@ -68,7 +68,8 @@ bool delays_handover(const Status& status, const JobStatus& job) {
 void look_at_callers(Findings& found, const Status& status, const JobStatus& job) {
     const std::string name = job.election.str();
     for (const std::string& obstacle : job.obstacles) {
-        found.push_back({Severity::warning, "job_check_fails", "the job " + name + " cannot start " + obstacle,
+        found.push_back({Severity::warning, "job_check_fails",
+                         "the job " + job.election.str() + " cannot start " + obstacle,
                          "install the command there; its next call ends this"});
     }
     if (job.callers.size() == 1 && status.voters > 1) {

@@ -132,6 +132,7 @@ TEST_F(ALeaderPublisher, EveryOneOfAStormOfSubscribersIsTold) {
     start();
     announce("default");
     std::vector<zmq::socket_t> sockets;
+    sockets.reserve(50);
     for (int i = 0; i < 50; ++i) sockets.push_back(subscriber("leader/default/"));
     for (zmq::socket_t& socket : sockets) ASSERT_TRUE(hear(socket));
 }
