@@ -76,7 +76,7 @@ class TheSameLineOnAllHosts(_Shards):
         self.until_shares(a=2, b=2)
 
     def test_a_shard_that_was_handed_back_returns_also_without_restart(self):
-        a, b, _ = self.begin()
+        a, b = self.begin("a b")
         for node in (a, b):
             node.spawn("bellwether", "run", "--election", "orders", "--shards", 2, "--", "sh", "-c", CONSUMER)
         self.until_shares(a=1, b=1)
@@ -87,7 +87,7 @@ class TheSameLineOnAllHosts(_Shards):
             self.until_shares(a=1, b=1)
 
     def test_a_signal_that_ends_one_command_ends_the_whole_run(self):
-        a, b, _ = self.begin()
+        a, b = self.begin("a b")
         runs = [self.run_on(node, 2) for node in (a, b)]
         self.until_shares(a=1, b=1)
         self.assertEqual(runs[0].stop(signal.SIGHUP), -signal.SIGHUP)

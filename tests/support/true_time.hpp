@@ -26,7 +26,7 @@ public:
 
     // The first true moment at which this clock shows `time` or later.
     [[nodiscard]] TrueTime when(protocol::Time time) const override {
-        constexpr Duration far = 24h * 365;
+        constexpr Duration far = 24h * 365 * 2;
         if (time == protocol::never || time - shows_ > far) return end_of_time;
         if (time == protocol::long_ago || shows_ - time > far) return protocol::before_time;
         if (fast_ppm_ == -million) return time <= shows_ ? since_ : end_of_time;  // It stands still.

@@ -167,7 +167,7 @@ TEST_F(AnHttpApi, ShowsALargeMeshToAllThatWaitWithOneQuestion) {
     }
     server.show(status, {});
     for (std::size_t i = 0; i < clients.size(); ++i) {
-        const std::string last = i % 2 == 0 ? "\"changes\":[]}\n" : "bellwether_commit_seconds_count 0\n";
+        const std::string last = i % 2 == 0 ? "\"metadata\":[]}\n" : "bellwether_commit_seconds_count 0\n";
         EXPECT_NE(clients[i]->hear(last).find(last), std::string::npos);
     }
     EXPECT_EQ(asked, 1);
