@@ -81,7 +81,7 @@ class TheSameLineOnAllHosts(_Shards):
             node.spawn("bellwether", "run", "--election", "orders", "--shards", 2, "--", "sh", "-c", CONSUMER)
         self.until_shares(a=1, b=1)
         for _ in range(2):
-            a.cli("drain")
+            until(lambda: a.cli("drain", status=None).status == 0, "b stands for the shard of a")
             self.until_shares(b=2)
             a.cli("undrain")
             self.until_shares(a=1, b=1)
@@ -90,7 +90,7 @@ class TheSameLineOnAllHosts(_Shards):
         a, b = self.begin("a b")
         runs = [self.run_on(node, 2) for node in (a, b)]
         self.until_shares(a=1, b=1)
-        self.assertEqual(runs[0].stop(signal.SIGHUP), -signal.SIGHUP)
+        self.assertEqual(runs[0].stop(signal.SIGHUP), 128 + signal.SIGHUP)
         self.until_shares(b=2)
 
     def test_the_count_is_changed_host_by_host(self):

@@ -13,7 +13,7 @@ using namespace protocol;
 // Node 2 follows node 3, which leads term 5; the others support it, too.
 struct Following {
     Following() : Following{StageOptions{.self = 2}} {}
-    explicit Following(StageOptions options) : stage{std::move(options)} {
+    explicit Following(const StageOptions& options) : stage{options} {
         stage.peer(3).lead({5});
         for (const NodeId voter : stage.setup().voters()) {
             if (voter != NodeId{2} && voter != NodeId{3}) {

@@ -94,12 +94,12 @@ public:
 
     // Wires. Without a channel both.
     void cut(Id one, Id other);
-    void cut_one_way(Id from, Id to, std::optional<Channel> channel = {});
+    void cut_one_way(Id from, Id to, std::optional<Channel> only = {});
     void isolate(Id node);
     void split(std::initializer_list<Id> side, std::initializer_list<Id> other_side);
     void heal();
     void heal(Id one, Id other);
-    void heal_one_way(Id from, Id to, std::optional<Channel> channel = {});
+    void heal_one_way(Id from, Id to, std::optional<Channel> only = {});
     void hold(Id from, Id to, Channel channel) { network_.hold(link(from, to, channel)); }
     void release(Id from, Id to, Channel channel) { network_.release(now_, link(from, to, channel)); }
     void delay(Id from, Id to, Duration delay);

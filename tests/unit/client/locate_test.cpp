@@ -19,7 +19,7 @@ class Locating : public ::testing::Test {
 protected:
     // Leaves the directory of a killed daemon: the socket exists, but no process listens.
     fs::path leave_behind(const std::string& place) {
-        const fs::path run_dir = directory_.path() / place;
+        fs::path run_dir = directory_.path() / place;
         fs::create_directories(run_dir);
         sockaddr_un address{};
         address.sun_family = AF_UNIX;
