@@ -126,7 +126,10 @@ def report(name: str, start_hosts: Start, count: int, options: argparse.Namespac
     rounds = []
     for _ in range(options.rounds):
         with cleaning_up("compare_shards") as stack:
-            rounds.append(measure(stack, start_hosts, count, options.seconds))
+            try:
+                rounds.append(measure(stack, start_hosts, count, options.seconds))
+            except Failure as failure:
+                return print(f"{name:12}{count:6}  {failure}", flush=True)
     median = Figures._make(statistics.median(column) for column in zip(*rounds))
     print(f"{name:12}{count:6}{median.failover_ms:9.0f} ms{max(each.failover_ms for each in rounds):6.0f} ms"
           f"{median.daemon_percent:8.1f} %{median.client_percent:6.1f} %{median.daemon_mb:7.0f} MB"
