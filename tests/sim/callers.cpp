@@ -53,6 +53,7 @@ Daemon* Callers::daemon_of(const Call& call) const {
 }
 
 void Callers::begin(Call& call) {
+    call.called_at = world_.now;
     Daemon& daemon = world_.daemons[call.node.value - 1U];
     if (!daemon.machine) return;
     const auto index = std::ranges::find_if(calls_, [&](const Call& each) { return &each == &call; }) - calls_.begin();
@@ -106,6 +107,12 @@ void Callers::use_token(Call& call, const session::Granted& granted) {
     call.was_granted = true;
     call.slot.begin = granted.slot.value_or(call.slot.begin);
     world_.tell(call.node, "the job of " + call.slot.text() + " starts");
+    // The majority that has answered this claim need not know yet what happened after the call.
+    for (const Call& other : calls_) {
+        if (other.daemon == call.daemon && other.missed_at < call.called_at) {
+            slots_.call_ended(other.daemon, election(), other.slot);
+        }
+    }
     slots_.started(call.daemon, daemon_of(call)->voters, election(), call.slot, call.again);
     if (fate == 2) return end(call, SessionGone{});
     if (fate == 3) return end(call, SessionResign{});
@@ -135,8 +142,8 @@ void Callers::told(Daemon& daemon, const TellSession& tell) {
 }
 
 void Callers::told(const SessionOver& over) {
-    const Call& call = calls_[over.session.value - first_session];
-    if (!call.was_granted && call.is_due) slots_.call_ended(call.daemon, election(), call.slot);
+    Call& call = calls_[over.session.value - first_session];
+    if (!call.was_granted && call.is_due) call.missed_at = world_.now;
 }
 
 }  // namespace bellwether::sim

@@ -36,6 +36,8 @@ private:
         protocol::jobs::Slot slot{};
         bool was_granted{};  // And has not said that it left its token unused.
         bool has_ended{};
+        protocol::TrueTime called_at{};
+        protocol::TrueTime missed_at = protocol::end_of_time;  // It was due, and has ended without a token.
     };
 
     void plan_burst(const Plan& plan, Duration at, std::chrono::seconds per);
