@@ -104,11 +104,12 @@ void Progress::is_on_disk(TrueTime now, const Durable& record) {
     for (const ElectionRecord& election : record.elections) {
         if (election.name == voters_election() || election.name == unwatched) continue;
         Watched& watched = elections_[election.name];
-        // A voter of new state takes the floor of all elections for each; no node campaigned for it.
-        if (election.term <= std::max(watched.term, record.floor)) continue;
+        // The floor of all elections holds for each; no node campaigned for it.
+        const Term before = std::max(watched.term, record.floor);
+        if (election.term <= before) continue;
         if (is_asked(now)) {
-            watched.grown += election.term.value - watched.term.value;
-            terms_grown_ += election.term.value - watched.term.value;
+            watched.grown += election.term.value - before.value;
+            terms_grown_ += election.term.value - before.value;
             if (is_steady(now, watched)) {
                 breach("L4", election.name, "the term grows to " + std::to_string(election.term.value));
             } else if (watched.grown > expectation_->terms_at_most) {
