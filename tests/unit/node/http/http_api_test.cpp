@@ -163,7 +163,7 @@ TEST_F(AnHttpApi, ShowsALargeMeshToAllThatWaitWithOneQuestion) {
     EXPECT_EQ(status_of("/"), 200U);  // By now the server has read the other requests, too.
     protocol::Status status{.cluster = "test", .self = {1}, .name = "n1"};
     for (std::uint16_t id = 2; id < 400; ++id) {
-        status.peers.push_back({.id = {id}, .name = "n" + std::to_string(id), .voter = true});
+        status.peers.push_back({.id = {id}, .name = "n" + std::to_string(id), .voter = id < 10});
     }
     server.show(status, {});
     for (std::size_t i = 0; i < clients.size(); ++i) {
