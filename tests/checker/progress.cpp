@@ -101,13 +101,14 @@ void Progress::compare(TrueTime now, const ElectionName& name, Watched& watched)
 }
 
 void Progress::is_on_disk(TrueTime now, const Durable& record) {
+    floor_ = std::max(floor_, record.floor);
     for (const ElectionRecord& election : record.elections) {
         if (election.name == voters_election() || election.name == unwatched) continue;
         Watched& watched = elections_[election.name];
         // The floor of all elections holds for each; no node campaigned for it.
-        const Term before = std::max(watched.term, record.floor);
-        if (election.term <= before) continue;
+        if (election.term <= std::max(watched.term, record.floor)) continue;
         if (is_asked(now)) {
+            const Term before = floor_ < election.term ? std::max(watched.term, floor_) : watched.term;
             watched.grown += election.term.value - before.value;
             terms_grown_ += election.term.value - before.value;
             if (is_steady(now, watched)) {

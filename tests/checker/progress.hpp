@@ -107,6 +107,7 @@ private:
     std::vector<Instance> leading_;  // Whoever leads anything.
     std::uint64_t leader_changes_ = 0;
     std::uint64_t terms_grown_ = 0;
+    Term floor_{};  // The highest one on any disk.
     std::map<NodeId, Span> spans_;  // Under way.
     std::uint64_t busiest_span_ = 0;
 };
