@@ -165,3 +165,5 @@ foreach(kind IN ITEMS system integration)
         endforeach()
     endforeach()
 endforeach()
+# These start hundreds of processes.
+set_tests_properties(shards_test.AsManyAsAllowed shards_test.Campaign PROPERTIES LABELS flood RUN_SERIAL ON)

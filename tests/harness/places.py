@@ -22,9 +22,10 @@ def environment(programs: Path = BIN) -> dict[str, str]:
 
 def release(name: str) -> Path:
     """The folder with the programs of an earlier release."""
-    if not os.environ.get("BELLWETHER_RELEASES"):
-        raise SkipTest(f"BELLWETHER_RELEASES is not set; it names a folder with {name}/bin")
-    programs = Path(os.environ["BELLWETHER_RELEASES"], name, "bin").resolve()
+    folder = os.environ.get("BELLWETHER_RELEASES")
+    if not folder or not Path(folder, name).exists():
+        raise SkipTest(f"BELLWETHER_RELEASES names no folder with release {name}")
+    programs = Path(folder, name, "bin").resolve()
     assert (programs / "bellwetherd").exists(), f"{programs} has no bellwetherd"
     return programs
 

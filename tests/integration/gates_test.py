@@ -167,7 +167,7 @@ class TestCommand(_SmallProject):
 class WholeRun(_SmallProject):
     def test_each_step_that_fails_makes_it_fail(self):
         self.script("tools/lint/run.sh", "true")
-        self.expect(0, ".ci/run", "left out: .*70c10ed")
+        self.expect(0, ".ci/run", "left out: .*sim_tests")
         for step, name, fault in (("tests", "tests/system", "false"),
                                   ("releases", "tests/build_releases.sh", "false"),
                                   ("more tests", "tests/long", "false"),
@@ -187,6 +187,8 @@ class WholeRun(_SmallProject):
                            "(?m)^packages +FAILED")
         self.assertNotIn("left out", said)
 
+
+class Kinds(_SmallProject):
     def test_each_test_of_the_project_is_of_one_kind_that_is_run(self):
         # From a directory of its own, as ctest would overwrite the log of the run that this test is part of.
         self.write("CTestTestfile.cmake", f'subdirs("{Path(os.environ["BELLWETHER_BIN"]).resolve().parent}")')

@@ -20,6 +20,13 @@ echo $BELLWETHER_SHARD $BELLWETHER_SHARDS $HOST $BELLWETHER_TOKEN $$ >>../journa
 exec sleep 1000"""
 
 
+def lock_of(pid):
+    try:
+        return os.readlink(f"/proc/{pid}/fd/9")
+    except OSError:  # The process has ended.
+        return ""
+
+
 class _Shards(harness.TestCase):
     def begin(self, nodes="a b c", config="", **options):
         self.hosts = self.mesh(nodes, config, **options)
@@ -37,8 +44,7 @@ class _Shards(harness.TestCase):
     def living(self):
         """The newest start of each shard, if it still works. A process id may have been used again."""
         newest = {start[0]: start for start in self.starts()}
-        return [start for shard, start in newest.items()
-                if os.path.realpath(f"/proc/{start[-1]}/fd/9").endswith(f"/orders-{shard}.lock")]
+        return [start for shard, start in newest.items() if lock_of(start[-1]).endswith(f"/orders-{shard}.lock")]
 
     def until_shares(self, **shares):
         until(lambda: Counter(host for _, _, host, *_ in self.living()) == shares, f"the shares are {shares}")
@@ -69,9 +75,9 @@ class TheSameLineOnAllHosts(_Shards):
         a, b, _ = self.begin()
         (b.home / "fit").touch()
         for node in (a, b):
-            self.run_on(node, 4, "--check", "test -e fit", "--check-interval", "100ms")
+            self.run_on(node, 4, "--check", "test -e fit", "--check-interval", "1s")
         self.until_shares(b=4)
-        self.assertIn("4 shards of orders does not pass its check on a", b.until_finding("job_check_fails")["sentence"])
+        until(lambda: "4 shards of orders does not pass its check on a" in b.cli("status", status=None).text)
         (a.home / "fit").touch()
         self.until_shares(a=2, b=2)
 
@@ -128,17 +134,19 @@ class OneHost(_Shards):
         run.stop(signal.SIGKILL)
         self.until_shares()
 
-    def test_256_fit_the_usual_limit_of_descriptors_which_the_commands_keep(self):
-        a, = self.begin("a")
-        done = a.run("sh", "-c", "ulimit -Sn 1024; bellwether run --election all --shards 256 -- sh -c 'ulimit -n'")
-        self.assertEqual(done.out.split(), ["1024"] * 256)
-
     def test_wrong_calls_are_refused_once(self):
         a, = self.begin("a")
         for flags, words in ((["--shards", "257"], "257"), (["--shards", "2", "--once-per", "1d"], "has no shards"),
                              (["--shards", "2", "--priority", "5"], "[elections.default]"),
                              (["--shards", "9"], "add --election")):
             self.assertEqual(a.cli("run", *flags, "--", "true", status=125).text.count(words), 1, flags)
+
+
+class AsManyAsAllowed(_Shards):
+    def test_256_fit_the_usual_limit_of_descriptors_which_the_commands_keep(self):
+        a, = self.begin("a")
+        done = a.run("sh", "-c", "ulimit -Sn 1024; bellwether run --election all --shards 256 -- sh -c 'ulimit -n'")
+        self.assertEqual(done.out.split(), ["1024"] * 256)
 
 
 class Campaign(_Shards):

@@ -18,9 +18,9 @@ export -f run_class
 
 rm -rf "$logs" && mkdir -p "$logs"
 status=0
-# gates_test.py tests .ci/run, not the programs. Like .ci/run, this leaves out the first release.
+# gates_test.py tests .ci/run, not the programs.
 grep -E '^class [A-Z]\w*\(' --exclude gates_test.py tests/{system,integration}/*_test.py |
-    sed -E 's/:class (\w+).*/ \1/; /70c10ed$/d' |
+    sed -E 's/:class (\w+).*/ \1/' |
     xargs --max-lines=1 --max-procs $((3 * $(nproc))) bash -c 'run_class "$@"' - || status=1
 awk '/^Ran [0-9]+ test/ { tests += $2 } END { print tests " tests in " ARGC - 1 " classes" }' "$logs"/*.log
 exit $status
