@@ -4,6 +4,7 @@
 #include <array>
 #include <cstddef>
 #include <map>
+
 #include "protocol/shards.hpp"
 #include "protocol/wording.hpp"
 

@@ -1,16 +1,16 @@
 #include "node/guard/descriptor_limit.hpp"
 
+#include <algorithm>
+#include <atomic>
+#include <cerrno>
+#include <filesystem>
+
 #include <fcntl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include <algorithm>
-#include <atomic>
-#include <cerrno>
-
-#include <filesystem>
 #include "node/guard/read_limit.hpp"
 #include "node/os/descriptor.hpp"
 

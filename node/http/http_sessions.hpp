@@ -6,12 +6,12 @@
 #include <map>
 #include <memory>
 #include <mutex>
-#include <string>
-#include <utility>
-
 #include <optional>
 #include <set>
+#include <string>
+#include <utility>
 #include <vector>
+
 #include "node/http/server.hpp"
 #include "node/sessions/command_access.hpp"
 #include "node/sessions/process_status.hpp"

@@ -1,12 +1,12 @@
 #include "node/http/metrics.hpp"
 
 #include <chrono>
+#include <map>
 #include <optional>
 #include <set>
 
 #include <fmt/format.h>
 
-#include <map>
 #include "protocol/forecast.hpp"
 #include "protocol/history/sentence.hpp"
 #include "protocol/status/findings.hpp"

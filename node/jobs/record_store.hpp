@@ -3,11 +3,11 @@
 
 #include <exception>
 #include <filesystem>
+#include <mutex>
 #include <optional>
+#include <string>
 #include <vector>
 
-#include <mutex>
-#include <string>
 #include "node/jobs/record_file.hpp"
 #include "node/os/mailbox.hpp"
 #include "node/os/worker.hpp"

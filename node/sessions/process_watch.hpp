@@ -1,13 +1,13 @@
 // Watches processes by pidfd. A pid can be reused, but a pidfd stands for one process and reports its end.
 #pragma once
 
+#include <cerrno>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <unordered_map>
 #include <vector>
 
-#include <cerrno>
 #include "node/os/descriptor.hpp"
 
 namespace bellwether::node {

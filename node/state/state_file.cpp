@@ -9,12 +9,11 @@
 #include <vector>
 
 #include <fcntl.h>
-#include <unistd.h>
-
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>
-
 #include <sqlite3.h>
+#include <unistd.h>
+
 #include "node/os/descriptor.hpp"
 #include "node/state/crash_point.hpp"
 #include "node/state/state_directory.hpp"

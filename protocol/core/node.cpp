@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <cassert>
 #include <span>
+#include <tuple>
 #include <utility>
 
-#include <tuple>
 #include "protocol/core/identity.hpp"
 #include "protocol/core/voter_steps.hpp"
 #include "protocol/metadata.hpp"

@@ -5,6 +5,7 @@
 #include <functional>
 #include <tuple>
 #include <utility>
+
 #include "protocol/codec.hpp"
 
 namespace bellwether::protocol::jobs {

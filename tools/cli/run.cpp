@@ -1,6 +1,4 @@
 // bellwether run: runs a command only while this host leads.
-#include <sys/wait.h>
-
 #include <cerrno>
 #include <csignal>
 #include <cstddef>
@@ -14,10 +12,11 @@
 
 #include <poll.h>
 #include <sys/eventfd.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
 #include <unistd.h>
 #include <zmq.hpp>
 
-#include <sys/resource.h>
 #include "client/clock.hpp"
 #include "client/control.hpp"
 #include "node/os/descriptor.hpp"

@@ -1,16 +1,16 @@
 #include "tools/run/attempt.hpp"
 
-#include <sys/wait.h>
-
 #include <algorithm>
 #include <array>
 #include <cmath>
 #include <csignal>
 #include <cstdio>
+#include <system_error>
 #include <utility>
 #include <variant>
 
-#include <system_error>
+#include <sys/wait.h>
+
 #include "client/clock.hpp"
 #include "tools/run/say.hpp"
 

@@ -2,9 +2,11 @@
 // command has ended or leadership is lost, and no process of the command is left.
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -12,8 +14,6 @@
 
 #include <zmq.hpp>
 
-#include <array>
-#include <memory>
 #include "client/session.hpp"
 #include "protocol/shards.hpp"
 #include "protocol/time.hpp"

@@ -1,16 +1,16 @@
 #include "tools/run/guardian.hpp"
 
-#include <sys/socket.h>
-#include <sys/wait.h>
-#include <unistd.h>
-
 #include <cerrno>
 #include <csignal>
+#include <set>
 #include <system_error>
 #include <utility>
 
 #include <fcntl.h>
-#include <set>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
 #include "client/clock.hpp"
 #include "node/os/child.hpp"
 #include "tools/run/children.hpp"

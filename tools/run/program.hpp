@@ -1,17 +1,17 @@
 // Finds the command before this host leads, and forks it before it may run.
 #pragma once
 
-#include <sys/types.h>
-
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include <sys/resource.h>
-#include <optional>
+#include <sys/types.h>
+
 #include "node/os/descriptor.hpp"
 #include "protocol/time.hpp"
 #include "tools/run/signals.hpp"
