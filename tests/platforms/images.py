@@ -24,7 +24,9 @@ class Images(boxes.TestCase):
         derive("python:3.12-slim", "debian:12-slim", "RUN apt-get update && apt-get install --yes "
                "--no-install-recommends python3 && ln -s python3 /usr/bin/python")
         box.sh(boxes.printed("containers.md", "docker build"))
-        derive("bare", "scratch", boxes.printed("containers.md", "COPY --from"))
+        derive("bare", "scratch", boxes.printed("containers.md", f"{DAEMON} /usr/bin/bellwether "))
+        derive("laptop", "python:3.12-slim", boxes.printed("containers.md", f"{DAEMON} /usr/bin/bellwetherd"))
+        self.lead_on_a_laptop(box)
         self.build_dockerfile_of_0_2_0(box)
         # The service also keeps the journal.
         box.sh(r"printf '#!/bin/sh\nexec /job.sh /web.py\n' | install /dev/stdin web")
@@ -42,6 +44,13 @@ class Images(boxes.TestCase):
         (boxes.SHARE / "images.tar").unlink(missing_ok=True)
         box.sh("podman save --multi-image-archive --output /share/images.tar "
                + " ".join(f"docker.io/library/{name}" for name in names))
+
+    def lead_on_a_laptop(self, box):
+        program = "import bellwether\nwith bellwether.lead('jobs', timeout=30) as lead: print('token', lead.token)"
+        for user in 0, 1000:
+            self.assertIn("token 1001", box.sh(f"""docker run --rm --network none --user {user} \\
+                --volume /srv/client/python:/python --workdir /python --env PROGRAM="{program}" laptop \\
+                sh -c 'bellwetherd --dev & python -c "$PROGRAM"'"""))
 
     def build_dockerfile_of_0_2_0(self, box):
         file = harness.run("git", "-C", harness.ROOT, "show", "903320c:packaging/container/web/Dockerfile").out

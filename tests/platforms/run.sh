@@ -80,7 +80,8 @@ share() {
     local share=$lab/share
     rm -rf "${share:?}"/{source,bin,old.deb}
     mkdir -p "$share"/{bin,source/{tools,build/{archives,package}}}
-    tar -C "$root" --exclude mesh.toml --exclude keys -c packaging client/examples tests/platforms | tar -C "$share/source" -x
+    tar -C "$root" --exclude mesh.toml --exclude keys -c packaging client/{examples,python} tests/platforms |
+        tar -C "$share/source" -x
     for script in package release; do echo '#!/bin/sh' | install /dev/stdin "$share/source/tools/$script.sh"; done
     (cd "$share/source/build/archives" && cp "$archive" . && sha256sum ./*.tar.gz >SHA256SUMS)
     cp "$package" "$share/source/build/package/bellwether_new.deb"
