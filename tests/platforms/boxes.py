@@ -2,6 +2,7 @@
 
 import os
 import re
+import shutil
 import time
 import unittest
 from contextlib import contextmanager
@@ -66,6 +67,7 @@ class TestCase(unittest.TestCase):
         JOURNAL.write_text("")
         JOURNAL.chmod(0o666)
         self.addCleanup(lambda: harness.assert_never_two(acts(), "the journal"))
+        self.addCleanup(shutil.copy, JOURNAL, LAB / f"{self.id()}.journal")
 
     def box(self, name, kind, folder=".", logs=":"):
         """With a copy of the repository, in whose `folder` scripts run. The lab keeps what the script `logs` prints."""
