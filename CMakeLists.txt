@@ -187,6 +187,15 @@ if(BELLWETHER_CRASH_POINTS AND TARGET bellwether_node)
     target_compile_definitions(bellwether_node PUBLIC BELLWETHER_CRASH_POINTS)
 endif()
 
+# A library apart from its main, for tests of subcommands. Ninja compiles in the order of this file, so the large
+# libraries come first: the small parts then keep all processors busy until the end.
+bellwether_sources(sources tools/cli/*.cpp tools/cli/*/*.cpp EXCEPT "/main\\.cpp$")
+bellwether_library(
+    bellwether_cli
+    SOURCES ${sources}
+    LINK bellwether_run bellwether_client bellwether_config bellwether_version CLI11::CLI11
+         nlohmann_json::nlohmann_json)
+
 bellwether_sources(sources node/main.cpp)
 bellwether_program(bellwetherd SOURCES ${sources} LINK bellwether_node bellwether_version CLI11::CLI11)
 
@@ -204,13 +213,6 @@ bellwether_programs(
 bellwether_sources(sources tools/run/*.cpp)
 bellwether_library(bellwether_run SOURCES ${sources} LINK bellwether_client bellwether_config)
 
-# A library apart from its main, for tests of subcommands.
-bellwether_sources(sources tools/cli/*.cpp tools/cli/*/*.cpp EXCEPT "/main\\.cpp$")
-bellwether_library(
-    bellwether_cli
-    SOURCES ${sources}
-    LINK bellwether_run bellwether_client bellwether_config bellwether_version CLI11::CLI11
-         nlohmann_json::nlohmann_json)
 bellwether_sources(sources tools/cli/main.cpp)
 bellwether_program(bellwether SOURCES ${sources} LINK bellwether_cli bellwether_client bellwether_config
                    bellwether_version CLI11::CLI11 nlohmann_json::nlohmann_json)
