@@ -170,6 +170,7 @@ void write(MapWriter& map, const Resign& resign) {
     if (resign.exit_status) map.field("status", *resign.exit_status);
     if (resign.failure == Failure::early) map.field("failure", std::string_view{"early"});
     if (resign.failure == Failure::out_of_memory) map.field("failure", std::string_view{"out_of_memory"});
+    if (resign.failure == Failure::stuck) map.field("failure", std::string_view{"stuck"});
 }
 std::string read(const ReceivedMap& map, Resign& resign) {
     std::uint64_t status = 0;
@@ -180,6 +181,7 @@ std::string read(const ReceivedMap& map, Resign& resign) {
     if (!map.read("failure", failure)) return "failure must be a word";
     if (failure == "early") resign.failure = Failure::early;
     if (failure == "out_of_memory") resign.failure = Failure::out_of_memory;
+    if (failure == "stuck") resign.failure = Failure::stuck;
     return map.read("late", resign.late) ? "" : "late must be true or false";
 }
 

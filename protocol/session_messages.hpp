@@ -79,6 +79,7 @@ enum class Failure : std::uint8_t {
     none,
     early,  // A service has ended with status 0 soon after its start, and not for the first time.
     out_of_memory,  // The kernel has killed it.
+    stuck,  // It gave no sign of life for too long.
 };
 
 // The session ends by its own wish: it acts no more, and stands no more.

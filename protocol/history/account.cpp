@@ -113,7 +113,7 @@ void read(MsgpackReader& in, Account& account) {
         if (in.has_more()) account.session_silence = read_span(in);
         if (in.has_more()) account.exit_status = static_cast<std::uint8_t>(in.number(UINT8_MAX));
         if (in.has_more()) account.process_died = in.boolean();
-        if (in.has_more()) account.failure = read_word(in, 3, session::Failure::none);
+        if (in.has_more()) account.failure = read_word(in, 4, session::Failure::none);
         if (in.has_more()) account.shards = static_cast<std::uint16_t>(in.number(UINT16_MAX));
     });
 }

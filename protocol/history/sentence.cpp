@@ -60,6 +60,7 @@ std::string no_majority(const std::string& node, const std::vector<Fate>& lost) 
 std::string failure_of(const std::string& job, const Circumstances& circumstances) {
     using session::Failure;
     if (circumstances.failure == Failure::out_of_memory) return "the kernel killed " + job + memory_ran_out;
+    if (circumstances.failure == Failure::stuck) return job + " was stuck: it gave no sign of life for too long";
     std::string end = job + " ended with status " + std::to_string(circumstances.exit_status);
     if (circumstances.failure != Failure::early) return end;
     return end + ended_early + "; a service must stay in the foreground";
