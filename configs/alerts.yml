@@ -1,12 +1,6 @@
 # Alerts for Prometheus: add this file to its `rule_files`, and scrape the nodes of each mesh as one job (docs/http.md).
 #
-# Each finding of the severity warning or critical (docs/findings.md) is named in an alert, or here:
-#   no_leader, no_candidate, no_process: BellwetherNoLeader says it once for each election, by all nodes together
-#   no_majority, first_boot_waits: BellwetherNoMajority, if it holds for all nodes; else BellwetherLinkDown
-#   node_silent, link_down: BellwetherLinkDown, which names both hosts
-#   no_successor: BellwetherNextFailureMayStopIt
-#   clock_wrong: BellwetherClockOutOfBounds
-#   drained: an operator did that; BellwetherDrainedForLong reminds of it
+# `bellwether status --json` names the alert of each finding (docs/findings.md). Two warnings have none:
 #   service_stopped: an operator did that; with required = true, BellwetherNoLeader fires
 #   leaders_differ: only `bellwether status` finds that, when it asks several nodes
 groups:

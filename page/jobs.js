@@ -6,13 +6,8 @@ function outcomeOf({ result, exit_status: status }) {
   return { outcome: text, isBad: ['failed', 'interrupted', 'claimed', 'unknown'].includes(result) };
 }
 
-// Not all findings have the key `election`. Those of a job name it before their first colon.
-function findingsOfJob(name, findings) {
-  const naming = new RegExp(`\\bthe (run of|job of|job) ${name}( |,|$)`);
-  const headOf = (sentence) => sentence.split(/: | \(/)[0];
-  return findings.map(({ severity, sentence, election }) => ({ severity, election, text: headOf(sentence) }))
-    .filter(({ election, text }) => election === name || naming.test(text));
-}
+const findingsOfJob = (name, findings) => findings.filter(({ elections }) => elections.includes(name))
+  .map(({ severity, sentence }) => ({ severity, text: headlineOf(sentence) }));
 
 function jobsOf({ status, findings }) {
   return status.jobs.map((job) => {

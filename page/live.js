@@ -34,7 +34,7 @@ function drawingOf(mesh) {
   return {
     isLive: true,
     verdict: { critical: 'bad', warning: 'risk' }[worst?.severity] ?? 'good',
-    title: worst ? worst.sentence.split(': ')[0] : leaders,
+    title: worst ? headlineOf(worst.sentence) : leaders,
     text: `${opening}The mesh ${status.cluster} ${forecast}.`,
     findings: mesh.findings,
     leaders: singles.filter((election) => isWanted(election) || !isScheduled(election)).map((election) => ({

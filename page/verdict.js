@@ -11,4 +11,6 @@ function verdict(drawing) {
     ...(items.length > 0 ? [html('ul', { class: 'findings' }, ...items)] : []));
 }
 
+const headlineOf = (sentence) => sentence.split(/: | \(/)[0];
+
 const withCommands = (text) => text.split('`').map((part, index) => (index % 2 ? html('code', {}, part) : part));

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 #include <array>
-#include <set>
+#include <utility>
 
 #include "protocol/status/looks.hpp"
 
@@ -15,23 +15,49 @@ void compare_leaders(Findings& found, const Status& status, const Status& other)
     for (const ElectionStatus& election : status.elections) {
         const ElectionStatus* same = other.find(election.name);
         if (same == nullptr || same->leader == nobody || same->leader == election.leader) continue;
-        found.push_back({Severity::warning, "leaders_differ",
+        found.push_back({"leaders_differ",
                          other.name + " says that " + other.name_of(same->leader) + " leads " + election.name.str(),
                          "if this lasts, `bellwether status --verbose` shows which nodes do not hear each other"});
     }
 }
 
-// A node says of itself what others say of it, and may add details after a colon.
-void drop_repetitions(Findings& found) {
-    std::set<std::string> told;
-    for (const Finding& finding : found) {
-        const std::size_t colon = finding.sentence.find(':');
-        if (colon != std::string::npos) told.insert(finding.sentence.substr(0, colon));
+// A node says of itself what others say of it, and may add details.
+Findings without_repetitions(Findings found) {
+    Findings kept;
+    for (Finding& next : found) {
+        const auto same = std::ranges::find_if(kept, [&](const Finding& told) {
+            const bool has_same_subject = !told.host.empty() && told.host == next.host && told.code == next.code &&
+                                          told.elections == next.elections;
+            return has_same_subject || told.sentence == next.sentence;
+        });
+        if (same == kept.end()) {
+            kept.push_back(std::move(next));
+        } else if (same->sentence.size() < next.sentence.size()) {
+            *same = std::move(next);
+        }
     }
-    std::erase_if(found, [&](const Finding& finding) { return !told.insert(finding.sentence).second; });
+    return kept;
 }
 
 }  // namespace
+
+Finding::Finding(FindingCode kind, std::string what, std::string step)
+    : severity{kind.severity}, code{kind.code}, alert{kind.alert}, sentence{std::move(what)}, remedy{std::move(step)} {}
+
+Finding Finding::as(Severity other) && {
+    severity = other;
+    return std::move(*this);
+}
+
+Finding Finding::on(std::string about_host) && {
+    host = std::move(about_host);
+    return std::move(*this);
+}
+
+Finding Finding::of(std::vector<ElectionName> about_elections) && {
+    elections = std::move(about_elections);
+    return std::move(*this);
+}
 
 std::string_view to_string(Severity severity) {
     constexpr std::array<std::string_view, 3> names{"info", "warning", "critical"};
@@ -44,6 +70,9 @@ void write_findings(MapWriter& map, const Findings& found) {
         entry.field("severity", to_string(finding.severity));
         entry.field("sentence", finding.sentence);
         entry.field("remedy", finding.remedy);
+        entry.list("elections", finding.elections);
+        const bool has_alert = finding.severity != Severity::info && !finding.alert.empty();
+        entry.name_or_nil("alert", has_alert ? "Bellwether" + std::string{finding.alert} : "");
     });
 }
 
@@ -78,7 +107,7 @@ Findings findings(const Status& status, const std::vector<const Status*>& others
     look_at_successors(found, status);
     look_at_waits(found, status);
     look_at_heartbeat(found, status);
-    drop_repetitions(found);
+    found = without_repetitions(std::move(found));
     std::stable_sort(found.begin(), found.end(),
                      [](const Finding& a, const Finding& b) { return a.severity > b.severity; });
     return found;

@@ -1,5 +1,5 @@
 // What is wrong in a mesh. This is the only place that judges it: the command line, /mesh, the page and the metrics
-// show what findings() returns. docs/findings.md lists the codes.
+// show what findings() returns. codes.hpp has the kinds.
 #pragma once
 
 #include <cstddef>
@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "protocol/status.hpp"
+#include "protocol/status/codes.hpp"
 #include "protocol/wire/map_writer.hpp"
 
 namespace bellwether::protocol {
@@ -19,19 +20,26 @@ inline constexpr const char* has_wrong_key =
     "wrong key: its secret key does not belong to its public_key in the configuration";
 inline constexpr const char* does_not_answer = "takes connections and does not answer: its daemon hangs or was stopped";
 
-enum class Severity : std::uint8_t {
-    info,      // Worth knowing, and no fault.
-    warning,   // There are leaders, but a fault needs a person, or the next failure would end a leadership.
-    critical,  // An election lacks a leader, or may have two.
-};
 [[nodiscard]] std::string_view to_string(Severity severity);
 
 struct Finding {
-    Severity severity{};
-    std::string code{};      // For alerts and scripts, so it never changes.
-    std::string sentence{};  // What is wrong. Up to its first colon, it is fit for a headline.
-    std::string remedy{};    // What to do; "" if nothing needs to be done.
-    bool is_unsafe{};  // It is not that a leader lacks: leaders or their tokens cannot be trusted.
+    Finding(FindingCode kind, std::string what, std::string step = {});
+
+    // The same finding, with one thing changed.
+    [[nodiscard]] Finding as(Severity other) &&;
+    [[nodiscard]] Finding on(std::string about_host) &&;
+    [[nodiscard]] Finding of(std::vector<ElectionName> about_elections) &&;
+
+    // It is not that a leader lacks: leaders or their tokens cannot be trusted.
+    [[nodiscard]] bool is_unsafe() const { return alert == "InDanger"; }
+
+    Severity severity;
+    std::string code;
+    std::string_view alert;
+    std::string sentence;  // What is wrong. Up to its first colon, it is fit for a headline.
+    std::string remedy;    // What to do; "" if nothing needs to be done.
+    std::string host{};    // Only where that host may tell the same with more details.
+    std::vector<ElectionName> elections{};
     std::string election{};  // For an alert to name. Codes of 0.2.0 have none, so their metrics keep their labels.
 };
 using Findings = std::vector<Finding>;

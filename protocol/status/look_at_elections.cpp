@@ -88,16 +88,15 @@ Finding without_leader(const Status& status, const ElectionGroup& group) {
     const ElectionStatus& election = known != nullptr ? *known : not_begun;
     const std::string lack = group.label + (group.elections.size() == 1 ? " has" : " have") + " no leader";
     if (!status.has_applicant(election)) {
-        return {Severity::critical, "no_process", lack + ": it is required, and no process is a candidate",
+        return {"no_process", lack + ": it is required, and no process is a candidate",
                 "start the service; `bellwether why --election " + election.name.str() + "` says how it ended"};
     }
     if (election.candidates.empty() && !status.is_of_first_release) {
-        return {Severity::critical, "no_candidate", lack + ", as no node may lead: " + excuses(status, election),
+        return {"no_candidate", lack + ", as no node may lead: " + excuses(status, election),
                 "remove the obstacle on one of these hosts; `bellwether undrain` ends a drain"};
     }
     const bool knows_why = status.voter && !election.hindrance.empty();
-    return {Severity::critical, "no_leader",
-            lack + (knows_why ? ": " + status.name + " says that " + election.hindrance : ""),
+    return {"no_leader", lack + (knows_why ? ": " + status.name + " says that " + election.hindrance : ""),
             "if this lasts, `bellwether status` on the other hosts says what keeps them from leading"};
 }
 
@@ -106,7 +105,7 @@ Finding without_leader(const Status& status, const ElectionGroup& group) {
 void look_at_leaders(Findings& found, const Status& status) {
     if (!status.first_boot_waits_for.empty()) {
         found.push_back(
-            {Severity::critical, "first_boot_waits",
+            {"first_boot_waits",
              "the first start of the mesh waits for " + joined(status.names_of(status.first_boot_waits_for)),
              "start them with this file and its keys. Only if this mesh has never run, you may found it with a file "
              "without them, and add them later with `bellwether member add`"});
@@ -116,10 +115,11 @@ void look_at_leaders(Findings& found, const Status& status) {
     if (linked < status.quorum) {
         const bool is_only_starting =
             status.voter && status.quarantine_left > Duration{} && status.voters_up() + 1 >= status.quorum;
-        found.push_back({follows_all_leaders(status) ? Severity::warning : Severity::critical, "no_majority",
+        found.push_back({"no_majority",
                          status.name + " is linked to no majority: " + amount(linked, "voter") + " of " +
                              text(status.voters) + ", and " + text(status.quorum) + " are needed",
                          is_only_starting ? "wait until this node votes" : remedy_for_no_majority(status)});
+        if (follows_all_leaders(status)) found.back().severity = Severity::warning;
         return;
     }
     std::vector<ElectionName> leaderless;
@@ -146,8 +146,7 @@ void look_at_successors(Findings& found, const Status& status) {
                 elections.push_back(ElectionName::parse(change.election).value_or(ElectionName{}));
         }
         if (elections.empty()) continue;
-        found.push_back({Severity::warning, "no_successor",
-                         "only " + death.host + " may lead " + status.label_of(elections),
+        found.push_back({"no_successor", "only " + death.host + " may lead " + status.label_of(elections),
                          "let another host lead: start the job there, undrain it, or give it a priority above 0"});
     }
 }
@@ -161,7 +160,7 @@ void look_at_waits(Findings& found, const Status& status) {
         for (const auto& [label, elections] : status.grouped(names)) {
             const ElectionStatus& first = *status.find(elections.front());
             found.push_back(
-                {Severity::info, "preemption_waits",
+                {"preemption_waits",
                  status.name_of(id) + " has lost the lead before, so it waits" + for_more(first.preemption_wait) +
                      " before it takes over " + label,
                  "`bellwether transfer " + status.name_of(id) + " --election " + first.name.str() + "` ends the wait"});
@@ -181,7 +180,7 @@ void look_at_shard_counts(Findings& found, const Status& status) {
         for (const auto& [shards, names] : hosts) {
             const bool is_known = is_whole || shards != set.shards;
             found.push_back(
-                {Severity::warning, "shard_counts_differ",
+                {"shard_counts_differ",
                  set.name.str() + " is led " + (is_known ? as(is_whole ? 0 : set.shards) : "with another count") +
                      ", so it does not start " + as(shards) + " on " + joined({names.begin(), names.end()}),
                  "give all hosts the same count; the new one begins a lease after the old one has stopped"});

@@ -16,27 +16,27 @@ namespace {
 
 // A % stands for the name of the host.
 struct TroubleWords {
-    std::string_view code;
-    Severity severity;
+    FindingCode kind;
     std::string_view sentence;
     std::string_view remedy;
 };
 
-constexpr std::array<TroubleWords, 7> known_troubles{{
-    {"disk_full", Severity::warning, "the disk of % is full, so it records no scheduled job",
+constexpr auto known_troubles = std::to_array<TroubleWords>({
+    {"disk_full", "the disk of % is full, so it records no scheduled job",
      "make room on the file system of the state directory of %"},
-    {"disk_fails", Severity::warning, "the disk of % cannot be written, so its next vote ends its daemon",
+    {"disk_fails", "the disk of % cannot be written, so its next vote ends its daemon",
      "make the state directory of % writable again"},
-    {"slow_disk", Severity::warning, "the disk of % is too slow, so its votes come too late",
+    {"slow_disk", "the disk of % is too slow, so its votes come too late",
      "take load off that disk, use a faster one, or raise timing.lease on all nodes"},
-    {"state_deleted", Severity::warning, "the state of % was deleted, so it forgets its votes when it restarts",
+    {"state_deleted", "the state of % was deleted, so it forgets its votes when it restarts",
      "restart the daemon of % while all other voters are up"},
-    {"reload_refused", Severity::warning, "% has refused its changed files, and keeps its old settings and keys",
+    {"reload_refused", "% has refused its changed files, and keeps its old settings and keys",
      "correct that before the daemon restarts, and reload"},
-    {"limit_near", Severity::warning, "% is near a limit", "raise that limit on %, and restart its daemon"},
-    {"no_pidfd", Severity::info, "% cannot watch processes, so the next leader waits for the lease of one that dies",
+    {"limit_near", "% is near a limit", "raise that limit on %, and restart its daemon"},
+    {"no_pidfd", "% cannot watch processes, so the next leader waits for the lease of one that dies",
      "use Linux 5.3 or later on %, and let its container call pidfd_open"},
-}};
+});
+constexpr TroubleWords unknown_trouble{"host_trouble", "% reports a fault", ""};
 
 std::string about_host(const std::string& host, std::string_view pattern) {
     std::string words{pattern};
@@ -48,7 +48,7 @@ void look_at_report(Findings& found, const Status& status, const std::string& ho
     for (const Trouble& trouble : report.troubles) found.push_back(finding_of(host, trouble));
     if (host == status.name || report.unreached.empty()) return;  // Of its own connections a node knows more.
     const std::string others = joined(status.names_of(report.unreached));
-    found.push_back({Severity::warning, "connection_fails", host + " cannot reach the vote port of " + others,
+    found.push_back({"connection_fails", host + " cannot reach the vote port of " + others,
                      "check the firewall for both ports of " + others + "; `bellwether status` on " + host +
                          " says what the connection does"});
 }
@@ -80,7 +80,7 @@ void compare_times(Findings& found, const HostTime& judged, const HostTime& trus
     const auto& [witness, right] = trusted;
     if (between(time, right) < tolerance_s) return;
     const std::string minutes = std::to_string((between(time, right) + 30) / 60) + " min";
-    found.push_back({Severity::warning, "time_differs",
+    found.push_back({"time_differs",
                      "the clock of " + host + " is " + minutes + (time > right ? " ahead of" : " behind") +
                          " that of " + witness + ", and scheduled jobs need the time of day within 5 min",
                      "set the clock that is wrong, and let NTP keep it right"});
@@ -95,12 +95,10 @@ void look_at_times_of_day(Findings& found, const Status& status) {
 }  // namespace
 
 Finding finding_of(const std::string& host, const Trouble& trouble) {
-    const auto* known = std::ranges::find(known_troubles, trouble.code, &TroubleWords::code);
-    const TroubleWords words = known != known_troubles.end()
-                                   ? *known
-                                   : TroubleWords{"host_trouble", Severity::warning, "% reports a fault", ""};
-    return {words.severity, std::string{words.code},
-            about_host(host, words.sentence) + (trouble.text.empty() ? "" : ": " + trouble.text),
+    const auto* known =
+        std::ranges::find(known_troubles, trouble.code, [](const auto& each) { return each.kind.code; });
+    const TroubleWords& words = known != known_troubles.end() ? *known : unknown_trouble;
+    return {words.kind, about_host(host, words.sentence) + (trouble.text.empty() ? "" : ": " + trouble.text),
             about_host(host, words.remedy)};
 }
 
@@ -112,7 +110,7 @@ void look_at_own_host(Findings& found, const Status& status) {
     look_at_report(found, status, status.name, status.report);
     const auto look_at_limit = [&](std::size_t used, std::size_t limit, const std::string& what) {
         if (10 * used < 9 * limit) return;
-        found.push_back({Severity::warning, "limit_near",
+        found.push_back({"limit_near",
                          status.name + " is near a limit: it has " + text(used) + " " + what + " of " + text(limit),
                          "use fewer names or shards, or a second mesh"});
     };
@@ -133,7 +131,7 @@ void look_at_other_hosts(Findings& found, const Status& status) {
         if (peer.other_mesh) continue;
         if (status.hears(peer)) look_at_report(found, status, peer.name, peer.report);
         if (peer.crashes < too_many_crashes) continue;
-        found.push_back({Severity::warning, "node_crashes",
+        found.push_back({"node_crashes",
                          "the daemon of " + peer.name + " keeps crashing: " + amount(peer.crashes, "time") + " in " +
                              text(crash_memory),
                          "the logs of that host say why; after the repair, restart its daemon to end this finding"});

@@ -41,18 +41,18 @@ std::string remedy_for_silent(const Status& status, const PeerStatus& peer, bool
 
 Finding silent_peer(const Status& status, const PeerStatus& peer) {
     if (const std::string remedy = remedy_for_running(status, peer); !remedy.empty()) {
-        return {Severity::warning, "node_silent", peer.name + " runs, and is not heard: " + peer.hindrance, remedy};
+        return {"node_silent", peer.name + " runs, and is not heard: " + peer.hindrance, remedy};
     }
     const auto disk = std::ranges::find(peer.report.troubles, "disk_fails", &Trouble::code);
     if (disk != peer.report.troubles.end()) {
-        return {Severity::warning, "node_silent", silence_of(peer) + ", and its disk cannot be written: " + disk->text,
+        return {"node_silent", silence_of(peer) + ", and its disk cannot be written: " + disk->text,
                 finding_of(peer.name, *disk).remedy + ", and start its daemon"};
     }
     const auto listener = std::find_if(status.peers.begin(), status.peers.end(), [&](const PeerStatus& other) {
         return status.hears(other) && other.acknowledges(peer.id);
     });
     const bool runs = listener != status.peers.end();
-    return {Severity::warning, "node_silent",
+    return {"node_silent",
             silence_of(peer) + (runs ? ", though " + listener->name + " hears it" : "") + after_colon(peer.hindrance),
             remedy_for_silent(status, peer, runs)};
 }
@@ -71,7 +71,7 @@ std::vector<std::string> unheard_by(const Status& status, const PeerStatus& peer
 Finding new_disk(const std::string& name, const Status& status) {
     const auto is_new = [](const PeerStatus& peer) { return !peer.voter || peer.new_state; };
     if (status.new_state && std::all_of(status.peers.begin(), status.peers.end(), is_new)) {
-        return {Severity::warning, "new_disk",
+        return {"new_disk",
                 name +
                     " does not vote: all disks are new, and either the file says established = true, or a voter that "
                     "runs refuses this node",
@@ -90,32 +90,32 @@ Finding new_disk(const std::string& name, const Status& status) {
     if (is_first_start && new_disks < status.quorum) {
         needed += ", or any " + text(status.quorum - 1) + " if this is the first start of the mesh";
     }
-    return {Severity::warning, "new_disk", name + " does not vote: its disk is new, so it must first hear " + needed,
+    return {"new_disk", name + " does not vote: its disk is new, so it must first hear " + needed,
             "start the other voters"};
 }
 
 Finding cloned_node(const std::string& name, const std::vector<std::string>& addresses) {
-    return {Severity::warning, "clone", "two daemons run as " + name + ", on " + joined(addresses),
-            "stop the one that is not meant"};
+    return {"clone", "two daemons run as " + name + ", on " + joined(addresses), "stop the one that is not meant"};
 }
 
 Finding drained_node(const std::string& name, bool stays) {
-    return {Severity::warning, "drained", name + " is drained" + (stays ? " until `bellwether undrain`" : ""),
-            "after the maintenance, run `bellwether undrain` on " + name};
+    return Finding{"drained", name + " is drained" + (stays ? " until `bellwether undrain`" : ""),
+                   "after the maintenance, run `bellwether undrain` on " + name}
+        .on(name);
 }
 
 Finding unfit_host(const std::string& name, const std::string& output) {
-    return {Severity::warning, "host_check_fails", name + " does not pass its check" + after_colon(output),
-            "repair what the command of [health] tests on " + name};
+    return Finding{"host_check_fails", name + " does not pass its check" + after_colon(output),
+                   "repair what the command of [health] tests on " + name}
+        .on(name);
 }
 
 void look_at_settings(Findings& found, const Status& status, const PeerStatus& peer) {
     const std::string remedy = "give all hosts the same file, and run `bellwether reload` on each";
     if (!peer.same_membership) {
-        found.push_back({Severity::warning, "voters_differ",
-                         peer.name + " has another list of voters than " + status.name, remedy});
+        found.push_back({"voters_differ", peer.name + " has another list of voters than " + status.name, remedy});
     } else if (!peer.same_config) {
-        found.push_back({Severity::warning, "settings_differ",
+        found.push_back({"settings_differ",
                          peer.name + " has other settings than " + status.name + after_colon(joined(peer.differences)),
                          remedy});
     }
@@ -126,14 +126,14 @@ void look_at_peer(Findings& found, const Status& status, const PeerStatus& peer)
     if (!status.hears(peer)) return found.push_back(silent_peer(status, peer));
     if (!peer.hindrance.empty()) {
         found.push_back(
-            {Severity::warning, "connection_fails", "a connection fails to " + peer.name + ": " + peer.hindrance,
+            {"connection_fails", "a connection fails to " + peer.name + ": " + peer.hindrance,
              "check the addresses and the key of " + peer.name + ", and the firewall for both of its ports"});
     }
     if (!peer.namesakes.empty()) found.push_back(cloned_node(peer.name, peer.namesakes));
     if (!peer.voter) return;  // It is about to become one, and `change` says what that waits for.
     const bool is_starting = peer.quarantine || status.quarantine_left > Duration{};
     if (const auto unheard = unheard_by(status, peer); peer.same_membership && !is_starting && !unheard.empty()) {
-        found.push_back({Severity::warning, "link_down", peer.name + " does not hear " + joined(unheard),
+        found.push_back({"link_down", peer.name + " does not hear " + joined(unheard),
                          "`bellwether status` on " + peer.name + " says what is wrong with the connection"});
     }
     look_at_settings(found, status, peer);
@@ -158,7 +158,7 @@ std::vector<std::string> ignoring(const Status& status) {
 void look_at_own_name(Findings& found, const Status& status) {
     if (!status.namesakes.empty()) found.push_back(cloned_node(status.name, status.namesakes));
     if (const auto names = ignoring(status); !names.empty() && status.namesakes.empty()) {
-        found.push_back({Severity::warning, "old_state",
+        found.push_back({"old_state",
                          status.name + " is ignored by " + joined(names) +
                              ": its state is an old copy, and its time of day is behind",
                          "set the time of day of " + status.name + " right, and restart its daemon"});
@@ -168,13 +168,12 @@ void look_at_own_name(Findings& found, const Status& status) {
 // The voters change step by step while the mesh leads.
 void look_at_voters(Findings& found, const Status& status) {
     if (status.change.empty()) return;
-    found.push_back({Severity::info, "voters_change", "the voters change: " + status.change});
+    found.push_back({"voters_change", "the voters change: " + status.change});
     std::vector<std::string> unknown = status.names_of(status.voter_list);
     std::erase_if(unknown,
                   [](const std::string& voter) { return !voter.starts_with("node "); });  // No name has a blank.
     if (unknown.empty()) return;
-    found.push_back({Severity::warning, "file_lacks_voters",
-                     "the configuration of " + status.name + " lacks voters of the mesh",
+    found.push_back({"file_lacks_voters", "the configuration of " + status.name + " lacks voters of the mesh",
                      "write " + joined(unknown) + " into it with role = \"observer\", until the change is done"});
 }
 
@@ -186,7 +185,7 @@ void look_at_self(Findings& found, const Status& status) {
     const std::string& name = status.name;
     if (status.draining) found.push_back(drained_node(name, status.stays_drained));
     if (!status.waiting_for_restart.empty()) {
-        found.push_back({Severity::warning, "restart_needed",
+        found.push_back({"restart_needed",
                          name + " must be restarted for new settings: " + joined(status.waiting_for_restart),
                          "`bellwether reload` says in which order"});
     }
@@ -194,16 +193,14 @@ void look_at_self(Findings& found, const Status& status) {
         found.push_back(finding_of(name, {"reload_refused", status.refused_reload}));
     }
     if (status.condition.health != Health::passes) found.push_back(unfit_host(name, status.condition.text));
-    if (status.leaving) found.push_back({Severity::info, "shutting_down", name + " is shutting down"});
+    if (status.leaving) found.push_back({"shutting_down", name + " is shutting down"});
     for (const ElectionStatus& election : status.elections) {
         if (election.stays_out == Duration{} || election.leader == status.self) continue;
-        found.push_back(
-            {Severity::info, "stepped_down",
-             name + " stepped down from " + election.name.str() + ", and stays out" + for_more(election.stays_out)});
+        found.push_back({"stepped_down", name + " stepped down from " + election.name.str() + ", and stays out" +
+                                             for_more(election.stays_out)});
     }
     if (status.voter && status.quarantine_left > Duration{}) {
-        found.push_back(
-            {Severity::info, "starting", name + " has just started, and votes in " + text(status.quarantine_left)});
+        found.push_back({"starting", name + " has just started, and votes in " + text(status.quarantine_left)});
     } else if (status.new_state && status.first_boot_waits_for.empty() && ignoring(status).empty()) {
         found.push_back(new_disk(name, status));
     }

@@ -9,13 +9,12 @@ namespace bellwether::protocol {
 namespace {
 
 Finding of_other_mesh(const Status& status, const PeerStatus& peer) {
-    return {Severity::critical, "other_mesh",
+    return {"other_mesh",
             peer.name + " has the state of another mesh than " + status.name + ": both are named " + status.cluster +
                 ", and they ignore each other, so each may have a leader",
             "stop the daemon whose state came from elsewhere or is the younger one, delete its state directory, and "
             "start it again. If resources have seen its tokens, add --tokens-above the highest, and then restart the "
-            "other daemons one by one, so that each leader gets a higher token",
-            /*is_unsafe=*/true};
+            "other daemons one by one, so that each leader gets a higher token"};
 }
 
 constexpr const char* remedy_for_rivals =
@@ -25,11 +24,10 @@ constexpr const char* remedy_for_rivals =
 
 Finding of_rival_list(const Status& status, const PeerStatus& peer) {
     const std::string theirs = peer.voter_list.empty() ? "other voters" : joined(status.names_of(peer.voter_list));
-    return {Severity::critical, "rival_voters",
+    return {"rival_voters",
             peer.name + " has a rival list of voters, so two nodes may lead: it counts " + theirs + ", while " +
                 status.name + " counts " + joined(status.names_of(status.voter_list)),
-            remedy_for_rivals,
-            /*is_unsafe=*/true};
+            remedy_for_rivals};
 }
 
 // With keys, a rival list cannot be heard. It shows as a voter that runs with a file without this majority.
@@ -42,12 +40,11 @@ bool shuts_majority_out(const Status& status, const PeerStatus& peer) {
 }
 
 Finding of_unheard_rival(const Status& status, const PeerStatus& peer) {
-    return {Severity::critical, "rival_voters",
+    return {"rival_voters",
             peer.name + " runs apart from the majority, so two nodes may lead: it refuses the key of " + status.name +
                 ", and no voter hears it",
             "if `bellwether status` on " + peer.name + " shows no leader, give it the present file; otherwise " +
-                remedy_for_rivals,
-            /*is_unsafe=*/true};
+                remedy_for_rivals};
 }
 
 // A node that has heard the higher token since its start follows no lower one, so it knows no leader.
@@ -56,12 +53,11 @@ Finding of_fallen_token(const Status& status, const ElectionStatus& election) {
     const std::string leader = is_known ? status.name_of(election.leader) : "the host that leads";
     const std::string claim =
         is_known ? leader + " leads with " + text(election.token) : "a node leads with a lower one";
-    return {Severity::critical, "token_fell",
+    return {"token_fell",
             "the token of " + election.name.str() + " has fallen: " + claim + ", and a voter knew " +
                 text(election.fallen_from) + " before",
             "run `bellwether stepdown --election " + election.name.str() + "` on " + leader +
-                ", or restart the job if no other host has one: the next token is above both",
-            /*is_unsafe=*/true};
+                ", or restart the job if no other host has one: the next token is above both"};
 }
 
 }  // namespace

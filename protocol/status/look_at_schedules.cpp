@@ -1,4 +1,5 @@
 #include <chrono>
+#include <span>
 #include <string>
 
 #include "protocol/jobs/slot.hpp"
@@ -9,8 +10,8 @@ namespace bellwether::protocol {
 namespace {
 
 // A node that cannot ask the others does not know whether one of them has run the job.
-Finding of_job(const JobStatus& job, const char* code, const std::string& sentence, const std::string& first_step) {
-    Finding finding{Severity::warning, code, sentence, first_step};
+Finding of_job(const JobStatus& job, FindingCode code, const std::string& sentence, const std::string& first_step) {
+    Finding finding{code, sentence, first_step};
     if (finding.code != "last_run_failed") finding.election = job.election.str();
     if (job.is_uncertain) {
         finding.sentence += " (as far as this node knows: it cannot ask a majority)";
@@ -68,17 +69,16 @@ bool delays_handover(const Status& status, const JobStatus& job) {
 void look_at_callers(Findings& found, const Status& status, const JobStatus& job) {
     const std::string name = job.election.str();
     for (const std::string& obstacle : job.obstacles) {
-        found.push_back({Severity::warning, "job_check_fails",
-                         "the job " + job.election.str() + " cannot start " + obstacle,
+        found.push_back({"job_check_fails", "the job " + job.election.str() + " cannot start " + obstacle,
                          "install the command there; its next call ends this"});
     }
     if (job.callers.size() == 1 && status.voters > 1) {
-        found.push_back({Severity::info, "job_on_one_host",
+        found.push_back({"job_on_one_host",
                          "only " + job.callers.front() + " calls the job " + name + ", which stops if that host fails",
                          "put the same line into the crontab of the other hosts"});
     }
     if (job.disagreement.empty()) return;
-    found.push_back({Severity::warning, "job_schedules_differ", "the job " + name + " is called " + job.disagreement,
+    found.push_back({"job_schedules_differ", "the job " + name + " is called " + job.disagreement,
                      "use the same --once-per and the same time zone on all hosts"});
 }
 
@@ -87,12 +87,15 @@ void look_at_callers(Findings& found, const Status& status, const JobStatus& job
 void look_at_schedules(Findings& found, const Status& status) {
     const bool knows_what_is_due = !is_clock_ahead(status);  // Else it would have a run repeated that has succeeded.
     for (const JobStatus& job : status.jobs) {
+        const std::size_t before = found.size();
         look_at_last_run(found, status, job);
         if (knows_what_is_due) look_at_due_runs(found, job);
         look_at_callers(found, status, job);
-        if (!delays_handover(status, job)) continue;
-        found.push_back({Severity::info, "handover_waits",
-                         status.name + " hands " + job.election.str() + " over only when its job has ended"});
+        if (delays_handover(status, job)) {
+            found.push_back(
+                {"handover_waits", status.name + " hands " + job.election.str() + " over only when its job has ended"});
+        }
+        for (Finding& finding : std::span{found}.subspan(before)) finding.elections = {job.election};
     }
 }
 

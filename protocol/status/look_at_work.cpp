@@ -12,10 +12,12 @@ namespace bellwether::protocol {
 namespace {
 
 Finding failing_job(const ElectionGroup& job, const std::string& host, const std::string& output) {
-    return {Severity::warning, "job_check_fails",
-            (job.elections.size() == 1 ? "the job " : "the job of ") + job.label + " does not pass its check on " +
-                host + (output.empty() ? "" : ": " + output),
-            "repair what the check of the job tests on " + host};
+    return Finding{"job_check_fails",
+                   (job.elections.size() == 1 ? "the job " : "the job of ") + job.label +
+                       " does not pass its check on " + host + (output.empty() ? "" : ": " + output),
+                   "repair what the check of the job tests on " + host}
+        .on(host)
+        .of(job.elections);
 }
 
 // One death of a daemon is what a mesh is there for. It needs a person if it took a job along, or happens again.
@@ -54,23 +56,22 @@ Finding finding_of(const Status& status, const Loss& loss) {
     const std::string steadier =
         "if this happens again, take load off the host, repair the network, or raise timing.lease";
     switch (loss.kind) {
-        case LossKind::job_killed:
-            return {Severity::warning, "job_killed", "the job of " + which + " was killed " + when, steadier};
+        case LossKind::job_killed: return {"job_killed", "the job of " + which + " was killed " + when, steadier};
         case LossKind::job_froze:
-            return {Severity::warning, "job_froze", "the job of " + which + " froze " + when,
+            return {"job_froze", "the job of " + which + " froze " + when,
                     "find out what has stopped or blocked that process"};
         case LossKind::job_failed:
-            return {Severity::warning, "job_failed", "the job of " + which + " failed " + when,
-                    remedy_for_failure(loss)};
+            return {"job_failed", "the job of " + which + " failed " + when, remedy_for_failure(loss)};
         case LossKind::job_died:  // A deployment may end one or two like that.
-            return {loss.times < 3 ? Severity::info : Severity::warning, "job_died",
-                    "the job of " + which + " died " + when, "the log of that process, or of the kernel, says why"};
+            return Finding{"job_died", "the job of " + which + " died " + when,
+                           "the log of that process, or of the kernel, says why"}
+                .as(loss.times < 3 ? Severity::info : Severity::warning);
         case LossKind::lease_lost:
-            return {Severity::warning, "lease_lost", "the leader of " + which + " lost its lease " + when, steadier};
+            return {"lease_lost", "the leader of " + which + " lost its lease " + when, steadier};
         case LossKind::leader_died: break;
     }
-    return {is_plain_failover(status, loss) ? Severity::info : Severity::warning, "leader_died",
-            "the leader of " + which + " died " + when, "the logs of that host say why"};
+    return Finding{"leader_died", "the leader of " + which + " died " + when, "the logs of that host say why"}.as(
+        is_plain_failover(status, loss) ? Severity::info : Severity::warning);
 }
 
 // The finding on the last run of a scheduled job ends with its next success, and not minutes later.
@@ -94,11 +95,10 @@ void look_at_services(Findings& found, const Status& status) {
         const ElectionStatus& first = *status.find(elections.front());
         const std::string lack = (elections.size() == 1 ? "the service " : "the service of ") + label + " runs nowhere";
         if (first.service == Service::stopped) {
-            found.push_back({Severity::warning, "service_stopped", lack + ": its last process was stopped in order",
+            found.push_back({"service_stopped", lack + ": its last process was stopped in order",
                              "start it again; if it is retired, this ends after " + text(forget_after)});
         } else {
-            found.push_back({Severity::warning, "service_gone", lack + ": its last process is gone",
-                             remedy_for_gone(status, first.name)});
+            found.push_back({"service_gone", lack + ": its last process is gone", remedy_for_gone(status, first.name)});
         }
         found.back().election = first.name.str();
     }
@@ -121,7 +121,7 @@ void look_at_job_checks(Findings& found, const Status& status) {
 
 void look_at_losses(Findings& found, const Status& status) {
     for (const Loss& loss : status.losses) {
-        if (!is_told_by_last_runs(status, loss)) found.push_back(finding_of(status, loss));
+        if (!is_told_by_last_runs(status, loss)) found.push_back(finding_of(status, loss).of(loss.elections));
     }
 }
 

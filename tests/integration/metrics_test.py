@@ -55,16 +55,22 @@ class Metrics(harness.TestCase):
                   "exp_samples": [{"labels": '{alertname="BellwetherNoLeader", election="default"}', "value": 1}]}
         self.try_alerts(series, firing)
 
-    def test_each_warning_has_an_alert_or_a_reason(self):
+    def test_each_finding_fires_the_alert_of_its_row(self):
+        rows = re.findall(r'{"(\w+)", +Severity::(\w+), +"(\w*)"}', (ROOT / "protocol/status/codes.hpp").read_text())
         page = (ROOT / "docs/findings.md").read_text()
-        codes = set(re.findall(r"(?m)^\| `(\w+)` \|", page[:page.index("## `info`")]))
-        excused = set(", ".join(re.findall(r"(?m)^#   ([\w, ]+): \S", ALERTS.read_text())).split(", "))
-        self.assertLessEqual(excused, codes)
-        series = [{"series": f'bellwether_finding{{job="{code}",code="{code}",severity="warning"}}', "values": "1x20"}
-                  for code in codes]
-        firing = {"expr": 'group by (job) (ALERTS{alertstate="firing"})', "eval_time": "20m",
-                  "exp_samples": [{"labels": f'{{job="{code}"}}', "value": 1} for code in codes - excused]}
-        self.try_alerts(series, firing)
+        documented = {(code, part.split("`")[1]) for part in page.split("\n## ")[1:]
+                      for code in re.findall(r"(?m)^\| `(\w+)` \|", part)}
+        self.assertEqual(documented, {(code, severity) for code, severity, _ in rows})
+        rules = dict(re.findall(r"(?s)- alert: Bellwether(\w+)(.*?)annotations:", ALERTS.read_text()))
+        self.assertLessEqual(set("|".join(re.findall(r'code=~?"([\w|]+)"', ALERTS.read_text())).split("|")),
+                             {code for code, _, _ in rows})
+        series = [{"series": f'bellwether_finding{{job="{code}",code="{code}",severity="{severity}"}}',
+                   "values": "1x20"} for code, severity, _ in rows]
+        # The other alerts read the numbers behind a finding, which daemons of all versions have.
+        expected = [{"labels": f'{{job="{code}",alertname="Bellwether{alert}"}}', "value": 1}
+                    for code, _, alert in rows if alert and "bellwether_finding" in rules[alert]]
+        self.try_alerts(series, {"expr": 'group by (job, alertname) (ALERTS{alertstate="firing"})', "eval_time": "20m",
+                                 "exp_samples": expected})
 
     def test_each_alert_fires_when_it_should(self):
         harness.run("promtool", "check", "rules", ALERTS)

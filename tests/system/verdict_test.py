@@ -372,15 +372,5 @@ class RollingRestart(_Probes):
         self.until_ready(a)
 
 
-class Manual(harness.TestCase):
-    def test_it_lists_each_code_and_the_alerts_know_no_other(self):
-        source = "".join(path.read_text() for path in (harness.ROOT / "protocol/status").glob("*.cpp"))
-        codes = set(re.findall(r'(?:Severity::\w+|of_job\(\s*job),\s+"(\w+)"', source))
-        codes |= set(re.findall(r'"(\w+)",\s+Severity::', source))
-        self.assertEqual(set(re.findall(r"(?m)^\| `(\w+)` \|", (harness.ROOT / "docs/findings.md").read_text())), codes)
-        watched = re.findall(r'code=~?"([\w|]+)"', (harness.ROOT / "configs/alerts.yml").read_text())
-        self.assertLessEqual(set("|".join(watched).split("|")), codes)
-
-
 if __name__ == "__main__":
     harness.main()

@@ -129,7 +129,7 @@ Summary summary_of(const std::vector<Account>& accounts, const MeshForecast* for
 
 std::string headline(const std::string& cluster, const Summary& summary, const Screen& screen, bool all) {
     const SeverityLook& look = severity_looks.at(static_cast<std::size_t>(summary.severity));
-    const bool is_unsafe = !summary.findings.empty() && summary.findings.front().is_unsafe;
+    const bool is_unsafe = !summary.findings.empty() && summary.findings.front().is_unsafe();
     const std::string verdict = cluster + std::string{is_unsafe ? " is in danger" : look.verdict};
     const std::string line = wrapped(verdict + ": " + summary.facts, text_width(screen, 2), 2);
     // Colours count for no column, so they come after the line was broken.
