@@ -146,8 +146,9 @@ add_test(NAME tidy_test COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/tidy_test.
 set_tests_properties(python_client_tests tidy_test PROPERTIES LABELS unit TIMEOUT 120)
 
 # Each class of these files is a test, unless its name begins with an underscore. They take longest, so they start first.
-foreach(kind IN ITEMS system integration)
-    bellwether_sources(files tests/${kind}/*_test.py)
+# The folder is its kind; in the drill, its base class is.
+foreach(folder IN ITEMS system integration drill)
+    bellwether_sources(files tests/${folder}/*_test.py)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${files})
     foreach(file IN LISTS files)
         get_filename_component(name ${file} NAME_WE)
@@ -155,13 +156,23 @@ foreach(kind IN ITEMS system integration)
         if(NOT classes)
             message(FATAL_ERROR "${file} has no class of tests")
         endif()
-        list(TRANSFORM classes REPLACE "^class ([A-Za-z0-9]+).*" "\\1")
-        foreach(class IN LISTS classes)
-            add_test(NAME ${name}.${class} COMMAND ${python} ${file} ${class} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+        foreach(line IN LISTS classes)
+            string(REGEX MATCH "^class ([A-Za-z0-9]+)\\(([A-Za-z]*)" class "${line}")
+            set(class ${CMAKE_MATCH_1})
+            set(kind ${folder})
+            set(test ${name}.${class})
+            if(folder STREQUAL "drill")
+                string(TOLOWER ${CMAKE_MATCH_2} kind)
+                set(test drill.${test})
+            endif()
+            add_test(NAME ${test} COMMAND ${python} ${file} ${class} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
             set_tests_properties(
-                ${name}.${class}
+                ${test}
                 PROPERTIES LABELS ${kind} TIMEOUT 400 COST 30 SKIP_RETURN_CODE 77 ENVIRONMENT
                            "PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR};BELLWETHER_BIN=${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
+            if(kind STREQUAL "flood")
+                set_tests_properties(${test} PROPERTIES RUN_SERIAL ON)
+            endif()
         endforeach()
     endforeach()
 endforeach()

@@ -64,9 +64,10 @@ class Node:
 
     # --- Its daemon ---
 
-    def start(self, *flags: Word, file: str | None = None, env: Variables = None, wait: bool = True) -> None:
+    def start(self, *flags: Word, file: str | None = None, env: Variables = None, wait: bool = True,
+              through: Command = ()) -> None:
         assert self.daemon is None, f"{self} runs already"
-        self.daemon = self.spawn(*self._daemon_command(file), *flags, env=env)
+        self.daemon = self.spawn(*through, *self._daemon_command(file), *flags, env=env)
         if wait:
             self.status()
 

@@ -1,37 +1,7 @@
-"""Daemons that start at a bad moment: on a full disk, during a move of the voters, and after a lost majority."""
+"""Daemons that start at a bad moment: during a move of the voters, and after a lost majority."""
 
 import harness
-from hardware import Disk, use_own_mounts
 from harness import until
-
-
-class FullDisks(harness.TestCase):
-    def go_through(self, use_up):
-        """In the first run of a daemon, all its votes are still in the log of its database."""
-        use_own_mounts()
-        a, b, c = mesh = self.mesh(lease=1, start=False)
-        disk = Disk(c)
-        mesh.start()
-        mesh.settle()
-        use_up(disk)
-        self.assertIn("the disk of c is full", b.until_finding("disk_full")["sentence"])
-        for _ in ("in its first run", "after a start on that disk"):
-            before = mesh.leader()
-            b.stop()
-            a.restart()
-            mesh.leader(above=before.token)  # With the vote of c.
-            b.start()
-            c.restart()
-            mesh.settle()
-        b.until_finding("disk_full")
-        disk.make_room()
-        until(lambda: "disk" not in b.cli("status", "--check", status=None).text, "the finding ends")
-
-    def test_a_voter_without_room_votes_and_starts_again(self):
-        self.go_through(Disk.use_up_room)
-
-    def test_a_voter_without_inodes_votes_and_starts_again(self):
-        self.go_through(Disk.use_up_inodes)
 
 
 class ChangesThatWait(harness.TestCase):

@@ -4,9 +4,9 @@ from contextlib import closing
 
 import harness
 import manual
+from drill.prometheus import OF_A_BUSY_MACHINE, Recording, alerts_if_it_lasts, scrape
 from harness import ROOT, until
 from harness.places import environment
-from prometheus import OF_A_BUSY_MACHINE, Recording, alerts_if_it_lasts, scrape
 
 
 def first_sample(package, language, election):

@@ -9,7 +9,7 @@ export logs=$1
 # shellcheck disable=SC2317 # xargs calls it.
 run_class() {
     local log status=0
-    log=$logs/$(basename "$1" .py).$2.log
+    log=$logs/${1//\//.}.$2.log
     timeout 400 /usr/bin/python3 -B "$1" "$2" >"$log" 2>&1 || status=$?
     grep ^SKIPPED "$log" || true
     ((status == 0 || status == 77)) || { echo "FAILED: $log" && return 1; }
@@ -19,7 +19,7 @@ export -f run_class
 rm -rf "$logs" && mkdir -p "$logs"
 status=0
 # gates_test.py tests .ci/run, not the programs.
-grep -E '^class [A-Z]\w*\(' --exclude gates_test.py tests/{system,integration}/*_test.py |
+grep -E '^class [A-Z]\w*\(' --exclude gates_test.py tests/{system,integration,drill}/*_test.py |
     sed -E 's/:class (\w+).*/ \1/' |
     xargs --max-lines=1 --max-procs $((3 * $(nproc))) bash -c 'run_class "$@"' - || status=1
 awk '/^Ran [0-9]+ test/ { tests += $2 } END { print tests " tests in " ARGC - 1 " classes" }' "$logs"/*.log

@@ -74,7 +74,6 @@ public:
         // split one share with the processes of all other tests, and miss its deadlines.
         ::setsid();
         set_streams();
-        if (launch_.ignores_file_size_signal) std::signal(SIGXFSZ, SIG_IGN);
         change_user();
         // After the change of user, which forgets it; our own death may have come before.
         ::prctl(PR_SET_PDEATHSIG, SIGKILL);

@@ -5,7 +5,6 @@ import pty
 import signal
 import time
 from datetime import datetime
-from pathlib import Path
 
 import harness
 from harness.clock import clock_ahead
@@ -190,30 +189,6 @@ class OverHttp(harness.TestCase):
         for query in ("once_per=7m", "once_per=", "once_per=1d&time=1.5", "once_per=1d&utc_offset=99999", "time=1"):
             self.assertEqual(a.http(f"/lead/backups?{query}", "POST").status, 400, query)
         self.assertEqual(a.stream("/lead/backups?once_per=1d&time=0").until("lost")["reason"], "clock")
-
-
-class AFullDisk(harness.TestCase):
-    def test_ends_no_daemon_and_jobs_wait_for_room(self):
-        a, = mesh = self.mesh("a", start=False)
-        a.state_dir.mkdir(parents=True)
-        mount = f"mount -t tmpfs -o size=8m,mode=700 tmpfs {a.state_dir}"
-        if harness.run("unshare", "--mount", *mount.split(), status=None).status != 0:
-            self.skipTest("it needs a mount namespace")
-        daemon, a.bin = a.bin / "bellwetherd", self.folder()
-        wrapper = a.bin / "bellwetherd"
-        wrapper.write_text(f"""#!/bin/sh\nexec unshare --mount sh -c '{mount} && exec "$0" "$@"' {daemon} "$@"\n""")
-        wrapper.chmod(0o700)
-        leader = mesh.boot()
-        a.bin = daemon.parent
-        filler = Path(f"/proc/{a.daemon.pid}/root{a.state_dir}/filler")
-
-        with self.assertRaisesRegex(OSError, "No space"):
-            filler.write_bytes(bytes(8 << 20))
-        job = a.spawn(*line("echo ran"), env=NOON)
-        a.daemon.until_says("does not count for scheduled jobs until there is room")
-        self.assertEqual((job.poll(), job.output(), mesh.leader()), (None, "", leader))
-        filler.unlink()
-        self.assertEqual((job.wait(), job.output()), (0, "ran\n"))
 
 
 class OtherVoters(harness.TestCase):

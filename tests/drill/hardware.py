@@ -17,12 +17,18 @@ from harness.places import need_preloading
 _CLONE_NEWNS = 0x20000
 
 
-def use_own_mounts():
-    """What this thread mounts from now on is seen only by it and by what it starts, and ends with them."""
+@contextmanager
+def mounted(*words):
+    """Only this thread sees the mount, and what it starts from now on. So none remains if the test is killed."""
     harness.need_root("to mount small disks")
     if ctypes.CDLL(None).unshare(_CLONE_NEWNS) != 0:
         raise SkipTest("this host makes no mount namespaces")
     harness.run("mount", "--make-rprivate", "/")
+    harness.run("mount", *words)
+    try:
+        yield
+    finally:
+        harness.run("umount", "--lazy", words[-1])
 
 
 @functools.cache
@@ -55,12 +61,16 @@ class Dials:
 
 
 class Disk:
-    """A small file system for the state of a host. Call use_own_mounts() first."""
+    """A small file system for the state of a host."""
 
-    def __init__(self, node):
+    def __init__(self, node, cleanup):
         self._path = node.state_dir
+        self._fillers = itertools.count()
         self._path.mkdir(parents=True)
-        harness.run("mount", "-t", "tmpfs", "-o", "size=16m,nr_inodes=64,mode=700", "disk", self._path)
+        cleanup.enter_context(mounted("-t", "tmpfs", "-o", "size=16m,nr_inodes=64,mode=700", "disk", self._path))
+
+    def resize(self, size):
+        harness.run("mount", "-o", f"remount,size={size}", self._path)
 
     def use_up_room(self):
         self._fill(bytes(16 << 20))
@@ -81,7 +91,7 @@ class Disk:
 
     def _fill(self, content):
         try:
-            for number in itertools.count():
+            for number in self._fillers:
                 (self._path / f"filler-{number}").write_bytes(content)
         except OSError as error:
             if error.errno != errno.ENOSPC:
@@ -90,13 +100,13 @@ class Disk:
 
 @contextmanager
 def little_memory():
-    """A cgroup of 32 MB below that of this process. Yields the file to which a process writes its pid to enter it."""
+    """A cgroup of 64 MB below that of this process. Yields the file to which a process writes its pid to enter it."""
     groups = dict(line.split(":", 2)[1:] for line in Path("/proc/self/cgroup").read_text().splitlines())
     if "memory" in groups:
-        own, limits = f"/sys/fs/cgroup/memory{groups['memory']}", {"memory.limit_in_bytes": 32 << 20,
+        own, limits = f"/sys/fs/cgroup/memory{groups['memory']}", {"memory.limit_in_bytes": 64 << 20,
                                                                    "memory.swappiness": 0}
     else:
-        own, limits = f"/sys/fs/cgroup{groups['']}", {"memory.max": 32 << 20, "memory.swap.max": 0}
+        own, limits = f"/sys/fs/cgroup{groups['']}", {"memory.max": 64 << 20, "memory.swap.max": 0}
     with ExitStack() as stack:
         try:
             open("/dev/kmsg").close()
