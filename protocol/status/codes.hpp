@@ -1,10 +1,9 @@
 // Each kind of finding: its code, its severity and its alert. docs/findings.md explains them.
 #pragma once
 
-#include <algorithm>
 #include <array>
+#include <cstddef>
 #include <cstdint>
-#include <stdexcept>
 #include <string_view>
 
 namespace bellwether::protocol {
@@ -86,15 +85,17 @@ inline constexpr auto finding_kinds = std::to_array<FindingKind>({
 // clang-format on
 
 // A row of the table, written as its code. A code that the table lacks does not compile.
-struct FindingCode : FindingKind {
+class FindingCode {
+public:
     // NOLINTNEXTLINE(google-explicit-constructor): a finding names its code as the manual does.
-    consteval FindingCode(const char* wanted) : FindingKind{row_of(wanted)} {}
+    consteval FindingCode(const char* code) {
+        while (finding_kinds.at(row_).code != code) ++row_;
+    }
+
+    [[nodiscard]] constexpr const FindingKind* operator->() const { return &finding_kinds.at(row_); }
 
 private:
-    static constexpr FindingKind row_of(std::string_view wanted) {
-        const auto* row = std::ranges::find(finding_kinds, wanted, &FindingKind::code);
-        return row != finding_kinds.end() ? *row : throw std::invalid_argument{"no such finding"};
-    }
+    std::size_t row_ = 0;
 };
 
 }  // namespace bellwether::protocol

@@ -42,7 +42,11 @@ Findings without_repetitions(Findings found) {
 }  // namespace
 
 Finding::Finding(FindingCode kind, std::string what, std::string step)
-    : severity{kind.severity}, code{kind.code}, alert{kind.alert}, sentence{std::move(what)}, remedy{std::move(step)} {}
+    : severity{kind->severity},
+      code{kind->code},
+      alert{kind->alert},
+      sentence{std::move(what)},
+      remedy{std::move(step)} {}
 
 Finding Finding::as(Severity other) && {
     severity = other;

@@ -96,7 +96,7 @@ void look_at_times_of_day(Findings& found, const Status& status) {
 
 Finding finding_of(const std::string& host, const Trouble& trouble) {
     const auto* known =
-        std::ranges::find(known_troubles, trouble.code, [](const auto& each) { return each.kind.code; });
+        std::ranges::find(known_troubles, trouble.code, [](const auto& each) { return each.kind->code; });
     const TroubleWords& words = known != known_troubles.end() ? *known : unknown_trouble;
     return {words.kind, about_host(host, words.sentence) + (trouble.text.empty() ? "" : ": " + trouble.text),
             about_host(host, words.remedy)};
