@@ -1,6 +1,7 @@
 #include "node/http/http_api.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <memory>
 #include <optional>
@@ -49,6 +50,28 @@ std::string host_in(const std::string& header) {
     return host;
 }
 
+using SessionRoute = HttpServer::Answer (HttpSessions::*)(const HttpRequest&, const ElectionName&);
+
+// Takes the last word of ELECTION/stopped and its like from the path. Null if the path is only the election.
+SessionRoute take_session_route(std::string_view& path, const HttpRequest& request) {
+    // /lead/stopped with a token is for the election "default". Without one, "stopped" is the name of an election.
+    if (path == "stopped" && request.query.contains("token")) {
+        path = {};
+        return &HttpSessions::stop;
+    }
+    constexpr std::array<std::pair<std::string_view, SessionRoute>, 4> reports{
+        {{"/started", &HttpSessions::start},
+         {"/stopped", &HttpSessions::stop},
+         {"/leaving", &HttpSessions::leave},
+         {"/ready", &HttpSessions::stand_again}}};
+    for (const auto& [suffix, report] : reports) {
+        if (!path.ends_with(suffix)) continue;
+        path.remove_suffix(suffix.size());
+        return report;
+    }
+    return nullptr;
+}
+
 }  // namespace
 
 HttpApi::HttpApi(Announcement blank, CommandAccess access, std::set<std::string> names, HttpSessions::Registry registry,
@@ -63,7 +86,7 @@ HttpApi::HttpApi(Announcement blank, CommandAccess access, std::set<std::string>
 HttpServer::Answer HttpApi::answer(const HttpRequest& request) {
     if (!is_meant_for_us(request)) {
         return error(
-            421,
+            421, "other_host",
             "this node does not answer to the name '" + host_in(request.host) +
                 "': ask by an address, or add the name to [http] names in the configuration and restart the daemon");
     }
@@ -71,43 +94,36 @@ HttpServer::Answer HttpApi::answer(const HttpRequest& request) {
     path.remove_prefix(std::min<std::size_t>(1, path.size()));
     const std::string_view word = path.substr(0, path.find('/'));
     path.remove_prefix(std::min(word.size() + 1, path.size()));
-    // /lead/stopped with a token is for the election "default". Without one, "stopped" is the name of an election.
-    constexpr std::string_view stopped = "/stopped";
-    const bool is_stop =
-        word == "lead" && ((path == "stopped" && request.query.contains("token")) || path.ends_with(stopped));
-    if (is_stop) path.remove_suffix(std::min(stopped.size(), path.size()));
-    constexpr std::string_view started = "/started";
-    const bool is_start = word == "lead" && !is_stop && path.ends_with(started);
-    if (is_start) path.remove_suffix(started.size());
+    const SessionRoute report = word == "lead" ? take_session_route(path, request) : nullptr;
 
     const bool is_of_node =
         path.empty() && (word.empty() || word == "mesh" || word == "metrics" || word == "ready" || word == "live");
     const bool is_read = is_of_node || word == "elections" || word == "leader" || word == "events";
     if (!is_read && word != "lead") {
         return error(
-            404,
+            404, "no_path",
             "there are /elections, /leader, /events and /lead, each with /NAME for one election, and /, /mesh, "
             "/metrics, /ready and /live");
     }
     // HAProxy checks with OPTIONS unless it is told otherwise.
     const bool is_get = request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS";
     if (is_read ? !is_get : request.method != "POST") {
-        HttpReply refusal = error(405, "this is not a method of this path");
+        HttpReply refusal = error(405, "other_method", "this is not a method of this path");
         refusal.allow = is_read ? "GET, HEAD, OPTIONS" : "POST";
         return refusal;
     }
     if (is_of_node) return tell_of_node(word, request.has_waited);
     if (word == "elections" && path.empty()) return list();
     const auto election = path.empty() ? std::optional{ElectionName{}} : ElectionName::parse(path);
-    if (!election) return error(404, "the name of an election has 1 to 64 of [a-zA-Z0-9_-]");
+    if (!election) return error(404, "bad_name", "the name of an election has 1 to 64 of [a-zA-Z0-9_-]");
     if (word == "lead" && !request.is_local) {
-        return error(403, "only a process of this host can lead: use http.sock in the run directory");
+        return error(403, "forbidden", "only a process of this host can lead: use http.sock in the run directory");
     }
     if (word == "lead" && request.has_origin) {  // http.sock may be forwarded to a browser.
-        return error(403, "a web page may neither lead nor stop a leader: send this request without an Origin header");
+        return error(403, "forbidden",
+                     "a web page may neither lead nor stop a leader: send this request without an Origin header");
     }
-    if (is_start) return sessions_.start(request, *election);
-    if (is_stop) return sessions_.stop(request, *election);
+    if (report != nullptr) return (sessions_.*report)(request, *election);
     if (word == "lead") return sessions_.lead(request, *election);
     if (word == "events" && request.method != "GET") return HttpReply{.type = "text/event-stream"};
     if (word == "events") return follow(*election);

@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -33,10 +34,12 @@ public:
     HttpSessions(CommandAccess access, Registry registry)
         : access_{std::move(access)}, registry_{std::move(registry)} {}
 
-    // Answers to /lead/ELECTION, /lead/ELECTION/started and /lead/ELECTION/stopped.
+    // Answers to /lead/ELECTION, and to /started, /stopped, /leaving and /ready below it.
     HttpServer::Answer lead(const HttpRequest& request, const protocol::ElectionName& election);
     HttpServer::Answer start(const HttpRequest& request, const protocol::ElectionName& election);
     HttpServer::Answer stop(const HttpRequest& request, const protocol::ElectionName& election);
+    HttpServer::Answer leave(const HttpRequest& request, const protocol::ElectionName& set);
+    HttpServer::Answer stand_again(const HttpRequest& request, const protocol::ElectionName& shard);
 
     void tell(std::uint64_t caller, const protocol::session::FromNode& message);
     // Writes the extensions of shards that tell() has gathered. Call it after the messages of one turn of the loop.
@@ -48,10 +51,17 @@ public:
 private:
     // One session. A process that leads shards has one for each, on a single stream.
     struct Seat {
+        enum class State : std::uint8_t {
+            stands,
+            rests,  // It has resigned, and has no session until `returns_at`.
+            left,  // For good, by a clean stop.
+        };
+
         protocol::ElectionName election;
         protocol::Token token{};  // Granted last.
         bool is_revoked = false;
-        protocol::Time returns_at = protocol::never;  // It has resigned from its shard, and campaigns again then.
+        State state = State::stands;
+        protocol::Time returns_at = protocol::never;
     };
 
     struct Lead {
@@ -63,7 +73,8 @@ private:
         protocol::Time wrote_at{};
         protocol::Time alive_at{};  // The node was told that the process reads its stream.
         std::vector<Seat> seats{};
-        bool has_joined = false;
+        std::size_t joins = 0;  // Of its seats, also after a rest.
+        bool is_leaving = false;  // It keeps the shards that it has, and stands for no other.
 
         // The extensions of shards that are not written yet.
         std::vector<std::uint16_t> extended{};
@@ -86,8 +97,10 @@ private:
 
     // The session that was granted the token in the request.
     [[nodiscard]] std::optional<Holder> holder_of(const HttpRequest& request, const protocol::ElectionName& election);
-    [[nodiscard]] std::optional<HttpServer::Answer> stop_all_shards(const HttpRequest& request,
-                                                                    const protocol::ElectionName& set);
+    // The stream of this set whose secret is in the request, or null.
+    [[nodiscard]] Leads::value_type* stream_of(const HttpRequest& request, std::string_view set);
+    void withdraw(std::uint64_t key, Lead& lead, std::size_t place) const;
+    static void refuse(Lead& lead, Seat& seat, const protocol::session::Refused& refusal);
     void campaign(std::uint64_t key, const Lead& lead, std::size_t place) const;
     bool look_whether_it_reads(Leads::value_type& entry, protocol::Time now) const;
 

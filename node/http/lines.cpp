@@ -5,6 +5,7 @@
 #include <ctime>
 #include <utility>
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "node/os/clock.hpp"
@@ -115,8 +116,8 @@ std::optional<std::int64_t> read_number(std::string_view text, std::int64_t leas
     return is_number && least <= number && number <= most ? std::optional{number} : std::nullopt;
 }
 
-HttpReply error(unsigned status, std::string_view text) {
-    return {.status = status, .text = text_of({{"error", text}})};
+HttpReply error(unsigned status, std::string_view code, std::string_view text) {
+    return {.status = status, .text = text_of({{"error", text}, {"code", code}})};
 }
 
 std::string hearsay_line(protocol::Token token) {
@@ -162,6 +163,12 @@ std::optional<std::string> line_of(const session::FromNode& message, std::string
     return line.is_null() ? std::nullopt : std::optional{text_of(line)};
 }
 
+std::string no_room_line(const session::Campaign& set, std::string_view why) {
+    const std::string text = fmt::format("the {} shards of {} do not fit: {}; use fewer shards, or end other work",
+                                         set.shards, set.election.view(), why);
+    return text_of({{"event", "lost"}, {"reason", "bad_request"}, {"code", "limit"}, {"text", text}});
+}
+
 std::string extension_line(const std::vector<std::uint16_t>& shards, Time valid_until, Time clock) {
     ordered_json line = lease("extended", {}, valid_until, clock);
     line.erase("token");
@@ -169,10 +176,10 @@ std::string extension_line(const std::vector<std::uint16_t>& shards, Time valid_
     return text_of(line);
 }
 
-std::variant<session::Campaign, std::string> read_campaign(const Query& query, std::string_view body) {
+std::variant<session::Campaign, Mistake> read_campaign(const Query& query, std::string_view body) {
     session::Campaign campaign{.news = false};
     if (query.contains("once_per")) {
-        if (auto error = read_once(query, campaign.once.emplace())) return *error;
+        if (auto error = read_once(query, campaign.once.emplace())) return Mistake{*error};
     }
     for (const auto& [key, value] : query) {
         if (campaign.once && (key == "once_per" || key == "time" || key == "utc_offset" || key == "wait_ms")) continue;
@@ -182,14 +189,17 @@ std::variant<session::Campaign, std::string> read_campaign(const Query& query, s
         } else if (key == "forks" && number && *number <= 1) {
             campaign.forks = *number == 1;
         } else if (key == "shards") {
-            if (campaign.once) return "a scheduled job has no shards";
+            if (campaign.once) return Mistake{"a scheduled job has no shards"};
             campaign.shards = static_cast<std::uint16_t>(number.value_or(0));
             campaign.is_service = true;
             if (auto objection = protocol::objection_to_shard({}, 0, campaign.shards); !objection.empty())
-                return objection;
+                return Mistake{objection};
         } else {
-            return "write ?priority= with a number from 0 to 1000, ?forks=1, ?once_per= with a duration, ?shards= with "
-                   "a count, or none";
+            // The packages up to 0.3.0 look for the first two words.
+            return Mistake{
+                "write ?priority= with a number from 0 to 1000, ?forks=1, ?once_per= with a duration, "
+                "?shards= with a count, or none",
+                key == "priority" || key == "forks" ? "bad_request" : "unknown_parameter"};
         }
     }
     if (body.empty()) return campaign;
@@ -198,7 +208,8 @@ std::variant<session::Campaign, std::string> read_campaign(const Query& query, s
     const bool is_good = metadata.is_object() && campaign.metadata.size() <= protocol::max_metadata &&
                          protocol::is_metadata(std::as_bytes(std::span{campaign.metadata}));
     if (is_good) return campaign;
-    return "the body is the metadata: one JSON object without fractions, of 1024 bytes of msgpack at most, or nothing";
+    return Mistake{
+        "the body is the metadata: one JSON object without fractions, of 1024 bytes of msgpack at most, or nothing"};
 }
 
 }  // namespace bellwether::node

@@ -20,8 +20,10 @@
 namespace bellwether::node {
 
 inline constexpr std::string_view alive_line = "{\"event\":\"alive\"}\n";
+inline constexpr std::string_view accepted_line = "{}\n";
 
-[[nodiscard]] HttpReply error(unsigned status, std::string_view text);
+// Programs decide by `code`, and show `text` to people.
+[[nodiscard]] HttpReply error(unsigned status, std::string_view code, std::string_view text);
 [[nodiscard]] std::string list_line(const std::vector<std::string>& elections);
 [[nodiscard]] std::string started_line(protocol::Token token);
 [[nodiscard]] std::string stopped_line(protocol::Token token);
@@ -41,14 +43,22 @@ inline constexpr std::string_view alive_line = "{\"event\":\"alive\"}\n";
 [[nodiscard]] std::optional<std::string> line_of(const protocol::session::FromNode& message, std::string_view secret,
                                                  std::optional<std::uint16_t> shard = {});
 
+// The last line for a set that the node has no room for. Its `reason` is one after which clients do not try again.
+[[nodiscard]] std::string no_room_line(const protocol::session::Campaign& set, std::string_view why);
+
 // One line for all these shards. Each keeps the token that it was granted last.
 [[nodiscard]] std::string extension_line(const std::vector<std::uint16_t>& shards, protocol::Time valid_until,
                                          protocol::Time clock);
 
-// Reads `?priority=5&forks=1` and the metadata, a JSON object or nothing. Or a sentence that says what is wrong.
+struct Mistake {
+    std::string text;
+    std::string_view code = "bad_request";
+};
+
+// Reads `?priority=5&forks=1` and the metadata, a JSON object or nothing.
 using Query = std::map<std::string, std::string, std::less<>>;
-[[nodiscard]] std::variant<protocol::session::Campaign, std::string> read_campaign(const Query& query,
-                                                                                   std::string_view body);
+[[nodiscard]] std::variant<protocol::session::Campaign, Mistake> read_campaign(const Query& query,
+                                                                               std::string_view body);
 
 // The value of a parameter; nothing if it is no whole number in this range.
 [[nodiscard]] std::optional<std::int64_t> read_number(std::string_view text, std::int64_t least, std::int64_t most);

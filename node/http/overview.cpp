@@ -38,7 +38,7 @@ HttpServer::Answer Overview::tell(Form form, protocol::Time now, bool has_waited
     }
     if (asked_at_ && now - *asked_at_ > status_patience) {
         end_pauses();
-        return error(503, "the node does not answer: its main loop hangs");
+        return error(503, "hangs", "the node does not answer: its main loop hangs");
     }
     const auto pause = waiting_.emplace_back(std::make_shared<HttpPause>());
     if (!asked_at_) {

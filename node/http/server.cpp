@@ -117,7 +117,8 @@ struct HttpServer::Callbacks {
         }
         if (exchange.body.size() > max_http_body) {
             return send(connection, {.status = MHD_HTTP_CONTENT_TOO_LARGE,
-                                     .text = "{\"error\":\"the body is longer than 4096 bytes\"}\n"});
+                                     .text = R"({"error":"the body is longer than 4096 bytes","code":"too_long"})"
+                                             "\n"});
         }
         const auto& listener = *static_cast<Listener*>(self);
         HttpRequest request{.method = method,
@@ -133,8 +134,9 @@ struct HttpServer::Callbacks {
         split_absolute_target(request);
         HttpServer& server = *listener.server;
         if (exchange.pause != nullptr && !end_pause(server, exchange)) {
-            return send(connection,
-                        {.status = MHD_HTTP_SERVICE_UNAVAILABLE, .text = "{\"error\":\"the daemon stops\"}\n"});
+            return send(connection, {.status = MHD_HTTP_SERVICE_UNAVAILABLE,
+                                     .text = R"({"error":"the daemon stops","code":"leaving"})"
+                                             "\n"});
         }
         const Answer answer = server.handler_(request);
         if (const auto* reply = std::get_if<HttpReply>(&answer)) return send(connection, *reply);

@@ -11,8 +11,8 @@ namespace session = protocol::session;
 
 std::string error_in(const Query& query, std::string_view body) {
     const auto read = read_campaign(query, body);
-    const auto* error = std::get_if<std::string>(&read);
-    return error == nullptr ? "" : *error;
+    const auto* error = std::get_if<Mistake>(&read);
+    return error == nullptr ? "" : error->text;
 }
 
 TEST(ACampaignOverHttp, HasAPriorityMetadataAndForks) {
@@ -34,6 +34,11 @@ TEST(ACampaignOverHttp, WithAnErrorIsAnsweredByWhatIsRight) {
     EXPECT_NE(error_in({}, "{\"a\":\"" + std::string(2000, 'x') + "\"}"), "");
 }
 
+TEST(ACampaignOverHttp, TellsAnUnknownParameterFromAWrongValue) {
+    EXPECT_EQ(std::get<Mistake>(read_campaign({{"prio", "1"}}, "")).code, "unknown_parameter");
+    EXPECT_EQ(std::get<Mistake>(read_campaign({{"priority", "1001"}}, "")).code, "bad_request");
+}
+
 TEST(TheLinesOfALead, TellTheDeadlineByBothClocks) {
     const protocol::Time now = clock_now();
     const auto line = line_of(session::Granted{.token = {2001}, .valid_until = now, .clock = now}, "5ec7e7");
@@ -49,7 +54,7 @@ TEST(TheLinesOfALead, LeaveOutWhatOnlyTheServerNeedsToKnow) {
 }
 
 TEST(TheLinesOfALead, KeepTextText) {
-    EXPECT_EQ(error(400, "a \"b\"\n\xff").text, "{\"error\":\"a \\\"b\\\"\\n\xef\xbf\xbd\"}\n");
+    EXPECT_EQ(error(400, "c", "a \"b\"\n\xff").text, "{\"error\":\"a \\\"b\\\"\\n\xef\xbf\xbd\",\"code\":\"c\"}\n");
 }
 
 }  // namespace
