@@ -8,7 +8,8 @@ Usage: tools/install-dependencies.sh [--test] [--ci] [--package] [--release=ARCH
 
   --test     also install what tools/test.sh needs
   --ci       also install what .ci/run needs: linters, a browser, other languages, and the servers HAProxy, nginx and
-             PostgreSQL, which Debian starts; of cron it only unpacks the program
+             PostgreSQL, which Debian starts; of cron it only unpacks the program. With micromamba, it also installs the
+             oldest Python, Node.js and Go that the clients promise, for the tests alone
   --package  also install what tools/package.sh needs
   --release=ARCH
              also install what tools/release.sh needs for amd64 or arm64
@@ -55,6 +56,7 @@ declare -A cross_compilers=([amd64]=g++-x86-64-linux-gnu [arm64]=g++-aarch64-lin
 packages=("${build_packages[@]}")
 list_only=false unpacked=()
 cron=/usr/local/libexec/bellwether-tests/cron
+oldest=/usr/local/libexec/bellwether-tests/oldest
 for argument in "$@"; do
     case $argument in
         --test) packages+=("${test_packages[@]}") ;;
@@ -63,6 +65,7 @@ for argument in "$@"; do
             command -v npm >/dev/null || packages+=(npm) # Some packages of Node contain it.
             command -v promtool >/dev/null || unpacked+=(promtool)
             [[ -x /usr/sbin/cron || -x $cron ]] || unpacked+=(cron)
+            [[ -x $oldest/bin/node ]] || ! command -v micromamba >/dev/null || unpacked+=(oldest-runtimes)
             ;;
         --package) packages+=("${package_packages[@]}") ;;
         --release=amd64 | --release=arm64)
@@ -120,6 +123,14 @@ unpack() (
         "${as_root[@]}" install -D "$1/$2" "$3"
 )
 
+# Debian has one version of each. That of Go is the oldest in Debian 12.
+install_oldest_runtimes() {
+    local runtimes=(python=3.9 nodejs=18)
+    [[ $(go version) == *" go1.19"* ]] || runtimes+=(go-nocgo=1.19)
+    "${as_root[@]}" "$(command -v micromamba)" create --quiet --yes --prefix "$oldest" \
+        --channel conda-forge "${runtimes[@]}"
+}
+
 install_missing() {
     ((${#missing[@]} == 0)) || apt install --yes --no-install-recommends "${missing[@]}" || return
     local program
@@ -128,6 +139,7 @@ install_missing() {
             # Installed, these packages would start a server, and the jobs in /etc/cron.d of this host.
             promtool) unpack prometheus usr/bin/promtool /usr/local/bin/promtool ;;
             cron) unpack cron usr/sbin/cron "$cron" ;;
+            oldest-runtimes) install_oldest_runtimes ;;
         esac || return
     done
 }

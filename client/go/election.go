@@ -13,6 +13,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"strings"
 	"time"
 
 	"bellwether/internal/platform"
@@ -20,7 +21,8 @@ import (
 
 const (
 	retryAfter     = 200 * time.Millisecond
-	retryAfterLate = 5 * time.Second // Each such attempt keeps the other hosts from the work for a lease.
+	retryLater     = 5 * time.Second
+	longestParting = 5 * time.Second // A call that ends waits so long at most for a deadline, to say "stopped".
 	silence        = 3 * time.Second // The daemon sends a line every second.
 )
 
@@ -34,14 +36,19 @@ type Election struct {
 	// Metadata is shown on all hosts while this process leads, for example the address of its service.
 	Metadata map[string]any
 
-	// Priority can only lower that of the node. Zero means that of the node.
+	// Priority can only lower that of the node. Zero means that of the node, and not "never" as in the other clients.
 	Priority int
 
 	// Forks says that child processes do the work. If this process dies, the next waits for the last deadline.
+	// So does the next owner of a shard, however its work has ended.
 	Forks bool
 
 	// Timeout limits each wait for the leadership, but not the work. Zero means no limit for Lead, a minute for Once.
 	Timeout time.Duration
+
+	// StuckAfter ends a leadership, with the reason "stuck", whose work has not called MayAct for so long. The next
+	// leader begins when the last deadline has passed. Zero means no limit.
+	StuckAfter time.Duration
 
 	// Log is told why a call waits for the daemon. The default is the standard logger.
 	Log *log.Logger
@@ -54,6 +61,14 @@ type RefusedError struct {
 }
 
 func (e *RefusedError) Error() string { return e.Text }
+
+// A laterError means that an attempt right now would fail in the same way, and would disturb the other hosts.
+type laterError struct{ error }
+
+// An unknownParameter is the refusal of a daemon that is older than a parameter of the request.
+type unknownParameter struct{ *RefusedError }
+
+func (e unknownParameter) Unwrap() error { return e.RefusedError }
 
 func (e Election) path(route string) string { return route + url.PathEscape(e.Name) }
 
@@ -78,8 +93,8 @@ func (e Election) retry(ctx context.Context, attempt func() error) error {
 			e.logf("waiting: %v", err)
 		}
 		pause := retryAfter
-		if errors.Is(err, errLate) {
-			pause = retryAfterLate
+		if errors.As(err, new(laterError)) {
+			pause = retryLater
 		}
 		select {
 		case <-ctx.Done():
@@ -113,12 +128,17 @@ func ask(ctx context.Context, socket, method, target string, body []byte) (io.Re
 	}
 	defer response.Body.Close()
 	text, err := io.ReadAll(response.Body)
-	var said struct{ Error string }
+	var said struct{ Error, Code string }
 	if json.Unmarshal(text, &said) != nil || said.Error == "" {
 		return io.NopCloser(bytes.NewReader(text)), err // 404 and 503 also say that no leader is known.
 	}
 	if response.StatusCode == http.StatusForbidden {
 		return nil, &RefusedError{"forbidden", said.Error}
 	}
-	return nil, &RefusedError{"bad_request", said.Error}
+	refusal := &RefusedError{"bad_request", said.Error}
+	// Daemons up to 0.3.0 send no code.
+	if said.Code == "unknown_parameter" || said.Code == "" && strings.HasPrefix(said.Error, "write ?priority=") {
+		return nil, unknownParameter{refusal}
+	}
+	return nil, refusal
 }

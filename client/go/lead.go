@@ -36,8 +36,10 @@ func (e Election) serveTerm(ctx context.Context, work Work) (again bool, err err
 		return false, err
 	}
 	defer s.close()
-	reason, err := s.hold(ctx, grant, work)
-	s.report("stopped", s.token, url.Values{})
+	reason, err := s.hold(ctx, e, grant, work)
+	if !s.isStuck {
+		s.report("stopped", s.token, url.Values{})
+	}
 	if reason == "" && err == nil {
 		return false, ctx.Err()
 	}
@@ -99,6 +101,9 @@ func takePart(ctx context.Context, socket, path string, query url.Values, metada
 
 // wishes adds the parameters of a session to query, and returns the body of its request.
 func (e Election) wishes(query url.Values) ([]byte, error) {
+	if e.StuckAfter < 0 {
+		return nil, &RefusedError{"bad_request", "StuckAfter must be positive, or zero for no limit"}
+	}
 	if e.Priority != 0 {
 		query.Set("priority", fmt.Sprint(e.Priority))
 	}

@@ -19,10 +19,11 @@ type Leadership struct {
 	// Under LeadShards, this is the leadership of Shard, from 0, of so many Shards. Otherwise both are zero.
 	Shard, Shards int
 
-	ctx    context.Context
-	cancel context.CancelFunc
-	stopAt atomic.Int64
-	reason atomic.Value
+	ctx     context.Context
+	cancel  context.CancelFunc
+	stopAt  atomic.Int64
+	askedAt atomic.Int64
+	reason  atomic.Value
 }
 
 func newLeadership(ctx context.Context, grant event, slot int64) *Leadership {
@@ -32,12 +33,14 @@ func newLeadership(ctx context.Context, grant event, slot int64) *Leadership {
 	}
 	l.ctx, l.cancel = context.WithCancel(ctx)
 	l.stopAt.Store(int64(grant.stopAt()))
+	l.askedAt.Store(int64(platform.Now()))
 	return l
 }
 
 // MayAct reports whether the next step may begin. Ask it right before each step: it reads the clock, while the
 // context can end late after a pause. Once false, it stays false.
 func (l *Leadership) MayAct() bool {
+	l.askedAt.Store(int64(platform.Now()))
 	if l.TimeLeft() == 0 {
 		l.end("expired")
 	}
@@ -58,6 +61,9 @@ func (l *Leadership) Reason() string {
 	reason, _ := l.reason.Load().(string)
 	return reason
 }
+
+// silence is for how long the work has not called MayAct.
+func (l *Leadership) silence() time.Duration { return platform.Now() - time.Duration(l.askedAt.Load()) }
 
 func (l *Leadership) end(reason string) {
 	l.reason.CompareAndSwap(nil, reason)

@@ -44,7 +44,7 @@ func (e Election) OnceAt(ctx context.Context, planned time.Time, per time.Durati
 		return false, err
 	}
 	defer s.close()
-	reason, err := s.hold(ctx, grant, func(ctx context.Context, lead *Leadership) error {
+	reason, err := s.hold(ctx, e, grant, func(ctx context.Context, lead *Leadership) error {
 		s.report("started", lead.Token, url.Values{})
 		if ran = lead.MayAct(); !ran { // The report may have outlasted the deadline.
 			return errors.New(notBegun)
@@ -66,6 +66,9 @@ func (e Election) OnceAt(ctx context.Context, planned time.Time, per time.Durati
 		outcome.Set("status", "1")
 	default:
 		outcome.Set("status", "0")
+	}
+	if s.isStuck {
+		return ran, err
 	}
 	if isAccepted := s.report("stopped", s.token, outcome); err == nil && !isAccepted {
 		err = fmt.Errorf("%w: the daemon has not accepted its success", ErrInterrupted)

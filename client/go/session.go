@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -20,25 +19,24 @@ var final = map[string]bool{
 	"clock": true, "done": true, "overlap": true, "other_command": true,
 }
 
-// How each version of the daemon begins that refusal.
-const unknownParameter = "write ?priority="
-
 var (
 	errNoJobs   = &RefusedError{"bad_request", "this daemon cannot run a job once per slot: upgrade bellwetherd"}
 	errNoShards = &RefusedError{"bad_request", "this daemon is too old for shards: upgrade bellwetherd to 0.3.0 or later"}
-	errLate     = errors.New("each deadline has passed when it arrives, so this process gives up the lead: its clock is " +
-		"ahead of the daemon's (run both on one kernel and in one time namespace), or this host is too slow for the lease")
+	errLate     = laterError{errors.New("each deadline has passed when it arrives, so this process gives up the " +
+		"lead: its clock is ahead of the daemon's (run both on one kernel and in one time namespace), or this host is " +
+		"too slow for the lease")}
 )
 
 // An event is one line of the answer to POST /lead. Times are those of CLOCK_BOOTTIME.
 type event struct {
-	Event, Secret, Reason, Text string
-	Token                       uint64
-	Slot                        int64
-	Shard                       int
-	Shards                      shardList
-	SentAt                      time.Duration `json:"clock_ns"`
-	ValidUntil                  time.Duration `json:"valid_until_ns"`
+	Event, Secret, Reason, Code, Text string
+	Nominal                           bool // From a fake node: no test is to wait for the deadline.
+	Token                             uint64
+	Slot                              int64
+	Shard                             int
+	Shards                            shardList
+	SentAt                            time.Duration `json:"clock_ns"`
+	ValidUntil                        time.Duration `json:"valid_until_ns"`
 }
 
 // A shardList is "shards" in the line "extended". In "joined" that key has their count, which is not needed.
@@ -53,6 +51,9 @@ func (l *shardList) UnmarshalJSON(text []byte) error {
 
 // refusal is the error of the line "lost".
 func (e event) refusal() error {
+	if final[e.Reason] && e.Code != "" {
+		return &RefusedError{e.Code, e.Text}
+	}
 	if final[e.Reason] {
 		return &RefusedError{e.Reason, e.Text}
 	}
@@ -61,6 +62,17 @@ func (e event) refusal() error {
 
 // stopAt is a tenth of the lease before the deadline, so that the work has time to notice.
 func (e event) stopAt() time.Duration { return e.ValidUntil - (e.ValidUntil-e.SentAt)/10 }
+
+// untilReport is how long it takes until work that was shown this deadline, and may go on, can act no more.
+func (e event) untilReport() time.Duration {
+	if e.Nominal {
+		return 0
+	}
+	return e.ValidUntil - platform.Now()
+}
+
+// stuck is what "stopped" says of such work. Daemons up to 0.3.0 read only the status.
+func stuck() url.Values { return url.Values{"status": {"1"}, "failure": {"stuck"}} }
 
 // A session serves one leadership. It does not end with the caller's context, because it must outlive the work.
 type session struct {
@@ -72,6 +84,7 @@ type session struct {
 	slot         int64
 	token        uint64 // The newest: the daemon grants another one if the work is slow to stop.
 	isLost       bool
+	isStuck      bool // The work was, and follow has told the daemon.
 }
 
 func open(socket, path string, query url.Values, metadata []byte) *session {
@@ -82,7 +95,7 @@ func open(socket, path string, query url.Values, metadata []byte) *session {
 	go func() {
 		defer close(s.events)
 		body, err := ask(ctx, socket, http.MethodPost, target, metadata)
-		switch isTooOld := err != nil && strings.HasPrefix(err.Error(), unknownParameter); {
+		switch isTooOld := errors.As(err, new(unknownParameter)); {
 		case isTooOld && wantsSlot:
 			s.err = errNoJobs
 		case isTooOld && wantsShards:
@@ -160,32 +173,57 @@ func (s *session) awaitGrant(ctx context.Context) (event, error) {
 }
 
 // hold runs work, and follows the session meanwhile. The reason is empty if the leadership outlasted the work.
-func (s *session) hold(ctx context.Context, grant event, work Work) (reason string, err error) {
+func (s *session) hold(ctx context.Context, e Election, grant event, work Work) (reason string, err error) {
 	lead := newLeadership(ctx, grant, s.slot)
-	returned := make(chan struct{})
-	go s.follow(lead, returned)
+	returned, followed := make(chan struct{}), make(chan struct{})
+	go func() {
+		defer close(followed)
+		s.follow(e, lead, grant, returned)
+	}()
 	defer func() {
 		lead.end("left")
-		returned <- struct{}{}
+		close(returned)
+		<-followed
 		lead.stopAt.Store(0)
+		if s.isStuck && reason == "" { // In the moment in which the work returned.
+			reason = "stuck"
+		}
 	}()
 	err = work(lead.ctx, lead)
 	return lead.Reason(), err
 }
 
-// follow goes on reading after the end of the leadership, so that the daemon waits for the work to return.
-func (s *session) follow(lead *Leadership, returned <-chan struct{}) {
+// follow goes on reading after the end of the leadership, so that the daemon waits for the work to return. Work that
+// is stuck may go on at any moment, so the daemon is told of it only when the last deadline shown has passed.
+func (s *session) follow(e Election, lead *Leadership, shown event, returned <-chan struct{}) {
 	expiry := time.AfterFunc(lead.TimeLeft(), func() { lead.end("expired") })
 	defer expiry.Stop()
+	var watchdog, passed <-chan time.Time
+	if e.StuckAfter > 0 {
+		watchdog = time.After(e.StuckAfter)
+	}
 	for events := s.events; ; {
 		select {
 		case <-returned:
+			return
+		case <-watchdog:
+			if left := e.StuckAfter - lead.silence(); left > 0 {
+				watchdog = time.After(left)
+				continue
+			}
+			lead.end("stuck")
+			e.logf("giving up the leadership: MayAct was not called for %v", e.StuckAfter)
+			s.isStuck, returned, passed = true, nil, time.After(shown.untilReport())
+		case <-passed:
+			s.report("stopped", s.token, stuck())
+			s.close()
 			return
 		case heard, isOpen := <-events:
 			switch {
 			case !isOpen:
 				events = nil // The deadline stays valid, even if the daemon has died.
-			case heard.Event == "extended" && heard.Token == lead.Token:
+			case heard.Event == "extended" && heard.Token == lead.Token && !s.isStuck:
+				shown.ValidUntil = heard.ValidUntil
 				lead.stopAt.Store(int64(heard.stopAt()))
 				expiry.Reset(lead.TimeLeft())
 			case heard.Event == "granted":

@@ -38,8 +38,16 @@ export interface LeadOptions extends Options {
   metadata?: Record<string, unknown>;
   /** Can only lower that of the node. With 0 the process never leads. */
   priority?: number;
-  /** Child processes do the work. If this process dies, the next one waits for the last deadline. */
+  /**
+   * Child processes do the work. If this process dies, the next one waits for the last deadline. So does the next owner
+   * of a shard, however its work has ended.
+   */
   forks?: boolean;
+  /**
+   * Ends a leadership, with the code 'stuck', whose work has not called mayAct() for so many milliseconds. The next
+   * leader begins when the last deadline has passed. By default there is no limit.
+   */
+  stuckAfter?: number;
   /** Limits each wait for the leadership, in milliseconds. By default lead() waits for ever, and once() a minute. */
   timeout?: number;
 }
@@ -88,7 +96,8 @@ export function once(election: string, per: string, job: (job: Job) => unknown,
  * Calls `work` each time that this process gets one of the shards, also after a restart of the daemon. If `work`
  * settles while it still leads, another host takes that shard; a failure is logged.
  *
- * Resolves after `options.signal`, or rejects with a BellwetherError. In both cases all work has settled.
+ * Resolves after `options.signal`, or rejects with a BellwetherError. In both cases all work that is not stuck has
+ * settled. Each shard moves as soon as its own work has.
  */
 export function leadShards(election: string, shards: number, work: (lead: Shard) => unknown,
                            options?: Omit<LeadOptions, 'priority' | 'timeout'>): Promise<void>;

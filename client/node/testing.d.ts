@@ -13,7 +13,11 @@ export class FakeNode {
   /** Pass it to the program as `runDir` or in BELLWETHER_RUN_DIR. */
   readonly runDir: string;
 
-  /** Waits until a process wants to lead, and lets it, for a minute by default. leadShards() needs `shard`. */
+  /**
+   * Waits until a process wants to lead, and lets it. leadShards() needs `shard`. The process reports a shard that has
+   * failed, or work that is stuck, when its deadline has passed. Without `lease` that deadline is a minute away, and
+   * the process reports at once.
+   */
   grant(options?: { shard?: number; lease?: number }): Promise<number>;
   /** Moves the deadline of a token to `lease` from now. */
   extend(token: number, lease?: number): void;
@@ -27,6 +31,8 @@ export class FakeNode {
   /** Waits until the process says that it has stopped. Resolves to the status of a job or a shard, if it gave one. */
   stopped(token: number): Promise<number | undefined>;
   hasStopped(token: number): boolean;
+  /** Whether the process has given up this token because of `stuckAfter`. Its status is 1 then. */
+  wasStuck(token: number): boolean;
   /** Whether a call of once() has begun its job with this token. */
   hasStarted(token: number): boolean;
 

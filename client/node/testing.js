@@ -9,9 +9,11 @@ const path = require('node:path');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { IS_LINUX, PORT_FILE, monotonicNs, uptimeNs } = require('./lib/platform');
 
+const LEASE = 60000;
+
 const lineOf = (fields) => `${JSON.stringify(fields)}\n`;
 
-function leaseOf(milliseconds) {
+function leaseOf(milliseconds = LEASE) {
   const [now, monotonic, span] = [uptimeNs(), monotonicNs(), 1e6 * milliseconds];
   return {
     clock_ns: now, valid_until_ns: now + span,
@@ -37,19 +39,19 @@ class FakeNode {
     this.announce({ leader: null, reason: 'unknown' });
   }
 
-  async grant({ shard, lease = 60000 } = {}) {
+  async grant({ shard, lease } = {}) {
     const holder = await this.candidate();
     if (holder.shards ? !(shard >= 0 && shard < holder.shards) : shard !== undefined) {
       throw new RangeError(`the process stands for ${holder.shards || 'no'} shards, so shard: ${shard} does not fit`);
     }
     const token = ++this.lastToken;
     this.grants.set(token, { holder, shard });
-    this.say(token, { event: 'granted', ...leaseOf(lease) });
+    this.say(token, { event: 'granted', ...leaseOf(lease), nominal: lease === undefined });
     this.announce({ leader: 'fake', isLeader: true, token, metadata: holder.metadata }, { shard });
     return token;
   }
 
-  extend(token, lease = 60000) {
+  extend(token, lease) {
     this.say(token, { event: 'extended', shards: [this.grantOf(token).shard], ...leaseOf(lease) });
   }
 
@@ -80,6 +82,10 @@ class FakeNode {
     return Boolean(this.grantOf(token).hasStarted);
   }
 
+  wasStuck(token) {
+    return this.grantOf(token).failure === 'stuck';
+  }
+
   announce({ leader, isLeader = false, token = 0, reason = 'elected', metadata = {} }, { shard } = {}) {
     this.news.set(shard, { leader, is_leader: isLeader, token, reason, metadata });
     for (const watcher of this.watchers) if (this.shardOf(watcher) === shard) this.tell(watcher);
@@ -90,7 +96,8 @@ class FakeNode {
     if (!server) return;
     this.server = undefined;
     this.candidates.clear();
-    const closed = events.once(server.close(), 'close');
+    const closed = events.once(server, 'close');
+    server.close();
     for (const connection of server.open) connection.destroy();
     await closed;
     if (IS_LINUX) fs.renameSync(path.join(this.runDir, 'left.sock'), path.join(this.runDir, 'http.sock'));
@@ -180,16 +187,16 @@ class FakeNode {
       } else if (!('secret' in query)) {
         keepOpen(this.candidates, lineOf({ event: 'alive' }));
         stream.write(lineOf({ event: 'joined', secret: 'fake', slot: query.time && Number(query.time) }));
-      } else if (this.hear(stream.path, query)) {
+      } else if (/\/(leaving|ready)$/.test(stream.path) || this.hear(stream.path, query)) {
         response.end(lineOf({}));
       } else {
-        response.writeHead(404).end(lineOf({ error: 'no process leads here with this token' }));
+        response.writeHead(404).end(lineOf({ error: 'no process leads here with this token', code: 'no_session' }));
       }
     });
   }
 
   // Takes `started` and `stopped`. Without a token, a process gives up all its shards.
-  hear(target, { token, status }) {
+  hear(target, { token, status, failure }) {
     const held = (token ? [this.grants.get(Number(token))] : [...this.grants.values()])
       .filter((grant) => grant && !grant.hasStopped);
     for (const grant of held) {
@@ -197,7 +204,7 @@ class FakeNode {
         grant.hasStarted = true;
         continue;
       }
-      Object.assign(grant, { hasStopped: true, status: status && Number(status) });
+      Object.assign(grant, { hasStopped: true, status: status && Number(status), failure });
       this.announce({ leader: null, reason: 'session_ended' }, grant);
       if (!token || !grant.holder.shards) this.drop(grant.holder);
     }

@@ -9,6 +9,7 @@ For each there is a driver in clients/, which takes one of these commands:
     watch ELECTION  prints the leader
 
 clients/shards.py names three more. Real daemons take the faults.
+The drivers run on the oldest runtime that each package promises.
 A fake node sends what a real one sends only in a race.
 """
 
@@ -25,11 +26,13 @@ import harness
 from clients.fake import Node, order
 from clients.once import Once
 from clients.shards import Shards
+from clients.stuck import Stuck
 from harness import PYTHON, ROOT, holds, run, until
 from harness.places import environment
 from harness.user import NewUser
 
 DRIVERS = Path(__file__).resolve().with_name("clients")
+OLDEST = Path("/usr/local/libexec/bellwether-tests/oldest/bin")
 # No package comes from the checkout or from the network.
 OFFLINE = {"PYTHONPATH": "", "PIP_NO_INDEX": "1", "GOPROXY": "off",
            "npm_config_offline": "true", "npm_config_audit": "false", "npm_config_update_notifier": "false",
@@ -45,11 +48,16 @@ func runMyService(ctx context.Context, runDir string) {
 """
 
 
+def oldest(program):
+    """The oldest version that we promise, if tools/install-dependencies.sh has installed it, or else the usual one."""
+    return str(OLDEST / program) if (OLDEST / program).exists() else program
+
+
 def shell(script, folder):
     run("sh", "-ec", script, cwd=folder, env=environment() | OFFLINE, timeout=600)
 
 
-class _Conformance(Once, Shards):
+class _Conformance(Once, Shards, Stuck):
     """A subclass names its folder in client/, and says how to install its package and to build a program."""
 
     @classmethod
@@ -278,17 +286,34 @@ class Python(_Conformance, harness.TestCase):
     @staticmethod
     def program(project, text):
         (project / "main.py").write_text(text)
-        return [project / ".venv/bin/python", "-u", project / "main.py"]
+        if "Python 3.11" in text or not (OLDEST / "python3").exists():
+            return [project / ".venv/bin/python", "-u", project / "main.py"]
+        return ["env", f"PYTHONPATH={next(project.glob('.venv/lib/*/site-packages'))}", oldest("python3"), "-u",
+                project / "main.py"]
 
     def samples(self):
         return [each for each in self.readme("python") if "FakeNode" not in each]
+
+    def test_its_own_tests_pass_on_python_3_9(self):
+        harness.need(str(OLDEST / "python3"))
+        self.assertIn("Python 3.9.", run(oldest("python3"), "--version").text)
+        run(oldest("python3"), "-m", "unittest", cwd=ROOT / "client/python", timeout=300)
+
+    def test_a_date_is_the_beginning_of_its_day(self):
+        node = self.enterContext(Node())
+        call = "import bellwether, datetime\nwith bellwether.once('report', per='1d', at={}): pass"
+        driver = self.start(node, program=[*self.driver[:-1], "-c", call.format("datetime.date(2027, 3, 1)")], TZ="UTC")
+        node.skip()
+        self.assert_ends(driver, 0)
+        self.assertEqual(node.sessions[0]["time"], "1803859200")
+        self.assert_ends(self.start(node, program=[*self.driver[:-1], "-c", call.format("'today'")]), 1, "a datetime")
 
     def test_sigterm_is_an_orderly_end_for_the_services_of_the_readme(self):
         a, = self.mesh("a", lease=1)
         with_thread = "import threading\nthreading.Thread(target=threading.Event().wait, daemon=True).start()\n"
         plain, with_asyncio, *_ = self.samples()
         for text in (plain, with_asyncio, with_thread + plain, plain):
-            service = self.start(a, program=[*self.driver[:2], "-c", text])
+            service = self.start(a, program=[self.home / "from-archive/.venv/bin/python", "-uc", text])
             service.until_says("with token")
             self.assertEqual(service.stop(), 0)
         history = a.cli("history", "--election", "jobs").text
@@ -330,7 +355,7 @@ class Go(_Cancellation, harness.TestCase):
     @staticmethod
     def program(project, text):
         (project / "main.go").write_text(text)
-        shell("go build", project)
+        shell(f"{oldest('go')} build", project)
         return [project / "service"]
 
     def samples(self):
@@ -368,7 +393,7 @@ class NodeJs(_Cancellation, harness.TestCase):
     def program(project, text):
         main = project / ("main.mjs" if text.startswith("import") else "main.js")
         main.write_text(text)
-        return ["node", main]
+        return [oldest("node"), main]
 
     def samples(self):
         return [each for each in self.readme("js") if "FakeNode" not in each]
@@ -388,6 +413,11 @@ class NodeJs(_Cancellation, harness.TestCase):
             cwd=self.driver[1].parent)
         elsewhere = self.start(self.enterContext(Node()), "lead", "jobs", program=[*windows, self.driver[1]])
         self.assert_ends(elsewhere, 1, "needs Linux, and this is win32")
+
+    def test_its_own_tests_pass_on_node_18(self):
+        harness.need(str(OLDEST / "node"))
+        self.assertIn("v18.", run(oldest("node"), "--version").text)
+        run(oldest("node"), ROOT / "client/node/test/testing.test.js")
 
     def test_names_a_runtime_whose_clock_begins_with_the_process(self):
         for runtime in ("Bun", "Deno"):

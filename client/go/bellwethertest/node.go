@@ -21,7 +21,10 @@ import (
 // NoStatus is the status of work that has stopped without saying how it ended.
 const NoStatus = -1
 
-const noShard = -1
+const (
+	noShard    = -1
+	firstLease = time.Minute
+)
 
 // T is the part of testing.TB that a Node needs.
 type T interface {
@@ -33,8 +36,12 @@ type T interface {
 // A Node knows one election, whatever the program calls it, and speaks to the process that asked last to lead. Each
 // call of Once has a slot of its own. Call its methods from the goroutine of the test, which they may fail.
 type Node struct {
-	RunDir   string
-	Lease    time.Duration // How far from now Grant and Extend set the deadline. A minute at first.
+	RunDir string
+
+	// Lease is how far from now Grant and Extend set the deadline. It is a minute at first. The process reports work
+	// that is stuck, or a shard with Forks, when its deadline has passed; with that minute it reports at once.
+	Lease time.Duration
+
 	Patience time.Duration // How long the test waits for the program. 5 s at first.
 
 	t          T
@@ -48,9 +55,9 @@ type Node struct {
 }
 
 type grant struct {
-	holder                            *stream
-	shard, status                     int
-	isRevoked, hasStarted, hasStopped bool
+	holder                                      *stream
+	shard, status                               int
+	isRevoked, hasStarted, hasStopped, wasStuck bool
 }
 
 // NewNode starts a node that ends with the test.
@@ -61,7 +68,7 @@ func NewNode(t T) *Node {
 		t.Fatalf("bellwethertest: %v", err)
 	}
 	n := &Node{
-		RunDir: folder, Lease: time.Minute, Patience: 5 * time.Second, t: t, lastToken: 1000,
+		RunDir: folder, Lease: firstLease, Patience: 5 * time.Second, t: t, lastToken: 1000,
 		news: map[int]bellwether.Announcement{noShard: {Reason: "unknown"}}, grants: map[uint64]*grant{},
 	}
 	t.Cleanup(func() {
@@ -90,7 +97,7 @@ func (n *Node) GrantShard(shard int) uint64 {
 	defer n.mutex.Unlock()
 	n.lastToken++
 	n.grants[n.lastToken] = &grant{holder: holder, shard: shard, status: NoStatus}
-	n.sayLease("granted", n.lastToken, fields{"shard": shard})
+	n.sayLease("granted", n.lastToken, fields{"shard": shard, "nominal": n.Lease == firstLease})
 	n.announce(shard, bellwether.Announcement{
 		Leader: "fake", IsLeader: true, Token: n.lastToken, Reason: "elected", Metadata: holder.metadata})
 	return n.lastToken
@@ -147,6 +154,13 @@ func (n *Node) HasStopped(token uint64) (yes bool) {
 func (n *Node) HasStarted(token uint64) (yes bool) {
 	n.t.Helper()
 	n.with(token, func(g *grant) { yes = g.hasStarted })
+	return yes
+}
+
+// WasStuck reports whether the process has given up this token because of StuckAfter. Its status is 1 then.
+func (n *Node) WasStuck(token uint64) (yes bool) {
+	n.t.Helper()
+	n.with(token, func(g *grant) { yes = g.wasStuck })
 	return yes
 }
 

@@ -99,6 +99,27 @@ func TestEachShardHasItsOwnLeadershipAndOwner(t *testing.T) {
 	expect(t, node.HasStopped(fifth), true)
 }
 
+func TestAShardFailsOrHangs(t *testing.T) {
+	node, election, ctx, cancel := setUp(t)
+	election.StuckAfter = time.Second
+	result := make(chan error)
+	go func() {
+		result <- election.LeadShards(ctx, 12, func(_ context.Context, lead *bellwether.Leadership) error {
+			if lead.Shard == 1 {
+				select {}
+			}
+			return errors.New("a bad order")
+		})
+	}()
+	for shard, isStuck := range []bool{false, true} {
+		token := node.GrantShard(shard)
+		expect(t, node.AwaitStopped(token), 1)
+		expect(t, node.WasStuck(token), isStuck)
+	}
+	cancel()
+	expect(t, errors.Is(<-result, context.Canceled), true)
+}
+
 func TestAWatcherHearsWhatIsAnnounced(t *testing.T) {
 	node, election, ctx, _ := setUp(t)
 	leaders := make(chan string, 8)

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -133,8 +134,10 @@ func (n *Node) begin(s *stream, request *http.Request) (signOfLife string) {
 		return ":\n\n"
 	case request.Method == http.MethodGet:
 		s.write(jsonOf(n.news[n.shardOf(s)]) + "\n")
+	case query.Has("secret") && (strings.HasSuffix(s.path, "/leaving") || strings.HasSuffix(s.path, "/ready")):
+		s.say(fields{}) // Only the test grants shards.
 	case query.Has("secret"):
-		n.hear(s, query.Get("token"), query.Get("status"))
+		n.hear(s, query)
 	default:
 		s.shards, _ = strconv.Atoi(query.Get("shards"))
 		slot, _ := strconv.ParseInt(query.Get("time"), 10, 64)
@@ -146,7 +149,8 @@ func (n *Node) begin(s *stream, request *http.Request) (signOfLife string) {
 }
 
 // hear takes "started" and "stopped". Without a token, a process gives up all its shards.
-func (n *Node) hear(s *stream, token, status string) {
+func (n *Node) hear(s *stream, query url.Values) {
+	token, status := query.Get("token"), query.Get("status")
 	isKnown := token == ""
 	for each, g := range n.grants {
 		if g.hasStopped || token != "" && token != fmt.Sprint(each) {
@@ -160,6 +164,7 @@ func (n *Node) hear(s *stream, token, status string) {
 		if g.hasStopped = true; status != "" {
 			g.status, _ = strconv.Atoi(status)
 		}
+		g.wasStuck = query.Get("failure") == "stuck"
 		n.announce(g.shard, bellwether.Announcement{Reason: "session_ended"})
 		if g.shard == noShard || token == "" {
 			n.drop(g.holder) // At once, so that the next Grant waits for a new session.
@@ -167,7 +172,7 @@ func (n *Node) hear(s *stream, token, status string) {
 	}
 	if !isKnown {
 		s.writer.WriteHeader(http.StatusNotFound)
-		s.say(fields{"error": "no process leads here with this token"})
+		s.say(fields{"error": "no process leads here with this token", "code": "no_session"})
 	}
 }
 

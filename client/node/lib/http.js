@@ -7,6 +7,7 @@ const { BellwetherError } = require('./error');
 
 const SILENCE = 3000; // Milliseconds. The daemon sends a line every second.
 const RETRY_AFTER = 200;
+const RETRY_LATER = 5000;
 
 function pathOf(route, election) {
   if (typeof election !== 'string') throw new TypeError('the election must be a name, such as "jobs"');
@@ -21,6 +22,13 @@ function onAbort(signal, listener) {
   return () => signal.removeEventListener('abort', listener);
 }
 
+function refusalOf(status, { error, code }) {
+  const refusal = new BellwetherError(status === 403 ? 'forbidden' : 'bad_request', error);
+  // Daemons up to 0.3.0 send no code.
+  refusal.isOfOldDaemon = code ? code === 'unknown_parameter' : error.startsWith('write ?priority=');
+  return refusal;
+}
+
 // Sends one request on a connection of its own, and yields the lines of the answer. Their end is an error.
 async function* ask(address, method, path, { body, signal, timeout }) {
   const request = http.request({ ...address, method, path, timeout, agent: false });
@@ -32,8 +40,8 @@ async function* ask(address, method, path, { body, signal, timeout }) {
     for await (const chunk of response.setEncoding('utf8')) {
       const lines = (unread + chunk).split('\n');
       unread = lines.pop();
-      const objection = response.statusCode !== 200 && lines.length && JSON.parse(lines[0]).error;
-      if (objection) throw new BellwetherError(response.statusCode === 403 ? 'forbidden' : 'bad_request', objection);
+      const said = response.statusCode !== 200 && lines.length ? JSON.parse(lines[0]) : {};
+      if (said.error) throw refusalOf(response.statusCode, said);
       yield* lines;
     }
     throw new Error('it has closed the connection');
@@ -54,6 +62,9 @@ function warn(election, { log = console.warn }, text) {
   log(`bellwether: ${election}: ${text}`);
 }
 
+// An attempt right now would fail in the same way, and would disturb the other hosts.
+const later = (text) => Object.assign(new Error(text), { pause: RETRY_LATER });
+
 // Returns a function that pauses after a failed attempt, and logs its error if that is a new one.
 function pauser(election, options, signal) {
   let logged = '';
@@ -65,4 +76,4 @@ function pauser(election, options, signal) {
   };
 }
 
-module.exports = { RETRY_AFTER, SILENCE, ask, askForLine, onAbort, pathOf, pauser, warn };
+module.exports = { RETRY_AFTER, SILENCE, ask, askForLine, later, onAbort, pathOf, pauser, warn };

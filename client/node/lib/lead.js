@@ -4,9 +4,8 @@
 const { BellwetherError } = require('./error');
 const { find } = require('./find');
 const { onAbort, pathOf, pauser, warn } = require('./http');
+const { LONGEST_TIMER, check } = require('./options');
 const { Session } = require('./session');
-
-const LONGEST_TIMER = 2 ** 31 - 1; // Milliseconds. A longer one would fire at once.
 
 // Opens one session after the other, and returns the first that leads; or null after `options.signal`.
 async function campaign(election, options, wishes) {
@@ -43,14 +42,17 @@ async function campaign(election, options, wishes) {
 
 async function lead(election, work, options = {}) {
   if (typeof work !== 'function') throw new TypeError('write lead(election, work, options), with a function as work');
+  check('lead', election, options);
+  const complain = (text) => warn(election, options, text);
   for (;;) {
     const session = await campaign(election, options);
     if (!session) return;
-    const { ended, failed, error } = await session.hold(work, options.signal);
-    if (!failed) await session.report('stopped'); // After a failure, parts of the work may go on, as in Promise.all().
+    const { ended, failed, error, isStuck } = await session.hold(work, options, complain);
+    // After a failure, parts of the work may go on, as in Promise.all().
+    if (!failed && !isStuck) await session.report('stopped');
     session.close();
     if (failed && !ended) throw error;
-    if (failed) warn(election, options, `the work failed after its leadership had ended (${ended.code}): ${error}`);
+    if (failed) complain(`the work failed after its leadership had ended (${ended.code}): ${error}`);
     if (!ended) return;
   }
 }

@@ -2,7 +2,10 @@
 'use strict';
 
 const { BellwetherError } = require('./error');
+const { LONGEST_TIMER } = require('./options');
 const { monotonicNs, uptimeNs } = require('./platform');
+
+const STUCK = { status: 1, failure: 'stuck' }; // What `stopped` says. Daemons up to 0.3.0 read only the status.
 
 // In milliseconds. One clock is exact, and the other goes on while the host sleeps, so both are asked.
 const untilDeadlineOf = (line) =>
@@ -16,12 +19,15 @@ class Lease {
   constructor(grant) {
     this.token = grant.token;
     this.ending = new AbortController();
+    this.isNominal = Boolean(grant.nominal); // A fake node has granted it, and no test is to wait for the deadline.
     this.isDropped = false;
+    this.isStuck = false;
+    this.askedAt = monotonicNs();
     this.extend(grant);
   }
 
   extend(line, left = timeLeftOf(line)) {
-    if (this.isDropped) return;
+    if (this.isDropped || this.isStuck) return;
     this.line = line;
     clearTimeout(this.expiry);
     this.expiry = setTimeout(() => this.end('expired'), left);
@@ -37,8 +43,24 @@ class Lease {
       const obeyed = signal.aborted && (error === signal.reason || Object(error).name === 'AbortError');
       return { ended: signal.reason, failed: !obeyed, error };
     } finally {
+      clearTimeout(this.watchdog);
       this.drop('left');
     }
+  }
+
+  // Ends the leadership, and calls `onStuck`, when the work has not called mayAct() for so many milliseconds. That
+  // work may go on at any moment, so it is shown no later deadline.
+  watch(stuckAfter = Infinity, onStuck) {
+    const left = stuckAfter - (monotonicNs() - this.askedAt) / 1e6;
+    if (left === Infinity) return;
+    if (left > 0) {
+      this.watchdog = setTimeout(() => this.watch(stuckAfter, onStuck), Math.min(left, LONGEST_TIMER));
+      return;
+    }
+    this.isStuck = true;
+    clearTimeout(this.expiry);
+    this.end('stuck');
+    onStuck(`mayAct() was not called for ${stuckAfter} ms`);
   }
 
   // No step may begin. One that has begun may go on until the deadline.
@@ -57,14 +79,16 @@ class Lease {
     return this.isDropped ? 0 : timeLeftOf(this.line);
   }
 
-  untilDeadline() {
-    return Math.max(0, untilDeadlineOf(this.line));
+  // The milliseconds until work that may go on can act no more.
+  untilReport() {
+    return this.isNominal ? 0 : Math.max(0, untilDeadlineOf(this.line) + 1);
   }
 
   mayAct() {
+    this.askedAt = monotonicNs();
     if (this.timeLeft() === 0) this.end('expired');
     return !this.ending.signal.aborted;
   }
 }
 
-module.exports = { Lease, spanOf, timeLeftOf };
+module.exports = { Lease, STUCK, spanOf, timeLeftOf };

@@ -2,7 +2,9 @@
 'use strict';
 
 const { BellwetherError } = require('./error');
+const { warn } = require('./http');
 const { campaign } = require('./lead');
+const { check } = require('./options');
 
 const EARLY = 250; // Milliseconds. A timer that fires so much too early still means the next slot.
 const LONGEST_WAIT = 3600000; // What the daemon is told of a longer timeout. It needs to know only of short ones.
@@ -15,14 +17,16 @@ function offsetOf(time, timeZone) {
   return (sign === '+' ? 60 : -60) * (60 * hours + Number(minutes));
 }
 
-async function once(election, per, job, { timeout = 60000, at, timeZone, ...options } = {}) {
+async function once(election, per, job, options = {}) {
   if (typeof per !== 'string' || typeof job !== 'function') {
     throw new TypeError('write once(election, per, job, options), with a text such as "5m" and a function');
   }
+  check('once', election, options);
+  const { timeout = 60000, at, timeZone } = options;
   if (at !== undefined && (!(at instanceof Date) || isNaN(at))) throw new TypeError('at must be a valid Date');
   const planned = at || new Date(Date.now() + EARLY); // Read once, so that a second connection asks for the same slot.
   const slot = { once_per: per, time: Math.floor(planned / 1000), utc_offset: offsetOf(planned, timeZone) };
-  const ask = (wishes) => campaign(election, { timeout, ...options }, wishes);
+  const ask = (wishes) => campaign(election, { ...options, timeout }, wishes);
   let session;
   try {
     session = await ask({ ...slot, wait_ms: Math.floor(Math.min(timeout, LONGEST_WAIT)) }).catch((error) => {
@@ -34,13 +38,13 @@ async function once(election, per, job, { timeout = 60000, at, timeZone, ...opti
     throw error;
   }
   if (!session) throw options.signal.reason;
-  await runJob(session, job, options.signal);
+  await runJob(session, job, options, (text) => warn(election, options, text));
   return true;
 }
 
-async function runJob(session, job, signal) {
+async function runJob(session, job, options, complain) {
   let hasBegun = false;
-  const { ended, failed, error } = await session.hold(async (leadership) => {
+  const { ended, failed, error, isStuck } = await session.hold(async (leadership) => {
     await session.report('started');
     hasBegun = leadership.mayAct(); // The report may have outlasted the deadline.
     if (!hasBegun) {
@@ -48,10 +52,10 @@ async function runJob(session, job, signal) {
       throw new BellwetherError('interrupted', `this process has claimed the slot, but could not begin: ${code}`);
     }
     await job({ ...leadership, slot: new Date(1000 * session.joined.slot) });
-  }, signal);
+  }, options, complain);
   const outcome = ended ? {} : { status: Number(failed) };
   // A job that blocks the event loop may have lost its session unnoticed. Only the daemon knows.
-  const isAccepted = await session.report('stopped', hasBegun ? outcome : { unused: 1 });
+  const isAccepted = !isStuck && await session.report('stopped', hasBegun ? outcome : { unused: 1 });
   session.close();
   if (failed) throw error;
   if (ended || !isAccepted) {

@@ -1,22 +1,22 @@
 // One session with the daemon, which serves one leadership: the requests of docs/http.md, "Lead".
 'use strict';
 
+const { setTimeout: sleep } = require('node:timers/promises');
 const { BellwetherError } = require('./error');
-const { ask, askForLine, onAbort } = require('./http');
-const { Lease, spanOf, timeLeftOf } = require('./lease');
+const { ask, askForLine, later, onAbort } = require('./http');
+const { Lease, STUCK, spanOf, timeLeftOf } = require('./lease');
 const { clockError, monotonicNs } = require('./platform');
 
 // After these reasons of `lost`, another session would be refused as well.
 const FINAL = new Set(['node_stands', 'observer', 'forbidden', 'exists', 'bad_request', 'clock', 'done', 'overlap',
   'other_command']);
-const UNKNOWN_PARAMETER = 'write ?priority='; // How each version of the daemon begins that refusal.
 const NO_JOBS = 'this daemon cannot run a job once per slot: upgrade bellwetherd';
 const NO_SHARDS = 'this daemon is too old for shards: upgrade bellwetherd to 0.3.0 or later';
 const LATE = 'each deadline has passed when it arrives, so this process gives up the lead: its clock is ahead of the ' +
   'daemon\'s (run both on one kernel and in one time namespace), or this host is too slow for the lease';
-const RETRY_AFTER_LATE = 5000; // Milliseconds. Each such attempt keeps the other hosts from the work for a lease.
 
-const refusalOf = ({ reason, text }) => (FINAL.has(reason) ? new BellwetherError(reason, text) : new Error(text));
+const refusalOf = ({ reason, code = reason, text }) =>
+  (FINAL.has(reason) ? new BellwetherError(code, text) : new Error(text));
 const tooOld = (text) => Object.assign(new BellwetherError('bad_request', text), { isOfOldDaemon: true });
 
 class Session {
@@ -40,7 +40,7 @@ class Session {
 
   async nextEvent() {
     const { value } = await this.lines.next().catch((error) => {
-      const isTooOld = error.message.startsWith(UNKNOWN_PARAMETER) && (this.wantsSlot || this.wantsShards);
+      const isTooOld = error.isOfOldDaemon && (this.wantsSlot || this.wantsShards);
       throw isTooOld ? tooOld(this.wantsSlot ? NO_JOBS : NO_SHARDS) : error;
     });
     const heard = JSON.parse(value);
@@ -57,7 +57,7 @@ class Session {
     if (timeLeftOf(line) > 0) {
       this.lateSince = Infinity;
     } else if (now - this.lateSince > 1e6 * spanOf(line)) { // Lines that have waited for a pause are read faster.
-      throw Object.assign(new Error(LATE), { pause: RETRY_AFTER_LATE });
+      throw later(LATE);
     } else {
       this.lateSince = Math.min(this.lateSince, now);
     }
@@ -102,17 +102,26 @@ class Session {
     }
   }
 
-  // Runs the work, as Lease.run() does.
-  async hold(work, cancel) {
-    const forget = onAbort(cancel, () => this.lease.end('cancelled'));
+  // Runs the work, as Lease.run() does. If the result `isStuck`, the daemon has been told.
+  async hold(work, { signal, stuckAfter }, complain) {
+    const { lease } = this;
+    const forget = onAbort(signal, () => lease.end('cancelled'));
     this.follow().catch(() => {}); // The deadline stays valid, even if the daemon has died.
-    return this.lease.run(work).finally(forget);
+    let reported;
+    lease.watch(stuckAfter, (why) => {
+      complain(`giving up the leadership: ${why}`);
+      reported = sleep(lease.untilReport()).then(() => this.report('stopped', STUCK)).then(() => this.close());
+    });
+    const result = await lease.run(work).finally(forget);
+    await reported;
+    return { ...result, isStuck: lease.isStuck };
   }
 
   // Goes on reading after the end of the leadership, so that the daemon waits for the work to settle.
   async follow() {
     const { lease } = this;
-    for (let heard = await this.nextEvent(); !lease.isDropped; heard = await this.nextEvent()) {
+    for (;;) {
+      const heard = await this.nextEvent();
       if (heard.event === 'extended' && heard.token === lease.token) lease.extend(heard);
       if (heard.event === 'revoke') lease.end(heard.reason);
       if (heard.event === 'lost') lease.drop(heard.reason);

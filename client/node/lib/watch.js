@@ -6,6 +6,7 @@ const { isDeepStrictEqual } = require('node:util');
 const { BellwetherError } = require('./error');
 const { find } = require('./find');
 const { SILENCE, ask, askForLine, pathOf, pauser } = require('./http');
+const { check } = require('./options');
 const { monotonicNs } = require('./platform');
 
 const ASK_EVERY = 20; // Milliseconds.
@@ -16,13 +17,20 @@ function announcementOf(json) {
   return { leader: said.leader, isLeader: said.is_leader, token, reason, metadata };
 }
 
-async function leader(election, { runDir, signal } = {}) {
+async function askForLeader(election, { runDir, signal }) {
   return announcementOf(await askForLine(await find(runDir), 'GET', pathOf('/elections/', election), signal));
 }
 
-async function owner(election, shard, { wait = 0, ...options } = {}) {
+async function leader(election, options = {}) {
+  check('leader', election, options);
+  return askForLeader(election, options);
+}
+
+async function owner(election, shard, options = {}) {
+  check('owner', election, options);
+  const { wait = 0 } = options;
   for (const giveUpAt = monotonicNs() + 1e6 * wait; ; await sleep(ASK_EVERY, null, { signal: options.signal })) {
-    const news = await leader(`${election}-${shard}`, options);
+    const news = await askForLeader(`${election}-${shard}`, options);
     if ((news.leader && Object.keys(news.metadata).length) || !(monotonicNs() < giveUpAt)) return news;
   }
 }
@@ -45,6 +53,7 @@ async function* listen(election, options) {
 }
 
 async function* watch(election, options = {}) {
+  check('watch', election, options);
   let last;
   for await (const news of listen(election, options)) {
     if (!isDeepStrictEqual(news, last)) yield news;

@@ -75,6 +75,28 @@ test('each shard has its own leadership and owner', async (context) => {
   assert.equal(node.hasStopped(fifth), true);
 });
 
+test('a shard fails or hangs', async (context) => {
+  const { node, stopping, options } = await setUp(context);
+  const work = ({ shard }) => (shard ? new Promise(() => {}) : assert.fail('a bad order'));
+  const call = bellwether.leadShards('orders', 12, work, { ...options, stuckAfter: 1000 });
+  for (const [shard, isStuck] of [[0, false], [1, true]]) {
+    const token = await node.grant({ shard });
+    assert.deepEqual([await node.stopped(token), node.wasStuck(token)], [1, isStuck]);
+  }
+  stopping.abort();
+  await call;
+});
+
+test('an unknown option is named once', async (context) => {
+  const { options } = await setUp(context);
+  const said = [];
+  const ask = () => bellwether.leader('jobs', { ...options, run_dir: '/run', log: (text) => said.push(text) });
+  await ask();
+  await ask();
+  assert.deepEqual(said, ['bellwether: jobs: leader() ignores the option run_dir: it knows runDir, signal, log']);
+  await assert.rejects(bellwether.lead('jobs', () => {}, { ...options, stuckAfter: '30s' }), /positive number/);
+});
+
 test('a watcher hears what is announced', async (context) => {
   const { node, options } = await setUp(context);
   const watcher = bellwether.watch('jobs', options);

@@ -19,6 +19,10 @@ SHORTEST_WAIT = 0.001  # Seconds. With 0, a socket would report a timeout as ano
 LONGEST_WAIT = 1e6  # A socket does not accept infinity.
 
 
+class UnknownParameter(Error):
+    """The daemon is older than a parameter of the request."""
+
+
 class Answer:
     """The answer to one request. One thread reads it; any thread may hang up."""
 
@@ -71,8 +75,13 @@ class Answer:
         except ValueError as error:
             raise Error(f"the answer is not that of a bellwether daemon: {line[:80]!r}") from error
         if "error" in said:
-            raise Error(said["error"])
+            raise (UnknownParameter if _code_of(said) == "unknown_parameter" else Error)(said["error"])
         return said
 
     def _wait_at_most(self, seconds: float) -> None:
         self._socket.settimeout(min(max(seconds, SHORTEST_WAIT), LONGEST_WAIT))
+
+
+def _code_of(refusal: dict[str, Any]) -> object:
+    """Daemons up to 0.3.0 send no code."""
+    return refusal.get("code", "unknown_parameter" if refusal["error"].startswith("write ?priority=") else None)

@@ -6,7 +6,6 @@ import asyncio
 import atexit
 import concurrent.futures
 import logging
-import math
 import os
 import socket
 import threading
@@ -15,9 +14,9 @@ from types import TracebackType
 from typing import Any
 
 from bellwether import _platform, _threads
-from bellwether._leadership import Leadership
+from bellwether._leadership import STUCK, Leadership
 from bellwether._node import Error, Folder, Timeout, find
-from bellwether._session import LONGEST_PARTING, RETRY_AFTER, Request, Session, pause_after, refusal, request
+from bellwether._session import LONGEST_PARTING, RETRY_AFTER, Request, Session, limit, pause_after, refusal, request
 
 log = logging.getLogger("bellwether")
 
@@ -47,11 +46,10 @@ class Lead(Leadership):
 
     def __init__(self, asked: Request, run_dir: Folder, timeout: float | None = None,
                  stuck_after: float | None = None) -> None:
-        super().__init__()
+        super().__init__(limit("stuck_after", stuck_after))
         self._request = asked
         self._run_dir = run_dir
-        self._timeout = _limit("timeout", timeout)
-        self._stuck_after = _limit("stuck_after", stuck_after)
+        self._timeout = limit("timeout", timeout)
         self._session: Session | None = None
         self._obstacle = ""  # Why this process does not lead yet.
         self._has_left = threading.Event()
@@ -201,6 +199,7 @@ class Lead(Leadership):
         event = heard["event"]
         if event in ("granted", "extended"):
             self.token = heard["token"]
+            self._is_nominal = heard.get("nominal", False)
             self._extend(*session.deadlines(heard))
         elif event == "revoke":
             raise ConnectionError("the leadership was revoked before the work could begin")
@@ -209,20 +208,22 @@ class Lead(Leadership):
 
     def _hold(self, session: Session) -> None:
         """Goes on reading after the end of the leadership, so that the node waits for the work to stop."""
-        while (now := _platform.now()) < (stuck_at := self._asked_at + self._stuck_after) or self._is_frozen:
+        while True:
+            now = _platform.now()
+            if not self._is_frozen and now >= self._stuck_at():
+                self._session = None  # The end of the block says nothing now.
+                self._get_stuck()
+                log.warning("giving up the leadership: may_act() was not called for %g s", self._stuck_after)
             if not self._is_frozen:
-                wake_at = stuck_at if self.reason else min(stuck_at, self._extension_due)
-            elif now >= (wake_at := self._valid_until):
-                session.report("stopped")
+                wake_at = self._stuck_at() if self.reason else min(self._stuck_at(), self._extension_due)
+            elif now >= (wake_at := self._valid_until) or self._outcome is STUCK and self._is_nominal:
+                session.report("stopped", **self._outcome)
                 return
             try:
                 self._hear_as_leader(session, session.next_event(wake_at - now))
             except socket.timeout:
                 if wake_at == self._extension_due:
                     self._end("expired")
-        self._session = None  # Not even the end of the block says `stopped` now.
-        self._end("stuck")
-        log.warning("giving up the leadership: may_act() was not called for %g s", self._stuck_after)
 
     def _hear_as_leader(self, session: Session, heard: dict[str, Any]) -> None:
         event = heard["event"]
@@ -249,9 +250,3 @@ def _is_orderly(error: BaseException | None) -> bool:
     if isinstance(error, SystemExit):
         return error.code in (None, 0, 130, 143)
     return isinstance(error, (KeyboardInterrupt, asyncio.CancelledError))
-
-
-def _limit(name: str, seconds: float | None) -> float:
-    if seconds is not None and not seconds > 0:
-        raise ValueError(f"{name} must be a positive number of seconds, or None for no limit")
-    return seconds or math.inf

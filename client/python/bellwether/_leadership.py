@@ -4,16 +4,20 @@ from __future__ import annotations
 
 import asyncio
 import concurrent.futures
+import math
 import os
 import threading
+from collections.abc import Mapping
 
 from bellwether import _platform
+
+STUCK: Mapping[str, object] = {"status": 1, "failure": "stuck"}  # Daemons up to 0.3.0 read only the status.
 
 
 class Leadership:
     """What lead(), once() and lead_shards() give to the work. Any thread may ask it."""
 
-    def __init__(self) -> None:
+    def __init__(self, stuck_after: float = math.inf) -> None:
         self.token = 0
         self.reason: str | None = None  # Why the leadership has ended.
         self._pid = 0
@@ -21,6 +25,9 @@ class Leadership:
         self._valid_until = 0.0
         self._extension_due = 0.0
         self._asked_at = 0.0
+        self._stuck_after = stuck_after
+        self._outcome: Mapping[str, object] = {}  # What `stopped` says of the work.
+        self._is_nominal = False  # A fake node has granted it, and no test is to wait for the deadline.
         self._is_frozen = False  # The deadline moves no more.
         self._is_over = False  # The deadline counts no more.
         self._awaiting = 0  # Threads that wait for a deadline. Others are not woken by one.
@@ -70,6 +77,15 @@ class Leadership:
         if self._awaiting:
             with self._changed:
                 self._changed.notify_all()
+
+    def _stuck_at(self) -> float:
+        return self._asked_at + self._stuck_after
+
+    def _get_stuck(self) -> None:
+        """The work may go on at any moment, so the daemon is told only when this deadline has passed."""
+        self._is_frozen = True
+        self._outcome = STUCK
+        self._end("stuck")
 
     def _end(self, reason: str) -> None:
         with self._changed:

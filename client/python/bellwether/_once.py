@@ -5,20 +5,21 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Mapping
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 from types import TracebackType
-from typing import Any
+from typing import Any, SupportsFloat
 
+from bellwether._http import UnknownParameter
 from bellwether._lead import Lead
 from bellwether._node import Error, Folder
-from bellwether._session import UNKNOWN_PARAMETER, Session, request
+from bellwether._session import Session, request
 
 TOO_OLD = "this daemon cannot run a job once per slot: upgrade bellwetherd"
 EARLY = 0.25  # Seconds. A timer that fires so much too early still means the next slot.
 LONGEST_WAIT = 3600  # What the daemon is told of a longer timeout. It needs to know only of short ones.
 
 
-def once(election: str, *, per: str | float | timedelta, at: datetime | float | None = None,
+def once(election: str, *, per: str | float | timedelta, at: date | float | None = None,
          metadata: Mapping[str, object] | None = None, priority: int | None = None, forks: bool = False,
          run_dir: Folder = None, timeout: float | None = 60, stuck_after: float | None = None) -> Once:
     """Of all calls in one slot of time, on all hosts, at most one gets a Job. The others get None.
@@ -28,14 +29,18 @@ def once(election: str, *, per: str | float | timedelta, at: datetime | float | 
                 send_report()
 
     `per` is a text such as "5m", a number of seconds or a timedelta. `at` is the time for which the run was planned,
-    as a datetime or in seconds since 1970. Days begin in the zone of that datetime, or else in that of this process.
-    Entering the block raises Timeout if the job is not known to have started anywhere after `timeout` seconds. The
-    other arguments are those of lead().
+    as a datetime, as a date for the beginning of that day, or in seconds since 1970. Days begin in the zone of that
+    datetime, or else in that of this process. Entering the block raises Timeout if the job is not known to have started
+    anywhere after `timeout` seconds. The other arguments are those of lead().
     """
     if isinstance(per, timedelta):
         per = per.total_seconds()
     if at is None:
         at = time.time() + EARLY  # Read once, so that a second connection asks for the same slot.
+    elif isinstance(at, date) and not isinstance(at, datetime):
+        at = datetime(at.year, at.month, at.day)
+    elif not isinstance(at, (datetime, SupportsFloat)):
+        raise TypeError(f"at must be a datetime, a date or a number of seconds since 1970, not {at!r}")
     seconds = math.floor(at.timestamp() if isinstance(at, datetime) else at)
     offset = at.utcoffset() if isinstance(at, datetime) else None
     asked = request(election, metadata, once_per=per if isinstance(per, str) else f"{per:.15g}", time=seconds,
@@ -74,9 +79,7 @@ class Job(Lead):
     def _take_part(self, give_up_at: float) -> None:
         try:
             super()._take_part(give_up_at)
-        except Error as error:
-            if not str(error).startswith(UNKNOWN_PARAMETER):
-                raise
+        except UnknownParameter:
             if self._request.wishes.pop("wait_ms", None) is None:  # 0.2.0 has jobs, but not this parameter.
                 raise Error(TOO_OLD) from None
             self._take_part(give_up_at)

@@ -16,9 +16,8 @@ from bellwether._node import Error
 
 REPORT_TIMEOUT = 2.0  # Seconds.
 RETRY_AFTER = 0.2
-RETRY_AFTER_LATE = 5.0  # Each such attempt keeps the other hosts from the work for a lease.
+RETRY_LATER = 5.0
 LONGEST_PARTING = 5.0  # A program that ends waits so long at most for a deadline, in order to say `stopped`.
-UNKNOWN_PARAMETER = "write ?priority="  # How each version of the daemon begins that refusal.
 # After these reasons of `lost`, another attempt would not help.
 FINAL = {"node_stands", "observer", "forbidden", "exists", "bad_request", "clock", "overlap", "other_command"}
 
@@ -36,8 +35,8 @@ def request(election: str, metadata: Mapping[str, object] | None, **wishes: obje
     return Request(f"/lead/{quote(election, safe='')}", given, json.dumps(dict(metadata or {})))
 
 
-class Late(ConnectionError):
-    """The process holds the lead and cannot act."""
+class Later(ConnectionError):
+    """An attempt right now would fail in the same way, and would disturb the other hosts."""
 
 
 def refusal(lost: Mapping[str, Any]) -> Exception:
@@ -45,7 +44,13 @@ def refusal(lost: Mapping[str, Any]) -> Exception:
 
 
 def pause_after(error: OSError) -> float:
-    return RETRY_AFTER_LATE if isinstance(error, Late) else RETRY_AFTER
+    return RETRY_LATER if isinstance(error, Later) else RETRY_AFTER
+
+
+def limit(name: str, seconds: float | None) -> float:
+    if seconds is not None and not seconds > 0:
+        raise ValueError(f"{name} must be a positive number of seconds, or None for no limit")
+    return seconds or math.inf
 
 
 class Session:
@@ -81,14 +86,14 @@ class Session:
         if now < valid_until:
             self._late_since = math.inf
         elif now - self._late_since > valid_until - sent_at:
-            raise Late("each deadline has passed when it arrives, so this process gives up the lead: its clock is "
-                       "ahead of the daemon's (run both on one kernel and in one time namespace), or this host is too "
-                       "slow for the lease")
+            raise Later("each deadline has passed when it arrives, so this process gives up the lead: its clock is "
+                        "ahead of the daemon's (run both on one kernel and in one time namespace), or this host is too "
+                        "slow for the lease")
         else:
             self._late_since = min(self._late_since, now)
         return valid_until, now + valid_until - sent_at
 
-    def report(self, what: str, **more: int) -> bool:
+    def report(self, what: str, **more: object) -> bool:
         """Says `started` or `stopped` of the newest token, and returns whether the daemon has accepted that.
 
         If it has not, it waits until the last deadline has passed.
@@ -104,7 +109,7 @@ class Session:
             if self._secret:
                 self.post("/stopped")
 
-    def post(self, suffix: str, **fields: int) -> bool:
+    def post(self, suffix: str, **fields: object) -> bool:
         target = f"{self._path}{suffix}?" + urlencode({**fields, "secret": self._secret})
         with Answer(self._node, "POST", target, timeout=REPORT_TIMEOUT) as answer:
             return answer.is_ok

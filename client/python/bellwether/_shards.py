@@ -10,9 +10,10 @@ import threading
 from collections.abc import Awaitable, Callable, Mapping
 
 from bellwether import _threads
+from bellwether._http import UnknownParameter
 from bellwether._lead import log
 from bellwether._node import Error, Folder, find
-from bellwether._session import UNKNOWN_PARAMETER, Session, pause_after, request
+from bellwether._session import Session, limit, pause_after, request
 from bellwether._share import Shard, Share
 
 TOO_OLD = "this daemon is too old for shards: upgrade bellwetherd to 0.3.0 or later"
@@ -21,33 +22,34 @@ LOOK_EVERY = 0.2  # Seconds. No thread can wait for two events at once.
 
 def lead_shards(election: str, shards: int, work: Callable[[Shard], object], *,
                 metadata: Mapping[str, object] | None = None, forks: bool = False, run_dir: Folder = None,
-                stop: threading.Event | None = None) -> None:
+                stop: threading.Event | None = None, stuck_after: float | None = None) -> None:
     """Calls `work` in a thread each time that this process gets one of the shards, also after a restart of the daemon.
 
     `work` must return when its leadership has ended, and only when all that it began has stopped. If it ends before,
     another host takes that shard; an exception is logged.
 
     The call ends when `stop` is set, by an exception such as KeyboardInterrupt, or with an Error. It then ends each
-    leadership and waits for the work. The other arguments are those of lead().
+    leadership, and waits for all work that is not stuck. Each shard moves as soon as its own work has ended. The other
+    arguments are those of lead(), and hold for each shard.
     """
     if inspect.iscoroutinefunction(work):
         raise TypeError("for an `async def`, write `await bellwether.lead_shards_async(...)`")
 
-    def run(share: Share, lead: Shard) -> None:
+    def run(lead: Shard) -> None:
         try:
             work(lead)
         except BaseException as error:
-            candidacy.finish(share, lead, error)
+            candidacy.finish(lead, error)
         else:
-            candidacy.finish(share, lead, None)
+            candidacy.finish(lead, None)
 
-    def begin(share: Share, lead: Shard) -> None:
+    def begin(lead: Shard) -> None:
         try:
-            _threads.start(lambda: run(share, lead), f"{election}-{lead.shard}")
+            _threads.start(lambda: run(lead), f"{election}-{lead.shard}")
         except RuntimeError as error:  # The process may have no more threads.
-            candidacy.finish(share, lead, error)
+            candidacy.finish(lead, error)
 
-    candidacy = _Candidacy(election, shards, metadata, forks, run_dir, begin)
+    candidacy = _Candidacy(election, shards, metadata, forks, run_dir, stuck_after, begin)
     try:
         done = _threads.start(candidacy.run)
         while not (stop and stop.is_set()):
@@ -59,7 +61,7 @@ def lead_shards(election: str, shards: int, work: Callable[[Shard], object], *,
 
 async def lead_shards_async(election: str, shards: int, work: Callable[[Shard], Awaitable[object]], *,
                             metadata: Mapping[str, object] | None = None, forks: bool = False,
-                            run_dir: Folder = None) -> None:
+                            run_dir: Folder = None, stuck_after: float | None = None) -> None:
     """The same with a task for each shard. Cancel it to end it: it ends each leadership, and waits for the tasks."""
     loop = asyncio.get_running_loop()
     tasks: set[asyncio.Task[None]] = set()  # The loop does not keep them alive.
@@ -67,19 +69,19 @@ async def lead_shards_async(election: str, shards: int, work: Callable[[Shard], 
     async def run(lead: Shard) -> None:
         await work(lead)
 
-    def create_task(share: Share, lead: Shard) -> None:
+    def create_task(lead: Shard) -> None:
         def finish(task: asyncio.Task[None]) -> None:
             tasks.remove(task)
-            candidacy.finish(share, lead, asyncio.CancelledError() if task.cancelled() else task.exception())
+            candidacy.finish(lead, asyncio.CancelledError() if task.cancelled() else task.exception())
 
         task = loop.create_task(run(lead))
         tasks.add(task)
         task.add_done_callback(finish)
 
-    def begin(share: Share, lead: Shard) -> None:
-        loop.call_soon_threadsafe(create_task, share, lead)
+    def begin(lead: Shard) -> None:
+        loop.call_soon_threadsafe(create_task, lead)
 
-    candidacy = _Candidacy(election, shards, metadata, forks, run_dir, begin)
+    candidacy = _Candidacy(election, shards, metadata, forks, run_dir, stuck_after, begin)
     try:
         await _threads.aside(candidacy.run)
     finally:
@@ -90,44 +92,33 @@ class _Candidacy:
     """Opens one stream after the other."""
 
     def __init__(self, election: str, shards: int, metadata: Mapping[str, object] | None, forks: bool, run_dir: Folder,
-                 begin: Callable[[Share, Shard], None]) -> None:
+                 stuck_after: float | None, begin: Callable[[Shard], None]) -> None:
         self._election = election
-        self._shards = shards
         self._request = request(election, metadata, shards=shards, forks=int(forks))
         self._run_dir = run_dir
-        self._begin = begin
-        self._share: Share | None = None
+        self._share = Share(election, shards, forks, limit("stuck_after", stuck_after), begin)
         self._has_left = threading.Event()
 
     def run(self) -> None:
         said = ""
         while not self._has_left.is_set():
             try:
-                self._take_part()
+                session = Session(find(self._run_dir), self._request, timeout=math.inf)
+                with session.stream:
+                    self._share.serve(session)
             except OSError as error:
                 if str(error) != said and not self._has_left.is_set():
                     said = str(error)
                     log.warning("waiting for shards of %s: %s", self._election, said)
                 self._has_left.wait(pause_after(error))
-            except Error as error:
-                raise Error(TOO_OLD) if str(error).startswith(UNKNOWN_PARAMETER) else error from None
+            except UnknownParameter:
+                raise Error(TOO_OLD) from None
 
     def leave(self) -> None:
         self._has_left.set()
-        if share := self._share:
-            share.leave()
+        self._share.leave()
 
-    def finish(self, share: Share, lead: Shard, error: BaseException | None) -> None:
+    def finish(self, lead: Shard, error: BaseException | None) -> None:
         if error is not None and not isinstance(error, asyncio.CancelledError):
             log.error("the work of %s-%d has failed", self._election, lead.shard, exc_info=error)
-        share.finish(lead, error)
-
-    def _take_part(self) -> None:
-        session = Session(find(self._run_dir), self._request, timeout=math.inf)
-        with session.stream:
-            self._share = Share(session, self._shards, self._begin)
-            try:
-                if not self._has_left.is_set():  # leave() may not have seen the share.
-                    self._share.serve()
-            finally:
-                self._share = None
+        self._share.finish(lead, error)

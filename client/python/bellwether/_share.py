@@ -1,194 +1,222 @@
-"""The shards that one stream brings to this process: docs/http.md, "Shards"."""
+"""The shards of this process: docs/http.md, "Shards"."""
 
 from __future__ import annotations
 
+import logging
 import math
 import os
-import queue
 import socket
 import threading
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
-from bellwether import _platform, _threads
-from bellwether._leadership import Leadership
-from bellwether._session import LONGEST_PARTING, RETRY_AFTER, Session, refusal
+from bellwether import _platform
+from bellwether._leadership import STUCK, Leadership
+from bellwether._reports import Reports
+from bellwether._session import LONGEST_PARTING, RETRY_AFTER, Later, Session, refusal
+
+log = logging.getLogger("bellwether")
 
 
 class Shard(Leadership):
     """The leadership of one shard."""
 
-    def __init__(self, shard: int, shards: int, token: int) -> None:
-        super().__init__()
+    def __init__(self, shard: int, shards: int, token: int, stuck_after: float = math.inf) -> None:
+        super().__init__(stuck_after)
         self.shard = shard  # From 0.
         self.shards = shards
         self.token = token
         self._pid = os.getpid()
-        self._status: int | None = None  # What `stopped` says, if the work has ended by itself.
+        self._has_returned = False
 
 
 class Share:
-    """One thread calls serve(). It has the work begun, and any thread may call finish() and leave()."""
+    """One thread calls serve() for one stream after the other. Any thread may call finish() and leave()."""
 
-    def __init__(self, session: Session, shards: int, begin: Callable[[Share, Shard], None]) -> None:
-        self._session = session
+    def __init__(self, election: str, shards: int, forks: bool, stuck_after: float,
+                 begin: Callable[[Shard], None]) -> None:
+        self._election = election
         self._shards = shards
+        self._forks = forks
+        self._stuck_after = stuck_after
         self._begin = begin
         self._changed = threading.Condition()
+        self._stream: tuple[Session, Reports] | None = None
         self._held: dict[int, Shard] = {}  # With the newest token, until it is given back.
-        self._working: dict[int, Shard] = {}  # The work may be slow to stop, and have an older token.
-        self._given_back: dict[int, int] = {}
-        self._reports: queue.SimpleQueue[Shard | None] = queue.SimpleQueue()
-        self._check_at = math.inf  # No deadline passes before.
+        self._working: dict[int, Shard] = {}  # Its deadline counts. It may be slow to stop, and have an older token.
+        self._lingering: dict[int, Shard] = {}  # The function runs on, and has lost its shard.
+        self._declined: set[int] = set()  # The daemon was told that their functions linger.
+        self._check_at = math.inf  # Nothing is due before.
         self._is_leaving = False
-        self._is_closed = threading.Event()
 
-    def serve(self) -> None:
-        """Returns after leave(), or raises why the stream has ended. In both cases all work has ended."""
-        _threads.start(self._send_reports)
-        try:
-            self._read()
-        except Exception:
-            if self._is_closed.is_set():
+    def serve(self, session: Session) -> None:
+        """Raises why the stream has ended, when no function may act any more."""
+        with self._changed:
+            if self._is_leaving:
                 return
-            self._outlast_work()
-            raise
+            reports = Reports(session)
+            self._stream = session, reports
+        try:
+            self._read(session)
         finally:
-            self._is_closed.set()
-            self._reports.put(None)
+            reports.close()
+            session.stream.hang_up()
+            self._outlast_deadlines()
 
     def leave(self) -> None:
-        """Ends all work, waits for it, and gives up all shards."""
+        """Ends all work, and gives up each shard when its own has ended."""
         with self._changed:
             self._is_leaving = True
+            self._report("/leaving")
+            for lead in list(self._held.values()):
+                if lead.shard not in self._working:
+                    self._give_back(lead.shard)
             for lead in self._working.values():
                 lead._end("left")
-            self._changed.wait_for(self._is_idle)
+            while not self._changed.wait_for(self._is_idle, RETRY_AFTER):
+                pass
             self._changed.wait_for(lambda: not self._working or self._last_deadline() > LONGEST_PARTING,
                                    LONGEST_PARTING)
-            has_stopped = not self._last_deadline()
-        self._is_closed.set()
-        try:
-            if has_stopped:
-                self._session.give_up_shards()
-        finally:
-            self._session.stream.hang_up()
+            has_stopped, stream = not self._last_deadline(), self._stream
+        if stream:
+            session, reports = stream
+            try:
+                reports.close(after_all=True)
+                if has_stopped:
+                    session.give_up_shards()
+            finally:
+                session.stream.hang_up()
 
     def finish(self, lead: Shard, error: BaseException | None) -> None:
-        """The function has ended. After an exception, parts of the work may go on until the deadline."""
+        """The function has ended. After an exception or with forks, parts of the work may go on until the deadline."""
         with self._changed:
             if lead.reason is None:
-                lead._status = int(error is not None)
+                lead._outcome = {"status": int(error is not None)}
             lead._end("left")
-            lead._is_frozen = True
-            if error is None or not lead.seconds_left():
+            lead._has_returned = lead._is_frozen = True
+            may_go_on = error is not None or self._forks or lead._outcome is STUCK
+            if self._lingering.pop(lead.shard, None):
+                if lead.shard in self._declined:
+                    self._declined.remove(lead.shard)
+                    self._report(f"-{lead.shard}/ready")
+            elif not (may_go_on and self._stream and lead.seconds_left()) or lead._is_nominal:
                 self._release(lead)
             self._changed.notify_all()
 
     def _is_idle(self) -> bool:
-        return all(lead._is_frozen for lead in self._working.values())
+        leads = [*self._working.values(), *self._lingering.values()]
+        return all(lead._has_returned or self._is_stuck(lead) for lead in leads)
+
+    def _is_stuck(self, lead: Shard) -> bool:
+        if lead._outcome is not STUCK and not lead._has_returned and _platform.now() >= lead._stuck_at():
+            lead._get_stuck()
+            log.warning("giving up %s-%d: may_act() was not called for %g s", self._election, lead.shard,
+                        self._stuck_after)
+            self._changed.notify_all()
+        return lead._outcome is STUCK
 
     def _last_deadline(self) -> float:
-        return max((lead.seconds_left() for lead in self._working.values()), default=0.0)
+        return max((lead.seconds_left() for lead in self._working.values() if not lead._is_nominal), default=0.0)
 
-    def _read(self) -> None:
+    def _read(self, session: Session) -> None:
         while True:
             try:
-                heard = self._session.next_event(self._check_at - _platform.now())
+                heard = session.next_event(self._check_at - _platform.now())
             except socket.timeout:  # Only now: lines that have waited for a paused process come first.
                 with self._changed:
                     self._check()
             else:
                 with self._changed:
-                    self._hear(heard)
+                    self._hear(session, heard)
 
-    def _outlast_work(self) -> None:
-        """The deadlines stay valid, even if the daemon has died."""
+    def _outlast_deadlines(self) -> None:
+        """They stay valid, even if the daemon has died."""
         with self._changed:
-            for lead in self._working.values():
-                lead._extension_due = lead._valid_until
+            self._stream = None
+            self._held.clear()
+            self._declined.clear()
+            for lead in list(self._working.values()):
+                lead._is_frozen = True
+                if lead._has_returned:
+                    self._release(lead)
             self._check()
-            while not self._is_idle():
+            while self._working:
                 self._changed.wait(min(RETRY_AFTER, self._check_at - _platform.now()))
                 self._check()
-            if not self._last_deadline() and not self._session.is_lost:
-                self._session.give_up_shards()
 
-    def _hear(self, heard: dict[str, Any]) -> None:
+    def _hear(self, session: Session, heard: dict[str, Any]) -> None:
         event = heard["event"]
         if event == "extended":
-            self._extend(heard["shards"], heard)
+            self._extend(heard["shards"], *session.deadlines(heard))
         elif event == "granted":
-            self._take(heard["shard"], heard["token"])
-            self._extend([heard["shard"]], heard)
+            self._take(heard["shard"], heard["token"], heard.get("nominal", False))
+            self._extend([heard["shard"]], *session.deadlines(heard))
         elif event == "revoke":
             lead = self._held.get(heard["shard"])
             if lead and lead.token == heard["token"]:
                 lead._end(heard["reason"])
                 if lead.shard not in self._working:
-                    self._give_back(lead)
+                    self._give_back(lead.shard)
         elif event == "lost":
             for lead in self._working.values():
                 lead._valid_until = 0
                 lead._end(heard["reason"])
-            raise refusal(heard)
+            raise Later(heard["text"]) if heard["reason"] == "limit" else refusal(heard)
 
-    def _take(self, shard: int, token: int) -> None:
-        """After a hand-over that has failed, the daemon grants the same token again, which may cross our `stopped`."""
-        before = self._held.get(shard)
-        if before and before.token == token:
-            return
-        if before:
+    def _take(self, shard: int, token: int, is_nominal: bool) -> None:
+        if before := self._held.get(shard):
             before._end("expired")
-        lead = self._held[shard] = Shard(shard, self._shards, token)
-        if token == self._given_back.get(shard):
-            self._give_back(lead)
+        self._held[shard] = Shard(shard, self._shards, token, self._stuck_after)
+        self._held[shard]._is_nominal = is_nominal
+        if lingering := self._lingering.get(shard):
+            self._give_back(shard, STUCK if self._is_stuck(lingering) else {})
+        elif self._is_leaving and shard not in self._working:
+            self._give_back(shard)
 
-    def _extend(self, shards: Iterable[int], heard: dict[str, Any]) -> None:
-        valid_until, due = self._session.deadlines(heard)
+    def _extend(self, shards: Iterable[int], valid_until: float, due: float) -> None:
         self._check_at = min(self._check_at, due)
         for shard in shards:
             if lead := self._held.get(shard):
                 lead._extend(valid_until, due)
-                if shard not in self._working and not self._is_leaving and lead.seconds_left():
-                    lead._has_begun = True
+                if shard not in self._working and lead.seconds_left():
+                    lead._has_begun, lead._asked_at = True, _platform.now()
+                    self._check_at = min(self._check_at, lead._stuck_at())
                     self._working[shard] = lead
-                    self._begin(self, lead)
+                    self._begin(lead)
 
     def _check(self) -> None:
         now, self._check_at = _platform.now(), math.inf
         for lead in list(self._working.values()):
+            is_stuck = self._is_stuck(lead)
             due = lead._valid_until if lead._is_frozen else lead._extension_due
-            if now < due:
-                self._check_at = min(self._check_at, due)
-            elif lead._is_frozen:
-                self._release(lead)
-            else:
+            if now >= due or is_stuck and lead._is_nominal:
                 lead._end("expired")
+                if lead._is_frozen:
+                    self._release(lead)
+                    continue
+            else:
+                self._check_at = min(self._check_at, due)
+            if not is_stuck and not lead._has_returned:
+                self._check_at = min(self._check_at, lead._stuck_at())
 
     def _release(self, lead: Shard) -> None:
         lead._is_over = True
         del self._working[lead.shard]
+        if not lead._has_returned:
+            self._lingering[lead.shard] = lead
         self._changed.notify_all()
         newest = self._held.get(lead.shard)
-        # A newer token begins with its next deadline. A shard that left alone would return here within a second.
-        if newest and newest.reason and not (self._is_leaving and newest.reason == "left"):
-            self._give_back(newest)
-        elif newest is lead:
-            del self._held[lead.shard]
+        # A newer token that is not given back begins with its next deadline.
+        if newest and (newest.reason or lead._outcome or self._is_leaving):
+            self._give_back(lead.shard, lead._outcome)
 
-    def _give_back(self, lead: Shard) -> None:
-        del self._held[lead.shard]
-        self._given_back[lead.shard] = lead.token
-        self._reports.put(lead)
+    def _give_back(self, shard: int, outcome: Mapping[str, object] | None = None) -> None:
+        fields: dict[str, object] = {"token": self._held.pop(shard).token, **(outcome or {})}
+        if shard in self._lingering:
+            self._declined.add(shard)
+            fields["busy"] = 1
+        self._report(f"-{shard}/stopped", **fields)
 
-    def _send_reports(self) -> None:
-        """One at a time, as a drain revokes all shards at once. The daemon extends a token until it has heard."""
-        while lead := self._reports.get():
-            status = {} if lead._status is None else {"status": lead._status}
-            while not self._is_closed.is_set():
-                try:
-                    self._session.post(f"-{lead.shard}/stopped", token=lead.token, **status)
-                    break
-                except OSError:
-                    self._is_closed.wait(RETRY_AFTER)
+    def _report(self, suffix: str, **fields: object) -> None:
+        if self._stream:
+            self._stream[1].add(suffix, **fields)

@@ -27,6 +27,7 @@ from urllib.parse import parse_qsl, urlsplit
 from bellwether import _platform
 
 PATIENCE = 5.0  # Seconds that a test waits for the program.
+LEASE = 60.0
 
 
 class FakeNode:
@@ -52,6 +53,7 @@ class FakeNode:
         self._secret = secrets.token_hex(16)
         self._started: set[int] = set()
         self._stopped: dict[int, int | None] = {}  # For each token, the status of its job.
+        self._stuck: set[int] = set()
         self._server: _Server | None = None
         self.announce(None, reason="unknown")
         self.appear()
@@ -63,8 +65,12 @@ class FakeNode:
         self.vanish()
         self._folder.cleanup()
 
-    def grant(self, seconds: float = 60, *, shard: int | None = None) -> int:
-        """Waits until a process wants to lead, and lets it. Returns the token."""
+    def grant(self, seconds: float | None = None, *, shard: int | None = None) -> int:
+        """Waits until a process wants to lead, and lets it. Returns the token.
+
+        The process reports a shard that has failed, or work that is stuck, when its deadline has passed. Without
+        `seconds` that deadline is a minute away, and the process reports at once.
+        """
         with self._changed:
             self._await(lambda: bool(self._candidates), "no process wants to lead")
             shards = self._candidates[-1].shards
@@ -73,18 +79,19 @@ class FakeNode:
             self._token += 1
             self._tokens[shard] = self._held[shard] = self._token
             self._holder, self._is_revoked = self._candidates[-1], False
-            self._say("granted", **_named(shard), **_lease(seconds))
+            self._say("granted", **_named(shard), **_lease(LEASE if seconds is None else seconds),
+                      nominal=seconds is None)
             self.announce("fake", is_leader=True, token=self._token, metadata=self.metadata, shard=shard)
             return self._token
 
-    def extend(self, seconds: float = 60, *, shard: int | None = None) -> None:
+    def extend(self, seconds: float = LEASE, *, shard: int | None = None) -> None:
         """Moves the deadline of the last grant. With shards it moves those of all, unless one is named."""
         with self._changed:
             shards = [each for each in self._held if each is not None and shard in (None, each)]
             self._say("extended", **({"shards": shards} if self._holder and self._holder.shards else {}),
                       **_lease(seconds))
 
-    def revoke(self, seconds: float = 60, reason: str = "stepdown", *, shard: int | None = None) -> None:
+    def revoke(self, seconds: float = LEASE, reason: str = "stepdown", *, shard: int | None = None) -> None:
         """Asks the process to stop. As with a real node, the process may finish what it has begun."""
         with self._changed:
             if self._holder and self._holder.shards and (shard is None or shard not in self._tokens):
@@ -119,6 +126,10 @@ class FakeNode:
     def status(self, token: int) -> int | None:
         """How the job of once() or the work of a shard has ended: 0 for success, None if it did not say."""
         return self._stopped.get(token)
+
+    def was_stuck(self, token: int) -> bool:
+        """Whether the process has given up this token because of `stuck_after`. Its status is 1 then."""
+        return token in self._stuck
 
     def announce(self, leader: str | None, *, is_leader: bool = False, token: int = 0, reason: str = "elected",
                  metadata: Mapping[str, Any] | None = None, shard: int | None = None) -> None:
@@ -204,19 +215,25 @@ class FakeNode:
         self._started.add(int(query["token"]))
         request.reply(_line(started=int(query["token"])))
 
+    def _note(self, request: _Request) -> None:
+        """`leaving` and `ready` change nothing here, because only the test grants shards."""
+        request.reply(_line())
+
     def _stop(self, request: _Request, query: Mapping[str, str]) -> None:
         token = int(query.get("token", 0))  # Without one, a process gives up all its shards.
         with self._changed:
             shards = [shard for shard, held in self._held.items() if token in (0, held)]
             if token and not shards:
-                request.reply(_line(error="no process leads here with this token"), 404)
+                request.reply(_line(error="no process leads here with this token", code="no_session"), 404)
                 return
+            if query.get("failure") == "stuck":
+                self._stuck.add(token)
             for shard in shards:
                 self._stopped[self._held.pop(shard)] = int(query["status"]) if "status" in query else None
                 self.announce(None, reason="session_ended", shard=shard)
             self._changed.notify_all()
             request.reply(_line(stopped=token))
-            if self._holder and (not token if self._holder.shards else not self._is_revoked):
+            if self._holder and (not token if self._holder.shards else not self._is_revoked or "status" in query):
                 self._drop(self._holder)
 
 
@@ -250,13 +267,15 @@ class _Request(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         url = urlsplit(self.path)
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        query = dict(parse_qsl(url.query))
+        query = dict(parse_qsl(url.query, keep_blank_values=True))
         if "token" not in query and "secret" not in query:
             self.server.node._lead(self, query, json.loads(body or b"{}"))
         elif url.path.endswith("/started"):
             self.server.node._start(self, query)
-        else:
+        elif url.path.endswith("/stopped"):
             self.server.node._stop(self, query)
+        else:
+            self.server.node._note(self)
 
     def reply(self, text: str, status: int = 200) -> None:
         with contextlib.suppress(OSError):  # The program may have gone.

@@ -115,7 +115,7 @@ class LeadTest(unittest.TestCase):
         self.assertTrue(eventually(worker.lead.seconds_left))
         self.assertFalse(worker.lead.may_act())
 
-    def test_a_stuck_program_lets_the_deadline_lapse_and_never_says_stopped(self):
+    def test_a_stuck_program_is_reported_only_after_its_last_deadline(self):
         worker = self.start(stuck_after=1000)
         token = self.node.grant(9000)
         self.assertTrue(worker.entered.wait(PATIENCE))
@@ -126,11 +126,14 @@ class LeadTest(unittest.TestCase):
             self.assertTrue(worker.lead.may_act())
         with self.assertLogs("bellwether", "WARNING"):
             self.let_pass(1001)
-            self.assertTrue(eventually(lambda: not self.node._candidates))
-        self.assertEqual((worker.lead.may_act(), worker.lead.reason), (False, "stuck"))
-        worker.leave.set()
-        worker.join(PATIENCE)
-        self.assertFalse(self.node.has_stopped(token))
+            self.assertEqual(worker.lead.wait(PATIENCE), "stuck")
+            self.node.extend(90000)
+            worker.leave.set()
+            worker.join(PATIENCE)
+        self.assertEqual((worker.lead.may_act(), self.node.has_stopped(token)), (False, False))
+        self.let_pass(9000)
+        self.node.await_stopped(token)
+        self.assertEqual((self.node.was_stuck(token), self.node.status(token)), (True, 1))
 
     def test_gives_up_after_the_timeout(self):
         with self.assertRaisesRegex(bellwether.Timeout, "within 0.05 s: ."):

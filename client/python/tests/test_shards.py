@@ -14,10 +14,11 @@ class ShardsTest(unittest.IsolatedAsyncioTestCase):
         self.node = FakeNode()
         self.addCleanup(self.node.__exit__)
 
-    def start(self, work):
+    def start(self, work, **options):
         stop = threading.Event()
         call = threading.Thread(target=bellwether.lead_shards, args=("orders", 240, work),
-                                kwargs={"run_dir": self.node.run_dir, "stop": stop, "metadata": {"at": "here"}})
+                                kwargs={"run_dir": self.node.run_dir, "stop": stop, "metadata": {"at": "here"},
+                                        **options})
         call.start()
         self.addCleanup(call.join, PATIENCE)
         self.addCleanup(stop.set)
@@ -44,6 +45,19 @@ class ShardsTest(unittest.IsolatedAsyncioTestCase):
         stop.set()
         call.join(PATIENCE)
         self.assertFalse(self.node.has_stopped(token))
+
+    def test_the_fake_plays_a_shard_that_fails_and_one_that_hangs(self):
+        hang = threading.Event()
+        self.addCleanup(hang.set)
+        stop, call = self.start(lambda lead: hang.wait() if lead.shard else 1 / 0, stuck_after=1)
+        with self.assertLogs("bellwether", "WARNING"):
+            for shard, is_stuck in ((0, False), (1, True)):
+                token = self.node.grant(shard=shard)
+                self.node.await_stopped(token)
+                self.assertEqual((self.node.status(token), self.node.was_stuck(token)), (1, is_stuck))
+        stop.set()
+        call.join(PATIENCE)
+        self.assertFalse(call.is_alive())
 
     def test_the_owner_can_be_awaited_with_its_metadata(self):
         self.node.announce("b", shard=3)

@@ -17,6 +17,12 @@ import (
 )
 
 var timeout, _ = time.ParseDuration(os.Getenv("TIMEOUT") + "s")
+var stuckAfter, _ = time.ParseDuration(os.Getenv("STUCK_AFTER") + "s")
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
 
 func bootTime() int64 {
 	var now syscall.Timespec
@@ -36,19 +42,29 @@ func writeSteps(lead *bellwether.Leadership, path string) error {
 	if err != nil {
 		return err
 	}
+	defer journal.Close()
 	for word, at := "start", bootTime(); lead.MayAct(); word, at = "work", bootTime() {
 		fmt.Fprintln(journal, word, at, lead.Token, os.Getpid(), os.Getenv("HOST"))
+		for exists(path + ".hangs-on-" + os.Getenv("HOST")) {
+			time.Sleep(50 * time.Millisecond)
+		}
+		if exists(path + ".fails") {
+			return errors.New("the work has failed")
+		}
 		time.Sleep(50 * time.Millisecond)
 	}
-	return journal.Close()
+	return nil
 }
 
 func work(ctx context.Context, path string) error {
-	jobs := bellwether.Election{Name: "jobs", Metadata: map[string]any{"host": os.Getenv("HOST")}}
+	jobs := bellwether.Election{Name: "jobs", StuckAfter: stuckAfter, Metadata: map[string]any{"host": os.Getenv("HOST")}}
 	return jobs.Lead(ctx, func(_ context.Context, lead *bellwether.Leadership) error { return writeSteps(lead, path) })
 }
 
-var orders = bellwether.Election{Name: "orders", Metadata: map[string]any{"host": os.Getenv("HOST")}}
+var orders = bellwether.Election{
+	Name: "orders", StuckAfter: stuckAfter, Forks: os.Getenv("FORKS") != "",
+	Metadata: map[string]any{"host": os.Getenv("HOST")},
+}
 
 func number(text string) int {
 	value, _ := strconv.Atoi(text)
@@ -56,7 +72,11 @@ func number(text string) int {
 }
 
 func share(ctx context.Context, folder string) error {
-	return orders.LeadShards(ctx, 6, func(_ context.Context, lead *bellwether.Leadership) error {
+	count := number(os.Getenv("SHARDS"))
+	if count == 0 {
+		count = 6
+	}
+	return orders.LeadShards(ctx, count, func(_ context.Context, lead *bellwether.Leadership) error {
 		return writeSteps(lead, fmt.Sprintf("%s/orders-%d.journal", folder, lead.Shard))
 	})
 }
@@ -101,12 +121,13 @@ func obey(ctx context.Context, lead *bellwether.Leadership) error {
 }
 
 func lead(ctx context.Context, name string) error {
-	return bellwether.Election{Name: name, Priority: 7, Forks: true, Timeout: timeout}.Lead(ctx, obey)
+	election := bellwether.Election{Name: name, Priority: 7, Forks: true, Timeout: timeout, StuckAfter: stuckAfter}
+	return election.Lead(ctx, obey)
 }
 
 func once(ctx context.Context, seconds string) (err error) {
 	per, _ := time.ParseDuration(seconds + "s")
-	report := bellwether.Election{Name: "report", Timeout: timeout}
+	report := bellwether.Election{Name: "report", Timeout: timeout, StuckAfter: stuckAfter}
 	job := func(ctx context.Context, job *bellwether.Leadership) error {
 		fmt.Println("slot", job.Slot.Unix())
 		return obey(ctx, job)

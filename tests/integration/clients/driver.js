@@ -7,10 +7,12 @@ const readline = require('node:readline');
 const { setTimeout: sleep } = require('node:timers/promises');
 const bellwether = require('bellwether-client');
 
-const { AT, EARLY, HOST, SLEPT_NS, TIMEOUT, ZONE } = process.env;
+const { AT, EARLY, FORKS, HOST, SHARDS = 6, SLEPT_NS, STUCK_AFTER, TIMEOUT, ZONE } = process.env;
 const stopping = new AbortController();
 process.once('SIGTERM', () => stopping.abort());
-const options = { signal: stopping.signal, timeout: TIMEOUT && 1000 * TIMEOUT };
+const options = {
+  signal: stopping.signal, timeout: TIMEOUT && 1000 * TIMEOUT, stuckAfter: STUCK_AFTER && 1000 * STUCK_AFTER,
+};
 const orders = readline.createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 
 async function obey({ token, signal, mayAct }) {
@@ -28,6 +30,8 @@ async function writeSteps({ token, signal, mayAct }, journal) {
     const at = Number(process.hrtime.bigint()) + Number(SLEPT_NS);
     if (!mayAct()) return;
     fs.appendFileSync(journal, `${word} ${at} ${token} ${process.pid} ${HOST}\n`);
+    while (fs.existsSync(`${journal}.hangs-on-${HOST}`)) await sleep(50, null, { ref: false });
+    if (fs.existsSync(`${journal}.fails`)) throw new Error('the work has failed');
     await sleep(50, null, { signal });
   }
 }
@@ -37,8 +41,8 @@ const published = { ...options, metadata: { host: HOST } };
 const modes = {
   work: (journal) => bellwether.lead('jobs', (lead) => writeSteps(lead, journal), published),
 
-  share: (folder) =>
-    bellwether.leadShards('orders', 6, (lead) => writeSteps(lead, `${folder}/orders-${lead.shard}.journal`), published),
+  share: (folder) => bellwether.leadShards('orders', Number(SHARDS),
+    (lead) => writeSteps(lead, `${folder}/orders-${lead.shard}.journal`), published),
 
   shards: (count) => bellwether.leadShards('orders', Number(count), async (lead) => {
     const { shard, shards, token, signal, mayAct } = lead;
@@ -48,7 +52,7 @@ const modes = {
     await events.once(signal, 'abort');
     console.log('ended', shard, signal.reason.code, mayAct());
     if (shard === 2) await orders.next();
-  }, options),
+  }, { ...options, forks: Boolean(FORKS) }),
 
   async owner(shard) {
     const news = await bellwether.owner('orders', Number(shard), { wait: 60000 });

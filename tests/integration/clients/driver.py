@@ -10,6 +10,7 @@ from zoneinfo import ZoneInfo
 import bellwether
 
 TIMEOUT = {"timeout": float(os.environ["TIMEOUT"])} if "TIMEOUT" in os.environ else {}
+STUCK = {"stuck_after": float(os.environ["STUCK_AFTER"])} if "STUCK_AFTER" in os.environ else {}
 
 
 def write_steps(lead, path):
@@ -18,19 +19,24 @@ def write_steps(lead, path):
         while (at := time.clock_gettime_ns(time.CLOCK_BOOTTIME)) and lead.may_act():
             journal.write(f"{word} {at} {lead.token} {os.getpid()} {os.environ['HOST']}\n".encode())
             word = "work"
+            while os.path.exists(f"{path}.hangs-on-{os.environ['HOST']}"):
+                time.sleep(0.05)
+            if os.path.exists(f"{path}.fails"):
+                raise RuntimeError("the work has failed")
             lead.wait(0.05)
 
 
 def work(path):
     while True:
-        with bellwether.lead("jobs", metadata={"host": os.environ["HOST"]}) as lead:
+        with bellwether.lead("jobs", metadata={"host": os.environ["HOST"]}, **STUCK) as lead:
             write_steps(lead, path)
 
 
 def share(folder):
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())
-    bellwether.lead_shards("orders", 6, lambda lead: write_steps(lead, f"{folder}/orders-{lead.shard}.journal"),
-                           metadata={"host": os.environ["HOST"]})
+    bellwether.lead_shards("orders", int(os.environ.get("SHARDS", 6)),
+                           lambda lead: write_steps(lead, f"{folder}/orders-{lead.shard}.journal"),
+                           metadata={"host": os.environ["HOST"]}, **STUCK)
 
 
 def shards(count):
@@ -44,7 +50,7 @@ def shards(count):
             input()
 
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())
-    bellwether.lead_shards("orders", int(count), by_number)
+    bellwether.lead_shards("orders", int(count), by_number, forks="FORKS" in os.environ, **STUCK)
 
 
 def owner(shard):
@@ -62,7 +68,7 @@ def obey(lead):
 
 def lead(election):
     while True:
-        with bellwether.lead(election, priority=7, forks=True, **TIMEOUT) as leadership:
+        with bellwether.lead(election, priority=7, forks=True, **TIMEOUT, **STUCK) as leadership:
             obey(leadership)
             if not leadership.reason:
                 return
@@ -76,7 +82,7 @@ def once(seconds):
         due = int(time.time() + 1.2)
         print("due", due)
         time.sleep(max(0, due - 0.2 - time.time()))
-    with bellwether.once("report", per=int(seconds), at=at, **TIMEOUT) as job:
+    with bellwether.once("report", per=int(seconds), at=at, **TIMEOUT, **STUCK) as job:
         if job:
             print("slot", job.slot)
             obey(job)

@@ -1,4 +1,4 @@
-"""The fake node of the tests of all three packages, and the input of their drivers."""
+"""The fake node of the tests of all packages, and the input of their drivers."""
 
 import sys
 from contextlib import suppress
@@ -22,12 +22,16 @@ class Node(testing.FakeNode):
     lease = staticmethod(testing._lease)
 
     def __init__(self):
-        self.sessions, self.stops = [], []
+        self.sessions, self.stops, self.notes = [], [], []
         super().__init__()
 
     def _lead(self, request, query, metadata):
         self.sessions.append(query)
         super()._lead(request, query, metadata)
+
+    def _note(self, request):
+        self.notes.append(request.path.partition("?")[0])
+        super()._note(request)
 
     def _stop(self, request, query):
         self.stops.append(query)

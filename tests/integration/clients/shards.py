@@ -16,10 +16,18 @@ from harness import holds, until
 from .fake import Node, order
 
 
+def until_shares(jobs, **shares):
+    def are_right():
+        since = harness.now() - 10**9
+        return Counter(act.node for job in jobs for act in job.acts()[-1:] if act.end > since) == shares
+
+    until(are_right, f"the shares are {shares}")
+
+
 class Shards:
-    def sharing(self, *shards):
+    def sharing(self, *shards, **variables):
         node = self.enterContext(Node())
-        driver = self.start(node, "shards", 12)
+        driver = self.start(node, "shards", 12, **variables)
         return node, driver, *(self.grant(node, driver, shard) for shard in shards)
 
     def grant(self, node, driver, shard, seconds=600):
@@ -33,25 +41,18 @@ class Shards:
         jobs = [mesh.job(f"orders-{shard}") for shard in range(6)]  # Their journals must show one owner at a time.
         workers = {node: self.start(node, "share", mesh.folder) for node in mesh}
 
-        def until_shares(**shares):
-            def are_right():
-                since = harness.now() - 10**9
-                return Counter(act.node for job in jobs for act in job.acts()[-1:] if act.end > since) == shares
-
-            until(are_right, f"the shares are {shares}")
-
-        until_shares(a=2, b=2, c=2)
+        until_shares(jobs, a=2, b=2, c=2)
         shard = next(shard for shard, job in enumerate(jobs) if job.acts()[-1].node == "a")
         until(lambda: "owner a a" in c.run(*self.driver, "owner", shard).text, "c knows the owner")
         self.assertEqual(workers[a].stop(), 0)
-        until_shares(b=3, c=3)
+        until_shares(jobs, b=3, c=3)
         self.assertNotIn("job_", str(b.cli("status", "--json", status=None).json["findings"]))
         b.kill()
         b.start()
         faults.drain(c)
-        until_shares(b=6)
+        until_shares(jobs, b=6)
         workers[b].stop(signal.SIGKILL)
-        until_shares()
+        until_shares(jobs)
 
     def test_shards_need_a_new_daemon_and_a_valid_count(self):
         a, = self.mesh("a", lease=1, start=False)
@@ -72,10 +73,13 @@ class Shards:
         self.assertFalse(node.has_stopped(slow))
         driver.terminate()
         driver.until_says("ended 4")
+        node.await_stopped(kept)
+        node.await_stopped(node.grant(600, shard=5))  # As from a daemon that does not know `leaving`.
         holds(lambda: not node.has_stopped(slow), "it waits for the work", 0.2)
         order(driver, "return")
         self.assert_ends(driver, 0)
-        self.assertEqual([node.has_stopped(slow), node.has_stopped(kept), len(node.sessions)], [True, True, 1])
+        self.assertEqual([node.has_stopped(slow), node.notes, len(node.sessions)], [True, ["/lead/orders/leaving"], 1])
+        self.assertNotIn("leads 5", driver.output())
 
     def test_work_that_ends_by_itself_gives_up_only_its_shard(self):
         node, driver, _, returned = self.sharing(3, 0)
@@ -101,17 +105,26 @@ class Shards:
         driver.until_says("ended 4 leaving false")
         self.grant(node, driver, 5)
 
-    def test_a_new_token_waits_for_the_old_work_and_one_that_was_given_back_is_not_used_again(self):
+    def test_a_new_token_waits_for_the_old_work(self):
         node, driver, _ = self.sharing(2)
         newer = node.grant(600, shard=2)
         driver.until_says("ended 2 expired false")
-        given_back = self.grant(node, driver, 3)
+        self.grant(node, driver, 3)
         self.assertNotIn(str(newer), driver.output())
         order(driver, "return")
         until(lambda: node.extend(600) or f"leads 2 of 12 with {newer}" in driver.output(), "the newer token works")
 
+    def test_a_shard_with_forks_is_given_back_only_after_its_last_deadline(self):
+        node, driver, far = self.sharing(3, FORKS="1")
         node.revoke(shard=3)
-        node.await_stopped(given_back)
-        node._say("granted", token=given_back, shard=3, **node.lease(600))
-        until(lambda: [stop.get("token") for stop in node.stops].count(str(given_back)) == 2, "it says stopped again")
-        self.assertEqual(driver.output().count("leads 3 of"), 1)
+        driver.until_says("ended 3")
+        node.await_stopped(node.grant(shard=0))
+        self.assertFalse(node.has_stopped(far))
+
+    def test_a_set_that_does_not_fit_is_refused_once(self):
+        a, = self.mesh("a", "".join(f'[elections.e{n}]\ncandidate = "session"\n' for n in range(1015)), judged=False)
+        self.assert_ends(self.start(a, "shards", 12), 1, "the 12 shards of orders do not fit: .* 1024 elections")
+        node, driver = self.sharing()
+        node.lose("limit", "as a daemon of 0.3.0 says it")
+        driver.until_says("as a daemon of 0.3.0 says it")
+        holds(lambda: len(node.sessions) == 1, "it does not come back at once", 0.6)

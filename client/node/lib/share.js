@@ -1,0 +1,194 @@
+// The shards of this process: docs/http.md, "Shards".
+'use strict';
+
+const { setTimeout: sleep } = require('node:timers/promises');
+const { BellwetherError } = require('./error');
+const { RETRY_AFTER, SILENCE, later } = require('./http');
+const { Lease, STUCK, timeLeftOf } = require('./lease');
+const { refusalOf } = require('./session');
+
+const LONGEST_PARTING = 5000; // A call that ends waits so many milliseconds at most for a deadline, to say `stopped`.
+
+// Whether the shard of this term must not go to another process yet.
+const counts = (term) => !term.lingers;
+const runs = (term) => !term.hasSettled && !term.lease.isStuck;
+const holdsUpParting = (term) => counts(term) && (runs(term) || term.lease.untilReport() <= LONGEST_PARTING);
+
+// It outlasts the streams that bring the shards.
+class Share {
+  constructor(shards, work, { forks, stuckAfter }, complain) {
+    Object.assign(this, { shards, work, forks, stuckAfter, complain });
+    // For each shard: `grant`, the newest until it is given back, and `term`, one call of the work. That may be slow to
+    // stop, and have an older token. It `lingers` if it runs on and has lost its shard.
+    this.seats = new Map();
+    this.session = undefined;
+    this.isLeaving = false;
+    this.onChange = () => {};
+  }
+
+  // Returns after leave(), or throws why the stream has ended. In both cases no work may act any more.
+  async serve(session) {
+    if (this.isLeaving) return;
+    Object.assign(this, { session, reports: Promise.resolve() });
+    try {
+      await Promise.race([this.read(session), this.until(() => this.isLeaving && !this.any(holdsUpParting))]);
+      const giveUp = setTimeout(() => session.close(), SILENCE);
+      await this.reports;
+      clearTimeout(giveUp);
+      if (session.joined.secret && !this.any(counts)) await session.post('/stopped').catch(() => {});
+    } finally {
+      session.close();
+      await this.outlastDeadlines();
+    }
+  }
+
+  // Ends all work. Each shard goes when its own has settled.
+  leave() {
+    this.isLeaving = true;
+    this.report('/leaving');
+    for (const seat of this.seats.values()) {
+      if (seat.term) seat.term.lease.end('cancelled');
+      else this.giveBack(seat);
+    }
+    this.onChange();
+  }
+
+  awaitWork() {
+    return this.until(() => !this.any(runs));
+  }
+
+  any(is) {
+    return [...this.seats.values()].some(({ term }) => term && is(term));
+  }
+
+  until(condition) {
+    return new Promise((resolve) => {
+      this.onChange = () => condition() && resolve();
+      this.onChange();
+    });
+  }
+
+  // They stay valid, even if the daemon has died.
+  outlastDeadlines() {
+    this.session = undefined;
+    for (const seat of this.seats.values()) {
+      Object.assign(seat, { grant: undefined, isRevoked: false, isDeclined: false });
+      if (!seat.term || seat.term.lingers) continue;
+      if (runs(seat.term)) this.releaseAfter(seat.term.lease.timeLeft(), seat);
+      else this.release(seat);
+    }
+    return this.until(() => !this.any(counts));
+  }
+
+  async read(session) {
+    for (;;) {
+      const heard = await session.nextEvent();
+      if (session !== this.session) return;
+      if (heard.event === 'granted') this.take(heard);
+      if (heard.event === 'extended') this.extend(heard.shards, heard);
+      if (heard.event === 'revoke') this.revoke(heard);
+      if (heard.event === 'lost') {
+        for (const { term } of this.seats.values()) if (term) term.lease.drop(heard.reason);
+        throw heard.reason === 'limit' ? later(heard.text) : refusalOf(heard);
+      }
+    }
+  }
+
+  take(grant) {
+    const { shard } = grant;
+    if (!this.seats.has(shard)) this.seats.set(shard, { shard });
+    const seat = Object.assign(this.seats.get(shard), { grant, isRevoked: false });
+    if (seat.term && seat.term.lingers) this.giveBack(seat, seat.term.outcome);
+    else if (seat.term) seat.term.lease.end('expired');
+    else if (this.isLeaving) this.giveBack(seat);
+    this.extend([shard], grant);
+  }
+
+  extend(shards, heard) {
+    const left = timeLeftOf(heard);
+    for (const seat of shards.map((shard) => this.seats.get(shard))) {
+      if (!seat || !seat.grant) continue;
+      const { token, nominal } = seat.grant;
+      if (seat.term) {
+        if (seat.term.lease.token === token) seat.term.lease.extend(heard, left);
+      } else if (left > 0) {
+        this.run(seat, new Lease({ ...heard, token, nominal }));
+      }
+    }
+  }
+
+  revoke({ shard, token, reason }) {
+    const seat = this.seats.get(shard);
+    if (!seat || !seat.grant || seat.grant.token !== token) return;
+    seat.isRevoked = true;
+    if (seat.term) seat.term.lease.end(reason);
+    else this.giveBack(seat);
+  }
+
+  async run(seat, lease) {
+    const { shard } = seat;
+    const term = seat.term = { lease };
+    lease.watch(this.stuckAfter, (why) => {
+      term.outcome = STUCK;
+      if (!term.lingers) this.releaseAfter(lease.untilReport(), seat);
+      this.onChange();
+      this.complain(`giving up shard ${shard}: ${why}`);
+    });
+    const { ended, failed, error } = await lease.run((lead) => this.work({ ...lead, shard, shards: this.shards }));
+    term.hasSettled = true;
+    if (!ended) term.outcome = { status: Number(failed) };
+    if (term.lingers) {
+      if (seat.isDeclined) this.report(`-${shard}/ready`);
+      Object.assign(seat, { term: undefined, isDeclined: false });
+    } else if (this.session && (failed || this.forks || lease.isStuck)) {
+      this.releaseAfter(lease.untilReport(), seat); // Parts of the work may go on until then, as in Promise.all().
+    } else {
+      this.release(seat);
+    }
+    this.onChange();
+    if (failed) this.complain(`the work of shard ${shard} has failed: ${Object(error).stack || error}`);
+  }
+
+  releaseAfter(milliseconds, seat) {
+    clearTimeout(seat.term.cooling);
+    seat.term.cooling = setTimeout(() => this.release(seat), milliseconds);
+  }
+
+  release(seat) {
+    const { term } = seat;
+    clearTimeout(term.cooling);
+    term.lease.drop('expired');
+    term.lingers = !term.hasSettled;
+    if (!term.lingers) seat.term = undefined;
+    // A newer token that is not given back begins with its next deadline.
+    const isNewest = seat.grant && seat.grant.token === term.lease.token;
+    if (isNewest || seat.isRevoked || term.outcome || this.isLeaving) this.giveBack(seat, term.outcome);
+    this.onChange();
+  }
+
+  giveBack(seat, outcome) {
+    const { shard, grant, term } = seat;
+    if (!grant) return;
+    Object.assign(seat, { grant: undefined, isRevoked: false, isDeclined: Boolean(term) });
+    this.report(`-${shard}/stopped`, { token: grant.token, ...outcome, ...(term && { busy: 1 }) });
+  }
+
+  // One at a time, as a drain revokes all shards at once. The daemon extends a token until it has heard.
+  report(suffix, fields) {
+    const { session } = this;
+    if (!session) return;
+    this.reports = this.reports.then(async () => {
+      const { signal } = session.closing;
+      while (!signal.aborted) {
+        try {
+          return await session.post(suffix, fields);
+        } catch (error) {
+          if (error instanceof BellwetherError) return;
+          await sleep(RETRY_AFTER, null, { signal }).catch(() => {});
+        }
+      }
+    });
+  }
+}
+
+module.exports = { Share };
