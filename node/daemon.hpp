@@ -16,6 +16,7 @@
 #include "node/local_api.hpp"
 #include "node/loop.hpp"
 #include "node/mesh/transport.hpp"
+#include "node/os/service_manager.hpp"
 #include "node/reload/reload.hpp"
 #include "node/service.hpp"
 #include "node/state/directory_lock.hpp"
@@ -50,7 +51,7 @@ private:
     const Config& config_;
     const NodeConfig& self_;
     Signals& signals_;
-    Supervisor supervisor_;
+    ServiceManager supervisor_;
 
     std::optional<KeyPair> own_keys_;  // Wiped once ZeroMQ has its copy.
     IdFile ids_;

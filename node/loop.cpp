@@ -47,7 +47,7 @@ Duration longest_handover(const protocol::Setup& setup) {
 
 Loop::Loop(const Parts& parts)
     : parts_(parts), decisions_(parts.setup.self), now_(clock_now()), longest_handover_(longest_handover(parts.setup)) {
-    if (parts_.supervisor.watchdog_interval()) next_watchdog_ = now_;
+    if (parts_.supervisor.watchdog()) next_watchdog_ = now_;
     parts_.transport.watch_with(poller_);
     for (const int fd :
          {alarm_.fd(), parts_.signals.fd(), parts_.store.event_fd(), parts_.reload.event_fd(), parts_.health.event_fd(),
@@ -238,7 +238,7 @@ void Loop::keep_deadlines() {
     }
     if (next_watchdog_ <= now_) {
         parts_.supervisor.tell("WATCHDOG=1");
-        next_watchdog_ = now_ + *parts_.supervisor.watchdog_interval();
+        next_watchdog_ = now_ + *parts_.supervisor.watchdog() / 2;
     }
     if (next_tidy_ <= now_ && !is_leaving()) {
         next_tidy_ = now_ + tidy_every;

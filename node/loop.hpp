@@ -18,6 +18,7 @@
 #include "node/os/clock.hpp"
 #include "node/os/heap.hpp"
 #include "node/os/poller.hpp"
+#include "node/os/service_manager.hpp"
 #include "node/reload/reload.hpp"
 #include "node/self_check.hpp"
 #include "node/service.hpp"
@@ -42,7 +43,7 @@ public:
         const SelfCheck& self_check;
         History& history;
         Signals& signals;
-        const Supervisor& supervisor;
+        const ServiceManager& supervisor;
     };
 
     explicit Loop(const Parts& parts);

@@ -7,18 +7,12 @@
 #include <sys/random.h>
 #include <sys/resource.h>
 #include <sys/signalfd.h>
-#include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/un.h>
 #include <unistd.h>
 
 #include <cerrno>
-#include <charconv>
 #include <csignal>
-#include <cstddef>
 #include <cstdlib>
-#include <cstring>
-#include <string_view>
 #include <system_error>
 
 #include "node/guard/descriptor_limit.hpp"
@@ -40,25 +34,6 @@ void ignore_the_others() {
         std::signal(signal, SIG_IGN);
     }
     for (int signal = SIGRTMIN; signal <= SIGRTMAX; ++signal) std::signal(signal, SIG_IGN);
-}
-
-std::string_view environment_value(const char* name) {
-    const char* value = std::getenv(name);
-    return value == nullptr ? std::string_view{} : value;
-}
-
-std::int64_t environment_number(const char* name) {
-    std::int64_t number = 0;
-    const std::string_view text = environment_value(name);
-    std::from_chars(text.data(), text.data() + text.size(), number);
-    return number;
-}
-
-std::optional<protocol::Duration> watchdog_of_environment() {
-    const std::int64_t pid = environment_number("WATCHDOG_PID");
-    const std::chrono::microseconds interval{environment_number("WATCHDOG_USEC")};
-    if (interval.count() <= 0 || (pid != 0 && pid != ::getpid())) return std::nullopt;
-    return interval / 2;
 }
 
 // libzmq derives the ids of a ROUTER's connections from rand(), and they must not be predictable (zmtp_greeting.hpp).
@@ -113,22 +88,6 @@ std::optional<int> Signals::take() const {
     signalfd_siginfo info{};
     if (::read(fd(), &info, sizeof info) != sizeof info) return std::nullopt;
     return static_cast<int>(info.ssi_signo);
-}
-
-Supervisor::Supervisor() : address_(environment_value("NOTIFY_SOCKET")), watchdog_interval_(watchdog_of_environment()) {
-    if (address_.size() >= sizeof(sockaddr_un::sun_path)) address_.clear();
-    if (address_.empty()) return;
-    if (address_.front() == '@') address_.front() = '\0';  // "@" stands for an abstract socket, which has no file.
-    socket_ = Descriptor{::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0)};
-}
-
-void Supervisor::tell(const std::string& words) const {
-    if (!socket_) return;
-    sockaddr_un to{};
-    to.sun_family = AF_UNIX;
-    std::memcpy(to.sun_path, address_.data(), address_.size());
-    const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + address_.size());
-    ::sendto(socket_.get(), words.data(), words.size(), MSG_NOSIGNAL, reinterpret_cast<const sockaddr*>(&to), size);
 }
 
 }  // namespace bellwether::node

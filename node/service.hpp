@@ -1,11 +1,9 @@
-// The daemon as a process: its signals, its limits, and the service manager that may have started it.
+// The daemon as a process: its signals and its limits.
 #pragma once
 
 #include <optional>
-#include <string>
 
 #include "node/os/descriptor.hpp"
-#include "protocol/time.hpp"
 
 namespace bellwether::node {
 
@@ -35,23 +33,6 @@ public:
 
 private:
     Descriptor descriptor_;
-};
-
-// Sends messages to systemd, such as "READY=1". Sends nothing without NOTIFY_SOCKET.
-class Supervisor {
-public:
-    Supervisor();
-
-    void tell(const std::string& words) const;
-
-    // The interval at which to send "WATCHDOG=1": half of the time after which systemd would restart the daemon.
-    // Nothing if systemd does not expect it.
-    [[nodiscard]] std::optional<protocol::Duration> watchdog_interval() const { return watchdog_interval_; }
-
-private:
-    std::string address_;
-    Descriptor socket_;
-    std::optional<protocol::Duration> watchdog_interval_;
 };
 
 }  // namespace bellwether::node
