@@ -87,6 +87,7 @@ struct SessionJoin {
     Duration patience{};  // So long its host waits for a process on a host of higher priority (7.16).
     bool is_service{};
     std::uint16_t shards{};  // `election` is one of so many; 0: it is no shard.
+    bool stands_back{};
 };
 struct SessionAlive {
     std::optional<Condition> condition{};  // Nothing: as before.

@@ -12,6 +12,7 @@ namespace bellwether::protocol {
 inline constexpr std::string_view leader_socket = "leader.sock";
 inline constexpr std::string_view control_socket = "control.sock";
 inline constexpr std::string_view http_socket = "http.sock";
+inline constexpr std::string_view kill_socket = "kill.sock";
 
 inline constexpr std::string_view system_run_base = "/run/bellwether";
 

@@ -27,6 +27,7 @@ struct Session {
     Time patient_until = long_ago;  // So long its host waits for a process on a host of higher priority.
     bool is_service{};
     std::uint16_t shards{};
+    bool stands_back{};
 };
 
 // Why a session that may still act stands no more.
@@ -87,7 +88,7 @@ public:
     // It acts no more: it waits again, in front, or if it stands no more it has left.
     void release();
 
-    // The holder has resigned because its job was stopped in order. This holds until the next grant.
+    // A session has resigned because its job was stopped cleanly. This holds until the next grant.
     void note_stop() { was_stopped_ = true; }
     [[nodiscard]] bool was_stopped() const { return was_stopped_; }
 

@@ -82,6 +82,7 @@ void write(MapWriter& map, const Campaign& campaign) {
     if (campaign.condition != Condition{}) write(map, campaign.condition);
     if (campaign.once) write(map, *campaign.once);
     if (campaign.is_service) map.field("service", true);
+    if (campaign.stands_back) map.field("stands_back", true);
     if (campaign.shards == 0) return;
     map.field("shards", campaign.shards);
     map.field("shard", campaign.shard);
@@ -114,6 +115,7 @@ std::string read(const ReceivedMap& map, Campaign& campaign) {
     if (!map.read("forks", campaign.forks)) return "forks must be true or false";
     if (!map.read("news", campaign.news)) return "news must be true or false";
     if (!map.read("service", campaign.is_service)) return "service must be true or false";
+    if (!map.read("stands_back", campaign.stands_back)) return "stands_back must be true or false";
     std::optional<Condition> condition;
     std::string wrong = read(map, condition);
     campaign.condition = condition.value_or(Condition{});

@@ -44,6 +44,7 @@ struct Campaign {
     bool is_service{};  // It is meant to run all the time, so it is a fault if no process stands any more.
     std::uint16_t shards{};  // If not 0, `election` names a set of so many shards,
     std::uint16_t shard{};  // and the session stands for this one of them.
+    bool stands_back{};  // It asks for a low priority, because its work keeps failing on this host. For the status.
     friend bool operator==(const Campaign&, const Campaign&) = default;
 };
 

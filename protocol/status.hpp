@@ -56,6 +56,7 @@ struct ElectionStatus {
     Service service{};
     std::uint16_t shards{};  // It is one of so many, as it was led last; 0: it is no shard.
     bool waits_for_count{};  // Its process here waits, because that name is led with another count.
+    std::vector<NodeId> standing_back{};  // Their processes let other hosts go first, because their work kept failing.
 };
 
 // A leadership of this node, as cheap to ask for as can be: what a checker looks at after every step.
@@ -72,10 +73,10 @@ struct PeerStatus {
     std::string name{};
     bool voter{};
     Priority priority{};
-    Incarnation incarnation{};          // 0: never heard.
+    Incarnation incarnation{};  // 0: never heard.
     std::optional<Duration> heard_ago{};  // Since its last heartbeat.
-    bool link_up{};                     // It hears us, too.
-    Duration round_trip{};              // Age of the newest echo when it came: heartbeat interval included.
+    bool link_up{};  // It hears us, too.
+    Duration round_trip{};  // Age of the newest echo when it came: heartbeat interval included.
     bool votes{};
     bool quarantine{};
     bool new_state{};
@@ -87,7 +88,7 @@ struct PeerStatus {
     std::string version{};  // "": it does not say.
     std::optional<Priority> own_priority{};  // In the election "default", by its own word.
     std::vector<NodeId> hears{};  // The peers that it acks.
-    std::string security{};   // "curve", "plain", "none": how it is spoken to. "" if it never is.
+    std::string security{};  // "curve", "plain", "none": how it is spoken to. "" if it never is.
     std::string hindrance{};  // What keeps the connection to it from coming about, as a sentence; "" if nothing does.
     std::vector<std::string> differences{};  // Settings that are others there, with both values.
     std::vector<std::string> namesakes{};  // The addresses of the daemons that run as this node, if there are several.

@@ -29,7 +29,8 @@ void Election::join(SessionId id, const SessionJoin& wish) {
                           .is_job = wish.once.has_value(),
                           .patient_until = host_.now + (wish.shards == 0 ? wish.patience : patience_of_shards),
                           .is_service = wish.is_service,
-                          .shards = wish.shards};
+                          .shards = wish.shards,
+                          .stands_back = wish.stands_back};
     sessions_.join(joining);
     if ((wish.is_service || wish.shards != 0) && known_leader().node == nobody) service_.note(joining);
     last_event_ = host_.now;
@@ -64,6 +65,8 @@ void Election::on_session(const SessionEvent& event) {
         holder->end = SessionEnd::gone;  // By its own word.
         release_holder("resigned");
     } else if (sessions_.leave(event.session)) {
+        // 11.14. A host that has to wait holds no token, and is restarted after a repair all the same.
+        if (resigns && holder == nullptr && std::get<SessionResign>(event.news).was_stopped()) sessions_.note_stop();
         session_ends(event.session, resigns ? "resigned" : "is dead or out of sight");
     }
 }

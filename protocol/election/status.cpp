@@ -136,7 +136,8 @@ Remarks Election::remarks() const {
     Remarks own{.fallen_from = tokens_.fallen_from(host_, others_),
                 .job_stopped = sessions_.was_stopped(),
                 .service = service(),
-                .shards = service_.shards()};
+                .shards = service_.shards(),
+                .stands_back = !is_leading() && sessions_.front() != nullptr && sessions_.front()->stands_back};
     if (!is_leading() && rival_count()) {
         own.shards = sessions_.front()->shards;
         own.waits_for_count = true;
@@ -158,6 +159,7 @@ Remarks Election::remarks() const {
 void Election::add_remarks(ElectionStatus& status, Time now) const {
     const auto add = [&](NodeId node, const Remarks& said) {
         if (said.fallen_from > std::max(status.token, status.fallen_from)) status.fallen_from = said.fallen_from;
+        if (said.stands_back) status.standing_back.push_back(node);
         if (node != status.leader) return;
         status.waiting_node = said.waiting;
         status.preemption_wait = said.wait_s * 1s;

@@ -30,6 +30,7 @@ struct JobStatus {
     std::vector<std::string> obstacles{};  // "on b: ...", for each host that could not have run the last slot.
     bool is_uncertain{};  // This node does not know what a majority knows.
     bool is_out_of_memory{};  // The kernel has killed its last run.
+    bool was_stuck{};  // Its last run gave no sign of life for too long.
 
     [[nodiscard]] bool is_overdue() const { return overdue_after_s != 0 && without_success_s > overdue_after_s; }
 };

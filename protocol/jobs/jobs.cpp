@@ -87,6 +87,8 @@ bool Jobs::hear(const SessionEvent& event) {
         if (resign->is_unused) take_back_grant(*call);
         if (call->is_granted && resign->failure == session::Failure::out_of_memory) {
             call->claim->record.details.reason = killed_for_memory;
+        } else if (call->is_granted && resign->failure == session::Failure::stuck) {
+            call->claim->record.details.reason = stopped_as_stuck;
         }
         advance(*call, resign->exit_status ? Stage::ended : Stage::interrupted, resign->exit_status.value_or(0));
         end(*call);

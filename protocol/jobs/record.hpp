@@ -39,6 +39,7 @@ struct Details {
     friend bool operator==(const Details&, const Details&) = default;
 };
 inline constexpr std::string_view killed_for_memory = "out_of_memory";  // The reason of a run that ended so.
+inline constexpr std::string_view stopped_as_stuck = "stuck";
 inline constexpr std::size_t max_reason_bytes = 32;
 inline constexpr std::size_t max_note_bytes = 240;
 

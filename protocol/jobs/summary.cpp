@@ -79,6 +79,7 @@ void add_run(JobStatus& job, const Outline& outline, const Records& records, Tok
     job.result = result_of(run, leading);
     job.exit_status = run.exit_status;
     job.is_out_of_memory = run.details.reason == killed_for_memory;
+    job.was_stuck = run.details.reason == stopped_as_stuck;
     job.disagreement = disagreement_with(run, records, setup);
     for (const auto& [node, call] : outline.last_calls) {
         if (call->details.reason == "unable" && call->slot.collides_with(run.slot)) {

@@ -73,6 +73,7 @@ inline constexpr auto finding_kinds = std::to_array<FindingKind>({
 
     {"lease_tight",          Severity::info,     ""},
     {"preemption_waits",     Severity::info,     ""},
+    {"stands_back",          Severity::info,     ""},
     {"handover_waits",       Severity::info,     ""},
     {"job_on_one_host",      Severity::info,     ""},
     {"voters_change",        Severity::info,     ""},

@@ -88,6 +88,7 @@ void status_fields(auto& map, MaybeConst<ElectionStatus> auto& election) {
     map.word("service", election.service, Service::stopped);
     map.field("shards", election.shards);
     map.field("waits_for_count", election.waits_for_count);
+    map.field("standing_back", election.standing_back);
 }
 
 void status_fields(auto& map, MaybeConst<PeerStatus> auto& peer) {
@@ -165,6 +166,7 @@ void status_fields(auto& map, MaybeConst<JobStatus> auto& job) {
     map.field("obstacles", job.obstacles);
     map.field("uncertain", job.is_uncertain);
     map.field("out_of_memory", job.is_out_of_memory);
+    map.field("stuck", job.was_stuck);
 }
 
 void status_fields(auto& map, MaybeConst<Status> auto& status) {

@@ -100,6 +100,16 @@ Finding without_leader(const Status& status, const ElectionGroup& group) {
             "if this lasts, `bellwether status` on the other hosts says what keeps them from leading"};
 }
 
+Finding standing_back(const Status& status, const ElectionStatus& service) {
+    std::vector<std::string> hosts = status.names_of(service.standing_back);
+    std::ranges::sort(hosts);
+    return Finding{"stands_back",
+                   joined(hosts) + (hosts.size() == 1 ? " stands" : " stand") + " back from " + service.name.str() +
+                       ": its command kept failing there, so other hosts go first",
+                   "repair what made it fail, and restart `bellwether run` on " + joined(hosts)}
+        .of({service.name});
+}
+
 }  // namespace
 
 void look_at_leaders(Findings& found, const Status& status) {
@@ -155,6 +165,7 @@ void look_at_waits(Findings& found, const Status& status) {
     std::map<NodeId, std::vector<ElectionName>> waits;
     for (const ElectionStatus& election : status.elections) {
         if (election.waiting_node != nobody) waits[election.waiting_node].push_back(election.name);
+        if (!election.standing_back.empty()) found.push_back(standing_back(status, election));
     }
     for (const auto& [id, names] : waits) {
         for (const auto& [label, elections] : status.grouped(names)) {

@@ -32,6 +32,7 @@ void look_at_last_run(Findings& found, const Status& status, const JobStatus& jo
     };
     const std::string look_there = "see on " + job.host + " how much of its work is done";
     if (job.is_out_of_memory) return add(" was killed for lack of memory", "give it more memory");
+    if (job.was_stuck) return add(" was stuck", "its output shows where it hung");
     if (job.result == "failed") add(" ended with status " + std::to_string(job.exit_status), "its output says why");
     if (job.result == "interrupted") add(" was interrupted", look_there);
     if (!status.voter) return;

@@ -100,6 +100,7 @@ Remarks remarks(MsgpackReader& in) {
         if (in.has_more()) said.service = enumerator(in, Service::stopped);
         if (in.has_more()) said.shards = number16(in, max_shards);
         said.waits_for_count = in.has_more() && in.boolean();
+        said.stands_back = in.has_more() && in.boolean();
     });
     return said;
 }

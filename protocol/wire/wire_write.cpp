@@ -64,7 +64,7 @@ void put(Packer& out, const Ack& ack) {
 
 void put(Packer& out, const Remarks& remarks) {
     pack_fields(out, remarks.hindered, remarks.waiting, remarks.wait_s, remarks.fallen_from, remarks.job_stopped,
-                remarks.service, remarks.shards, remarks.waits_for_count);
+                remarks.service, remarks.shards, remarks.waits_for_count, remarks.stands_back);
 }
 
 void put(Packer& out, const Trouble& trouble) {

@@ -59,6 +59,25 @@ TEST(DampingOfProcesses, AnOrderlyStopAddsNoWaitButAFailureDoes) {
     }
 }
 
+TEST(DampingOfProcesses, TheCleanStopOfAProcessThatWaitsEndsTheWaitsOfItsHost) {
+    for (const bool is_stopped : {true, false}) {
+        Cluster cluster{{.election = {.candidate = Candidacy::session}}};
+        cluster.campaign(2);
+        for (int i = 0; i < 4; ++i) {
+            const SessionId best = cluster.campaign(3);
+            cluster.elapse_until(all_follow(3), 1min);
+            cluster.resign(best, {.exit_status = 1});
+            cluster.elapse_until(all_follow(2));
+        }
+        const SessionId waiting = cluster.campaign(3);
+        cluster.elapse(1s);
+        cluster.resign(waiting, {.exit_status = is_stopped ? 143 : 0});
+        cluster.campaign(3);
+        cluster.elapse(2600ms);
+        EXPECT_EQ(cluster.election(1).leader, is_stopped ? NodeId{3} : NodeId{2});
+    }
+}
+
 TEST_F(Damping, ASickLeaderIsRelievedByANodeThatHasToWait) {
     let_the_best_fail();
     cluster.check(2, Health::fails);

@@ -110,7 +110,7 @@ TEST(StatusCodec, NodesAreShownByNameAndById) {
                          R"("priority":5,"health":"passes","check":"","stays_out_ms":0,"required":false,)"
                          R"("job":{"health":"passes","check":""},"challenger_wait_ms":0,"fallen_from":0,)"
                          R"("waiting_node":null,"waiting_node_id":0,"preemption_wait_ms":0,"service":"no",)"
-                         R"("shards":0,"waits_for_count":false})"))
+                         R"("shards":0,"waits_for_count":false,"standing_back":[]})"))
         << shown(status);
 }
 
