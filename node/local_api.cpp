@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <memory>
 #include <set>
 #include <stdexcept>
 #include <string>
@@ -79,6 +80,7 @@ LocalApi::LocalApi(const Config& config, const NodeConfig& self, const protocol:
       sessions_{[this](Caller caller, const auto& message) { tell_process(caller, message); },
                 [this](protocol::SessionEvent event) { news_.post(protocol::Event{std::move(event)}); }},
       control_{context_, refusals_, access_, setup, incarnation, news_, sessions_},
+      kill_socket_{access_},
       http_{protocol::Announcement{.cluster = config.cluster, .node = self.name},
             access_,
             names_of(config, self),
@@ -92,6 +94,7 @@ LocalApi::LocalApi(const Config& config, const NodeConfig& self, const protocol:
     bind_ipc(leader_, directory_, protocol::leader_socket);
     bind_ipc(control_, directory_, protocol::control_socket);
     if (config.local.tcp) bind_loopback(leader_, *config.local.tcp);
+    serve_kill_socket();
     serve_http();
     serve_http_port();
     // Last, because their threads use the members above, and what fails before must not find them running.
@@ -99,6 +102,7 @@ LocalApi::LocalApi(const Config& config, const NodeConfig& self, const protocol:
     leader_.start();
     worker_.poller().watch(control_.readiness());
     worker_.poller().watch(sessions_.fd());
+    worker_.poller().watch(kill_socket_.fd());
     worker_.start([this] { return turn(); });
 }
 
@@ -114,6 +118,7 @@ Worker::Rest LocalApi::turn() {
         worker_.do_posted_jobs();
         has_more = control_.receive();
     });
+    for (KillSocket::Named& named : kill_socket_.take()) sessions_.attach(std::move(named));
     sessions_.expire(clock_now());
     return {.has_more = has_more, .until = sessions_.next_deadline()};
 }
@@ -177,6 +182,13 @@ void LocalApi::reply(StatusAsked asked, protocol::Status status, std::vector<pro
     });
 }
 
+void LocalApi::serve_kill_socket() {
+    const std::filesystem::path path = directory_.socket(protocol::kill_socket);
+    const auto listener = std::make_shared<Descriptor>(listen_at(path));
+    directory_.admit(path);
+    worker_.post([this, listener] { kill_socket_.serve(std::move(*listener)); });
+}
+
 void LocalApi::serve_http() {
     const std::filesystem::path path = directory_.socket(protocol::http_socket);
     http_.serve(listen_at(path), true);
@@ -203,6 +215,7 @@ void LocalApi::stay_reachable() {
     if (!std::filesystem::exists(run_dir_ / "lock")) lock_.emplace(run_dir_, "run directory");
     leader_.post(binding_again(leader_, directory_, protocol::leader_socket));
     worker_.post(binding_again(control_, directory_, protocol::control_socket));
+    serve_kill_socket();
     serve_http();
 }
 

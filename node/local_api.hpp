@@ -21,6 +21,7 @@
 #include "node/local_news.hpp"
 #include "node/os/mailbox.hpp"
 #include "node/os/worker.hpp"
+#include "node/sessions/kill_socket.hpp"
 #include "node/sessions/session_registry.hpp"
 #include "node/state/directory_lock.hpp"
 #include "protocol/action.hpp"
@@ -79,6 +80,7 @@ private:
     void pass_to_sessions(const auto& action) {
         of_this_turn_.emplace_back([this, action] { sessions_.perform(action); });
     }
+    void serve_kill_socket();
     void serve_http();
     void serve_http_port();
 
@@ -93,9 +95,10 @@ private:
     Mailbox<LocalNews> news_;
     RecentChanges changes_;
     LeaderPublisher leader_;
-    Worker worker_;  // The thread of the next two. HTTP posts to it for as long as it has connections.
+    Worker worker_;  // The thread of the next three. HTTP posts to it for as long as it has connections.
     SessionRegistry sessions_;
     ControlServer control_;
+    KillSocket kill_socket_;
     HttpApi http_;
     std::optional<Endpoint> http_port_;  // Not served yet.
     std::vector<Worker::Job> of_this_turn_;  // For the worker. Only the loop uses it.

@@ -28,7 +28,8 @@ Descriptor listen_on(int family, const sockaddr* address, socklen_t size, const 
         leave_listener_alone(socket.get());
         return socket;
     }
-    throw std::runtime_error{"cannot answer HTTP at " + name + ": " + std::generic_category().message(errno)};
+    throw std::runtime_error{(family == AF_UNIX ? "cannot listen on " : "cannot answer HTTP at ") + name + ": " +
+                             std::generic_category().message(errno)};
 }
 
 }  // namespace

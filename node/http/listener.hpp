@@ -1,4 +1,4 @@
-// Listening sockets for HTTP.
+// Listening sockets for HTTP and kill.sock.
 #pragma once
 
 #include <filesystem>

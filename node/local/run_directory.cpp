@@ -141,7 +141,8 @@ void RunDirectory::admit(const std::filesystem::path& socket) const {
 bool RunDirectory::is_whole() const {
     return access((path_ / protocol::leader_socket).c_str(), F_OK) == 0 &&
            access((path_ / protocol::control_socket).c_str(), F_OK) == 0 &&
-           access((path_ / protocol::http_socket).c_str(), F_OK) == 0;
+           access((path_ / protocol::http_socket).c_str(), F_OK) == 0 &&
+           access((path_ / protocol::kill_socket).c_str(), F_OK) == 0;
 }
 
 gid_t RunDirectory::group() const { return group_ == unchanged ? getegid() : group_; }

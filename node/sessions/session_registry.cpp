@@ -136,7 +136,8 @@ void SessionRegistry::join(Caller caller, const Newcomer& newcomer) {
                                        .condition = wish.condition,
                                        .once = joined.once,
                                        .is_service = wish.is_service,
-                                       .shards = wish.shards}});
+                                       .shards = wish.shards,
+                                       .stands_back = wish.stands_back}});
 }
 
 void SessionRegistry::forget_newcomer(Caller caller) {
@@ -246,6 +247,17 @@ void SessionRegistry::hold(SessionId id, const session::Holds& holds) {
     tell_(caller, session::HeldProcess{pid, holds.kill && watch_.may_kill(*watched)});
 }
 
+void SessionRegistry::attach(KillSocket::Named named) {
+    const auto room = rooms_.find(named.election);
+    if (room == rooms_.end()) return;
+    for (const SessionId id : room->second.sessions) {
+        Session& holder = sessions_.at(id);
+        if (holder.lease.token != named.token || holder.who.uid != named.uid || holder.lease.is_killed) continue;
+        holder.wire = std::move(named.wire);
+        return;
+    }
+}
+
 // --- Death ---
 
 void SessionRegistry::take_dead(const std::function<void()>& hear_last_words) {
@@ -260,7 +272,7 @@ void SessionRegistry::take_dead(const std::function<void()>& hear_last_words) {
         const bool was_the_process = bereaved.process == dead;
         if (was_the_process) {
             bereaved.process.reset();
-            kill_named(bereaved);
+            kill_work(bereaved);
         } else {
             bereaved.named.erase(dead);
             if (bereaved.process) continue;
@@ -273,7 +285,9 @@ void SessionRegistry::take_dead(const std::function<void()>& hear_last_words) {
     }
 }
 
-void SessionRegistry::kill_named(const Session& session) const {
+void SessionRegistry::kill_work(Session& session) const {
+    session.lease.is_killed = true;
+    session.wire = {};
     for (const auto& [process, fate] : session.named) {
         if (fate == Named::to_be_killed) watch_.kill(process);
     }
@@ -309,6 +323,7 @@ void SessionRegistry::note_lease(SessionId id, const session::FromNode& message)
         running_out_.erase(id);
     } else if (const auto* extended = std::get_if<session::Extended>(&message)) {
         lease.valid_until = extended->valid_until;
+        lease.is_killed = false;
     } else if (const auto* revoke = std::get_if<session::Revoke>(&message)) {
         lease.stop_by = revoke->deadline;
     }
@@ -316,7 +331,7 @@ void SessionRegistry::note_lease(SessionId id, const session::FromNode& message)
 
 void SessionRegistry::perform(const protocol::KillHeld& kill) {
     const auto found = sessions_.find(kill.session);
-    if (found != sessions_.end()) kill_named(found->second);
+    if (found != sessions_.end()) kill_work(found->second);
 }
 
 void SessionRegistry::perform(const protocol::SessionOver& over) {

@@ -16,6 +16,7 @@
 
 #include "node/sessions/caller.hpp"
 #include "node/sessions/command_access.hpp"
+#include "node/sessions/kill_socket.hpp"
 #include "node/sessions/process_status.hpp"
 #include "node/sessions/process_watch.hpp"
 #include "protocol/action.hpp"
@@ -44,6 +45,9 @@ public:
 
     // Handles a message of a connection. Each has at most one session.
     void hear(protocol::Time now, Caller caller, const PeerProcess& process, const Said& said);
+
+    // Keeps the wire for as long as the session of that user may act with that token. Otherwise it trips at once.
+    void attach(KillSocket::Named named);
 
     // The connection has ended.
     void lose(Caller caller) { part_from(caller, protocol::SessionLost::Why::closed); }
@@ -87,6 +91,7 @@ private:
         protocol::Time valid_until{};
         std::optional<protocol::Time> stop_by{};
         bool is_final{};  // It is told no later deadline for this token.
+        bool is_killed{};  // Since it was told its last deadline.
     };
     struct Session {
         protocol::ElectionName election;
@@ -99,6 +104,7 @@ private:
         // The session has processes that this node cannot see, so it never knows that they have ended.
         bool works_unseen = false;
         Lease lease{};
+        KillWire wire{};
     };
     struct Room {
         std::set<protocol::SessionId> sessions;
@@ -114,7 +120,7 @@ private:
     void join(Caller caller, const Newcomer& newcomer);
     void welcome(const Session& session, protocol::session::Joined joined);
     void note_lease(protocol::SessionId id, const protocol::session::FromNode& message);
-    void kill_named(const Session& session) const;
+    void kill_work(Session& session) const;
     void forget_newcomer(Caller caller);
     // Ends the session or the challenge of this connection.
     void expel(Caller caller, std::string reason, std::string text);

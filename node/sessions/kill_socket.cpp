@@ -1,0 +1,74 @@
+#include "node/sessions/kill_socket.hpp"
+
+#include <sys/epoll.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstddef>
+#include <sstream>
+#include <string>
+#include <system_error>
+
+#include "node/sessions/process_status.hpp"
+
+namespace bellwether::node {
+
+namespace {
+
+constexpr std::size_t most_unnamed = 256;  // Then the oldest is closed.
+
+void watch_for_input(const Descriptor& epoll, int fd) {
+    epoll_event event{.events = EPOLLIN, .data = {.fd = fd}};
+    ::epoll_ctl(epoll.get(), EPOLL_CTL_ADD, fd, &event);
+}
+
+}  // namespace
+
+KillSocket::KillSocket(CommandAccess access) : access_{std::move(access)}, epoll_{::epoll_create1(EPOLL_CLOEXEC)} {
+    if (!epoll_) throw std::system_error{errno, std::generic_category(), "no epoll for kill.sock"};
+}
+
+void KillSocket::serve(Descriptor listener) {
+    listener_ = std::move(listener);
+    watch_for_input(epoll_, listener_.get());
+}
+
+std::vector<KillSocket::Named> KillSocket::take() {
+    std::vector<Named> named;
+    std::array<epoll_event, 16> events{};
+    const int count = ::epoll_wait(epoll_.get(), events.data(), static_cast<int>(events.size()), 0);
+    for (int i = 0; i < count; ++i) {
+        const int ready = events.at(static_cast<std::size_t>(i)).data.fd;
+        ready == listener_.get() ? accept_one() : read_name(ready, named);
+    }
+    return named;
+}
+
+void KillSocket::accept_one() {
+    KillWire wire{Descriptor{::accept4(listener_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC)}};
+    if (wire.fd() < 0 || !access_.allows(process_at(wire.fd()), [&] { return groups_at(wire.fd()); })) return;
+    if (unnamed_.size() == most_unnamed) unnamed_.pop_front();
+    watch_for_input(epoll_, wire.fd());
+    unnamed_.push_back(std::move(wire));
+}
+
+// The line is "ELECTION TOKEN", and is written in one piece.
+void KillSocket::read_name(int connection, std::vector<Named>& named) {
+    const auto place = std::ranges::find(unnamed_, connection, &KillWire::fd);
+    if (place == unnamed_.end()) return;
+    KillWire wire = std::move(*place);
+    unnamed_.erase(place);
+    ::epoll_ctl(epoll_.get(), EPOLL_CTL_DEL, connection, nullptr);
+    std::array<char, 128> line{};
+    const auto size = std::max<ssize_t>(::read(connection, line.data(), line.size()), 0);
+    std::string name;
+    protocol::Token token;
+    std::istringstream{std::string{line.data(), static_cast<std::size_t>(size)}} >> name >> token.value;
+    const auto election = protocol::ElectionName::parse(name);
+    if (!election || token == protocol::Token{}) return;
+    named.push_back({*election, token, process_at(connection).uid, std::move(wire)});
+}
+
+}  // namespace bellwether::node

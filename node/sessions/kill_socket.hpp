@@ -1,0 +1,65 @@
+// kill.sock. A process connects, names the token with which its work acts, and lets the kernel kill that work when the
+// connection closes (tools/run/tripwire.hpp). So the daemon can end work that gets no processor, or is another user's.
+#pragma once
+
+#include <sys/socket.h>
+#include <sys/types.h>
+
+#include <deque>
+#include <utility>
+#include <vector>
+
+#include "node/os/descriptor.hpp"
+#include "node/sessions/command_access.hpp"
+#include "protocol/types.hpp"
+
+namespace bellwether::node {
+
+// Such a connection. Its end is the order to kill.
+class KillWire {
+public:
+    KillWire() = default;
+    explicit KillWire(Descriptor connection) : connection_{std::move(connection)} {}
+    // A health check that is being started has a copy of the descriptor, so closing is not enough.
+    ~KillWire() {
+        if (connection_) ::shutdown(connection_.get(), SHUT_RDWR);
+    }
+    KillWire(KillWire&&) noexcept = default;
+    KillWire& operator=(KillWire&&) noexcept = default;
+
+    [[nodiscard]] int fd() const { return connection_.get(); }
+
+private:
+    Descriptor connection_;
+};
+
+// Used from one thread.
+class KillSocket {
+public:
+    struct Named {
+        protocol::ElectionName election;
+        protocol::Token token;
+        uid_t uid{};
+        KillWire wire;
+    };
+
+    explicit KillSocket(CommandAccess access);  // Throws std::system_error.
+
+    void serve(Descriptor listener);  // In the place of the last one.
+
+    // When it is readable, call take(). It returns the connections that have named their token, and closes those that
+    // say anything else, or whose user may not lead.
+    [[nodiscard]] int fd() const { return epoll_.get(); }
+    [[nodiscard]] std::vector<Named> take();
+
+private:
+    void accept_one();
+    void read_name(int connection, std::vector<Named>& named);
+
+    const CommandAccess access_;
+    Descriptor epoll_;
+    Descriptor listener_;
+    std::deque<KillWire> unnamed_;
+};
+
+}  // namespace bellwether::node
