@@ -17,6 +17,7 @@
 
 #include "client/clock.hpp"
 #include "client/control.hpp"
+#include "protocol/jobs/slot.hpp"
 #include "protocol/session_codec.hpp"
 
 namespace bellwether::client {
@@ -66,6 +67,14 @@ void wait_until_resign_is_read(Connection& connection) {
         const auto heard = protocol::session::decode_from_node(*frame);
         if (heard && std::holds_alternative<Refused>(heard->message)) return;
     }
+}
+
+// The daemon counts a slot back from the offset of its first call. If the clocks changed between the beginning and that
+// call, the local clock showed the beginning at another moment, and the first run was told that one.
+std::chrono::sys_seconds as_first_called(std::chrono::sys_seconds begin, std::chrono::seconds per) {
+    const auto offset_at = [&](std::chrono::sys_seconds time) { return *once_per(per, time).utc_offset; };
+    const auto slot = protocol::jobs::Slot::at(begin, per, offset_at(begin + per - 1s));
+    return slot.begin == begin ? slot.local_begin(offset_at(begin)) : begin;
 }
 
 }  // namespace
@@ -177,14 +186,14 @@ std::optional<SessionEvent> Session::connect(Time time) {
     return std::nullopt;
 }
 
-std::optional<SessionEvent> Session::come_apart(Time time, std::string why) {
+std::optional<SessionEvent> Session::come_apart(Time time, std::string why, std::string reason) {
     drop_connection();
     stage_ = Stage::apart;
     due_ = time + back_off_;
     back_off_ = std::min(2 * back_off_, longest_back_off);
     if (why == said_) return std::nullopt;
     said_ = why;
-    return Waiting{std::move(why)};
+    return Waiting{std::move(why), std::move(reason)};
 }
 
 std::optional<SessionEvent> Session::on(const Challenge& challenge) {
@@ -218,7 +227,10 @@ std::optional<SessionEvent> Session::on(const Granted& granted) {
     all_is_well();
     mandate_.give(granted.token, granted.clock, granted.valid_until);
     holding_ = Holding{.token = granted.token, .valid_until = granted.valid_until};
-    return granted;
+    if (!granted.slot || !campaign_.once) return granted;
+    Granted repetition = granted;
+    repetition.slot = as_first_called(*granted.slot, campaign_.once->per);
+    return repetition;
 }
 
 std::optional<SessionEvent> Session::on_late(const Granted& granted) {
@@ -267,7 +279,7 @@ std::optional<SessionEvent> Session::on(const Refused& refused) {
     if (!is_final) {
         // This daemon does not wait for an answer, so a token that is held expires with the next step.
         if (holding_) holding_->valid_until = now();
-        return come_apart(now(), refused.text);
+        return come_apart(now(), refused.text, refused.reason);
     }
     mandate_.withdraw();
     holding_.reset();

@@ -48,7 +48,8 @@ struct Lost {
 // itself. A token that it holds is valid until its deadline.
 struct Waiting {
     std::string text{};
-    friend bool operator==(const Waiting&, const Waiting&) = default;
+    std::string reason{};  // The daemon's word for it, if it has refused the session for the present.
+    friend bool operator==(const Waiting& a, const Waiting& b) { return a.text == b.text; }
 };
 
 using SessionEvent =
@@ -138,7 +139,7 @@ private:
     std::optional<SessionEvent> receive();
     std::optional<SessionEvent> attend(protocol::Time time);
     std::optional<SessionEvent> connect(protocol::Time time);
-    std::optional<SessionEvent> come_apart(protocol::Time time, std::string why);
+    std::optional<SessionEvent> come_apart(protocol::Time time, std::string why, std::string reason = "");
     std::optional<SessionEvent> expire(protocol::Time time);
 
     std::optional<SessionEvent> on(const protocol::session::Challenge& challenge);

@@ -158,12 +158,13 @@ class Clocks(harness.TestCase):
             a.start(env=berlin)
             self.assertEqual(a.run(*line("echo ran"), env=berlin).text, output, moment)
             self.assertEqual(a.status()["jobs"][0]["disagreement"], "", moment)
-            day = a.cli("run", "--election", f"at{int(datetime.fromisoformat(moment).timestamp())}", "--once-per", "1d",
-                        "--", "sh", "-c", "date -d @$BELLWETHER_SLOT +%FT%R", env=berlin)
-            self.assertEqual(day.text, moment[:11] + "00:00")
+            for flags in ([], ["--again"]) if moment[8:10] in ("29", "25") else [[]]:
+                day = a.cli("run", "--election", f"at{int(datetime.fromisoformat(moment).timestamp())}", "--once-per",
+                            "1d", *flags, "--", "sh", "-c", "date -d @$BELLWETHER_SLOT +%FT%R", env=berlin)
+                self.assertEqual(day.out.strip(), moment[:11] + "00:00")
             call = a.stream("/lead/backups?once_per=1d")
             told = a.run("date", "-d", f"@{call.until('joined')['slot']}", "+%FT%R", env=berlin)
-            self.assertEqual(told.text, day.text)
+            self.assertEqual(told.out, day.out)
 
 
 class OverHttp(harness.TestCase):
