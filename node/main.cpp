@@ -26,6 +26,7 @@
 #include "node/config/help_text.hpp"
 #include "node/config/secret.hpp"
 #include "node/config/setup.hpp"
+#include "node/config/strict_values.hpp"
 #include "node/daemon.hpp"
 #include "node/dev_node.hpp"
 #include "node/directories.hpp"
@@ -246,6 +247,7 @@ int main(int argc, char** argv) {
     CLI::App app{"One node of a mesh that elects a leader.", "bellwetherd"};
     Options options;
     add_options(app, options);
+    read_values_strictly(app);
     try {
         app.parse(argc, argv);
     } catch (const CLI::ParseError& error) {

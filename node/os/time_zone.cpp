@@ -1,11 +1,12 @@
 #include "node/os/time_zone.hpp"
 
+#include <strings.h>
+
 #include <algorithm>
 #include <array>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <stdexcept>
 #include <string_view>
 
 namespace bellwether::node {
@@ -22,7 +23,10 @@ bool needs_no_file(std::string_view zone) {
     constexpr std::array<std::string_view, 8> names{
         "", "/etc/localtime", "GMT", "Greenwich", "Universal", "UCT", "UTC", "Zulu"};
     if (zone.starts_with("Etc/")) zone.remove_prefix(4);
-    return std::ranges::find(names, zone) != names.end() || zone == "GMT0" || zone == "GMT+0" || zone == "GMT-0";
+    const auto is_zone = [&](std::string_view name) {
+        return name.size() == zone.size() && ::strncasecmp(name.data(), zone.data(), name.size()) == 0;
+    };
+    return std::ranges::any_of(names, is_zone) || zone == "GMT0" || zone == "GMT+0" || zone == "GMT-0";
 }
 
 // A rule of POSIX begins with a name and an offset, as in JST-9 or <+0330>-3:30.
@@ -54,10 +58,6 @@ std::optional<std::string> missing_time_zone() {
     if (is_zone_file(file)) return std::nullopt;
     return "TZ is " + std::string{zone} + ", but there is no zone file " + file.string() +
            ": correct the name, install tzdata, or write a rule such as TZ=JST-9";
-}
-
-void require_time_zone() {
-    if (const auto missing = missing_time_zone()) throw std::runtime_error{*missing};
 }
 
 }  // namespace bellwether::node

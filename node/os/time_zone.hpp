@@ -10,7 +10,4 @@ namespace bellwether::node {
 // Says what is missing and what to do. Nothing if TZ is not set, names a zone file or UTC, or is a rule such as JST-9.
 [[nodiscard]] std::optional<std::string> missing_time_zone();
 
-// Throws std::runtime_error with that sentence.
-void require_time_zone();
-
 }  // namespace bellwether::node

@@ -36,12 +36,12 @@ exec env -i container=other SYSTEMD_UNIT_PATH="$UNITS" SYSTEMD_GENERATOR_PATH=/n
 """
 
 
-def _new_cgroup() -> Path:
+def new_cgroup() -> Path:
     """Below that of this process. A link among the temporary files names it for remove_cgroups()."""
     mounts = run("findmnt", "--noheadings", "--types", "cgroup2", "--output", "TARGET", status=None).out.split()
     own = Path("/proc/self/cgroup").read_text().rpartition("0::")[2].strip()
     if not mounts or not os.access(mounts[0] + own, os.W_OK):
-        raise SkipTest("systemd needs a writable cgroup of version 2")
+        raise SkipTest("it needs a writable cgroup of version 2")
     cgroup = Path(tempfile.mkdtemp(prefix="bellwether-", dir=mounts[0] + own))
     Path(tempfile.gettempdir(), f"{cgroup.name}.cgroup").symlink_to(cgroup)
     return cgroup
@@ -66,7 +66,7 @@ class Systemd:
         for name, text in (empty | units).items():
             (folder / name).parent.mkdir(parents=True, exist_ok=True)
             (folder / name).write_text(text.replace("/usr/bin/bellwether", "/opt/bin/bellwether"))
-        outer = node.spawn("sh", "-c", 'echo $$ >"$0/cgroup.procs" && exec "$@"', _new_cgroup(),
+        outer = node.spawn("sh", "-c", 'echo $$ >"$0/cgroup.procs" && exec "$@"', new_cgroup(),
                            *unshare, "sh", "-ec", _BOOT,
                            env={"MESH": str(node.home.parent), "PROGRAMS": str(node.bin), "UNITS": str(folder)})
         self._pid = until(lambda: [each.pid for each in living_processes() if each.parent == outer.pid], "it boots")[0]

@@ -1,6 +1,8 @@
 """`run --once-per` in a mesh with daemons of earlier releases."""
 
 import itertools
+import signal
+import time
 
 import harness
 from system.once_test import NOON, codes, job_of, line
@@ -43,6 +45,19 @@ class Beside903320c(harness.TestCase):
             self.assertEqual(job_of(a, "failed")["exit_status"], 3)
             self.assertEqual(a.run(*line("exit 3"), env=NOON).text, "")
             self.assertNotIn("jobs.sqlite3", a.log())
+
+    def test_a_call_that_gets_the_processor_in_bursts_loses_no_slot(self):
+        a, = mesh = self.mesh("a", start=False)
+        a.bin = harness.release("903320c")
+        mesh.boot()
+        for number in range(12):
+            call = a.spawn(*LINE[:3], f"job{number}", "--once-per", "1h", "--", "echo", "ran")
+            for _ in range(40):
+                call.send_signal(signal.SIGSTOP)
+                time.sleep(0.03)
+                call.send_signal(signal.SIGCONT)
+                time.sleep(0.001)
+            self.assertEqual((call.wait(), call.output()), (0, "ran\n"))
 
     def test_no_slot_runs_twice_and_a_repetition_needs_new_voters(self):
         a, b, c = mesh = self.mesh(start=False)

@@ -17,7 +17,10 @@ class WithoutZoneFiles(harness.TestCase):
         (a,) = self.mesh("a")
         refused = a.cli(*RUN, "--once-per", "1d", "--", "echo", "ran", env=NO_ZONES, status=125)
         self.assertIn(MISSING, refused.err)
-        self.assertEqual((refused.out, a.status()["jobs"]), ("", []))
+        self.assertEqual(refused.out, "")
+        self.assertIn(MISSING, a.until_finding("job_missed")["sentence"])
+        hourly = a.cli("run", "--election", "hourly", "--once-per", "1h", "--", "echo", "ran", env=NO_ZONES)
+        self.assertEqual(hourly.out, "ran\n")
         self.assertEqual(a.cli(*RUN, "--", "echo", "ran", env=NO_ZONES).out, "ran\n")
 
         slot = a.cli(*RUN, "--once-per", "1d", "--", "printenv", "BELLWETHER_SLOT", env=NO_ZONES | {"TZ": "JST-9"})

@@ -168,6 +168,17 @@ TEST_F(RunUnderATerminalInRealTime, InAPipelineTheTerminalIsLeftToWhoReadsTheOut
     ASSERT_TRUE(node_.await<session::Resign>());
 }
 
+TEST_F(RunUnderATerminalInRealTime, ACommandWithRedirectedInputAsksForAPassword) {
+    lead("sh -c 'stty -echo </dev/tty; echo asks-$((1 + 1)); read word </dev/tty; echo got-$word' </dev/null | cat");
+    expect("asks-2");
+    type("secret\n");
+    expect("got-secret");
+    ASSERT_TRUE(node_.await<session::Resign>());
+    type("echo shell-$((40 + 2))\n");
+    expect("shell-42");
+    EXPECT_EQ(screen_.find("Stopped"), std::string::npos);
+}
+
 TEST_F(RunUnderATerminalInRealTime, CtrlCBeforeItLeadsEndsRun) {
     type("while :; do " + run_of("sleep 1000") + "; done\n");
     ASSERT_TRUE(node_.await<session::Campaign>());

@@ -12,10 +12,10 @@
 #include "client/clock.hpp"
 #include "client/fake_node.hpp"
 #include "tests/support/child_process.hpp"
+#include "tests/support/children.hpp"
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/temporary_directory.hpp"
-#include "tools/run/children.hpp"
 
 namespace bellwether::tests {
 namespace {
@@ -194,7 +194,7 @@ TEST_F(RunInRealTime, IsGoneInTimeWhenTheGuardianStandsStill) {
     start(with_a_runaway);
     grant(first_token, 2s);
     const auto lines = await_lines(2);
-    const auto guardian = run::children_of(process_->pid());
+    const auto guardian = children_of(process_->pid());
     ASSERT_FALSE(guardian.empty());
     ::kill(guardian.front(), SIGSTOP);
     EXPECT_LT(last_alive({std::stoi(lines[0]), std::stoi(lines[1])}), valid_until_);
@@ -205,7 +205,7 @@ TEST_F(RunInRealTime, IsGoneAtOnceWhenRunIsKilled) {
     start(with_a_runaway);
     grant(first_token, 1h);
     const auto lines = await_lines(2);
-    const auto guardian = run::children_of(process_->pid());
+    const auto guardian = children_of(process_->pid());
     process_->send(SIGKILL);
     const Time killed = client::now();
     EXPECT_LT(last_alive({std::stoi(lines[0]), std::stoi(lines[1]), guardian.front()}), killed + 5s);
@@ -215,7 +215,7 @@ TEST_F(RunInRealTime, IsGoneAtOnceWhenTheGuardianIsKilled) {
     start(with_a_runaway);
     grant(first_token, 1h);
     const auto lines = await_lines(2);
-    ::kill(run::children_of(process_->pid()).at(0), SIGKILL);
+    ::kill(children_of(process_->pid()).at(0), SIGKILL);
     EXPECT_EQ(status(), 123);
     EXPECT_FALSE(is_alive(std::stoi(lines[0])));
     EXPECT_FALSE(is_alive(std::stoi(lines[1])));
@@ -309,7 +309,7 @@ TEST_F(RunInRealTime, RestartedWithANewGuardianItMeetsSignalsAsBefore) {
     start({"--restart"}, {"sh", "-c", "grep -E 'Sig(Blk|Ign)' /proc/self/status; exec sleep 1000"});
     grant(first_token, 1h);
     await_lines(2);
-    ::kill(run::children_of(process_->pid()).at(0), SIGKILL);
+    ::kill(children_of(process_->pid()).at(0), SIGKILL);
     EXPECT_TRUE(node_->await<session::Resign>());
     grant(second_token, 1h);
     const auto lines = await_lines(4);

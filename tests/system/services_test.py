@@ -82,6 +82,7 @@ class Failures(harness.TestCase):
         working.until_says("STARTED")
         harness.until(lambda: a.election("jobs")["sessions"] == 1)
         harness.holds(lambda: "asked to stop" not in working.output(), "the job stays on b", 4)
+        self.assertIn("a stands back from jobs", b.until_finding("stands_back")["sentence"])
         (a.home / "repaired").touch()
         working.stop()
         broken.until_says("STARTED")
@@ -153,6 +154,10 @@ class Options(harness.TestCase):
             self.assertIn("--metadata", a.run(*RUN, "--metadata", value, *SERVICE, status=125).err)
         for value in ("-1", "1001", "high"):
             self.assertIn("--priority", a.run(*RUN, "--priority", value, *SERVICE, status=125).err)
+        for option in ("--again=2020-01-31", "--restart=3", "--shards=true", "--stop-signal=KILL", "--stop-signal=0",
+                       "--stuck-after=5", "--start-within=1s"):
+            self.assertIn(option.split("=")[0], a.run(*RUN, option, *SERVICE, status=125).err)
+        a.run(*RUN, "--restart=false", "--stop-signal", "sigquit", "--priority", "09", *SERVICE, status=122)
 
 
 if __name__ == "__main__":

@@ -14,6 +14,7 @@
 #include "build_version.hpp"
 #include "node/config/config_error.hpp"
 #include "node/config/help_text.hpp"
+#include "node/config/strict_values.hpp"
 #include "protocol/durable.hpp"
 #include "protocol/messages.hpp"
 #include "tools/cli/exit_status.hpp"
@@ -88,7 +89,9 @@ void add_subcommands(CLI::App& app, std::vector<std::string> command, std::span<
     add_member(app, exit_status);
     add_bench(app, exit_status);
     add_run(app, std::move(command), arguments, exit_status);
+    add_alive(app, exit_status);
     refuse_empty_values(app);
+    bellwether::node::read_values_strictly(app);
 }
 
 }  // namespace
@@ -100,8 +103,8 @@ int main(int argc, char** argv) {
     app.require_subcommand(1);
     app.footer("Run bellwether SUBCOMMAND --help for details and an example.");
     int exit_status = 0;
-    std::vector<std::string> command = take_command(argc, argv);
-    add_subcommands(app, std::move(command), {argv, argv + argc}, exit_status);
+    const std::span arguments{argv, argv + argc};
+    add_subcommands(app, take_command(argc, argv), arguments, exit_status);
     try {
         app.parse(argc, argv);
         return exit_status;

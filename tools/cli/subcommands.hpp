@@ -26,9 +26,10 @@ void add_member(CLI::App& app, int& exit_status);
 void add_keygen(CLI::App& app, int& exit_status);
 void add_reload(CLI::App& app, int& exit_status);
 void add_is_leader(CLI::App& app, int& exit_status);
+void add_alive(CLI::App& app, int& exit_status);
 void add_bench(CLI::App& app, int& exit_status);
 // `command` is everything after the --. It is removed before CLI11 parses the arguments, because CLI11 would read [a,b]
-// as a list. `arguments` are those before it, as the process list shows them.
+// as a list. `arguments` are all of them, as the process list shows them.
 void add_run(CLI::App& app, std::vector<std::string> command, std::span<char*> arguments, int& exit_status);
 
 }  // namespace bellwether::cli

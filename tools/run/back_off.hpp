@@ -25,6 +25,7 @@ public:
         return std::exchange(next_, std::min(2 * next_, longest));
     }
 
+    [[nodiscard]] bool has_failed() const { return failures_ >= 1; }
     [[nodiscard]] bool keeps_failing() const { return failures_ >= 2; }
 
     // Another run that is so short is a fault, even with status 0; 0 while none is.

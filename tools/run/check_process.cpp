@@ -13,7 +13,6 @@
 
 #include "node/health/check_run.hpp"
 #include "node/health/health_watch.hpp"
-#include "node/os/child.hpp"
 #include "tools/run/say.hpp"
 
 namespace bellwether::run {
@@ -41,6 +40,7 @@ void hide_check(const std::string& check, std::span<char*> arguments) {
     std::string_view before;
     for (char* argument : arguments) {
         const std::string_view word{argument};
+        if (word == "--") break;
         if ((before == "--check" && word == check) || word == "--check=" + check) {
             std::fill_n(argument + word.size() - check.size(), check.size(), '.');
         }
@@ -57,19 +57,19 @@ void hide_check(const std::string& check, std::span<char*> arguments) {
 }
 
 CheckProcess::CheckProcess(const node::HealthCheck& check)
-    : channel_{node::Child::fork([&](node::Descriptor channel) { watch(check, channel.release()); }).channel} {}
+    : child_{node::Child::fork([&](node::Descriptor channel) { watch(check, channel.release()); })} {}
 
 std::optional<Condition> CheckProcess::next() {
     if (is_dead()) return std::nullopt;
     std::array<char, 1 + protocol::max_check_text> packet{};
-    const auto size = ::recv(channel_.get(), packet.data(), packet.size(), MSG_DONTWAIT);
+    const auto size = ::recv(child_.channel.get(), packet.data(), packet.size(), MSG_DONTWAIT);
     if (size > 0) {
         condition_ = {.health = static_cast<Health>(packet.front()),
                       .text = std::string{packet.data() + 1, static_cast<std::size_t>(size) - 1}};
         has_passed_ |= condition_.health == Health::passes;
         return condition_;
     }
-    if (size == 0 || (errno != EAGAIN && errno != EINTR)) channel_ = node::Descriptor{};
+    if (size == 0 || (errno != EAGAIN && errno != EINTR)) child_.channel = node::Descriptor{};
     return std::nullopt;
 }
 

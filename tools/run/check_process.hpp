@@ -7,7 +7,7 @@
 #include <string>
 
 #include "node/config/health_check.hpp"
-#include "node/os/descriptor.hpp"
+#include "node/os/child.hpp"
 #include "protocol/health.hpp"
 
 namespace bellwether::run {
@@ -22,16 +22,18 @@ public:
     // Forks. Throws std::system_error.
     explicit CheckProcess(const node::HealthCheck& check);
 
+    [[nodiscard]] pid_t pid() const { return child_.pid; }
+
     // Readable when next() has news; -1 once the process has ended.
-    [[nodiscard]] int fd() const { return channel_.get(); }
-    [[nodiscard]] bool is_dead() const { return !channel_; }
+    [[nodiscard]] int fd() const { return child_.channel.get(); }
+    [[nodiscard]] bool is_dead() const { return !child_.channel; }
     [[nodiscard]] std::optional<protocol::Condition> next();
     // The last one; `unsure` before the first.
     [[nodiscard]] const protocol::Condition& condition() const { return condition_; }
     [[nodiscard]] bool has_passed() const { return has_passed_; }  // At any time.
 
 private:
-    node::Descriptor channel_;
+    node::Child child_;
     protocol::Condition condition_{.health = protocol::Health::unsure};
     bool has_passed_{};
 };

@@ -1,28 +1,24 @@
 #include "tools/run/children.hpp"
 
 #include <dirent.h>
-#include <fcntl.h>
-#include <poll.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <charconv>
 #include <chrono>
 #include <csignal>
 #include <ctime>
+#include <fstream>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <system_error>
 #include <utility>
 
-#include "node/os/descriptor.hpp"
 #include "protocol/time.hpp"
-#include "tools/run/say.hpp"
 
 namespace bellwether::run {
 
@@ -31,28 +27,14 @@ namespace {
 using namespace std::chrono_literals;
 using protocol::Duration;
 
-// The pause between two searches for new children. It grows while no child ends.
-constexpr Duration shortest_pause = 1ms;
+// The pause between two searches for new children. It ends when a child does, and grows while none ends.
+constexpr Duration shortest_pause = 5ms;
 constexpr Duration longest_pause = 100ms;
 
 pid_t number_in(std::string_view text) {
     pid_t number = 0;
     const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
     return error == std::errc{} ? number : 0;
-}
-
-// Returns the parent's pid, or 0 if the process has ended. The line looks like "1234 (a name) with) S 1 ...": the
-// parent is the second word after the last parenthesis.
-pid_t parent_of(int proc, const char* pid) {
-    const std::string path = std::string{pid} + "/stat";
-    const node::Descriptor file{::openat(proc, path.c_str(), O_RDONLY | O_CLOEXEC)};
-    std::array<char, 512> buffer{};
-    const auto size = file ? ::read(file.get(), buffer.data(), buffer.size()) : -1;
-    if (size <= 0) return 0;
-    const std::string_view text{buffer.data(), static_cast<std::size_t>(size)};
-    const auto end_of_name = text.rfind(')');
-    if (end_of_name == std::string_view::npos || end_of_name + 4 >= text.size()) return 0;
-    return number_in(text.substr(end_of_name + 4));
 }
 
 // Reaps all children that have ended, and returns their number.
@@ -64,14 +46,6 @@ std::size_t reap_the_dead(const std::function<void(pid_t, int)>& reaped, bool& n
         if (pid <= 0) return count;
         reaped(pid, status);
     }
-}
-
-// Prints nothing if stderr would block, because the killing must not wait for that.
-void say_that_it_lives(pid_t child) {
-    pollfd item{.fd = STDERR_FILENO, .events = POLLOUT, .revents = 0};
-    if (::poll(&item, 1, 0) <= 0) return;
-    say("process " + std::to_string(child) +
-        " of the command cannot be killed, as it is another user's; waiting for its end");
 }
 
 // Waits for this long, or until a child has ended.
@@ -92,22 +66,18 @@ void adopt_orphans() {
     }
 }
 
-void reap_orphans(const std::set<pid_t>& own) {
-    for (;;) {
-        siginfo_t dead{};
-        if (::waitid(P_ALL, 0, &dead, WEXITED | WNOHANG | WNOWAIT) != 0) return;
-        if (dead.si_pid == 0 || own.contains(dead.si_pid)) return;
-        (void)::waitpid(dead.si_pid, nullptr, WNOHANG);
-    }
-}
-
-std::vector<pid_t> children_of(pid_t parent) {
+// waitid() knows our children. Asking it costs a tenth of reading the parent of each process from /proc, which matters
+// when hundreds of guardians search at the same moment.
+std::vector<pid_t> own_children() {
     std::vector<pid_t> children;
     const std::unique_ptr<DIR, int (*)(DIR*)> proc{::opendir("/proc"), ::closedir};
     if (!proc) return children;
     while (const dirent* entry = ::readdir(proc.get())) {
         const pid_t pid = number_in(entry->d_name);
-        if (pid > 0 && parent_of(::dirfd(proc.get()), entry->d_name) == parent) children.push_back(pid);
+        siginfo_t ignored{};
+        if (pid > 0 && ::waitid(P_PID, static_cast<id_t>(pid), &ignored, WEXITED | WNOHANG | WNOWAIT) == 0) {
+            children.push_back(pid);
+        }
     }
     return children;
 }
@@ -118,33 +88,35 @@ bool has_living_children() {
     return ::waitid(P_ALL, 0, &ignored, WSTOPPED | WNOHANG | WNOWAIT) == 0;
 }
 
-// Searching for children takes milliseconds on a host with many processes, so first wait for those that are already
-// ending.
-void kill_children(const std::function<void(pid_t, int)>& reaped) {
+// The text looks like "1234 (a name) with) S 1 ...": the parent is the second word after the last parenthesis.
+std::optional<pid_t> parent_of(pid_t pid) {
+    std::ifstream file{"/proc/" + std::to_string(pid) + "/stat"};
+    std::string text;
+    std::getline(file, text, '\0');
+    const auto end_of_name = text.rfind(')');
+    if (end_of_name == std::string::npos || end_of_name + 4 >= text.size()) return std::nullopt;
+    return number_in(std::string_view{text}.substr(end_of_name + 4));
+}
+
+bool is_own_descendant(pid_t pid) {
+    for (auto ancestor = parent_of(pid); ancestor; ancestor = parent_of(*ancestor)) {
+        if (*ancestor == ::getpid()) return true;
+    }
+    return false;
+}
+
+// Most often the caller has killed them all by their process group, so first wait for those that are ending.
+void kill_children(const std::function<void(pid_t, int)>& reaped, const std::function<void(pid_t)>& out_of_reach) {
     bool has_said = false;
     bool none_left = false;
     (void)reap_the_dead(reaped, none_left);
-    for (Duration pause = shortest_pause; !none_left; pause = std::min(2 * pause, longest_pause)) {
+    for (Duration pause = shortest_pause; !none_left;) {
         wait_for_a_death(pause);
-        if (reap_the_dead(reaped, none_left) > 0) pause = shortest_pause;
+        pause = reap_the_dead(reaped, none_left) > 0 ? shortest_pause : std::min(2 * pause, longest_pause);
         if (none_left) return;
-        // These pids cannot have been reused, because our children have not been reaped yet.
-        for (const pid_t child : children_of(::getpid())) {
-            const bool is_out_of_reach = ::kill(child, SIGKILL) != 0 && errno == EPERM;
-            if (is_out_of_reach && !std::exchange(has_said, true)) say_that_it_lives(child);
+        for (const pid_t child : own_children()) {
+            if (::kill(child, SIGKILL) != 0 && errno == EPERM && !std::exchange(has_said, true)) out_of_reach(child);
         }
-    }
-}
-
-void kill_children_but(const std::set<pid_t>& spared) {
-    for (;;) {
-        std::vector<pid_t> children = children_of(::getpid());
-        std::erase_if(children, [&](pid_t child) { return spared.contains(child); });
-        if (children.empty()) return;
-        for (const pid_t child : children) {
-            if (::kill(child, SIGKILL) != 0 && errno == EPERM) say_that_it_lives(child);
-        }
-        for (const pid_t child : children) (void)::waitpid(child, nullptr, 0);
     }
 }
 

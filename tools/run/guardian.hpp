@@ -3,12 +3,11 @@
 // orphans, so it finds every process that the command started, and waits for the last one.
 //
 // It stays in the session of its terminal, because the command must, but has a process group of its own and blocks
-// every signal that can be blocked. It only obeys `run`, over a socket, and the clock.
+// every signal that can be blocked. It only obeys `run`, the clock and the tripwire.
 #pragma once
 
 #include <sys/types.h>
 
-#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -16,9 +15,11 @@
 
 #include "node/os/descriptor.hpp"
 #include "protocol/time.hpp"
-#include "protocol/types.hpp"
 #include "tools/run/cgroup.hpp"
+#include "tools/run/notify_socket.hpp"
 #include "tools/run/program.hpp"
+#include "tools/run/reaper.hpp"
+#include "tools/run/shared_time.hpp"
 
 namespace bellwether::run {
 
@@ -26,13 +27,12 @@ namespace bellwether::run {
 struct Order {
     enum class Kind : std::uint8_t {
         prepare,  // Fork the command, which then waits for its token.
-        go,  // Execute the command with this start; the value is as for `deadline`.
-        deadline,  // Everything must have ended by this time, in ns. Each extension of the lease moves it.
-        // Send SIGTERM to the process group. Everything must have ended by this time, and extensions do not change it.
+        go,  // Execute the command with this start.
+        // Send the signal for a stop. Everything must have ended by this time, in ns, and extensions do not change it.
         stop,
         kill,  // Kill everything at once.
-        signal_all,  // Send this signal to the process group, unless its sender has already sent it to all processes.
-        signal_one,  // Send this signal only to the command.
+        pass_on,  // `run` has received this signal.
+        resume,  // Let a command go on that the terminal has stopped.
     };
     Kind kind{};
     std::int64_t value{};
@@ -44,10 +44,13 @@ struct Report {
     enum class Kind : std::uint8_t {
         ready,  // `value` is the pid of the command, which waits for its token.
         stopped,  // The command was stopped by the signal `value`.
-        // The command has ended with the wait status `value`, and nothing of it is left. Other processes of it may have
-        // been killed.
-        ended,
-        expired,  // The command was killed, because its time was over or `run` asked for it. Nothing of it is left.
+        never_started,  // It has given no first sign of life within `value` ns.
+        stuck,  // It has given no further one for `value` ns.
+        out_of_reach,  // Its process `value` cannot be killed, as it is another user's.
+        // After these three, nothing of the command is left, and `value` is its wait status.
+        ended,  // It has ended. Other processes of it may have been killed.
+        overdue,  // Something of it was killed, because the time for its stop was over.
+        expired,  // It was killed, because its lease was over or `run` asked for it.
     };
     Kind kind{};
     std::int64_t value{};
@@ -57,11 +60,11 @@ struct Report {
 
 inline constexpr int most_descriptors = 2048;  // That `run` opens, with as many shards as there may be.
 
-// The guardian as `run` sees it.
+// The guardian as `run` sees it. No function waits for it.
 class Guardian {
 public:
     // Forks. The guardian needs no lock that another thread may hold. Throws std::system_error.
-    explicit Guardian(const Program& program);
+    Guardian(const Program& program, Reaper& reaper);
     ~Guardian();  // Makes the guardian end everything that is left, and then itself.
     Guardian(const Guardian&) = delete;
     Guardian& operator=(const Guardian&) = delete;
@@ -73,23 +76,24 @@ public:
 
     void order(Order::Kind kind, std::int64_t value = 0) { send({.kind = kind, .value = value}); }
     void go(Start start, protocol::Time deadline);
+    // Everything must have ended by this time. The guardian reads it when the earlier one has come.
+    void extend(protocol::Time deadline) { deadline_.set(deadline); }
     [[nodiscard]] std::optional<Report> next_report();
     [[nodiscard]] bool is_dead() const { return dead_; }
 
-    // Does the work of a guardian that is dead or too slow: kills the guardian, the process group and all orphans.
-    // Returns when nothing is left of them. Other guardians go on.
-    void replace(std::optional<pid_t> command);
-
-    // Reaps the children of this process that have ended and are no guardians.
-    static void reap_orphans();
+    // Kills a guardian that is dead or too slow, with all of its command. The reaper knows when nothing is left.
+    void abolish(std::optional<pid_t> command);
 
 private:
     void send(const Order& order);
 
+    Reaper& reaper_;
+    SharedTime deadline_;
+    std::unique_ptr<Cgroup> cgroup_;
+    std::unique_ptr<NotifySocket> notify_socket_;
+    std::string means_;
     pid_t pid_{};
     node::Descriptor channel_;
-    std::unique_ptr<Cgroup> cgroup_;
-    std::string means_;
     bool dead_{};
 };
 

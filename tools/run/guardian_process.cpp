@@ -14,7 +14,8 @@
 #include <csignal>
 #include <ctime>
 #include <exception>
-#include <initializer_list>
+#include <fstream>
+#include <string>
 #include <system_error>
 #include <utility>
 
@@ -27,49 +28,65 @@ using protocol::Time;
 
 namespace {
 
-// How long a service manager may take to signal all processes of a service, one after the other.
-constexpr std::chrono::milliseconds time_to_signal_all{20};
+constexpr int most_notifications_at_once = 64;  // A flood of them must not delay the kill.
 
-// Removes one of these signals if it is pending, and returns whether there was one. All signals are blocked in this
-// process.
-bool take_signal(const std::initializer_list<int>& signals) {
-    sigset_t set;
-    sigemptyset(&set);
-    for (const int signal : signals) sigaddset(&set, signal);
-    const timespec no_time{};
-    return ::sigtimedwait(&set, nullptr, &no_time) > 0;
+// The one of the system, or that of a user.
+bool is_systemd(std::uint32_t pid) {
+    std::string name;
+    std::ifstream{"/proc/" + std::to_string(pid) + "/comm"} >> name;
+    return name == "systemd";
 }
 
 }  // namespace
 
-GuardianProcess::GuardianProcess(node::Descriptor channel, const Program& program, std::unique_ptr<Cgroup> cgroup)
-    : channel_{std::move(channel)}, program_{program}, cgroup_{std::move(cgroup)} {}
+GuardianProcess::GuardianProcess(node::Descriptor channel, const SharedTime& deadline, Program program,
+                                 std::unique_ptr<Cgroup> cgroup, std::unique_ptr<NotifySocket> notify_socket)
+    : channel_{std::move(channel)},
+      deadline_{deadline},
+      program_{std::move(program)},
+      cgroup_{std::move(cgroup)},
+      notify_socket_{std::move(notify_socket)},
+      life_{{program_.stop_signal, program_.grace}} {}
 
 void GuardianProcess::run() {
     try {
-        ::prctl(PR_SET_NAME, "bellwether-grd");
+        take_own_name();
         shut_out_signals();
         hurry(0);
         adopt_orphans();
         timer_ = node::Descriptor{::timerfd_create(CLOCK_BOOTTIME, TFD_NONBLOCK | TFD_CLOEXEC)};
         if (!timer_) throw std::system_error(errno, std::generic_category(), "timerfd");
+        if (notify_socket_) program_.environment.emplace_back("NOTIFY_SOCKET", notify_socket_->open());
         while (!abandoned_) {
             wait();
             keep_the_deadline();
-            if (client::now() >= pass_on_at_) pass_on_signal();
+            take_signals();
             obey_orders();
+            send_due_signals();
+            listen_to_the_command();
             look_at_children();
-            set_timer();
         }
     } catch (const std::exception&) {
         // The guardian cannot work without these resources. It only ends everything, and `run` notices that it is gone.
     }
     kill_everything();
     cgroup_.reset();
+    notify_socket_.reset();
     // If `run` is dead, the next leader waits for the end of this process, so it must be quick. Otherwise no process
     // waits for it.
     if (!command_) scheduling_.restore();
     ::_exit(0);
+}
+
+// A signal to all processes that match "bellwether" then reaches `run` alone, which passes it on. One to those that
+// match the command also reaches the guardian, which then knows that the command has it.
+void GuardianProcess::take_own_name() const {
+    std::string title = "bw-guardian";
+    ::prctl(PR_SET_NAME, title.c_str());
+    if (program_.title.empty()) return;
+    for (const std::string& word : program_.words) title += ' ' + word;
+    std::ranges::fill(program_.title, '\0');
+    title.copy(program_.title.data(), program_.title.size() - 1);
 }
 
 // Blocks all signals, both those of the terminal and those that are sent to a whole process group.
@@ -77,16 +94,33 @@ void GuardianProcess::shut_out_signals() {
     sigset_t all;
     sigfillset(&all);
     ::sigprocmask(SIG_SETMASK, &all, nullptr);
-    sigset_t child;
-    sigemptyset(&child);
-    sigaddset(&child, SIGCHLD);
-    children_ = node::Descriptor{::signalfd(-1, &child, SFD_NONBLOCK | SFD_CLOEXEC)};
-    if (!children_) throw std::system_error(errno, std::generic_category(), "signalfd");
+    sigset_t wanted;
+    sigemptyset(&wanted);
+    for (const int signal : {SIGCHLD, SIGTERM, SIGINT, SIGQUIT}) sigaddset(&wanted, signal);
+    signals_ = node::Descriptor{::signalfd(-1, &wanted, SFD_NONBLOCK | SFD_CLOEXEC)};
+    if (!signals_) throw std::system_error(errno, std::generic_category(), "signalfd");
 }
 
 void GuardianProcess::wait() const {
-    std::array<pollfd, 3> items{{{channel_.get(), POLLIN, 0}, {children_.get(), POLLIN, 0}, {timer_.get(), POLLIN, 0}}};
+    const Time time =
+        std::min({deadline(), life_.stop_by, finish_by(), life_.relay.next_deadline(), life_.silence.stuck_at()});
+    const std::int64_t ns = time == protocol::never ? 0 : std::max<std::int64_t>(time.time_since_epoch().count(), 1);
+    itimerspec spec{};
+    spec.it_value = {.tv_sec = ns / 1'000'000'000, .tv_nsec = ns % 1'000'000'000};
+    ::timerfd_settime(timer_.get(), TFD_TIMER_ABSTIME, &spec, nullptr);
+    std::array<pollfd, 5> items{{{channel_.get(), POLLIN, 0},
+                                 {signals_.get(), POLLIN, 0},
+                                 {timer_.get(), POLLIN, 0},
+                                 {life_.tripwire.fd(), POLLIN, 0},
+                                 {notify_socket_ ? notify_socket_->fd() : -1, POLLIN, 0}}};
     (void)::poll(items.data(), items.size(), -1);
+}
+
+void GuardianProcess::take_signals() {
+    for (signalfd_siginfo info{}; ::read(signals_.get(), &info, sizeof info) > 0;) {
+        const auto signal = static_cast<int>(info.ssi_signo);
+        if (signal != SIGCHLD) life_.relay.hear(client::now(), signal, is_systemd(info.ssi_pid));
+    }
 }
 
 void GuardianProcess::obey_orders() {
@@ -108,31 +142,26 @@ void GuardianProcess::obey(const Order& order) {
     using Kind = Order::Kind;
     if (order.kind == Kind::prepare) return prepare();
     if (!command_) return;
+    const auto signal = static_cast<int>(order.value);
     switch (order.kind) {
         case Kind::prepare: break;
-        case Kind::go: command_->go(order.start); [[fallthrough]];
-        case Kind::deadline:
-            deadline_ = Time{protocol::Duration{order.value}};
-            // Discard signals that were sent to this process alone: they say nothing about the next signal that is
-            // forwarded.
-            while (pass_on_at_ == protocol::never && take_signal({SIGTERM, SIGINT, SIGQUIT})) {
+        case Kind::go: go(order.start); break;
+        case Kind::stop:
+            note_stop();
+            life_.stop_by = std::min(life_.stop_by, Time{protocol::Duration{order.value}});
+            life_.relay.stop(client::now());
+            send_due_signals();
+            [[fallthrough]];  // A stopped process would not handle the signal.
+        case Kind::resume: ::kill(-command_->pid(), SIGCONT); break;
+        case Kind::kill: end_the_command(Report::Kind::expired); break;
+        case Kind::pass_on:
+            if (is_for_all(signal)) {
+                note_stop();
+                life_.relay.pass_on(client::now(), signal);
+            } else {
+                ::kill(command_->pid(), signal);
             }
             break;
-        case Kind::stop:
-            stop_by_ = Time{protocol::Duration{order.value}};
-            if (terminated_by_ == TerminatedBy::nothing) terminate_for_handover();
-            // A stopped process would not receive SIGTERM.
-            ::kill(-command_->pid(), SIGCONT);
-            break;
-        case Kind::kill: end_the_command(Report::Kind::expired); break;
-        case Kind::signal_all:
-            // The same signal twice in a moment is one: `timeout` sends it to its child and to its process group.
-            if (pass_on_at_ != protocol::never && order.value != signal_to_pass_on_) pass_on_signal();
-            signal_to_pass_on_ = static_cast<int>(order.value);
-            pass_on_at_ = client::now() + time_to_signal_all;
-            if (order.value == SIGCONT) pass_on_signal();
-            break;
-        case Kind::signal_one: ::kill(command_->pid(), static_cast<int>(order.value)); break;
     }
 }
 
@@ -147,10 +176,43 @@ void GuardianProcess::prepare() {
     report(Report::Kind::ready, command_->pid());
 }
 
-void GuardianProcess::look_at_children() {
-    signalfd_siginfo ignored{};
-    while (::read(children_.get(), &ignored, sizeof ignored) > 0) {
+// The wire is armed before the last look at the clock. So however long this process waits for a processor, the command
+// does not act after its lease.
+void GuardianProcess::go(Start start) {
+    listen_to_the_command();  // What an earlier run has said does not count.
+    life_.has_token = true;
+    life_.tripwire = Tripwire{program_.tripwire, start.token, command_->pid()};
+    life_.silence = Silence{program_.silence, client::now()};
+    keep_the_deadline();
+    if (command_) command_->go(start);
+}
+
+// A command that stops need give no signs of life.
+void GuardianProcess::note_stop() {
+    life_.asked_at = std::min(life_.asked_at, client::now());
+    life_.silence = {};
+}
+
+void GuardianProcess::send_due_signals() {
+    for (const auto [signal, is_for_group] : life_.relay.take_due(client::now())) {
+        if (command_) ::kill(is_for_group ? -command_->pid() : command_->pid(), signal);
     }
+}
+
+void GuardianProcess::listen_to_the_command() {
+    if (!notify_socket_) return;
+    const Time now = client::now();
+    for (int count = 0; count < most_notifications_at_once; ++count) {
+        const auto message = notify_socket_->next();
+        if (!message) break;
+        life_.silence.hear(now, *message);
+    }
+    if (now < life_.silence.stuck_at()) return;
+    const Silence silence = std::exchange(life_.silence, {});
+    report(silence.has_started() ? Report::Kind::stuck : Report::Kind::never_started, silence.length(now).count());
+}
+
+void GuardianProcess::look_at_children() {
     for (;;) {
         siginfo_t found{};
         const int wanted = WEXITED | WSTOPPED | WNOHANG | WNOWAIT;
@@ -158,42 +220,42 @@ void GuardianProcess::look_at_children() {
         const bool is_command = command_ && found.si_pid == command_->pid();
         // The command has not been reaped yet, so its pid still names its process group.
         if (is_command && found.si_code != CLD_STOPPED) {
-            return let_the_others_finish(found.si_code == CLD_KILLED && found.si_status == SIGKILL);
+            return let_the_others_finish(found.si_code == CLD_EXITED ? 0 : found.si_status);
         }
         if (is_command) report(Report::Kind::stopped, found.si_status);
         (void)::waitpid(found.si_pid, nullptr, WUNTRACED | WNOHANG);
     }
 }
 
-// The logger of a script reads the last lines only after the script has ended. It gets no SIGTERM, which would lose
-// them. `run` leads until the report, so the deadline and all orders hold as before. The sender of a SIGKILL, which may
-// be the daemon at the end of the lease, wants no delay.
-void GuardianProcess::let_the_others_finish(bool was_killed) {
+// A shell dies of SIGTERM at once, while the worker below it finishes its task. The logger of a script reads the last
+// lines only after the script has ended; it gets no SIGTERM then, which would lose them. `run` leads until the report,
+// so the deadline and all orders hold as before. The sender of a SIGKILL, which may be the daemon at the end of the
+// lease, wants no delay.
+void GuardianProcess::let_the_others_finish(int fatal_signal) {
     const Time now = client::now();
-    finish_by_ = std::min(finish_by_, now + program_.time_to_finish);
-    if (was_killed || now >= finish_by_ || !has_living_children()) end_the_command(Report::Kind::ended);
+    if (fatal_signal == SIGINT) note_stop();  // Ctrl-C reaches the command without `run`.
+    life_.silence = {};
+    life_.ended_at = std::min(life_.ended_at, now);
+    if (fatal_signal == SIGKILL || !has_living_children()) {
+        end_the_command(life_.tripwire.has_tripped() ? Report::Kind::expired : Report::Kind::ended);
+    } else if (now >= finish_by()) {
+        end_the_command(life_.asked_at == protocol::never ? Report::Kind::ended : Report::Kind::overdue);
+    }
+}
+
+Time GuardianProcess::deadline() const { return life_.has_token ? deadline_.get() : protocol::never; }
+
+Time GuardianProcess::finish_by() const {
+    if (life_.ended_at == protocol::never) return protocol::never;
+    const Time usual = life_.ended_at + program_.time_to_finish;
+    return life_.asked_at == protocol::never ? usual : std::max(usual, life_.asked_at + program_.grace);
 }
 
 void GuardianProcess::keep_the_deadline() {
-    if (command_ && client::now() >= std::min(deadline_, stop_by_)) end_the_command(Report::Kind::expired);
-}
-
-// Sends the signal to the command, unless this process has received it, too. A service manager signals all processes of
-// a service, so then the command already has the signal, and many programs take a second SIGTERM as the order to stop
-// without cleaning up.
-void GuardianProcess::pass_on_signal() {
-    pass_on_at_ = protocol::never;
-    bool has_it = take_signal({signal_to_pass_on_});
-    if (signal_to_pass_on_ == SIGTERM) {
-        has_it |= std::exchange(terminated_by_, TerminatedBy::signal) == TerminatedBy::handover;
-    }
-    if (command_ && !has_it) ::kill(-command_->pid(), signal_to_pass_on_);
-}
-
-// A host that shuts down stops both `run` and its daemon, in any order. That is one stop for the command.
-void GuardianProcess::terminate_for_handover() {
-    terminated_by_ = TerminatedBy::handover;
-    if (!take_signal({SIGTERM})) ::kill(-command_->pid(), SIGTERM);
+    if (!command_) return;
+    const Time now = client::now();
+    if (now >= deadline() || life_.tripwire.has_tripped()) return end_the_command(Report::Kind::expired);
+    if (now >= life_.stop_by) end_the_command(Report::Kind::overdue);
 }
 
 // Processes that the command leaves behind must not act without leadership, so they are ended with it.
@@ -201,36 +263,28 @@ void GuardianProcess::end_the_command(Report::Kind how) {
     kill_everything();
     report(how, status_);
     command_.reset();
-    terminated_by_ = TerminatedBy::nothing;
-    deadline_ = stop_by_ = finish_by_ = pass_on_at_ = protocol::never;
+    life_ = {{program_.stop_signal, program_.grace}};
 }
 
 void GuardianProcess::kill_everything() {
     const std::optional<pid_t> command = command_ ? std::optional{command_->pid()} : std::nullopt;
     if (command) hurry(*command);
-    if (cgroup_) cgroup_->kill();
     if (command) ::kill(-*command, SIGKILL);
+    if (cgroup_) cgroup_->kill();
     had_left_others_ = false;
-    kill_children([&](pid_t pid, int status) {
+    const auto reaped = [&](pid_t pid, int status) {
         if (pid == command) {
             status_ = status;
         } else {
             had_left_others_ |= WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
         }
-    });
+    };
+    kill_children(reaped, [this](pid_t pid) { report(Report::Kind::out_of_reach, pid); });
 }
 
 void GuardianProcess::report(Report::Kind kind, std::int64_t value) const {
     const Report report{.kind = kind, .value = value, .time = client::now(), .had_left_others = had_left_others_};
     (void)::send(channel_.get(), &report, sizeof report, MSG_NOSIGNAL | MSG_DONTWAIT);
-}
-
-void GuardianProcess::set_timer() {
-    const Time time = std::min({deadline_, stop_by_, finish_by_, pass_on_at_});
-    const std::int64_t ns = time == protocol::never ? 0 : std::max<std::int64_t>(time.time_since_epoch().count(), 1);
-    itimerspec spec{};
-    spec.it_value = {.tv_sec = ns / 1'000'000'000, .tv_nsec = ns % 1'000'000'000};
-    ::timerfd_settime(timer_.get(), TFD_TIMER_ABSTIME, &spec, nullptr);
 }
 
 }  // namespace bellwether::run

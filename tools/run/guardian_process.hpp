@@ -11,49 +11,64 @@
 #include "tools/run/guardian.hpp"
 #include "tools/run/program.hpp"
 #include "tools/run/scheduling.hpp"
+#include "tools/run/silence.hpp"
+#include "tools/run/stop_relay.hpp"
+#include "tools/run/tripwire.hpp"
 
 namespace bellwether::run {
 
 class GuardianProcess {
 public:
     // `channel` connects to `run`. When it is closed, the guardian ends everything.
-    GuardianProcess(node::Descriptor channel, const Program& program, std::unique_ptr<Cgroup> cgroup);
+    GuardianProcess(node::Descriptor channel, const SharedTime& deadline, Program program,
+                    std::unique_ptr<Cgroup> cgroup, std::unique_ptr<NotifySocket> notify_socket);
 
     [[noreturn]] void run();
 
 private:
-    enum class TerminatedBy : std::uint8_t { nothing, handover, signal };
+    // All that lasts for one run of the command.
+    struct Life {
+        StopRelay relay;
+        Tripwire tripwire{};
+        Silence silence{};
+        bool has_token = false;
+        protocol::Time asked_at = protocol::never;  // To stop, for the first time.
+        protocol::Time stop_by = protocol::never;
+        protocol::Time ended_at = protocol::never;  // The command itself. Its other processes may go on.
+    };
 
+    void take_own_name() const;
     void shut_out_signals();
     void wait() const;
+    void take_signals();
     void obey_orders();
     void obey(const Order& order);
     void prepare();
+    void go(Start start);
+    void note_stop();
+    void send_due_signals();
+    void listen_to_the_command();
     void look_at_children();
-    void let_the_others_finish(bool was_killed);
+    void let_the_others_finish(int fatal_signal);
+    [[nodiscard]] protocol::Time deadline() const;
+    [[nodiscard]] protocol::Time finish_by() const;
     void keep_the_deadline();
-    void pass_on_signal();
-    void terminate_for_handover();
     void kill_everything();
     void end_the_command(Report::Kind how);
     void report(Report::Kind kind, std::int64_t value) const;
-    void set_timer();
 
     node::Descriptor channel_;
-    const Program& program_;
+    const SharedTime& deadline_;
+    Program program_;
     std::unique_ptr<Cgroup> cgroup_;
+    std::unique_ptr<NotifySocket> notify_socket_;  // Null if the command reports nothing.
     InheritedScheduling scheduling_{};
-    node::Descriptor children_;  // Readable when a child has changed its state.
+    node::Descriptor signals_;  // Readable when a child has changed its state, or a signal for a stop has come.
     node::Descriptor timer_;
     std::optional<WaitingProgram> command_;
+    Life life_;
     int status_{};  // The wait status of the command, once it has ended.
     bool had_left_others_{};
-    TerminatedBy terminated_by_{};  // Why the command has had its SIGTERM.
-    int signal_to_pass_on_{};
-    protocol::Time pass_on_at_{protocol::never};
-    protocol::Time deadline_{protocol::never};
-    protocol::Time stop_by_{protocol::never};
-    protocol::Time finish_by_{protocol::never};  // Set once the command has ended, for its other processes.
     bool abandoned_{};
 };
 

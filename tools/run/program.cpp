@@ -52,6 +52,10 @@ int status_of(const std::string& path) {
 
 }  // namespace
 
+int as_a_shell_says(int wait_status) {
+    return WIFSIGNALED(wait_status) ? 128 + WTERMSIG(wait_status) : WEXITSTATUS(wait_status);
+}
+
 int look_for(const std::string& command) {
     if (command.find('/') != std::string::npos) return status_of(command);
     const char* path = std::getenv("PATH");

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -15,15 +16,22 @@
 #include "node/os/descriptor.hpp"
 #include "protocol/time.hpp"
 #include "tools/run/signals.hpp"
+#include "tools/run/silence.hpp"
+#include "tools/run/tripwire.hpp"
 
 namespace bellwether::run {
 
+inline constexpr int exit_stuck = 121;
 inline constexpr int exit_cannot_execute = 126;
 inline constexpr int exit_not_found = 127;
 
 // Returns 0 if the command can be executed, otherwise the exit status that a shell would use.
 [[nodiscard]] int look_for(const std::string& command);
 
+// The exit status that a shell reports for a wait status.
+[[nodiscard]] int as_a_shell_says(int wait_status);
+
+// The command, and how its guardian treats it.
 struct Program {
     std::vector<std::string> words;  // The command and its arguments.
     std::vector<std::pair<std::string, std::string>> environment;  // Added to the environment of this process.
@@ -32,6 +40,12 @@ struct Program {
     // How long its other processes, such as the logger of a script, may go on after the command has ended. The next
     // leader waits for them.
     protocol::Duration time_to_finish{std::chrono::seconds{1}};
+    protocol::Duration grace{};  // What all its processes get after a stop that was asked for.
+    std::optional<int> stop_signal{};  // For the command alone. Nothing: SIGTERM for its process group.
+    bool reports{};  // It gets a NOTIFY_SOCKET.
+    Silence::Limits silence{};
+    Tripwire::Address tripwire{};
+    std::span<char> title{};  // The memory of the arguments of `run`, which `ps` shows.
 };
 
 // What the command is told only at its start.

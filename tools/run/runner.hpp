@@ -1,6 +1,5 @@
+// Runs one command in one election: an attempt, and if the plan says so a pause and the next one. It never waits.
 #pragma once
-
-// All that `run` does in one election: an attempt, and for a service a pause and the next one. It never waits.
 
 #include <array>
 #include <memory>
@@ -8,21 +7,13 @@
 
 #include "tools/run/attempt.hpp"
 #include "tools/run/back_off.hpp"
+#include "tools/run/work.hpp"
 
 namespace bellwether::run {
 
 class Runner {
 public:
-    // What all runners of a process have in common.
-    struct Shared {
-        zmq::context_t& context;
-        const Signals& signals;
-        Terminal& terminal;
-        std::optional<CheckProcess>& check;
-    };
-
-    // Forks the guardian, unless the plan is for a shard.
-    Runner(const Shared& shared, Program program, Plan plan);
+    Runner(Surroundings& around, Work work);  // Forks the guardian of a command that is alone.
     Runner(const Runner&) = delete;
     Runner& operator=(const Runner&) = delete;
 
@@ -33,18 +24,23 @@ public:
     void take_signal(int signal);
     void take_check(const protocol::Condition& condition);
     void go_on();
+    [[nodiscard]] protocol::Time awaits_turn_since() const;
+    void prepare();
+    [[nodiscard]] bool is_being_prepared() const { return attempt_ && attempt_->is_being_prepared(); }
 
     [[nodiscard]] bool works() const { return attempt_ && attempt_->has_started(); }
     [[nodiscard]] bool has_led() const { return has_led_; }
-    void wait_without_limit() { plan_.lead_before = protocol::never; }
+    void wait_without_limit();
 
     [[nodiscard]] const std::optional<Outcome>& outcome() const { return outcome_; }  // The last one.
 
 private:
-    void end_attempt_if_over();
+    void look_at_attempt();
+    void end_attempt(const Outcome& outcome);
+    [[nodiscard]] bool goes_on_after(const Outcome& outcome) const;
     void pause_after(const Outcome& outcome);
 
-    Shared shared_;
+    Surroundings& around_;
     const Program program_;
     Plan plan_;
     const std::optional<protocol::Priority> priority_;  // As it was asked for.
@@ -52,6 +48,7 @@ private:
     std::optional<Attempt> attempt_;
     BackOff back_off_;
     protocol::Time resumes_at_ = protocol::long_ago;  // While there is no attempt.
+    bool has_joined_ = false;
     bool has_led_ = false;
     std::optional<Outcome> outcome_;
 };

@@ -9,9 +9,9 @@
 
 namespace bellwether::run {
 
-inline void say(const std::string& text) {
-    std::fprintf(stderr, "bellwether: %s\n", node::printable_lines(text).c_str());
-}
+inline std::string line_of(const std::string& text) { return "bellwether: " + node::printable_lines(text) + '\n'; }
+
+inline void say(const std::string& text) { std::fputs(line_of(text).c_str(), stderr); }
 
 // For messages that would be the same in each attempt of this process.
 inline void say_once(const std::string& text) {

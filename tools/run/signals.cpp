@@ -4,8 +4,12 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
+#include <cctype>
 #include <cerrno>
+#include <cstring>
+#include <string>
 #include <system_error>
 
 namespace bellwether::run {
@@ -48,6 +52,18 @@ std::optional<int> Signals::next() const {
 }
 
 bool Signals::ends_a_wait(int signal) const { return is_for_all(signal) || (signal == SIGHUP && has_terminal_); }
+
+std::optional<int> signal_named(std::string_view name) {
+    std::string wanted{name};
+    std::ranges::transform(wanted, wanted.begin(), [](unsigned char c) { return std::toupper(c); });
+    for (int signal = 1; signal <= SIGRTMAX; ++signal) {
+        if (signal == SIGKILL || signal == SIGSTOP) continue;
+        const char* known = ::sigabbrev_np(signal);
+        const std::string own = known != nullptr ? known : "RTMIN+" + std::to_string(signal - SIGRTMIN);
+        if (wanted == own || wanted == "SIG" + own || wanted == std::to_string(signal)) return signal;
+    }
+    return std::nullopt;
+}
 
 bool is_for_all(int signal) { return signal == SIGTERM || signal == SIGINT || signal == SIGQUIT; }
 

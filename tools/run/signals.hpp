@@ -3,6 +3,7 @@
 
 #include <csignal>
 #include <optional>
+#include <string_view>
 
 #include "node/os/descriptor.hpp"
 
@@ -39,6 +40,9 @@ private:
     bool has_terminal_;
     node::Descriptor descriptor_;
 };
+
+// The signal for a name like "QUIT" or "SIGQUIT", or for its number. Nothing if no program can handle it.
+[[nodiscard]] std::optional<int> signal_named(std::string_view name);
 
 // Signals that end a process go to all processes of the command, the others only to the command itself.
 [[nodiscard]] bool is_for_all(int signal);

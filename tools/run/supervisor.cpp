@@ -4,9 +4,9 @@
 
 #include <algorithm>
 #include <csignal>
+#include <utility>
 
 #include "client/clock.hpp"
-#include "tools/run/say.hpp"
 
 namespace bellwether::run {
 
@@ -14,8 +14,12 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Of shards: the signal that has ended them all, else a failure, else that a command has ended well.
+constexpr std::ptrdiff_t most_being_prepared = 4;
+constexpr protocol::Duration look_at_load_every = 10ms;
+
+// Of shards: what has ended them all, else a failure, else that a command has ended well.
 int weight_of(const Outcome& outcome) {
+    if (outcome.kind == Outcome::Kind::refused) return 5;
     if (outcome.kind == Outcome::Kind::told_off) return 2;
     if (outcome.kind == Outcome::Kind::ended) return outcome.wait_status != 0 ? 4 : outcome.was_told_to_end ? 3 : 0;
     return 1;
@@ -23,15 +27,16 @@ int weight_of(const Outcome& outcome) {
 
 }  // namespace
 
-Supervisor::Supervisor(const std::vector<Work>& all, std::optional<node::HealthCheck> check)
-    : check_settings_{std::move(check)}, is_quiet_{all.front().plan.is_quiet}, check_{check_settings_} {
+Supervisor::Supervisor(std::vector<Work> all, std::optional<node::HealthCheck> check, Unit& unit)
+    : check_settings_{std::move(check)}, is_quiet_{all.front().plan.is_quiet}, unit_{unit} {
+    if (check_settings_) start_check();
     std::signal(SIGPIPE, SIG_IGN);
-    for (const auto& [program, plan] : all)
-        runners_.emplace_back(Runner::Shared{context_, signals_, terminal_, check_}, program, plan);
+    for (Work& work : all) runners_.emplace_back(around_, std::move(work));
 }
 
 Outcome Supervisor::run() {
     for (bool has_led = false; !is_over();) {
+        unit_.report(static_cast<std::size_t>(std::ranges::count_if(runners_, &Runner::works)));
         std::vector<Runner*> due = wait();
         for (Runner* runner : due) runner->take_reports();
         const bool had_signals = take_signals();
@@ -41,6 +46,7 @@ Outcome Supervisor::run() {
         }
         for (Runner* runner : due) runner->go_on();
         end_together();
+        start_one();
         // --wait is about the first shard. The others are the standbys of other hosts.
         if (has_led || std::ranges::none_of(due, &Runner::has_led)) continue;
         has_led = true;
@@ -57,17 +63,20 @@ bool Supervisor::is_over() const {
 
 std::vector<Runner*> Supervisor::wait() {
     std::vector<pollfd> items;
-    protocol::Time deadline = check_again_at_;
+    protocol::Time deadline =
+        std::min({start_at_, check_again_at_, around_.reaper.next_deadline(), unit_.next_deadline()});
     for (const Runner& runner : runners_) {
         for (const int fd : runner.descriptors()) items.push_back({fd, POLLIN, 0});
         deadline = std::min(deadline, runner.next_deadline());
     }
-    items.push_back({signals_.fd(), POLLIN, 0});
-    items.push_back({check_ ? check_->fd() : -1, POLLIN, 0});
+    items.push_back({around_.signals.fd(), POLLIN, 0});
+    items.push_back({around_.check ? around_.check->fd() : -1, POLLIN, 0});
+    items.push_back({around_.voice.fd(), POLLOUT, 0});
     const protocol::Time now = client::now();
     const auto span = std::chrono::ceil<std::chrono::milliseconds>(std::clamp(deadline, now, now + 1min) - now);
     (void)::poll(items.data(), items.size(), static_cast<int>(span.count()));
-    Guardian::reap_orphans();
+    around_.reaper.tend();
+    around_.voice.flush();
 
     std::vector<Runner*> due;
     const protocol::Time woken = client::now();
@@ -78,10 +87,25 @@ std::vector<Runner*> Supervisor::wait() {
     return due;
 }
 
+// A fork takes milliseconds, so the deadlines of all commands are passed on between two of them.
+void Supervisor::start_one() {
+    Runner& first = *std::ranges::min_element(runners_, {}, &Runner::awaits_turn_since);
+    const protocol::Time now = client::now();
+    if (first.awaits_turn_since() == protocol::never) {
+        start_at_ = protocol::never;
+    } else if (std::ranges::count_if(runners_, &Runner::is_being_prepared) < most_being_prepared &&
+               pace_.allows_start(now, runnable_threads())) {
+        first.prepare();
+        start_at_ = now;
+    } else {
+        start_at_ = now + look_at_load_every;
+    }
+}
+
 // A signal that arrives after the end is left to the caller.
 bool Supervisor::take_signals() {
     bool had_any = false;
-    while (const auto signal = is_over() ? std::nullopt : signals_.next()) {
+    while (const auto signal = is_over() ? std::nullopt : around_.signals.next()) {
         is_ending_ |= is_for_all(*signal);
         // A signal such as SIGHUP is for the commands, if there are any. The other shards keep waiting.
         const bool is_for_commands = !is_for_all(*signal) && std::ranges::any_of(runners_, &Runner::works);
@@ -93,29 +117,40 @@ bool Supervisor::take_signals() {
     return had_any;
 }
 
-// If a command dies of such a signal, its runner ends. A `run` that stood for only some shards would look well.
+// If a command dies of such a signal, or the daemon refuses it, its runner ends. A `run` that stood for only some
+// shards would look well.
 void Supervisor::end_together() {
-    const auto was_told = [](const Runner& runner) { return runner.outcome() && runner.outcome()->was_told_to_end; };
-    if (is_ending_ || std::ranges::none_of(runners_, was_told)) return;
+    const auto ends_all = [](const Runner& runner) {
+        const auto& outcome = runner.outcome();
+        return outcome && (outcome->was_told_to_end || outcome->kind == Outcome::Kind::refused);
+    };
+    if (is_ending_ || std::ranges::none_of(runners_, ends_all)) return;
     is_ending_ = true;
-    for (Runner& runner : runners_) runner.take_signal(SIGTERM);
+    for (Runner& runner : runners_) {
+        runner.take_signal(SIGTERM);
+        runner.go_on();
+    }
+}
+
+void Supervisor::start_check() {
+    around_.check = CheckProcess{*check_settings_};
+    around_.reaper.spare(around_.check->pid());
+    check_again_at_ = protocol::never;
 }
 
 bool Supervisor::take_checks() {
-    if (!check_) return false;
-    if (client::now() >= check_again_at_) {
-        *check_ = CheckProcess{*check_settings_};
-        check_again_at_ = protocol::never;
-    }
+    if (!around_.check) return false;
+    if (client::now() >= check_again_at_) start_check();
+    CheckProcess& check = *around_.check;
     bool has_news = false;
-    auto before = check_->condition().health;
-    while (const auto condition = check_->next()) {
+    auto before = check.condition().health;
+    while (const auto condition = check.next()) {
         if (std::exchange(before, condition->health) != condition->health && !is_quiet_)
             say("the check " + words(*condition));
         for (Runner& runner : runners_) runner.take_check(*condition);
         has_news = true;
     }
-    if (check_->is_dead()) check_again_at_ = std::min(check_again_at_, client::now() + check_settings_->interval);
+    if (check.is_dead()) check_again_at_ = std::min(check_again_at_, client::now() + check_settings_->interval);
     return has_news;
 }
 

@@ -1,48 +1,50 @@
+// The one thread of `run`. It waits for all its runners, one for an election or one for each shard, passes signals and
+// the results of the check on to them, and gives them their turns to start. It waits nowhere else: a runner whose
+// deadline is not passed on in time loses its command.
 #pragma once
-
-// The one thread of `run`. It waits for all its runners, one for an election or one for each shard, and passes signals
-// and the results of the check on to them.
 
 #include <deque>
 #include <optional>
+#include <string>
 #include <vector>
 
-#include <zmq.hpp>
-
+#include "tools/run/pace.hpp"
 #include "tools/run/runner.hpp"
+#include "tools/run/surroundings.hpp"
+#include "tools/run/unit.hpp"
+#include "tools/run/work.hpp"
 
 namespace bellwether::run {
 
 class Supervisor {
 public:
-    struct Work {
-        Program program;
-        Plan plan;
-    };
+    Supervisor(std::vector<Work> all, std::optional<node::HealthCheck> check, Unit& unit);
 
-    Supervisor(const std::vector<Work>& all, std::optional<node::HealthCheck> check);
+    void say(const std::string& text) { around_.voice.say(text); }
 
     // Returns when all runners have ended, with the outcome that says most.
     [[nodiscard]] Outcome run();
 
-    [[nodiscard]] const Signals& signals() const { return signals_; }
+    [[nodiscard]] const Signals& signals() const { return around_.signals; }
 
 private:
     [[nodiscard]] std::vector<Runner*> wait();  // Returns the runners that have something to do.
     [[nodiscard]] bool take_signals();
-    void end_together();
     [[nodiscard]] bool take_checks();
+    void start_check();
+    void start_one();
+    void end_together();
     [[nodiscard]] bool is_over() const;
 
     const std::optional<node::HealthCheck> check_settings_;
     const bool is_quiet_;
-    std::optional<CheckProcess> check_;
+    Unit& unit_;
+    Surroundings around_;
+    std::deque<Runner> runners_;
+    Pace pace_{own_processors()};
+    protocol::Time start_at_ = protocol::never;  // When a runner that waits for its turn may get it.
     protocol::Time check_again_at_ = protocol::never;  // Its process has ended.
     bool is_ending_ = false;  // All runners were told to end.
-    const Signals signals_;
-    Terminal terminal_;
-    zmq::context_t context_;
-    std::deque<Runner> runners_;
 };
 
 }  // namespace bellwether::run

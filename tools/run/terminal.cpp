@@ -29,12 +29,16 @@ private:
 
 }  // namespace
 
-Terminal::Terminal() {
+Terminal::Terminal() : terminal_{::open("/dev/tty", O_RDONLY | O_CLOEXEC | O_NOCTTY)} {
     struct stat output {};
     // The reader of a pipe may be a pager, which belongs to the same job and needs the terminal itself.
     const bool in_a_pipeline = ::fstat(STDOUT_FILENO, &output) == 0 && S_ISFIFO(output.st_mode);
-    if (in_a_pipeline || ::isatty(STDIN_FILENO) == 0) return;
-    terminal_ = node::Descriptor{::fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0)};
+    is_interactive_ = !in_a_pipeline && ::isatty(STDIN_FILENO) != 0;
+    if (is_interactive_) terminal_ = node::Descriptor{::fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0)};
+}
+
+void Terminal::offer(pid_t group) {
+    if (is_interactive_) lend(group);
 }
 
 bool Terminal::is_ours() const { return terminal_ && ::tcgetpgrp(terminal_.get()) == ::getpgrp(); }

@@ -11,15 +11,15 @@ namespace bellwether::run {
 
 class Terminal {
 public:
-    // Uses standard input, if that is a terminal. The terminal is not lent if this process is part of a pipeline or not
-    // the foreground job.
     Terminal();
     ~Terminal() { take_back(); }
     Terminal(const Terminal&) = delete;
     Terminal& operator=(const Terminal&) = delete;
 
-    // Lends the terminal to this process group. Does nothing if this process does not have it.
+    // Lends the terminal to this process group. Does nothing if this process is not the foreground job.
     void lend(pid_t group);
+    // The same before the group has asked for it: only if the terminal is the input, and the output is no pipe.
+    void offer(pid_t group);
     // Takes the terminal back, and restores its settings.
     void take_back();
     [[nodiscard]] bool is_lent() const { return lent_; }
@@ -28,6 +28,7 @@ private:
     [[nodiscard]] bool is_ours() const;
 
     node::Descriptor terminal_;
+    bool is_interactive_{};
     termios settings_{};
     bool lent_{};
 };

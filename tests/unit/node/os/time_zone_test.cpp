@@ -47,19 +47,18 @@ TEST_F(ATimeZone, IsKnownByItsFile) {
 }
 
 TEST_F(ATimeZone, NeedsNoFileIfItIsUtcOrARule) {
-    for (const char* zone : {"", ":", "UTC", "Etc/UTC", "Etc/GMT+0", ":/etc/localtime", "JST-9", "EST5EDT",
+    for (const char* zone : {"", ":", "UTC", "utc", "Etc/UTC", "Etc/GMT+0", ":/etc/localtime", "JST-9", "EST5EDT",
                              "<+0330>-3:30", "CET-1CEST,M3.5.0,M10.5.0/3"}) {
         EXPECT_EQ(missing_with(zone), std::nullopt) << zone;
     }
     ::unsetenv("TZ");
-    EXPECT_NO_THROW(require_time_zone());
+    EXPECT_EQ(missing_time_zone(), std::nullopt);
 }
 
 TEST_F(ATimeZone, WithoutItsFileIsNamed) {
     EXPECT_EQ(missing_with("Europe/Berlin"),
               "TZ is Europe/Berlin, but there is no zone file " + zones.path().string() +
                   "/Europe/Berlin: correct the name, install tzdata, or write a rule such as TZ=JST-9");
-    EXPECT_THROW(require_time_zone(), std::runtime_error);
     for (const char* zone : {"CET", "Etc/GMT+5", "Asia", "zone.tab", "+9", "JS-9", "JST-", "<+03", "/no/such/file"}) {
         EXPECT_NE(missing_with(zone), std::nullopt) << zone;
     }

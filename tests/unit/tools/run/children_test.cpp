@@ -2,17 +2,17 @@
 
 #include <gtest/gtest.h>
 
-#include <algorithm>
-#include <array>
 #include <csignal>
 #include <set>
-#include <string>
+#include <vector>
 
-#include <fcntl.h>
 #include <poll.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+#include "tests/support/children.hpp"
+#include "tools/run/reaper.hpp"
 
 namespace bellwether::run {
 namespace {
@@ -38,7 +38,7 @@ int status_of_child(const Life& life) {
 
 pid_t only_child_of(pid_t parent) {
     std::vector<pid_t> children;
-    while (children.empty()) children = children_of(parent);
+    while (children.empty()) children = tests::children_of(parent);
     return children.front();
 }
 
@@ -50,27 +50,34 @@ TEST(KillingChildrenInRealTime, FindsThoseWhoBecomeChildrenOnTheWay) {
                   // All children exist before the first one is killed.
                   const pid_t last = only_child_of(only_child_of(only_child_of(first)));
                   std::set<pid_t> killed;
-                  kill_children([&](pid_t pid, int status) {
-                      if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL) killed.insert(pid);
-                  });
+                  kill_children(
+                      [&](pid_t pid, int status) {
+                          if (WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL) killed.insert(pid);
+                      },
+                      [](pid_t) {});
                   return killed.size() == 4 && killed.contains(first) && killed.contains(last);
               }),
               0);
 }
 
-TEST(ReapingOrphansInRealTime, LeavesTheOwnChildToWhoeverWaitsForIt) {
+TEST(AReaperInRealTime, KillsWhatALostGuardianLeavesAndNothingElse) {
     EXPECT_EQ(status_of_child([] {
-                  const pid_t orphan = ::fork();
-                  if (orphan == 0) ::_exit(0);
-                  siginfo_t dead{};
-                  if (::waitid(P_PID, static_cast<id_t>(orphan), &dead, WEXITED | WNOWAIT) != 0) return false;
-                  const pid_t own = ::fork();
-                  if (own == 0) ::_exit(7);
-                  if (::waitid(P_PID, static_cast<id_t>(own), &dead, WEXITED | WNOWAIT) != 0) return false;
-                  reap_orphans({own});
-                  int status = 0;
-                  return ::waitpid(orphan, nullptr, WNOHANG) < 0 && ::waitpid(own, &status, 0) == own &&
-                         WEXITSTATUS(status) == 7;
+                  const auto fork_dynasty = [](int generations) {
+                      const pid_t first = ::fork();
+                      if (first == 0) start_a_dynasty(generations);
+                      return first;
+                  };
+                  const pid_t inherited = fork_dynasty(0);
+                  Reaper reaper;
+                  const pid_t neighbour = fork_dynasty(0);
+                  const pid_t lost = fork_dynasty(2);
+                  for (const pid_t guardian : {neighbour, lost}) reaper.add_guardian(guardian);
+                  const pid_t last = only_child_of(only_child_of(lost));
+                  reaper.abolish(lost);
+                  while (reaper.strays() != Reaper::Strays::none) reaper.tend();
+                  const bool is_right = ::kill(last, 0) != 0 && own_children().size() == 2;
+                  for (const pid_t spared : {inherited, neighbour}) ::kill(spared, SIGKILL);
+                  return is_right;
               }),
               0);
 }
@@ -78,7 +85,7 @@ TEST(ReapingOrphansInRealTime, LeavesTheOwnChildToWhoeverWaitsForIt) {
 TEST(KillingChildrenInRealTime, EndsAtOnceWhereThereAreNone) {
     EXPECT_EQ(status_of_child([] {
                   bool any = false;
-                  kill_children([&](pid_t, int) { any = true; });
+                  kill_children([&](pid_t, int) { any = true; }, [](pid_t) {});
                   return !any;
               }),
               0);
@@ -87,29 +94,20 @@ TEST(KillingChildrenInRealTime, EndsAtOnceWhereThereAreNone) {
 // Like a command that has become root by a setuid program, while `run` belongs to another user.
 TEST(KillingChildrenInRealTime, OneThatMayNotBeKilledIsWaitedForWithoutHasteAndSaidOnce) {
     if (::geteuid() != 0) GTEST_SKIP() << "only root may have a child of another user";
-    std::array<int, 2> errors{};
-    ASSERT_EQ(::pipe2(errors.data(), O_CLOEXEC | O_NONBLOCK), 0);
-    pid_t child = 0;
-    EXPECT_EQ(status_of_child([&] {
-                  child = ::fork();
+    EXPECT_EQ(status_of_child([] {
+                  const pid_t child = ::fork();
                   if (child == 0) ::_exit(::poll(nullptr, 0, 1000));
-                  ::dup2(errors[1], STDERR_FILENO);
                   if (::setresuid(65534, 65534, 65534) != 0) return false;
                   pid_t last = 0;
-                  kill_children([&](pid_t pid, int status) { last = status == 0 ? pid : 0; });
+                  std::vector<pid_t> said;
+                  kill_children([&](pid_t pid, int status) { last = status == 0 ? pid : 0; },
+                                [&](pid_t pid) { said.push_back(pid); });
                   rusage used{};
                   ::getrusage(RUSAGE_SELF, &used);
                   // This many searches are normal; 1,000 would be a busy wait.
-                  return last == child && used.ru_nvcsw < 50;
+                  return last == child && said == std::vector{child} && used.ru_nvcsw < 50;
               }),
               0);
-    std::array<char, 1000> text{};
-    const auto size = ::read(errors[0], text.data(), text.size());
-    ASSERT_GT(size, 0);
-    const std::string said{text.data(), static_cast<std::size_t>(size)};
-    EXPECT_EQ(std::count(said.begin(), said.end(), '\n'), 1) << said;
-    EXPECT_NE(said.find("cannot be killed, as it is another user's; waiting for its end"), std::string::npos) << said;
-    for (const int end : errors) ::close(end);
 }
 
 }  // namespace

@@ -36,7 +36,8 @@ void expect_in_a_child(
     if (child == 0) {
         Program program{.words = {"/bin/sh", "-c", script}, .environment = {}};
         before(program);
-        Guardian guardian{program};
+        Reaper reaper;
+        Guardian guardian{program, reaper};
         ::_exit(holds(guardian) ? 0 : 1);
     }
     int status = 0;
@@ -112,7 +113,8 @@ TEST(AGuardianInRealTime, ACgroupOfOneThatHadItsPidIsNotInItsWay) {
     expect_in_a_child(
         [](Guardian& guardian) {
             const Program program{.words = {"/bin/true"}, .environment = {}};
-            const Guardian next{program};
+            Reaper reaper;
+            const Guardian next{program, reaper};
             const bool has_cgroup = guardian.means().starts_with("cgroup ");
             return next.means().starts_with("cgroup ") == has_cgroup &&
                    (next.means() != guardian.means()) == has_cgroup;
@@ -130,13 +132,14 @@ TEST(AGuardianInRealTime, PassesASignalOnUnlessWhoeverSentItHasSentItToAll) {
                 guardian.go({1}, protocol::never);
                 // The command has set its trap.
                 if (const auto report = await(guardian); !report || report->kind != Report::Kind::stopped) return false;
-                guardian.order(Order::Kind::signal_all, SIGCONT);
+                guardian.order(Order::Kind::resume);
                 if (sent_to_all) ::kill(guardian.pid(), SIGTERM);
-                guardian.order(Order::Kind::signal_all, SIGTERM);
+                guardian.order(Order::Kind::pass_on, SIGTERM);
                 const auto ended = await(guardian);
                 return ended && WEXITSTATUS(int(ended->value)) == (sent_to_all ? 5 : 3);
             },
-            "trap 'exit 3' TERM; kill -STOP $$; for i in 1 2 3 4 5; do sleep 0.1; done; exit 5");
+            "trap 'exit 3' TERM; kill -STOP $$; for i in 1 2 3 4 5 6 7 8 9 10; do sleep 0.1; done; exit 5",
+            [](Program& program) { program.grace = 1h; });
     }
 }
 
@@ -183,19 +186,20 @@ TEST(AGuardianInRealTime, DoesNotWaitForTheOthersOfACommandThatWasKilled) {
 }
 
 TEST(AGuardianInRealTime, GivesTheOthersNoTimeBeyondADeadlineOrAnOrder) {
-    for (const auto kind : {Order::Kind::deadline, Order::Kind::stop, Order::Kind::kill}) {
+    for (const auto kind : {Order::Kind::go, Order::Kind::stop, Order::Kind::kill}) {
         expect_in_a_child(
             [&](Guardian& guardian) {
                 guardian.order(Order::Kind::prepare);
                 const auto ready = await(guardian);
                 if (!ready) return false;
                 const node::Descriptor command{static_cast<int>(::syscall(SYS_pidfd_open, ready->value, 0))};
-                guardian.go({1}, protocol::never);
+                guardian.go({1}, kind == Order::Kind::go ? client::now() + 2s : protocol::never);
                 pollfd end{.fd = command.get(), .events = POLLIN, .revents = 0};
                 if (::poll(&end, 1, 10'000) != 1) return false;
-                guardian.order(kind, (client::now() + 100ms).time_since_epoch().count());
+                if (kind != Order::Kind::go) guardian.order(kind, (client::now() + 100ms).time_since_epoch().count());
                 const auto ended = await(guardian);
-                return ended && ended->kind == Report::Kind::expired && ended->had_left_others;
+                const auto wanted = kind == Order::Kind::stop ? Report::Kind::overdue : Report::Kind::expired;
+                return ended && ended->kind == wanted && ended->had_left_others;
             },
             "trap '' TERM; sleep 1000 & exit 0", give_an_hour_to_finish);
     }
@@ -206,9 +210,9 @@ TEST(AGuardianInRealTime, KillsAtTheDeadlineThatItWasToldLast) {
         [](Guardian& guardian) {
             guardian.order(Order::Kind::prepare);
             if (!await(guardian)) return false;
-            guardian.go({1}, client::now() + 1h);
-            const auto due = client::now() + 200ms;
-            guardian.order(Order::Kind::deadline, due.time_since_epoch().count());
+            guardian.go({1}, client::now() + 1s);
+            const auto due = client::now() + 1500ms;
+            guardian.extend(due);
             const auto ended = await(guardian);
             return ended && ended->kind == Report::Kind::expired && client::now() >= due;
         },
@@ -234,7 +238,7 @@ TEST(AGuardianInRealTime, StopsWithinTheTimeThatItWasGivenWhateverTheLease) {
             if (!await(guardian)) return false;
             guardian.go({1}, protocol::never);
             guardian.order(Order::Kind::stop, (client::now() + 200ms).time_since_epoch().count());
-            guardian.order(Order::Kind::deadline, (client::now() + 1h).time_since_epoch().count());
+            guardian.extend(client::now() + 1h);
             const auto ended = await(guardian);
             return ended.has_value();
         },

@@ -30,7 +30,8 @@ bool holds_of_attempt(const std::string& script, const std::function<void(client
     const pid_t child = ::fork();
     if (child == 0) {
         const Program program{.words = {"/bin/sh", "-c", script}, .environment = {{"RUN", std::to_string(::getpid())}}};
-        Supervisor supervisor{{{program, {.run_dir = directory.path(), .election = {}, .grace = 1s}}}, std::nullopt};
+        Unit unit;
+        Supervisor supervisor{{{program, {.run_dir = directory.path(), .name = {}}}}, std::nullopt, unit};
         client::FakeNode node{directory.path()};
         std::thread life{[&] { node_life(node); }};
         const Outcome outcome = supervisor.run();

@@ -1,0 +1,41 @@
+// CLI11 reads some values otherwise than people mean them: any number after a flag as "true", and 010 as eight.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <string_view>
+
+#include <CLI/CLI.hpp>
+
+namespace bellwether::node {
+
+inline std::string objection_to_flag_value(const std::string& text) {
+    constexpr std::array<std::string_view, 14> words{"true", "false",  "yes",     "no", "on", "off", "1",
+                                                     "0",    "enable", "disable", "t",  "f",  "y",   "n"};
+    if (std::ranges::find(words, CLI::detail::to_lower(text)) != words.end()) return "";
+    return "takes no value, so leave out \"=" + text + '"';
+}
+
+// Returns the objection, if there is one. Only 0x makes a number hexadecimal.
+inline std::string make_decimal(std::string& text) {
+    if (text.starts_with("0x") || text.starts_with("0X")) return "";
+    const std::size_t sign = text.starts_with('-') || text.starts_with('+') ? 1 : 0;
+    if (text.size() == sign || text.find_first_not_of("0123456789", sign) != std::string::npos) {
+        return '"' + text + "\" is no whole number";
+    }
+    text.erase(sign, std::min(text.find_first_not_of('0', sign), text.size() - 1) - sign);
+    return "";
+}
+
+// For all options of the program and its subcommands. Call it when they are added.
+inline void read_values_strictly(CLI::App& app) {
+    for (CLI::Option* option : app.get_options()) {
+        const std::string type = option->get_type_name().substr(0, option->get_type_name().find(':'));
+        if (option->get_expected_max() == 0) option->check(objection_to_flag_value);
+        if (type == "N" || type == "INT" || type == "UINT" || type == "TOKEN") option->transform({make_decimal, ""});
+    }
+    for (CLI::App* subcommand : app.get_subcommands(nullptr)) read_values_strictly(*subcommand);
+}
+
+}  // namespace bellwether::node

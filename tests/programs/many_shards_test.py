@@ -1,0 +1,69 @@
+"""A benchmark for a quiet host: 256 shards of an unprivileged user, whose commands need 0.1 s of a processor to start.
+
+At a lease of 1 s none is killed. When the host is cut off, none acts after the lease.
+"""
+
+import shutil
+import time
+
+import harness
+from harness import until
+
+SHARDS = 256
+SOURCE = r"""
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+#include <unistd.h>
+int main(void) {
+    while (clock() < CLOCKS_PER_SEC / 10) continue;
+    dprintf(open("starts", O_WRONLY | O_APPEND), "%s\n", getenv("BELLWETHER_SHARD"));
+    if (fork() != 0) return pause();  /* The child works, so killing the command alone would not do. */
+    for (const int file = open(getenv("BELLWETHER_ELECTION"), O_WRONLY | O_CREAT, 0644);; usleep(100000)) {
+        struct timespec now;
+        clock_gettime(CLOCK_BOOTTIME, &now);
+        lseek(file, 0, SEEK_SET);
+        dprintf(file, "%ld%09ld\n", now.tv_sec, now.tv_nsec);
+    }
+}
+"""
+
+
+class ManyShards(harness.TestCase):
+    def test_all_start_once_and_end_in_time(self):
+        a, _, _ = mesh = self.mesh(config="[local]\ngroup = 60001", lease=1, lan=True, judged=False, start=False)
+        mesh.timing = {"lease": "1s", "heartbeat": "50ms"}
+        mesh.start(file=mesh.file())
+        mesh.settle()
+        a.run("cc", "-x", "c", "-o", "consumer", "-", input=SOURCE)
+        shutil.copy(harness.BIN / "bellwether", a.home)
+        starts = a.home / "starts"
+        starts.touch()
+        harness.run("chown", "-R", "60002", a.home)
+
+        begin = time.monotonic()
+        run = a.spawn("setpriv", "--reuid=60002", "--regid=60001", "--clear-groups", "./bellwether", "run",
+                      "--election", "orders", "--shards", SHARDS, "--restart", "--", "./consumer")
+        until(lambda: len(set(starts.read_text().split())) == SHARDS, "all have started")
+        print(f"\n{SHARDS} shards run after {time.monotonic() - begin:.1f} s")
+
+        for name, cut, mend in (("cut off", a.unplug, a.plug), ("its daemon stopped", a.pause, a.resume)):
+            until(lambda: len(set(starts.read_text().split())) == SHARDS, "all have started")
+            harness.holds(lambda: len(starts.read_text().split()) == SHARDS, "none is started again", 5)
+            self.assertEqual(run.output().count("nothing of the command is left") % SHARDS, 0, "some were killed")
+            cut_at = harness.now()
+            cut()
+            time.sleep(3)
+            last = max(int(file.read_text()) for file in a.home.glob("orders-*"))
+            margins = [float(words.split()[0]) * (1 if "before" in words else -1)
+                       for words in run.output().split("nothing of the command is left, ")[-SHARDS:]]
+            print(f"{name}: the last act {(last - cut_at) / 1e6:.0f} ms later; nothing was left {min(margins):.0f} ms "
+                  "before the end of the lease")
+            self.assertLess(last - cut_at, 0.93e9, "UNSAFE: it acted after the lease")  # D' less one heartbeat.
+            starts.write_text("")
+            mend()
+
+
+if __name__ == "__main__":
+    harness.main()

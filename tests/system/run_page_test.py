@@ -1,0 +1,194 @@
+"""What docs/run.md promises of stops, hung commands, many commands and locks. Its lines run as it prints them."""
+
+import os
+import re
+import signal
+import subprocess
+from pathlib import Path
+
+import harness
+from harness import until
+from integration import manual
+
+RUN = ("bellwether", "run", "--election", "jobs")
+PATIENT = '[election]\nhandover_timeout = "2m"\npreempt_delay = "200ms"'
+
+# Prints each signal, and ends when the file "end" exists.
+WORKER = """#!/usr/bin/python3 -IS
+import os, signal
+signals = [signal.SIGTERM, signal.SIGQUIT]
+signal.pthread_sigmask(signal.SIG_BLOCK, signals)
+print("STARTED", os.getpid(), flush=True)
+while not os.path.exists("end"):
+    if got := signal.sigtimedwait(signals, 0.05):
+        print("worker got", signal.Signals(got.si_signo).name, flush=True)
+print("FINISHED", flush=True)
+"""
+
+
+def install(node, name, text):
+    (node.home / name).write_text(text)
+    (node.home / name).chmod(0o755)
+
+
+def spawn_line(node, section, *changes):
+    line, = manual.blocks("docs/run.md", "sh", section)
+    for old, new in changes:
+        assert old in line
+        line = line.replace(old, new)
+    return node.spawn("sh", "-c", f'PATH=.:$PATH; exec {line}')
+
+
+def guardian_of(run):
+    return next(each.pid for each in run.session() if each.parent == run.pid)
+
+
+class Stops(harness.TestCase):
+    def start(self, node, *flags, script="./worker; echo never"):
+        install(node, "worker", WORKER)
+        (node.home / "end").unlink(missing_ok=True)
+        run = node.spawn(*RUN, *flags, "--", "sh", "-c", script)
+        run.until_says("STARTED")
+        return run
+
+    def test_a_worker_below_a_shell_has_the_whole_grace(self):
+        a, b = self.mesh("a b", PATIENT)
+        for is_drained in (False, True):
+            run = self.start(a, "--grace", "1m")
+            standby = b.spawn(*RUN, "--", "echo", "NEXT")
+            until(lambda: "b" in a.election("jobs")["candidates"])
+            a.spawn("bellwether", "drain") if is_drained else run.terminate()
+            run.until_says("worker got SIGTERM")
+            harness.holds(lambda: run.poll() is None and standby.poll() is None, "all wait for the worker", 2)
+            (a.home / "end").touch()
+            run.wait()
+            self.assertIn("FINISHED", run.output())
+            self.assertNotIn("killed", run.output())
+            self.assertEqual(standby.wait(), 0)
+
+    def test_the_end_of_the_grace_is_reported_and_a_lost_lease_does_not_wait_for_it(self):
+        a, = self.mesh("a", PATIENT, lease=2)
+        run = self.start(a, "--grace", "200ms")
+        self.assertEqual(run.stop(), -signal.SIGTERM)
+        self.assertIn("were killed, as they had not ended within --grace (200 ms)", run.output())
+
+        run = self.start(a, "--grace", "200ms", script="exec ./worker")
+        run.terminate()
+        run.until_says("has not ended within --grace (200 ms); waiting for its end")
+        run.close()
+
+        run = self.start(a, "--grace", "100s")
+        run.terminate()
+        run.until_says("worker got SIGTERM")
+        a.pause()
+        self.assertEqual(run.wait(), 123)
+
+    def test_the_stop_signal_goes_to_the_command_alone(self):
+        a, = self.mesh("a", PATIENT)
+        for stopped in ("run", "daemon"):
+            run = self.start(a, "--grace", "1m", "--stop-signal", "QUIT",
+                             script="trap 'echo master got QUIT; touch end' QUIT; ./worker & until wait; do :; done")
+            (run if stopped == "run" else a.daemon).terminate()
+            run.wait()
+            self.assertEqual(re.findall(r"\w+ got \w+|FINISHED", run.output()), ["master got QUIT", "FINISHED"])
+        a.until_exit(0)
+
+    def test_a_signal_to_run_and_its_guardian_stops_the_command(self):
+        a, = self.mesh("a")
+        run = self.start(a, "--grace", "1s", script="exec ./worker")
+        guardian = guardian_of(run)
+        for file in ("comm", "cmdline"):
+            self.assertNotIn("bellwether", Path(f"/proc/{guardian}/{file}").read_text(), "a stop by name finds it")
+        os.kill(guardian, signal.SIGTERM)
+        run.terminate()
+        run.until_says("worker got SIGTERM")
+        (a.home / "end").touch()
+        self.assertEqual(run.wait(), 0)
+
+
+class HungCommands(harness.TestCase):
+    def test_a_script_that_hangs_is_replaced_and_the_status_says_why(self):
+        a, b = self.mesh("a b")
+        for node in (a, b):
+            install(node, "next-batch", "#!/bin/sh\necho BATCH; sleep 0.1; test ! -e hang || exec sleep 1000\n")
+        first = spawn_line(a, "A command that hangs", ("30s", "4s"))
+        first.until_says("BATCH")
+        second = spawn_line(b, "A command that hangs")
+        harness.holds(lambda: "stuck" not in first.output(), "a script that reports goes on", 5)
+        (a.home / "hang").touch()
+        second.until_says("BATCH")
+        self.assertIn("the command is stuck: it has given no sign of life for 4", first.output())
+        until(lambda: "stuck" in b.cli("status", status=None).text, "the status has the cause")
+
+    def test_a_start_has_its_own_bound_and_a_stop_is_no_silence(self):
+        a, = self.mesh("a", PATIENT)
+        flags = ("--stuck-after", "200ms", "--grace", "1m")
+        never = a.run(*RUN, *flags, "--start-within", "1s", "--", "sh", "-c", "echo $NOTIFY_SOCKET; sleep 99",
+                      status=121)
+        self.assertIn("no first sign of life within 1", never.err)
+        self.assertFalse(Path(never.out.strip()).exists())
+        run = a.spawn(*RUN, *flags, "--", "sh", "-c",
+                      "trap 'bellwether alive; sleep 1; exit 0' TERM; echo STARTED $WATCHDOG_USEC; sleep 99 & wait")
+        run.until_says("STARTED 200000")
+        harness.holds(lambda: run.poll() is None, "the start may take longer", 1)
+        self.assertEqual(run.stop(), 0)
+        self.assertNotIn("stuck", run.output())
+        a.cli("alive")
+
+    def test_a_scheduled_job_fails_with_that_cause(self):
+        a, = self.mesh("a")
+        a.run(*RUN, "--once-per", "1h", "--stuck-after", "100ms", "--", "sh", "-c",
+              "trap 'exit 0' TERM; bellwether alive; sleep 99 & wait", status=121)
+        self.assertIn("was stuck", a.until_finding("last_run_failed")["sentence"])
+
+
+class ManyCommands(harness.TestCase):
+    def test_each_line_names_its_shard_also_the_last(self):
+        a, = self.mesh("a")
+        install(a, "consumer", "#!/bin/sh\ntrap 'sleep 0.2; echo bye; exit 0' TERM; echo hello >&2; sleep 99 & wait\n")
+        run = spawn_line(a, "Many commands", ("--shards 4", "--shards 010"))
+        until(lambda: run.output().count("hello") == 10, "ten shards run")
+        run.stop()
+        self.assertCountEqual(re.findall(r"(?m)^orders-.*", run.output()),
+                              [f"orders-{shard}: {word}" for shard in range(10) for word in ("hello", "bye")])
+
+    def test_none_waits_for_a_reader_of_stderr_or_for_a_stuck_neighbour(self):
+        a, = self.mesh("a")
+        script = """echo $BELLWETHER_SHARD >>starts
+            case $BELLWETHER_SHARD in
+                0) exec sleep 1000 ;;
+                1) bellwether alive; exec cat /dev/zero >&2 ;;
+            esac"""
+        starts = a.home / "starts"
+        starts.touch()
+        run = a.spawn(*RUN, "--shards", 2, "--restart", "--stuck-after", "1s", "--", "sh", "-c", script,
+                      stderr=subprocess.PIPE)
+        until(lambda: starts.read_text().count("1") >= 5, "the stuck shard is restarted for longer than a lease")
+        self.assertEqual(starts.read_text().count("0"), 1)
+        run.terminate()
+        self.assertIn("jobs-1: the command is stuck", run.stderr.read())
+
+
+class Locks(harness.TestCase):
+    def test_a_better_host_waits_for_the_holder_or_gives_up_at_once(self):
+        a, b = self.mesh("a b", PATIENT)
+        for node in (a, b):
+            install(node, "migrate-database", WORKER)
+        holder = spawn_line(b, "As a lock")
+        holder.until_says("STARTED")
+        attempt = ("run", "--election", "migrate", "--wait", "0s", "--", "echo", "ran")
+        for node in (a, b):
+            until(lambda: node.election("migrate").get("leader") == "b")
+            self.assertEqual(node.cli(*attempt, status=124).text, "bellwether: migrate is led by b")
+        (a.home / "end").touch()
+        waiter = spawn_line(a, "As a lock")
+        harness.holds(lambda: holder.poll() is None and "STARTED" not in waiter.output(), "the holder keeps it", 2)
+        (b.home / "end").touch()
+        self.assertEqual((holder.wait(), waiter.wait()), (0, 0))
+        self.assertNotIn("SIGTERM", holder.output())
+        until(lambda: not b.election("migrate")["leader"])
+        self.assertEqual(b.cli(*attempt).out, "ran\n")
+
+
+if __name__ == "__main__":
+    harness.main()

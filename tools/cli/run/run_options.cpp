@@ -1,0 +1,122 @@
+#include "tools/cli/run/run_options.hpp"
+
+#include "protocol/shards.hpp"
+#include "tools/cli/exit_status.hpp"
+#include "tools/cli/options/duration_option.hpp"
+#include "tools/run/signals.hpp"
+
+namespace bellwether::cli {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+void add_stop_options(CLI::App& run, RunOptions& options) {
+    add_duration(run, "--grace", options.grace,
+                 "Allow all processes of the command this long to end after a stop (default 5s, or half of a shorter "
+                 "handover_timeout)");
+    const auto take_signal = [&options](const std::string& name) {
+        options.stop_signal = run::signal_named(name);
+        if (options.stop_signal) return;
+        throw CLI::ValidationError{
+            "--stop-signal",
+            '"' + name + "\" is no signal that a program can handle: write one like TERM, INT or QUIT"};
+    };
+    run.add_option_function<std::string>("--stop-signal", take_signal,
+                                         "Stop the command by sending this signal to it alone, for a program that "
+                                         "stops its own workers (default: TERM to its process group)")
+        ->type_name("SIG");
+    add_duration(run, "--stuck-after", options.stuck_after,
+                 "Stop the command as failed if it gives no sign of life for this long: WATCHDOG=1 as for systemd, or "
+                 "`bellwether alive` (default: WatchdogSec= of the unit; 0s: never)");
+    add_duration(run, "--start-within", options.start_within,
+                 "With --stuck-after: the time until the first sign of life (default 90s, or a longer --stuck-after)");
+}
+
+void require_fit_for_shards(const RunOptions& options) {
+    if (options.session.once) {
+        throw Failure{exit_bad_call,
+                      "a scheduled job has no shards: leave out --shards, or give each piece a line of its own"};
+    }
+    if (options.session.priority) {
+        throw Failure{exit_bad_call,
+                      "with --shards the daemon chooses the priorities: to prefer hosts, set priority below "
+                      "[elections." +
+                          options.election.str() + "]"};
+    }
+    const std::string objection = protocol::objection_to_shard(options.election, 0, options.shards);
+    if (!objection.empty()) throw Failure{exit_bad_call, objection};
+}
+
+}  // namespace
+
+void add_run_options(CLI::App& run, RunOptions& options) {
+    add_election_options(run, options);
+    add_stop_options(run, options);
+    add_duration(run, "--wait", options.wait,
+                 "Give up if this host does not lead within this time; also waits for a daemon that is starting. 0s "
+                 "tries once");
+    add_session_options(run, options.session);
+    run.add_option("--shards", options.shards,
+                   "Split the work into this many elections, NAME-0 and so on, and run the command once for each that "
+                   "this host owns; the hosts share them evenly")
+        ->check(CLI::Range(1, int{protocol::max_shards}).description(""))
+        ->type_name("N");
+    run.add_flag("--again", options.again,
+                 "With --once-per: repeat the last slot that was run or missed, unless a run is under way");
+    run.add_flag("--restart", options.restart,
+                 "For a service that does not end: start it again whenever it has ended, with any status, or "
+                 "leadership was lost, and wait for a daemon that does not run");
+    run.add_option(
+           "--check", options.check,
+           "Start only after this shell command has succeeded here; it runs on each host again and again; another "
+           "host takes over if it fails three times in a row")
+        ->check([](const std::string& text) { return text.empty() ? "must not be empty" : std::string{}; })
+        ->type_name("CMD");
+    add_duration(run, "--check-interval", options.check_interval, "Time from one check to the next");
+    add_duration(run, "--check-timeout", options.check_timeout,
+                 "End a check that takes longer (default 1s, or a shorter interval)");
+    run.add_option("COMMAND", options.misplaced, "Command and its arguments, after --");
+    run.footer(
+        "The command finds BELLWETHER_TOKEN, BELLWETHER_ELECTION, BELLWETHER_NODE and BELLWETHER_RUN_DIR in its "
+        "environment. If leadership cannot be extended, the command and everything that it started are killed before "
+        "the lease expires.\n"
+        "Exit status: that of the command, or 128+n if signal n ended it; 121 the command was stuck, 122 no daemon, "
+        "123 leadership lost, 124 "
+        "this host did not lead within --wait, 125 wrong arguments or a failure of run itself, 126 the command cannot "
+        "be executed, 127 there is no such command. After Ctrl-C or SIGTERM, run ends by that signal as well, so a "
+        "loop in a shell script ends, too.\n"
+        "With --once-per: 0 also if another call has started the command of this slot, 124 if none is known to have, "
+        "and with --again if a run is under way. "
+        "BELLWETHER_SLOT is the beginning of the slot, in seconds since 1970.\n"
+        "With --shards: BELLWETHER_SHARD is the number of the shard, from 0, and BELLWETHER_SHARDS their count.\n"
+        "Examples:\n"
+        "  bellwether run --election scheduler --restart -- /usr/local/bin/scheduler --foreground\n"
+        "  bellwether run --election orders --shards 12 --restart -- consumer\n"
+        "  bellwether run --election backups --once-per 1d -- /usr/local/bin/backup --all");
+}
+
+void require_consistent(const RunOptions& options) {
+    if (options.command.empty() || !options.misplaced.empty()) {
+        throw Failure{exit_bad_call, "the command comes after --: bellwether run --election NAME -- COMMAND..."};
+    }
+    if (options.session.once && options.restart) {
+        throw Failure{exit_bad_call,
+                      "--once-per never repeats a command: leave out --restart, and call it from cron or a timer"};
+    }
+    if (options.shards != 0) require_fit_for_shards(options);
+    if (options.again && !options.session.once) {
+        throw Failure{exit_bad_call, "--again repeats a scheduled job: add the --once-per of its line"};
+    }
+    if (options.again && options.wait && *options.wait < 2s) {
+        throw Failure{exit_bad_call, "--again first listens a second for other repetitions: give --wait 2s or more"};
+    }
+    if (options.check_timeout > options.check_interval) {
+        throw Failure{exit_bad_call, "--check-timeout must be at most --check-interval"};
+    }
+    if (options.start_within && (*options.start_within == 0s || options.stuck_after.value_or(0s) == 0s)) {
+        throw Failure{exit_bad_call, "--start-within needs a time above 0s, and --stuck-after"};
+    }
+}
+
+}  // namespace bellwether::cli

@@ -1,0 +1,193 @@
+#include "tools/run/command.hpp"
+
+#include <sys/wait.h>
+
+#include <csignal>
+#include <utility>
+
+#include "client/clock.hpp"
+#include "protocol/wording.hpp"
+
+namespace bellwether::run {
+
+using namespace std::chrono_literals;
+using protocol::Duration;
+using protocol::Time;
+
+namespace {
+
+constexpr Duration time_to_die = 1s;  // After SIGKILL. A longer wait is worth a message.
+
+}  // namespace
+
+Command::Command(Surroundings& around, const Plan& plan, const Program& program, std::unique_ptr<Guardian>& guardian)
+    : around_{around}, plan_{plan}, program_{program}, guardian_{guardian} {
+    if (guardian_) prepare();
+}
+
+void Command::prepare() {
+    if (!guardian_) guardian_ = std::make_unique<Guardian>(program_, around_.reaper);
+    guardian_->order(Order::Kind::prepare);
+}
+
+std::optional<pid_t> Command::guardian_pid() const {
+    return guardian_ && !abolished_ ? std::optional{guardian_->pid()} : std::nullopt;
+}
+
+void Command::extend(Time valid_until, Duration lease) {
+    if (abolished_) return;
+    lease_ = {.valid_until = valid_until, .longest = std::max(lease_.longest, lease)};
+    if (has_started()) guardian_->extend(lease_.kill_at());
+}
+
+void Command::start(Start start) {
+    began_ = client::now();
+    if (plan_.is_alone) around_.terminal.offer(*pid_);
+    guardian_->go(start, lease_.kill_at());
+    memory_kills_.emplace();
+}
+
+void Command::stop(Time at_the_latest) {
+    const Time by = std::min(client::now() + program_.grace, at_the_latest);
+    if (!std::exchange(is_stopping_, true)) complain_at_ = by + time_to_die;
+    guardian_->order(Order::Kind::stop, by.time_since_epoch().count());
+}
+
+void Command::kill() { guardian_->order(Order::Kind::kill); }
+
+// The sender of the signal decides how long it waits, as systemd does by TimeoutStopSec=.
+void Command::pass_on(int signal) {
+    if (is_for_all(signal) && !std::exchange(is_stopping_, true)) {
+        complain_at_ = client::now() + program_.grace + time_to_die;
+    }
+    passed_on_.insert(signal);
+    guardian_->order(Order::Kind::pass_on, signal);
+}
+
+Duration Command::age() const { return began_ ? client::now() - *began_ : Duration{}; }
+
+Time Command::next_deadline() const {
+    if (!abolished_) return has_started() ? std::min(lease_.abolish_at(), complain_at_) : protocol::never;
+    const Reaper::Strays strays = around_.reaper.strays();
+    if (strays == Reaper::Strays::none) return protocol::long_ago;
+    return std::min(complain_at_, strays == Reaper::Strays::killed && !lingers_ ? lease_.valid_until : protocol::never);
+}
+
+void Command::take_reports() {
+    while (guardian_ && !end_ && !abolished_) {
+        const auto report = guardian_->next_report();
+        if (!report && !guardian_->is_dead()) return;
+        report ? take(*report) : abolish_guardian(End::Kind::guardian_died);
+    }
+}
+
+void Command::take(const Report& report) {
+    switch (report.kind) {
+        case Report::Kind::ready: pid_ = static_cast<pid_t>(report.value); return;
+        case Report::Kind::stopped: return on_stopped(static_cast<int>(report.value));
+        case Report::Kind::never_started:
+        case Report::Kind::stuck: return on_silent(report);
+        case Report::Kind::out_of_reach:
+            return say("process " + std::to_string(report.value) +
+                       " of the command cannot be killed, as it is another user's; waiting for its end");
+        case Report::Kind::ended:
+        case Report::Kind::overdue:
+        case Report::Kind::expired: return on_ended(report);
+    }
+}
+
+// A command that asks at the terminal, as for a password, gets it. Otherwise this process suspends itself like any job
+// of a shell. While it is suspended the lease is not extended, so the guardian ends the command if that lasts too long.
+void Command::on_stopped(int signal) {
+    Terminal& terminal = around_.terminal;
+    const bool wants_terminal = signal == SIGTTIN || signal == SIGTTOU;
+    if (!wants_terminal && signal != SIGTSTP && !terminal.is_lent()) return;
+    if (wants_terminal && plan_.is_alone) terminal.lend(*pid_);
+    if (!wants_terminal || !terminal.is_lent()) {
+        terminal.take_back();
+        ::kill(0, SIGTSTP);
+        if (plan_.is_alone) terminal.offer(*pid_);
+    }
+    guardian_->order(Order::Kind::resume);
+}
+
+void Command::on_silent(const Report& report) {
+    if (is_stopping_) return;
+    is_stuck_ = true;
+    const std::string span = protocol::text(Duration{report.value});
+    say(report.kind == Report::Kind::stuck
+            ? "the command is stuck: it has given no sign of life for " + span + " (--stuck-after); stopping it"
+            : "the command is stuck: it has given no first sign of life within " + span +
+                  " (--start-within); stopping it");
+    stop(protocol::never);
+}
+
+void Command::on_ended(const Report& report) {
+    const bool has_expired = report.kind == Report::Kind::expired || has_run_out_of_time(report);
+    if (report.kind == Report::Kind::overdue) {
+        say("processes of the command were killed, as they had not ended within --grace (" +
+            protocol::text(program_.grace) + ')');
+    } else if (report.had_left_others && !has_expired) {
+        say("the command has ended, and what it had left in the background was killed; a service must stay in the "
+            "foreground");
+    }
+    const End::Kind kind = is_stuck_ ? End::Kind::stuck : has_expired ? End::Kind::expired : End::Kind::ended;
+    finish({.kind = kind, .time = report.time, .wait_status = static_cast<int>(report.value)});
+}
+
+// The daemon takes its margin from the whole lease, of which a grant shows only what is left. So with a long lease it
+// kills the command before kill_at().
+bool Command::has_run_out_of_time(const Report& end) const {
+    const auto status = static_cast<int>(end.value);
+    const bool was_killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
+    return end.time >= (was_killed ? lease_.kill_at() - lease_.margin() : lease_.kill_at());
+}
+
+void Command::watch_the_time() {
+    if (has_started() && !abolished_ && client::now() >= lease_.abolish_at()) {
+        take_reports();  // The guardian may have killed the command while this process was stopped.
+        if (!end_ && !abolished_) abolish_guardian(End::Kind::guardian_late);
+    }
+    if (abolished_ && !end_) watch_strays();
+    if (end_ || client::now() < complain_at_) return;
+    complain_at_ = protocol::never;
+    say(abolished_
+            ? "a process of the command has not ended after SIGKILL; it starts here again when that is gone"
+            : "the command has not ended within --grace (" + protocol::text(program_.grace) + "); waiting for its end");
+}
+
+void Command::abolish_guardian(End::Kind why) {
+    abolished_ = why;
+    complain_at_ = client::now() + time_to_die;
+    guardian_->abolish(pid_);
+}
+
+// A process that waits in the kernel may do so for ever, and must not keep the work from other hosts. One that could
+// not be killed still works, so this host goes on leading for as long as it can.
+void Command::watch_strays() {
+    const Time now = client::now();
+    const Reaper::Strays strays = around_.reaper.strays();
+    if (strays == Reaper::Strays::none) return finish({.kind = *abolished_, .time = now});
+    lingers_ |= strays == Reaper::Strays::killed && now >= lease_.valid_until;
+}
+
+void Command::finish(End end) {
+    const bool has_died = end.kind == End::Kind::ended && WIFSIGNALED(end.wait_status);
+    const int signal = has_died ? WTERMSIG(end.wait_status) : 0;
+    end.was_typed = (signal == SIGINT || signal == SIGQUIT) && around_.terminal.is_lent();
+    end.was_told = end.was_typed || passed_on_.contains(signal) || std::ranges::any_of(passed_on_, is_for_all);
+    around_.terminal.take_back();
+    end_ = end;
+}
+
+protocol::session::Failure Command::failure_of(int exit_status) const {
+    using protocol::session::Failure;
+    if (is_stuck_) return Failure::stuck;
+    if (exit_status == 128 + SIGKILL && memory_kills_->has_hit(*pid_)) {
+        say("the kernel has killed the command, as memory had run out");
+        return Failure::out_of_memory;
+    }
+    return exit_status == 0 && age() < plan_.too_short ? Failure::early : Failure::none;
+}
+
+}  // namespace bellwether::run

@@ -1,0 +1,56 @@
+// What one runner is to do, and how that ends. work.hpp makes the plans for a service, a scheduled job and shards.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <string>
+
+#include "protocol/session_messages.hpp"
+#include "protocol/time.hpp"
+
+namespace bellwether::run {
+
+struct Plan {
+    // When the runner starts its command again.
+    enum class Again : std::uint8_t { never, after_lost_leadership, always };
+
+    std::filesystem::path run_dir;
+    protocol::ElectionName name;  // Of the election that it leads.
+    protocol::session::Campaign campaign{};
+    Again again{};
+    bool may_stand_back{};  // If the command keeps failing, other hosts go first.
+    // `run` has no other command. So this one may have the terminal, it is forked before its turn, and messages need
+    // not name it.
+    bool is_alone = true;
+    bool is_quiet{};  // Only failures are printed.
+    protocol::Time lead_before{protocol::never};  // If this host does not lead by then, give up.
+    bool yields{};  // Give up as soon as another host leads.
+    protocol::Duration too_short{};  // A run that ends by itself within this time has failed.
+
+    // Completes a message about this runner.
+    [[nodiscard]] std::string about(const std::string& text) const {
+        return is_alone ? text : name.str() + ": " + text;
+    }
+};
+
+struct Outcome {
+    enum class Kind : std::uint8_t {
+        ended,  // The command has ended by itself or by a signal that was forwarded to it, or it was stuck.
+        lost,  // Leadership was lost or revoked.
+        not_led,  // This host did not lead in time.
+        told_off,  // A signal came before the command was started.
+        refused,  // The daemon refused the session; `text` says why.
+        broken,  // The guardian process has ended or is late.
+        skipped,  // The command of this slot was started by another call.
+        checked,  // The wait for the first pass of the check is over. Only another attempt can lead.
+    };
+    Kind kind{};
+    int wait_status{};  // For `ended` the wait status of the command, for `told_off` the signal.
+    bool was_told_to_end{};  // A signal that was forwarded, or typed, has ended the command.
+    // The signal was typed on the terminal while the command had it, so only the command received it.
+    bool was_typed{};
+    protocol::Duration ran{};  // How long the command ran.
+    std::string text{};
+};
+
+}  // namespace bellwether::run

@@ -1,0 +1,79 @@
+#include "tools/run/seat.hpp"
+
+#include <algorithm>
+#include <array>
+#include <csignal>
+#include <string_view>
+
+namespace bellwether::run {
+
+namespace {
+
+// With this status the other nodes know that a person has stopped the work, and let this host lead again soon (11.14).
+constexpr std::uint8_t stopped_cleanly = 128 + SIGTERM;
+
+std::string nodes_stand(const protocol::ElectionName& election) {
+    if (election == protocol::ElectionName{}) {
+        return "add --election NAME, with any name for this job, such as --election backup; the default election "
+               "chooses a host, not a command";
+    }
+    return "this election chooses a host, not a command: to let commands lead it, set candidate = \"session\" below "
+           "[elections." +
+           election.str() + "] in the configuration of every node, and restart the daemons one after the other";
+}
+
+// The other refusals are for a call that is wrong.
+bool leaves_job_undone(std::string_view reason) {
+    constexpr std::array<std::string_view, 7> reasons{"overlap", "clock",  "interrupted", "other_command",
+                                                      "running", "no_run", "old_voters"};
+    return std::ranges::find(reasons, reason) != reasons.end();
+}
+
+}  // namespace
+
+Seat::Seat(zmq::context_t& context, const Plan& plan, const protocol::session::Campaign& campaign)
+    : plan_{plan}, is_call_{campaign.once.has_value()}, session_{context, plan.run_dir, campaign} {}
+
+void Seat::give_back() { risks_slot() ? session_.leave_unused() : session_.revoked(); }
+
+void Seat::begin() {
+    has_begun_ = true;
+    if (is_call_) session_.started();
+}
+
+// A service that was told to end may give any status.
+void Seat::leave_after(int exit_status, protocol::session::Failure failure, bool was_told) {
+    if (was_told && !is_call_) return leave(was_told);
+    wait_only_if_last(was_told);
+    session_.ended(static_cast<std::uint8_t>(exit_status), failure);
+}
+
+void Seat::leave_late() {
+    if (is_call_ && !has_begun_) return leave(false);
+    wait_only_if_last(false);
+    session_.resign_late();
+}
+
+void Seat::leave(bool was_told) {
+    wait_only_if_last(was_told);
+    if (is_call_) return has_begun_ ? session_.resign() : session_.resign_unused();
+    was_told ? session_.ended(stopped_cleanly) : session_.resign();
+}
+
+// The daemon would ignore the last words of a process that has ended. One that goes on has other things to do.
+void Seat::wait_only_if_last(bool was_told) {
+    if (!plan_.is_alone || (plan_.again != Plan::Again::never && !was_told)) session_.never_wait();
+}
+
+Outcome Seat::outcome_of(const client::Refused& refused) const {
+    if (refused.reason == "done") return {.kind = Outcome::Kind::skipped, .text = plan_.is_quiet ? "" : refused.text};
+    if (is_call_ && leaves_job_undone(refused.reason)) {
+        return {.kind = Outcome::Kind::not_led, .text = "the command was not started: " + refused.text};
+    }
+    return {.kind = Outcome::Kind::refused,
+            .text = refused.reason == "node_stands" ? nodes_stand(plan_.campaign.election)
+                    : refused.text.empty()          ? refused.reason
+                                                    : refused.text};
+}
+
+}  // namespace bellwether::run

@@ -1,0 +1,54 @@
+// The place of one attempt in its election: all that it says to the daemon and hears from it. A seat has a session of
+// its own, and no other part of `run` depends on that. It also knows what the call of a scheduled job must say besides.
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include <zmq.hpp>
+
+#include "client/session.hpp"
+#include "tools/run/plan.hpp"
+
+namespace bellwether::run {
+
+class Seat {
+public:
+    Seat(zmq::context_t& context, const Plan& plan, const protocol::session::Campaign& campaign);
+
+    // When it is readable, call next() until that returns nothing.
+    [[nodiscard]] int fd() const { return session_.fd(); }
+    [[nodiscard]] std::optional<client::SessionEvent> next() { return session_.next({}); }
+    [[nodiscard]] protocol::Token token() const { return session_.token(); }
+
+    void name_guardian(pid_t pid) { session_.hold(static_cast<std::uint32_t>(pid), false); }
+    void name_command(pid_t pid) { session_.hold(static_cast<std::uint32_t>(pid)); }
+    void report(const protocol::Condition& condition) { session_.report(condition); }
+
+    // A token that runs out would use up the slot, so it must go back before, unless the command has started.
+    [[nodiscard]] bool risks_slot() const { return is_call_ && !has_begun_ && token() != protocol::Token{}; }
+    void give_back();  // The command does not act with the token. The seat stays.
+    void begin();  // The command has started.
+
+    // These end the seat. Only the first one counts.
+    void leave_after(int exit_status, protocol::session::Failure failure, bool was_told);
+    void leave_late();  // The command was killed, because its lease was not extended in time.
+    void leave(bool was_told);
+
+    // What follows from a refusal, if the command has not started.
+    [[nodiscard]] Outcome outcome_of(const client::Refused& refused) const;
+    [[nodiscard]] bool is_call() const { return is_call_; }
+
+private:
+    void wait_only_if_last(bool was_told);
+
+    const Plan& plan_;
+    const bool is_call_;
+    client::Session session_;
+    bool has_begun_{};
+};
+
+}  // namespace bellwether::run

@@ -1,0 +1,25 @@
+// What all runners of a process have in common. The supervisor owns it.
+#pragma once
+
+#include <optional>
+
+#include <zmq.hpp>
+
+#include "tools/run/check_process.hpp"
+#include "tools/run/reaper.hpp"
+#include "tools/run/signals.hpp"
+#include "tools/run/terminal.hpp"
+#include "tools/run/voice.hpp"
+
+namespace bellwether::run {
+
+struct Surroundings {
+    Reaper reaper;
+    std::optional<CheckProcess> check;
+    const Signals signals;
+    Voice voice;
+    Terminal terminal;
+    zmq::context_t context;
+};
+
+}  // namespace bellwether::run

@@ -1,0 +1,40 @@
+// Lets the kernel kill the command on a word of the daemon. No process on this side has to run for that, so it works
+// under a CPU limit and in a frozen cgroup. The signal is sent with our rights, so the daemon may be another user.
+//
+// The wire is a connection to kill.sock, whose events are signalled (O_ASYNC) as SIGKILL (F_SETSIG) to the process
+// group of the command (F_SETOWN). The daemon closes it when the token may no longer be used. docs/sessions.md.
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <filesystem>
+
+#include "node/os/descriptor.hpp"
+#include "protocol/types.hpp"
+
+namespace bellwether::run {
+
+class Tripwire {
+public:
+    struct Address {
+        std::filesystem::path run_dir{};
+        protocol::ElectionName election{};
+
+        [[nodiscard]] bool is_offered() const;  // Daemons before 0.4.0 have no such socket.
+    };
+
+    Tripwire() = default;
+    // Never waits. If the daemon offers no wire, this one does nothing.
+    Tripwire(const Address& address, std::uint64_t token, pid_t group);
+
+    // Readable when it has tripped; -1 if there is none.
+    [[nodiscard]] int fd() const { return socket_.get(); }
+    // Also if that was before the wire was armed, so that the kernel has killed nothing.
+    [[nodiscard]] bool has_tripped() const;
+
+private:
+    node::Descriptor socket_;
+};
+
+}  // namespace bellwether::run
