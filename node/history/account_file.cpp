@@ -86,6 +86,16 @@ void AccountFile::open() {
     (void)newest(1);
 }
 
+void AccountFile::move_to_memory() {
+    AccountFile copy{":memory:"};
+    if (database_) {
+        sqlite3_backup* backup = sqlite3_backup_init(copy.database_->get(), "main", database_->get(), "main");
+        if (backup != nullptr) (void)sqlite3_backup_step(backup, -1);
+        (void)sqlite3_backup_finish(backup);
+    }
+    *this = std::move(copy);
+}
+
 void AccountFile::add(const std::vector<Account>& accounts, std::uint64_t position) {
     database_->execute("BEGIN IMMEDIATE");
     try {

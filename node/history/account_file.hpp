@@ -59,6 +59,9 @@ public:
     // Call this when nothing has happened for a while: moves what was written into the main file.
     void tidy();
 
+    // Goes on in memory, with what the file still gives.
+    void move_to_memory();
+
 private:
     void open();
     [[nodiscard]] static std::vector<protocol::Account> read(Statement& rows);

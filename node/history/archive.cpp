@@ -84,7 +84,7 @@ void Archive::lose_file(const DatabaseError& error) {
     if (!std::exchange(is_in_memory_, true)) {
         spdlog::warn("{}: the history of leaders is kept in memory only, until the daemon is restarted", error.what());
     }
-    file_.reset();
+    if (file_) return file_->move_to_memory();
     file_.emplace(":memory:");
 }
 

@@ -30,19 +30,28 @@ namespace {
 constexpr const char* settings = R"(
     PRAGMA journal_mode = WAL;
     PRAGMA synchronous = FULL;
-    PRAGMA wal_autocheckpoint = 256;
+    PRAGMA wal_autocheckpoint = 128;
     PRAGMA cache_size = -64;
     PRAGMA mmap_size = 0;
     PRAGMA temp_store = MEMORY;
     PRAGMA cell_size_check = ON;
 )";
 
-// The size of a log with wal_autocheckpoint pages, each with its header.
+// The log has room for twice wal_autocheckpoint pages, each with its header: the write that passes that count has
+// several pages, and must fit, too.
 constexpr off_t log_header_size = 32;
 constexpr off_t full_log_size = log_header_size + off_t{256} * (24 + 4096);
+// The main file has room for the votes in as many elections as a node may have.
+constexpr int full_file_size = 256 << 10;
 
-// Exists while an operator keeps the node from leading.
+// Exists while an operator keeps the node from leading. At other times it has the second name, as a full disk may have
+// no inode for a new file.
 constexpr const char* drained_file = "drained";
+constexpr const char* spare_file = "undrained";
+
+bool touch(const fs::path& file) {
+    return bool{Descriptor{::open(file.c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, 0600)}};
+}
 
 // The identity of the mesh is SQLite's application id. Earlier releases take another table or column for damage, and
 // do not read this field; unlike a second file, it changes in one transaction with the list. Its last byte is a
@@ -113,7 +122,7 @@ void StateFile::load() {
     content_ = rows_->read();
     content_->membership.mesh = read_mesh(*database_);
     (void)move_log_into_file();  // So that nothing depends on a sync that failed earlier.
-    reserve_log();
+    reserve_room();
 }
 
 // The log keeps its size. Without room for the main file to grow, the votes stay in the log, where they are safe, too.
@@ -129,9 +138,12 @@ void StateFile::close_database() {
     database_.reset();
 }
 
-// SQLite would remove the log. It takes one without a header for empty.
+// SQLite would remove the log at the end, and another program could take its room.
+void StateFile::keep_log() { (void)sqlite3_db_config(database_->get(), SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, nullptr); }
+
+// SQLite takes a log without a header for empty.
 void StateFile::close() {
-    (void)sqlite3_db_config(database_->get(), SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, nullptr);
+    keep_log();
     const bool is_log_needless = move_log_into_file();
     close_database();
     const Descriptor log{::open((file_.string() + "-wal").c_str(), O_WRONLY | O_CLOEXEC)};
@@ -139,16 +151,36 @@ void StateFile::close() {
     if (is_log_needless && ::write(log.get(), no_header.data(), no_header.size()) > 0) (void)::fdatasync(log.get());
 }
 
+// With this room, the node votes and starts on a full disk. What the disk lacks now is taken after a later write.
+void StateFile::reserve_room() {
+    if (has_room_) return;
+    const bool has_log = reserve_log();
+    const bool has_file = reserve_file();
+    has_room_ = (is_drained_ || touch(directory_ / spare_file)) && has_log && has_file;
+}
+
+// SQLite grows and shrinks the file in chunks. Without room for one, it would leave a hole that only looks like room.
+bool StateFile::reserve_file() {
+    int chunk = full_file_size;
+    sqlite3_int64 size = full_file_size;
+    (void)sqlite3_file_control(database_->get(), "main", SQLITE_FCNTL_CHUNK_SIZE, &chunk);
+    if (sqlite3_file_control(database_->get(), "main", SQLITE_FCNTL_SIZE_HINT, &size) == SQLITE_OK) return true;
+    chunk = 0;
+    (void)sqlite3_file_control(database_->get(), "main", SQLITE_FCNTL_CHUNK_SIZE, &chunk);
+    return false;
+}
+
 // SQLite extends its log with each write until it has its full size, and then overwrites it from the start. Extending a
-// file makes each sync slower, so this gives the log its full size at once. If the disk has no room for it, the first
-// write that fails reports that.
-void StateFile::reserve_log() const {
+// file makes each sync slower, so this gives the log its full size at once.
+bool StateFile::reserve_log() const {
     const Descriptor log{::open((file_.string() + "-wal").c_str(), O_WRONLY | O_CLOEXEC)};
     const off_t begin = log ? ::lseek(log.get(), 0, SEEK_END) : full_log_size;
-    if (begin >= full_log_size || ::posix_fallocate(log.get(), begin, full_log_size - begin) != 0) return;
+    if (begin >= full_log_size) return true;
+    if (::posix_fallocate(log.get(), begin, full_log_size - begin) != 0) return false;
     // Space that was never written is only reserved, so write it.
     const std::vector<std::byte> zeros(static_cast<std::size_t>(full_log_size - begin));
     if (::write(log.get(), zeros.data(), zeros.size()) > 0) (void)::fdatasync(log.get());
+    return true;
 }
 
 // Checks all pages, including those that are only read during a write, such as the list of free pages.
@@ -163,6 +195,22 @@ void StateFile::check_pages() {
 
 void StateFile::write(const Durable& record) {
     crash_point(CrashPoint::before_write);
+    try {
+        commit(record);
+    } catch (const DatabaseError&) {
+        keep_log();
+        throw;
+    }
+    const bool is_first = !content_;
+    content_ = record;
+    if (is_first) (void)move_log_into_file();
+    reserve_room();
+    if (is_first) sync_directory(directory_);
+    crash_point(CrashPoint::after_commit);
+    if (is_drained_ != record.drained) keep_drained(record.drained);
+}
+
+void StateFile::commit(const Durable& record) {
     begin_->run();
     if (!rows_) create_tables();
     rows_->write(content_.value_or(Durable{}), record);
@@ -171,21 +219,13 @@ void StateFile::write(const Durable& record) {
     }
     crash_point(CrashPoint::before_commit);
     commit_->run();
-    const bool is_first = !content_;
-    content_ = record;
-    if (is_first) {
-        (void)move_log_into_file();
-        reserve_log();
-        sync_directory(directory_);
-    }
-    crash_point(CrashPoint::after_commit);
-    if (is_drained_ != record.drained) keep_drained(record.drained);
 }
 
 void StateFile::keep_drained(bool drained) {
     const fs::path file = directory_ / drained_file;
-    const bool done = drained ? bool{Descriptor{::open(file.c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, 0600)}}
-                              : ::unlink(file.c_str()) == 0 || errno == ENOENT;
+    const fs::path spare = directory_ / spare_file;
+    const bool done = drained ? ::rename(spare.c_str(), file.c_str()) == 0 || touch(file)
+                              : ::rename(file.c_str(), spare.c_str()) == 0 || errno == ENOENT;
     if (!done) throw std::system_error(errno, std::generic_category(), "cannot change " + file.string());
     sync_directory(directory_);
     is_drained_ = drained;

@@ -43,7 +43,11 @@ private:
     void load();
     void check_pages();
     bool move_log_into_file();
-    void reserve_log() const;
+    void commit(const protocol::Durable& record);
+    void reserve_room();
+    bool reserve_file();
+    [[nodiscard]] bool reserve_log() const;
+    void keep_log();
     void close_database();
     void create_tables();
     void keep_drained(bool drained);
@@ -57,6 +61,7 @@ private:
     std::unique_ptr<StateRows> rows_;  // Null until the tables exist.
     std::optional<protocol::Durable> content_;
     bool is_drained_;
+    bool has_room_ = false;
 };
 
 }  // namespace bellwether::node

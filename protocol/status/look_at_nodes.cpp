@@ -43,7 +43,9 @@ Finding silent_peer(const Status& status, const PeerStatus& peer) {
     if (const std::string remedy = remedy_for_running(status, peer); !remedy.empty()) {
         return {"node_silent", peer.name + " runs, and is not heard: " + peer.hindrance, remedy};
     }
-    const auto disk = std::ranges::find(peer.report.troubles, "disk_fails", &Trouble::code);
+    const auto disk = std::ranges::find_if(peer.report.troubles, [](const Trouble& trouble) {
+        return trouble.code == "disk_fails" || trouble.code == "disk_full";
+    });
     if (disk != peer.report.troubles.end()) {
         return {"node_silent", silence_of(peer) + ", and its disk cannot be written: " + disk->text,
                 finding_of(peer.name, *disk).remedy + ", and start its daemon"};

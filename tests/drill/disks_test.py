@@ -9,7 +9,6 @@ from harness import until
 from system.once_test import NOON
 
 FULL = ("disk_full", "the disk of c is full", "make room .* of c", "HostAtRisk")
-NO_SIGNAL = ("env", "--ignore-signal=XFSZ")  # So a write beyond RLIMIT_FSIZE fails, and does not end the process.
 
 
 def vote_and_start_again(mesh, a, b, c):
@@ -54,7 +53,9 @@ class FullDisks(Integration):
     def test_one_has_no_inode(stage, a, b, c):
         stage.disks[c].use_up_inodes()
         yield
+        c.cli("drain", "--keep")
         vote_and_start_again(stage.mesh, a, b, c)
+        c.cli("undrain")
         stage.disks[c].make_room()
 
     @fault("disk_full", "the disk of a is full", "make room .* of a", "HostAtRisk", disks=True, work="service")
@@ -66,6 +67,38 @@ class FullDisks(Integration):
         stage.until_work_is_done()
         assert stage.mesh.leader("indexer") == before, "the service was interrupted"
         stage.disks[a].make_room()
+
+
+class DisksThatStayFull(Integration):
+    @fault(*FULL, disks=True, work="")
+    def test_the_node_votes_again_and_again(stage, a, b, c):
+        """Another program takes each byte that becomes free."""
+        stage.disks[c].use_up_room()
+        yield
+        a.cli("run", "--election", "x" * 60, "--shards", 48, "--", "true")  # Their votes need new pages.
+        for node in (b, a) * 70:  # Their votes need more pages than the log has.
+            until(lambda: a.cli("transfer", node.name, "--for", "1m", status=None).status == 0, f"{node} takes over")
+        for end in (c.stop, c.kill):
+            end()
+            stage.disks[c].use_up_room()
+            c.start()
+        b.stop()  # So an election needs c.
+        a.cli("run", "--election", "again", "--", "true")
+        b.start()
+        stage.disks[c].make_room()
+
+    @fault("node_silent", "c was shut down", "make room .* of c, and start its daemon", "LinkDown", disks=True, work="")
+    def test_one_copies_on_write(stage, a, b, c):
+        """Btrfs and ZFS need new room for each write, so what the node has set aside is of no use."""
+        stage.disks[c].use_up_room()
+        stage.dials(c).set(sync_errno=errno.ENOSPC)
+        a.until_finding("disk_full")
+        a.cli("run", "--election", "next", "--", "true")
+        c.until_exit(1)
+        yield
+        stage.dials(c).set(sync_errno=0)
+        stage.disks[c].make_room()
+        c.start()
 
 
 class NoRoomForJobs(System):
@@ -88,9 +121,6 @@ class VotesThatCannotBeWritten(System):
     @fault("node_silent", "b was shut down", "start (the|its) daemon", "LinkDown", asked="c d e", nodes="a b c d e",
            work="")
     def test_a_file_may_not_grow(stage, a, b, c, *_):
-        b.stop()
-        b.start(through=NO_SIGNAL)
-        stage.mesh.settle()
         forbid_growth(b)
         ends_at_its_next_vote(stage.mesh, a, b, c)
         yield
@@ -109,9 +139,7 @@ class VotesThatCannotBeWritten(System):
 
     @fault("node_silent", "a was shut down", "start (the|its) daemon", "LinkDown", work="")
     def test_a_leader_hands_over_before_it_ends(stage, a, b, c):
-        a.stop()
-        a.start(through=NO_SIGNAL)
-        before = stage.mesh.settle()
+        before = stage.mesh.leader()
         forbid_growth(a)
         for election in ("one", "two", "three"):  # Each vote needs a page.
             c.cli("run", "--election", election, "--", "true")

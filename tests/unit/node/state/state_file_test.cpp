@@ -146,6 +146,24 @@ TEST_F(StateFiles, HaveALogThatNoVoteLengthens) {
     EXPECT_EQ(read(), record_of({voted("default", 28, 2)}));
 }
 
+TEST_F(StateFiles, NeedNoMoreRoomForAllElectionsThatANodeMayHave) {
+    const auto size = [&] { return fs::file_size(file()) + fs::file_size(file().string() + "-wal"); };
+    StateFile state{directory_.path()};
+    Durable record = record_of({});
+    state.write(record);
+    const auto at_first = size();
+    for (std::uint64_t term = 1; term <= 64; ++term) {
+        for (ElectionRecord& election : record.elections) election.term = {term << 32U};
+        for (int more = 0; more < 16; ++more) {
+            std::string name = std::to_string(10'000 + record.elections.size());
+            name.resize(protocol::ElectionName::max_size, 'x');
+            record.elections.push_back(voted(name.c_str(), 1, 1));
+        }
+        state.write(record);
+    }
+    EXPECT_EQ(size(), at_first);
+}
+
 TEST_F(StateFiles, AreSetAsideIfARowIsNotWhatWasWritten) {
     write(record_of({voted("default", 8, 2)}));
     alter("UPDATE election SET term = 7");
@@ -262,7 +280,7 @@ TEST_F(StateFiles, AreSetAsideIfAPageIsGarbage) {
 
 TEST_F(StateFiles, AreSetAsideIfTheyAreCutShort) {
     write(record_of({voted("default", 8, 2)}));
-    fs::resize_file(file(), fs::file_size(file()) / 2);
+    fs::resize_file(file(), 6000);
     expect_lost();
 }
 
