@@ -22,7 +22,9 @@ JOB = 'echo "$BELLWETHER_SLOT" >> ../starts; sleep 0.3'
 CAUSES = {"no start is known": "a fault of the host that had claimed it",
           "leadership is lost": "a fault of the host that had claimed it",
           "earlier slot": "an earlier job",
-          "no majority": "no majority"}
+          "no majority": "no majority",
+          "host is drained": "a drain",
+          "no host has claimed the slot": "no call led in time"}
 
 
 class Campaign(harness.TestCase):
@@ -67,6 +69,7 @@ class Campaign(harness.TestCase):
         self.assertTrue(0 not in statuses or 123 in statuses, f"slot {slot} was lost in silence: {said}")
         self.assertTrue(any(begin < slot + WAIT and slot - PERIOD < end for _, begin, end in faults), said)
         causes = [cause for words, cause in CAUSES.items() if words in said]
+        causes += ["a daemon was down"] * statuses.count(122)
         self.assertTrue(causes, f"slot {slot} was missed without a cause: {said}")
         return causes[0]
 

@@ -51,16 +51,17 @@ class _Shards(harness.TestCase):
 
 
 class TheSameLineOnAllHosts(_Shards):
-    def test_starts_each_shard_once_and_moves_only_those_of_a_host_that_leaves(self):
+    def test_shares_the_shards_evenly_and_moves_only_those_of_a_host_that_leaves(self):
         a, b, c = self.begin(config=manual.blocks("docs/shards.md", "toml")[0])
         line = manual.blocks("docs/shards.md", "sh")[0].split(" -- ")[0].split()
         self.assertIn(" ".join(line), (harness.ROOT / "README.md").read_text())
         runs = {node: node.spawn(*line, "--", "sh", "-c", CONSUMER) for node in (c, b, a)}
         self.until_shares(a=4, b=4, c=4)
-        self.assertCountEqual([start[:2] for start in self.starts()], [[str(shard), "12"] for shard in range(12)])
+        self.assertCountEqual([start[:2] for start in self.living()], [[str(shard), "12"] for shard in range(12)])
         self.assertEqual(len(os.listdir(f"/proc/{runs[a].pid}/task")), 3)  # Two are those of ZeroMQ.
         self.assertEqual(len(runs[a].session()), 1 + 2 * 4)  # A guardian and a command for each shard that it owns.
         until(lambda: b.cli("status", "--check", status=None).status == 0, "all is well")
+        at_first = len(self.starts())  # More than 12 if a host came late; tests/rules/ checks a start in time.
 
         a.cli("drain")
         self.until_shares(b=6, c=6)
@@ -68,7 +69,7 @@ class TheSameLineOnAllHosts(_Shards):
         self.until_shares(a=4, b=4, c=4)
         self.assertEqual(runs[c].stop(), -signal.SIGTERM)
         self.until_shares(a=6, b=6)
-        self.assertEqual(len(self.starts()), 12 + 4 + 4 + 4)
+        self.assertEqual(len(self.starts()), at_first + 4 + 4 + 4)
         self.assertEqual([each for each in b.http("/mesh").json["findings"] if each["severity"] != "info"], [])
 
     def test_a_host_whose_check_fails_gets_none(self):
@@ -154,7 +155,7 @@ class Campaign(_Shards):
         self.begin("a b c d e", lan=True, lease=1)
         self.dice = random.Random(int(os.environ.get("BELLWETHER_SEED", 1)))
         self.runs = {node: self.run_on(node, 64) for node in self.hosts}
-        self.until_even()
+        self.until_even(harness.PATIENCE)
         faults = self.dice.choices([self.lose_power, self.kill_daemon, self.kill_run, self.deploy, self.pause_daemon,
                                     self.cut_off, self.cut_off_two, self.drain],
                                    k=int(os.environ.get("BELLWETHER_FAULTS", 2)))
@@ -163,7 +164,7 @@ class Campaign(_Shards):
             self.linger()
         self.hosts.until_linked()
         until(lambda: len(self.living()) == 64, "each shard works")
-        self.until_even()
+        self.until_even(min(90 * len(faults), 900))  # With the usual faults, that ends before ctest's own limit.
         tokens = {}
         for shard, _, _, token, _ in self.starts():
             self.assertGreaterEqual(int(token), tokens.get(shard, 0), f"UNSAFE: the token of shard {shard} fell")
@@ -172,10 +173,10 @@ class Campaign(_Shards):
         self.assertEqual(len(owners), len({owner[:2] for owner in owners}), "UNSAFE: two hosts had one token")
         print(dict(Counter(fault.__name__ for fault in faults)), len(self.starts()), "starts")
 
-    def until_even(self):
+    def until_even(self, seconds):
         """A host that has failed again and again waits for minutes before it takes its shards back (rule 11.9)."""
         until(lambda: sorted(Counter(start[2] for start in self.living()).values()) == [12, 13, 13, 13, 13],
-              "the shares are even", 900)
+              "the shares are even", seconds)
 
     def linger(self):
         time.sleep(self.dice.uniform(0.1, 2.5))
