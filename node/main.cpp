@@ -252,17 +252,19 @@ int main(int argc, char** argv) {
         app.parse(argc, argv);
     } catch (const CLI::ParseError& error) {
         std::ostringstream help;
-        const int status = app.exit(error, help);
+        std::ostringstream complaint;
+        const int status = app.exit(error, help, complaint);
+        std::cerr << printable_lines(complaint.str());
         std::cout << fitted_help(help.str());
         return static_cast<int>(status == 0 ? ExitStatus::clean : ExitStatus::wrong_call);
     }
     try {
         return static_cast<int>(options.dev ? run_dev(options) : run(options));
     } catch (const WrongCall& error) {
-        std::cerr << "bellwetherd: " << error.what() << '\n';
+        std::cerr << "bellwetherd: " << printable(error.what()) << '\n';
         return static_cast<int>(ExitStatus::wrong_call);
     } catch (const std::exception& failure) {
-        std::cerr << "bellwetherd: " << failure.what() << '\n';
+        std::cerr << "bellwetherd: " << printable(failure.what()) << '\n';
         return static_cast<int>(ExitStatus::failure);
     }
 }

@@ -1,7 +1,7 @@
 #pragma once
 
-// Looks, on a thread of its own, for faults of this daemon that wait for the worst moment: files with which it would
-// not start again, state that was deleted, and a limit of descriptors that is near.
+// Looks, on a thread of its own, for faults of this daemon that wait for the worst moment: files, groups and ports with
+// which it would not start again, state that was deleted, and a limit of descriptors that is near.
 
 #include <filesystem>
 #include <mutex>
@@ -30,12 +30,14 @@ private:
     const std::filesystem::path file_;
     const std::string cluster_;
     const std::string name_;
+    const std::string group_;  // With which this daemon has started.
     const std::filesystem::path state_directory_;
     const bool had_state_;
     const bool has_pidfd_;
     std::filesystem::path secret_file_;
     std::optional<FileChanges> changes_;  // Nothing if the file cannot be read twice.
     std::string obstacle_;
+    protocol::Time next_look_;
 
     mutable std::mutex mutex_;
     std::vector<protocol::Trouble> troubles_;

@@ -31,33 +31,56 @@ bool is_control_at(std::string_view text, std::size_t i) {
            (is_second(i) && i > 0 && byte_at(i - 1) == 0xC2);
 }
 
-void append_printable(std::string& out, std::string_view text, std::size_t i) {
-    constexpr std::string_view hex = "0123456789abcdef";
-    const auto byte = static_cast<unsigned char>(text[i]);
-    if (text[i] == '\n') {
-        out += "\\n";
-    } else if (is_control_at(text, i)) {
-        out += {'\\', 'x', hex[byte >> 4U], hex[byte & 0xFU]};
-    } else {
-        out += text[i];
+// Characters that reorder or break a line, or that cannot be seen. Joiners are part of many scripts, so they stay.
+constexpr std::array<std::pair<unsigned, unsigned>, 6> hidden_characters{
+    {{0x061C, 0x061C}, {0x200B, 0x200B}, {0x200E, 0x200F}, {0x2028, 0x202E}, {0x2060, 0x206F}, {0xFEFF, 0xFEFF}}};
+
+// The character of two or three bytes with which the text begins, if it is one of these; else 0.
+unsigned hidden_character(std::string_view text) {
+    const auto lead = static_cast<unsigned char>(text.front());
+    const std::size_t size = lead >> 5U == 0x6U ? 2 : lead >> 4U == 0xEU ? 3 : 0;
+    if (size == 0 || text.size() < size) return 0;
+    unsigned code = lead & 0x1FU;
+    for (const char byte : text.substr(1, size - 1)) {
+        if (!is_continuation(byte)) return 0;
+        code = code << 6U | (static_cast<unsigned char>(byte) & 0x3FU);
     }
+    const auto has_code = [code](const auto& range) { return range.first <= code && code <= range.second; };
+    return (size == 2) == (code < 0x800) && std::ranges::any_of(hidden_characters, has_code) ? code : 0;
+}
+
+std::string hex_digits(unsigned number) {
+    constexpr std::string_view hex = "0123456789abcdef";
+    return {hex[number >> 4U & 0xFU], hex[number & 0xFU]};
+}
+
+std::string without_hidden(std::string_view text) {
+    std::string out;
+    while (!text.empty()) {
+        const unsigned code = hidden_character(text);
+        out += code == 0 ? std::string(1, text.front()) : "\\u{" + hex_digits(code >> 8U) + hex_digits(code) + '}';
+        text.remove_prefix(code == 0 ? 1 : code < 0x800 ? 2 : 3);
+    }
+    return out;
 }
 
 }  // namespace
 
-std::string printable(std::string_view text) {
-    std::string out;
-    for (std::size_t i = 0; i < text.size(); ++i) append_printable(out, text, i);
-    return out;
-}
-
-std::string printable_lines(std::string_view text) {
+std::string without_controls(std::string_view text, std::string_view kept) {
     std::string out;
     for (std::size_t i = 0; i < text.size(); ++i) {
-        text[i] == '\n' || text[i] == '\t' ? out.push_back(text[i]) : append_printable(out, text, i);
+        if (!is_control_at(text, i) || kept.find(text[i]) != std::string_view::npos) {
+            out += text[i];
+        } else {
+            out += text[i] == '\n' ? "\\n" : "\\x" + hex_digits(static_cast<unsigned char>(text[i]));
+        }
     }
     return out;
 }
+
+std::string printable(std::string_view text) { return without_hidden(without_controls(text)); }
+
+std::string printable_lines(std::string_view text) { return without_hidden(without_controls(text, "\n\t")); }
 
 void report(ConfigErrors& errors, Place place, std::string text) {
     errors.push_back({place.line, place.column, std::move(text)});
@@ -70,22 +93,19 @@ void sort_by_place(ConfigErrors& errors) {
 }
 
 std::string to_line(const std::filesystem::path& file, const ConfigError& error) {
-    const std::string name = printable(file.string());
-    if (error.line == 0) {
-        return name + ": " + error.text;
-    }
-    return name + ":" + std::to_string(error.line) + ":" + std::to_string(error.column) + ": " + error.text;
+    const std::string place =
+        error.line == 0 ? "" : ":" + std::to_string(error.line) + ":" + std::to_string(error.column);
+    return printable(file.string() + place + ": " + error.text);
 }
 
 std::string quote(std::string_view text) {
     const bool whole = text.size() <= longest_quotation;
     std::string out = "\"";
-    const std::string_view shown = whole ? text : cut(text);
-    for (std::size_t i = 0; i < shown.size(); ++i) {
-        if (shown[i] == '"' || shown[i] == '\\') out += '\\';
-        append_printable(out, shown, i);
+    for (const char byte : whole ? text : cut(text)) {
+        if (byte == '"' || byte == '\\') out += '\\';
+        out += byte;
     }
-    return out + (whole ? "\"" : "...\"");
+    return printable(out) + (whole ? "\"" : "...\"");
 }
 
 namespace {

@@ -39,7 +39,10 @@ void sort_by_place(ConfigErrors& errors);
 // `FILE:LINE:COLUMN: text`, or `FILE: text` for an error of the whole file.
 [[nodiscard]] std::string to_line(const std::filesystem::path& file, const ConfigError& error);
 
-// Escapes control characters, so that the text can be printed on a terminal.
+// For a value that is not ours: spells out the control characters that are not `kept`.
+[[nodiscard]] std::string without_controls(std::string_view text, std::string_view kept = "");
+
+// For our own sentences: also spells out the characters that reorder a line or cannot be seen, such as U+202E.
 [[nodiscard]] std::string printable(std::string_view text);
 
 // The same, but keeps newlines and tabs.

@@ -1,6 +1,9 @@
 #include "node/config/setup.hpp"
 
 #include <grp.h>
+#include <pwd.h>
+#include <sys/socket.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -11,18 +14,60 @@
 
 namespace bellwether::node {
 
-std::optional<gid_t> find_group(const std::string& name) {
-    group entry{};
-    group* found = nullptr;
-    std::vector<char> text(1024);
-    while (getgrnam_r(name.c_str(), &entry, text.data(), text.size(), &found) == ERANGE) {
-        text.resize(text.size() * 2);
+namespace {
+
+// Calls one of glibc's reentrant lookups. The entry points into `text`.
+template <class Entry, class Key>
+std::optional<Entry> entry_of(int (*look_up)(Key, Entry*, char*, std::size_t, Entry**), Key key,
+                              std::vector<char>& text) {
+    Entry entry{};
+    Entry* found = nullptr;
+    text.resize(1024);
+    while (look_up(key, &entry, text.data(), text.size(), &found) == ERANGE) text.resize(text.size() * 2);
+    return found == nullptr ? std::nullopt : std::optional{entry};
+}
+
+bool is_listed_in(const passwd& user, gid_t gid) {
+    std::vector<char> text;
+    const auto found = entry_of(::getgrgid_r, gid, text);
+    if (!found) return user.pw_gid == gid;
+    for (char** member = found->gr_mem; *member != nullptr; ++member) {
+        if (std::string_view{*member} == user.pw_name) return true;
     }
-    if (found != nullptr) return entry.gr_gid;
+    return user.pw_gid == gid;
+}
+
+// The kernel knows best: this process may have the group from its unit, or a capability.
+bool may_give_files_to(gid_t gid) {
+    const int trial = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    if (trial < 0) return true;
+    const bool may = ::fchown(trial, static_cast<uid_t>(-1), gid) == 0;
+    ::close(trial);
+    return may;
+}
+
+}  // namespace
+
+std::optional<gid_t> find_group(const std::string& name) {
+    std::vector<char> text;
+    if (const auto found = entry_of(::getgrnam_r, name.c_str(), text)) return found->gr_gid;
     gid_t number{};
     const char* const end = name.data() + name.size();
     const auto [rest, error] = std::from_chars(name.data(), end, number);
     return error == std::errc{} && rest == end && number <= max_group_id ? std::optional{number} : std::nullopt;
+}
+
+std::optional<ConfigError> group_obstacle(const Config& config, uid_t user) {
+    const Local& local = config.local;
+    const auto gid = local.group.empty() ? std::nullopt : find_group(local.group);
+    if (!gid || (user == ::geteuid() ? may_give_files_to(*gid) : user == 0)) return std::nullopt;
+    std::vector<char> text;
+    const auto entry = entry_of(::getpwuid_r, user, text);
+    if (entry && is_listed_in(*entry, *gid)) return std::nullopt;
+    return ConfigError{local.group_place.line, local.group_place.column,
+                       "local.group: the user " + (entry ? std::string{entry->pw_name} : std::to_string(user)) +
+                           " of the daemon is not in the group " + quote(local.group) +
+                           ": add it to that group, or give its unit SupplementaryGroups=" + std::to_string(*gid)};
 }
 
 ConfigErrors errors_on_this_host(const Config& config) {

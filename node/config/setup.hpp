@@ -23,6 +23,9 @@ namespace bellwether::node {
 // Returns nothing if this host has no group with that name. A number needs no entry in /etc/group.
 [[nodiscard]] std::optional<gid_t> find_group(const std::string& name);
 
+// Why a daemon that this user starts now could not give its sockets to `local.group`, and what would be right.
+[[nodiscard]] std::optional<ConfigError> group_obstacle(const Config& config, uid_t user);
+
 // ConfigErrors that prevent a daemon from starting on this host, although the file may be right for other hosts.
 [[nodiscard]] ConfigErrors errors_on_this_host(const Config& config);
 

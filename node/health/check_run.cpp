@@ -93,7 +93,7 @@ std::string last_line(std::string_view output) {
     if (end == std::string_view::npos) return "";
     std::string_view line = output.substr(0, end + 1);
     line.remove_prefix(line.rfind('\n') + 1);
-    return printable(protocol::cut(line, longest_line));
+    return without_controls(protocol::cut(line, longest_line));
 }
 
 // It stays a zombie, so that its number, and that of its process group, are not used again.

@@ -2,6 +2,7 @@
 
 #include <cerrno>
 #include <csignal>
+#include <filesystem>
 #include <memory>
 #include <stdexcept>
 #include <system_error>
@@ -91,7 +92,35 @@ bool is_asked_to_end_within(std::chrono::milliseconds span) {
     return ::poll(&item, 1, static_cast<int>(span.count())) > 0;
 }
 
+bool listens_at_port(std::uint16_t port) {
+    std::error_code error;
+    for (std::filesystem::directory_iterator each{"/proc/self/fd", error}; each != end(each); each.increment(error)) {
+        sockaddr_in6 address{};  // Both families have the port in the same place.
+        socklen_t size = sizeof address;
+        const int socket = std::stoi(each->path().filename().string());
+        if (::getsockname(socket, reinterpret_cast<sockaddr*>(&address), &size) != 0) continue;
+        const bool has_port = address.sin6_family == AF_INET || address.sin6_family == AF_INET6;
+        if (has_port && ntohs(address.sin6_port) == port) return true;
+    }
+    return bool{error};  // Then it cannot be known.
+}
+
 }  // namespace
+
+// The trial only binds, so it takes no connection, and keeps no other process from the port.
+std::string why_not_listen(const Endpoint& endpoint, const std::string& what) {
+    const SocketAddress address = socket_address(endpoint, SOCK_STREAM);
+    if (!address) return "";
+    const Descriptor trial{::socket(address->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0)};
+    const int yes = 1;
+    if (!trial || ::setsockopt(trial.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) != 0) return "";
+    if (::bind(trial.get(), address->ai_addr, address->ai_addrlen) == 0) return "";
+    const int error = errno;
+    if (error == EADDRNOTAVAIL) return "its host lacks the address " + endpoint.host;
+    if (error != EADDRINUSE) return complaint(endpoint, what);
+    return listens_at_port(endpoint.port) ? ""
+                                          : "another process listens on " + endpoint.str() + ", its port for " + what;
+}
 
 void await_port(const Endpoint& endpoint, const std::string& what, std::chrono::milliseconds patience) {
     constexpr std::chrono::milliseconds between_tries{100};

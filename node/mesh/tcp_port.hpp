@@ -18,6 +18,9 @@ namespace bellwether::node {
 // may use the port for a moment. Returns early on a stop signal.
 void await_port(const Endpoint& endpoint, const std::string& what, std::chrono::milliseconds patience);
 
+// Why the next daemon could not listen there; empty if it could. A port of this process will be free by then.
+[[nodiscard]] std::string why_not_listen(const Endpoint& endpoint, const std::string& what);
+
 class TcpPort {
 public:
     TcpPort() = default;  // No port: the functions below do nothing.

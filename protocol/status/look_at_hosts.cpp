@@ -30,7 +30,7 @@ constexpr auto known_troubles = std::to_array<TroubleWords>({
      "take load off that disk, use a faster one, or raise timing.lease on all nodes"},
     {"state_deleted", "the state of % was deleted, so it forgets its votes when it restarts",
      "restart the daemon of % while all other voters are up"},
-    {"reload_refused", "% has refused its changed files, and keeps its old settings and keys",
+    {"reload_refused", "% runs on with the settings and keys that it has",
      "correct that before the daemon restarts, and reload"},
     {"limit_near", "% is near a limit", "raise that limit on %, and restart its daemon"},
     {"no_pidfd", "% cannot watch processes, so the next leader waits for the lease of one that dies",

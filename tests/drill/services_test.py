@@ -1,12 +1,14 @@
 """Rows of the drill: a service under `bellwether run` that fails, freezes or is missing."""
 
 import os
+import re
 import signal
 
 import harness
 from drill.hardware import little_memory
 from drill.table import Integration, System, fault, quoted
 from harness import until
+from system.once_test import NOON
 
 DECLARED = '[elections.indexer]\ncandidate = "session"\n'
 REQUIRED = DECLARED + "required = true"
@@ -101,6 +103,30 @@ class Obstacles(System):
         yield
         (stage.mesh.folder / "mounted").touch()
         stage.service.working()
+
+
+class UsersText(System):
+    @fault("job_check_fails", r"does not pass its check on c: no.{1,8}disk", "repair what the check", "CheckFails",
+           asked="c", work="service", flags=("--restart", "--check", "! cat broken 2>&-", "--check-interval", "1s"))
+    def test_it_reorders_and_colours_lines(stage, a, b, c):
+        text = "no\u202edisk\x1b[2J\nforged"
+        (c.home / "broken").write_text("no\u202edisk")
+        yield
+        assert "no\u202edisk" in str(c.cli("status", "--json", status=None).json["findings"][0]["sentence"])
+        assert b.cli("run", "--election", "echo", "--", "echo", text).out == text + "\n"
+        b.cli("run", "--election", "report", "--once-per", "1d", "--", text, env=NOON, status=127)
+        a.until_finding("job_missed")
+        said = [c.cli(*words.split(), status=None) for words in ("status --verbose", "status --check", "forecast")]
+        said += [c.cli(*words, status=None) for words in (
+            ["run", "--election", "x", "--", text], ["check", text], ["status", "--run-dir", text],
+            ["init", "--cluster", text, "a"], ["keygen", "--out", text], ["member", "add", text], ["transfer", text])]
+        said += [c.run("bellwetherd", *words, status=None) for words in ([text], [c.file, "--node", text])]
+        for each in [*(result.text for result in said), stage.service.runs["c"].output()]:
+            assert not re.search("\u202e|\x1b|\nforged", each), ascii(each)
+        assert "no\\u{202e}disk" in said[0].text and "no\\u{202e}disk\\x1b[2J\\nforged" in said[3].text, said
+        assert not any(re.search("\u202e|\x1b", node.log()) for node in stage.mesh)
+        (c.home / "broken").unlink()
+        b.cli("run", "--election", "report", "--once-per", "1d", "--", "true", env=NOON)
 
 
 class Interruptions(System):

@@ -1,11 +1,31 @@
 """Rows of the drill: firewalls, keys, names, files, and hosts that were set up wrongly."""
 
+import os
 import shutil
+import socket
 
 import harness
 from drill.hosts_test import STAYING
 from drill.table import Integration, System, fault, quoted
 from harness import until
+
+USER = 61234
+AS_USER = {"work": "", "start": "", "keys": False, "lease": 2}
+
+
+def as_user(groups="--clear-groups"):
+    return "setpriv", f"--reuid={USER}", f"--regid={USER}", groups
+
+
+def start_with_c_as_user(stage, c):
+    harness.need_root("to run a daemon as another user")
+    c.bin = shutil.copytree(c.bin, c.home / "bin", ignore=lambda _, names: set(names) - {"bellwether", "bellwetherd"})
+    for folder in (c.state_dir, c.run_dir):
+        folder.mkdir(parents=True)
+        os.chown(folder, USER, USER)
+    stage.mesh.start("a b")
+    c.start(through=as_user())
+    stage.mesh.settle()
 
 
 def reload_all(stage, commands):
@@ -81,6 +101,39 @@ class BrokenFiles(Integration):
         yield
         (c.home / "copy").rename(secret)
         c.cli("reload")
+
+
+class NextStarts(Integration):
+    @fault("reload_refused", 'c .*would not start again.*local.group: the user 61234 .*is not in the group "61235"',
+           "correct that before the daemon restarts", "Misconfigured", **AS_USER)
+    def test_the_daemon_is_not_in_its_new_group(stage, a, b, c):
+        start_with_c_as_user(stage, c)
+        c.file.write_text(stage.mesh.file() + "\n[local]\ngroup = 61235\n")
+        yield
+        check = ("bellwether", "check", c.file, "--node", "c", "--state-dir", c.state_dir.parents[1])
+        assert "SupplementaryGroups=61235" in c.run(*as_user(), *check, status=2).err
+        assert "warning: local.group" in c.run(*check).err
+        c.run(*as_user("--groups=61235"), *check)
+        c.stop()
+        c.start(through=as_user("--groups=61235"))
+        c.file.write_text(stage.mesh.file())
+
+    @fault("reload_refused", "c .*would not start again: its user may not write .*state.sqlite3",
+           "correct that before the daemon restarts", "Misconfigured", **AS_USER)
+    def test_root_has_taken_a_file_of_the_state(stage, a, b, c):
+        start_with_c_as_user(stage, c)
+        os.chown(c.state_dir / "state.sqlite3", 0, 0)
+        yield
+        os.chown(c.state_dir / "state.sqlite3", USER, USER)
+
+    @fault("reload_refused", "c .*would not start again: another process listens on .*the leader topic",
+           "correct that before the daemon restarts", "Misconfigured", work="")
+    def test_a_new_port_is_taken(stage, a, b, c):
+        with socket.create_server(("127.0.0.1", port := harness.free_port())):
+            c.file.write_text(stage.mesh.file() + f'\n[local]\ntcp = "tcp://127.0.0.1:{port}"\n')
+            yield
+        until(lambda: c.cli("status", "--check", status=None).status == 0, "the finding ends")
+        c.restart()
 
 
 class Settings(System):

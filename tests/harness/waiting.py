@@ -20,6 +20,6 @@ def until(condition: Callable[[], T | None], what: str = "the condition holds", 
     return value
 
 
-def holds(condition: Callable[[], object], what: str, seconds: float) -> None:
+def holds(condition: Callable[[], object], what: str, seconds: float, pause: float = 0.05) -> None:
     """For what must not happen: `condition` is true now, and stays true for so long."""
-    assert not wait_for(lambda: not condition(), seconds), f"it did not hold for {seconds:g} s that {what}"
+    assert not wait_for(lambda: not condition(), seconds, pause), f"it did not hold for {seconds:g} s that {what}"

@@ -12,6 +12,7 @@
 #include <sstream>
 #include <system_error>
 
+#include "node/config/config_error.hpp"
 #include "node/os/child.hpp"
 
 namespace bellwether::run {
@@ -29,7 +30,8 @@ int status_of(const std::string& path) {
     const std::vector<char*> words = node::pointers_to(program.words);
     ::execvp(words.front(), words.data());
     const int error = errno;
-    (void)std::fprintf(stderr, "bellwether: cannot execute %s: %s\n", words.front(), std::strerror(error));
+    (void)std::fprintf(stderr, "bellwether: cannot execute %s: %s\n", node::printable(words.front()).c_str(),
+                       std::strerror(error));
     ::_exit(error == ENOENT ? exit_not_found : exit_cannot_execute);
 }
 

@@ -9,7 +9,7 @@
 
 namespace bellwether::run {
 
-inline std::string line_of(const std::string& text) { return "bellwether: " + node::printable_lines(text) + '\n'; }
+inline std::string line_of(const std::string& text) { return "bellwether: " + node::printable(text) + '\n'; }
 
 inline void say(const std::string& text) { std::fputs(line_of(text).c_str(), stderr); }
 

@@ -183,7 +183,7 @@ int run_bench(const BenchOptions& options) {
         status = exit_no;
     }
     if (options.json) {
-        (void)print_line(
+        (void)print_value(
             json_line(nlohmann::ordered_json{{"mesh", description_of(plan)}, {"figures", json_of(figures)}}));
     } else if (!figures.empty()) {
         (void)print_shown(description_of(plan) + "\n\n" + table_of(figures, Screen::of_output()));

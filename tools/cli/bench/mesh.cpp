@@ -18,6 +18,7 @@
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/status/status_reply.hpp"
+#include "tools/cli/text/terminal.hpp"
 
 namespace bellwether::bench {
 
@@ -130,8 +131,9 @@ void Mesh::require_life() const {
     for (const auto& [node, process] : processes_) {
         if (!process->has_ended()) continue;
         const std::string said = end_of(log(node));
-        throw cli::Failure{cli::exit_no, "the daemon of " + node + " has ended; " +
-                                             (said.empty() ? "its log is empty" : "the end of its log:\n" + said)};
+        cli::complain("bellwether: the daemon of " + node + " has ended; " +
+                      (said.empty() ? "its log is empty" : "the end of its log:\n" + said));
+        throw cli::Failure{cli::exit_no, ""};
     }
 }
 

@@ -76,7 +76,7 @@ int show_history(const HistoryOptions& options) {
     if (options.since) drop_older_than(*options.since, reply.changes);
     if (options.json) {
         for (const Json& change : reply.changes) {
-            if (!print_line(json_line(change))) return exit_done;
+            if (!print_value(json_line(change))) return exit_done;
         }
     } else {
         print_for_people(reply, options);

@@ -73,7 +73,7 @@ int explain(const WhyOptions& options) {
                                                  : &reply.changes.back();
     if (change == nullptr) throw Failure{exit_no, why_not_found(reply, options)};
     if (options.json) {
-        (void)print_line(json_line(*change));
+        (void)print_value(json_line(*change));
     } else {
         (void)print_shown(explanation(*change, Screen::of_output()));
         const std::string obstacle =

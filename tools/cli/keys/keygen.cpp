@@ -41,9 +41,9 @@ const std::map<std::string, node::SecurityMode> modes{{"accept", node::SecurityM
 
 // The keys have been written by now, and a public key is shown only once. So if standard output cannot be written,
 // print the report on stderr.
-void put_line(const std::string& line) {
+void put_line(const std::string& line, bool is_json = false) {
     try {
-        static_cast<void>(print_line(line));
+        static_cast<void>(is_json ? print_value(line) : print_line(line));
     } catch (const Failure& failure) {
         run::say_once(std::string{failure.what()} + "; the work itself is done, and its report follows here:");
         run::say(line);
@@ -66,7 +66,7 @@ ordered_json to_json(const KeyedMesh& mesh, const KeygenReport& report) {
 
 void print_report(const KeyedMesh& mesh, const KeygenReport& report, bool json) {
     if (json) {
-        put_line(json_line(to_json(mesh, report)));
+        put_line(json_line(to_json(mesh, report)), /*is_json=*/true);
         return;
     }
     for (const NodeReport& node : report.nodes) put_line(node.name + ": " + node.what);
@@ -84,8 +84,9 @@ KeygenReport take_step(KeyedMesh& mesh, const KeygenOptions& options) {
 
 int make_pair(const KeygenOptions& options) {
     const std::string public_key = create_secret(options.out);
-    put_line(options.json ? json_line(ordered_json{{"public_key", public_key}, {"secret_file", options.out}})
-                          : public_key);
+    put_line(
+        options.json ? json_line(ordered_json{{"public_key", public_key}, {"secret_file", options.out}}) : public_key,
+        options.json);
     return exit_done;
 }
 

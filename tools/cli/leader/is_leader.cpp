@@ -33,7 +33,7 @@ void tell(const LeaderCheck& found, const protocol::Status& status, const IsLead
                         {"leads", found.leads},
                         {"token", found.leads ? token : 0},
                         {"why", found.why}};
-        (void)print_line(json_line(line));
+        (void)print_value(json_line(line));
     } else if (!found.leads && !options.quiet) {
         run::say(found.why);
     }

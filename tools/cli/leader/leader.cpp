@@ -37,7 +37,7 @@ struct LeaderOptions : ElectionOptions {
 };
 
 int print_leader(const client::News& news, const LeaderOptions& options) {
-    (void)print_line(options.json ? line_for_programs(news) : filled(options.format, line_for_programs(news)));
+    (void)print_value(options.json ? line_for_programs(news) : filled(options.format, line_for_programs(news)));
     return exit_done;
 }
 

@@ -119,7 +119,7 @@ int print_changes(client::Watch& watch, const WatchOptions& options, Doubt& doub
         if (is_output_closed()) return exit_done;
         const std::string line = news ? line_of(*news, options.json) : "";
         if (line.empty()) continue;
-        if (!print_line(line) || ++printed == options.count) return exit_done;
+        if (!print_value(line) || ++printed == options.count) return exit_done;
     }
     return exit_interrupted;
 }

@@ -94,11 +94,13 @@ int give_order(const std::string& type, const OrderOptions& options) {
             exit_no,
             "cannot read the daemon's reply; if the daemon is a newer version, use the bellwether of that version"};
     if (options.json) {
-        (void)print_line(protocol::to_json(frame).value_or("{}"));
+        (void)print_value(protocol::to_json(frame).value_or("{}"));
     } else if (reply->done) {
         (void)print_line(reply->text.empty() ? "done" : reply->text);
     } else if (type == "drain" && reply->reason == "job_runs") {
         run::say(reply->text + "; the node is drained, but not free yet");
+    } else if (type == "reload") {  // A line for each mistake.
+        complain("bellwether: refused, " + reply->reason + ": " + reply->text);
     } else {
         run::say("refused, " + reply->reason + ": " + reply->text);
     }

@@ -1,6 +1,7 @@
 // bellwether check: lists the errors of a configuration before a daemon is started with it.
 #include <sys/stat.h>
 #include <sys/types.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <chrono>
@@ -18,6 +19,7 @@
 #include <nlohmann/json.hpp>
 
 #include "client/access.hpp"
+#include "client/locate.hpp"
 #include "node/config/config.hpp"
 #include "node/config/known_ids.hpp"
 #include "node/config/secret.hpp"
@@ -63,7 +65,7 @@ struct Secrets {
     node::ConfigErrors errors;
 };
 
-void print_json(const ordered_json& object) { print(json_line(object)); }
+void print_json(const ordered_json& object) { static_cast<void>(print_value(json_line(object))); }
 
 ordered_json to_json(const node::ConfigErrors& errors) {
     ordered_json list = ordered_json::array();
@@ -206,7 +208,7 @@ int refuse(const CheckOptions& options, const Secrets& secrets) {
     if (options.json) {
         print_json({{"mistakes", to_json(secrets.errors)}});
     } else {
-        for (const node::ConfigError& error : secrets.errors) std::cerr << error.text << '\n';
+        for (const node::ConfigError& error : secrets.errors) complain(error.text);
     }
     return exit_bad_call;
 }
@@ -235,13 +237,39 @@ node::ConfigErrors dangers_here(const node::Config& config, const CheckOptions& 
     return errors;
 }
 
+// The daemon runs as the owner of its state. If its sockets have the group now, it can give them that group again.
+std::optional<node::ConfigError> group_obstacle_here(const node::Config& config, const CheckOptions& options) {
+    const auto gid = node::find_group(config.local.group);
+    struct stat found {};
+    for (const auto& directory :
+         options.run_dir.empty() ? client::nodes_here() : client::nodes_below(options.run_dir)) {
+        const bool is_of_mesh = directory.parent_path().filename() == config.cluster;
+        if (is_of_mesh && ::stat(directory.c_str(), &found) == 0 && found.st_gid == gid) return std::nullopt;
+    }
+    for (const node::NodeConfig& each : config.nodes) {
+        const auto state = std::filesystem::path{options.state_dir} / config.cluster / each.name;
+        if (::stat(state.c_str(), &found) != 0 || (!options.node.empty() && options.node != each.name)) continue;
+        if (auto obstacle = node::group_obstacle(config, found.st_uid)) return obstacle;
+    }
+    return std::nullopt;
+}
+
+// As when an installer asks before it restarts the daemon.
+bool is_user_of_node(const node::Config& config, const CheckOptions& options) {
+    struct stat found {};
+    const auto state = std::filesystem::path{options.state_dir} / config.cluster / options.node;
+    return !options.node.empty() && ::stat(state.c_str(), &found) == 0 && found.st_uid == ::geteuid();
+}
+
 int run_check(const CheckOptions& options) {
     auto loaded = node::load(options.file);
     if (const auto* errors = std::get_if<node::ConfigErrors>(&loaded)) return refuse(options, *errors);
     auto& config = std::get<node::Config>(loaded);
     if (!config.collisions.empty()) return refuse(options, config.collisions);
-    // Problems of this host are only warnings, because the file may be meant for other hosts.
-    const node::ConfigErrors here = node::errors_on_this_host(config);
+    // Problems of this host are only warnings, because the file may be meant for other hosts or users.
+    node::ConfigErrors here = node::errors_on_this_host(config);
+    if (auto obstacle = group_obstacle_here(config, options)) here.push_back(std::move(*obstacle));
+    if (!here.empty() && is_user_of_node(config, options)) return refuse(options, here);
     config.warnings.insert(config.warnings.end(), here.begin(), here.end());
     config.warnings.insert(config.warnings.end(), config.advice.begin(), config.advice.end());
     warn_of_open_directory(config);

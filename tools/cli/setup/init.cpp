@@ -38,7 +38,7 @@ const std::map<std::string, std::string>& network_leases() {
 }
 
 [[noreturn]] void refuse(const std::string& text) {
-    std::cerr << "bellwether init: " << text << '\n';
+    complain("bellwether init: " + text);
     throw Failure{exit_bad_call, ""};
 }
 
@@ -137,7 +137,7 @@ int refuse(const node::ConfigErrors& errors) {
     std::set<std::string> told;
     for (const node::ConfigError& error : errors) {
         if (told.insert(error.text).second) {
-            std::cerr << "bellwether init: " << error.text << '\n';
+            complain("bellwether init: " + error.text);
         }
     }
     return exit_bad_call;
@@ -145,10 +145,10 @@ int refuse(const node::ConfigErrors& errors) {
 
 int print(const std::string& text, const node::Config& config, bool has_open_hosts) {
     std::string_view lines = text;
-    lines.remove_suffix(1);  // print_line() adds the last line break.
-    static_cast<void>(print_line(lines));
+    lines.remove_suffix(1);  // print_value() adds the last line break.
+    static_cast<void>(print_value(lines));
     for (const node::ConfigError& warning : config.warnings) {
-        std::cerr << "bellwether init: warning: " << warning.text << '\n';
+        complain("bellwether init: warning: " + warning.text);
     }
     if (has_open_hosts) {
         std::cerr

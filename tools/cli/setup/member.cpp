@@ -136,9 +136,8 @@ void print_member_report(const MemberEdit& edit, const std::vector<std::string>&
     for (std::size_t i = 0; i < steps.size(); ++i)
         text += "\n  " + std::to_string(i + 1) + ". " + node::printable(steps[i]);
     try {
-        (void)print_line(json ? json_line(nlohmann::ordered_json{
-                                    {"config", config.file.string()}, {"nodes", nodes}, {"next", steps}})
-                              : text);
+        const nlohmann::ordered_json object{{"config", config.file.string()}, {"nodes", nodes}, {"next", steps}};
+        (void)(json ? print_value(json_line(object)) : print_line(text));
     } catch (const Failure& failure) {
         run::say(std::string{failure.what()} + "; the file itself was changed");
     }

@@ -84,7 +84,7 @@ int run_forecast(const ForecastOptions& options) {
                                         " does not say which nodes may lead: install a newer one"};
     }
     if (options.json) {
-        (void)print_line(as_json(status, *forecast, faults));
+        (void)print_value(as_json(status, *forecast, faults));
     } else {
         (void)print_shown(as_text(status, *forecast, faults, Screen::of_output()));
     }

@@ -71,7 +71,7 @@ void print_as_json(const std::vector<Account>& accounts) {
         const Json line = reply != nullptr
                               ? with_findings(*reply)
                               : Json{{"node", account.node}, {"error", std::get<client::NoReply>(account.answer).text}};
-        if (!print_line(json_line(line))) return;
+        if (!print_value(json_line(line))) return;
     }
 }
 

@@ -42,12 +42,11 @@ Screen Screen::of_output() {
     winsize size{};
     const bool is_known = ::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0;
     return {.width = std::max<std::size_t>(is_known ? size.ws_col : usual_width, least_width),
-            .is_terminal = true,
             .has_colours = wants_colours()};
 }
 
 std::string Screen::show(std::string_view text, Colour colour) const {
-    std::string shown = is_terminal ? node::printable_lines(text) : std::string{text};
+    std::string shown = node::printable_lines(text);
     constexpr std::array<std::string_view, 5> codes{"", "32", "33", "1;31", "1"};
     const std::string_view code = codes.at(static_cast<std::size_t>(colour));
     if (!has_colours || code.empty() || shown.empty()) return shown;
@@ -55,8 +54,9 @@ std::string Screen::show(std::string_view text, Colour colour) const {
 }
 
 std::string wrapped(std::string_view sentence, std::size_t width, std::size_t indent) {
-    if (width == 0 || width_of(sentence) <= width) return std::string{sentence};
-    std::istringstream words{std::string{sentence}};
+    std::string line = node::printable(sentence);
+    if (width == 0 || width_of(line) <= width) return line;
+    std::istringstream words{line};
     std::string text;
     std::size_t column = 0;
     for (std::string word; words >> word;) {

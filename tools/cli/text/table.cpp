@@ -4,6 +4,8 @@
 #include <cstddef>
 #include <numeric>
 
+#include "node/config/config_error.hpp"
+
 namespace bellwether::cli {
 
 namespace {
@@ -16,7 +18,7 @@ std::vector<std::size_t> widths_of(const std::vector<Row>& rows) {
     for (const Row& row : rows) {
         widths.resize(std::max(widths.size(), row.size()));
         for (std::size_t column = 0; column < row.size(); ++column) {
-            widths[column] = std::max(widths[column], width_of(row[column].text));
+            widths[column] = std::max(widths[column], width_of(node::printable(row[column].text)));
         }
     }
     return widths;
@@ -50,7 +52,7 @@ std::string table(const std::vector<Row>& rows, const Screen& screen) {
         for (std::size_t column = 0; column < row.size(); ++column) {
             const bool is_last = column + 1 == widths.size();
             const std::string cell = is_last ? wrapped(row[column].text, widths[column], start)
-                                             : shortened(row[column].text, widths[column]);
+                                             : shortened(node::printable(row[column].text), widths[column]);
             if (!cell.empty()) {
                 text += std::string(start - end, ' ') + screen.show(cell, row[column].colour);
                 end = start + width_of(cell);

@@ -22,11 +22,14 @@ void note_interrupt(int /*signal*/) { interrupt_seen = 1; }
 
 }  // namespace
 
-bool print_line(std::string_view line) {
-    // Text from other hosts, such as metadata, must not send control sequences to a terminal. A program gets it
-    // unchanged.
-    return print_shown((::isatty(STDOUT_FILENO) != 0 ? node::printable_lines(line) : std::string{line}) + '\n');
+bool print_line(std::string_view line) { return print_shown(node::printable_lines(line) + '\n'); }
+
+bool print_value(std::string_view value) {
+    const bool is_terminal = ::isatty(STDOUT_FILENO) != 0;
+    return print_shown((is_terminal ? node::without_controls(value, "\n\t") : std::string{value}) + '\n');
 }
+
+void complain(std::string_view lines) { std::fprintf(stderr, "%s\n", node::printable_lines(lines).c_str()); }
 
 bool print_shown(std::string_view text) {
     errno = 0;

@@ -29,6 +29,14 @@ TEST(Quotes, AreFitForATerminal) {
     EXPECT_EQ(printable_lines("a\tb\n\x1b[2J\n"), "a\tb\n\\x1b[2J\n");
 }
 
+TEST(Quotes, ShowWhatReordersALine) {
+    const std::string reverse{'\xe2', '\x80', '\xae'};
+    EXPECT_EQ(quote("a" + reverse + "b"), R"("a\u{202e}b")");
+    EXPECT_EQ(printable_lines("\u061c\n\ufeff"), "\\u{061c}\n\\u{feff}");
+    EXPECT_EQ(printable("\u200d\u2027\u202f\xe2\x80"), "\u200d\u2027\u202f\xe2\x80");
+    EXPECT_EQ(without_controls(reverse + "\t"), reverse + "\\x09");
+}
+
 TEST(Quotes, OfALongTextAreCutBetweenCharacters) {
     EXPECT_EQ(quote(std::string(80, 'x')), "\"" + std::string(80, 'x') + "\"");
     EXPECT_EQ(quote(std::string(81, 'x')), "\"" + std::string(80, 'x') + "...\"");

@@ -251,7 +251,7 @@ TEST(ASummary, ComparesWhatSeveralNodesSay) {
 }
 
 TEST(ASummary, FitsTheScreenAndHasItsColours) {
-    const Screen narrow{.width = 40, .is_terminal = true, .has_colours = true};
+    const Screen narrow{.width = 40, .has_colours = true};
     EXPECT_EQ(headline("demo", summary_of_one(seen_mesh()), narrow, false),
               "\x1b[32mdemo is well\x1b[0m: alpha leads, 3 of 3\n  voters are up, any 1 may fail\n");
 }

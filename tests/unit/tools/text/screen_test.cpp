@@ -7,9 +7,9 @@
 namespace bellwether::cli {
 namespace {
 
-TEST(AScreen, ShowsControlCharactersAsTextOnATerminalOnly) {
-    EXPECT_EQ((Screen{.is_terminal = true}.show("a\x1b[31mb")), "a\\x1b[31mb");
-    EXPECT_EQ(Screen{}.show("a\x1b[31mb"), "a\x1b[31mb");
+TEST(AScreen, ShowsControlCharactersAsText) {
+    EXPECT_EQ(Screen{}.show("a\x1b[31mb"), "a\\x1b[31mb");
+    EXPECT_EQ(wrapped("a\n- b", 0, 2), "a\\n- b");
 }
 
 TEST(AScreen, PaintsOnlyIfItHasColours) {
