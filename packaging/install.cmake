@@ -78,8 +78,9 @@ foreach(file IN ITEMS bellwether.pc bellwether-client.pc)
             COMPONENT development)
 endforeach()
 
-# pip, npm and the container tools work without CMake, so these files repeat the version of project().
-foreach(manifest IN ITEMS client/python/pyproject.toml client/node/package.json packaging/container/compose.yaml
+# pip, npm, Maven and the container tools work without CMake, so these files repeat the version of project().
+foreach(manifest IN ITEMS client/python/pyproject.toml client/node/package.json
+                          client/java/pom.xml client/java/README.md packaging/container/compose.yaml
                           packaging/container/web/Dockerfile packaging/container/kubernetes/kustomization.yaml
                           packaging/container/kubernetes/statefulset.yaml)
     file(STRINGS ${PROJECT_SOURCE_DIR}/${manifest} lines REGEX "(version|bellwether).*[0-9]+\\.[0-9]+\\.[0-9]+")

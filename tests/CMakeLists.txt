@@ -176,5 +176,8 @@ foreach(folder IN ITEMS system integration drill)
         endforeach()
     endforeach()
 endforeach()
+# Each has over forty tests, one after the other.
+set_tests_properties(clients_test.Python clients_test.Go clients_test.NodeJs clients_test.Java
+                     PROPERTIES TIMEOUT 900 COST 60)
 # These start hundreds of processes.
 set_tests_properties(shards_test.AsManyAsAllowed shards_test.Campaign PROPERTIES LABELS flood RUN_SERIAL ON)

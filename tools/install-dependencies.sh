@@ -39,6 +39,8 @@ ci_packages=(
     clang-16 clang-format-16 clang-tidy-16 libclang-rt-16-dev  # Versions differ in their results.
     flake8 mypy shellcheck                                     # For Python and shell scripts.
     eslint node-typescript                                     # For the Node client.
+    checkstyle maven libsurefire-java libpostgresql-jdbc-java  # For the Java client.
+    libmaven-{compiler,install,jar,resources}-plugin-java
     python3-pip python3-setuptools python3-venv python3-wheel  # Install the Python package.
     chromium                                                   # Shows the page.
     default-jdk-headless golang-go jq nodejs                   # Run the clients and examples.

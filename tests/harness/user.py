@@ -45,6 +45,9 @@ class NewUser:
         return node
 
     def see_in_etc(self, file: str) -> None:
-        """Later commands see an /etc of their own, with only this file."""
-        script = f'mount -t tmpfs none /etc; install -D /dev/null /etc/{file}; exec "$@"'
+        """Later commands see an /etc of their own, with only this file and what Debian's JVM needs."""
+        etc = self._test.folder()
+        for folder in Path("/etc").glob("java-*"):
+            shutil.copytree(folder, etc / folder.name, symlinks=True)
+        script = f'mount --bind {etc} /etc; install -D /dev/null /etc/{file}; exec "$@"'
         self._prefix = ["unshare", "--map-root-user", "--mount", "sh", "-ec", script, "-", *self._as_user]

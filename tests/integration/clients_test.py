@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The packages for Python, Go and Node.js pass the same tests, each installed outside the checkout.
+"""The packages for Python, Go, Node.js and Java pass the same tests, each installed outside the checkout.
 
 For each there is a driver in clients/, which takes one of these commands:
 
@@ -8,7 +8,7 @@ For each there is a driver in clients/, which takes one of these commands:
     once SECONDS    the same for the job "report"
     watch ELECTION  prints the leader
 
-clients/shards.py names three more. Real daemons take the faults.
+clients/shards.py names three more, and clients/stuck.py two faults. Real daemons take the faults.
 The drivers run on the oldest runtime that each package promises.
 A fake node sends what a real one sends only in a race.
 """
@@ -23,6 +23,7 @@ import time
 from pathlib import Path
 
 import harness
+from clients import java
 from clients.fake import Node, order
 from clients.once import Once
 from clients.shards import Shards
@@ -47,6 +48,17 @@ func runMyService(ctx context.Context, runDir string) {
 }
 """
 
+# The same for Java. The annotation stands in for Spring's, and Main for its scheduler.
+JAVA_TEST = """import bellwether.*; import bellwether.testing.FakeNode;
+public class Main {
+    static Call startMyService(java.nio.file.Path dir) {
+        return Election.named("jobs").runDir(dir).lead(lead -> Thread.sleep(Long.MAX_VALUE));
+    }
+    public static void main(String[] args) { %s }
+}"""
+SCHEDULED = "package org.springframework.scheduling.annotation; public @interface Scheduled { String cron(); }"
+SCHEDULER = "class Main { public static void main(String[] args) { new Reports().send(); } }"
+
 
 def oldest(program):
     """The oldest version that we promise, if tools/install-dependencies.sh has installed it, or else the usual one."""
@@ -60,11 +72,15 @@ def shell(script, folder):
 class _Conformance(Once, Shards, Stuck):
     """A subclass names its folder in client/, and says how to install its package and to build a program."""
 
+    after_sigterm = 0  # The exit status.
+    keeps_lead_through_pause = False
+
     @classmethod
     def setUpClass(cls):
         harness.need("git", *cls.tools)
         cls.home = Path(tempfile.mkdtemp())
-        shutil.copytree(ROOT / "client" / cls.package, cls.home / "origin/client" / cls.package)
+        shutil.copytree(ROOT / "client" / cls.package, cls.home / "origin/client" / cls.package,
+                        ignore=shutil.ignore_patterns("target"))
         shell("git init && git add . && git -c user.name=test -c user.email=test@localhost commit --no-gpg-sign -m all "
               "&& git clone . ../bellwether", cls.home / "origin")
         cls.driver = cls.program(cls.project("from-archive", cls.from_archive), (DRIVERS / cls.source).read_text())
@@ -78,6 +94,12 @@ class _Conformance(Once, Shards, Stuck):
     def readme(self, language):
         page = (ROOT / "client" / self.package / "README.md").read_text()
         return re.findall(rf"(?ms)^```{language}\n(.*?)^```", page)
+
+    def from_clone(self):
+        return self.project("from-clone", self.readme("sh")[0])
+
+    def services(self):
+        return [self.program(self.project("service", self.from_archive), self.samples()[0])]
 
     def start(self, node, *words, program=None, **variables):
         variables = environment() | OFFLINE | {"BELLWETHER_RUN_DIR": str(node.run_dir), "HOST": str(node)} | variables
@@ -182,10 +204,45 @@ class _Conformance(Once, Shards, Stuck):
         user.see_in_etc("bellwether/mesh.toml")
         self.assert_ends(lead("TIMEOUT=1"), 1, "start bellwetherd")
 
+    def test_sigterm_is_a_clean_stop_for_the_services_of_the_readme(self):
+        a, = self.mesh("a", lease=1)
+        for program in self.services():
+            service = self.start(a, program=program)
+            service.until_says("with token")
+            self.assertEqual(service.stop(), self.after_sigterm)
+        self.assertNotIn("died", a.cli("history", "--election", "jobs").text)
+        self.assertNotIn("job_", str(a.cli("status", "--json", status=None).json["findings"]))
+
+    def test_work_goes_on_after_a_pause_that_is_longer_than_the_lease(self):
+        mesh = self.mesh("a", '[local]\nsession_timeout = "60s"')
+        job = mesh.job()
+        worker = self.start(mesh["a"], "work", job.journal)
+        before = job.working()
+        worker.send_signal(signal.SIGSTOP)
+        time.sleep(mesh.lease + 0.5)
+        worker.send_signal(signal.SIGCONT)
+        after = job.working()
+        self.assertTrue(after.token == before.token or not self.keeps_lead_through_pause)
+
+    def test_leads_if_the_daemon_cannot_see_the_processes_of_other_users(self):
+        harness.need_root("to mount /proc with hidepid")
+        hidden = ["unshare", "--mount", "sh", "-ec", 'mount -t proc -o hidepid=invisible proc /proc; exec "$@"', "-",
+                  "setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]
+        if (trial := run(*hidden, "test", "!", "-e", "/proc/1", status=None)).status != 0:
+            self.skipTest(f"this host mounts no /proc with hidepid: {trial.text}")
+        mesh = self.mesh("a", lease=1, start=False, judged=False)
+        a = mesh["a"]
+        daemon = shutil.copy(a.bin / "bellwetherd", a.home)  # The build may be closed to that user.
+        run("chown", "-R", "65534:65534", mesh.folder)
+        a.spawn(*hidden, daemon, a.file, "--node", "a", "--state-dir", a.home / "state",
+                "--run-dir", a.run_dir.parents[1])
+        self.start(a, "work", mesh.job().journal)
+        mesh.job().working()
+
     # --- With a fake node ---
 
     def test_the_readme_installs_from_a_clone_and_its_programs_work(self):
-        project = self.project("from-clone", self.readme("sh")[0])
+        project = self.from_clone()
         for sample in self.samples():
             with Node() as node:
                 program = self.start(node, program=self.program(project, sample))
@@ -226,6 +283,15 @@ class _Conformance(Once, Shards, Stuck):
             end(node)
             driver.until_says(f"ended {reason} false")
 
+    def test_believes_no_deadline_that_has_passed_while_the_host_slept(self):
+        node, driver, _ = self.leading("lead", "jobs")
+        order(driver, "wait")
+        lease = node.lease(600)  # The monotonic clock has stood still for 601 s.
+        node._say("extended", **lease | {name: lease[name] - 601 * 10**9 for name in ("clock_ns", "valid_until_ns")})
+        if self.keeps_lead_through_pause:
+            node.extend(-1)  # It waits a lease for the line after one that is late.
+        driver.until_says("ended expired false")
+
     def test_does_not_begin_with_a_late_grant_or_with_another_clock(self):
         node = self.enterContext(Node())
         driver = self.start(node, "lead", "jobs")
@@ -265,7 +331,7 @@ class _Cancellation(_Conformance):
         driver.until_says("false")
         holds(lambda: node._candidates and not node.stops, "the session goes on", 0.3)
         order(driver, "return")
-        self.assert_ends(driver, 0)
+        self.assert_ends(driver, self.after_sigterm)
         self.assertTrue(node.has_stopped(token))
 
     def test_a_call_that_waits_can_be_cancelled(self):
@@ -273,11 +339,12 @@ class _Cancellation(_Conformance):
             node = self.enterContext(Node())
             driver = self.start(node, command, "jobs")
             until(lambda: node._candidates + node._watchers, "it has connected")
-            self.assertEqual(driver.stop(), 0)
+            self.assertEqual(driver.stop(), self.after_sigterm)
 
 
 class Python(_Conformance, harness.TestCase):
     package, source, tools = "python", "driver.py", ()
+    keeps_lead_through_pause = True
     new_project = f'python3() {{ {PYTHON} "$@" --without-pip; }}'  # The pip of the system saves seconds.
     from_archive = """python3 -m venv --system-site-packages .venv
                       .venv/bin/python -m pip wheel --no-build-isolation ../bellwether/client/python
@@ -294,6 +361,12 @@ class Python(_Conformance, harness.TestCase):
     def samples(self):
         return [each for each in self.readme("python") if "FakeNode" not in each]
 
+    def services(self):
+        with_thread = "import threading\nthreading.Thread(target=threading.Event().wait, daemon=True).start()\n"
+        plain, with_asyncio, *_ = self.samples()
+        return [[self.home / "from-archive/.venv/bin/python", "-uc", text]
+                for text in (plain, with_asyncio, with_thread + plain, plain)]
+
     def test_its_own_tests_pass_on_python_3_9(self):
         harness.need(str(OLDEST / "python3"))
         self.assertIn("Python 3.9.", run(oldest("python3"), "--version").text)
@@ -307,43 +380,6 @@ class Python(_Conformance, harness.TestCase):
         self.assert_ends(driver, 0)
         self.assertEqual(node.sessions[0]["time"], "1803859200")
         self.assert_ends(self.start(node, program=[*self.driver[:-1], "-c", call.format("'today'")]), 1, "a datetime")
-
-    def test_sigterm_is_an_orderly_end_for_the_services_of_the_readme(self):
-        a, = self.mesh("a", lease=1)
-        with_thread = "import threading\nthreading.Thread(target=threading.Event().wait, daemon=True).start()\n"
-        plain, with_asyncio, *_ = self.samples()
-        for text in (plain, with_asyncio, with_thread + plain, plain):
-            service = self.start(a, program=[self.home / "from-archive/.venv/bin/python", "-uc", text])
-            service.until_says("with token")
-            self.assertEqual(service.stop(), 0)
-        history = a.cli("history", "--election", "jobs").text
-        self.assertNotIn("died", history)
-        self.assertNotIn("job_", str(a.cli("status", "--json", status=None).json["findings"]))
-
-    def test_keeps_the_lead_through_a_pause_that_is_longer_than_the_lease(self):
-        mesh = self.mesh("a", '[local]\nsession_timeout = "60s"')
-        job = mesh.job()
-        worker = self.start(mesh["a"], "work", job.journal)
-        before = job.working()
-        worker.send_signal(signal.SIGSTOP)
-        time.sleep(mesh.lease + 0.5)
-        worker.send_signal(signal.SIGCONT)
-        self.assertEqual(job.working().token, before.token)
-
-    def test_leads_if_the_daemon_cannot_see_the_processes_of_other_users(self):
-        harness.need_root("to mount /proc with hidepid")
-        hidden = ["unshare", "--mount", "sh", "-ec", 'mount -t proc -o hidepid=invisible proc /proc; exec "$@"', "-",
-                  "setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]
-        if (trial := run(*hidden, "test", "!", "-e", "/proc/1", status=None)).status != 0:
-            self.skipTest(f"this host mounts no /proc with hidepid: {trial.text}")
-        mesh = self.mesh("a", lease=1, start=False, judged=False)
-        a = mesh["a"]
-        daemon = shutil.copy(a.bin / "bellwetherd", a.home)  # The build may be closed to that user.
-        run("chown", "-R", "65534:65534", mesh.folder)
-        a.spawn(*hidden, daemon, a.file, "--node", "a", "--state-dir", a.home / "state",
-                "--run-dir", a.run_dir.parents[1])
-        self.start(a, "work", mesh.job().journal)
-        mesh.job().working()
 
 
 class Go(_Cancellation, harness.TestCase):
@@ -426,6 +462,56 @@ class NodeJs(_Cancellation, harness.TestCase):
             driver = self.start(node, "lead", "jobs", program=[*other, self.driver[1]])
             node.grant(600)
             self.assert_ends(driver, 1, f"{runtime} cannot lead.*Node.js")
+
+
+class Java(_Cancellation, harness.TestCase):
+    package, source, tools = "java", "Driver.java", ("java", "javac")
+    new_project = from_archive = ""
+    after_sigterm = 143
+
+    @classmethod
+    def program(cls, project, text):
+        if project.name == "from-archive":
+            cls.jar = java.build(project)
+        jar = next(project.glob(".m2/repository/bellwether/*/*/*.jar"), cls.jar)
+        main = re.search(r"public class (\w+)", text)[1]
+        sources = {main: text}
+        if "@Scheduled" in text:
+            main, sources = "Main", {main: text + SCHEDULER, "Scheduled": SCHEDULED}
+        for name, source in sources.items():
+            (project / f"{name}.java").write_text(source)
+        as_module = ["--module-path", jar, "--add-modules", "bellwether.client"]
+        java.javac(*as_module, "-d", project, *(project / f"{name}.java" for name in sources))
+        return [*java.JAVA, "-cp", f"{jar}:{project}", main]
+
+    def from_clone(self):
+        project = self.project("from-clone", "")
+        self.assertTrue(java.install(project).exists())
+        return project
+
+    def samples(self):
+        return self.readme("java")[:-1]
+
+    def test_its_fake_works_also_without_linux(self):
+        def elsewhere(program):
+            return [program[0], "-Dos.name=FreeBSD", *program[1:]]
+
+        project = self.project("elsewhere", "")
+        tests = self.program(project, (DRIVERS / "WithFakeNode.java").read_text())
+        run(*tests, timeout=300)
+        run(*elsewhere(tests), timeout=300)
+        run(*self.program(project, JAVA_TEST % self.readme("java")[-1]))
+        driver = self.start(self.enterContext(Node()), "lead", "jobs", program=elsewhere(self.driver))
+        self.assert_ends(driver, 1, "needs Linux, and this is FreeBSD")
+
+    def test_work_that_calls_exit_does_not_wait_for_itself(self):
+        text = self.samples()[1].replace("Thread.sleep", "if (lead.shard() == 0) System.exit(3); Thread.sleep")
+        node = self.enterContext(Node())
+        program = self.start(node, program=self.program(self.project("exit", ""), text))
+        other = node.grant(600, shard=3)
+        program.until_says(str(other))
+        node.grant(600, shard=0)
+        self.assert_ends(program, 3)
 
 
 if __name__ == "__main__":

@@ -82,13 +82,16 @@ class Linters(_SmallProject):
 
     def test_each_linter_of_the_clients_finds_its_fault(self):
         (self.root / "tests/integration").unlink()
-        for folder in ("client/go", "client/node", "client/examples/http", "tests/integration/clients"):
+        for folder in ("client/go", "client/node", "client/java", "client/examples", "tests/integration/clients"):
             shutil.copytree(ROOT / folder, self.root / folder)
         shutil.copy(ROOT / "tools/lint/clients.sh", self.root / "tools/lint")
         self.write("client/go/bad.go", 'package bellwether\nimport "fmt"\nfunc bad() { fmt.Printf("%d") }\n')
         self.write("client/node/lib/bad.js", "missing();\n")
         self.write("tests/integration/clients/types.ts", "const count: number = '';\n")
-        self.expect(1, "tools/lint/run.sh clients", "gofmt failed", "Printf", "bad.js.*no-undef", "types.ts.*TS2322")
+        self.write("client/java/src/main/java/bellwether/Bad.java",
+                   "package bellwether;\nimport java.util.*;\nclass Bad { List raw; }\n")
+        self.expect(1, "tools/lint/run.sh clients", "gofmt failed", "Printf", "bad.js.*no-undef", "types.ts.*TS2322",
+                    "Bad.java.*rawtypes", "Bad.java.*AvoidStarImport")
 
     def test_tidy_reads_what_any_commit_of_a_series_changed(self):
         self.expect(0, "git init -q")

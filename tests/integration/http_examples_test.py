@@ -24,7 +24,7 @@ def assert_in_turn(tokens):
 class Docs(harness.TestCase):
     def test_the_page_links_each_example(self):
         page = (ROOT / "docs/http.md").read_text()
-        for file in (*EXAMPLES.glob("[lL]ead.*"), EXAMPLES / "haproxy.cfg", EXAMPLES / "nginx.conf"):
+        for file in (*EXAMPLES.glob("lead.*"), EXAMPLES / "haproxy.cfg", EXAMPLES / "nginx.conf"):
             self.assertTrue(f"(../{file.relative_to(ROOT)})" in page, f"docs/http.md does not link {file.name}")
 
 
@@ -59,20 +59,6 @@ class Leading(harness.TestCase):
 
     def test_python(self):
         self.play(PYTHON, EXAMPLES / "lead.py")
-
-    def test_node(self):
-        harness.need("node")
-        self.play("node", EXAMPLES / "lead.js")
-
-    def test_java(self):
-        harness.need("java", "javac")
-        self.play("java", "-XX:-UsePerfData", EXAMPLES / "Lead.java")
-
-    def test_go(self):
-        harness.need("go")
-        program = self.folder() / "lead"
-        harness.run("go", "build", "-o", program, EXAMPLES / "lead.go", timeout=None)
-        self.play(program)
 
 
 class Replicas(harness.TestCase):

@@ -1,12 +1,16 @@
 """Runs the recipes of docs/recipes.md as the page prints them, and judges them by what their users get."""
 
 import os
+import shutil
 import signal
+import time
 from contextlib import contextmanager, nullcontext
+from pathlib import Path
 
 import faults
 import harness
 import manual
+from clients import java
 from harness import PYTHON, ROOT, until
 from postgres import PROGRAMS, Postgres
 
@@ -101,6 +105,50 @@ class SharingTheLoad(_WithDatabase):
         for node in self.hosts:
             self.start_on(node)
         self.go_through_faults(self.hosts)
+
+
+class SharingTheLoadInJava(SharingTheLoad):
+    """Outside the checkout: one host has the jar that Maven has installed, and the others that of the script."""
+
+    JDBC = Path("/usr/share/java/postgresql.jar")
+
+    def setUp(self):
+        harness.need("java", "javac")
+        if not self.JDBC.exists():
+            self.skipTest("libpostgresql-jdbc-java is not installed")
+        self.project = self.folder() / "shop"
+        self.project.mkdir()
+        shutil.copytree(ROOT / "client/java", self.project.parent / "bellwether/client/java",
+                        ignore=shutil.ignore_patterns("target"))
+        built = java.build(self.project)
+        self.jars = {"a": java.install(self.project), "b": built, "c": built}
+        java.javac("-cp", built, "-d", self.project, EXAMPLES / "Consumer.java")
+        super().setUp()
+
+    def start_on(self, node):
+        classes = f"{self.jars[node.name]}:{self.JDBC}:{self.project}"
+        self.runs[node] = node.spawn(*java.JAVA, "-cp", classes, "Consumer",
+                                     f"jdbc:postgresql://{self.db.address}/shop?user=consumer")
+
+    def test_each_order_is_shipped_once_and_those_of_a_customer_in_order(self):
+        def deploy(node):
+            self.assertEqual(self.runs[node].stop(), 143)
+            self.start_on(node)
+
+        def pause(node):
+            self.runs[node].send_signal(signal.SIGSTOP)
+            time.sleep(3)
+            self.runs[node].send_signal(signal.SIGCONT)
+
+        self.assertLessEqual(len((EXAMPLES / "Consumer.java").read_text().splitlines()), 50)
+        super().test_each_order_is_shipped_once_and_those_of_a_customer_in_order()
+        for fault in (deploy, harness.Node.restart, pause):
+            node = self.until_served()
+            self.server.sql(self.insert(), "shop")
+            fault(node)
+            self.hosts.until_linked()
+            until(lambda: node.election("orders-0").get("sessions"), f"{node} stands again")
+        self.until_served()
 
 
 class Routing(_Recipe):

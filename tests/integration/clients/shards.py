@@ -44,7 +44,7 @@ class Shards:
         until_shares(jobs, a=2, b=2, c=2)
         shard = next(shard for shard, job in enumerate(jobs) if job.acts()[-1].node == "a")
         until(lambda: "owner a a" in c.run(*self.driver, "owner", shard).text, "c knows the owner")
-        self.assertEqual(workers[a].stop(), 0)
+        self.assertEqual(workers[a].stop(), self.after_sigterm)
         until_shares(jobs, b=3, c=3)
         self.assertNotIn("job_", str(b.cli("status", "--json", status=None).json["findings"]))
         b.kill()
@@ -77,7 +77,7 @@ class Shards:
         node.await_stopped(node.grant(600, shard=5))  # As from a daemon that does not know `leaving`.
         holds(lambda: not node.has_stopped(slow), "it waits for the work", 0.2)
         order(driver, "return")
-        self.assert_ends(driver, 0)
+        self.assert_ends(driver, self.after_sigterm)
         self.assertEqual([node.has_stopped(slow), node.notes, len(node.sessions)], [True, ["/lead/orders/leaving"], 1])
         self.assertNotIn("leads 5", driver.output())
 

@@ -69,7 +69,7 @@ class Stuck:
                 until(lambda: sum(a.election(job.election).get("sessions", 0) for job in jobs) <= 1, "it stands back")
             until_shares(jobs, b=6)
             self.assertIsNone(worker.poll())
-        self.assert_ends(worker, 0)
+        self.assert_ends(worker, self.after_sigterm)
 
     def test_stuck_and_slow_shards_move_also_on_a_daemon_of_0_3_0(self):
         mesh = self.mesh("a b", lease=1, start=False)
@@ -82,16 +82,16 @@ class Stuck:
         with hanging(shard, a):
             worker.terminate()
             until_shares(jobs, b=6)
-            self.assert_ends(worker, 0)  # It does not wait for a function that is stuck.
+            self.assert_ends(worker, self.after_sigterm)  # It does not wait for a function that is stuck.
         self.assertIn("status 1", b.cli("history", "--election", shard.election).text)
 
     def test_stuck_work_is_reported_only_after_its_last_deadline(self):
         for words, shard in ((("lead", "jobs"), None), (("once", 60), None), (("shards", 12), 2)):
             node = self.enterContext(Node())
-            driver = self.start(node, *words, STUCK_AFTER="0.3")
+            driver = self.start(node, *words, STUCK_AFTER="1")
             until(lambda: node.sessions, "it wants to lead")
-            deadline = harness.now() + 3 * 10**9
-            token = node.grant(3, shard=shard)
+            deadline = harness.now() + 4 * 10**9
+            token = node.grant(4, shard=shard)
             driver.until_says("was not called for")
             until(lambda: node.extend(600) or node.has_stopped(token), "it gives up, and takes no later deadline")
             self.assertGreater(harness.now(), deadline)
@@ -102,7 +102,7 @@ class Stuck:
 
     def test_a_shard_is_not_worked_twice_in_one_process(self):
         node = self.enterContext(Node())
-        driver = self.start(node, "shards", 12, STUCK_AFTER="0.3")
+        driver = self.start(node, "shards", 12, STUCK_AFTER="1")
         for _ in range(2):
             node.await_stopped(node.grant(shard=2))
         self.assertEqual([stop.get("busy") for stop in node.stops], ["1", "1"])

@@ -17,15 +17,15 @@ services:
   tickets-a:
     <<: *replica
     command: python /tickets.py /run/bellwether/demo/a/http.sock :8080 http://localhost:8081
-    volumes: ["./tickets.py:/tickets.py:ro", "run-a:/run/bellwether"]
+    volumes: ["./tickets.py:/tickets.py:ro", "../../../python/bellwether:/bellwether:ro", "run-a:/run/bellwether"]
     ports: ["127.0.0.1:8081:8080"]
   tickets-b:
     <<: *replica
     command: python /tickets.py /run/bellwether/demo/b/http.sock :8080 http://localhost:8082
-    volumes: ["./tickets.py:/tickets.py:ro", "run-b:/run/bellwether"]
+    volumes: ["./tickets.py:/tickets.py:ro", "../../../python/bellwether:/bellwether:ro", "run-b:/run/bellwether"]
     ports: ["127.0.0.1:8082:8080"]
   tickets-c:
     <<: *replica
     command: python /tickets.py /run/bellwether/demo/c/http.sock :8080 http://localhost:8083
-    volumes: ["./tickets.py:/tickets.py:ro", "run-c:/run/bellwether"]
+    volumes: ["./tickets.py:/tickets.py:ro", "../../../python/bellwether:/bellwether:ro", "run-c:/run/bellwether"]
     ports: ["127.0.0.1:8083:8080"]

@@ -1,0 +1,95 @@
+package bellwether;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+
+/** A routine that leads. It opens one session after the other, and watches the deadlines of its terms. */
+abstract class Candidacy extends Routine {
+    /** A call that ends waits so many nanoseconds at most for a deadline, in order to say `stopped`. */
+    static final long LONGEST_PARTING = 5_000_000_000L;
+
+    private static final long LONGEST_WAIT = 200_000_000; // A wait does not count the sleep of the host.
+
+    Session session;
+
+    /** Why the session is over or did not begin: an IOException, or a BellwetherException if no retry can help. */
+    Exception breach;
+
+    Candidacy(Options options) {
+        super(options);
+    }
+
+    /** The terms whose work has not been forgotten. Any thread may ask. */
+    abstract Collection<Term> terms();
+
+    abstract void hear(Line line) throws IOException;
+
+    /** Does what has become due, after the terms have looked at the time. */
+    abstract void step(Moment now);
+
+    @Override
+    final boolean isOwnThread() {
+        return isCurrentThread() || terms().stream().anyMatch(term -> term.isWorker(Thread.currentThread()));
+    }
+
+    @Override
+    final boolean waitsOnlyForExit() {
+        return terms().stream().anyMatch(Term::isExiting)
+                && terms().stream().filter(Term::runs).allMatch(Term::isExiting);
+    }
+
+    final void open(String query) {
+        breach = null;
+        try {
+            session = new Session(options, query);
+            stream = session.stream;
+        } catch (IOException | BellwetherException e) {
+            breach = e;
+        }
+    }
+
+    final void hangUp() {
+        if (session != null) session.close();
+        session = null;
+        stream = null;
+    }
+
+    /** Serves the session and the terms until the condition holds. Deadlines stay valid if the daemon dies. */
+    final Moment until(Predicate<Moment> condition) {
+        while (true) {
+            Moment now = Moment.now();
+            long wait = LONGEST_WAIT;
+            for (Term term : terms()) wait = Math.min(wait, term.look(now));
+            step(now);
+            if (condition.test(now)) return now;
+            if (session == null || breach != null) {
+                LockSupport.parkNanos(wait);
+            } else {
+                read(wait);
+            }
+        }
+    }
+
+    /** Waits so long for a line, and then hears all that have arrived. */
+    final void read(long wait) {
+        try {
+            for (Line line = session.next(wait); line != null; line = session.next(0)) hear(line);
+        } catch (IOException | BellwetherException e) {
+            breach = e;
+        }
+    }
+
+    /** Pauses before the next session, for `limit` nanoseconds at most. Throws the breach if no retry can help. */
+    final void pause(long limit) {
+        if (breach instanceof BellwetherException refusal) throw refusal;
+        long start = System.nanoTime();
+        long pause = Math.min(limit, pauseAfter((IOException) breach));
+        until(now -> isLeaving || now.monotonic() - start >= pause);
+    }
+
+    final boolean hasBreach(String code) {
+        return breach instanceof BellwetherException refusal && refusal.code().equals(code);
+    }
+}

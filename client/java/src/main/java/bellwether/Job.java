@@ -1,0 +1,106 @@
+package bellwether;
+
+import java.io.IOException;
+import java.time.ZonedDateTime;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+
+/** One call of a scheduled job: docs/http.md, "Once per slot". */
+final class Job extends Single {
+    private static final long TIMEOUT = 60_000_000_000L; // Nanoseconds.
+    private static final long LONGEST_WAIT_MS = 3_600_000; // The daemon needs to know only of short timeouts.
+    private static final String TOO_OLD = "this daemon cannot run a job once per slot: upgrade bellwetherd";
+    private static final Runnable NOTHING = () -> { };
+
+    private final AsyncWork work;
+    private final long timeout;
+    private final String ofSlot; // Made once, so that a second connection asks for the same slot.
+    private final BlockingQueue<Runnable> forCaller = new LinkedBlockingQueue<>();
+    private boolean tellsWait = true;
+    private boolean hasSaidStarted;
+    private volatile boolean hasRun;
+
+    Job(Options options, long per, ZonedDateTime planned, AsyncWork work) {
+        super(options);
+        this.work = work;
+        timeout = options.timeout == 0 ? TIMEOUT : options.timeout;
+        ofSlot = "&once_per=" + Options.seconds(per) + "&time=" + planned.toEpochSecond()
+                + "&utc_offset=" + planned.getOffset().getTotalSeconds();
+    }
+
+    /** The job runs in the caller's thread, with its transaction and its thread-local values. */
+    boolean runHere() {
+        Call call = new Call(this);
+        try {
+            forCaller.take().run();
+        } catch (InterruptedException e) {
+            leave();
+            Thread.currentThread().interrupt();
+        }
+        call.throwFailure();
+        return hasRun;
+    }
+
+    @Override
+    void run() {
+        try {
+            if (!campaign(timeout, work, forCaller::add)) {
+                throw new BellwetherException("cancelled", "the call has ended before the job could begin");
+            }
+            finish();
+        } catch (BellwetherException e) {
+            if (term != null || !e.code().equals("done")) throw e;
+        } finally {
+            forCaller.add(NOTHING);
+        }
+    }
+
+    // A failure is reported at once: no other host waits to run this slot.
+    private void finish() {
+        until(now -> !term.runs());
+        boolean isAccepted = (!term.isStuck() || awaitEnd()) && report("/stopped", term.outcome());
+        part();
+        throwFailure();
+        if (!term.hasEndedByItself() || !isAccepted) {
+            throw new BellwetherException("interrupted", "the leadership ended while the job ran: "
+                    + (term.hasEndedByItself() ? "the daemon has not accepted its success" : term.reason().orElse("")));
+        }
+        hasRun = true;
+    }
+
+    @Override
+    boolean isAwaited() {
+        return true;
+    }
+
+    @Override
+    String query() {
+        return ofSlot + (tellsWait ? "&wait_ms=" + Math.min(timeout / 1_000_000, LONGEST_WAIT_MS) : "");
+    }
+
+    @Override
+    void hear(Line line) throws IOException {
+        if (line.text("event").equals("joined") && line.number("slot") == 0) {
+            throw new BellwetherException("bad_request", TOO_OLD);
+        }
+        super.hear(line);
+    }
+
+    @Override
+    void prepare() {
+        hasSaidStarted = true;
+        report("/started", "");
+    }
+
+    @Override
+    void noteFutileSession(boolean mayHold) {
+        if (mayHold || hasSaidStarted) {
+            throw new BellwetherException("interrupted", "this process has claimed the slot, but could not begin: "
+                    + (breach == null ? "the call has ended" : breach.getMessage()));
+        }
+        if (!hasBreach("unknown_parameter")) return;
+        if (!tellsWait) throw new BellwetherException("bad_request", TOO_OLD);
+        tellsWait = false; // 0.2.0 has jobs, but not that parameter.
+        breach = null;
+    }
+}

@@ -1,0 +1,85 @@
+package bellwether;
+
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.util.Set;
+
+/** One stream of POST /lead, and the requests that belong to it: docs/http.md, "Lead". */
+final class Session implements AutoCloseable {
+    // After these reasons of `lost`, another session would be refused as well.
+    private static final Set<String> FINAL = Set.of("node_stands", "observer", "forbidden", "exists", "bad_request",
+            "clock", "done", "overlap", "other_command");
+
+    final Connection stream;
+    private final SocketAddress node;
+    private final String path;
+    private volatile String secret = "";
+    private Long lateSince;
+
+    Session(Options options, String query) throws IOException {
+        node = Finder.find(options.runDir);
+        path = options.path("/lead/");
+        stream = new Connection(node, "POST", path + "?" + options.query() + query, options.metadata);
+    }
+
+    /** Null after so many nanoseconds, or if the stream is woken. */
+    Line next(long timeout) throws IOException {
+        String text = stream.line(timeout);
+        if (text == null) return null;
+        Line line = Line.of(text);
+        if (line.text("event").equals("joined")) secret = line.text("secret");
+        return line;
+    }
+
+    /** The deadline of a line `granted` or `extended`. Throws if deadlines are of no use to this process. */
+    Deadline deadlineOf(Line line) throws IOException {
+        Moment now = Moment.now();
+        if (now.monotonic() < line.number("monotonic_clock_ns")) {
+            throw new BellwetherException("clock", "the clock of the daemon is ahead of that of this process: "
+                    + "run both on one kernel and in one time namespace");
+        }
+        Deadline deadline = Deadline.of(line, now);
+        if (deadline.timeLeft(now) > 0) {
+            lateSince = null;
+        } else if (lateSince == null) {
+            lateSince = now.monotonic();
+        } else if (now.monotonic() - lateSince > deadline.span()) { // Lines after a pause are read faster.
+            throw new Routine.Later("each deadline has passed when it arrives, so this process gives up the lead: its "
+                    + "clock is ahead of the daemon's (run both on one kernel and in one time namespace), or this "
+                    + "host is too slow for the lease");
+        }
+        return deadline;
+    }
+
+    /** Throws the error of the line `lost`. */
+    static void refuse(Line lost) throws IOException {
+        String reason = lost.text("reason");
+        if (!FINAL.contains(reason)) throw new IOException(lost.text("text"));
+        throw new BellwetherException(lost.text("code").isEmpty() ? reason : lost.text("code"), lost.text("text"));
+    }
+
+    /** Returns whether the daemon has accepted it. `fields` is empty, or begins with an ampersand. */
+    boolean post(String suffix, String fields) throws IOException {
+        if (secret.isEmpty() && fields.isEmpty()) return false; // It has not joined.
+        try {
+            Connection.ask(node, "POST", path + suffix + "?secret=" + secret + fields);
+            return true;
+        } catch (BellwetherException e) {
+            return false;
+        }
+    }
+
+    /** The same, in one attempt. If the daemon has not heard it, it waits until the last deadline has passed. */
+    boolean report(String suffix, String fields) {
+        try {
+            return post(suffix, fields);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        stream.close();
+    }
+}

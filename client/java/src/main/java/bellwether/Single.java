@@ -1,0 +1,144 @@
+package bellwether;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/** A candidacy whose sessions each serve one leadership. */
+abstract class Single extends Candidacy {
+    volatile Term term;
+    long slot; // In seconds since 1970; 0 for a service.
+    private long token; // The newest: the daemon grants another one if the work is slow to stop.
+    private boolean isNominal;
+    private boolean isLost;
+    private Deadline deadline;
+    private String obstacle;
+
+    Single(Options options) {
+        super(options);
+    }
+
+    /** The further parameters of a session. */
+    String query() {
+        return "";
+    }
+
+    /** The session leads, and the work is about to begin. */
+    void prepare() { }
+
+    /** The session is over, and no work has begun. `mayHold` says that the daemon may not know that. */
+    void noteFutileSession(boolean mayHold) { }
+
+    @Override
+    final Collection<Term> terms() {
+        Term present = term;
+        return present == null ? List.of() : List.of(present);
+    }
+
+    @Override
+    final void step(Moment now) {
+        if (isLeaving && term != null) term.end("left");
+    }
+
+    /** Opens one session after the other until one leads, and begins the work. Returns false if the call ends first. */
+    final boolean campaign(long timeout, AsyncWork work, Executor executor) {
+        long start = System.nanoTime();
+        term = null;
+        while (!isLeaving) {
+            token = 0;
+            isLost = false;
+            deadline = null;
+            obstacle = "the daemon does not answer";
+            open(query());
+            boolean leads = awaitTime(start, timeout);
+            if (leads) prepare(); // That may outlast the deadline.
+            if (leads && awaitTime(start, Options.FOR_EVER)) {
+                term = new Term(this, new Term.Grant(token, 0, 0, slot, isNominal), deadline);
+                term.start(work, executor);
+                return true;
+            }
+            boolean mayHold = token != 0 && (isLost || !report("/stopped", slot == 0 ? "" : "&unused=1"));
+            hangUp();
+            noteFutileSession(mayHold);
+            if (breach != null) {
+                obstacle = breach.getMessage();
+                pause(timeout - (System.nanoTime() - start));
+            }
+            if (!isLeaving && System.nanoTime() - start >= timeout) {
+                throw new BellwetherException("timeout",
+                        "this process did not lead within " + Options.text(timeout) + ": " + obstacle);
+            }
+        }
+        return false;
+    }
+
+    // Waits for a deadline that leaves time to work.
+    private boolean awaitTime(long start, long timeout) {
+        if (breach == null) read(0);
+        Moment end = until(now -> hasTime(now) || breach != null || isLeaving || now.monotonic() - start >= timeout);
+        return hasTime(end) && breach == null && !isLeaving;
+    }
+
+    private boolean hasTime(Moment now) {
+        return deadline != null && deadline.timeLeft(now) > 0;
+    }
+
+    /**
+     * Goes on reading after the end of the leadership, so that the daemon waits for the work. Returns false if parts of
+     * the work may go on for longer than it is worth waiting; then the daemon must be told nothing.
+     */
+    final boolean awaitEnd() {
+        Moment end = until(now -> term.isOver(now, false)
+                || !term.runs() && (isLeaving || !term.isStuck()) && term.untilHarmless(now) > LONGEST_PARTING);
+        return term.isOver(end, false);
+    }
+
+    /** Ends the session, and waits for work that is stuck, unless the call ends. */
+    final void part() {
+        hangUp();
+        until(now -> term.hasReturned() || isLeaving);
+        term.drop("left");
+    }
+
+    final boolean report(String what, String fields) {
+        return session.report(what, "&token=" + token + fields);
+    }
+
+    final void throwFailure() {
+        Throwable failure = term.failure();
+        if (failure instanceof RuntimeException unchecked) throw unchecked;
+        if (failure instanceof Error error) throw error;
+        if (failure != null) throw new BellwetherException("failed", "the work has thrown " + failure, failure);
+    }
+
+    @Override
+    void hear(Line line) throws IOException {
+        switch (line.text("event")) {
+            case "joined" -> {
+                slot = line.number("slot");
+                obstacle = "another process leads, or this host reaches no majority";
+            }
+            case "pending" -> obstacle = line.text("text");
+            case "granted" -> {
+                token = line.number("token");
+                isNominal = line.is("nominal");
+                deadline = session.deadlineOf(line);
+            }
+            case "extended" -> {
+                deadline = session.deadlineOf(line);
+                if (term != null && term.token() == line.number("token")) term.extend(deadline);
+            }
+            case "revoke" -> {
+                if (term == null) throw new IOException("the leadership was revoked before the work could begin");
+                term.end(line.text("reason"));
+            }
+            case "lost" -> {
+                isLost = true;
+                if (term != null) term.drop(line.text("reason"));
+                Session.refuse(line);
+            }
+            default -> { }
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Lets one process among a few hosts do the work. Begin with {@link bellwether.Election}. */
+module bellwether.client {
+    exports bellwether;
+    exports bellwether.testing;
+}

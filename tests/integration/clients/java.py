@@ -1,0 +1,42 @@
+"""Builds the Java library as its README says, in a folder beside a clone named `bellwether`."""
+
+import re
+import shutil
+from pathlib import Path
+from unittest import SkipTest
+
+import harness
+import manual
+from harness.places import environment
+
+QUICK = ["-XX:-UsePerfData", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]  # A JVM then starts in half the time.
+JAVA = [Path(shutil.which("java") or "java").resolve(), *QUICK]  # The link leads through /etc, which one test hides.
+DEBIAN = Path("/usr/share/maven-repo")
+# Maven finds its plugins in Debian's folder, and reaches nothing else.
+SETTINGS = (f"<settings><mirrors><mirror><id>debian</id><mirrorOf>*</mirrorOf><url>{DEBIAN.as_uri()}</url></mirror>"
+            "</mirrors></settings>")
+WITH_MAVEN, WITHOUT_MAVEN = manual.blocks("client/java/README.md", "sh")
+
+
+def javac(*words):
+    harness.run("javac", *(f"-J{option}" for option in QUICK), *words, timeout=600)
+
+
+def build(project):
+    """Returns the jar."""
+    harness.run("sh", "-ec", WITHOUT_MAVEN, cwd=project, timeout=600)
+    jar, = project.parent.glob("bellwether/client/java/target/*.jar")
+    return jar.rename(project / jar.name)
+
+
+def install(project):
+    """Returns the jar in Maven's local repository, at the place that the README's dependency names."""
+    harness.need("mvn")
+    if not (DEBIAN / "org/apache/maven/plugins/maven-install-plugin").exists():
+        raise SkipTest("Debian's plugins for Maven are not installed")
+    (project / ".m2").mkdir()
+    (project / ".m2/settings.xml").write_text(SETTINGS)
+    harness.run("sh", "-ec", WITH_MAVEN, cwd=project, timeout=600,
+                env=environment() | {"MAVEN_OPTS": " ".join([f"-Duser.home={project}", *QUICK])})
+    group, name, version = re.findall(r">([^<\s]+)</", manual.blocks("client/java/README.md", "xml")[0])
+    return project / ".m2/repository" / group / name / version / f"{name}-{version}.jar"
