@@ -59,6 +59,22 @@ class ShardsOverHttp(harness.TestCase):
         say("orders/stopped")
         until(lambda: sessions() == [0, 0, 0], "all have left")
 
+    def test_a_clean_stop_ends_the_waits_also_for_a_shard_that_the_stream_does_not_stand_for(self):
+        a, b = self.mesh("a b", lease=1)
+        b.spawn(harness.PYTHON, "-c", "import bellwether; bellwether.lead_shards('orders', 2, bellwether.Shard.wait)")
+        until(lambda: owners(b) == ["b", "b"], "b has both")
+        stream = a.stream("/lead/orders?shards=2")
+        secret = stream.until("joined")["secret"]
+        for count, busy in enumerate((0, 0, 1), 1):  # The wait doubles each time.
+            grant = stream.until("granted", count)
+            shard = f"orders-{grant['shard']}"
+            a.http(f"/lead/{shard}/stopped?token={grant['token']}&secret={secret}&status=1&busy={busy}", "POST")
+        until(lambda: b.leads(shard) and len(b.election(shard)["candidates"]) == 1, "b has it again")
+        a.http(f"/lead/orders/stopped?secret={secret}", "POST")
+        a.stream("/lead/orders?shards=2").until("joined")
+        until(lambda: len(b.election(shard)["candidates"]) == 2, "a stands again")
+        holds(lambda: not b.election(shard)["preemption_wait_ms"], "a does not have to wait", 0.5)
+
     def test_a_set_that_does_not_fit_has_a_reason_after_which_old_clients_give_up(self):
         a, = self.mesh("a", "".join(f'[elections.e{n}]\ncandidate = "session"\n' for n in range(1015)), judged=False)
         lost = a.stream("/lead/orders?shards=12").until("lost")

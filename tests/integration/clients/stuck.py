@@ -53,6 +53,19 @@ class Stuck:
             self.assertFalse(a.election(shard.election).get("sessions"))
         until(lambda: a.election(shard.election).get("sessions"), "its host stands for the shard again")
 
+    def test_an_outage_is_reported_as_a_failure_and_the_shares_even_out(self):
+        mesh = self.mesh("a b", lease=1)
+        jobs, _ = self.share_among(mesh)
+        until_shares(jobs, a=3, b=3)
+        files = [Path(f"{job.journal}.fails") for job in jobs]
+        for file in files:
+            file.touch()
+        for job in jobs:
+            until(lambda: "status 1" in mesh["a"].cli("history", "--election", job.election).text, "it has failed")
+        for file in files:
+            file.unlink()
+        until_shares(jobs, a=3, b=3)
+
     def test_a_function_that_hangs_holds_up_no_other_shard(self):
         mesh = self.mesh("a b", lease=1)
         a, b = mesh
