@@ -3,6 +3,8 @@
 # `bellwether status --json` names the alert of each finding (docs/findings.md). Two warnings have none:
 #   service_stopped: an operator did that; with required = true, BellwetherNoLeader fires
 #   leaders_differ: only `bellwether status` finds that, when it asks several nodes
+#
+# An alert about elections fires once for a set of shards, and has the name of the set as its label `election`.
 groups:
   - name: bellwether
     rules:
@@ -16,18 +18,33 @@ groups:
           description: All daemons are dead, or Prometheus reaches none of them.
 
       # If only the scrape of the leader fails, the other nodes still name it. The call of a scheduled job is a candidate
-      # while it waits for a better host, and each scrape may meet that moment.
+      # while it waits for a better host, and each scrape may meet that moment. Work that fails has alerts of its own.
+      # A daemon of 0.2.0 takes the name of a set for an election.
       - alert: BellwetherNoLeader
         expr: |
-          max by (job, election) (bellwether_is_leader) == 0
-            and on (job, election) (bellwether_lacks_leader > 0
-              or (bellwether_candidates > 0 unless on (job, election) bellwether_job_period_seconds))
-            unless on (job, election) bellwether_leader_info
+          group by (job, election) (label_replace(
+            (bellwether_shard_info or on (job, election) bellwether_is_leader) and on (job, election) (
+              max by (job, election) (bellwether_is_leader) == 0
+                and on (job, election) (bellwether_lacks_leader > 0
+                  or (bellwether_candidates > 0 unless on (job, election) bellwether_job_period_seconds))
+                unless on (job, election) bellwether_leader_info
+                unless on (job, election) bellwether_work_fails
+                unless on (job, election) label_replace(bellwether_shard_info, "election", "$1", "set", "(.+)")),
+            "election", "$1", "set", "(.+)"))
         for: 15s
         labels: {severity: critical}
         annotations:
           summary: No node of {{ $labels.job }} leads the election {{ $labels.election }}
           description: "`bellwether status` on a host of the mesh says why."
+
+      - alert: BellwetherWorkStopped
+        expr: |
+          group by (job, code) (bellwether_finding{severity="critical", code=~"job_failed|job_died|shard_name_taken"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No host of {{ $labels.job }} gets some of its work done: {{ $labels.code }}"
+          description: "`bellwether status` has the details and the remedy."
 
       - alert: BellwetherNoMajority
         expr: max by (job) (bellwether_has_majority) == 0
@@ -38,7 +55,12 @@ groups:
           description: "`bellwether status` on each host shows which others it hears."
 
       - alert: BellwetherTwoLeaders
-        expr: sum by (job, election) (bellwether_is_leader) > 1
+        expr: |
+          max by (job, election) (label_replace(
+            (sum by (job, election) (bellwether_is_leader) > 1) * on (job, election) group_left (set, shard)
+              (group by (job, election, set, shard) (bellwether_shard_info)
+                or on (job, election) group by (job, election) (bellwether_is_leader)),
+            "election", "$1", "set", "(.+)"))
         for: 3m # Prometheus keeps the last sample of a target that was removed for two intervals and a bit.
         labels: {severity: critical}
         annotations:
@@ -70,10 +92,11 @@ groups:
           summary: "A check fails in {{ $labels.job }}: {{ $labels.code }}"
           description: "`bellwether status` has the details and the remedy."
 
+      # A finding may end for a moment while a host tries again.
       - alert: BellwetherWorkInterrupted
         expr: |
-          group by (job, code) (bellwether_finding{severity="warning",
-            code=~"job_killed|job_froze|job_failed|job_died|last_run_failed|lease_lost|leader_died"})
+          group by (job, code) (last_over_time(bellwether_finding{severity!="info",
+            code=~"job_killed|job_froze|job_failed|job_died|last_run_failed|lease_lost|leader_died"}[1m]))
         labels: {severity: warning}
         annotations:
           summary: "A fault has interrupted the work of {{ $labels.job }}: {{ $labels.code }}"
@@ -90,7 +113,7 @@ groups:
       - alert: BellwetherHostAtRisk
         expr: |
           group by (job, code) (bellwether_finding{code=~"disk_full|disk_fails|slow_disk|new_disk|connection_fails"}
-            or bellwether_finding{code=~"time_differs|node_crashes|limit_near|state_deleted|host_trouble"})
+            or bellwether_finding{code=~"time_differs|node_crashes|limit_near|state_deleted|revoke_ignored|host_trouble"})
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -100,7 +123,8 @@ groups:
       - alert: BellwetherMisconfigured
         expr: |
           group by (job, code) (bellwether_finding{code=~"voters_differ|settings_differ|job_schedules_differ|shard_counts_differ"}
-            or bellwether_finding{code=~"clone|old_state|file_lacks_voters|restart_needed|reload_refused|slow_network"})
+            or bellwether_finding{code=~"clone|old_state|file_lacks_voters|restart_needed|reload_refused|slow_network"}
+            or bellwether_finding{code="name_misspelt"})
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -124,12 +148,17 @@ groups:
           description: "`bellwether status` on both hosts says what is wrong with the connection."
 
       # A service that is deployed again is also elected again. Daemons of 0.3.0 know that no fault was the cause.
+      # Work that fails has an alert of its own.
       - alert: BellwetherLeaderKeepsChanging
         expr: |
-          max by (job, election) (
-            sum without (reason) (increase(bellwether_leader_changes_total{reason=~"elected|renewed|health"}[10m]))) > 4
-          unless on (job, election) max by (job, election) (bellwether_unplanned_changes) <= 4
-          unless on (job, election) bellwether_job_period_seconds
+          group by (job, election) (label_replace(
+            (bellwether_shard_info or on (job, election) bellwether_is_leader) and on (job, election) (
+              max by (job, election) (sum without (reason) (
+                increase(bellwether_leader_changes_total{reason=~"elected|renewed|health"}[10m]))) > 4
+                unless on (job, election) max by (job, election) (bellwether_unplanned_changes) <= 4
+                unless on (job, election) bellwether_job_period_seconds
+                unless on (job, election) last_over_time(bellwether_work_fails[15m])),
+            "election", "$1", "set", "(.+)"))
         labels: {severity: warning}
         annotations:
           summary: The leader of the election {{ $labels.election }} of {{ $labels.job }} changes again and again

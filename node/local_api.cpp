@@ -10,6 +10,7 @@
 #include <string_view>
 #include <utility>
 
+#include <poll.h>
 #include <unistd.h>
 
 #include <spdlog/spdlog.h>
@@ -21,6 +22,9 @@
 
 namespace bellwether::node {
 namespace {
+
+constexpr protocol::Duration patience_for_last_words = std::chrono::milliseconds{50};
+constexpr timespec time_for_zeromq{.tv_sec = 0, .tv_nsec = 50'000};
 
 void bind_ipc(auto& server, const RunDirectory& directory, std::string_view name) {
     const std::filesystem::path path = directory.socket(name);
@@ -114,9 +118,16 @@ LocalApi::~LocalApi() {
 
 Worker::Rest LocalApi::turn() {
     bool has_more = control_.receive();
+    // After a pause of the daemon, the end of a process may be seen before the thread of ZeroMQ has read its report.
     sessions_.take_dead([&] {
-        worker_.do_posted_jobs();
-        has_more = control_.receive();
+        const protocol::Time give_up_at = clock_now() + patience_for_last_words;
+        bool is_on_its_way = true;
+        while ((is_on_its_way || has_more) && clock_now() < give_up_at) {
+            is_on_its_way = control_.has_last_words_on_their_way();
+            worker_.do_posted_jobs();
+            has_more = control_.receive();
+            if (is_on_its_way) (void)::ppoll(nullptr, 0, &time_for_zeromq, nullptr);
+        }
     });
     for (KillSocket::Named& named : kill_socket_.take()) sessions_.attach(std::move(named));
     sessions_.expire(clock_now());

@@ -47,6 +47,7 @@ Duration longest_handover(const protocol::Setup& setup) {
 
 Loop::Loop(const Parts& parts)
     : parts_(parts), decisions_(parts.setup.self), now_(clock_now()), longest_handover_(longest_handover(parts.setup)) {
+    decisions_.name_nodes(parts_.setup);
     if (parts_.supervisor.watchdog()) next_watchdog_ = now_;
     parts_.transport.watch_with(poller_);
     for (const int fd :
@@ -155,6 +156,7 @@ void Loop::apply(const NewSettings& settings) {
     longest_handover_ = longest_handover(setup);
     parts_.health.change(check_of(settings.config, settings.self));
     parts_.local_api.change(setup);
+    decisions_.name_nodes(setup);
     step(protocol::Changed{std::move(setup)});
 }
 
@@ -277,6 +279,7 @@ void Loop::perform_all(const protocol::Core::Effects& effects) {
 
 void Loop::perform(const protocol::Action& action) {
     parts_.history.see(now_, action);
+    if (const auto* announce = std::get_if<protocol::Announce>(&action)) decisions_.note_set(*announce);
     std::visit([this](const auto& each) { perform(each); }, action);
 }
 
@@ -318,7 +321,8 @@ protocol::Status Loop::status() const {
     status.namesakes = notes.namesakes(status.self, now_);
     status.waiting_for_restart = parts_.reload.waiting_for_restart();
     status.refused_reload = parts_.reload.unseen_refusal();
-    status.losses = protocol::recent_losses(*parts_.local_api.changes().shown(), time_of_day_ms());
+    parts_.history.add_to(status, now_);
+    add_losses(status, *parts_.local_api.changes().losses(), time_of_day_ms());
     // Observers with endpoints are only listened to in case they know of newer voters.
     std::erase_if(status.peers, [&](const protocol::PeerStatus& peer) {
         const auto& wanted = status.wanted_voters;
@@ -330,6 +334,7 @@ protocol::Status Loop::status() const {
         if (const auto safety = parts_.transport.safety_of(peer.id)) {
             peer.security = safety->security;
             peer.hindrance = safety->hindrance;
+            peer.link_fault = safety->fault;
         }
     }
     return status;

@@ -9,13 +9,14 @@ function drawingOf(mesh) {
   const all = hostsOf(mesh, shards);
   const isCut = status.voter && !status.quorum_linked;
   const without = mesh.forecast.without_leader;
-  const isWanted = ({ name, leader }) => leader !== null || without.includes(name);
+  const isWanted = ({ name, leader, retried }) => leader !== null || retried || without.includes(name);
   const metadataFor = (isMeant) => mesh.metadata.filter(({ elections }) => elections.some(isMeant));
   // A name that is led without shards is an election, whatever it was before.
   const isLedWhole = (set) => status.elections.some(({ name, leader }) => name === set.name && leader !== null);
   const sets = status.shard_sets.filter((set) => set.shards > 0 && !isLedWhole(set)).map((set) => {
     const isOfSet = (name) => shards.get(name)?.set === set;
-    const isLacking = without.some(isOfSet);
+    const isFailing = status.elections.some(({ name, retried }) => retried && isOfSet(name));
+    const isLacking = without.some(isOfSet) || set.taken.length > 0 || isFailing;
     return { ...set, isLacking, isIdle: !isLacking && !set.owners.some(Boolean), metadata: metadataFor(isOfSet) };
   });
   const singles = status.elections.filter(({ name }) => !shards.has(name) && !sets.some((set) => set.name === name));

@@ -32,6 +32,7 @@ let shownRange;
 // Nothing has changed but the time and the findings.
 function move(drawing) {
   const [before, now] = [document.querySelector('main > header'), verdict(drawing)];
+  now.querySelector('details')?.toggleAttribute('open', before.querySelector('details')?.open ?? false);
   if (!before.isEqualNode(now)) before.replaceWith(now);
   const election = electionIn(drawing);
   const view = viewOf(drawing, election);

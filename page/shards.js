@@ -1,19 +1,8 @@
 // A set of shards as one election: its shares, and one change for all shards that one cause has moved.
 
-const shardOf = (name) => name.match(/^(.+)-(0|[1-9]\d*)$/)?.slice(1) ?? [];
-
-// The daemon's `Status::set_of`: for each election that is a shard, its set and its number.
-function shardsOf({ elections, shard_sets: sets }) {
-  const shards = new Map();
-  for (const { name, leader, shards: count } of elections) {
-    const [setName, digits] = shardOf(name);
-    const set = sets.find((each) => each.name === setName);
-    const shard = Number(digits);
-    const isAwaited = () => leader === null && set.waiting.some((each) => shard < each.shards);
-    if (set && (shard < set.shards || count !== 0 || isAwaited())) shards.set(name, { set, shard });
-  }
-  return shards;
-}
+// For each election that is a shard, its set and its number.
+const shardsOf = ({ elections, shard_sets: sets }) => new Map(elections.filter(({ set }) => set)
+  .map(({ name, set, shard }) => [name, { set: sets.find((each) => each.name === set), shard }]));
 
 // "backups", "orders-3", "4 shards of orders". Sets come first if the list will be shortened.
 function labelsOf(names, shards) {
@@ -29,8 +18,9 @@ function sharesOf(owners) {
   return [...shares].filter(([host]) => host).sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
-// "a 4, b 4, c 4"
-const sharesText = (owners) => sharesOf(owners).map(([host, own]) => `${host} ${own.length}`).join(', ');
+// "a 6, b 6, c 0"
+const sharesText = (owners, idle = []) => [...new Set([...owners.filter(Boolean), ...idle])].sort()
+  .map((host) => `${host} ${owners.filter((owner) => owner === host).length}`).join(', ');
 
 const numbered = (shards) => `${shards.length === 1 ? 'shard' : 'shards'} ${joined(shards, 8)}`;
 

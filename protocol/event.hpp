@@ -88,6 +88,7 @@ struct SessionJoin {
     bool is_service{};
     std::uint16_t shards{};  // `election` is one of so many; 0: it is no shard.
     bool stands_back{};
+    std::uint32_t pid{};  // For people; 0: not known.
 };
 struct SessionAlive {
     std::optional<Condition> condition{};  // Nothing: as before.

@@ -124,7 +124,8 @@ std::size_t survivable_failures(const Status& status, const Mesh& mesh, const st
     };
     consider(voters, [](const Death& death) { return death.has_quorum; });
     for (std::size_t i = 0; i < status.elections.size(); ++i) {
-        if (status.is_scheduled(status.elections[i])) continue;
+        // The candidates of work that fails come and go.
+        if (status.is_scheduled(status.elections[i]) || status.elections[i].is_retried) continue;
         std::vector<NodeId> able = status.elections[i].candidates;
         const NodeId leader = status.elections[i].leader;
         if (leader != nobody && std::find(able.begin(), able.end(), leader) == able.end()) able.push_back(leader);

@@ -88,9 +88,15 @@ void Sessions::release() {
     assert(holder_);
     if (holder_->end == SessionEnd::none) {
         heard_since_ = std::min(heard_since_, holder_->session.heard_at);
+        holder_->session.has_ignored_revoke = false;
         queue_.push_front(std::move(holder_->session));
     }
     holder_.reset();
+}
+
+bool Sessions::has_waiting_service_without_shards() const {
+    return std::ranges::any_of(queue_,
+                               [](const Session& session) { return session.is_service && session.shards == 0; });
 }
 
 const Session* Sessions::failing() const {

@@ -28,6 +28,8 @@ struct Session {
     bool is_service{};
     std::uint16_t shards{};
     bool stands_back{};
+    std::uint32_t pid{};  // For people; 0: not known.
+    bool has_ignored_revoke{};  // For people, too.
 };
 
 // Why a session that may still act stands no more.
@@ -74,6 +76,8 @@ public:
     [[nodiscard]] const Session* first_waiting() const { return queue_.empty() ? nullptr : &queue_.front(); }
     // The first session, whether it acts or waits: the leader repeats its metadata.
     [[nodiscard]] const Session* speaker() const { return holder_ ? &holder_->session : front(); }
+
+    [[nodiscard]] bool has_waiting_service_without_shards() const;
 
     // One whose own check has failed; nullptr if there is none.
     [[nodiscard]] const Session* failing() const;

@@ -16,6 +16,12 @@ std::string_view to_string(LossKind kind) {
     return names.at(static_cast<std::size_t>(kind));
 }
 
+std::string_view to_string(LinkFault fault) {
+    constexpr std::array<std::string_view, 8> names{"none",  "other",       "unresolved", "no_answer",
+                                                    "hangs", "refuses_key", "wrong_key",  "other_mode"};
+    return names.at(static_cast<std::size_t>(fault));
+}
+
 bool PeerStatus::acknowledges(NodeId node) const { return std::find(hears.begin(), hears.end(), node) != hears.end(); }
 
 bool PeerStatus::fails_job(const ElectionName& election) const {

@@ -10,6 +10,7 @@
 #include "protocol/jobs/job_status.hpp"
 #include "protocol/messages.hpp"
 #include "protocol/params.hpp"
+#include "protocol/session_messages.hpp"
 #include "protocol/time.hpp"
 #include "protocol/trace.hpp"
 #include "protocol/types.hpp"
@@ -57,6 +58,13 @@ struct ElectionStatus {
     std::uint16_t shards{};  // It is one of so many, as it was led last; 0: it is no shard.
     bool waits_for_count{};  // Its process here waits, because that name is led with another count.
     std::vector<NodeId> standing_back{};  // Their processes let other hosts go first, because their work kept failing.
+    std::string set{};  // The set of which it is a shard; "" if it is none.
+    std::uint16_t shard{};  // Its number there.
+    bool is_declared{};  // The file has a table of this name.
+    std::optional<Duration> unchanged_for{};  // So long this node has known the same leader, or none.
+    bool was_let_go{};  // It has no leader, because the last one let go by itself.
+    bool is_retried{};  // Its work has just failed, and is about to start again (status/losses.hpp).
+    bool keeps_failing{};  // On each host that takes it.
 };
 
 // A leadership of this node, as cheap to ask for as can be: what a checker looks at after every step.
@@ -66,6 +74,10 @@ struct Held {
     Token token{};
     Time lease_until{};
 };
+
+// The kind of the hindrance of a peer.
+enum class LinkFault : std::uint8_t { none, other, unresolved, no_answer, hangs, refuses_key, wrong_key, other_mode };
+[[nodiscard]] std::string_view to_string(LinkFault fault);
 
 // NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): new members go to the end.
 struct PeerStatus {
@@ -101,6 +113,8 @@ struct PeerStatus {
     SelfReport report{};  // Its last one, also if it is not heard any more.
     std::size_t crashes{};  // Within `crash_memory`, and since it last stopped in order.
     std::uint64_t unix_s{};  // Its time of day; 0: not known.
+    LinkFault link_fault{};
+    bool is_unlisted{};  // The file of this node lacks it.
 
     // By its last heartbeat, it hears that node.
     [[nodiscard]] bool acknowledges(NodeId node) const;
@@ -121,6 +135,10 @@ struct Loss {
     std::size_t times{};  // In the election that it hit most often.
     Duration ago{};  // Since the last time.
     std::string sentence{};  // What the history says of the last time.
+    std::vector<std::string> hosts{};  // That have lost them, the last one first.
+    Duration gap{};  // The longest time without a leader that followed.
+    session::Failure failure{};  // With job_failed, of the last time.
+    std::uint8_t exit_status{};  // Likewise.
 };
 
 // The longest wait of this node, as a leader in the last hour, until a majority renewed its lease.
@@ -142,6 +160,8 @@ struct ShardSet {
     std::uint16_t shards{};  // As they are led, or were last; 0 if they never were.
     std::vector<NodeId> owners{};  // Of each shard.
     std::vector<Waiting> waiting{};
+    std::vector<NodeId> hosts{};  // That are up, and may have a share.
+    std::vector<ElectionName> taken{};  // Shards whose election is led by something else.
 };
 
 // Elections as people read them: all shards of one set together.

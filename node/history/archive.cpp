@@ -29,7 +29,6 @@ constexpr protocol::Duration settled_after = 10s;
 constexpr protocol::Duration shards_gathered_for = 1s;
 constexpr std::size_t most_unsettled = 500;
 constexpr std::size_t accounts_to_show = 600;
-constexpr std::size_t most_with_losses = 3 * RecentChanges::most;
 constexpr std::size_t max_clients = 256;
 
 // Nothing better can come to be known.
@@ -37,23 +36,11 @@ bool is_final(protocol::Cause cause) {
     return cause != protocol::Cause::unknown && cause != protocol::Cause::ended && cause != protocol::Cause::silent;
 }
 
-// The status reports a loss for some minutes, however many changes follow it.
-void keep_losses(const std::vector<Change>& before, std::vector<Change>& changes) {
-    const auto end_of = [](const Change& change) { return std::pair{change.election, change.previous_term}; };
-    std::set<std::pair<protocol::ElectionName, protocol::Term>> told;
-    for (const Change& change : changes) told.insert(end_of(change));
-    const std::uint64_t now = time_of_day_ms();
-    for (const Change& change : before) {
-        if (changes.size() == most_with_losses) return;
-        if (protocol::is_recent_loss(change, now) && !told.contains(end_of(change))) changes.push_back(change);
-    }
-}
-
 constexpr std::string_view more_is_known = "more is known now: ";
 
 void log(const std::vector<Change>& changes, std::string_view beginning) {
     static const protocol::ElectionName usual;
-    for (const protocol::ShardEvent& event : protocol::events_of(changes)) {
+    for (const protocol::ShardEvent& event : with_repetitions_folded(protocol::events_of(changes))) {
         const Change& change = event.summary;
         spdlog::log(protocol::is_planned(change.cause) ? spdlog::level::info : spdlog::level::warn, "{}{}{}",
                     change.election == usual ? "" : event.label + ": ", beginning, change.sentence);
@@ -258,6 +245,7 @@ void Archive::show() {
     Accounts accounts;
     use([&](AccountFile& file) { accounts = file.newest(accounts_to_show); });
     std::vector<Change> changes = protocol::tell(setup_, accounts);
+    show_losses(changes);
     if (changes.size() > RecentChanges::most) changes.resize(RecentChanges::most);
     for (const Change& before : shown_.newest()) {
         const auto now = std::find_if(changes.begin(), changes.end(), [&](const Change& change) {
@@ -266,8 +254,11 @@ void Archive::show() {
         if (now == changes.end() || now->cause == before.cause || !is_final(now->cause)) continue;
         now->shards == 0 ? log({*now}, more_is_known) : unlogged_causes_.push_back(*now);
     }
-    keep_losses(*shown_.shown(), changes);
     shown_.show(std::move(changes));
+}
+
+void Archive::show_losses(const std::vector<Change>& changes) {
+    shown_.show_losses(protocol::losses_to_keep(changes, *shown_.losses(), time_of_day_ms()));
 }
 
 // Reads the whole history, because one event of a large set has more accounts than show() reads.
@@ -276,6 +267,7 @@ void Archive::show_shard_events() {
     Accounts accounts;
     use([&](AccountFile& file) { accounts = file.newest(AccountFile::max_accounts); });
     std::vector<Change> changes = protocol::tell(setup_, accounts);
+    show_losses(changes);
     std::erase_if(changes, [](const Change& change) { return change.shards == 0; });
     std::reverse(changes.begin(), changes.end());
     for (Change& change : changes) change.votes = std::vector<protocol::Vote>{};  // Most of its memory.

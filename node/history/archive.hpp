@@ -83,6 +83,7 @@ private:
     [[nodiscard]] std::vector<protocol::Change> one_change(protocol::Time now, const protocol::ElectionName& election,
                                                            protocol::Term term);
     void show();
+    void show_losses(const std::vector<protocol::Change>& changes);
     void log_waiting();
     void show_shard_events();
 

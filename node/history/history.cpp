@@ -89,6 +89,8 @@ void History::see(Time now, const protocol::Action& action) {
         recorder_.see(now, *decision);
     } else if (const auto* announce = std::get_if<protocol::Announce>(&action)) {
         recorder_.see(now, *announce);
+    } else if (const auto* publish = std::get_if<protocol::Publish>(&action)) {
+        recorder_.see_voters(publish->heartbeat.voters);
     }
 }
 

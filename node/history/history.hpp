@@ -45,6 +45,8 @@ public:
     // After the steps of a turn of the loop. Their accounts are written together.
     void end_turn(protocol::Time now);
 
+    void add_to(protocol::Status& status, protocol::Time now) const { recorder_.add_to(status, now); }
+
     // As they were when the daemon started.
     [[nodiscard]] const protocol::LastTokens& last_tokens() const { return last_tokens_; }
 

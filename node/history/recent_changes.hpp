@@ -31,10 +31,16 @@ public:
 
     using Shown = std::shared_ptr<const std::vector<protocol::Change>>;
 
-    // All of them, and after them older losses that still count, without a copy.
-    [[nodiscard]] Shown shown() const {
+    // Those that the status counts (protocol/status/losses.hpp), however many other changes have followed.
+    [[nodiscard]] Shown losses() const {
         const std::lock_guard lock{mutex_};
-        return changes_;
+        return losses_;
+    }
+
+    void show_losses(std::vector<protocol::Change> losses) {
+        auto next = std::make_shared<const std::vector<protocol::Change>>(std::move(losses));
+        const std::lock_guard lock{mutex_};
+        losses_.swap(next);
     }
 
     using Events = std::shared_ptr<const std::vector<protocol::ShardEvent>>;
@@ -52,8 +58,14 @@ public:
     }
 
 private:
+    [[nodiscard]] Shown shown() const {
+        const std::lock_guard lock{mutex_};
+        return changes_;
+    }
+
     mutable std::mutex mutex_;  // Held for moments only.
     Shown changes_ = std::make_shared<const std::vector<protocol::Change>>();
+    Shown losses_ = changes_;
     Events events_ = std::make_shared<const std::vector<protocol::ShardEvent>>();
 };
 

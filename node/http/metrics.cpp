@@ -81,6 +81,16 @@ void add_elections(Exposition& to, const Measured& measured) {
     }
     each("lacks_leader", "gauge", "1 if the election should have a leader, and this node knows none.",
          [&](const ElectionStatus& election) { return measured.status.lacks_leader(election); });
+    to.begin("shard_info", "gauge", "The election is a shard of this set.");
+    for (const ElectionStatus& election : elections) {
+        if (election.set.empty()) continue;
+        const std::string shard = std::to_string(election.shard);
+        to.add({{"election", election.name.view()}, {"set", election.set}, {"shard", shard}}, 1);
+    }
+    to.begin("work_fails", "gauge", "1 for each election whose work has just failed, and is started again.");
+    for (const ElectionStatus& election : elections) {
+        if (election.is_retried) to.add({{"election", election.name.view()}}, 1);
+    }
     each("candidates", "gauge", "Nodes that may lead, as far as this node hears them.",
          [](const ElectionStatus& election) { return election.candidates.size(); });
     each("term", "gauge", "The last term in which this node voted.",

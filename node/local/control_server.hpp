@@ -38,6 +38,7 @@ public:
     // When it rings, call receive(), which serves some messages and returns whether more may wait.
     [[nodiscard]] SocketReadiness& readiness() { return socket_.readiness(); }
     [[nodiscard]] bool receive();
+    [[nodiscard]] bool has_last_words_on_their_way() { return socket_.has_last_words_on_their_way(); }
 
     // After a reload: other nodes.
     void change(const std::vector<protocol::Member>& members) { dispatcher_.change(members); }

@@ -1,7 +1,11 @@
 #include "node/local/control_socket.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <utility>
+#include <vector>
+
+#include <poll.h>
 
 #include "node/guard/routing_id.hpp"
 #include "protocol/session_codec.hpp"
@@ -99,8 +103,24 @@ void ControlSocket::take_words(std::uint64_t caller, const zmq::message_t& paylo
     const auto* said = std::get_if<protocol::session::FromProcess>(&words);
     if (said != nullptr && std::holds_alternative<protocol::session::Campaign>(*said)) {
         if (auto objection = objection_to(payload)) words = *std::move(objection);
+        session_connections_[zmq_msg_get(payload.handle(), ZMQ_SRCFD)] = sender_of(payload).pid;
     }
     heard_.emplace_back(Spoken{caller, sender_of(payload), std::move(words)});
+}
+
+// ZeroMQ closes a connection when it has passed on all that came before its end.
+bool ControlSocket::has_last_words_on_their_way() {
+    reader_.touch();  // What has arrived since the thread woke up is read, too.
+    std::vector<pollfd> items;
+    items.reserve(session_connections_.size());
+    for (const auto& [fd, pid] : session_connections_) items.push_back({.fd = fd, .events = POLLRDHUP, .revents = 0});
+    if (::poll(items.data(), items.size(), 0) <= 0) return false;
+    return std::ranges::any_of(items, [this](const pollfd& item) {
+        if (item.revents == 0) return false;
+        const bool is_same = process_at(item.fd).pid == session_connections_[item.fd] && (item.revents & POLLNVAL) == 0;
+        if (!is_same) session_connections_.erase(item.fd);
+        return is_same;
+    });
 }
 
 void ControlSocket::take_request(std::uint64_t caller, const zmq::message_t& payload) {

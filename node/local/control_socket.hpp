@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -60,6 +61,8 @@ public:
     };
     using Heard = std::variant<Asked, Spoken, Closed>;
     using Sink = std::function<void(Heard&&)>;
+    // The connection of a session has ended, and ZeroMQ has not read all of it yet.
+    [[nodiscard]] bool has_last_words_on_their_way();
     void deliver(const Sink& sink);
 
     // Uses the form in which the client has asked.
@@ -83,6 +86,7 @@ private:
     std::array<zmq::message_t, 3> parts_;
     std::vector<Heard> heard_;
     std::set<std::uint64_t> closed_;  // Their last messages may still wait in the socket.
+    std::map<int, std::uint32_t> session_connections_;  // The pid at each descriptor. Some may be closed by now.
 };
 
 }  // namespace bellwether::node

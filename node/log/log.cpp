@@ -18,6 +18,8 @@
 
 #include "node/log/log_line.hpp"
 #include "node/os/clock.hpp"
+#include "protocol/shards.hpp"
+#include "protocol/wording.hpp"
 
 namespace bellwether::node {
 
@@ -33,6 +35,10 @@ constexpr int patience_ms = 1000;
 constexpr std::size_t remembered_judgements = 4096;
 constexpr protocol::Duration kept_for = std::chrono::milliseconds{10};
 constexpr std::size_t most_kept = 256;
+constexpr protocol::Duration counted_for = std::chrono::seconds{5};
+
+// Registered only while each line is wanted: a program reads the log, or a person debugs.
+constexpr const char* unabridged_logger = "unabridged";
 
 // Waits up to a second if stderr is not read, then drops lines until it is read again. A full pipe must not keep the
 // daemon from exiting.
@@ -150,6 +156,15 @@ std::string fields_of(const RoleChange& change) {
     return fields.str();
 }
 
+std::string likeness_of(const Decision& decision) {
+    return fmt::format("{} {} {} {} {}", to_string(decision.rule), decision.peer.value, to_string(decision.verdict),
+                       to_string(decision.reason), decision.word);
+}
+
+std::string likeness_of(const RoleChange& change) {
+    return fmt::format("{} {} {}", to_string(change.role), change.leader.value, to_string(change.reason));
+}
+
 }  // namespace
 
 Log::Log(const LogOptions& options) {
@@ -158,12 +173,31 @@ Log::Log(const LogOptions& options) {
     sink->set_formatter(line_formatter(options.format));
     spdlog::set_default_logger(make_logger("", sink, options.level));
     spdlog::register_logger(make_logger(decision_logger, sink, options.level));
+    if (options.format == LogFormat::json || options.level == LogLevel::debug) {
+        spdlog::register_logger(make_logger(unabridged_logger, sink, options.level));
+    }
     sink_ = sink;
 }
 
 Log::~Log() {
     spdlog::shutdown();
     spdlog::set_default_logger(std::make_shared<spdlog::logger>("", std::make_shared<spdlog::sinks::stderr_sink_mt>()));
+}
+
+DecisionLog::~DecisionLog() {
+    write();
+    write_counts(protocol::never);
+}
+
+void DecisionLog::name_nodes(const protocol::Setup& setup) {
+    for (const protocol::Member& member : setup.members) names_[member.id] = member.name;
+}
+
+void DecisionLog::note_set(const protocol::Announce& announce) {
+    const auto shard = split_shard_name(announce.announcement.election, announce.shards);
+    if (!shard || sets_.contains(shard->set)) return;
+    if (sets_.size() == protocol::max_elections) sets_.clear();
+    sets_.emplace(shard->set);
 }
 
 void DecisionLog::add(Time now, const Decision& decision) {
@@ -174,20 +208,63 @@ void DecisionLog::add(Time now, const Decision& decision) {
 void DecisionLog::add(Time now, const RoleChange& change) { entries_.push_back({now, change}); }
 
 Time DecisionLog::due() const {
-    if (entries_.empty()) return protocol::never;
-    return entries_.size() < most_kept ? entries_.front().time + kept_for : protocol::long_ago;
+    Time next = entries_.empty() ? protocol::never : entries_.front().time + kept_for;
+    for (const auto& [likeness, lines] : like_lines_) next = std::min(next, lines.until);
+    return entries_.size() < most_kept ? next : protocol::long_ago;
 }
 
 void DecisionLog::write() {
+    const Time now = clock_now();
+    write_counts(now);
     if (entries_.empty()) return;
     spdlog::logger& logger = logger_for_decisions();
+    const bool is_abridged = spdlog::get(unabridged_logger) == nullptr;
     // The log uses the time of day, the loop uses CLOCK_BOOTTIME.
-    const auto begin = spdlog::log_clock::now() - clock_now().time_since_epoch();
-    for (const auto& [time, word] : entries_) {
-        const auto when = std::chrono::time_point_cast<spdlog::log_clock::duration>(begin + time.time_since_epoch());
-        std::visit([&](const auto& said) { logger.log(when, {}, level_of(said), line_of(said)); }, word);
+    const auto begin = spdlog::log_clock::now() - now.time_since_epoch();
+    for (const Entry& entry : entries_) {
+        if (is_abridged && is_counted(entry)) continue;
+        const auto when =
+            std::chrono::time_point_cast<spdlog::log_clock::duration>(begin + entry.time.time_since_epoch());
+        std::visit(
+            [&](const auto& said) {
+                logger.log(when, {}, level_of(said), with_fields(text_of(said), fields_of(said)));
+            },
+            entry.word);
     }
     entries_.clear();
+}
+
+bool DecisionLog::is_counted(const Entry& entry) {
+    const protocol::ElectionName election = std::visit([](const auto& said) { return said.election; }, entry.word);
+    const auto shard = split_shard_name(election);
+    if (!shard || !sets_.contains(shard->set)) return false;
+    const std::string set{shard->set};
+    const std::string likeness = std::visit([](const auto& said) { return likeness_of(said); }, entry.word);
+    const auto [place, is_first] =
+        like_lines_.try_emplace(set + ' ' + likeness, LikeLines{entry.time + counted_for, 0, entry, set});
+    if (is_first) return false;
+    ++place->second.count;
+    place->second.last = entry;
+    return true;
+}
+
+// As long as such lines keep coming, only their count is written.
+void DecisionLog::write_counts(Time until) {
+    for (auto each = like_lines_.begin(); each != like_lines_.end();) {
+        LikeLines& lines = each->second;
+        if (lines.until <= until && lines.count == 0) {
+            each = like_lines_.erase(each);
+            continue;
+        }
+        ++each;
+        if (lines.until > until) continue;
+        const std::string last = std::visit([this](const auto& said) { return text_of(said); }, lines.last.word);
+        const std::size_t count = std::exchange(lines.count, 0);
+        const std::string others =
+            fmt::format(" (the last of {} like it for {} in {})", count, lines.set, protocol::text(counted_for));
+        logger_for_decisions().info("{}{}", last, count == 1 ? "" : others);
+        lines.until += counted_for;
+    }
 }
 
 bool DecisionLog::is_repetition(Time now, const Decision& decision) {
@@ -202,12 +279,21 @@ bool DecisionLog::is_repetition(Time now, const Decision& decision) {
     return true;
 }
 
-std::string DecisionLog::line_of(const Decision& decision) const {
-    static const protocol::ElectionName usual;
-    const std::string election = decision.election == usual ? "" : decision.election.str() + ": ";
-    return with_fields(fmt::format("{} > {}{}", self_.value, election, words(decision)), fields_of(decision));
+std::string DecisionLog::name_of(protocol::NodeId node) const {
+    const auto found = names_.find(node);
+    return found == names_.end() ? protocol::text(node) : found->second;
 }
 
-std::string DecisionLog::line_of(const RoleChange& change) { return with_fields(words(change), fields_of(change)); }
+std::string DecisionLog::text_of(const Decision& decision) const {
+    static const protocol::ElectionName usual;
+    const std::string election = decision.election == usual ? "" : decision.election.str() + ": ";
+    return name_of(self_) + " > " + election +
+           words_with_names(decision, name_of(decision.peer), name_of(decision.other));
+}
+
+// Scripts read the beginning of this line.
+std::string DecisionLog::text_of(const RoleChange& change) const {
+    return words(change) + (names_.contains(change.leader) ? " leader_name=" + name_of(change.leader) : "");
+}
 
 }  // namespace bellwether::node

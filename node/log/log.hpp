@@ -4,12 +4,14 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
 #include <variant>
 #include <vector>
 
+#include "protocol/action.hpp"
 #include "protocol/setup.hpp"
 #include "protocol/time.hpp"
 #include "protocol/trace.hpp"
@@ -18,7 +20,7 @@ namespace bellwether::node {
 
 enum class LogLevel : std::uint8_t { error, warn, info, debug };
 enum class LogFormat : std::uint8_t {
-    text,  // 2026-03-01T12:00:00.123Z info 3 > 2 grants of 3, lease running for 294 ms -> lead term 4
+    text,  // 2026-03-01T12:00:00.123Z info c > 2 grants of 3, lease running for 294 ms -> lead term 4
     json,  // {"ts":"...","level":"info","msg":"...", and the numbers of a decision}
 };
 
@@ -42,12 +44,19 @@ private:
 };
 
 // Writes decisions and role changes as log lines. Used from the loop's thread only.
+//
+// What one shard does, the others of its set do as well. In text below debug level, the first such line is written at
+// once, and one more line counts those of the next seconds.
 class DecisionLog {
 public:
     explicit DecisionLog(protocol::NodeId self) : self_(self) {}
-    ~DecisionLog() { write(); }
+    ~DecisionLog();
     DecisionLog(const DecisionLog&) = delete;
     DecisionLog& operator=(const DecisionLog&) = delete;
+
+    // A node that has left the file keeps its name.
+    void name_nodes(const protocol::Setup& setup);
+    void note_set(const protocol::Announce& announce);
 
     // Logs important decisions at info level and all others at debug level.
     void add(protocol::Time now, const protocol::Decision& decision);
@@ -62,11 +71,23 @@ private:
         protocol::Time time;
         std::variant<protocol::Decision, protocol::RoleChange> word;
     };
+    struct LikeLines {
+        protocol::Time until;
+        std::size_t count;  // Since the first, which was written.
+        Entry last;
+        std::string set;
+    };
     [[nodiscard]] bool is_repetition(protocol::Time now, const protocol::Decision& decision);
-    [[nodiscard]] std::string line_of(const protocol::Decision& decision) const;
-    [[nodiscard]] static std::string line_of(const protocol::RoleChange& change);
+    [[nodiscard]] bool is_counted(const Entry& entry);
+    void write_counts(protocol::Time until);
+    [[nodiscard]] std::string name_of(protocol::NodeId node) const;
+    [[nodiscard]] std::string text_of(const protocol::Decision& decision) const;
+    [[nodiscard]] std::string text_of(const protocol::RoleChange& change) const;
 
     std::vector<Entry> entries_;
+    std::map<protocol::NodeId, std::string> names_;
+    std::set<std::string, std::less<>> sets_;
+    std::map<std::string, LikeLines> like_lines_;  // By what they have in common.
 
     // A voter refuses the same candidate again and again: each kind of verdict is logged once a second.
     using Judgement = std::tuple<protocol::NodeId, protocol::Verdict, protocol::ElectionName>;

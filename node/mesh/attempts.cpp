@@ -38,6 +38,10 @@ bool Attempts::is_overdue(protocol::Time now) const {
     return patience_ > protocol::Duration{} && now - began_ >= patience_ * 3 / 4;
 }
 
+bool Attempts::are_unanswered(protocol::Time now, const std::string& address) const {
+    return has_failed_ && now < unanswered_ + silence_counts_for && why_no_route(address).empty();
+}
+
 std::string Attempts::why(protocol::Time now, const std::string& address) const {
     if (!has_failed_) return "";
     if (std::string error = why_no_route(address); !error.empty()) return error;

@@ -21,6 +21,7 @@ public:
 
     // "connection refused", "no answer", or "" before the first failure.
     [[nodiscard]] std::string why(protocol::Time now, const std::string& address) const;
+    [[nodiscard]] bool are_unanswered(protocol::Time now, const std::string& address) const;
 
 private:
     protocol::Duration patience_;

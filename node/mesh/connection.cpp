@@ -11,7 +11,7 @@
 #include "node/mesh/socket_options.hpp"
 #include "node/os/clock.hpp"
 #include "node/os/descriptor.hpp"
-#include "protocol/status/findings.hpp"
+#include "protocol/status/older_daemons.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -60,7 +60,7 @@ void Connection::move_to(const Endpoint& endpoint) {
     endpoint_ = endpoint;
     named_ = !address_of(endpoint.host);
     unresolved_ = false;
-    hindrance_.clear();
+    hindrance_ = {};
     look_up();
 }
 
@@ -130,7 +130,7 @@ bool Connection::observe() {
             went_up();
         } else if (event->what == ZMQ_EVENT_CONNECT_RETRIED) {
             missed = !std::exchange(will_return_, false);
-            if (missed) hindrance_.clear();  // No process listens there now, so an earlier refusal is out of date.
+            if (missed) hindrance_ = {};  // No process listens there now, so an earlier refusal is out of date.
             if (missed) attempts_.fail(clock_now());
             attempts_.begin(clock_now() + std::chrono::milliseconds{event->value});
         } else if (is_handshake_failure(*event)) {
@@ -160,7 +160,7 @@ bool Connection::note_failure(const MonitorEvent& failure) {
     if (failures_ + 1 < ways_.size()) {
         refusals_.count("handshakes_failed");
     } else {
-        refusals_.report("handshakes_failed", peer_, hindrance_ + ", at " + place_in_use().str());
+        refusals_.report("handshakes_failed", peer_, hindrance_.text + ", at " + place_in_use().str());
         refused_ |= has_another_key(failure);
     }
     const bool tries_again = failure.what == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL;
@@ -187,29 +187,34 @@ std::string Connection::misdirection() const {
     return "the name " + endpoint_.host + " resolves to this host itself, " + address + ": check /etc/hosts";
 }
 
-std::string Connection::hindrance() const {
-    if (up_ || ways_.empty()) return "";
-    if (unresolved_) return "the host name " + endpoint_.host + " cannot be resolved";
-    if (!hindrance_.empty()) return hindrance_;
+Connection::Hindrance Connection::hindrance() const {
+    using protocol::LinkFault;
+    if (up_ || ways_.empty()) return {};
+    if (unresolved_) return {LinkFault::unresolved, "the host name " + endpoint_.host + " cannot be resolved"};
+    if (hindrance_.fault != LinkFault::none) return hindrance_;
     const protocol::Time now = clock_now();
-    if (now - down_since_ < time_to_connect) return "";
+    if (now - down_since_ < time_to_connect) return {};
     const std::string& address = addresses_.present().host;
     const std::string why = attempts_.why(now, address);
-    return "cannot reach " + place() + (named_ && !address.empty() ? " at " + address : "") +
-           (why.empty() ? "" : ": " + why);
+    return {attempts_.are_unanswered(now, address) ? LinkFault::no_answer : LinkFault::other,
+            "cannot reach " + place() + (named_ && !address.empty() ? " at " + address : "") +
+                (why.empty() ? "" : ": " + why)};
 }
 
-std::string Connection::reason_of(const MonitorEvent& failure) const {
-    if (failure.what == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH) return protocol::refuses_own_key;
-    if (attempts_.is_overdue(clock_now())) return protocol::does_not_answer;
+Connection::Hindrance Connection::reason_of(const MonitorEvent& failure) const {
+    using protocol::LinkFault;
+    if (failure.what == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH) return {LinkFault::refuses_key, protocol::refuses_own_key};
+    if (attempts_.is_overdue(clock_now())) return {LinkFault::hangs, protocol::does_not_answer};
     if (failure.value == ZMQ_PROTOCOL_ERROR_ZMTP_MECHANISM_MISMATCH) {
-        return is_plain() ? "takes encrypted connections only" : "takes connections in plain text only";
+        return {LinkFault::other_mode,
+                is_plain() ? "takes encrypted connections only" : "takes connections in plain text only"};
     }
     if (!is_plain() && failure.value == EPIPE) {
         const std::string elsewhere = misdirection();
-        return elsewhere.empty() ? protocol::has_wrong_key : elsewhere;
+        return elsewhere.empty() ? Hindrance{LinkFault::wrong_key, protocol::has_wrong_key}
+                                 : Hindrance{LinkFault::other, elsewhere};
     }
-    return "does not speak the protocol of a node";
+    return {LinkFault::other, "does not speak the protocol of a node"};
 }
 
 // Tries each way once without delay, then one after each pause.
@@ -254,7 +259,7 @@ void Connection::went_up() {
     failures_ = 0;
     addresses_.confirm();
     unresolved_ = will_return_ = false;
-    hindrance_.clear();
+    hindrance_ = {};
     if (named_) resolver_.rest(asker_);
 }
 

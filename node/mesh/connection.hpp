@@ -17,6 +17,7 @@
 #include "node/mesh/attempts.hpp"
 #include "node/mesh/resolver.hpp"
 #include "node/mesh/socket_options.hpp"
+#include "protocol/status.hpp"
 #include "protocol/time.hpp"
 
 namespace bellwether::node {
@@ -65,8 +66,12 @@ public:
 
     [[nodiscard]] bool is_up() const { return up_; }
     [[nodiscard]] bool is_plain() const { return ways_.empty() || ways_[way_].is_plain(); }
-    // Why there is no connection, as a sentence. Empty if it is up or has only just broken.
-    [[nodiscard]] std::string hindrance() const;
+    // Why there is no connection. Empty if it is up or has only just broken.
+    struct Hindrance {
+        protocol::LinkFault fault{};
+        std::string text{};
+    };
+    [[nodiscard]] Hindrance hindrance() const;
     // "tcp://b:7102 (votes)"
     [[nodiscard]] std::string place() const;
     // Explains that the host name leads to this host itself; empty if it does not.
@@ -81,7 +86,7 @@ private:
     void went_down();
     void shut_if_full();
     [[nodiscard]] bool note_failure(const MonitorEvent& failure);
-    [[nodiscard]] std::string reason_of(const MonitorEvent& failure) const;
+    [[nodiscard]] Hindrance reason_of(const MonitorEvent& failure) const;
     [[nodiscard]] bool has_another_key(const MonitorEvent& failure) const;
     void try_next_way();
     void try_next_address();
@@ -105,7 +110,7 @@ private:
     protocol::Time retry_at_ = protocol::never;
     Attempts attempts_{std::chrono::seconds{1}};
     std::chrono::milliseconds retransmit_ = usual_retransmit;
-    std::string hindrance_;
+    Hindrance hindrance_;
     std::int64_t max_unread_ = 0;  // 0 means no limit.
     int fd_ = -1;  // The descriptor of a connection with a limit.
     std::string open_;  // To which address ZeroMQ is connected or tries to connect; empty: none.

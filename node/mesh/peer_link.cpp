@@ -144,7 +144,7 @@ void PeerLink::report_half_up(protocol::Time now) {
     } else if (report_half_up_at_ <= now) {
         report_half_up_at_ = protocol::never;
         const auto& [up, down] = heartbeats_.is_up() ? std::tie(heartbeats_, votes_) : std::tie(votes_, heartbeats_);
-        const std::string hindrance = down.hindrance();
+        const std::string hindrance = down.hindrance().text;
         refusals_.report("ports_unreachable", heartbeats_.peer(),
                          (hindrance.empty() ? "cannot reach " + down.place() : hindrance) + ", though " + up.place() +
                              " answers: check that firewalls allow both ports of each node");
@@ -163,10 +163,14 @@ Safety PeerLink::safety() const {
         return (heartbeats_.is_up() && heartbeats_.is_plain() == plain) ||
                (votes_.is_up() && votes_.is_plain() == plain);
     };
-    std::string hindrance = heartbeats_.hindrance();
-    if (hindrance.empty()) hindrance = votes_.hindrance();
-    if (hindrance.empty()) hindrance = misdirection_;
-    return {.security = is_up_and(true) ? "plain" : is_up_and(false) ? "curve" : "none", .hindrance = hindrance};
+    Connection::Hindrance why = heartbeats_.hindrance();
+    if (why.text.empty()) why = votes_.hindrance();
+    if (why.text.empty() && !misdirection_.empty()) why = {protocol::LinkFault::other, misdirection_};
+    return {.security = is_up_and(true)    ? "plain"
+                        : is_up_and(false) ? "curve"
+                                           : "none",
+            .hindrance = why.text,
+            .fault = why.fault};
 }
 
 void PeerLink::resolved(const Resolved& answer) {

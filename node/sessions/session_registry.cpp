@@ -137,7 +137,8 @@ void SessionRegistry::join(Caller caller, const Newcomer& newcomer) {
                                        .once = joined.once,
                                        .is_service = wish.is_service,
                                        .shards = wish.shards,
-                                       .stands_back = wish.stands_back}});
+                                       .stands_back = wish.stands_back,
+                                       .pid = newcomer.who.pid}});
 }
 
 void SessionRegistry::forget_newcomer(Caller caller) {

@@ -129,6 +129,7 @@ private:
     [[nodiscard]] bool is_set_of_nodes(const SessionJoin& wish) const;
     void join_shard(Election& election);
     void rank_shards_anew();
+    [[nodiscard]] SelfReport report() const;
     void add_shard_sets(Status& status) const;
 
     Host host_;

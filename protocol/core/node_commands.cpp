@@ -9,9 +9,13 @@ namespace bellwether::protocol {
 
 namespace {
 
-Answer refused_drain(std::uint64_t command, const ElectionName& election) {
+Answer refused_drain(std::uint64_t command, const Election& election) {
+    if (election.has_ignored_revoke()) {
+        return {command, false, "no_heir",
+                election.ignored_revoke_text() + ", so this node leads on: end that process first"};
+    }
     return {command, false, "no_heir",
-            "no other node can take over election " + election.str() +
+            "no other node can take over election " + election.name().str() +
                 " now, so this one leads on: try again when one can, or stop the work here first"};
 }
 
@@ -56,7 +60,7 @@ void Node::drain(const Command& command) {
     }
     for (const auto& [name, election] : elections_) {
         if (name != voters_election() && election.lacks_heir()) {
-            host_.actions.emplace_back(refused_drain(command.id, name));
+            host_.actions.emplace_back(refused_drain(command.id, election));
             return;
         }
     }
@@ -91,7 +95,7 @@ void Node::finish_drain() {
     if (led != elections_.end()) {
         drain_until(drained_before_);
         for (const std::uint64_t drain : std::exchange(drain_commands_, {})) {
-            answers_after_write_.push_back(refused_drain(drain, led->first));
+            answers_after_write_.push_back(refused_drain(drain, led->second));
         }
         host_.publish_within({});
     }

@@ -29,7 +29,7 @@ Heartbeat Node::heartbeat() {
                    .keeps_jobs = true,
                    .mesh = host_.membership.mesh,
                    .lacks_records = !host_.has_records(),
-                   .report = host_.report};
+                   .report = report()};
     for (Ack& ack : beat.acks) {
         ack.first_boot = host_.recovery.booted_with({ack.peer, ack.incarnation});
     }

@@ -5,6 +5,7 @@
 
 #include "protocol/core/node.hpp"
 #include "protocol/shards.hpp"
+#include "protocol/status/sets.hpp"
 
 namespace bellwether::protocol {
 
@@ -120,6 +121,7 @@ void Node::add_shard_sets(Status& status) const {
     }
     settle_duties(status, sets);
     for (auto& [name, set] : sets) status.shard_sets.push_back(std::move(set));
+    complete_sets(status);
 }
 
 }  // namespace bellwether::protocol

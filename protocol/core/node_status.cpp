@@ -66,6 +66,7 @@ PeerStatus status_of_peer(const Host& host, const Peer& peer, Time now) {
     for (const Ack& ack : peer.last.acks) {
         seen.hears.push_back(ack.peer);
     }
+    seen.is_unlisted = member == nullptr;
     seen.voter_list = peer.last.voters;
     seen.report = peer.last.report;
     if (is_received(host, peer, now)) add_remarks(seen, host, peer, now);
@@ -89,6 +90,20 @@ std::vector<NodeId> missing_for_first_boot(const Host& host, Time now) {
 }
 
 }  // namespace
+
+// What the daemon has found, and what only this node knows of its processes. The first election stands for all.
+SelfReport Node::report() const {
+    SelfReport all = host_.report;
+    const auto add = [&](const char* code, const std::string& words) {
+        const bool is_new = std::ranges::count(all.troubles, code, &Trouble::code) == 0;
+        if (is_new && all.troubles.size() < max_troubles) all.troubles.push_back({code, words});
+    };
+    for (const auto& [name, election] : elections_) {
+        if (election.has_ignored_revoke()) add("revoke_ignored", election.ignored_revoke_text());
+        if (election.keeps_service_from_its_name()) add("shard_name_taken", name.str());
+    }
+    return all;
+}
 
 Status Node::status(Time now) const {
     const auto left = [&](Time until) { return until > now ? until - now : Duration{}; };
@@ -119,7 +134,7 @@ Status Node::status(Time now) const {
         .refused_messages = refused_};
     status.voter_list = host_.listed_voters();
     status.wanted_voters = host_.wanted_voters;
-    status.report = host_.report;
+    status.report = report();
     status.lease_use = gauge_.worst(now);
     status.change = what_changes_voters();
     status.first_boot_waits_for = missing_for_first_boot(host_, now);

@@ -168,6 +168,10 @@ public:
     [[nodiscard]] bool lacks_heir() const;  // It leads, and could not make room now.
     [[nodiscard]] bool runs_job() const { return sessions_.runs_job(); }
     [[nodiscard]] std::string job_text() const;  // Why an operator has to wait while it does.
+    // The process that leads was told to stop, and has not answered in time, nor since.
+    [[nodiscard]] bool has_ignored_revoke() const;
+    [[nodiscard]] std::string ignored_revoke_text() const;
+    [[nodiscard]] bool keeps_service_from_its_name() const;  // It is led as a shard, and a plain service waits here.
 
     // After each event: whatever time or news now makes true.
     void settle();
@@ -241,7 +245,7 @@ private:
     [[nodiscard]] Duration patience_for_heir() const { return host_.params().lease + host_.params().campaign_timeout; }
     void drive_handover(Leader& leader);
     void handover_failed(Leader& leader, Rule why);
-    void lead_on(Leader& leader, const char* why);
+    void lead_on(Leader& leader, const std::string& why);
     void depart(Leader& leader, NodeId heir, Reason reason);
     void end_departure(NodeId claimant);
 

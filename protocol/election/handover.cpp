@@ -13,6 +13,17 @@ std::string Election::job_text() const {
     return "the scheduled job " + name_.str() + " runs on " + host_.setup.own().name + ", and is not interrupted";
 }
 
+bool Election::has_ignored_revoke() const {
+    const Holder* holder = sessions_.holder();
+    return holder != nullptr && holder->end == SessionEnd::none && holder->session.has_ignored_revoke;
+}
+
+std::string Election::ignored_revoke_text() const {
+    const std::uint32_t pid = sessions_.holder()->session.pid;
+    return "the process" + (pid == 0 ? "" : " " + std::to_string(pid)) + " that leads " + name_.str() + " on " +
+           host_.setup.own().name + " did not stop within " + text(settings_.handover_timeout);
+}
+
 void Election::step_down(NodeId target, Duration hold, Requester requester) {
     const auto* leader = std::get_if<Leader>(&role_);
     if (leader == nullptr) {
@@ -165,7 +176,7 @@ void Election::handover_failed(Leader& leader, Rule why) {
     }
 }
 
-void Election::lead_on(Leader& leader, const char* why) {
+void Election::lead_on(Leader& leader, const std::string& why) {
     answer(context(), leader.handover->requester, false, "unable", why);
     leader.handover.reset();
 }
@@ -220,7 +231,8 @@ void Election::forward_transfer(NodeId target, Duration hold, std::uint64_t comm
                "this node knows no leader to pass the command to");
         return;
     }
-    forwarded_.forward(context(), leader, target, hold, command, settings_.handover_timeout);
+    // The leader asks its heir and waits for its last deadline before it gives its process that time.
+    forwarded_.forward(context(), leader, target, hold, command, settings_.handover_timeout + 2 * host_.params().lease);
 }
 
 void Election::on_response(const Response& response) {

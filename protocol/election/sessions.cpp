@@ -30,7 +30,8 @@ void Election::join(SessionId id, const SessionJoin& wish) {
                           .patient_until = host_.now + (wish.shards == 0 ? wish.patience : patience_of_shards),
                           .is_service = wish.is_service,
                           .shards = wish.shards,
-                          .stands_back = wish.stands_back};
+                          .stands_back = wish.stands_back,
+                          .pid = wish.pid};
     sessions_.join(joining);
     if ((wish.is_service || wish.shards != 0) && known_leader().node == nobody) service_.note(joining);
     last_event_ = host_.now;
@@ -54,6 +55,7 @@ void Election::on_session(const SessionEvent& event) {
         sessions_.hear(event.session, host_.now, alive->condition, alive->priority);
     } else if (revoked != nullptr) {
         sessions_.hear(event.session, host_.now);
+        if (is_holder) holder->session.has_ignored_revoke = false;
         if (is_holder && revoked->token == holder->token) {
             decide({.rule = Rule::session_stopped, .session = event.session, .token = holder->token});
             release_holder("acts no more");
@@ -303,7 +305,8 @@ bool Election::holder_has_stopped(Leader& leader) {
     } else if (host_.now >= holder->stop_by && !must_go) {
         decide({.rule = Rule::session_late, .span = settings_.handover_timeout, .session = holder->session.id});
         others_.pause_longer_for(context(), handover.heir);
-        lead_on(leader, "the process that leads did not stop in time; it leads on");
+        holder->session.has_ignored_revoke = true;
+        lead_on(leader, ignored_revoke_text() + "; it leads on");
     } else {
         holder->stop_by = std::min(holder->stop_by, stop_by);
     }

@@ -127,6 +127,10 @@ std::vector<NodeId> Election::candidates(Time now) const {
     return ids;
 }
 
+bool Election::keeps_service_from_its_name() const {
+    return service_.shards() != 0 && sessions_.has_waiting_service_without_shards() && known_leader().node != nobody;
+}
+
 // An election of the file is never forgotten, but after as long its service is.
 Service Election::service() const {
     return sessions_.empty() && host_.now >= forgotten_from() ? Service::no : service_.service();
@@ -212,6 +216,7 @@ ElectionStatus Election::status(Time now) const {
     status.stays_out = left(stepped_down_until_);
     status.cooldown_left = left(backoff_.cools_down_until());
     status.required = settings_.required;
+    status.is_declared = declared_;
     status.service = service();
     status.shards = service_.shards();
     status.waits_for_count = remarks().waits_for_count;

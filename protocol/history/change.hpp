@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "protocol/messages.hpp"
+#include "protocol/session_messages.hpp"
 #include "protocol/time.hpp"
 #include "protocol/types.hpp"
 #include "protocol/wire/map_writer.hpp"
@@ -84,6 +85,8 @@ struct Change {
     bool process_died{};  // With session_ended: it has not resigned. Only for the status.
     bool is_doubtful{};  // This node hears no majority, so the leader may lead on. Only for the status.
     std::uint16_t shards{};  // The election was one of so many; 0: it was no shard.
+    session::Failure failure{};  // With job_failed. Only for the status.
+    std::uint8_t exit_status{};  // Likewise.
     friend bool operator==(const Change&, const Change&) = default;
 };
 

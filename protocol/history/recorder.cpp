@@ -51,10 +51,18 @@ Recorder::Recorder(const Setup& setup, Past past) : past_{std::move(past)}, sess
 void Recorder::go_by(const Setup& setup) {
     setup_ = setup;
     std::map<NodeId, Sight> voters;
-    for (const NodeId voter : setup.voters()) {
-        if (voter != setup.self) voters[voter] = voters_[voter];
+    for (const std::vector<NodeId>& list : {setup.voters(), listed_}) {
+        for (const NodeId voter : list) {
+            if (voter != setup.self) voters[voter] = voters_[voter];
+        }
     }
     voters_ = std::move(voters);
+}
+
+void Recorder::see_voters(const std::vector<NodeId>& listed) {
+    if (listed == listed_) return;
+    listed_ = listed;
+    go_by(setup_);
 }
 
 void Recorder::see(Time now, const Event& event) {
@@ -134,7 +142,10 @@ void Recorder::see(Time now, const Announce& announce) {
             track.loss->account.token = said.token;
             tell_absence(*track.loss);
         }
-        has_returned_ |= std::exchange(track.token, said.token) != said.token;
+        if (std::exchange(track.token, said.token) != said.token) {
+            has_returned_ = true;
+            track.led_since = now;
+        }
         is_lost_new_ |= track.loss.has_value();
         track.loss.reset();
         track.is_of_last_life = false;
@@ -236,7 +247,11 @@ void Recorder::find(Time now, const Announcement& said, Track& track) {
         if (ballot.term > account.previous_term && ballot.term <= account.term()) account.ballots.push_back(ballot);
     }
     is_lost_new_ = true;
-    track = Track{.leader = account.leader, .term = account.term(), .token = account.token, .shards = track.shards};
+    track = Track{.leader = account.leader,
+                  .term = account.term(),
+                  .token = account.token,
+                  .shards = track.shards,
+                  .led_since = now};
     told_.push_back(std::move(account));
 }
 
@@ -328,15 +343,27 @@ std::optional<Cause> Recorder::absence_of(Time now, NodeId voter) const {
 
 std::vector<Account::Absence> Recorder::absent(Time now) const {
     std::vector<Account::Absence> absent;
-    for (const auto& [voter, sight] : voters_) {
+    for (const NodeId voter : counted_voters()) {
         if (const auto cause = absence_of(now, voter)) absent.push_back({voter, *cause});
     }
     return absent;
 }
 
 bool Recorder::hears_quorum(Time now) const {
-    const std::size_t voters = voters_.size() + 1;
+    const std::size_t voters = counted_voters().size();
     return voters - absent(now).size() > voters / 2;
+}
+
+void Recorder::add_to(Status& status, Time now) const {
+    for (ElectionStatus& election : status.elections) {
+        const auto found = tracks_.find(election.name);
+        if (found == tracks_.end()) continue;
+        const Track& track = found->second;
+        if (!track.loss && track.led_since) election.unchanged_for = now - *track.led_since;
+        if (!track.loss || track.loss->noticed == long_ago) continue;
+        election.unchanged_for = now - track.loss->noticed;
+        election.was_let_go = track.leader != nobody && is_planned(track.loss->account.cause);
+    }
 }
 
 std::vector<NodeId> Recorder::heard(Time now) const {

@@ -16,6 +16,7 @@
 #include "protocol/history/account.hpp"
 #include "protocol/history/session_witness.hpp"
 #include "protocol/setup.hpp"
+#include "protocol/status.hpp"
 
 namespace bellwether::protocol {
 
@@ -34,6 +35,8 @@ public:
     void see(Time now, const Event& event);
     void see(Time now, const Decision& decision);
     void see(Time now, const Announce& announce);
+    // The list by which this node goes. While the voters change, it is not that of the file.
+    void see_voters(const std::vector<NodeId>& listed);
     // This process did not run, until now.
     void see_pause(Time now, Duration span, Cause why) { pause_ = {now, span, why}; }
 
@@ -49,6 +52,9 @@ public:
         Time last_sign{};  // Of the last leader.
     };
     [[nodiscard]] std::optional<std::vector<Lost>> take_lost();
+
+    // Says of each election for how long it has been as it is.
+    void add_to(Status& status, Time now) const;
 
     // The voters that can be asked for their history now.
     [[nodiscard]] std::vector<NodeId> heard(Time now) const;
@@ -94,6 +100,7 @@ private:
         Token token{};  // The newest one of this term.
         std::optional<SessionWitness::End> session_end{};  // No other session was granted a token since.
         std::uint16_t shards{};  // As announced last.
+        std::optional<Time> led_since{};  // By `leader`, with `token`.
     };
 
     [[nodiscard]] std::optional<Cause> wish(Reason reason, const Track& track) const;
@@ -114,11 +121,13 @@ private:
     [[nodiscard]] std::vector<Account::Absence> absent(Time now) const;
     [[nodiscard]] bool hears_quorum(Time now) const;
 
+    [[nodiscard]] std::vector<NodeId> counted_voters() const { return listed_.empty() ? setup_.voters() : listed_; }
+
     void go_by(const Setup& setup);
 
     Setup setup_;
     Past past_;  // Without its accounts, which are in the tracks.
-    std::map<NodeId, Sight> voters_;  // The others.
+    std::map<NodeId, Sight> voters_;  // The others, of the file and of the list.
     bool has_returned_ = false;
     Pause pause_;
     SessionWitness sessions_;
@@ -126,6 +135,7 @@ private:
     std::vector<Account> told_;
     bool is_lost_new_ = false;  // What take_lost() returns.
     Condition condition_;  // Of this host, by its check.
+    std::vector<NodeId> listed_;  // Empty until the first heartbeat of this node.
 };
 
 }  // namespace bellwether::protocol

@@ -1,5 +1,7 @@
 #include "protocol/history/sentence.hpp"
 
+#include <algorithm>
+
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
@@ -57,15 +59,6 @@ std::string no_majority(const std::string& node, const std::vector<Fate>& lost) 
     return node + " lost its majority: " + all;
 }
 
-std::string failure_of(const std::string& job, const Circumstances& circumstances) {
-    using session::Failure;
-    if (circumstances.failure == Failure::out_of_memory) return "the kernel killed " + job + memory_ran_out;
-    if (circumstances.failure == Failure::stuck) return job + " was stuck: it gave no sign of life for too long";
-    std::string end = job + " ended with status " + std::to_string(circumstances.exit_status);
-    if (circumstances.failure != Failure::early) return end;
-    return end + ended_early + "; a service must stay in the foreground";
-}
-
 std::string cause(const Change& change, const Circumstances& circumstances) {
     const std::string& node = change.previous;
     const std::string later = ", and can say more when it is back";
@@ -77,8 +70,11 @@ std::string cause(const Change& change, const Circumstances& circumstances) {
         case Cause::transfer: return "a person or a script asked for this transfer";
         case Cause::drain: return node + " was drained";
         case Cause::removed: return node + " was removed from the voters";
-        case Cause::preempted:
-            return (change.leader.empty() ? "another node" : change.leader) + " has the higher priority";
+        case Cause::preempted: {
+            // For a shard, hosts of the same priority take turns (20.1).
+            const std::string better = change.leader.empty() ? "another node" : change.leader;
+            return change.shards == 0 ? better + " has the higher priority" : "this is part of the share of " + better;
+        }
         case Cause::health: {
             const std::string& failure = circumstances.previous.text;
             return node + " found itself unfit to lead" + (failure.empty() ? "" : ": " + failure);
@@ -88,7 +84,7 @@ std::string cause(const Change& change, const Circumstances& circumstances) {
         case Cause::lease_late:
             return "the job on " + node + " was killed, because its lease was not extended in time" +
                    (circumstances.daemon.cause == Cause::unknown ? "" : "; " + fate(circumstances.daemon));
-        case Cause::job_failed: return failure_of("the job on " + node, circumstances);
+        case Cause::job_failed: return failure_text(node, circumstances.failure, circumstances.exit_status);
         case Cause::session_silent: return process + " froze: it was silent for longer than session_timeout";
         case Cause::session_closed: return "the connection of " + process + " closed";
         case Cause::session_dismissed:
@@ -138,6 +134,19 @@ std::string sentence(const Change& change, const Circumstances& circumstances) {
     if (circumstances.is_being_elected) said += "; the next leader is being elected";
     for (const Fate& slow : circumstances.slow) said += "; " + slow.node + " campaigned, too, but " + fate(slow);
     return said;
+}
+
+std::string after_opening(const Change& change) {
+    return change.sentence.substr(std::min(opening(change, "").size(), change.sentence.size()));
+}
+
+std::string failure_text(const std::string& host, session::Failure failure, std::uint8_t exit_status) {
+    using session::Failure;
+    const std::string job = "the job on " + host;
+    if (failure == Failure::out_of_memory) return "the kernel killed " + job + memory_ran_out;
+    if (failure == Failure::stuck) return job + " was stuck: it gave no sign of life for too long";
+    std::string end = job + " ended with status " + std::to_string(exit_status);
+    return failure == Failure::early ? end + ended_early + "; a service must stay in the foreground" : end;
 }
 
 bool is_planned(Cause cause) {

@@ -34,11 +34,17 @@ struct Circumstances {
     std::uint8_t exit_status{};  // Of its job, if that has failed.
 };
 
-// Words by which a sentence tells how a job has failed. The findings choose their remedy by them.
+// Words by which a sentence tells how a job has failed. The command line of 0.3.0 chooses its remedy by them.
 inline constexpr const char* memory_ran_out = ", as memory had run out";
 inline constexpr const char* ended_early = " soon after its start, again and again";
 
 [[nodiscard]] std::string sentence(const Change& change, const Circumstances& circumstances);
+
+// The sentence of a change that has a leader, after its opening, which names the hosts.
+[[nodiscard]] std::string after_opening(const Change& change);
+
+// "the job on a ended with status 1"
+[[nodiscard]] std::string failure_text(const std::string& host, session::Failure failure, std::uint8_t exit_status);
 
 // Whether people or the configuration wanted the change: nothing is wrong then.
 [[nodiscard]] bool is_planned(Cause cause);

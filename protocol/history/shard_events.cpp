@@ -21,6 +21,8 @@ using ChangePlaces = std::vector<std::size_t>;
 
 // Between one change of an event and the next.
 constexpr std::uint64_t longest_pause_in_event_ms = 5000;
+constexpr std::uint64_t longest_pause_in_repetition_ms = 60'000;
+constexpr std::size_t fewest_in_repetition = 3;
 
 // A person moves each shard by a command of its own.
 bool stands_alone(const Change& change) {
@@ -78,14 +80,11 @@ std::string hosts_among(const std::vector<Change>& changes, std::string Change::
     return joined({names.begin(), names.end()});
 }
 
-// Only the opening of a sentence names the hosts (sentence.cpp). The gap or the cause follows it.
 void name_all_hosts(Change& summary, const std::vector<Change>& changes) {
     const std::string leaders = hosts_among(changes, &Change::leader);
     const std::string previous = hosts_among(changes, &Change::previous);
-    if (leaders == summary.leader && previous == summary.previous) return;
-    std::string& said = summary.sentence;
-    said.replace(0, std::min(said.find(" after "), said.find(':')),
-                 previous.empty() ? leaders + " lead" : leaders + " took over from " + previous);
+    if (summary.leader.empty() || (leaders == summary.leader && previous == summary.previous)) return;
+    summary.sentence = leaders + (previous.empty() ? " lead" : " took over from " + previous) + after_opening(summary);
     summary.leader = leaders;
     summary.previous = previous;
 }
@@ -106,6 +105,31 @@ ShardEvent event_at(const ChangePlaces& places, const std::vector<Change>& chang
     return event;
 }
 
+// Each process of a set ends alike, as far as other hosts know at first.
+bool may_be_repeated(const Change& change) {
+    return change.cause == Cause::job_failed || (change.cause == Cause::session_ended && change.shards != 0);
+}
+
+// The newest of them stands for all.
+ShardEvent repetition_of(const std::vector<const ShardEvent*>& events) {
+    ShardEvent all = *events.back();
+    std::set<ElectionName> elections;
+    all.changes.clear();
+    for (const ShardEvent* event : events) {
+        all.changes.insert(all.changes.end(), event->changes.begin(), event->changes.end());
+        for (const Change& change : event->changes) elections.insert(change.election);
+    }
+    const std::string set = set_of(all.summary);
+    all.label = elections.size() == 1 ? all.summary.election.str() : text(elections.size()) + " shards of " + set;
+    const std::uint64_t first_ms = std::min(all.summary.unix_ms, events.front()->changes.front().unix_ms);
+    all.repetition =
+        text(all.changes.size()) + " times in " + text(std::chrono::milliseconds{all.summary.unix_ms - first_ms});
+    all.summary.leader = hosts_among(all.changes, &Change::leader);
+    all.summary.previous = hosts_among(all.changes, &Change::previous);
+    all.summary.sentence = all.repetition + ", last: " + all.summary.sentence;
+    return all;
+}
+
 }  // namespace
 
 std::string set_of(const Change& change) {
@@ -117,6 +141,36 @@ std::vector<ShardEvent> events_of(const std::vector<Change>& changes) {
     std::vector<ShardEvent> events;
     for (const ChangePlaces& places : places_of_events(changes)) events.push_back(event_at(places, changes));
     return events;
+}
+
+std::vector<ShardEvent> with_repetitions_folded(const std::vector<ShardEvent>& events) {
+    std::vector<std::vector<const ShardEvent*>> runs;
+    std::map<std::pair<std::string, Cause>, std::size_t> open;
+    for (const ShardEvent& event : events) {
+        const Change& change = event.summary;
+        std::size_t run = runs.size();
+        if (may_be_repeated(change)) {
+            const std::string work = change.shards == 0 ? change.election.str() : set_of(change);
+            std::size_t& last = open.try_emplace({work, change.cause}, run).first->second;
+            if (last < run && runs[last].back()->summary.unix_ms + longest_pause_in_repetition_ms < change.unix_ms)
+                last = run;
+            run = last;
+        }
+        if (run == runs.size()) runs.emplace_back();
+        runs[run].push_back(&event);
+    }
+    std::map<const ShardEvent*, ShardEvent> by_place;
+    for (const auto& run : runs) {
+        if (run.size() >= fewest_in_repetition) {
+            by_place.emplace(run.back(), repetition_of(run));
+        } else {
+            for (const ShardEvent* event : run) by_place.emplace(event, *event);
+        }
+    }
+    std::vector<ShardEvent> folded;
+    folded.reserve(by_place.size());
+    for (auto& [place, event] : by_place) folded.push_back(std::move(event));
+    return folded;
 }
 
 void write_fields(MapWriter& map, const ShardEvent& event) {

@@ -18,6 +18,7 @@ struct ShardEvent {
     Change summary;
     std::string label;    // "4 shards of orders", or the election.
     std::size_t longest{};  // The place of that change among those that were given.
+    std::string repetition{};  // "37 times in 52 s", if it stands for several events.
 };
 
 // The set of which the election was a shard; "" if it was none.
@@ -25,6 +26,9 @@ struct ShardEvent {
 
 // Both are oldest first.
 [[nodiscard]] std::vector<ShardEvent> events_of(const std::vector<Change>& changes);
+
+// Work that fails again and again is one event, in the place of its last failure.
+[[nodiscard]] std::vector<ShardEvent> with_repetitions_folded(const std::vector<ShardEvent>& events);
 
 // As /mesh has it.
 void write_fields(MapWriter& map, const ShardEvent& event);

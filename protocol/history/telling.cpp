@@ -61,6 +61,8 @@ public:
         change.process_died = change.cause == Cause::session_ended && witness.process_died;
         if (change.gap && witness.session_silence) change.process_gap = *change.gap + *witness.session_silence;
         change.is_doubtful = change.cause == Cause::silent && !all.missing.empty() && setup_.voters().size() > 2;
+        change.failure = all.failure;
+        change.exit_status = all.exit_status;
         change.sentence = sentence(change, all);
         return change;
     }
@@ -223,6 +225,11 @@ std::vector<Change> tell_election(const Setup& setup, const Accounts& accounts) 
         if (account->leader != nobody) by_term[account->term()].push_back(account);
         if (account->previous != nobody) by_previous_term[account->previous_term].push_back(account);
         if (account->leader == nobody && account->node == setup.self) absence = account;
+    }
+    // Work may fail so soon that this node has never known its leader.
+    for (const Account* account : accounts) {
+        const bool has_failed = account->leader == nobody && account->session_end == Cause::job_failed;
+        if (has_failed && (absence == nullptr || absence->previous_term < account->previous_term)) absence = account;
     }
     for (const auto& [term, begins] : by_term) {
         const Account& best = **std::max_element(begins.begin(), begins.end(), [](const auto* a, const auto* b) {

@@ -148,6 +148,14 @@ bool Jobs::take(const Action& action) {
         hear_own(own->heartbeat);
     } else if (const auto* announce = std::get_if<Announce>(&action)) {
         const Announcement& said = announce->announcement;
+        // The end of a run is sent only to the nodes that its host hears.
+        const auto before = leading_.find(said.election);
+        if (before != leading_.end() && (said.leader_id == nobody || said.token != before->second) &&
+            !ledger_.of(said.election).empty()) {
+            last_run_left_at_ = now_.steady;
+            exchange_.refresh(now_.steady);
+            wake();
+        }
         if (said.leader_id == nobody) {
             leading_.erase(said.election);
         } else {

@@ -138,6 +138,7 @@ private:
     } own_;
     std::optional<RecordsCopied> copied_;  // As the state machine was told last.
     std::map<ElectionName, Token> leading_;  // As announced last.
+    Time last_run_left_at_ = long_ago;  // The leader of a job has gone then.
 
     Ledger ledger_;
     Exchange exchange_;

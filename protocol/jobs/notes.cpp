@@ -73,7 +73,8 @@ bool Jobs::knows_what_majority_knows(Time now) const {
     const auto informed = std::ranges::count_if(voters, [&](NodeId voter) {
         if (voter == self_.node) return !own_.has_new_state;
         const Exchange::Partner* partner = exchange_.find(voter, now);
-        return partner != nullptr && (!partner->keeps_jobs || partner->receipt.asked_at >= partner->heard_since);
+        return partner != nullptr &&
+               (!partner->keeps_jobs || partner->receipt.asked_at >= std::max(partner->heard_since, last_run_left_at_));
     });
     return static_cast<std::size_t>(informed) >= majority_of(voters.size());
 }
@@ -109,6 +110,10 @@ void Jobs::add_to(Status& status, Moment now) const {
         auto job = summarize(ledger_.of(election), leading(election), setup_, now.time_of_day, overdue_after);
         if (!job) continue;
         job->is_uncertain = is_uncertain;
+        // Of a leader that only others hear, the token is not known.
+        const ElectionStatus* led = status.find(election);
+        const bool is_unheard = led != nullptr && led->leader != nobody && led->token == Token{};
+        if (is_unheard && job->result == "unknown" && status.name_of(led->leader) == job->host) job->result = "running";
         if (!knows_callers) job->callers.clear();
         status.jobs.push_back(std::move(*job));
     }

@@ -2,6 +2,7 @@
 // docs/control.md explains the keys. Programs rely on them: add new ones, and rename none.
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <concepts>
 #include <string_view>
@@ -17,6 +18,10 @@ concept MaybeConst = std::same_as<std::remove_const_t<Given>, Type>;
 
 [[nodiscard]] inline std::string_view word_for(Candidacy candidacy) {
     return candidacy == Candidacy::node ? "node" : "session";
+}
+[[nodiscard]] inline std::string_view word_for(session::Failure failure) {
+    constexpr std::array<std::string_view, 4> words{"none", "early", "out_of_memory", "stuck"};
+    return words.at(static_cast<std::size_t>(failure));
 }
 [[nodiscard]] std::string_view word_for(auto value) { return to_string(value); }
 
@@ -89,6 +94,13 @@ void status_fields(auto& map, MaybeConst<ElectionStatus> auto& election) {
     map.field("shards", election.shards);
     map.field("waits_for_count", election.waits_for_count);
     map.field("standing_back", election.standing_back);
+    map.field("set", election.set);
+    map.field("shard", election.shard);
+    map.field("declared", election.is_declared);
+    map.time("unchanged_for_ms", election.unchanged_for, 1ms);
+    map.field("let_go", election.was_let_go);
+    map.field("retried", election.is_retried);
+    map.field("keeps_failing", election.keeps_failing);
 }
 
 void status_fields(auto& map, MaybeConst<PeerStatus> auto& peer) {
@@ -124,6 +136,8 @@ void status_fields(auto& map, MaybeConst<PeerStatus> auto& peer) {
     status_fields(map, peer.report);
     map.field("crashes", peer.crashes);
     map.field("unix_s", peer.unix_s);
+    map.word("link_fault", peer.link_fault, LinkFault::other_mode);
+    map.field("unlisted", peer.is_unlisted);
 }
 
 void status_fields(auto& map, MaybeConst<ShardSet::Waiting> auto& waiting) {
@@ -136,6 +150,8 @@ void status_fields(auto& map, MaybeConst<ShardSet> auto& set) {
     map.field("shards", set.shards);
     map.nodes("owners", set.owners);
     map.parts("waiting", set.waiting);
+    map.nodes("hosts", set.hosts);
+    map.field("taken", set.taken);
 }
 
 void status_fields(auto& map, MaybeConst<Loss> auto& loss) {
@@ -144,6 +160,10 @@ void status_fields(auto& map, MaybeConst<Loss> auto& loss) {
     map.field("times", loss.times);
     map.time("ago_ms", loss.ago, 1ms);
     map.field("sentence", loss.sentence);
+    map.field("hosts", loss.hosts);
+    map.time("gap_ms", loss.gap, 1ms);
+    map.word("failure", loss.failure, session::Failure::stuck);
+    map.field("exit_status", loss.exit_status);
 }
 
 void status_fields(auto& map, MaybeConst<JobStatus> auto& job) {

@@ -87,6 +87,7 @@ Findings findings(const Status& status, const std::vector<const Status*>& others
     Findings found;
     look_at_safety(found, status);
     look_at_own_name(found, status);
+    look_at_shard_names(found, status);
     look_at_leaders(found, status);
     look_at_voters(found, status);
     look_at_peers(found, status);
@@ -108,6 +109,7 @@ Findings findings(const Status& status, const std::vector<const Status*>& others
     look_at_services(found, status);
     look_at_losses(found, status);
     look_at_schedules(found, status);
+    look_at_spelling(found, status);
     look_at_successors(found, status);
     look_at_waits(found, status);
     look_at_heartbeat(found, status);

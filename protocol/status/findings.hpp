@@ -14,12 +14,6 @@
 
 namespace bellwether::protocol {
 
-// Hindrances of a peer whose daemon runs: its file lacks the key of this node; this file lacks its key; it hangs.
-inline constexpr const char* refuses_own_key = "refuses the key of this node";
-inline constexpr const char* has_wrong_key =
-    "wrong key: its secret key does not belong to its public_key in the configuration";
-inline constexpr const char* does_not_answer = "takes connections and does not answer: its daemon hangs or was stopped";
-
 [[nodiscard]] std::string_view to_string(Severity severity);
 
 struct Finding {

@@ -89,7 +89,7 @@ Finding without_leader(const Status& status, const ElectionGroup& group) {
     const std::string lack = group.label + (group.elections.size() == 1 ? " has" : " have") + " no leader";
     if (!status.has_applicant(election)) {
         return {"no_process", lack + ": it is required, and no process is a candidate",
-                "start the service; `bellwether why --election " + election.name.str() + "` says how it ended"};
+                remedy_for_gone(status, group, "start the service")};
     }
     if (election.candidates.empty() && !status.is_of_first_release) {
         return {"no_candidate", lack + ", as no node may lead: " + excuses(status, election),
@@ -133,25 +133,36 @@ void look_at_leaders(Findings& found, const Status& status) {
         return;
     }
     std::vector<ElectionName> leaderless;
+    std::vector<ElectionName> let_go;
     for (const ElectionStatus& election : status.elections) {
-        if (status.lacks_leader(election)) leaderless.push_back(election.name);
+        if (!status.lacks_leader(election) || election.is_retried) continue;  // Its failures are the finding.
+        (has_just_been_let_go(election) ? let_go : leaderless).push_back(election.name);
     }
     std::ranges::copy(never_begun(status), std::back_inserter(leaderless));
-    for (const ElectionGroup& group : status.grouped(leaderless)) found.push_back(without_leader(status, group));
+    for (const ElectionGroup& group : status.grouped(leaderless))
+        found.push_back(without_leader(status, group).of(group.elections));
+    if (let_go.empty()) return;
+    found.push_back(
+        Finding{"handing_over", "the leader of " + status.label_of(let_go) + " has just let go"}.of(let_go));
 }
 
 // Elections that only one node may lead. If the majority is at risk, other findings say why.
 void look_at_successors(Findings& found, const Status& status) {
     const auto forecast = forecast_of(status);
     if (!forecast) return;
-    std::set<std::string> scheduled;
+    // Scheduled jobs, work whose candidates come and go, and work that must not spread.
+    std::set<std::string> exempt;
     for (const ElectionStatus& election : status.elections) {
-        if (status.is_scheduled(election)) scheduled.insert(election.name.str());
+        if (status.is_scheduled(election) || election.is_retried) exempt.insert(election.name.str());
+    }
+    for (const Finding& finding : found) {
+        if (finding.code != "name_misspelt") continue;
+        for (const ElectionName& name : finding.elections) exempt.insert(name.str());
     }
     for (const HostDeath& death : forecast->deaths) {
         std::vector<ElectionName> elections;
         for (const Succession& change : death.changes) {
-            if (scheduled.contains(change.election)) continue;
+            if (exempt.contains(change.election)) continue;
             if (death.has_quorum && change.next.empty())
                 elections.push_back(ElectionName::parse(change.election).value_or(ElectionName{}));
         }
@@ -164,37 +175,20 @@ void look_at_successors(Findings& found, const Status& status) {
 void look_at_waits(Findings& found, const Status& status) {
     std::map<NodeId, std::vector<ElectionName>> waits;
     for (const ElectionStatus& election : status.elections) {
-        if (election.waiting_node != nobody) waits[election.waiting_node].push_back(election.name);
-        if (!election.standing_back.empty()) found.push_back(standing_back(status, election));
+        if (!election.standing_back.empty() && !election.keeps_failing)
+            found.push_back(standing_back(status, election));
+        // It would do harm to send work back to a host on which it fails.
+        if (election.waiting_node == nobody || has_failed_lately(status, election.name)) continue;
+        waits[election.waiting_node].push_back(election.name);
     }
     for (const auto& [id, names] : waits) {
         for (const auto& [label, elections] : status.grouped(names)) {
             const ElectionStatus& first = *status.find(elections.front());
-            found.push_back(
-                {"preemption_waits",
-                 status.name_of(id) + " has lost the lead before, so it waits" + for_more(first.preemption_wait) +
-                     " before it takes over " + label,
-                 "`bellwether transfer " + status.name_of(id) + " --election " + first.name.str() + "` ends the wait"});
-        }
-    }
-}
-
-void look_at_shard_counts(Findings& found, const Status& status) {
-    const auto as = [](std::uint16_t shards) {
-        return shards == 0 ? "without shards" : "as " + amount(shards, "shard");
-    };
-    for (const ShardSet& set : status.shard_sets) {
-        std::map<std::uint16_t, std::set<std::string>> hosts;
-        for (const ShardSet::Waiting& each : set.waiting) hosts[each.shards].insert(status.name_of(each.node));
-        const ElectionStatus* whole = status.find(set.name);
-        const bool is_whole = whole != nullptr && whole->leader != nobody;
-        for (const auto& [shards, names] : hosts) {
-            const bool is_known = is_whole || shards != set.shards;
-            found.push_back(
-                {"shard_counts_differ",
-                 set.name.str() + " is led " + (is_known ? as(is_whole ? 0 : set.shards) : "with another count") +
-                     ", so it does not start " + as(shards) + " on " + joined({names.begin(), names.end()}),
-                 "give all hosts the same count; the new one begins a lease after the old one has stopped"});
+            found.push_back({"preemption_waits",
+                             status.name_of(id) + " has lost the lead before, so it waits" +
+                                 for_more(first.preemption_wait) + " before it takes over " + label,
+                             "`bellwether transfer " + status.name_of(id) + " --election " + first.name.str() +
+                                 "` ends the wait" + (elections.size() == 1 ? "" : " for one shard")});
         }
     }
 }

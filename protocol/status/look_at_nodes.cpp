@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -23,17 +24,20 @@ std::string remedy_for_running(const Status& status, const PeerStatus& peer) {
         return "write the present public_key of " + name +
                " into the file of all hosts, and run `bellwether reload` on each";
     };
-    if (peer.hindrance == has_wrong_key) return publish_key_of(peer.name) + "; or give it its old secret key back";
-    if (peer.hindrance == refuses_own_key) return publish_key_of(status.name);
-    if (peer.hindrance == does_not_answer) return "let the daemon of " + peer.name + " go on, or restart it";
-    return peer.hindrance.ends_with(" only") ? "give all hosts the same security.mode, and restart what differs" : "";
+    switch (peer.link_fault) {
+        case LinkFault::wrong_key: return publish_key_of(peer.name) + "; or give it its old secret key back";
+        case LinkFault::refuses_key: return publish_key_of(status.name);
+        case LinkFault::hangs: return "let the daemon of " + peer.name + " go on, or restart it";
+        case LinkFault::other_mode: return "give all hosts the same security.mode, and restart what differs";
+        default: return "";
+    }
 }
 
 // A host that is up refuses the connection if its daemon does not run.
 std::string remedy_for_silent(const Status& status, const PeerStatus& peer, bool runs) {
-    if (peer.hindrance.ends_with("cannot be resolved")) return "make that name resolve again, in DNS or /etc/hosts";
+    if (peer.link_fault == LinkFault::unresolved) return "make that name resolve again, in DNS or /etc/hosts";
     if (runs) return "repair the connection from " + status.name + " to " + peer.name;
-    if (peer.hindrance.ends_with("no answer") && !peer.leaving) {
+    if (peer.link_fault == LinkFault::no_answer && !peer.leaving) {
         return "see that the host of " + peer.name + " is up, and that no firewall closes its two ports";
     }
     return "start the daemon of " + peer.name + ", or repair the connection to it";
@@ -171,16 +175,22 @@ void look_at_own_name(Findings& found, const Status& status) {
 void look_at_voters(Findings& found, const Status& status) {
     if (status.change.empty()) return;
     found.push_back({"voters_change", "the voters change: " + status.change});
-    std::vector<std::string> unknown = status.names_of(status.voter_list);
-    std::erase_if(unknown,
-                  [](const std::string& voter) { return !voter.starts_with("node "); });  // No name has a blank.
+    std::vector<std::string> unknown;
+    for (const PeerStatus& peer : status.peers) {
+        if (peer.is_unlisted && std::ranges::count(status.voter_list, peer.id) > 0) unknown.push_back(peer.name);
+    }
     if (unknown.empty()) return;
     found.push_back({"file_lacks_voters", "the configuration of " + status.name + " lacks voters of the mesh",
                      "write " + joined(unknown) + " into it with role = \"observer\", until the change is done"});
 }
 
+// The one that fell silent last is the news, so it comes first.
 void look_at_peers(Findings& found, const Status& status) {
-    for (const PeerStatus& peer : status.peers) look_at_peer(found, status, peer);
+    std::vector<std::reference_wrapper<const PeerStatus>> peers{status.peers.begin(), status.peers.end()};
+    std::ranges::stable_sort(peers, {}, [&](const PeerStatus& peer) {
+        return status.hears(peer) ? Duration::max() : peer.heard_ago.value_or(Duration::max());
+    });
+    for (const PeerStatus& peer : peers) look_at_peer(found, status, peer);
 }
 
 void look_at_self(Findings& found, const Status& status) {

@@ -35,7 +35,7 @@ bool shuts_majority_out(const Status& status, const PeerStatus& peer) {
     const bool is_heard = status.hears(peer) || std::ranges::any_of(status.peers, [&](const PeerStatus& other) {
                               return status.hears(other) && other.acknowledges(peer.id);
                           });
-    return peer.voter && peer.hindrance == refuses_own_key && !is_heard && status.voter &&
+    return peer.voter && peer.link_fault == LinkFault::refuses_key && !is_heard && status.voter &&
            status.linked >= status.quorum;
 }
 

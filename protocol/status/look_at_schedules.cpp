@@ -1,4 +1,5 @@
 #include <chrono>
+#include <cstdint>
 #include <span>
 #include <string>
 
@@ -9,21 +10,32 @@
 namespace bellwether::protocol {
 namespace {
 
+// `--again` repeats the last slot that was run or missed, whatever became of it. A plain call runs the present one.
+enum class MakeUp : std::uint8_t { not_now, again, present_slot };
+
 // A node that cannot ask the others does not know whether one of them has run the job.
-Finding of_job(const JobStatus& job, FindingCode code, const std::string& sentence, const std::string& first_step) {
+Finding of_job(const JobStatus& job, FindingCode code, const std::string& sentence, const std::string& first_step,
+               MakeUp how = MakeUp::again) {
     Finding finding{code, sentence, first_step};
     if (finding.code != "last_run_failed") finding.election = job.election.str();
     if (job.is_uncertain) {
         finding.sentence += " (as far as this node knows: it cannot ask a majority)";
         finding.remedy = "look again when there is a majority: another host may have done the work";
-    } else if (job.period_s != 0) {
+    } else if (job.period_s != 0 && how != MakeUp::not_now) {
         finding.remedy += "; to make up for it now: `bellwether run --election " + job.election.str() + " --once-per " +
-                          jobs::period_text(std::chrono::seconds{job.period_s}) + " --again -- COMMAND`";
+                          jobs::period_text(std::chrono::seconds{job.period_s}) +
+                          (how == MakeUp::again ? " --again" : "") + " -- COMMAND`";
     }
     return finding;
 }
 
-// An observer learns of an end only after some seconds.
+// What is due is the present slot, and a success is never repeated.
+MakeUp make_up_for_overdue(const Status& status, const JobStatus& job) {
+    if (status.unix_s >= job.slot + job.period_s) return MakeUp::present_slot;
+    return job.result == "succeeded" ? MakeUp::not_now : MakeUp::again;
+}
+
+// An observer learns of an end only after some seconds, and a node that cannot ask the others may never.
 void look_at_last_run(Findings& found, const Status& status, const JobStatus& job) {
     const auto add = [&](const std::string& how, const std::string& first_step) {
         found.push_back(of_job(job, "last_run_failed",
@@ -35,13 +47,12 @@ void look_at_last_run(Findings& found, const Status& status, const JobStatus& jo
     if (job.was_stuck) return add(" was stuck", "its output shows where it hung");
     if (job.result == "failed") add(" ended with status " + std::to_string(job.exit_status), "its output says why");
     if (job.result == "interrupted") add(" was interrupted", look_there);
-    if (!status.voter) return;
-    if (job.result == "unknown")
-        add(job.is_uncertain ? " has no known end" : " has lost its process or daemon", look_there);
+    if (!status.voter || job.is_uncertain) return;
+    if (job.result == "unknown") add(" has lost its process or daemon", look_there);
     if (job.result == "claimed") add(" was claimed, and is not known to have started", look_there);
 }
 
-void look_at_due_runs(Findings& found, const JobStatus& job) {
+void look_at_due_runs(Findings& found, const Status& status, const JobStatus& job) {
     const std::string name = job.election.str();
     if (job.missed_slot != 0) {
         const std::string first_step =
@@ -58,7 +69,8 @@ void look_at_due_runs(Findings& found, const JobStatus& job) {
     found.push_back(of_job(job, "job_overdue",
                            "the job " + name + " is overdue: it" + lack +
                                (runs ? ", and its run of " + job.slot_text + " goes on on " + job.host : ""),
-                           runs ? "end that run if it hangs" : "see that cron or the timer runs, and calls the job"));
+                           runs ? "end that run if it hangs" : "see that cron or the timer runs, and calls the job",
+                           make_up_for_overdue(status, job)));
 }
 
 bool delays_handover(const Status& status, const JobStatus& job) {
@@ -90,7 +102,7 @@ void look_at_schedules(Findings& found, const Status& status) {
     for (const JobStatus& job : status.jobs) {
         const std::size_t before = found.size();
         look_at_last_run(found, status, job);
-        if (knows_what_is_due) look_at_due_runs(found, job);
+        if (knows_what_is_due) look_at_due_runs(found, status, job);
         look_at_callers(found, status, job);
         if (delays_handover(status, job)) {
             found.push_back(

@@ -5,6 +5,7 @@
 #include "protocol/history/sentence.hpp"
 #include "protocol/status/looks.hpp"
 #include "protocol/status/losses.hpp"
+#include "protocol/status/sets.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
@@ -28,23 +29,60 @@ bool is_plain_failover(const Status& status, const Loss& loss) {
            });
 }
 
-// A program that is killed, or that goes into the background, prints no reason.
-std::string remedy_for_failure(const Loss& loss) {
-    if (loss.sentence.find(memory_ran_out) != std::string::npos) return "give it more memory";
-    if (loss.sentence.find(ended_early) != std::string::npos) {
-        return "start the program with its option for the foreground; for one that is meant to end, use --once-per";
-    }
-    return "the output of the job on that host says why";
+// A service manager is there for one crash. It needs a person if the work does not come back, or if the host has to
+// wait so long that it must have failed before.
+bool has_healed_at_once(const Status& status, const Loss& loss) {
+    const auto is_back = [&](const ElectionName& name) {
+        const ElectionStatus* election = status.find(name);
+        if (election == nullptr || (election->leader == nobody && election->service == Service::no)) return false;
+        return election->waiting_node == nobody || loss.ago + election->preemption_wait < 1min;
+    };
+    return loss.times == 1 && loss.failure == session::Failure::none && loss.gap < brief_gap &&
+           std::ranges::all_of(loss.elections, is_back);
 }
 
-// `run --restart` is no candidate while it pauses after a failure, so it may still be there.
-std::string remedy_for_gone(const Status& status, const ElectionName& service) {
-    const bool has_failed = std::ranges::any_of(status.losses, [&](const Loss& loss) {
-        return loss.kind == LossKind::job_failed && std::ranges::count(loss.elections, service) > 0;
+Severity severity_of(const Status& status, const Loss& loss) {
+    const bool stops_required_work = std::ranges::any_of(loss.elections, [&](const ElectionName& name) {
+        const ElectionStatus* election = status.find(name);
+        return election != nullptr && election->required && election->keeps_failing;
     });
-    const std::string step =
-        has_failed ? "repair what makes it fail, and start it again where its `run` has ended" : "start it again";
-    return step + "; `bellwether why --election " + service.str() + "` says how it ended";
+    const auto unless = [](bool is_harmless) { return is_harmless ? Severity::info : Severity::warning; };
+    switch (loss.kind) {
+        case LossKind::job_failed:
+            return stops_required_work && loss.times > 1 ? Severity::critical
+                                                         : unless(has_healed_at_once(status, loss));
+        case LossKind::job_died:  // A deployment may end one or two like that.
+            return stops_required_work && loss.times > 2 ? Severity::critical : unless(loss.times < 3);
+        case LossKind::leader_died: return unless(is_plain_failover(status, loss));
+        default: return Severity::warning;
+    }
+}
+
+// A program that is killed, hangs or goes into the background prints no reason.
+std::string remedy_for_failure(const Loss& loss, const std::string& hosts) {
+    switch (loss.failure) {
+        case session::Failure::out_of_memory: return "give it more memory";
+        case session::Failure::early:
+            return "start the program with its option for the foreground; for one that is meant to end, use --once-per";
+        case session::Failure::stuck:
+            return "find out on " + hosts +
+                   " what it waits for; if it was only slow, raise --stuck-after or stuck_after";
+        case session::Failure::none: break;
+    }
+    return "the output of the job on " + hosts + " says why";
+}
+
+// Daemons up to 0.3.0 do not name the hosts, and have only the sentence of the history.
+Finding failed_job(const Loss& loss, const std::string& which, const std::string& when) {
+    std::vector<std::string> sorted = loss.hosts;
+    std::ranges::sort(sorted);
+    const std::string hosts = sorted.empty() ? "that host" : joined(sorted);
+    const std::string end =
+        sorted.empty() ? loss.sentence : failure_text(loss.hosts.front(), loss.failure, loss.exit_status);
+    const std::string where = loss.times == 1 || sorted.empty() ? ""
+                              : sorted.size() == 1              ? "; it failed only there"
+                                                                : "; it failed on " + hosts;
+    return {"job_failed", "the job of " + which + " failed " + when + end + where, remedy_for_failure(loss, hosts)};
 }
 
 Finding finding_of(const Status& status, const Loss& loss) {
@@ -52,26 +90,23 @@ Finding finding_of(const Status& status, const Loss& loss) {
     std::sort(names.begin(), names.end());
     const std::string which = status.label_of(names);
     const std::string often = loss.times == 1 ? "" : text(loss.times) + " times in " + text(loss_memory) + ", last ";
-    const std::string when = often + text(loss.ago) + " ago: " + loss.sentence;
+    const std::string when = often + text(loss.ago) + " ago: ";
+    const std::string how = when + loss.sentence;
     const std::string steadier =
         "if this happens again, take load off the host, repair the network, or raise timing.lease";
     switch (loss.kind) {
-        case LossKind::job_killed: return {"job_killed", "the job of " + which + " was killed " + when, steadier};
+        case LossKind::job_killed: return {"job_killed", "the job of " + which + " was killed " + how, steadier};
         case LossKind::job_froze:
-            return {"job_froze", "the job of " + which + " froze " + when,
+            return {"job_froze", "the job of " + which + " froze " + how,
                     "find out what has stopped or blocked that process"};
-        case LossKind::job_failed:
-            return {"job_failed", "the job of " + which + " failed " + when, remedy_for_failure(loss)};
-        case LossKind::job_died:  // A deployment may end one or two like that.
-            return Finding{"job_died", "the job of " + which + " died " + when,
-                           "the log of that process, or of the kernel, says why"}
-                .as(loss.times < 3 ? Severity::info : Severity::warning);
-        case LossKind::lease_lost:
-            return {"lease_lost", "the leader of " + which + " lost its lease " + when, steadier};
+        case LossKind::job_failed: return failed_job(loss, label_with_numbers(status, names), when);
+        case LossKind::job_died:
+            return {"job_died", "the job of " + which + " died " + how,
+                    "the log of that process, or of the kernel, says why"};
+        case LossKind::lease_lost: return {"lease_lost", "the leader of " + which + " lost its lease " + how, steadier};
         case LossKind::leader_died: break;
     }
-    return Finding{"leader_died", "the leader of " + which + " died " + when, "the logs of that host say why"}.as(
-        is_plain_failover(status, loss) ? Severity::info : Severity::warning);
+    return {"leader_died", "the leader of " + which + " died " + how, "the logs of that host say why"};
 }
 
 // The finding on the last run of a scheduled job ends with its next success, and not minutes later.
@@ -84,23 +119,49 @@ bool is_told_by_last_runs(const Status& status, const Loss& loss) {
 
 }  // namespace
 
+// Without a candidate, only a service can be expected to come back.
+bool has_just_been_let_go(const ElectionStatus& election) {
+    return election.was_let_go && election.unchanged_for.value_or(brief_gap) < brief_gap &&
+           (!election.candidates.empty() || (election.service == Service::wanted && election.sessions == 0));
+}
+
+bool has_failed_lately(const Status& status, const ElectionName& election) {
+    return std::ranges::any_of(status.losses, [&](const Loss& loss) {
+        return loss.kind == LossKind::job_failed && std::ranges::count(loss.elections, election) > 0;
+    });
+}
+
+std::string remedy_for_gone(const Status& status, const ElectionGroup& service, const std::string& start) {
+    const ElectionName& first = service.elections.front();
+    const std::string step = has_failed_lately(status, first)
+                                 ? "repair what makes it fail, and start it again where its `run` has ended"
+                                 : start;
+    const ElectionName& name = service.elections.size() == 1 ? first : status.set_of(first)->name;
+    return step + "; `bellwether why --election " + name.str() + "` says how it ended";
+}
+
 // Without a majority there are no leaders at all, and a required election has a critical finding.
 void look_at_services(Findings& found, const Status& status) {
     if (status.voters_up() < status.quorum) return;
     std::vector<ElectionName> idle;
     for (const ElectionStatus& election : status.elections) {
-        if (election.service != Service::no && status.is_idle(election)) idle.push_back(election.name);
+        const bool may_come_back = election.is_retried || has_just_been_let_go(election);
+        if (election.service != Service::no && status.is_idle(election) && !may_come_back)
+            idle.push_back(election.name);
     }
-    for (const auto& [label, elections] : status.grouped(idle)) {
-        const ElectionStatus& first = *status.find(elections.front());
-        const std::string lack = (elections.size() == 1 ? "the service " : "the service of ") + label + " runs nowhere";
+    for (const ElectionGroup& service : status.grouped(idle)) {
+        const ElectionStatus& first = *status.find(service.elections.front());
+        const std::string lack =
+            (service.elections.size() == 1 ? "the service " : "the service of ") + service.label + " runs nowhere";
         if (first.service == Service::stopped) {
             found.push_back({"service_stopped", lack + ": its last process was stopped in order",
                              "start it again; if it is retired, this ends after " + text(forget_after)});
         } else {
-            found.push_back({"service_gone", lack + ": its last process is gone", remedy_for_gone(status, first.name)});
+            found.push_back({"service_gone", lack + ": its last process is gone",
+                             remedy_for_gone(status, service, "start it again")});
         }
-        found.back().election = first.name.str();
+        found.back().elections = service.elections;
+        found.back().election = first.set.empty() ? first.name.str() : first.set;
     }
 }
 
@@ -121,7 +182,8 @@ void look_at_job_checks(Findings& found, const Status& status) {
 
 void look_at_losses(Findings& found, const Status& status) {
     for (const Loss& loss : status.losses) {
-        if (!is_told_by_last_runs(status, loss)) found.push_back(finding_of(status, loss).of(loss.elections));
+        if (is_told_by_last_runs(status, loss)) continue;
+        found.push_back(finding_of(status, loss).of(loss.elections).as(severity_of(status, loss)));
     }
 }
 

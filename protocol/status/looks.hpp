@@ -9,13 +9,20 @@ namespace bellwether::protocol {
 // look_at_elections.cpp: whether each election has one leader, and a successor.
 void look_at_leaders(Findings& found, const Status& status);
 void look_at_successors(Findings& found, const Status& status);
-void look_at_shard_counts(Findings& found, const Status& status);
 void look_at_waits(Findings& found, const Status& status);
+
+// look_at_names.cpp: whether all hosts mean the same work by a name.
+void look_at_shard_names(Findings& found, const Status& status);
+void look_at_shard_counts(Findings& found, const Status& status);
+void look_at_spelling(Findings& found, const Status& status);  // Also corrects the findings that follow from a slip.
 
 // look_at_work.cpp: whether the leaders get their work done.
 void look_at_services(Findings& found, const Status& status);
 void look_at_job_checks(Findings& found, const Status& status);
 void look_at_losses(Findings& found, const Status& status);
+[[nodiscard]] bool has_just_been_let_go(const ElectionStatus& election);
+[[nodiscard]] bool has_failed_lately(const Status& status, const ElectionName& election);
+[[nodiscard]] std::string remedy_for_gone(const Status& status, const ElectionGroup& service, const std::string& start);
 
 // look_at_schedules.cpp: whether scheduled jobs run when they are due.
 void look_at_schedules(Findings& found, const Status& status);

@@ -11,9 +11,17 @@ namespace bellwether::protocol {
 
 inline constexpr Duration loss_memory = 5min;
 
-[[nodiscard]] bool is_recent_loss(const Change& change, std::uint64_t unix_ms);
+// A hand-over or a restart that works is over sooner. A shard may wait 2 s for its first choice.
+inline constexpr Duration brief_gap = 4s;
 
-// `changes` begin with the newest. `unix_ms` is the time of day.
-[[nodiscard]] std::vector<Loss> recent_losses(const std::vector<Change>& changes, std::uint64_t unix_ms);
+// All lists of changes begin with the newest. `unix_ms` is the time of day.
+
+// The losses among `changes`, and those of `kept` that `changes` do not tell anew. Of very many, each election keeps
+// its last ones.
+[[nodiscard]] std::vector<Change> losses_to_keep(const std::vector<Change>& changes, const std::vector<Change>& kept,
+                                                 std::uint64_t unix_ms);
+
+// Sets Status::losses, and says of each election whether its work is retried or keeps failing.
+void add_losses(Status& status, const std::vector<Change>& changes, std::uint64_t unix_ms);
 
 }  // namespace bellwether::protocol

@@ -7,6 +7,7 @@
 
 #include "protocol/status/codec.hpp"
 #include "protocol/status/fields.hpp"
+#include "protocol/status/older_daemons.hpp"
 #include "protocol/wire/msgpack_reader.hpp"
 
 namespace bellwether::protocol {
@@ -147,10 +148,7 @@ std::optional<Status> decode_status(std::span<const std::byte> frame) {
     Status status;
     status_fields(map, status);
     status.is_of_first_release = map.at("health").as_text().empty();
-    // It does not say where nodes are the candidates, so a leader is missed only where a process waits.
-    if (status.is_of_first_release) {
-        for (ElectionStatus& election : status.elections) election.candidate = Candidacy::session;
-    }
+    complete_older_status(status);
     return status;
 }
 

@@ -157,7 +157,8 @@ class Interruptions(System):
 
 
 class Failures(System):
-    @fault("job_failed", "the job of indexer failed .*the job on a ended with status 137", *OUTPUT)
+    @fault("job_failed", "the job of indexer failed .*the job on a ended with status 137", OUTPUT[0],
+           severity="info")
     def test_it_is_killed_and_runs_again(stage, a, b, c):
         stage.service.working(after=stage.kill_indexer())
         yield

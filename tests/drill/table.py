@@ -11,7 +11,7 @@ from drill.prometheus import OF_A_BUSY_MACHINE, alerts_if_it_lasts, scrape
 from drill.stage import Stage, eventually
 
 EXIT_STATUS = {"info": 0, "warning": 1, "critical": 2}
-HEADLINES = ["demo is well", "demo is degraded", "demo (lacks a leader|is in danger)"]
+HEADLINES = ["demo is well", "demo is degraded", "demo (lacks a leader|is in danger|has work that is not done)"]
 FROM_THE_HISTORY = {"job_killed", "job_froze", "job_failed", "job_died", "lease_lost", "leader_died"}
 
 
@@ -25,6 +25,7 @@ class Row:
     why: str = ""  # A pattern for the first line of `why`.
     election: str = "default"  # That of which `why` is asked.
     asked: str = ""  # The nodes that can know, if not all that run.
+    follows: str = ""  # A pattern for the finding that `status --check` gives instead, as it is the cause.
     minutes: int = 20  # The alert fires within this time.
     stage: dict = field(default_factory=dict)  # The arguments of Stage.
 
@@ -92,8 +93,8 @@ def status_agrees(node, row):
     assert text.count("\n- ") == len(found) and all(each["remedy"] in text for each in named), text
     line = node.cli("status", "--check", status=exit_status).text
     if exit_status:
-        for said in (line, node.cli("forecast", status=None).text):
-            assert re.search(row.cause, said), said
+        assert re.search(row.follows + r".*; \d+ more finding" if row.follows else row.cause, line), line
+        assert re.search(row.cause, said := node.cli("forecast", status=None).text), said
     return remedy
 
 

@@ -122,6 +122,31 @@ tests:
         exp_samples:
           - {labels: '{alertname="BellwetherNoLeader"}', value: 1}
 
+  - name: A set of shards is one election
+    interval: 1m
+    input_series:
+      - {series: 'bellwether_shard_info{job="demo", instance="a", election="orders-0", set="orders", shard="0"}', values: '1x20'}
+      - {series: 'bellwether_is_leader{job="demo", instance="a", election="orders-0"}', values: '0x20'}
+      - {series: 'bellwether_lacks_leader{job="demo", instance="a", election="orders-0"}', values: '1x20'}
+      - {series: 'bellwether_leader_changes_total{job="demo", instance="a", election="orders-0", reason="elected"}', values: '0+1x20'}
+      - {series: 'bellwether_shard_info{job="demo", instance="a", election="orders-1", set="orders", shard="1"}', values: '1x20'}
+      - {series: 'bellwether_is_leader{job="demo", instance="a", election="orders-1"}', values: '0x20'}
+      - {series: 'bellwether_lacks_leader{job="demo", instance="a", election="orders-1"}', values: '1x20'}
+      - {series: 'bellwether_leader_changes_total{job="demo", instance="a", election="orders-1", reason="elected"}', values: '0+1x20'}
+      - {series: 'bellwether_shard_info{job="demo", instance="a", election="failing-0", set="failing", shard="0"}', values: '1x20'}
+      - {series: 'bellwether_is_leader{job="demo", instance="a", election="failing-0"}', values: '0x20'}
+      - {series: 'bellwether_lacks_leader{job="demo", instance="a", election="failing-0"}', values: '1x20'}
+      - {series: 'bellwether_leader_changes_total{job="demo", instance="a", election="failing-0", reason="elected"}', values: '0+1x20'}
+      - {series: 'bellwether_work_fails{job="demo", instance="a", election="failing-0"}', values: '1x20'}
+      - {series: 'bellwether_is_leader{job="demo", instance="of-0.2.0", election="failing"}', values: '0x20'}
+      - {series: 'bellwether_lacks_leader{job="demo", instance="of-0.2.0", election="failing"}', values: '1x20'}
+    promql_expr_test:
+      - expr: count by (alertname, election) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="BellwetherNoLeader", election="orders"}', value: 1}
+          - {labels: '{alertname="BellwetherLeaderKeepsChanging", election="orders"}', value: 1}
+
   - name: Findings
     interval: 1m
     input_series:

@@ -184,7 +184,8 @@ class Shards(_Page):
         until(lambda: "orders  12 shards  a 4, b 4, c 4" in b.cli("status", status=None).text, "status has the shares")
         self.assertEqual(b.cli("status", "--election", "orders").text.count("\norders-"), 12)
         self.assertIn("shares of orders: b 6, c 6", b.cli("forecast", "--election", "orders").text)
-        for command in (["why"], ["transfer", "c"]):
+        self.assertRegex(b.cli("why", "--election", "orders").text, r"^(\d+ shards of orders|orders-\d+): ")
+        for command in (["why", "1"], ["transfer", "c"]):
             self.assertIn("as in --election orders-0", b.cli(*command, "--election", "orders", status=1).text)
         origin = f"http://127.0.0.1:{b.http_port}/"
         self.browser.look(360)

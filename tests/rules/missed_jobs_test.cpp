@@ -92,6 +92,18 @@ TEST(AnUnusedToken, IsNotKnownFromAPlainResign) {
     EXPECT_THAT(mesh.warnings(3), HasSubstr("is not known to have started"));
 }
 
+TEST(ARunThatHasSucceeded, IsNotCalledLostByAHostThatTheOthersDoNotHear) {
+    JobCluster mesh{3};
+    for (const Id other : {Id{1}, Id{2}}) mesh.cut_one_way(3, other, Channel::heartbeats);
+    mesh.elapse(1s);
+    mesh.call(1, {.takes = 12s});
+    for (int tenths = 0; tenths < 250; ++tenths) {
+        mesh.elapse(100ms);
+        ASSERT_EQ(mesh.warnings(3), "") << tenths;
+    }
+    EXPECT_EQ(mesh.status(3).jobs.at(0).result, "succeeded");
+}
+
 // --- Missed runs ---
 
 TEST(AMissedRun, IsAFindingOnEveryHostUntilALaterSlotSucceeds) {

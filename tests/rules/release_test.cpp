@@ -43,10 +43,28 @@ TEST(Release, WhoDoesNotStopInTimeLeadsOnAfterAStepDown) {
     led.cluster.elapse_without(nobody_leads(), 3s);
     ASSERT_TRUE(led.cluster.answer(command));
     EXPECT_EQ(led.cluster.answer(command)->reason, "unable");
-    EXPECT_EQ(led.cluster.answer(command)->text, "the process that leads did not stop in time; it leads on");
+    EXPECT_EQ(led.cluster.answer(command)->text,
+              "the process that leads default on n3 did not stop within 2 s; it leads on");
     EXPECT_TRUE(led.cluster.acts(led.session));
     EXPECT_EQ(led.cluster.process(led.session).heard<session::Granted>().size(), 2U);
     EXPECT_EQ(led.cluster.process(led.session).killed, 0U);
+}
+
+TEST(Release, AnIgnoredRevokeIsKnownEverywhereUntilTheProcessAnswers) {
+    Led led{{.stops_after = std::nullopt}, by_sessions(2s)};
+    const auto troubles = [&] { return led.cluster.status(1).peers.back().report.troubles; };
+    for (int attempt = 0; attempt < 2; ++attempt) {
+        const std::uint64_t command = led.cluster.drain(3);
+        led.cluster.elapse_until(is_answered(command));
+        EXPECT_THAT(led.cluster.answer(command)->text,
+                    ::testing::StartsWith("the process that leads default on n3 did not stop"));
+    }
+    led.cluster.elapse(100ms);
+    ASSERT_EQ(troubles().size(), 1U);
+    EXPECT_EQ(troubles()[0].code, "revoke_ignored");
+    led.cluster.revoked(led.session, led.revoked().front().token);
+    led.cluster.elapse(100ms);
+    EXPECT_TRUE(troubles().empty());
 }
 
 TEST(Release, BeforeAShutdownItIsExtendedNoMoreAndItsEndIsWaitedFor) {

@@ -72,6 +72,7 @@ private:
         for (const protocol::Action& action : actions) {
             if (const auto* decision = std::get_if<protocol::Decision>(&action)) recorder.see(now, *decision);
             if (const auto* announce = std::get_if<protocol::Announce>(&action)) recorder.see(now, *announce);
+            if (const auto* own = std::get_if<protocol::Publish>(&action)) recorder.see_voters(own->heartbeat.voters);
             has_left |= std::holds_alternative<protocol::Left>(action);
         }
         history.has_left = has_left;

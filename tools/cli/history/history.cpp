@@ -101,7 +101,7 @@ void add_history(CLI::App& app, int& exit_status) {
     history->add_flag("--json", options->json, "Print each change as one JSON object and line, the oldest first");
     history->footer(
         "`bellwether why TERM` explains one of them. Shards that one cause has moved are one line, with the longest "
-        "gap.\n"
+        "gap,\nand so is work that fails again and again.\n"
         "Example:\n"
         "  bellwether history --since 1d");
     history->callback([options, election, &exit_status] {

@@ -20,7 +20,9 @@ protocol::Cause cause_named(const std::string& word) {
 protocol::Change change_in(const Json& change) {
     return {.election = protocol::ElectionName::parse(text_of(change, "election")).value_or(protocol::ElectionName{}),
             .leader = text_of(change, "leader"),
+            .term = {number_of(change, "term")},
             .previous = text_of(change, "previous"),
+            .previous_term = {number_of(change, "previous_term")},
             .unix_ms = number_of(change, "unix_ms"),
             .cause = cause_named(text_of(change, "cause")),
             .sentence = text_of(change, "sentence"),
@@ -37,9 +39,11 @@ std::vector<Json> as_events(const std::vector<Json>& changes) {
     read.reserve(changes.size());
     for (const Json& change : changes) read.push_back(change_in(change));
     std::vector<Json> events;
-    for (const protocol::ShardEvent& event : events_of(read)) {
+    for (const protocol::ShardEvent& event : with_repetitions_folded(events_of(read))) {
         Json& shown = events.emplace_back(changes[event.longest]);
-        if (event.summary.shards != 0) shown["sentence"] = event.label + ": " + event.summary.sentence;
+        if (!event.repetition.empty()) shown["repetition"] = event.repetition;
+        if (event.summary.shards != 0 || !event.repetition.empty())
+            shown["sentence"] = event.label + ": " + event.summary.sentence;
         if (event.changes.size() == 1) continue;
         shown["election"] = event.label;
         shown["term"] = 0U;

@@ -64,6 +64,11 @@ Colour colour_of(const Json& change) {
     return wanted.contains(text_of(change, "cause")) ? Colour::none : Colour::doubtful;
 }
 
+std::string cause_of(const Json& change) {
+    const std::string repetition = text_of(change, "repetition");
+    return in_words(text_of(change, "cause")) + (repetition.empty() ? "" : ", " + repetition);
+}
+
 std::string sentence_of(const Json& change, const Screen& screen) {
     return screen.show(wrapped(text_of(change, "sentence"), screen.width, 0), colour_of(change)) + "\n";
 }
@@ -96,7 +101,7 @@ std::string history_table(const std::vector<Json>& changes, const Screen& screen
                                          or_dash(text_of(change, "leader")),
                                          or_dash(text_of(change, "previous")),
                                          or_dash(span(change, "gap_us")),
-                                         {in_words(text_of(change, "cause")), colour_of(change)}});
+                                         {cause_of(change), colour_of(change)}});
         if (has_processes) row.insert(row.end() - 1, or_dash(span(change, "process_gap_us")));
         if (are_several) row.insert(row.begin() + 1, text_of(change, "election"));
     }

@@ -8,6 +8,7 @@
 
 #include "protocol/types.hpp"
 #include "tools/cli/exit_status.hpp"
+#include "tools/cli/history/history_events.hpp"
 #include "tools/cli/history/history_reply.hpp"
 #include "tools/cli/history/history_tables.hpp"
 #include "tools/cli/options/daemon_options.hpp"
@@ -48,17 +49,40 @@ std::string why_not_found(const HistoryReply& reply, const WhyOptions& options) 
 std::string why_none_follows(const std::filesystem::path& run_dir, const protocol::ElectionName& name) {
     const auto answer = read_status(run_dir, answer_timeout);
     const auto* reply = std::get_if<StatusReply>(&answer);
-    if (const auto* set = reply == nullptr ? nullptr : reply->status.set_named(name)) {
-        return ask_for_one_shard(name.str(), set->shards);
-    }
     const protocol::ElectionStatus* election = reply == nullptr ? nullptr : reply->status.find(name);
     if (election == nullptr || election->leader != protocol::nobody || !election->candidates.empty()) return "";
     return reply->status.name + " hears no node that may lead now, and may not lead itself: " + election->hindrance;
 }
 
+bool is_set(const std::filesystem::path& run_dir, const protocol::ElectionName& name) {
+    const auto answer = read_status(run_dir, answer_timeout);
+    const auto* reply = std::get_if<StatusReply>(&answer);
+    return reply != nullptr && reply->status.set_named(name) != nullptr;
+}
+
+// The last event of the set. The return of its shards may have followed the fault that a person asks about.
+void explain_set(const std::vector<Json>& changes, const WhyOptions& options) {
+    if (options.term != 0) {
+        throw Failure{exit_no, "each shard has terms of its own: " +
+                                   ask_for_one_shard(options.election.str(), number_of(changes.back(), "shards"))};
+    }
+    if (options.json) return (void)print_line(json_line(changes.back()));
+    const std::vector<Json> events = as_events(changes);
+    const auto fault =
+        std::find_if(events.rbegin(), events.rend(), [](const Json& event) { return !event.value("planned", true); });
+    std::string text = explanation(events.back(), Screen::of_output());
+    if (fault != events.rend() && fault != events.rbegin()) {
+        text += "\nThe last fault before that:\n" + explanation(*fault, Screen::of_output());
+    }
+    (void)print_shown(text);
+}
+
 int explain(const WhyOptions& options) {
     const auto run_dir = locate_any_daemon(options.daemon);
-    HistoryReply reply = ask_history(run_dir, options.election, protocol::Term{options.term});
+    // The name of a set may have been led without shards before.
+    HistoryReply reply = is_set(run_dir, options.election)
+                             ? HistoryReply{}
+                             : ask_history(run_dir, options.election, protocol::Term{options.term});
     if (reply.changes.empty() && options.term != 0) {  // It may be a token.
         reply = ask_history(run_dir, options.election, protocol::Term{options.term / 1000});
     }
@@ -66,7 +90,9 @@ int explain(const WhyOptions& options) {
     if (reply.changes.empty() && options.term != 0) reply = ask_history(run_dir, options.election, protocol::Term{});
     if (reply.changes.empty()) reply = ask_history(run_dir, options.election);
     if (!reply.changes.empty() && text_of(reply.changes.back(), "election") != options.election.view()) {
-        throw Failure{exit_no, ask_for_one_shard(options.election.str(), number_of(reply.changes.back(), "shards"))};
+        explain_set(reply.changes, options);
+        if (const std::string silence = about_silence(reply); !silence.empty()) run::say(silence);
+        return exit_done;
     }
     const Json* change = options.term != 0       ? change_to(reply.changes, options.term)
                          : reply.changes.empty() ? nullptr
@@ -95,6 +121,7 @@ void add_why(CLI::App& app, int& exit_status) {
     why->add_flag("--json", options->json, "Print the change as one JSON object");
     why->footer(
         "What happened to a host that is gone is known when its daemon runs again.\n"
+        "With the name of a set of shards, it explains the last move in that set, and the last fault.\n"
         "Exit status: 1 if there is no such change, 4 if no daemon runs or this user may not ask it.\n"
         "Examples:\n"
         "  bellwether why\n"

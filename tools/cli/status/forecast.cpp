@@ -74,7 +74,7 @@ int run_forecast(const ForecastOptions& options) {
         std::erase_if(status.shard_sets, [&](const auto& set) { return !is_set || set.name != options.election; });
         std::vector<protocol::ElectionStatus> meant;
         for (const protocol::ElectionStatus& election : status.elections) {
-            if (is_meant_by(status, options.election, election.name)) meant.push_back(election);
+            if (is_meant_by(status, options.election, election)) meant.push_back(election);
         }
         status.elections = std::move(meant);
     }

@@ -3,7 +3,6 @@
 #include <map>
 #include <vector>
 
-#include "protocol/shards.hpp"
 #include "tools/cli/status/shard_table.hpp"
 #include "tools/cli/text/table.hpp"
 
@@ -22,7 +21,7 @@ Cell consequence(const protocol::Status& status, const protocol::HostDeath& deat
     for (const protocol::Succession& change : death.changes) {
         const auto name = protocol::ElectionName::parse(change.election).value_or(protocol::ElectionName{});
         const protocol::ShardSet* set = status.set_of(name);
-        const std::size_t shard = protocol::split_shard_name(name).value_or(protocol::ShardName{}).shard;
+        const std::size_t shard = set == nullptr ? 0 : status.find(name)->shard;
         const bool is_share = set != nullptr && shard < set->owners.size() && death.has_quorum;
         if (!is_share || change.next.empty()) led[change.next].push_back(name);
         if (!is_share) continue;

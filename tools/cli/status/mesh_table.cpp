@@ -167,6 +167,7 @@ int mesh_status(const std::vector<Account>& accounts, const protocol::ElectionNa
     if (statuses.empty()) return exit_no_daemon;
     const protocol::ShardSet* set = best_status(accounts)->set_named(election);
     if (set == nullptr) return name_one_leader(statuses, election) ? exit_done : exit_unknown;
+    if (!set->taken.empty()) return exit_unknown;
     for (std::uint16_t shard = 0; shard < set->shards; ++shard) {
         if (!name_one_leader(statuses, shard_name(election, shard))) return exit_unknown;
     }

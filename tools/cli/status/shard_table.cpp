@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "protocol/shards.hpp"
+#include "protocol/status/sets.hpp"
 #include "protocol/wording.hpp"
 #include "tools/cli/text/table.hpp"
 
@@ -11,42 +11,30 @@ namespace bellwether::cli {
 
 namespace {
 
-constexpr std::size_t most_shard_numbers = 8;
-
-// "shard 2", "shards 2, 5 and 8"
-std::string shard_numbers(std::vector<std::string> numbers) {
-    if (numbers.size() == 1) return "shard " + numbers.front();
-    if (const std::size_t count = numbers.size(); count > most_shard_numbers) {
-        numbers.resize(most_shard_numbers);
-        numbers.back() = std::to_string(count - most_shard_numbers + 1) + " more";
-    }
-    std::string text = "shards " + numbers.front();
-    for (std::size_t i = 1; i < numbers.size(); ++i) text += (i + 1 == numbers.size() ? " and " : ", ") + numbers[i];
-    return text;
-}
-
 Cell owners_cell(const protocol::Status& status, const protocol::ShardSet& set) {
-    const bool lacks_owner = std::any_of(status.elections.begin(), status.elections.end(), [&](const auto& election) {
-        return status.lacks_leader(election) && status.set_of(election.name) == &set;
+    const bool lacks_owner = !set.taken.empty() || std::ranges::any_of(status.elections, [&](const auto& election) {
+        return election.set == set.name.view() && (status.lacks_leader(election) || election.keeps_failing);
     });
     const bool has_owner =
         std::any_of(set.owners.begin(), set.owners.end(), [](protocol::NodeId id) { return id != protocol::nobody; });
     if (!has_owner && !lacks_owner) return "no candidate";
-    return {shares_text(status.names_of(set.owners)), lacks_owner ? Colour::bad : Colour::none};
+    return {shares_text(status.names_of(set.owners), status.names_of(set.hosts)),
+            lacks_owner ? Colour::bad : Colour::none};
 }
 
 }  // namespace
 
-std::string shares_text(const std::vector<std::string>& owners) {
+std::string shares_text(const std::vector<std::string>& owners, const std::vector<std::string>& hosts) {
     std::map<std::string, std::size_t> shares;
-    std::vector<std::string> unowned;
+    std::vector<std::size_t> unowned;
     for (std::size_t shard = 0; shard < owners.size(); ++shard) {
-        owners[shard].empty() ? unowned.push_back(std::to_string(shard)) : void(++shares[owners[shard]]);
+        owners[shard].empty() ? unowned.push_back(shard) : void(++shares[owners[shard]]);
     }
     if (shares.empty()) return "no owner";
+    for (const std::string& host : hosts) shares.try_emplace(host);
     std::string text;
     for (const auto& [host, share] : shares) text += (text.empty() ? "" : ", ") + host + " " + std::to_string(share);
-    return unowned.empty() ? text : text + "; no owner for " + shard_numbers(unowned);
+    return unowned.empty() ? text : text + "; no owner for " + protocol::shard_numbers(unowned);
 }
 
 std::string shard_table(const protocol::Status& status, const Screen& screen) {
@@ -60,15 +48,13 @@ std::string shard_table(const protocol::Status& status, const Screen& screen) {
 }
 
 bool is_shown_by_set(const protocol::Status& status, const protocol::ElectionStatus& election) {
-    return status.set_of(election.name) != nullptr || status.set_named(election.name) != nullptr;
+    return !election.set.empty() || status.set_named(election.name) != nullptr;
 }
 
 bool is_meant_by(const protocol::Status& status, const protocol::ElectionName& name,
-                 const protocol::ElectionName& election) {
+                 const protocol::ElectionStatus& election) {
     const protocol::ShardSet* set = status.set_named(name);
-    if (set == nullptr) return election == name;
-    const auto shard = protocol::split_shard_name(election);
-    return shard && shard->set == name.view() && shard->shard < set->shards;
+    return set == nullptr ? election.name == name : election.set == name.view() && election.shard < set->shards;
 }
 
 std::string ask_for_one_shard(const std::string& set, std::size_t shards) {

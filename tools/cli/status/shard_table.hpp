@@ -10,7 +10,9 @@
 namespace bellwether::cli {
 
 // "a 4, b 4, c 4", or "a 4, b 6; no owner for shards 2 and 5". `owners` has a name for each shard, or "".
-[[nodiscard]] std::string shares_text(const std::vector<std::string>& owners);
+// Those of `hosts` that own none are named with 0.
+[[nodiscard]] std::string shares_text(const std::vector<std::string>& owners,
+                                      const std::vector<std::string>& hosts = {});
 
 // "" if there is no set.
 [[nodiscard]] std::string shard_table(const protocol::Status& status, const Screen& screen);
@@ -20,7 +22,7 @@ namespace bellwether::cli {
 
 // The name is that of the election, or of the set of which it is a shard of the present count.
 [[nodiscard]] bool is_meant_by(const protocol::Status& status, const protocol::ElectionName& name,
-                               const protocol::ElectionName& election);
+                               const protocol::ElectionStatus& election);
 
 // For a command that takes one election, and was given a set: "orders is a set of 12 shards: name one of them, ..."
 [[nodiscard]] std::string ask_for_one_shard(const std::string& set, std::size_t shards);

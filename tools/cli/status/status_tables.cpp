@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/shards.hpp"
 #include "protocol/wording.hpp"
 #include "tools/cli/status/shard_table.hpp"
 #include "tools/cli/text/table.hpp"
@@ -83,21 +82,19 @@ Cell hearing(const Listener& listener, protocol::NodeId speaker) {
 
 std::string election_table(const Status& status, const MeshForecast* forecast, const Screen& screen, bool all,
                            const std::optional<protocol::ElectionName>& chosen) {
-    const auto is_chosen = [&](const ElectionStatus& each) {
-        return chosen && is_meant_by(status, *chosen, each.name);
-    };
+    const auto is_chosen = [&](const ElectionStatus& each) { return chosen && is_meant_by(status, *chosen, each); };
     std::vector<const ElectionStatus*> elections;
     for (const ElectionStatus& each : status.elections) {
         const bool has_own_table = is_shown_by_set(status, each) || (status.is_idle(each) && status.is_scheduled(each));
         if (all || !has_own_table || is_chosen(each)) elections.push_back(&each);
     }
-    const auto others = std::count_if(elections.begin(), elections.end(),
-                                      [&](const auto* each) { return status.set_of(each->name) == nullptr; });
+    const auto others =
+        std::count_if(elections.begin(), elections.end(), [](const auto* each) { return each->set.empty(); });
     const bool is_short = !all && std::cmp_greater(others, most_elections);
     // Shard 2 comes before shard 10.
     const auto place = [&](const ElectionStatus* each) {
-        const auto shard = protocol::split_shard_name(each->name, each->shards);
-        return shard ? std::pair{shard->set, shard->shard + 1} : std::pair{each->name.view(), 0};
+        return each->set.empty() ? std::pair{each->name.view(), 0}
+                                 : std::pair{std::string_view{each->set}, each->shard + 1};
     };
     if (!status.shard_sets.empty()) {
         std::stable_sort(elections.begin(), elections.end(),

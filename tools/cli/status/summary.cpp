@@ -20,6 +20,7 @@ using protocol::Status;
 namespace {
 
 constexpr std::size_t most_findings = 8;
+constexpr std::size_t longest_in_check = 240;
 
 // Of each Severity.
 struct SeverityLook {
@@ -30,12 +31,24 @@ constexpr std::array<SeverityLook, 3> severity_looks{SeverityLook{" is well", Co
                                                      SeverityLook{" is degraded", Colour::doubtful},
                                                      SeverityLook{" lacks a leader", Colour::bad}};
 
+std::string_view verdict_by(const Finding& worst) {
+    if (worst.is_unsafe()) return " is in danger";
+    const bool is_of_work =
+        worst.severity == Severity::critical && worst.alert != "NoLeader" && worst.alert != "NoMajority";
+    return is_of_work ? " has work that is not done"
+                      : severity_looks.at(static_cast<std::size_t>(worst.severity)).verdict;
+}
+
 // What monitoring plugins end with, and the word for it.
 enum CheckStatus : int { check_ok = 0, check_warning = 1, check_critical = 2, check_unknown = 3 };
 
 std::string line_of(int exit_status, const std::string& text) {
     constexpr std::array<std::string_view, 4> words{"OK", "WARNING", "CRITICAL", "UNKNOWN"};
     return std::string{words.at(static_cast<std::size_t>(exit_status))} + " - " + node::printable(text);
+}
+
+bool is_unwanted(const Status& status, const ElectionStatus& election) {
+    return status.is_idle(election) && !election.is_retried;
 }
 
 // Of the elections that are no shards; "" if none has a candidate. With `is_named`, a single one is named.
@@ -45,7 +58,7 @@ std::string leaders_of_elections(const Status& status, bool is_named) {
     std::size_t without = 0;
     std::string name;
     for (const ElectionStatus& election : status.elections) {
-        if (status.is_idle(election) || status.set_of(election.name) != nullptr) continue;
+        if (is_unwanted(status, election) || !election.set.empty()) continue;
         ++elections;
         if (is_named) name = " " + election.name.str();
         const std::string leader = status.name_of(election.leader);
@@ -71,9 +84,9 @@ std::string owners_of_shards(const Status& status) {
     std::size_t shards = 0;
     std::size_t without = 0;
     for (const ElectionStatus& election : status.elections) {
-        if (status.is_idle(election) || status.set_of(election.name) == nullptr) continue;
+        if (is_unwanted(status, election) || election.set.empty()) continue;
         ++shards;
-        without += election.leader == protocol::nobody ? 1U : 0U;
+        without += election.leader == protocol::nobody || election.shards == 0 ? 1U : 0U;
     }
     if (shards == 0) return "";
     const std::string all = protocol::amount(shards, "shard");
@@ -92,6 +105,13 @@ std::string facts_of(const Status& status, const MeshForecast* forecast) {
     const std::size_t up = status.voters_up();
     std::string facts = leadership(status) + ", " + std::to_string(up) + " of " + std::to_string(status.voters) +
                         " voters " + (up == 1 ? "is" : "are") + " up";
+    // The forecast counts on those that vote in a moment.
+    const auto is_starting = [&](const protocol::PeerStatus& peer) {
+        return peer.voter && peer.quarantine && status.hears(peer);
+    };
+    const auto starting = std::ranges::count_if(status.peers, is_starting) +
+                          (status.voter && status.quarantine_left > protocol::Duration{} ? 1 : 0);
+    if (starting > 0) return facts + ", " + std::to_string(starting) + (starting == 1 ? " is" : " are") + " starting";
     if (forecast == nullptr) return facts;
     const std::size_t survivable = forecast->survivable_failures;
     return facts + (survivable == 0 ? ", none may fail" : ", any " + std::to_string(survivable) + " may fail");
@@ -118,10 +138,10 @@ Summary summary_of(const std::vector<Account>& accounts, const MeshForecast* for
     if (!summary.findings.empty()) summary.severity = summary.findings.front().severity;
     std::vector<protocol::ElectionName> idle;
     for (const ElectionStatus& election : best.elections) {
-        if (!best.is_idle(election) || best.is_scheduled(election)) continue;
+        if (!is_unwanted(best, election) || best.is_scheduled(election)) continue;
         // Neither the name of a set nor what is left of an earlier count wants a candidate.
         const protocol::ShardSet* set = best.set_of(election.name);
-        if (is_meant_by(best, set == nullptr ? election.name : set->name, election.name)) idle.push_back(election.name);
+        if (is_meant_by(best, set == nullptr ? election.name : set->name, election)) idle.push_back(election.name);
     }
     for (const protocol::ElectionGroup& group : best.grouped(idle)) summary.idle.push_back(group.label);
     return summary;
@@ -129,8 +149,8 @@ Summary summary_of(const std::vector<Account>& accounts, const MeshForecast* for
 
 std::string headline(const std::string& cluster, const Summary& summary, const Screen& screen, bool all) {
     const SeverityLook& look = severity_looks.at(static_cast<std::size_t>(summary.severity));
-    const bool is_unsafe = !summary.findings.empty() && summary.findings.front().is_unsafe();
-    const std::string verdict = cluster + std::string{is_unsafe ? " is in danger" : look.verdict};
+    const std::string verdict =
+        cluster + std::string{summary.findings.empty() ? look.verdict : verdict_by(summary.findings.front())};
     const std::string line = wrapped(verdict + ": " + summary.facts, text_width(screen, 2), 2);
     // Colours count for no column, so they come after the line was broken.
     const bool is_whole = line.starts_with(verdict);
@@ -162,11 +182,14 @@ Verdict verdict(const std::string& cluster, const Summary& summary) {
                        : summary.severity == Severity::warning ? check_warning
                                                                : check_ok;
     std::string text = cluster + ": ";
-    std::size_t told = 0;
-    for (const Finding& finding : summary.findings) {
-        if (finding.severity != Severity::info && ++told <= most_findings) text += finding.sentence + "; ";
+    const auto faults = static_cast<std::size_t>(
+        std::ranges::count_if(summary.findings, [](const Finding& each) { return each.severity != Severity::info; }));
+    if (faults > 0) {
+        const std::string& worst = summary.findings.front().sentence;
+        text +=
+            std::string{protocol::cut(worst, longest_in_check)} + (worst.size() > longest_in_check ? "...; " : "; ");
     }
-    if (told > most_findings) text += std::to_string(told - most_findings) + " more; ";
+    if (faults > 1) text += protocol::amount(faults - 1, "more finding") + "; ";
     text += summary.facts;
     if (!summary.idle.empty()) text += "; no candidate for " + protocol::joined(summary.idle);
     std::replace(text.begin(), text.end(), '|', '/');  // It separates the text from the numbers.

@@ -164,6 +164,34 @@ TEST_F(ALog, HasAChangeOfRoleAsOneFixedLine) {
     EXPECT_EQ(object.at("reason"), "transfer");
 }
 
+TEST_F(ALog, NamesNodesByName) {
+    const auto all = lines(LogLevel::info, LogFormat::text, [] {
+        DecisionLog decisions{{3}};
+        decisions.name_nodes({.members = {{.id = {2}, .name = "b"}, {.id = {3}, .name = "c"}}});
+        decisions.add(Time{}, Decision{.rule = protocol::Rule::free_let_go, .peer = {2}});
+        decisions.add(Time{}, protocol::RoleChange{.leader = {2}});
+    });
+    EXPECT_THAT(all, ::testing::ElementsAre(EndsWith("c > b let go -> free"),
+                                            EndsWith(" leader=2 reason=unknown leader_name=b")));
+}
+
+TEST_F(ALog, CountsTheLikeLinesOfASetUnlessEachIsWanted) {
+    const auto win_all = [] {
+        DecisionLog decisions{{3}};
+        Decision decision = win();
+        for (int shard = 0; shard < 64; ++shard) {
+            decision.election = *protocol::ElectionName::parse("orders-" + std::to_string(shard));
+            decisions.note_set({.announcement = {.election = decision.election}, .shards = 64});
+            decisions.add(clock_now(), decision);
+        }
+    };
+    EXPECT_THAT(
+        lines(LogLevel::info, LogFormat::text, win_all),
+        ::testing::ElementsAre(HasSubstr("orders-0: "), EndsWith("(the last of 63 like it for orders in 5 s)")));
+    EXPECT_EQ(lines(LogLevel::debug, LogFormat::text, win_all).size(), 64U);
+    EXPECT_EQ(lines(LogLevel::info, LogFormat::json, win_all).size(), 64U);
+}
+
 TEST_F(ALog, RepeatsAJudgementOfOnePeerOnceASecond) {
     const auto all = lines(LogLevel::debug, LogFormat::text, [] {
         DecisionLog decisions{{3}};

@@ -41,6 +41,7 @@ TEST_F(AttemptsOfAConnection, HaveNoAnswerIfTheyLastAndSometimesFailAtOnce) {
     fail_after(300ms);
     fail_after(1ms);
     EXPECT_THAT(why(), HasSubstr("no answer"));
+    EXPECT_TRUE(attempts.are_unanswered(now, "127.0.0.1"));
 }
 
 TEST_F(AttemptsOfAConnection, AreRefusedOnceTheHostIsBack) {

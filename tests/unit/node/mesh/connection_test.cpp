@@ -127,15 +127,15 @@ TEST_F(ConnectionInRealTime, SaysWhatKeepsItDown) {
     nameless.connect();
     ASSERT_TRUE(eventually([&] {
         for (const Resolved& answer : resolver.take()) nameless.resolved(answer);
-        return nameless.hindrance() == "the host name node-2.example cannot be resolved";
+        return nameless.hindrance().text == "the host name node-2.example cannot be resolved";
     }));
     resolver.rest(1);
     Connection alone = connect("127.0.0.1");
     alone.connect();
-    EXPECT_EQ(alone.hindrance(), "");
+    EXPECT_EQ(alone.hindrance().text, "");
     EXPECT_TRUE(eventually([&] {
         (void)alone.observe();
-        return alone.hindrance() ==
+        return alone.hindrance().text ==
                "cannot reach tcp://127.0.0.1:" + std::to_string(port) + " (votes): connection refused";
     }));
 }
@@ -174,7 +174,7 @@ TEST_F(ConnectionInRealTime, APeerThatIsAnotherOneIsTriedAgainUntilItIsTheRightO
         (void)connection.observe();
         return refusals.of("handshakes_failed") == 1;
     }));
-    EXPECT_NE(connection.hindrance(), "");
+    EXPECT_NE(connection.hindrance().text, "");
     EXPECT_GT(connection.deadline(), clock_now());
     EXPECT_LE(connection.deadline(), clock_now() + 100ms);
     peer = zmq::socket_t{context, zmq::socket_type::dealer};
@@ -184,7 +184,7 @@ TEST_F(ConnectionInRealTime, APeerThatIsAnotherOneIsTriedAgainUntilItIsTheRightO
         (void)connection.observe();
         return connection.is_up();
     }));
-    EXPECT_EQ(connection.hindrance(), "");
+    EXPECT_EQ(connection.hindrance().text, "");
     EXPECT_EQ(connection.deadline(), protocol::never);
 }
 

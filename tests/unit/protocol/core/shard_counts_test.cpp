@@ -5,6 +5,8 @@
 namespace bellwether::protocol {
 namespace {
 
+using namespace std::chrono_literals;
+
 Heartbeat claim(std::string_view election, std::uint16_t shards) {
     return {
         .lease = 2s,

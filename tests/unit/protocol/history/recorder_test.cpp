@@ -35,6 +35,21 @@ TEST_F(History, BeginsWithTheFirstLeader) {
     EXPECT_EQ(recorders.changes().size(), 1U);
 }
 
+TEST_F(History, CountsTheVotersOfTheListAndKnowsHowLongALeaderLacks) {
+    protocol::Setup moved = cluster.host(1).setup;
+    moved.members.insert(moved.members.end(),
+                         {{.id = {4}, .name = "n4", .voter = true}, {.id = {5}, .name = "n5", .voter = true}});
+    Recorder recorder{moved, {}};
+    recorder.see_voters({{1}});
+    recorder.see(Time{10s}, Announce{{.leader_id = {1}, .token = {1001}}});
+    recorder.see(Time{20s}, Announce{{.reason = Reason::session_ended}});
+    EXPECT_EQ(recorder.take_last().back().cause, Cause::session_ended);
+    Status status{.elections = {{}}};
+    recorder.add_to(status, Time{21s});
+    EXPECT_TRUE(status.elections[0].was_let_go);
+    EXPECT_EQ(status.elections[0].unchanged_for, Duration{1s});
+}
+
 TEST_F(History, OfALeaderThatDiedIsCompletedWhenItIsBack) {
     cluster.kill(3);
     cluster.elapse_until(all_follow(2));

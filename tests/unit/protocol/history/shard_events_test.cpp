@@ -50,7 +50,7 @@ TEST(ShardEvents, TellTheStartAndTheReturnOfAHostOnce) {
                    shard_move("orders-1", "c", "a", Cause::preempted, 3ms)});
     ASSERT_EQ(events.size(), 2U);
     EXPECT_EQ(events[0].summary.sentence, "b and c lead: no leader before it is on record");
-    EXPECT_EQ(events[1].summary.sentence, "a took over from b and c after 3 ms: a has the higher priority");
+    EXPECT_EQ(events[1].summary.sentence, "a took over from b and c after 3 ms: this is part of the share of a");
 }
 
 TEST(ShardEvents, JoinTheWaysInWhichOneFailureEndsShards) {
@@ -88,6 +88,22 @@ TEST(ShardEvents, ListEachMoveForThePage) {
               R"({"set":"orders","unix_ms":1003,"cause":"drain","planned":true,)"
               R"("sentence":"2 shards of orders: b and c took over from a after 3 ms: a was drained","gap_us":3000,)"
               R"("moves":[{"shard":0,"previous":"a","leader":"b"},{"shard":3,"previous":"a","leader":"c"}]})");
+}
+
+TEST(ShardEvents, FoldWorkThatFailsAgainAndAgain) {
+    std::vector<Change> changes{shard_move("orders-0", "a", "b", Cause::job_failed, 0ms, 1000)};
+    for (std::uint64_t second = 100; second < 130; ++second) {
+        const bool is_even = second % 2 == 0;
+        changes.push_back(shard_move(is_even ? "orders-0" : "orders-1", is_even ? "a" : "b", "c", Cause::job_failed,
+                                     0ms, 1000 * second));
+    }
+    changes.push_back(shard_move("orders-0", "c", "a", Cause::preempted, 2ms, 140'000));
+    const auto events = with_repetitions_folded(events_of(changes));
+    ASSERT_EQ(events.size(), 3U);
+    EXPECT_EQ(events[1].label, "2 shards of orders");
+    EXPECT_EQ(events[1].repetition, "30 times in 29 s");
+    EXPECT_EQ(events[1].summary.previous, "a and b");
+    EXPECT_EQ(events[2].summary.cause, Cause::preempted);
 }
 
 }  // namespace

@@ -123,5 +123,16 @@ TEST(Telling, NamesANodeThatIsNoMemberAnyMoreByItsNumber) {
     EXPECT_EQ(tell(setup(), {account(node_b, {9}, 4, node_a, 5)}).at(0).previous, "node 9");
 }
 
+TEST(AFailureOfWork, IsToldByANodeThatHasNeverKnownItsLeader) {
+    const Account failed{.node = {2},
+                         .previous = {2},
+                         .previous_term = {1},
+                         .cause = Cause::session_ended,
+                         .session_end = Cause::job_failed};
+    const auto changes = tell({.self = {1}}, {failed});
+    ASSERT_EQ(changes.size(), 1U);
+    EXPECT_EQ(changes[0].cause, Cause::job_failed);
+}
+
 }  // namespace
 }  // namespace bellwether::protocol

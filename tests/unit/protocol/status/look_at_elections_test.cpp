@@ -37,5 +37,16 @@ TEST(LookingAtElections, SaysHowToEndTheWaitOfABetterNode) {
     EXPECT_EQ(findings(status)[0].remedy, "`bellwether transfer bravo --election default` ends the wait");
 }
 
+TEST(LookingAtElections, MissesNoLeaderForTheMomentOfAHandOver) {
+    Status status = seen_mesh();
+    status.elections[0].leader = nobody;
+    status.elections[0].unchanged_for = 5ms;
+    EXPECT_EQ(codes_found(status), "critical no_leader");
+    status.elections[0].was_let_go = true;
+    EXPECT_EQ(codes_found(as_received(status)), "info handing_over");
+    status.elections[0].unchanged_for = 5s;
+    EXPECT_EQ(codes_found(status), "critical no_leader");
+}
+
 }  // namespace
 }  // namespace bellwether::protocol

@@ -29,7 +29,7 @@ TEST(LookingAtNodes, AsksForTheDaemonOnlyIfTheHostAnswers) {
     status.peers[1].heard_ago = 5s;
     status.peers[1].hindrance = "cannot reach it: connection refused";
     EXPECT_THAT(findings(status).at(0).remedy, ::testing::StartsWith("start the daemon of charlie"));
-    status.peers[1].hindrance = "cannot reach it: no answer";
+    status.peers[1].link_fault = LinkFault::no_answer;
     EXPECT_EQ(findings(status).at(0).remedy,
               "see that the host of charlie is up, and that no firewall closes its two ports");
 }

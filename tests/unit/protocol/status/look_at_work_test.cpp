@@ -73,5 +73,22 @@ TEST(LookingAtWork, AServiceThatKeepsFailingNeedsARepairBeforeAStart) {
     EXPECT_THAT(findings(status).at(0).remedy, ::testing::StartsWith("repair what makes it fail"));
 }
 
+TEST(LookingAtWork, NeverAdvisesToRepeatASuccess) {
+    Status status = seen_mesh();
+    status.unix_s = 1000;
+    status.jobs = {{.period_s = 100, .slot = 700, .result = "succeeded", .overdue_after_s = 1, .without_success_s = 9}};
+    EXPECT_THAT(findings(status).at(0).remedy, ::testing::EndsWith("--once-per 100s -- COMMAND`"));
+    status.jobs[0].slot = 1000;
+    EXPECT_THAT(findings(status).at(0).remedy, ::testing::Not(::testing::HasSubstr("bellwether run")));
+    status.jobs[0].result = "failed";
+    EXPECT_THAT(findings(status).at(1).remedy, ::testing::HasSubstr("--again"));
+}
+
+TEST(LookingAtWork, CallsNoRunLostWithoutAskingTheOthers) {
+    Status status = seen_mesh();
+    status.jobs = {{.result = "unknown", .is_uncertain = true}};
+    EXPECT_EQ(codes_found(status), "");
+}
+
 }  // namespace
 }  // namespace bellwether::protocol

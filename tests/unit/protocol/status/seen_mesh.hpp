@@ -6,8 +6,10 @@
 #include <vector>
 
 #include "protocol/local_codec.hpp"
+#include "protocol/shards.hpp"
 #include "protocol/status/codec.hpp"
 #include "protocol/status/findings.hpp"
+#include "protocol/status/sets.hpp"
 
 namespace bellwether::protocol {
 
@@ -55,6 +57,21 @@ inline Status seen_mesh() {
     status.elections = {election};
     status.peers = {seen_peer(2, "bravo", {{1}, {3}}), seen_peer(3, "charlie", {{1}, {2}})};
     return status;
+}
+
+// Adds a service whose shards go round the three hosts.
+inline void add_seen_set(Status& status, const std::string& name, std::uint16_t shards) {
+    ShardSet& set = status.shard_sets.emplace_back(ShardSet{.name = *ElectionName::parse(name), .shards = shards});
+    for (std::uint16_t shard = 0; shard < shards; ++shard) {
+        set.owners.push_back({static_cast<std::uint16_t>(shard % 3 + 1)});
+        status.elections.push_back({.name = shard_name(set.name, shard),
+                                    .leader = set.owners.back(),
+                                    .candidate = Candidacy::session,
+                                    .candidates = {{1}, {2}, {3}},
+                                    .service = Service::wanted,
+                                    .shards = shards});
+    }
+    complete_sets(status);
 }
 
 // "critical no_leader, warning drained"

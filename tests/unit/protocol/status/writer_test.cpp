@@ -110,7 +110,8 @@ TEST(StatusCodec, NodesAreShownByNameAndById) {
                          R"("priority":5,"health":"passes","check":"","stays_out_ms":0,"required":false,)"
                          R"("job":{"health":"passes","check":""},"challenger_wait_ms":0,"fallen_from":0,)"
                          R"("waiting_node":null,"waiting_node_id":0,"preemption_wait_ms":0,"service":"no",)"
-                         R"("shards":0,"waits_for_count":false,"standing_back":[]})"))
+                         R"("shards":0,"waits_for_count":false,"standing_back":[],"set":"","shard":0,"declared":false,)"
+                         R"("unchanged_for_ms":null,"let_go":false,"retried":false,"keeps_failing":false})"))
         << shown(status);
 }
 
@@ -133,7 +134,8 @@ TEST(StatusCodec, APeerIsShownWithWhomItHears) {
                          R"("draining":true,"unfit":true,"version":"0.2.0","own_priority":7,)"
                          R"("knows_later_life":false,"failing_jobs":[],"hindered_jobs":[],"other_mesh":false,)"
                          R"("rival_list":false,"voter_list":[],"voter_list_ids":[],)"
-                         R"("unreached":[],"unreached_ids":[],"troubles":[],"crashes":0,"unix_s":0})"))
+                         R"("unreached":[],"unreached_ids":[],"troubles":[],"crashes":0,"unix_s":0,)"
+                         R"("link_fault":"none","unlisted":false})"))
         << shown(status);
 }
 

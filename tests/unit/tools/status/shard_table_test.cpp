@@ -33,6 +33,7 @@ protected:
                                         .shards = 12});
             status.shard_sets[0].owners.push_back(host(shard));
         }
+        complete_sets(status);
     }
 
     void lose(std::size_t shard) { status.shard_sets[0].owners.at(shard) = status.elections.at(2 + shard).leader = {}; }
@@ -52,6 +53,18 @@ TEST_F(ASetOfShards, IsOneLine) {
     EXPECT_EQ(summary.facts, "alpha leads default, 12 shards have an owner, 3 of 3 voters are up");
     EXPECT_TRUE(summary.idle.empty());
     EXPECT_EQ(mesh_status(accounts(), orders), exit_done);
+}
+
+TEST_F(ASetOfShards, NamesAnIdleHostWith0) {
+    std::ranges::replace(status.shard_sets[0].owners, protocol::NodeId{2}, protocol::NodeId{1});
+    EXPECT_THAT(shard_table(status, {}), HasSubstr("  alpha 8, bravo 0, charlie 4\n"));
+}
+
+TEST_F(ASetOfShards, LacksTheOwnerOfAShardWhoseNameIsTaken) {
+    status.elections[2].shards = 0;
+    complete_sets(status);
+    EXPECT_THAT(summary_of(accounts(), nullptr).facts, HasSubstr("1 of 12 shards has no owner"));
+    EXPECT_EQ(mesh_status(accounts(), orders), exit_unknown);
 }
 
 TEST_F(ASetOfShards, NamesThoseWithoutAnOwner) {
@@ -89,6 +102,7 @@ TEST_F(ASetOfShards, ListsEachOwnerWhenItIsChosen) {
 TEST_F(ASetOfShards, HidesNoElectionThatOnlyHasSuchAName) {
     for (const char* name : {"web-1", "orders-99"}) {
         status.elections.push_back({.name = *protocol::ElectionName::parse(name), .leader = {2}});
+        complete_sets(status);
         EXPECT_THAT(elections(), HasSubstr(name));
     }
 }

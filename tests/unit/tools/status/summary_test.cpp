@@ -194,7 +194,8 @@ TEST(ASummary, HasWhatANodeSaysOfItself) {
     EXPECT_THAT(shown(status), HasSubstr("- a clock is wrong: alpha has lost its lease 2 times"));
     status = seen_mesh();
     status.quarantine_left = 200ms;
-    EXPECT_THAT(shown(status), HasSubstr("demo is well"));
+    status.votes = false;
+    EXPECT_THAT(shown(status), HasSubstr("demo is well: alpha leads, 2 of 3 voters are up, 1 is starting\n"));
     EXPECT_THAT(shown(status), HasSubstr("- alpha has just started, and votes in 200 ms\n"));
 }
 
@@ -238,7 +239,8 @@ TEST(ASummary, ShowsTheWorstFirstAndNotTooMany) {
     EXPECT_THAT(text, HasSubstr("\n- n4 has been silent"));
     EXPECT_THAT(text, HasSubstr("\n- and 9 more; status --verbose shows all\n"));
     EXPECT_THAT(headline("demo", summary_of_one(status), {}, true), Not(HasSubstr("--verbose")));
-    EXPECT_THAT(verdict("demo", summary_of_one(status)).line, HasSubstr("; 9 more; 1 of 2 elections has no leader"));
+    EXPECT_THAT(verdict("demo", summary_of_one(status)).line,
+                HasSubstr("demo: default has no leader; 16 more findings; 1 of 2 elections has no leader"));
 }
 
 TEST(ASummary, ComparesWhatSeveralNodesSay) {

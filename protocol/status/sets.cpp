@@ -1,0 +1,70 @@
+#include "protocol/status/sets.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "protocol/shards.hpp"
+#include "protocol/wording.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+std::set<NodeId> hosts_that_are_up(const Status& status) {
+    std::set<NodeId> hosts;
+    if (status.voter && status.priority > Priority{}) hosts.insert(status.self);
+    for (const PeerStatus& peer : status.peers) {
+        if (peer.voter && peer.priority > Priority{} && status.hears(peer) && !peer.leaving) hosts.insert(peer.id);
+    }
+    return hosts;
+}
+
+}  // namespace
+
+void complete_sets(Status& status) {
+    for (ElectionStatus& election : status.elections) {
+        const ShardSet* set = status.set_of(election.name);
+        if (set == nullptr) continue;
+        election.set = set->name.str();
+        election.shard = split_shard_name(election.name)->shard;
+    }
+    for (ShardSet& set : status.shard_sets) {
+        std::set<NodeId> hosts = hosts_that_are_up(status);
+        set.taken.clear();
+        bool is_in_use = false;
+        for (const ElectionStatus& election : status.elections) {
+            if (election.set != set.name.view() || election.shard >= set.shards) continue;
+            if (election.shards == 0 && election.leader != nobody) set.taken.push_back(election.name);
+            if (election.shards == 0) continue;
+            hosts.insert(election.candidates.begin(), election.candidates.end());
+            is_in_use = is_in_use || election.leader != nobody || !election.candidates.empty();
+        }
+        if (!is_in_use) set.taken.clear();  // The names of a retired set are free.
+        set.hosts = {hosts.begin(), hosts.end()};
+    }
+}
+
+std::string label_with_numbers(const Status& status, const std::vector<ElectionName>& names) {
+    const ShardSet* set = names.size() < 2 ? nullptr : status.set_of(names.front());
+    std::vector<std::size_t> numbers;
+    for (const ElectionStatus& election : status.elections) {
+        const bool is_of_set = set != nullptr && election.set == set->name.view();
+        if (is_of_set && std::ranges::count(names, election.name) > 0) numbers.push_back(election.shard);
+    }
+    if (set == nullptr || numbers.size() != names.size() || numbers.size() >= set->shards)
+        return status.label_of(names);
+    return shard_numbers(std::move(numbers)) + " of " + set->name.str();
+}
+
+std::string shard_numbers(std::vector<std::size_t> numbers) {
+    constexpr std::size_t most = 8;
+    std::ranges::sort(numbers);
+    const std::size_t named = numbers.size() > most ? most - 1 : numbers.size();
+    std::string all = numbers.size() == 1 ? "shard" : "shards";
+    for (std::size_t i = 0; i < named; ++i)
+        all += (i == 0 ? " " : i + 1 == numbers.size() ? " and " : ", ") + text(numbers[i]);
+    return named == numbers.size() ? all : all + " and " + text(numbers.size() - named) + " more";
+}
+
+}  // namespace bellwether::protocol
