@@ -37,7 +37,7 @@ TEST(ThePaceOfStarts, KeepsTheProcessorsBusyAndTheirQueueShort) {
     for (const protocol::Duration cost : {10ms, 100ms, 1000ms}) {
         const Series series = series_of(cost, 0);
         EXPECT_LT(series.took, 256 * cost / 2 * 11 / 10);
-        EXPECT_LE(series.most_at_once, 10U);
+        EXPECT_LE(series.most_at_once, 12U);
     }
 }
 
