@@ -52,17 +52,21 @@ class ManyShards(harness.TestCase):
             until(lambda: len(set(starts.read_text().split())) == SHARDS, "all have started")
             harness.holds(lambda: len(starts.read_text().split()) == SHARDS, "none is started again", 5)
             self.assertEqual(run.output().count("nothing of the command is left") % SHARDS, 0, "some were killed")
-            cut_at = harness.now()
+            witness = a.stream(f"/lead/{cut.__name__}?shards=1")  # It is told the same deadlines.
+            witness.until("extended")
             cut()
             time.sleep(3)
             last = max(int(file.read_text()) for file in a.home.glob("orders-*"))
-            margins = [float(words.split()[0]) * (1 if "before" in words else -1)
-                       for words in run.output().split("nothing of the command is left, ")[-SHARDS:]]
-            print(f"{name}: the last act {(last - cut_at) / 1e6:.0f} ms later; nothing was left {min(margins):.0f} ms "
-                  "before the end of the lease")
-            self.assertLess(last - cut_at, 0.93e9, "UNSAFE: it acted after the lease")  # D' less one heartbeat.
+            output = run.output()
             starts.write_text("")
             mend()
+            end = witness.until("revoke")["deadline_ns"]
+            margins = [float(words.split()[0]) * (1 if "before" in words else -1)
+                       for words in output.split("nothing of the command is left, ")[-SHARDS:]]
+            print(f"{name}: the last act {(end - last) / 1e6:.0f} ms before the end of the lease; nothing was left "
+                  f"{min(margins):.0f} ms before it")
+            with self.subTest(name):
+                self.assertLess(last, end, "UNSAFE: it acted after the lease")
 
 
 if __name__ == "__main__":

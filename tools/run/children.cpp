@@ -18,7 +18,9 @@
 #include <system_error>
 #include <utility>
 
+#include "client/clock.hpp"
 #include "protocol/time.hpp"
+#include "tools/run/pace.hpp"
 
 namespace bellwether::run {
 
@@ -30,6 +32,7 @@ using protocol::Duration;
 // The pause between two searches for new children. It ends when a child does, and grows while none ends.
 constexpr Duration shortest_pause = 5ms;
 constexpr Duration longest_pause = 100ms;
+constexpr Duration time_of_a_turn = 2ms;  // That a thread in the queue of a processor takes.
 
 pid_t number_in(std::string_view text) {
     pid_t number = 0;
@@ -105,18 +108,34 @@ bool is_own_descendant(pid_t pid) {
     return false;
 }
 
-// Most often the caller has killed them all by their process group, so first wait for those that are ending.
+// When hundreds of commands are killed together, the searches of the first guardians would delay the kills of the last.
+void reap_killed_group(pid_t group, const std::function<void(pid_t, int)>& reaped) {
+    const protocol::Time begin = client::now();
+    for (Duration patience = shortest_pause;;) {
+        int status = 0;
+        const pid_t pid = ::waitpid(-group, &status, WNOHANG);
+        if (pid < 0) return;
+        if (pid > 0) {
+            reaped(pid, status);
+            continue;
+        }
+        const Duration waited = client::now() - begin;
+        if (waited >= patience) patience = runnable_threads() * time_of_a_turn;
+        if (waited >= patience) return;
+        wait_for_a_death(std::min(patience - waited, longest_pause));
+    }
+}
+
 void kill_children(const std::function<void(pid_t, int)>& reaped, const std::function<void(pid_t)>& out_of_reach) {
     bool has_said = false;
     bool none_left = false;
     (void)reap_the_dead(reaped, none_left);
     for (Duration pause = shortest_pause; !none_left;) {
-        wait_for_a_death(pause);
-        pause = reap_the_dead(reaped, none_left) > 0 ? shortest_pause : std::min(2 * pause, longest_pause);
-        if (none_left) return;
         for (const pid_t child : own_children()) {
             if (::kill(child, SIGKILL) != 0 && errno == EPERM && !std::exchange(has_said, true)) out_of_reach(child);
         }
+        wait_for_a_death(pause);
+        pause = reap_the_dead(reaped, none_left) > 0 ? shortest_pause : std::min(2 * pause, longest_pause);
     }
 }
 

@@ -22,6 +22,10 @@ void adopt_orphans();
 [[nodiscard]] std::optional<pid_t> parent_of(pid_t pid);  // Nothing if there is no such process.
 [[nodiscard]] bool is_own_descendant(pid_t pid);
 
+// For the guardian, after SIGKILL to a process group. Reaps its children in that group as they end, for about as long
+// as they may have to wait for a processor. Most commands have no other processes, so that no search is needed.
+void reap_killed_group(pid_t group, const std::function<void(pid_t, int wait_status)>& reaped);
+
 // For the guardian. Sends SIGKILL to every child, then to the processes that become children because of that, until
 // none are left. Blocks as long as one of them does not end, because it could still act. Calls `reaped` for each child,
 // and `out_of_reach` for the first that belongs to another user. SIGCHLD stays blocked in this thread.

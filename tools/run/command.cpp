@@ -36,7 +36,9 @@ std::optional<pid_t> Command::guardian_pid() const {
 
 void Command::extend(Time valid_until, Duration lease) {
     if (abolished_) return;
-    lease_ = {.valid_until = valid_until, .longest = std::max(lease_.longest, lease)};
+    lease_ = {.valid_until = valid_until,
+              .longest = std::max(lease_.longest, lease),
+              .time_for_the_others = plan_.time_for_the_others};
     if (has_started()) guardian_->extend(lease_.kill_at());
 }
 

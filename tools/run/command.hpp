@@ -24,13 +24,16 @@ namespace bellwether::run {
 struct LeaseEnd {
     protocol::Time valid_until{protocol::never};
     protocol::Duration longest{};  // Of the leases that were granted so far.
+    protocol::Duration time_for_the_others{};  // See Plan.
 
     // Killed processes need a moment to end. The daemon also kills the command this long before the end of the lease.
     [[nodiscard]] protocol::Duration margin() const {
         return std::max<protocol::Duration>(std::chrono::milliseconds{10}, longest / 10);
     }
     // The guardian kills everything then, a little before the daemon, so that `run` can report the end.
-    [[nodiscard]] protocol::Time kill_at() const { return valid_until - margin() - std::chrono::milliseconds{5}; }
+    [[nodiscard]] protocol::Time kill_at() const {
+        return valid_until - margin() - std::chrono::milliseconds{5} - std::min(time_for_the_others, margin());
+    }
     // `run` does it then, if the guardian has not.
     [[nodiscard]] protocol::Time abolish_at() const { return valid_until - margin() / 2; }
 };

@@ -279,6 +279,7 @@ void GuardianProcess::kill_everything() {
             had_left_others_ |= WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
         }
     };
+    if (command) reap_killed_group(*command, reaped);
     kill_children(reaped, [this](pid_t pid) { report(Report::Kind::out_of_reach, pid); });
 }
 

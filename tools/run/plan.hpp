@@ -26,6 +26,8 @@ struct Plan {
     protocol::Time lead_before{protocol::never};  // If this host does not lead by then, give up.
     bool yields{};  // Give up as soon as another host leads.
     protocol::Duration too_short{};  // A run that ends by itself within this time has failed.
+    // The command is killed so much earlier, because many others of this process may have to be killed with it.
+    protocol::Duration time_for_the_others{};
 
     // Completes a message about this runner.
     [[nodiscard]] std::string about(const std::string& text) const {

@@ -21,7 +21,7 @@ public:
         std::filesystem::path run_dir{};
         protocol::ElectionName election{};
 
-        [[nodiscard]] bool is_offered() const;  // Daemons before 0.4.0 have no such socket.
+        [[nodiscard]] bool is_offered() const;  // Daemons up to 0.3.0 have no such socket.
     };
 
     Tripwire() = default;

@@ -3,6 +3,7 @@
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <chrono>
 #include <stdexcept>
 #include <string>
 #include <utility>
@@ -14,6 +15,8 @@
 namespace bellwether::run {
 
 namespace {
+
+constexpr std::chrono::microseconds time_to_kill_one{400};
 
 Work with_election(Work work, const protocol::ElectionName& name) {
     const std::filesystem::path& run_dir = work.plan.run_dir;
@@ -52,6 +55,7 @@ std::vector<Work> for_each_shard(Work set) {
     const std::uint16_t shards = set.plan.campaign.shards;
     set.program.descriptors = make_room_for_shards(shards);
     set.plan.is_alone = set.plan.may_stand_back = set.plan.yields = false;
+    set.plan.time_for_the_others = (shards - 1) * time_to_kill_one;
     // Shards move between hosts that are well, and one that has left may have to come back.
     set.plan.again = std::max(set.plan.again, Plan::Again::after_lost_leadership);
     std::vector<Work> all;
