@@ -328,7 +328,7 @@ void Session::end_with(const protocol::session::Resign& last_message) {
     if (stage_ == Stage::over) return;
     send(last_message);
     const bool has_news =
-        campaign_.once || campaign_.is_service || last_message.late || last_message.exit_status.value_or(0) != 0;
+        campaign_.once || campaign_.is_service || last_message.late || last_message.exit_status.has_value();
     if (has_news && waits_for_daemon_ && stage_ == Stage::joined) wait_until_resign_is_read(*connection_);
     // The connection is closed only when the session is destroyed: closing it keeps the daemon busy, and the next
     // leader would have to wait for that.
@@ -346,6 +346,12 @@ void Session::report(protocol::Condition condition) {
     campaign_.condition = condition;
     reported_ = std::move(condition);
     if (stage_ == Stage::joined) send(protocol::session::Alive{reported_});
+}
+
+void Session::change_priority(protocol::Priority priority) {
+    campaign_.priority = priority;
+    campaign_.stands_back = false;
+    if (stage_ == Stage::joined) send(protocol::session::Alive{.priority = priority});
 }
 
 std::optional<Time> Session::valid_until() const {

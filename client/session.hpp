@@ -119,6 +119,9 @@ public:
     // and hands over if it leads and another host is eligible.
     void report(protocol::Condition condition);
 
+    // Asks for another priority from now on, which also ends Campaign::stands_back. Daemons up to 0.3.0 ignore it.
+    void change_priority(protocol::Priority priority);
+
     // True after resign() or a final refusal: no more events will come.
     [[nodiscard]] bool is_over() const { return stage_ == Stage::over; }
 

@@ -24,6 +24,7 @@ void Sessions::hear(SessionId id, Time now, const std::optional<Condition>& cond
         session.heard_at = now;
         session.condition = condition.value_or(session.condition);
         session.priority = priority.value_or(session.priority);
+        session.stands_back &= !priority;
     };
     if (holder_ && holder_->session.id == id) {
         return note(holder_->session);

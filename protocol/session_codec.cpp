@@ -39,6 +39,15 @@ std::string read(const ReceivedMap& map, std::optional<Condition>& condition) {
     return good ? "" : "check must be a text, at most " + std::to_string(max_check_text) + " bytes long";
 }
 
+std::string read(const ReceivedMap& map, std::optional<Priority>& wanted) {
+    std::uint64_t priority = 0;
+    if (!map.read("priority", priority, max_priority)) {
+        return "priority must be an unsigned integer, at most " + std::to_string(max_priority);
+    }
+    if (map.has("priority")) wanted = Priority{static_cast<std::uint16_t>(priority)};
+    return "";
+}
+
 void write(MapWriter& map, const Once& once) {
     // An older daemon ignores this key, where it would take `once_per` for a call of a fresh slot.
     map.field(once.again ? "again_per" : "once_per", once.per.count());
@@ -107,11 +116,7 @@ std::string read(const ReceivedMap& map, Campaign& campaign) {
         return "metadata must be a map with text for keys and without floats, at most " + std::to_string(max_metadata) +
                " bytes long and " + std::to_string(max_metadata_depth) + " deep";
     }
-    std::uint64_t priority = 0;
-    if (!map.read("priority", priority, max_priority)) {
-        return "priority must be an unsigned integer, at most " + std::to_string(max_priority);
-    }
-    if (map.has("priority")) campaign.priority = Priority{static_cast<std::uint16_t>(priority)};
+    if (std::string wrong = read(map, campaign.priority); !wrong.empty()) return wrong;
     if (!map.read("forks", campaign.forks)) return "forks must be true or false";
     if (!map.read("news", campaign.news)) return "news must be true or false";
     if (!map.read("service", campaign.is_service)) return "service must be true or false";
@@ -149,8 +154,10 @@ constexpr std::string_view word_of(const Alive& /*message*/) { return "alive"; }
 void write(MapWriter& map, const Alive& alive) {
     if (alive.condition) write(map, *alive.condition);
     if (alive.has_started) map.field("started", true);
+    if (alive.priority) map.field("priority", *alive.priority);
 }
 std::string read(const ReceivedMap& map, Alive& alive) {
+    if (std::string wrong = read(map, alive.priority); !wrong.empty()) return wrong;
     return map.read("started", alive.has_started) ? read(map, alive.condition) : "started must be true or false";
 }
 

@@ -65,6 +65,7 @@ struct Answer {
 struct Alive {
     std::optional<Condition> condition{};  // Nothing: as before.
     bool has_started{};  // The scheduled job for which it was granted a token.
+    std::optional<Priority> priority{};  // It asks for this one from now on, and stands back no more.
     friend bool operator==(const Alive&, const Alive&) = default;
 };
 

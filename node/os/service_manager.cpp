@@ -9,8 +9,8 @@
 #include <charconv>
 #include <cstdint>
 #include <cstdlib>
-#include <cstring>
 
+#include "node/os/descriptor_passing.hpp"
 #include "node/os/unix_address.hpp"
 
 namespace bellwether::node {
@@ -54,21 +54,7 @@ void ServiceManager::wait_until_read(std::chrono::milliseconds patience) const {
     const Descriptor kept{ends[0]};
     Descriptor sent{ends[1]};
     const UnixAddress to{address_};
-    std::string words = "BARRIER=1";
-    iovec part{.iov_base = words.data(), .iov_len = words.size()};
-    alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(int))> control{};
-    const msghdr message{.msg_name = const_cast<sockaddr*>(to.get()),
-                         .msg_namelen = to.size(),
-                         .msg_iov = &part,
-                         .msg_iovlen = 1,
-                         .msg_control = control.data(),
-                         .msg_controllen = control.size()};
-    cmsghdr* header = CMSG_FIRSTHDR(&message);
-    header->cmsg_len = CMSG_LEN(sizeof(int));
-    header->cmsg_level = SOL_SOCKET;
-    header->cmsg_type = SCM_RIGHTS;
-    std::memcpy(CMSG_DATA(header), &ends[1], sizeof(int));
-    (void)::sendmsg(socket_.get(), &message, MSG_NOSIGNAL);
+    send_with_descriptor(socket_.get(), "BARRIER=1", sent.get(), &to);
     sent = Descriptor{};
     pollfd item{.fd = kept.get(), .events = POLLIN, .revents = 0};
     (void)::poll(&item, 1, static_cast<int>(patience.count()));

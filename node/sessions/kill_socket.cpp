@@ -11,6 +11,7 @@
 #include <string>
 #include <system_error>
 
+#include "node/os/descriptor_passing.hpp"
 #include "node/sessions/process_status.hpp"
 
 namespace bellwether::node {
@@ -61,11 +62,11 @@ void KillSocket::read_name(int connection, std::vector<Named>& named) {
     KillWire wire = std::move(*place);
     unnamed_.erase(place);
     ::epoll_ctl(epoll_.get(), EPOLL_CTL_DEL, connection, nullptr);
-    std::array<char, 128> line{};
-    const auto size = std::max<ssize_t>(::read(connection, line.data(), line.size()), 0);
+    auto [line, other_end] = receive_with_descriptor(connection);
+    wire.keep_open(std::move(other_end));
     std::string name;
     protocol::Token token;
-    std::istringstream{std::string{line.data(), static_cast<std::size_t>(size)}} >> name >> token.value;
+    std::istringstream{line} >> name >> token.value;
     const auto election = protocol::ElectionName::parse(name);
     if (!election || token == protocol::Token{}) return;
     named.push_back({*election, token, process_at(connection).uid, std::move(wire)});

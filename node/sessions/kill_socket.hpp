@@ -28,9 +28,12 @@ public:
     KillWire& operator=(KillWire&&) noexcept = default;
 
     [[nodiscard]] int fd() const { return connection_.get(); }
+    // The other end, which signals only as long as a process has it open.
+    void keep_open(Descriptor other_end) { other_end_ = std::move(other_end); }
 
 private:
     Descriptor connection_;
+    Descriptor other_end_;
 };
 
 // Used from one thread.

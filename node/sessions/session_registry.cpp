@@ -185,7 +185,9 @@ void SessionRegistry::on(SessionId id, const session::FromProcess& message) {
         resigned.caller.reset();
         report_({id, protocol::SessionResign{resign->late, resign->exit_status, resign->is_unused, resign->failure}});
     } else if (const auto* alive = std::get_if<session::Alive>(&message)) {
-        report_({id, protocol::SessionAlive{.condition = alive->condition, .has_started = alive->has_started}});
+        const auto priority = sessions_.at(id).once ? std::nullopt : alive->priority;  // 19.2 sets that of a call.
+        report_({id, protocol::SessionAlive{
+                         .condition = alive->condition, .priority = priority, .has_started = alive->has_started}});
     } else {
         report_({id, protocol::SessionAlive{}});
     }

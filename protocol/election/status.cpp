@@ -141,7 +141,7 @@ Remarks Election::remarks() const {
                 .job_stopped = sessions_.was_stopped(),
                 .service = service(),
                 .shards = service_.shards(),
-                .stands_back = !is_leading() && sessions_.front() != nullptr && sessions_.front()->stands_back};
+                .stands_back = sessions_.front() != nullptr && sessions_.front()->stands_back};
     if (!is_leading() && rival_count()) {
         own.shards = sessions_.front()->shards;
         own.waits_for_count = true;

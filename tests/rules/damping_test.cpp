@@ -1,6 +1,7 @@
 // docs/rules.md 11.9, 11.13 and 11.14: waits are for nodes that fail.
 #include <gtest/gtest.h>
 
+#include "protocol/session.hpp"
 #include "tests/support/cluster.hpp"
 
 namespace bellwether::tests {
@@ -76,6 +77,16 @@ TEST(DampingOfProcesses, TheCleanStopOfAProcessThatWaitsEndsTheWaitsOfItsHost) {
         cluster.elapse(2600ms);
         EXPECT_EQ(cluster.election(1).leader, is_stopped ? NodeId{3} : NodeId{2});
     }
+}
+
+TEST(ASessionThatStandsBack, DoesSoUntilItAsksForAnotherPriority) {
+    Sessions sessions;
+    sessions.join({.id = {1}, .priority = {1}, .stands_back = true});
+    sessions.hear({1}, Time{1s});
+    EXPECT_TRUE(sessions.front()->stands_back);
+    sessions.hear({1}, Time{2s}, {}, Priority{50});
+    EXPECT_FALSE(sessions.front()->stands_back);
+    EXPECT_EQ(sessions.front()->priority, Priority{50});
 }
 
 TEST_F(Damping, ASickLeaderIsRelievedByANodeThatHasToWait) {

@@ -95,15 +95,38 @@ class Stops(harness.TestCase):
 
     def test_a_signal_to_run_and_its_guardian_stops_the_command(self):
         a, = self.mesh("a")
-        run = self.start(a, "--grace", "1s", script="exec ./worker")
+        run = self.start(a, "--grace", "3s")
         guardian = guardian_of(run)
         for file in ("comm", "cmdline"):
             self.assertNotIn("bellwether", Path(f"/proc/{guardian}/{file}").read_text(), "a stop by name finds it")
         os.kill(guardian, signal.SIGTERM)
         run.terminate()
         run.until_says("worker got SIGTERM")
+        self.assertIn("the command may have it already", run.output())
         (a.home / "end").touch()
-        self.assertEqual(run.wait(), 0)
+        run.wait()
+        self.assertIn("FINISHED", run.output())
+
+    def test_a_worker_below_a_shell_dies_if_run_and_its_guardian_are_killed_together(self):
+        a, = self.mesh("a")
+        run = self.start(a)
+        guardian = guardian_of(run)
+        for number in (signal.SIGSTOP, signal.SIGKILL):
+            for pid in (run.pid, guardian):
+                os.kill(pid, number)
+        until(lambda: not run.session(), "no process is left")
+
+    def test_the_grace_goes_on_if_the_successor_drops_out(self):
+        a, b = self.mesh("a b", PATIENT, lease=2)
+        run = self.start(a, "--grace", "1m")
+        successor = b.spawn(*RUN, "--", "true")
+        until(lambda: "b" in a.election("jobs")["candidates"])
+        a.spawn("bellwether", "transfer", "b", "--election", "jobs")
+        run.until_says("worker got SIGTERM")
+        successor.stop()
+        harness.holds(lambda: run.poll() is None, "the worker outlives a lease", 3)
+        (a.home / "end").touch()
+        run.until_says("FINISHED")
 
 
 class HungCommands(harness.TestCase):
@@ -134,6 +157,17 @@ class HungCommands(harness.TestCase):
         self.assertEqual(run.stop(), 0)
         self.assertNotIn("stuck", run.output())
         a.cli("alive")
+
+    def test_the_watch_outlasts_a_sigquit_and_the_removal_of_its_socket(self):
+        a, = self.mesh("a")
+        run = a.spawn(*RUN, "--restart", "--stuck-after", "2s", "--grace", "100ms", "--", "sh", "-c",
+                      "trap '' QUIT; bellwether alive && rm $NOTIFY_SOCKET && echo REPORTED; exec sleep 99")
+        run.until_says("REPORTED")
+        run.send_signal(signal.SIGQUIT)
+        run.until_says("is stuck")
+        run = a.spawn(*RUN, "--restart", "--stuck-after", "1m", "--", "sh", "-c",
+                      "bellwether alive && rm $NOTIFY_SOCKET && echo REPORTED")
+        until(lambda: run.output().count("REPORTED") >= 2)
 
     def test_a_scheduled_job_fails_with_that_cause(self):
         a, = self.mesh("a")

@@ -19,6 +19,7 @@ using protocol::Time;
 namespace {
 
 constexpr protocol::Duration time_to_join = 1s;  // A daemon that is well needs much less.
+constexpr protocol::Duration time_for_a_grant = 300ms;
 
 protocol::session::Campaign campaign_of(const Plan& plan, const std::optional<CheckProcess>& check) {
     protocol::session::Campaign campaign = plan.campaign;
@@ -45,7 +46,7 @@ Time Attempt::next_deadline() const {
 // However short the wait is, the daemon gets its time to answer.
 Time Attempt::gives_up_at() const {
     if (has_started() || is_granted()) return protocol::never;
-    const Time wanted = leaves_for_ ? began_ : plan_.lead_before;
+    const Time wanted = leaves_for_ ? began_ : std::min(plan_.lead_before, yields_at_);
     return has_joined_ ? wanted : std::max(wanted, began_ + time_to_join);
 }
 
@@ -93,7 +94,6 @@ void Attempt::name_processes() {
 
 void Attempt::start_if_possible() {
     if (!is_being_prepared() || !is_command_held_ || client::now() >= command_.lease().kill_at()) return;
-    token_ = seat_.token();
     if (!plan_.is_quiet)
         around_.voice.say("leading " + plan_.name.str() + " with token " + std::to_string(token_.value));
     command_.start({token_.value, slot_.value_or(std::chrono::sys_seconds{}).time_since_epoch().count()});
@@ -114,6 +114,7 @@ void Attempt::watch_the_wait() {
 }
 
 std::string Attempt::why_not_led() const {
+    if (!leader_.empty()) return plan_.name.str() + " is led by " + leader_;
     const std::string text =
         seat_.is_call() ? "the command was not started within --wait" : "this host did not lead within --wait";
     if (awaits_check_) return text + ": the check " + words(around_.check->condition());
@@ -152,16 +153,17 @@ void Attempt::on(const client::HeldProcess& held) {
         "its guardian process will end it");
 }
 
+// After a hand-over has failed, a command that is stopping keeps its old token, and has its grace under the new one.
 void Attempt::on(const client::Granted& granted) {
-    // A command that already runs has another token, and ends with it.
-    if (has_started()) return;
+    if (has_started() && granted.clock >= command_.lease().valid_until) return;
+    token_ = granted.token;
     granted_at_ = client::now();
     slot_ = granted.slot;
     command_.extend(granted.valid_until, granted.valid_until - granted.clock);
 }
 
 void Attempt::on(const client::Extended& extended) {
-    if (has_started() && extended.token != token_) return;
+    if (extended.token != token_) return;
     command_.extend(extended.valid_until, extended.valid_until - extended.clock);
 }
 
@@ -191,11 +193,11 @@ void Attempt::on(const client::Waiting& waiting) {
     around_.voice.say_at_most_every(plan_.is_alone ? 0s : 10s, waiting.text + "; waiting");
 }
 
+// If this host leads, the grant is under way, or another process has it.
 void Attempt::on(const protocol::Announcement& announcement) {
-    const bool is_led_elsewhere =
-        announcement.leader_id != protocol::nobody && announcement.leader != announcement.node;
-    if (!plan_.yields || has_started() || !is_led_elsewhere) return;
-    finish({.kind = Outcome::Kind::not_led, .text = plan_.name.str() + " is led by " + announcement.leader});
+    if (!plan_.yields || announcement.leader_id == protocol::nobody) return;
+    leader_ = announcement.leader;
+    yields_at_ = std::min(yields_at_, client::now() + (leader_ == announcement.node ? time_for_a_grant : 0s));
 }
 
 // --- The end ---
@@ -218,11 +220,14 @@ void Attempt::finish_with(const Command::End& end) {
                                          : "the lease was not extended in time";
         outcome.kind = Outcome::Kind::lost;
         outcome.text = "leadership is lost: " + why + what_is_left(end.time);
+    } else if (!has_started()) {
+        outcome.kind = Outcome::Kind::broken;
+        outcome.text = "the command was killed before its start";
     } else {
         outcome.kind = Outcome::Kind::ended;
         outcome.wait_status = end.kind == Kind::stuck ? W_EXITCODE(exit_stuck, 0) : end.wait_status;
         const int status = as_a_shell_says(outcome.wait_status);
-        if (has_started()) seat_.leave_after(status, command_.failure_of(status), end.was_told);
+        seat_.leave_after(status, command_.failure_of(status), end.was_told);
     }
     finish(std::move(outcome));
 }

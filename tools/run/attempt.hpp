@@ -28,6 +28,7 @@ public:
 
     void take_signal(int signal);
     void take_check(const protocol::Condition& condition) { seat_.report(condition); }
+    void change_priority(protocol::Priority priority) { seat_.change_priority(priority); }
     // Like a signal, but the daemon first gets a moment to accept the seat, so that it learns of the stop.
     void leave_when_joined(int signal);
 
@@ -38,6 +39,7 @@ public:
 
     [[nodiscard]] bool has_joined() const { return has_joined_; }
     [[nodiscard]] bool has_started() const { return command_.has_started(); }
+    [[nodiscard]] protocol::Duration age() const { return command_.age(); }  // Of the command.
     // The daemon has no room for another election or session.
     [[nodiscard]] std::optional<std::string> lack_of_room() const;
     [[nodiscard]] const std::optional<Outcome>& outcome() const { return outcome_; }
@@ -79,10 +81,12 @@ private:
     bool is_command_held_{};
 
     protocol::Time granted_at_{};
-    protocol::Token token_{};  // With which the command runs.
+    protocol::Token token_{};  // Whose deadlines the command has.
     std::optional<std::chrono::sys_seconds> slot_;  // That is repeated.
     std::optional<protocol::Reason> revoked_;
     std::optional<Outcome> refusal_;  // It came while the command ran.
+    std::string leader_;  // To which it yields,
+    protocol::Time yields_at_ = protocol::never;  // and when.
     std::optional<int> leaves_for_;  // This signal.
     std::optional<Outcome> outcome_;
 };

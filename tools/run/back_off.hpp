@@ -14,12 +14,14 @@ class BackOff {
 public:
     enum class End : std::uint8_t { succeeded, failed, lost_leadership };
 
+    static constexpr protocol::Duration proven = std::chrono::minutes{10};  // After so long a run, no failure counts.
+
     // Returns the wait after the command ran for `ran`. It starts at 100 ms, doubles up to 10 s, and starts again at
     // 100 ms after a run of 60 s or more. A lost leadership is no fault of the command, and does not count.
     protocol::Duration after(protocol::Duration ran, End end = End::failed) {
         if (ran >= steady) next_ = shortest;
         if (end != End::lost_leadership) early_ends_ = ran < steady ? early_ends_ + 1 : 0;
-        if (ran >= std::chrono::minutes{10} || end == End::succeeded) failures_ = 0;
+        if (ran >= proven || end == End::succeeded) failures_ = 0;
         if (end == End::lost_leadership) return shortest;
         if (end == End::failed) ++failures_;
         return std::exchange(next_, std::min(2 * next_, longest));

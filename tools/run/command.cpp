@@ -59,7 +59,7 @@ void Command::kill() { guardian_->order(Order::Kind::kill); }
 
 // The sender of the signal decides how long it waits, as systemd does by TimeoutStopSec=.
 void Command::pass_on(int signal) {
-    if (is_for_all(signal) && !std::exchange(is_stopping_, true)) {
+    if (signal == SIGTERM && !std::exchange(is_stopping_, true)) {
         complain_at_ = client::now() + program_.grace + time_to_die;
     }
     passed_on_.insert(signal);
@@ -69,7 +69,7 @@ void Command::pass_on(int signal) {
 Duration Command::age() const { return began_ ? client::now() - *began_ : Duration{}; }
 
 Time Command::next_deadline() const {
-    if (!abolished_) return has_started() ? std::min(lease_.abolish_at(), complain_at_) : protocol::never;
+    if (!abolished_) return has_started() ? std::min({lease_.abolish_at(), complain_at_, resume_at_}) : protocol::never;
     const Reaper::Strays strays = around_.reaper.strays();
     if (strays == Reaper::Strays::none) return protocol::long_ago;
     return std::min(complain_at_, strays == Reaper::Strays::killed && !lingers_ ? lease_.valid_until : protocol::never);
@@ -89,6 +89,11 @@ void Command::take(const Report& report) {
         case Report::Kind::stopped: return on_stopped(static_cast<int>(report.value));
         case Report::Kind::never_started:
         case Report::Kind::stuck: return on_silent(report);
+        case Report::Kind::in_doubt:
+            return around_.voice.say_once(
+                "the guardian process got the signal, too, so the command may have it already; it gets it after "
+                "--grace "
+                "if it still runs. To stop it at once, signal `run` alone");
         case Report::Kind::out_of_reach:
             return say("process " + std::to_string(report.value) +
                        " of the command cannot be killed, as it is another user's; waiting for its end");
@@ -104,11 +109,18 @@ void Command::on_stopped(int signal) {
     Terminal& terminal = around_.terminal;
     const bool wants_terminal = signal == SIGTTIN || signal == SIGTTOU;
     if (!wants_terminal && signal != SIGTSTP && !terminal.is_lent()) return;
-    if (wants_terminal && plan_.is_alone) terminal.lend(*pid_);
-    if (!wants_terminal || !terminal.is_lent()) {
+    const auto lend = [&] {
+        if (plan_.is_alone) wants_terminal ? terminal.lend(*pid_) : terminal.offer(*pid_);
+        return wants_terminal && terminal.is_lent();
+    };
+    if (!wants_terminal || !lend()) {
         terminal.take_back();
         ::kill(0, SIGTSTP);
-        if (plan_.is_alone) terminal.offer(*pid_);
+        // Without a shell above it this process does not stop, and the command would ask again at once.
+        if (!lend() && wants_terminal) {
+            resume_at_ = client::now() + 1s;
+            return around_.voice.say_once(plan_.about("the command waits for the terminal, which it cannot have here"));
+        }
     }
     guardian_->order(Order::Kind::resume);
 }
@@ -151,6 +163,10 @@ void Command::watch_the_time() {
         if (!end_ && !abolished_) abolish_guardian(End::Kind::guardian_late);
     }
     if (abolished_ && !end_) watch_strays();
+    if (client::now() >= resume_at_) {
+        resume_at_ = protocol::never;
+        guardian_->order(Order::Kind::resume);
+    }
     if (end_ || client::now() < complain_at_) return;
     complain_at_ = protocol::never;
     say(abolished_

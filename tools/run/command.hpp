@@ -109,6 +109,7 @@ private:
     bool is_stopping_{};
     bool is_stuck_{};
     protocol::Time complain_at_ = protocol::never;  // That it has not ended.
+    protocol::Time resume_at_ = protocol::never;  // The terminal has stopped it.
     std::optional<End::Kind> abolished_;  // Why the guardian was. The end waits for the strays.
     bool lingers_{};
     std::optional<End> end_;

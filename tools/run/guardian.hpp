@@ -46,6 +46,7 @@ struct Report {
         stopped,  // The command was stopped by the signal `value`.
         never_started,  // It has given no first sign of life within `value` ns.
         stuck,  // It has given no further one for `value` ns.
+        in_doubt,  // It may have the signal for its stop already, so that is held back.
         out_of_reach,  // Its process `value` cannot be killed, as it is another user's.
         // After these three, nothing of the command is left, and `value` is its wait status.
         ended,  // It has ended. Other processes of it may have been killed.

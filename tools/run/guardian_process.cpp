@@ -147,16 +147,16 @@ void GuardianProcess::obey(const Order& order) {
         case Kind::prepare: break;
         case Kind::go: go(order.start); break;
         case Kind::stop:
-            note_stop();
+            note_stop(SIGTERM);
             life_.stop_by = std::min(life_.stop_by, Time{protocol::Duration{order.value}});
-            life_.relay.stop(client::now());
+            life_.relay.stop(client::now(), life_.stop_by);
             send_due_signals();
             [[fallthrough]];  // A stopped process would not handle the signal.
         case Kind::resume: ::kill(-command_->pid(), SIGCONT); break;
         case Kind::kill: end_the_command(Report::Kind::expired); break;
         case Kind::pass_on:
             if (is_for_all(signal)) {
-                note_stop();
+                note_stop(signal);
                 life_.relay.pass_on(client::now(), signal);
             } else {
                 ::kill(command_->pid(), signal);
@@ -179,7 +179,8 @@ void GuardianProcess::prepare() {
 // The wire is armed before the last look at the clock. So however long this process waits for a processor, the command
 // does not act after its lease.
 void GuardianProcess::go(Start start) {
-    listen_to_the_command();  // What an earlier run has said does not count.
+    // What an earlier run has said does not count, and a job that cleans /tmp may have removed the file.
+    if (notify_socket_) (void)notify_socket_->open();
     life_.has_token = true;
     life_.tripwire = Tripwire{program_.tripwire, start.token, command_->pid()};
     life_.silence = Silence{program_.silence, client::now()};
@@ -187,16 +188,20 @@ void GuardianProcess::go(Start start) {
     if (command_) command_->go(start);
 }
 
-// A command that stops need give no signs of life.
-void GuardianProcess::note_stop() {
-    life_.asked_at = std::min(life_.asked_at, client::now());
-    life_.silence = {};
+// A command that stops need give no signs of life. But it may outlive SIGINT or SIGQUIT, as Java does.
+void GuardianProcess::note_stop(int signal) {
+    life_.grace_until = client::now() + program_.grace;
+    life_.silence.excuse_until(signal == SIGTERM ? protocol::never : life_.grace_until);
 }
 
+// The grace begins anew with a signal that was held back.
 void GuardianProcess::send_due_signals() {
+    const bool was_in_doubt = life_.relay.is_in_doubt();
     for (const auto [signal, is_for_group] : life_.relay.take_due(client::now())) {
+        life_.grace_until = client::now() + program_.grace;
         if (command_) ::kill(is_for_group ? -command_->pid() : command_->pid(), signal);
     }
+    if (!was_in_doubt && life_.relay.is_in_doubt()) report(Report::Kind::in_doubt, 0);
 }
 
 void GuardianProcess::listen_to_the_command() {
@@ -233,13 +238,15 @@ void GuardianProcess::look_at_children() {
 // lease, wants no delay.
 void GuardianProcess::let_the_others_finish(int fatal_signal) {
     const Time now = client::now();
-    if (fatal_signal == SIGINT) note_stop();  // Ctrl-C reaches the command without `run`.
+    // Ctrl-C reaches the command without `run`.
+    if (fatal_signal == SIGINT && life_.ended_at == protocol::never) note_stop(SIGINT);
+    life_.relay.end_doubt();
     life_.silence = {};
     life_.ended_at = std::min(life_.ended_at, now);
     if (fatal_signal == SIGKILL || !has_living_children()) {
         end_the_command(life_.tripwire.has_tripped() ? Report::Kind::expired : Report::Kind::ended);
     } else if (now >= finish_by()) {
-        end_the_command(life_.asked_at == protocol::never ? Report::Kind::ended : Report::Kind::overdue);
+        end_the_command(life_.grace_until > life_.ended_at ? Report::Kind::overdue : Report::Kind::ended);
     }
 }
 
@@ -247,8 +254,7 @@ Time GuardianProcess::deadline() const { return life_.has_token ? deadline_.get(
 
 Time GuardianProcess::finish_by() const {
     if (life_.ended_at == protocol::never) return protocol::never;
-    const Time usual = life_.ended_at + program_.time_to_finish;
-    return life_.asked_at == protocol::never ? usual : std::max(usual, life_.asked_at + program_.grace);
+    return std::max(life_.ended_at + program_.time_to_finish, life_.grace_until);
 }
 
 void GuardianProcess::keep_the_deadline() {

@@ -32,7 +32,7 @@ private:
         Tripwire tripwire{};
         Silence silence{};
         bool has_token = false;
-        protocol::Time asked_at = protocol::never;  // To stop, for the first time.
+        protocol::Time grace_until = protocol::long_ago;  // Of the last stop that was asked for.
         protocol::Time stop_by = protocol::never;
         protocol::Time ended_at = protocol::never;  // The command itself. Its other processes may go on.
     };
@@ -45,7 +45,7 @@ private:
     void obey(const Order& order);
     void prepare();
     void go(Start start);
-    void note_stop();
+    void note_stop(int signal);
     void send_due_signals();
     void listen_to_the_command();
     void look_at_children();

@@ -27,6 +27,7 @@ NotifySocket::~NotifySocket() { ::unlink(path_.c_str()); }
 
 // Some libraries, such as that of Sidekiq, reach no abstract socket. So that is only for a /tmp without room.
 std::string NotifySocket::open() {
+    ::unlink(path_.c_str());
     socket_ = node::Descriptor{::socket(AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
     const int yes = 1;
     if (::setsockopt(fd(), SOL_SOCKET, SO_PASSCRED, &yes, sizeof yes) == 0) {

@@ -17,7 +17,7 @@ public:
     NotifySocket(const NotifySocket&) = delete;
     NotifySocket& operator=(const NotifySocket&) = delete;
 
-    // For the guardian. Returns the value for the variable. Throws std::system_error.
+    // For the guardian; each call makes a new socket. Returns the value for the variable. Throws std::system_error.
     [[nodiscard]] std::string open();
 
     [[nodiscard]] int fd() const { return socket_.get(); }

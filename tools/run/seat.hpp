@@ -27,6 +27,7 @@ public:
     void name_guardian(pid_t pid) { session_.hold(static_cast<std::uint32_t>(pid), false); }
     void name_command(pid_t pid) { session_.hold(static_cast<std::uint32_t>(pid)); }
     void report(const protocol::Condition& condition) { session_.report(condition); }
+    void change_priority(protocol::Priority priority) { session_.change_priority(priority); }
 
     // A token that runs out would use up the slot, so it must go back before, unless the command has started.
     [[nodiscard]] bool risks_slot() const { return is_call_ && !has_begun_ && token() != protocol::Token{}; }

@@ -57,8 +57,8 @@ std::optional<int> signal_named(std::string_view name) {
     std::string wanted{name};
     std::ranges::transform(wanted, wanted.begin(), [](unsigned char c) { return std::toupper(c); });
     for (int signal = 1; signal <= SIGRTMAX; ++signal) {
-        if (signal == SIGKILL || signal == SIGSTOP) continue;
-        const char* known = ::sigabbrev_np(signal);
+        const char* known = signal == SIGRTMIN ? "RTMIN" : ::sigabbrev_np(signal);
+        if (signal == SIGKILL || signal == SIGSTOP || (known == nullptr && signal < SIGRTMIN)) continue;
         const std::string own = known != nullptr ? known : "RTMIN+" + std::to_string(signal - SIGRTMIN);
         if (wanted == own || wanted == "SIG" + own || wanted == std::to_string(signal)) return signal;
     }

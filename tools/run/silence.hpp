@@ -1,6 +1,7 @@
 // Decides when a command counts as stuck, by what it reports in the words of systemd's sd_notify(3).
 #pragma once
 
+#include <algorithm>
 #include <string_view>
 
 #include "protocol/time.hpp"
@@ -19,8 +20,9 @@ public:
     Silence(Limits limits, protocol::Time started);
 
     void hear(protocol::Time now, std::string_view message);
+    void excuse_until(protocol::Time time) { excused_until_ = std::max(excused_until_, time); }
 
-    [[nodiscard]] protocol::Time stuck_at() const { return stuck_at_; }
+    [[nodiscard]] protocol::Time stuck_at() const { return std::max(stuck_at_, excused_until_); }
     [[nodiscard]] protocol::Duration length(protocol::Time now) const { return now - heard_at_; }
     [[nodiscard]] bool has_started() const { return has_started_; }
 
@@ -31,6 +33,7 @@ private:
     Limits limits_{};
     protocol::Time heard_at_{};
     protocol::Time stuck_at_ = protocol::never;
+    protocol::Time excused_until_ = protocol::long_ago;
     bool has_started_ = false;
     bool is_changing_ = false;  // It reloads or stops.
 };

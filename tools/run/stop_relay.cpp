@@ -30,10 +30,22 @@ void StopRelay::pass_on(Time now, int signal) {
     signals_[signal].due = now + time_to_signal_all;
 }
 
-void StopRelay::stop(Time now) {
+void StopRelay::stop(Time now, Time kill_at) {
+    doubt_until_ = std::min(doubt_until_, now + (kill_at - now) / 2);
+    for (auto& [signal, track] : signals_) {
+        if (track.is_in_doubt) track.due = std::min(track.due, doubt_until_);
+    }
     if (terminated_by_ != TerminatedBy::nothing) return;
     terminated_by_ = TerminatedBy::stop;
     signals_[SIGTERM].due = now;
+}
+
+void StopRelay::end_doubt() {
+    std::erase_if(signals_, [](const auto& entry) { return entry.second.is_in_doubt; });
+}
+
+bool StopRelay::is_in_doubt() const {
+    return std::ranges::any_of(signals_, [](const auto& entry) { return entry.second.is_in_doubt; });
 }
 
 Time StopRelay::next_deadline() const {
@@ -52,7 +64,7 @@ std::vector<StopRelay::Delivery> StopRelay::take_due(Time now) {
         const bool may_have_it = delivery.signal == signal && now < was.heard_at + memory_of_a_signal;
         if (may_have_it && was.is_from_systemd) continue;
         if (may_have_it && !was.is_in_doubt) {
-            track = {.due = now + grace_, .is_in_doubt = true};
+            track = {.due = std::min(now + grace_, doubt_until_), .is_in_doubt = true};
         } else {
             deliveries.push_back(delivery);
         }

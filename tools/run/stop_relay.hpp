@@ -3,7 +3,7 @@
 //
 // A signal that reaches both `run` and the guardian was probably sent to all processes, so the command has it already.
 // Of systemd that is certain. Any other sender may have chosen the two by their program file or their pids. Then the
-// command gets the signal if it still runs after the grace.
+// command gets the signal if it still runs after the grace, or halfway to a kill that comes sooner.
 #pragma once
 
 #include <cstdint>
@@ -30,8 +30,11 @@ public:
     void hear(protocol::Time now, int signal, bool is_from_systemd);
     // `run` has received it.
     void pass_on(protocol::Time now, int signal);
-    // `run` stops the command, as for a hand-over.
-    void stop(protocol::Time now);
+    // `run` stops the command, as for a hand-over, and kills it at that time.
+    void stop(protocol::Time now, protocol::Time kill_at);
+    // The command itself has ended, so it did have the signal that is in doubt.
+    void end_doubt();
+    [[nodiscard]] bool is_in_doubt() const;
 
     [[nodiscard]] protocol::Time next_deadline() const;
     [[nodiscard]] std::vector<Delivery> take_due(protocol::Time now);
@@ -47,6 +50,7 @@ private:
 
     std::optional<int> stop_signal_;
     protocol::Duration grace_;
+    protocol::Time doubt_until_ = protocol::never;
     TerminatedBy terminated_by_{};
     std::map<int, Track> signals_;
 };

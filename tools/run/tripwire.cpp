@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include "node/os/descriptor_passing.hpp"
 #include "node/os/unix_address.hpp"
 #include "protocol/run_directory.hpp"
 
@@ -21,7 +22,7 @@ Tripwire::Tripwire(const Address& address, std::uint64_t token, pid_t group) {
     node::Descriptor socket{::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
     if (::connect(socket.get(), daemon.get(), daemon.size()) != 0) return;
     const std::string line = address.election.str() + ' ' + std::to_string(token) + '\n';
-    if (::send(socket.get(), line.data(), line.size(), MSG_NOSIGNAL) < 0) return;
+    if (!node::send_with_descriptor(socket.get(), line, socket.get())) return;
     // If a sandbox forbids this, the guardian still sees the wire trip.
     (void)(::fcntl(socket.get(), F_SETOWN, -group) == 0 && ::fcntl(socket.get(), F_SETSIG, SIGKILL) == 0 &&
            ::fcntl(socket.get(), F_SETFL, O_NONBLOCK | O_ASYNC) == 0);

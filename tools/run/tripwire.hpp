@@ -2,7 +2,8 @@
 // under a CPU limit and in a frozen cgroup. The signal is sent with our rights, so the daemon may be another user.
 //
 // The wire is a connection to kill.sock, whose events are signalled (O_ASYNC) as SIGKILL (F_SETSIG) to the process
-// group of the command (F_SETOWN). The daemon closes it when the token may no longer be used. docs/sessions.md.
+// group of the command (F_SETOWN). The daemon closes it when the token may no longer be used. It also gets a
+// copy of our end, so the wire stays armed if `run` and the guardian are killed together. docs/sessions.md.
 #pragma once
 
 #include <sys/types.h>

@@ -34,17 +34,17 @@ TEST_F(AStopRelay, PassesOnEachStopButTheSameSignalTwiceInAMomentOnce) {
 }
 
 TEST_F(AStopRelay, TakesAHandOverAndASigtermForOneStop) {
-    relay.stop(now);
+    relay.stop(now, now + 5s);
     EXPECT_EQ(within(0s), one_sigterm);
     relay.pass_on(now, SIGTERM);
-    relay.stop(now);
+    relay.stop(now, now + 5s);
     EXPECT_EQ(within(1h), Deliveries{});
 }
 
 TEST_F(AStopRelay, NeverRepeatsWhatSystemdHasSentToAll) {
     relay.pass_on(now, SIGTERM);
     relay.hear(now + 5ms, SIGTERM, true);
-    relay.stop(now + 10ms);
+    relay.stop(now + 10ms, now + 5s);
     EXPECT_EQ(within(1h), Deliveries{});
 }
 
@@ -55,10 +55,19 @@ TEST_F(AStopRelay, SendsAfterTheGraceWhatAnotherSenderMayHaveSentToAll) {
     EXPECT_EQ(within(1s), one_sigterm);
 }
 
+TEST_F(AStopRelay, LeavesHalfOfTheTimeToASignalInDoubtIfAKillIsComing) {
+    relay.hear(now, SIGTERM, false);
+    relay.pass_on(now, SIGTERM);
+    EXPECT_EQ(within(1s), Deliveries{});
+    relay.stop(now, now + 4s);
+    EXPECT_EQ(within(1999ms), Deliveries{});
+    EXPECT_EQ(within(1ms), one_sigterm);
+}
+
 TEST_F(AStopRelay, ForgetsASignalThatOnlyTheGuardianHasReceived) {
     relay.hear(now, SIGTERM, true);
     EXPECT_EQ(within(3s), Deliveries{});
-    relay.stop(now);
+    relay.stop(now, now + 5s);
     EXPECT_EQ(within(0s), one_sigterm);
 }
 
