@@ -9,6 +9,7 @@
 #include "protocol/core/identity.hpp"
 #include "protocol/core/voter_steps.hpp"
 #include "protocol/metadata.hpp"
+#include "protocol/shards.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
@@ -18,6 +19,18 @@ namespace {
 // An observer goes by nothing that it stored as a voter.
 Durable in_effect(const Durable& stored, const Setup& setup) {
     return setup.own().voter || stored.membership.has(setup.self) ? stored : Durable{.incarnation = stored.incarnation};
+}
+
+// 13.3. A part of a set would start work that its process ends again, as soon as it hears of the refusal.
+bool has_room_for_set(const auto& elections, const SessionJoin& wish, Duration lease) {
+    const auto wanted = split_shard_name(wish.election, wish.shards);
+    if (!wanted || elections.size() + wish.shards <= max_elections || elections.contains(wish.election)) return true;
+    std::size_t needed = wish.shards;
+    for (const auto& [name, election] : elections) {
+        const auto shard = split_shard_name(name, wish.shards);
+        if (!election.is_idle_for(lease) && (!shard || shard->set != wanted->set)) ++needed;
+    }
+    return needed <= max_elections;
 }
 
 }  // namespace
@@ -179,6 +192,9 @@ void Node::join(SessionId id, const SessionJoin& wish) {
         refuse("bad_request", "metadata must be a msgpack map with text for keys and no floats, of 1024 bytes at most");
     } else if (host_.sessions.size() >= max_sessions) {
         refuse("limit", "this node has " + text(max_sessions) + " sessions, as many as it may");
+    } else if (!has_room_for_set(elections_, wish, host_.params().lease)) {
+        refuse("limit", "with " + amount(wish.shards, "more shard") + " this node would have more than its " +
+                            text(max_elections) + " elections in use: use fewer names or shards, or a second mesh");
     } else if (Election* election = find_or_create(wish.election); election == nullptr) {
         refuse("limit", "this node has " + text(max_elections) + " elections in use, as many as it may");
     } else {

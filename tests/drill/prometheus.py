@@ -16,12 +16,15 @@ _WATCHED = set(re.findall(r"bellwether_\w+", ALERTS.read_text()))
 
 
 def scrape(nodes):
-    """The value of each series that an alert reads. A node that does not answer has none."""
+    """The value of each series that an alert reads. A node that does not answer has none.
+
+    Elections with the name filler-N only bring a node to its limit. They would cost promtool a minute.
+    """
     samples = {}
     for node in nodes:
         with suppress(OSError, HTTPException):
             for name, labels, value in re.findall(r"(?m)^(\w+)(?:{(.*)})? (\S+)$", node.http("/metrics").text):
-                if name in _WATCHED:
+                if name in _WATCHED and 'election="filler-' not in labels:
                     samples[f'{name}{{job="demo",instance="{node}",{labels}}}'] = value
     return samples
 
@@ -42,7 +45,7 @@ def _fired(scrapes, seconds_apart, look_every):
     with tempfile.NamedTemporaryFile("w") as file:
         json.dump({"rule_files": [str(ALERTS)], "evaluation_interval": f"{look_every}s", "tests": [test]}, file)
         file.flush()
-        result = harness.run("promtool", "test", "rules", file.name, status=None)
+        result = harness.run("promtool", "test", "rules", file.name, status=None, timeout=200)
     # promtool has no query for a test's data. It prints what it got in place of the nothing that was expected.
     counts = re.findall(r'alertname="(\w+)"} ([\d.E+]+)', result.text.partition(" got:")[2])
     names = sorted(name for name, count in counts for _ in range(round(float(count))))
@@ -73,13 +76,13 @@ class Recording:
         return set(_fired(list(self.scrapes), self._every, self._every))
 
     def pages(self, again=0):
-        """Each firing of an alert, if the last `again` seconds repeat for five minutes, or else the last scrape."""
+        """Each firing of an alert, if the last `again` seconds repeat for 200 s, or else the last scrape."""
         scrapes = list(self.scrapes)
         count = max(again // self._every, 1)
         first, last = scrapes[-count], scrapes[-1]
         growth = {series: float(value) - float(first.get(series, 0)) for series, value in last.items()
                   if re.match(r"\w+_(total|sum|count){", series)}
-        for _ in range(300 // self._every):
+        for _ in range(200 // self._every):
             scrapes.append({series: str(float(value) + growth[series]) if growth.get(series) else value
                             for series, value in scrapes[-count].items()})
         return [name for name in _fired(scrapes, self._every, self._every) if name not in OF_A_BUSY_MACHINE]

@@ -16,7 +16,7 @@ CRON = f"while sleep $(({PERIOD} - EPOCHSECONDS % {PERIOD})); do sh crontab & do
 CRONTAB = f"exec bellwether run --election backups --once-per {PERIOD}s --wait {PERIOD}s -- ./backup"
 
 
-def eventually(check):
+def eventually(check, pause=0.3):
     """Calls it until it asserts nothing false, and returns its result. The mesh may still be on its way."""
     results, objections = [], []
 
@@ -27,7 +27,7 @@ def eventually(check):
             objections.append(objection)
         return results
 
-    if not wait_for(passes, harness.PATIENCE, pause=0.3):
+    if not wait_for(passes, harness.PATIENCE, pause):
         raise objections[-1]
     return results[0]
 
@@ -37,14 +37,16 @@ class Stage:
 
     work:   "service" runs the election indexer, and with "job" cron calls the election backups
     flags:  those of the service's `run`
+    shards: starts a set of shards, as by_run() of consumers.py does
     start:  "boot"; "first", if the daemons must be in their first run; "", if the row starts them
     disks:  each host has a small file system for its state; needs root
     names:  the hosts have names in /etc/hosts; needs `lan`
     """
 
     def __init__(self, config="", nodes="a b c", work="service job", flags=("--restart",), start="boot", disks=False,
-                 names=False, **options):
+                 names=False, shards=None, **options):
         self.work, self.flags, self._start = work.split(), flags, start
+        self._start_shards, self.consumers = shards, None
         self.cleanup = ExitStack()
         with ExitStack() as unless_complete:
             unless_complete.push(self.cleanup)
@@ -78,6 +80,8 @@ class Stage:
         if "job" in self.work:
             self.call_job_on(*self.mesh)
         self.until_work_is_done()
+        if self._start_shards:
+            self.consumers = self._start_shards(self)
 
     def close(self):
         with self.cleanup:

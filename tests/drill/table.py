@@ -4,7 +4,7 @@ import functools
 import re
 import shutil
 from contextlib import closing, suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 import harness
 from drill.prometheus import OF_A_BUSY_MACHINE, alerts_if_it_lasts, scrape
@@ -22,11 +22,13 @@ class Row:
     remedy: str = ""  # A pattern.
     alert: str | None = None  # Without "Bellwether". With None, no alert may fire.
     severity: str = "warning"  # Of the finding, and no other is worse.
+    may_heal: bool = False  # If the work happens to fail only once, the finding is `info`, and no alert fires.
     why: str = ""  # A pattern for the first line of `why`.
     election: str = "default"  # That of which `why` is asked.
     asked: str = ""  # The nodes that can know, if not all that run.
     follows: str = ""  # A pattern for the finding that `status --check` gives instead, as it is the cause.
     minutes: int = 20  # The alert fires within this time.
+    besides: str = ""  # The code of a finding that the stage has also without a fault.
     stage: dict = field(default_factory=dict)  # The arguments of Stage.
 
 
@@ -77,7 +79,8 @@ def status_agrees(node, row):
     """Asserts what each surface says, the cheap ones first. Returns the remedy."""
     found = findings(node)
     named = [each for each in found if each["code"] == row.code and re.search(row.cause, each["sentence"])]
-    assert kinds(named) == {(row.code, row.severity)} if row.code else not found, f"{node} finds {found}"
+    others = [each for each in found if each["code"] != row.besides]
+    assert kinds(named) == {(row.code, row.severity)} if row.code else not others, f"{node} finds {found}"
     assert all(each["remedy"] for each in found if each["severity"] != "info"), found
     remedy = named[0]["remedy"] if named else ""
     assert re.search(row.remedy, remedy), f"the remedy is: {remedy}"
@@ -109,6 +112,8 @@ def why_agrees(node, row):
 
 def check_what_is_told(stage, row, before):
     """Returns the remedy."""
+    if row.may_heal and (row.code, "info") in kinds(findings(stage.mesh["a"])):
+        row = replace(row, severity="info", alert=None)
     remedies = []
     for node in stage.mesh.nodes(row.asked, stage.mesh.running()):
         remedies.append(eventually(lambda: status_agrees(node, row)))

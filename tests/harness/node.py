@@ -1,5 +1,6 @@
 """One host of a mesh: its file, its state, its daemon, and the commands that run on it."""
 
+import itertools
 import shutil
 import signal
 from pathlib import Path
@@ -177,9 +178,11 @@ class Node:
 
     def status(self) -> dict[str, Any]:
         """The map of `status --json`. Cheap enough to poll, as it starts no process."""
+        seconds = itertools.count(1)  # Else the requests to a busy daemon pile up.
+
         def answer() -> Any:
             self.living_daemon()
-            return (self.control("status", seconds=1) or {}).get("status")
+            return (self.control("status", seconds=next(seconds)) or {}).get("status")
 
         return until(answer, f"{self} answers")
 
