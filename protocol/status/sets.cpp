@@ -38,7 +38,8 @@ void complete_sets(Status& status) {
             if (election.shards == 0 && election.leader != nobody) set.taken.push_back(election.name);
             if (election.shards == 0) continue;
             hosts.insert(election.candidates.begin(), election.candidates.end());
-            is_in_use = is_in_use || election.leader != nobody || !election.candidates.empty();
+            is_in_use = is_in_use || election.leader != nobody || !election.candidates.empty() ||
+                        election.service == Service::wanted;
         }
         if (!is_in_use) set.taken.clear();  // The names of a retired set are free.
         set.hosts = {hosts.begin(), hosts.end()};

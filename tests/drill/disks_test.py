@@ -102,7 +102,7 @@ class DisksThatStayFull(Integration):
 
 
 class NoRoomForJobs(System):
-    @fault(*FULL, disks=True, asked="a")
+    @fault(*FULL, disks=True, asked="a", follows="the disk of b is full")
     def test_two_disks_are_full(stage, a, b, c):
         before = stage.mesh.leader()
         for node in (b, c):

@@ -26,7 +26,7 @@ class Row:
     why: str = ""  # A pattern for the first line of `why`.
     election: str = "default"  # That of which `why` is asked.
     asked: str = ""  # The nodes that can know, if not all that run.
-    follows: str = ""  # A pattern for the finding that `status --check` gives instead, as it is the cause.
+    follows: str = ""  # A pattern for the finding that `status --check` gives instead, as it comes first.
     minutes: int = 20  # The alert fires within this time.
     besides: str = ""  # The code of a finding that the stage has also without a fault.
     stage: dict = field(default_factory=dict)  # The arguments of Stage.

@@ -156,7 +156,7 @@ class Live(_Page):
         self.assertEqual(self.browser.run("document.activeElement.tagName"), "SELECT", "the keyboard stays there")
         charlie.kill()
         self.browser.wait_for("document.querySelector('h1.bad')?.innerText === 'bravo is linked to no majority'")
-        self.browser.wait_for("document.body.innerText.includes('bravo lost its majority: the daemon of ')")
+        self.browser.wait_for("document.body.textContent.includes('bravo lost its majority: the daemon of ')")
         self.assertIn("needs 2 of its 3 voters", self.browser.run("document.body.innerText"))
         bravo.kill()
         self.browser.wait_for("document.querySelector('[role=alert]')?.innerText.startsWith('No answer for ')")

@@ -72,6 +72,12 @@ TEST(LookingAtNames, FindsAShardWhoseElectionIsLedBySomethingElse) {
     EXPECT_EQ(findings(status)[0].sentence,
               "shard 3 of orders has no worker: a process on alpha that is no shard leads orders-3");
     status.elections[4].candidate = Candidacy::node;
+    for (ElectionStatus& election : status.elections) {  // `run` has ended on the refusal.
+        if (election.shards != 0)
+            election = {
+                .name = election.name, .candidate = Candidacy::session, .service = Service::wanted, .shards = 6};
+    }
+    complete_sets(status);
     EXPECT_THAT(findings(status)[0].remedy, ::testing::HasSubstr("candidate = \"session\""));
 }
 
