@@ -12,14 +12,17 @@ namespace {
 // With this status the other nodes know that a person has stopped the work, and let this host lead again soon (11.14).
 constexpr std::uint8_t stopped_cleanly = 128 + SIGTERM;
 
-std::string nodes_stand(const protocol::ElectionName& election) {
+std::string nodes_stand(const protocol::session::Campaign& campaign) {
+    const protocol::ElectionName& election = campaign.election;
     if (election == protocol::ElectionName{}) {
         return "add --election NAME, with any name for this job, such as --election backup; the default election "
                "chooses a host, not a command";
     }
+    const std::string of_shard = campaign.shards == 0 ? "" : ", and below each table of one of its shards,";
     return "this election chooses a host, not a command: to let commands lead it, set candidate = \"session\" below "
            "[elections." +
-           election.str() + "] in the configuration of every node, and restart the daemons one after the other";
+           election.str() + "]" + of_shard +
+           " in the configuration of every node, and restart the daemons one after the other";
 }
 
 // The other refusals are for a call that is wrong.
@@ -71,7 +74,7 @@ Outcome Seat::outcome_of(const client::Refused& refused) const {
         return {.kind = Outcome::Kind::not_led, .text = "the command was not started: " + refused.text};
     }
     return {.kind = Outcome::Kind::refused,
-            .text = refused.reason == "node_stands" ? nodes_stand(plan_.campaign.election)
+            .text = refused.reason == "node_stands" ? nodes_stand(plan_.campaign)
                     : refused.text.empty()          ? refused.reason
                                                     : refused.text};
 }
