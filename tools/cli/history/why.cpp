@@ -54,7 +54,7 @@ std::string why_none_follows(const std::filesystem::path& run_dir, const protoco
     return reply->status.name + " hears no node that may lead now, and may not lead itself: " + election->hindrance;
 }
 
-bool is_set(const std::filesystem::path& run_dir, const protocol::ElectionName& name) {
+bool names_a_set(const std::filesystem::path& run_dir, const protocol::ElectionName& name) {
     const auto answer = read_status(run_dir, answer_timeout);
     const auto* reply = std::get_if<StatusReply>(&answer);
     return reply != nullptr && reply->status.set_named(name) != nullptr;
@@ -80,7 +80,7 @@ void explain_set(const std::vector<Json>& changes, const WhyOptions& options) {
 int explain(const WhyOptions& options) {
     const auto run_dir = locate_any_daemon(options.daemon);
     // The name of a set may have been led without shards before.
-    HistoryReply reply = is_set(run_dir, options.election)
+    HistoryReply reply = names_a_set(run_dir, options.election)
                              ? HistoryReply{}
                              : ask_history(run_dir, options.election, protocol::Term{options.term});
     if (reply.changes.empty() && options.term != 0) {  // It may be a token.
