@@ -57,6 +57,16 @@ public class Main {
     public static void main(String[] args) { %s }
 }"""
 SCHEDULED = "package org.springframework.scheduling.annotation; public @interface Scheduled { String cron(); }"
+# Shard 0 calls exit in its own thread, and shard 1 in another. The hook stands in for that of a framework.
+JAVA_EXIT = """public class Main { public static void main(String[] args) {
+    var call = bellwether.Election.named("orders").leadShards(12, lead -> {
+        if (lead.shard() == 0) System.exit(3);
+        if (lead.shard() == 1) java.util.concurrent.CompletableFuture.runAsync(() -> System.exit(3)).join();
+        System.out.println(lead.token());
+        Thread.sleep(Long.MAX_VALUE);
+    });
+    Runtime.getRuntime().addShutdownHook(new Thread(call::close));
+} }"""
 SCHEDULER = "class Main { public static void main(String[] args) { new Reports().send(); } }"
 
 
@@ -505,13 +515,14 @@ class Java(_Cancellation, harness.TestCase):
         self.assert_ends(driver, 1, "needs Linux, and this is FreeBSD")
 
     def test_work_that_calls_exit_does_not_wait_for_itself(self):
-        text = self.samples()[1].replace("Thread.sleep", "if (lead.shard() == 0) System.exit(3); Thread.sleep")
-        node = self.enterContext(Node())
-        program = self.start(node, program=self.program(self.project("exit", ""), text))
-        other = node.grant(600, shard=3)
-        program.until_says(str(other))
-        node.grant(600, shard=0)
-        self.assert_ends(program, 3)
+        exits = self.program(self.project("exit", ""), JAVA_EXIT)
+        for shard in (0, 1):
+            node = self.enterContext(Node())
+            program = self.start(node, program=exits)
+            other = node.grant(600, shard=3)
+            program.until_says(str(other))
+            node.grant(600, shard=shard)
+            self.assert_ends(program, 3)
 
 
 if __name__ == "__main__":

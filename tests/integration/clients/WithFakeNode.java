@@ -6,6 +6,7 @@ import bellwether.Election;
 import bellwether.Leadership;
 import bellwether.testing.FakeNode;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -19,8 +20,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.logging.Logger;
 
 public class WithFakeNode {
+    private static final Logger LOG = Logger.getLogger("bellwether");
+
     private final FakeNode node;
     private final Election orders;
     private final BlockingQueue<Leadership> leads = new LinkedBlockingQueue<>();
@@ -33,7 +39,8 @@ public class WithFakeNode {
 
     public static void main(String[] args) throws Exception {
         for (var test : WithFakeNode.class.getDeclaredMethods()) {
-            if (!test.getName().startsWith("test")) continue;
+            if (!test.getName().startsWith(args.length == 0 ? "test" : args[0])) continue;
+            LOG.setFilter(null);
             System.out.println(test.getName());
             try (FakeNode node = new FakeNode()) {
                 test.invoke(new WithFakeNode(node));
@@ -55,6 +62,18 @@ public class WithFakeNode {
             return kind.cast(e);
         }
         throw new AssertionError("it has thrown no " + kind);
+    }
+
+    private static void onLog(Consumer<String> reader) {
+        LOG.setFilter(entry -> {
+            reader.accept(entry.getMessage());
+            return true;
+        });
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <T extends Exception> void throwAsKotlinDoes(Exception checked) throws T {
+        throw (T) checked;
     }
 
     private void sleep(Leadership lead) throws InterruptedException {
@@ -114,6 +133,97 @@ public class WithFakeNode {
         expect(Thread.interrupted(), true);
     }
 
+    void testTheCallersInterruptDuringAJobIsNotLost() {
+        CompletableFuture.runAsync(node::grant);
+        expect(thrown(BellwetherException.class, () -> orders.once(Duration.ofDays(1), job -> {
+            Thread.currentThread().interrupt();
+            sleep(job);
+        })).code(), "cancelled");
+        expect(Thread.interrupted(), true);
+    }
+
+    void testWorkThatFailsAfterItsDeadlineDoesNotEndTheCall() {
+        Semaphore pause = new Semaphore(0);
+        node.setLease(Duration.ofSeconds(5));
+        Call call = orders.executor(task -> {
+            new Thread(task).start();
+            pause.acquireUninterruptibly(); // The thread of the session stands still, as in a pause of the JVM.
+        }).lead(lead -> {
+            while (!lead.timeLeft().isZero()) Thread.sleep(50);
+            throw new IOException("the fence has refused the token");
+        });
+        onLog(text -> pause.release(1000));
+        node.awaitStopped(node.grant());
+        node.grant();
+        call.close();
+    }
+
+    void testALoggerOrAnExecutorThatFailsKeepsNoLeadership() {
+        onLog(text -> {
+            throw new OutOfMemoryError();
+        });
+        Call call = orders.lead(lead -> {
+            throw new OutOfMemoryError();
+        });
+        expect(node.awaitStopped(node.grant()), OptionalInt.of(1));
+        call.close();
+        call = orders.executor(task -> {
+            throw new NoClassDefFoundError();
+        }).lead(this::sleep);
+        expect(node.awaitStopped(node.grant()), OptionalInt.of(1));
+        call.close();
+    }
+
+    void testAnInterruptOfItsOwnThreadEndsTheCall() throws InterruptedException {
+        Call call = orders.executor(task -> Thread.currentThread().interrupt()).lead(this::sleep);
+        node.awaitStopped(node.grant());
+        call.await();
+    }
+
+    void testTheEndTakesNoThreadForEachTimeThatItWasAskedFor() throws InterruptedException {
+        Call call = orders.lead(this::sleep);
+        node.grant();
+        Leadership lead = leads.take();
+        for (int i = 0; i < 500; i++) lead.ended();
+        long before = ManagementFactory.getThreadMXBean().getTotalStartedThreadCount();
+        call.close();
+        expect(lead.ended().toCompletableFuture().join(), "left");
+        expect(ManagementFactory.getThreadMXBean().getTotalStartedThreadCount() < before + 50, true);
+    }
+
+    void testACheckedExceptionOfAListenerIsLogged() throws InterruptedException {
+        BlockingQueue<String> log = new LinkedBlockingQueue<>();
+        onLog(log::add);
+        Call watch = orders.watch(news -> throwAsKotlinDoes(new IOException("no route")));
+        expect(log.poll(1, TimeUnit.MINUTES), "orders: the listener has failed");
+        watch.close();
+    }
+
+    void testSleepCountsAlsoWhereTheUptimeIsThatOfAContainer() throws ReflectiveOperationException {
+        long second = 1_000_000_000;
+        Object line = inner("Line", null, Map.of("monotonic_valid_until_ns", 1001 * second,
+                "clock_ns", 1000 * second, "valid_until_ns", 1001 * second));
+        Object deadline = inner("Deadline", "of", null, line, inner("Moment", null, 1000 * second, 5 * second, 0));
+        for (int slept : List.of(0, 2)) {
+            Object now = inner("Moment", null, 1000 * second, (5 + slept) * second, 0);
+            expect((long) inner("Deadline", "timeLeft", deadline, now) > 0, slept == 0);
+        }
+    }
+
+    // Calls a method of an internal class on the first argument, or without a method its constructor.
+    private static Object inner(String type, String method, Object... args) throws ReflectiveOperationException {
+        Class<?> found = Class.forName("bellwether." + type);
+        if (method == null) {
+            var constructor = found.getDeclaredConstructors()[0];
+            constructor.setAccessible(true);
+            return constructor.newInstance(args);
+        }
+        var named = Arrays.stream(found.getDeclaredMethods()).filter(each -> each.getName().equals(method))
+                .findAny().orElseThrow();
+        named.setAccessible(true);
+        return named.invoke(args[0], Arrays.copyOfRange(args, 1, args.length));
+    }
+
     void testAShardFailsOrHangs() {
         Call call = orders.stuckAfter(Duration.ofSeconds(2)).leadShards(12, lead -> {
             if (lead.shard() == 1) new Semaphore(0).acquireUninterruptibly();
@@ -131,7 +241,10 @@ public class WithFakeNode {
         Call call = orders.executor(one).leadShards(12, this::sleep);
         long first = node.grantShard(3);
         leads.take();
+        BlockingQueue<String> log = new LinkedBlockingQueue<>();
+        onLog(log::add);
         long queued = node.grantShard(4);
+        expect(log.take().contains("still waits for the executor"), true);
         node.revoke(queued, "drain");
         node.awaitStopped(queued);
         call.close();
@@ -173,5 +286,7 @@ public class WithFakeNode {
         expect(orders.owner(3).leader(), Optional.of("c"));
         thrown(IllegalArgumentException.class, () -> orders.metadata(Map.of("load", 0.5)));
         thrown(IllegalArgumentException.class, () -> orders.stuckAfter(Duration.ZERO));
+        thrown(IllegalArgumentException.class, () -> orders.owner(-1));
+        thrown(IllegalArgumentException.class, () -> Election.named(""));
     }
 }

@@ -1,5 +1,6 @@
 package bellwether;
 
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -15,6 +16,7 @@ public final class Call implements AutoCloseable {
     private final Routine routine;
     private final CompletableFuture<Void> result = new CompletableFuture<>();
     private final CountDownLatch ended = new CountDownLatch(1);
+    private final CompletableFuture<Void> abandoned = new CompletableFuture<>(); // The JVM ends without the work.
     private final Thread hook = new Thread(this::closeAtExit, "bellwether exit");
 
     Call(Routine routine) {
@@ -24,7 +26,12 @@ public final class Call implements AutoCloseable {
         } catch (IllegalStateException e) {
             routine.leave(); // The JVM ends already.
         }
-        routine.start(this::finish);
+        try {
+            routine.start(this::finish);
+        } catch (OutOfMemoryError e) { // There is no further thread, and the hook must not wait for one.
+            finish(e);
+            throw e;
+        }
     }
 
     /**
@@ -49,12 +56,13 @@ public final class Call implements AutoCloseable {
 
     /**
      * Ends each leadership, which interrupts its work, and waits for all work that is not stuck. Each shard moves as
-     * soon as its own work has returned. It does not wait if the work itself calls it.
+     * soon as its own work has returned. It does not wait if the work calls it in its own thread. A later stage of
+     * asynchronous work must call it in another thread, and not wait for that.
      */
     @Override
     public void close() {
         routine.leave();
-        if (!routine.isOwnThread()) result.exceptionally(failure -> null).join();
+        if (!routine.isOwnThread()) CompletableFuture.anyOf(result, abandoned).exceptionally(failure -> null).join();
     }
 
     void throwFailure() {
@@ -83,11 +91,20 @@ public final class Call implements AutoCloseable {
     private void closeAtExit() {
         routine.leave();
         try {
-            while (!ended.await(100, TimeUnit.MILLISECONDS)) {
+            for (long start = System.nanoTime(); !ended.await(100, TimeUnit.MILLISECONDS); ) {
                 if (routine.waitsOnlyForExit()) return;
+                if (System.nanoTime() - start > Candidacy.LONGEST_PARTING && hasProgramCalledExit()) return;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } finally {
+            abandoned.complete(null); // The hook of a framework may wait in close().
         }
+    }
+
+    // That thread never returns, and the work may wait for it. A signal does not pass through Runtime.exit().
+    private static boolean hasProgramCalledExit() {
+        return Thread.getAllStackTraces().values().stream().flatMap(Arrays::stream).anyMatch(
+                frame -> frame.getClassName().equals("java.lang.Runtime") && frame.getMethodName().equals("exit"));
     }
 }

@@ -40,6 +40,13 @@ abstract class Candidacy extends Routine {
                 && terms().stream().filter(Term::runs).allMatch(Term::isExiting);
     }
 
+    // The daemon would extend an open session for ever.
+    @Override
+    final void cleanUp() {
+        hangUp();
+        terms().forEach(term -> term.drop("left"));
+    }
+
     final void open(String query) {
         breach = null;
         try {
@@ -59,6 +66,7 @@ abstract class Candidacy extends Routine {
     /** Serves the session and the terms until the condition holds. Deadlines stay valid if the daemon dies. */
     final Moment until(Predicate<Moment> condition) {
         while (true) {
+            if (Thread.interrupted()) isLeaving = true; // The flag would end each wait at once.
             Moment now = Moment.now();
             long wait = LONGEST_WAIT;
             for (Term term : terms()) wait = Math.min(wait, term.look(now));

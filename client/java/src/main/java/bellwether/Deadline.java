@@ -7,8 +7,10 @@ record Deadline(long monotonic, long uptime, long timeOfDay, long span) {
     static Deadline of(Line line, Moment now) {
         long monotonic = line.number("monotonic_valid_until_ns");
         long uptime = line.number("valid_until_ns");
-        return new Deadline(monotonic, uptime, now.timeOfDay() + monotonic - now.monotonic(),
-                uptime - line.number("clock_ns"));
+        long left = monotonic - now.monotonic();
+        // With LXCFS, the uptime is that of the container, and so lags behind the clock of the daemon.
+        long ownUptime = now.uptime() < 0 ? uptime : Math.min(uptime, now.uptime() + Platform.UPTIME_STEP + left);
+        return new Deadline(monotonic, ownUptime, now.timeOfDay() + left, uptime - line.number("clock_ns"));
     }
 
     /** The time for work. It ends a tenth of the lease early, so that the work has time to notice. */

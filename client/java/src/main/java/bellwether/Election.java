@@ -42,7 +42,10 @@ public final class Election {
      * @return the election, with the default settings
      */
     public static Election named(String name) {
-        return new Election(new Options(Objects.requireNonNull(name, "name")));
+        if (Objects.requireNonNull(name, "name").isEmpty()) { // The daemon would take it for the default election.
+            throw new IllegalArgumentException("the name of an election has 1 to 64 of [a-zA-Z0-9_-]");
+        }
+        return new Election(new Options(name));
     }
 
     /**
@@ -208,6 +211,7 @@ public final class Election {
      * @return what the node of this host knows
      */
     public Announcement owner(int shard) {
+        if (shard < 0 || shard > 255) throw new IllegalArgumentException("a shard is from 0 to 255, not " + shard);
         return ask("-" + shard);
     }
 
@@ -231,7 +235,7 @@ public final class Election {
     /**
      * Tells which node leads, at once and after each change. While the daemon is away, the leader is unknown.
      *
-     * @param listener it is called in the thread of the call. An exception of it is logged
+     * @param listener it is called in the thread of the call. An exception of it is logged; an Error ends the call
      * @return at once, the call that goes on in the background
      */
     public Call watch(Consumer<Announcement> listener) {

@@ -37,8 +37,14 @@ final class Job extends Single {
             leave();
             Thread.currentThread().interrupt();
         }
+        if (isCancelled()) Thread.currentThread().interrupt(); // The exception has cleared the flag.
         call.throwFailure();
         return hasRun;
+    }
+
+    // An interrupt while the job still leads is the caller's own.
+    private boolean isCancelled() {
+        return term != null && term.hasEndedByItself() && term.failure() instanceof InterruptedException;
     }
 
     @Override
@@ -60,6 +66,7 @@ final class Job extends Single {
         until(now -> !term.runs());
         boolean isAccepted = (!term.isStuck() || awaitEnd()) && report("/stopped", term.outcome());
         part();
+        if (isCancelled()) throw new BellwetherException("cancelled", "the job was interrupted", term.failure());
         throwFailure();
         if (!term.hasEndedByItself() || !isAccepted) {
             throw new BellwetherException("interrupted", "the leadership ended while the job ran: "
@@ -80,7 +87,7 @@ final class Job extends Single {
 
     @Override
     void hear(Line line) throws IOException {
-        if (line.text("event").equals("joined") && line.number("slot") == 0) {
+        if (line.text("event").equals("joined") && !line.fields().containsKey("slot")) {
             throw new BellwetherException("bad_request", TOO_OLD);
         }
         super.hear(line);

@@ -32,6 +32,9 @@ abstract class Routine {
     /** Returns or throws when the call has ended. */
     abstract void run();
 
+    /** Leaves nothing behind, however run() has ended. */
+    void cleanUp() { }
+
     /** Whether this thread must not wait for the end of the call. */
     abstract boolean isOwnThread();
 
@@ -47,7 +50,11 @@ abstract class Routine {
         thread = new Thread(() -> {
             Throwable failure = null;
             try {
-                run();
+                try {
+                    run();
+                } finally {
+                    cleanUp();
+                }
             } catch (RuntimeException | Error e) {
                 failure = e;
                 if (!isAwaited()) log(Level.ERROR, "the call has ended: " + e.getMessage(), null);
@@ -84,6 +91,10 @@ abstract class Routine {
     }
 
     final void log(Level level, String text, Throwable cause) {
-        System.getLogger("bellwether").log(level, options.name + ": " + text, cause);
+        try {
+            System.getLogger("bellwether").log(level, options.name + ": " + text, cause);
+        } catch (RuntimeException | Error e) {
+            // A logger that fails, as it may when memory is short, must not keep a leadership from ending.
+        }
     }
 }

@@ -20,11 +20,13 @@ final class Term implements Leadership {
     record Grant(long token, int shard, int shards, long slot, boolean isNominal) { }
 
     private static final String STUCK = "&status=1&failure=stuck"; // Daemons up to 0.3.0 read only the status.
+    private static final long LONGEST_QUEUING = 2_000_000_000L; // Nanoseconds. Then a warning is logged.
 
     private final Routine routine;
     private final String name;
     private final Grant grant;
     private final CompletableFuture<String> end = new CompletableFuture<>();
+    private final long madeAt = System.nanoTime();
     private volatile Deadline deadline;
     private volatile long askedAt = System.nanoTime();
     private volatile boolean isVoid; // Its deadline counts no more.
@@ -32,9 +34,11 @@ final class Term implements Leadership {
     private volatile boolean hasReturned;
     private volatile boolean hasEndedByItself;
     private volatile Throwable failure;
-    private boolean hasBegun; // These three are guarded by `end`.
+    private volatile boolean hasBegun; // These four change under the lock of `end`.
     private boolean hasInterrupted;
     private Thread worker;
+    private CompletableFuture<String> endAside;
+    private boolean hasWarned;
 
     Term(Routine routine, Grant grant, Deadline deadline) {
         this.routine = routine;
@@ -68,7 +72,11 @@ final class Term implements Leadership {
 
     @Override
     public CompletionStage<String> ended() {
-        return end.thenApplyAsync(Function.identity()); // The caller's code must not hold up the session.
+        synchronized (end) {
+            // The caller's code must not hold up the session. One task serves all callers, as each may take a thread.
+            if (endAside == null) endAside = end.thenApplyAsync(Function.identity());
+            return endAside.copy();
+        }
     }
 
     @Override
@@ -103,7 +111,7 @@ final class Term implements Leadership {
             Thread thread = new Thread(() -> run(work), name);
             thread.setDaemon(true); // Work that is stuck must not keep the JVM alive.
             thread.start();
-        } catch (RuntimeException | OutOfMemoryError e) { // The executor is full, or there is no further thread.
+        } catch (Throwable e) { // The executor is full, or there is no further thread.
             finish(e);
         }
     }
@@ -132,6 +140,7 @@ final class Term implements Leadership {
 
     private void finish(Throwable error) {
         Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+        if (timeLeft().isZero()) end("expired"); // After a pause, the work may be the first to run.
         synchronized (end) {
             hasEndedByItself = end.complete("left");
             failure = hasEndedByItself || !isObedience(cause) ? cause : null;
@@ -205,6 +214,11 @@ final class Term implements Leadership {
             end("stuck");
             routine.log(Level.WARNING, "giving up " + this + ": mayAct() was not called for "
                     + Options.text(routine.options.stuckAfter), null);
+        }
+        if (runs() && !hasBegun && !hasWarned && now.monotonic() - madeAt > LONGEST_QUEUING) {
+            hasWarned = true;
+            routine.log(Level.WARNING, "the work of " + this + " still waits for the executor, and no other host does "
+                    + "it meanwhile: give the executor a thread for each leadership", null);
         }
         long left = runs() ? deadline.timeLeft(now) : untilHarmless(now);
         if (left <= 0 && !end.isDone()) end("expired");

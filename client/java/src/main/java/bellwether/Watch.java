@@ -54,7 +54,7 @@ final class Watch extends Routine {
         last = news;
         try {
             listener.accept(news);
-        } catch (RuntimeException e) {
+        } catch (Exception e) { // Kotlin throws checked ones, too.
             log(Level.ERROR, "the listener has failed", e);
         }
         Thread.interrupted(); // A flag that the listener has left would end each wait at once.
