@@ -194,10 +194,15 @@ HttpServer::Answer HttpSessions::stop(const HttpRequest& request, const Election
         if (is_stuck) resign.failure = session::Failure::stuck;
         registry_.hear(caller, lead.process, resign);
         seat.state = Seat::State::rests;
-        if (!lead.has_shards())
+        if (!lead.has_shards()) {
             lead.stream->end();
-        else if (!is_busy)
+        } else if (is_busy) {
+            seat.state = Seat::State::hangs;
+            const std::size_t place = caller % protocol::max_shards;
+            join_without_leading(caller - place, lead, place, true);
+        } else {
             seat.returns_at = clock_now() + pause_of_shard;
+        }
     }
     return HttpReply{.text = stopped_line(token)};
 }
@@ -222,6 +227,10 @@ HttpServer::Answer HttpSessions::stand_again(const HttpRequest& request, const E
     auto* stream = name ? stream_of(request, name->set) : nullptr;
     if (!name || stream == nullptr || name->shard >= stream->second.seats.size()) return no_such_stream();
     Seat& seat = stream->second.seats[name->shard];
+    if (seat.state == Seat::State::hangs) {
+        registry_.hear(stream->first + name->shard, stream->second.process, session::Resign{});
+        seat.state = Seat::State::rests;
+    }
     if (seat.state == Seat::State::rests) seat.returns_at = std::min(seat.returns_at, clock_now() + pause_of_shard);
     return HttpReply{.text = std::string{accepted_line}};
 }
@@ -235,19 +244,23 @@ HttpSessions::Leads::value_type* HttpSessions::stream_of(const HttpRequest& requ
     return nullptr;
 }
 
-// A clean stop. Only a session can report one, so a seat that rests joins for that moment: with a priority that never
-// leads, and without a pid, because the process may be gone before it could be challenged.
+// Without a pid, because the process may be gone before it could be challenged.
+void HttpSessions::join_without_leading(std::uint64_t key, const Lead& lead, std::size_t place,
+                                        bool stands_back) const {
+    session::Campaign wish = lead.campaign;
+    wish.shard = static_cast<std::uint16_t>(place);
+    wish.priority = protocol::Priority{0};
+    wish.stands_back = stands_back;
+    PeerProcess unseen = lead.process;
+    unseen.pid = 0;
+    registry_.hear(key + place, unseen, wish);
+}
+
+// A clean stop. Only a session can report one, so a seat that rests joins for that moment.
 void HttpSessions::withdraw(std::uint64_t key, Lead& lead, std::size_t place) const {
     Seat& seat = lead.seats[place];
     if (seat.state == Seat::State::left) return;
-    if (seat.state == Seat::State::rests) {
-        session::Campaign wish = lead.campaign;
-        wish.shard = static_cast<std::uint16_t>(place);
-        wish.priority = protocol::Priority{0};
-        PeerProcess unseen = lead.process;
-        unseen.pid = 0;
-        registry_.hear(key + place, unseen, wish);
-    }
+    if (seat.state == Seat::State::rests) join_without_leading(key, lead, place, false);
     registry_.hear(key + place, lead.process, session::Resign{.exit_status = status_of_sigterm});
     seat = {.election = seat.election, .state = Seat::State::left};
 }
@@ -313,7 +326,9 @@ bool HttpSessions::look_whether_it_reads(Leads::value_type& entry, protocol::Tim
     if (now < lead.alive_at + line_every) return true;
     lead.alive_at = now;
     for (std::size_t place = 0; place < lead.seats.size(); ++place) {
-        if (lead.seats[place].state == Seat::State::stands) registry_.hear(key + place, lead.process, session::Alive{});
+        const Seat::State state = lead.seats[place].state;
+        if (state == Seat::State::stands || state == Seat::State::hangs)
+            registry_.hear(key + place, lead.process, session::Alive{});
     }
     return true;
 }

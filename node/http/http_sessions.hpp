@@ -54,6 +54,7 @@ private:
         enum class State : std::uint8_t {
             stands,
             rests,  // It has resigned, and has no session until `returns_at`.
+            hangs,  // Its earlier work still runs. It has a session that never leads, for the status.
             left,  // For good, by a clean stop.
         };
 
@@ -99,6 +100,7 @@ private:
     [[nodiscard]] std::optional<Holder> holder_of(const HttpRequest& request, const protocol::ElectionName& election);
     // The stream of this set whose secret is in the request, or null.
     [[nodiscard]] Leads::value_type* stream_of(const HttpRequest& request, std::string_view set);
+    void join_without_leading(std::uint64_t key, const Lead& lead, std::size_t place, bool stands_back) const;
     void withdraw(std::uint64_t key, Lead& lead, std::size_t place) const;
     static void refuse(Lead& lead, Seat& seat, const protocol::session::Refused& refusal);
     void campaign(std::uint64_t key, const Lead& lead, std::size_t place) const;

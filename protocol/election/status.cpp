@@ -137,11 +137,12 @@ Service Election::service() const {
 }
 
 Remarks Election::remarks() const {
+    const Session* first = sessions_.front() != nullptr ? sessions_.front() : sessions_.first_waiting();
     Remarks own{.fallen_from = tokens_.fallen_from(host_, others_),
                 .job_stopped = sessions_.was_stopped(),
                 .service = service(),
                 .shards = service_.shards(),
-                .stands_back = sessions_.front() != nullptr && sessions_.front()->stands_back};
+                .stands_back = first != nullptr && first->stands_back};
     if (!is_leading() && rival_count()) {
         own.shards = sessions_.front()->shards;
         own.waits_for_count = true;

@@ -107,6 +107,7 @@ Findings findings(const Status& status, const std::vector<const Status*>& others
     }
     look_at_shard_counts(found, status);
     look_at_services(found, status);
+    look_at_hung_work(found, status);
     look_at_losses(found, status);
     look_at_schedules(found, status);
     look_at_spelling(found, status);

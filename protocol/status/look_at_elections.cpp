@@ -6,6 +6,7 @@
 
 #include "protocol/status/looks.hpp"
 #include "protocol/status/mesh_forecast.hpp"
+#include "protocol/status/sets.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
@@ -110,7 +111,28 @@ Finding standing_back(const Status& status, const ElectionStatus& service) {
         .of({service.name});
 }
 
+// A shard stands back only while its earlier function has not returned.
+Finding hung_shards(const Status& status, const ElectionGroup& shards) {
+    std::set<std::string> names;
+    bool is_unworked = false;
+    for (const ElectionName& name : shards.elections) {
+        const ElectionStatus& shard = *status.find(name);
+        for (const NodeId host : shard.standing_back) names.insert(status.name_of(host));
+        is_unworked |= shard.leader == nobody && shard.candidates.empty();
+    }
+    const std::string hosts = joined({names.begin(), names.end()});
+    return Finding{"job_failed",
+                   "the job of " + label_with_numbers(status, shards.elections) +
+                       " was stuck: its function still hangs on " + hosts +
+                       (is_unworked ? ", and no other host can take it" : ""),
+                   "find out on " + hosts + " what it waits for, and restart that process"}
+        .of(shards.elections)
+        .as(is_unworked ? Severity::critical : Severity::warning);
+}
+
 }  // namespace
+
+bool hangs_somewhere(const ElectionStatus& election) { return election.shards != 0 && !election.standing_back.empty(); }
 
 void look_at_leaders(Findings& found, const Status& status) {
     if (!status.first_boot_waits_for.empty()) {
@@ -136,6 +158,7 @@ void look_at_leaders(Findings& found, const Status& status) {
     std::vector<ElectionName> let_go;
     for (const ElectionStatus& election : status.elections) {
         if (!status.lacks_leader(election) || election.is_retried) continue;  // Its failures are the finding.
+        if (hangs_somewhere(election) && election.candidates.empty()) continue;
         (has_just_been_let_go(election) ? let_go : leaderless).push_back(election.name);
     }
     std::ranges::copy(never_begun(status), std::back_inserter(leaderless));
@@ -172,10 +195,19 @@ void look_at_successors(Findings& found, const Status& status) {
     }
 }
 
+// It takes the place of the failures that have led to it, and lasts for as long as the work hangs.
+void look_at_hung_work(Findings& found, const Status& status) {
+    std::vector<ElectionName> hung;
+    for (const ElectionStatus& election : status.elections) {
+        if (hangs_somewhere(election)) hung.push_back(election.name);
+    }
+    for (const ElectionGroup& shards : status.grouped(hung)) found.push_back(hung_shards(status, shards));
+}
+
 void look_at_waits(Findings& found, const Status& status) {
     std::map<NodeId, std::vector<ElectionName>> waits;
     for (const ElectionStatus& election : status.elections) {
-        if (!election.standing_back.empty() && !election.keeps_failing)
+        if (!election.standing_back.empty() && !election.keeps_failing && election.shards == 0)
             found.push_back(standing_back(status, election));
         // It would do harm to send work back to a host on which it fails.
         if (election.waiting_node == nobody || has_failed_lately(status, election.name)) continue;

@@ -51,7 +51,7 @@ NamedWorks works_of(const Status& status) {
 }
 
 // One character of a word is missing, wrong or swapped with the next. Names that differ on purpose do so in a number,
-// or in a short tag: "db1", "web-a".
+// or in a short tag: "db1", "web-a", "hosta".
 bool differ_by_a_slip(std::string_view longer, std::string_view shorter) {
     constexpr std::size_t shortest_word = 4;
     if (longer.size() < shorter.size()) std::swap(longer, shorter);
@@ -67,16 +67,18 @@ bool differ_by_a_slip(std::string_view longer, std::string_view shorter) {
     if (!(is_swapped || rest_is_equal(1)) || is_digit(longer[at]) || (!is_missing && is_digit(shorter[at])))
         return false;
     const std::size_t begin = at == 0 ? 0 : longer.find_last_of("-_.", at - 1) + 1;
-    return std::min(longer.find_first_of("-_.", at + 1), longer.size()) - begin >= shortest_word;
+    const std::size_t end = std::min(longer.find_first_of("-_.", at + 1), longer.size());
+    return end - begin >= shortest_word && (is_missing || at + 1 < end);
 }
 
-// The right name is the declared one, or else that of more hosts. No host uses both.
+// The right name is the declared one, or else that of more hosts. No host uses both. The same count of shards is a hint
+// only while both sets run.
 bool is_meant_as(const NamedWorks::value_type& wrong, const NamedWorks::value_type& right) {
     const auto& [name, work] = wrong;
     const auto& [other_name, other] = right;
-    const bool is_alike =
-        name != other_name &&
-        ((work.shards != 0 && work.shards == other.shards && other.is_declared) || differ_by_a_slip(name, other_name));
+    const bool has_its_size = work.shards != 0 && work.shards == other.shards && other.is_declared &&
+                              !work.hosts.empty() && !other.hosts.empty();
+    const bool is_alike = name != other_name && (has_its_size || differ_by_a_slip(name, other_name));
     if (!is_alike || (other.hosts.empty() && !other.is_required)) return false;
     return (other.is_declared || std::pair{other.hosts.size(), other_name} > std::pair{work.hosts.size(), name}) &&
            std::ranges::none_of(work.hosts,

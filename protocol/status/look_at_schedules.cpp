@@ -57,9 +57,13 @@ void look_at_due_runs(Findings& found, const Status& status, const JobStatus& jo
     if (job.missed_slot != 0) {
         const std::string first_step =
             job.result == "running" ? "end the run on " + job.host + " if it hangs" : "remove the cause";
-        found.push_back(of_job(
-            job, "job_missed",
-            "the run of " + name + " for " + job.missed_slot_text + " was missed: " + job.missed_cause, first_step));
+        const ElectionStatus* election = status.find(job.election);
+        const bool is_taken = election != nullptr && election->shards != 0;
+        found.push_back(of_job(job, "job_missed",
+                               "the run of " + name + " for " + job.missed_slot_text + " was missed: " +
+                                   (is_taken ? "a shard of " + election->set + " has its name" : job.missed_cause),
+                               is_taken ? "give the job another election on all hosts" : first_step,
+                               is_taken ? MakeUp::not_now : MakeUp::again));
     }
     if (!job.is_overdue()) return;
     const std::string since = text(std::chrono::seconds{job.without_success_s});

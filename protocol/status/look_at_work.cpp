@@ -117,6 +117,14 @@ bool is_told_by_last_runs(const Status& status, const Loss& loss) {
     return loss.kind == LossKind::job_failed && std::ranges::all_of(loss.elections, is_scheduled);
 }
 
+bool is_told_by_hung_work(const Status& status, const Loss& loss) {
+    return loss.failure == session::Failure::stuck &&
+           std::ranges::all_of(loss.elections, [&](const ElectionName& name) {
+               const ElectionStatus* election = status.find(name);
+               return election != nullptr && hangs_somewhere(*election);
+           });
+}
+
 }  // namespace
 
 // Without a candidate, only a service can be expected to come back.
@@ -145,7 +153,7 @@ void look_at_services(Findings& found, const Status& status) {
     if (status.voters_up() < status.quorum) return;
     std::vector<ElectionName> idle;
     for (const ElectionStatus& election : status.elections) {
-        const bool may_come_back = election.is_retried || has_just_been_let_go(election);
+        const bool may_come_back = election.is_retried || has_just_been_let_go(election) || hangs_somewhere(election);
         if (election.service != Service::no && status.is_idle(election) && !may_come_back)
             idle.push_back(election.name);
     }
@@ -182,7 +190,7 @@ void look_at_job_checks(Findings& found, const Status& status) {
 
 void look_at_losses(Findings& found, const Status& status) {
     for (const Loss& loss : status.losses) {
-        if (is_told_by_last_runs(status, loss)) continue;
+        if (is_told_by_last_runs(status, loss) || is_told_by_hung_work(status, loss)) continue;
         found.push_back(finding_of(status, loss).of(loss.elections).as(severity_of(status, loss)));
     }
 }

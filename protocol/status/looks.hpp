@@ -10,6 +10,8 @@ namespace bellwether::protocol {
 void look_at_leaders(Findings& found, const Status& status);
 void look_at_successors(Findings& found, const Status& status);
 void look_at_waits(Findings& found, const Status& status);
+void look_at_hung_work(Findings& found, const Status& status);
+[[nodiscard]] bool hangs_somewhere(const ElectionStatus& election);
 
 // look_at_names.cpp: whether all hosts mean the same work by a name.
 void look_at_shard_names(Findings& found, const Status& status);

@@ -65,6 +65,8 @@ class Names(Integration):
     def test_the_table_of_a_shard_lacks_its_candidate(stage, a, b, c):
         runs = run_shards(a, b, c)
         yield
+        b.cli("leader", "--election", "orders-0", "--wait", "1m")
+        assert [run.poll() for run in runs] == [None] * 3, "the other shards are worked"
         stage.mesh.config += 'candidate = "session"\n'
         for node in stage.mesh:
             node.restart(file=stage.mesh.file())

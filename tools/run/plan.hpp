@@ -42,6 +42,7 @@ struct Outcome {
         not_led,  // This host did not lead in time.
         told_off,  // A signal came before the command was started.
         refused,  // The daemon refused the session; `text` says why.
+        no_room,  // The daemon cannot take all shards of the set.
         broken,  // The guardian process has ended or is late.
         skipped,  // The command of this slot was started by another call.
         checked,  // The wait for the first pass of the check is over. Only another attempt can lead.

@@ -19,7 +19,7 @@ constexpr protocol::Duration look_at_load_every = 10ms;
 
 // Of shards: what has ended them all, else a failure, else that a command has ended well.
 int weight_of(const Outcome& outcome) {
-    if (outcome.kind == Outcome::Kind::refused) return 5;
+    if (outcome.kind == Outcome::Kind::no_room) return 5;
     if (outcome.kind == Outcome::Kind::told_off) return 2;
     if (outcome.kind == Outcome::Kind::ended) return outcome.wait_status != 0 ? 4 : outcome.was_told_to_end ? 3 : 0;
     return 1;
@@ -117,12 +117,12 @@ bool Supervisor::take_signals() {
     return had_any;
 }
 
-// If a command dies of such a signal, or the daemon refuses it, its runner ends. A `run` that stood for only some
-// shards would look well.
+// If a command dies of such a signal, or the daemon has no room for it, its runner ends. A `run` that stood for only
+// some shards would look well.
 void Supervisor::end_together() {
     const auto ends_all = [](const Runner& runner) {
         const auto& outcome = runner.outcome();
-        return outcome && (outcome->was_told_to_end || outcome->kind == Outcome::Kind::refused);
+        return outcome && (outcome->was_told_to_end || outcome->kind == Outcome::Kind::no_room);
     };
     if (is_ending_ || std::ranges::none_of(runners_, ends_all)) return;
     is_ending_ = true;

@@ -50,8 +50,9 @@ class Stuck:
                 job.working(on=b)
                 self.until_told_of_stuck(b, job.election)
             until_shares(jobs, a=2, b=4)
-            self.assertFalse(a.election(shard.election).get("sessions"))
-        until(lambda: a.election(shard.election).get("sessions"), "its host stands for the shard again")
+            self.assertNotIn("a", b.election(shard.election)["candidates"])
+            until(lambda: "still hangs on a" in b.cli("status", status=None).text, "the status names the host")
+        until(lambda: "a" in b.election(shard.election)["candidates"], "its host stands for the shard again")
 
     def test_an_outage_is_reported_as_a_failure_and_the_shares_even_out(self):
         mesh = self.mesh("a b", lease=1)

@@ -57,6 +57,7 @@ int status_of(const Outcome& outcome) {
         case Outcome::Kind::skipped: return exit_done;
         case Outcome::Kind::checked:
         case Outcome::Kind::not_led: return exit_run_not_led;
+        case Outcome::Kind::no_room:
         case Outcome::Kind::refused: return exit_run_bad_call;
         case Outcome::Kind::lost:
         case Outcome::Kind::broken: break;

@@ -34,8 +34,11 @@ TEST(LookingAtNames, FindsASlipAndDoesNotAdviseToSpreadIt) {
 }
 
 TEST(LookingAtNames, LeavesThoseAloneThatDifferOnPurpose) {
-    for (const auto& [one, other] :
-         {std::pair{"queue1", "queue2"}, {"web-a", "web-b"}, {"queue", "queue2"}, {"mail", "orders"}}) {
+    for (const auto& [one, other] : {std::pair{"queue1", "queue2"},
+                                     {"web-a", "web-b"},
+                                     {"queue", "queue2"},
+                                     {"mail", "orders"},
+                                     {"dump-hosta", "dump-hostb"}}) {
         EXPECT_EQ(codes_found(with_two_names(one, other)), "warning no_successor") << one;
     }
     Status status = with_two_names("order", "orders");
@@ -44,6 +47,15 @@ TEST(LookingAtNames, LeavesThoseAloneThatDifferOnPurpose) {
     status = with_two_names("order", "orders");
     status.elections[1].is_declared = status.elections[2].is_declared = true;
     EXPECT_EQ(codes_found(status), "warning no_successor");
+}
+
+TEST(LookingAtNames, DoesNotTakeAnotherSetOfTheSameSizeForOneThatIsStopped) {
+    Status status = with_two_names("orders", "emails");
+    status.elections[1].is_declared = status.elections[1].required = true;
+    status.elections[1].shards = status.elections[2].shards = 1;
+    status.elections[1].leader = nobody;
+    status.elections[1].candidates.clear();
+    EXPECT_EQ(codes_found(status), "critical no_process");
 }
 
 TEST(LookingAtNames, TakesTheDeclaredOneForRight) {
@@ -79,6 +91,18 @@ TEST(LookingAtNames, FindsAShardWhoseElectionIsLedBySomethingElse) {
     }
     complete_sets(status);
     EXPECT_THAT(findings(status)[0].remedy, ::testing::HasSubstr("candidate = \"session\""));
+}
+
+TEST(LookingAtAShardThatHangsOnAllHosts, DoesNotAdviseToStartIt) {
+    Status status = seen_mesh();
+    add_seen_set(status, "orders", 3);
+    ElectionStatus& shard = status.elections.back();
+    shard.required = true;
+    shard.leader = nobody;
+    shard.candidates.clear();
+    shard.standing_back = {{1}, {2}, {3}};
+    EXPECT_EQ(codes_found(as_received(status)), "critical job_failed");
+    EXPECT_THAT(findings(status).at(0).remedy, ::testing::EndsWith("restart that process"));
 }
 
 TEST(LookingAtNames, DoesNotMissAServiceWhoseNameWasCorrected) {
