@@ -15,9 +15,9 @@ void compare_leaders(Findings& found, const Status& status, const Status& other)
     for (const ElectionStatus& election : status.elections) {
         const ElectionStatus* same = other.find(election.name);
         if (same == nullptr || same->leader == nobody || same->leader == election.leader) continue;
-        found.push_back({"leaders_differ",
-                         other.name + " says that " + other.name_of(same->leader) + " leads " + election.name.str(),
-                         "if this lasts, `bellwether status --verbose` shows which nodes do not hear each other"});
+        add_to(found, {"leaders_differ",
+                       other.name + " says that " + other.name_of(same->leader) + " leads " + election.name.str(),
+                       "if this lasts, `bellwether status --verbose` shows which nodes do not hear each other"});
     }
 }
 

@@ -136,21 +136,21 @@ bool hangs_somewhere(const ElectionStatus& election) { return election.shards !=
 
 void look_at_leaders(Findings& found, const Status& status) {
     if (!status.first_boot_waits_for.empty()) {
-        found.push_back(
-            {"first_boot_waits",
-             "the first start of the mesh waits for " + joined(status.names_of(status.first_boot_waits_for)),
-             "start them with this file and its keys. Only if this mesh has never run, you may found it with a file "
-             "without them, and add them later with `bellwether member add`"});
+        add_to(found,
+               {"first_boot_waits",
+                "the first start of the mesh waits for " + joined(status.names_of(status.first_boot_waits_for)),
+                "start them with this file and its keys. Only if this mesh has never run, you may found it with a file "
+                "without them, and add them later with `bellwether member add`"});
         return;
     }
     const std::size_t linked = status.voter ? status.linked : status.voters_up();
     if (linked < status.quorum) {
         const bool is_only_starting =
             status.voter && status.quarantine_left > Duration{} && status.voters_up() + 1 >= status.quorum;
-        found.push_back({"no_majority",
-                         status.name + " is linked to no majority: " + amount(linked, "voter") + " of " +
-                             text(status.voters) + ", and " + text(status.quorum) + " are needed",
-                         is_only_starting ? "wait until this node votes" : remedy_for_no_majority(status)});
+        add_to(found, {"no_majority",
+                       status.name + " is linked to no majority: " + amount(linked, "voter") + " of " +
+                           text(status.voters) + ", and " + text(status.quorum) + " are needed",
+                       is_only_starting ? "wait until this node votes" : remedy_for_no_majority(status)});
         if (follows_all_leaders(status)) found.back().severity = Severity::warning;
         return;
     }
@@ -190,8 +190,8 @@ void look_at_successors(Findings& found, const Status& status) {
                 elections.push_back(ElectionName::parse(change.election).value_or(ElectionName{}));
         }
         if (elections.empty()) continue;
-        found.push_back({"no_successor", "only " + death.host + " may lead " + status.label_of(elections),
-                         "let another host lead: start the job there, undrain it, or give it a priority above 0"});
+        add_to(found, {"no_successor", "only " + death.host + " may lead " + status.label_of(elections),
+                       "let another host lead: start the job there, undrain it, or give it a priority above 0"});
     }
 }
 
@@ -216,11 +216,11 @@ void look_at_waits(Findings& found, const Status& status) {
     for (const auto& [id, names] : waits) {
         for (const auto& [label, elections] : status.grouped(names)) {
             const ElectionStatus& first = *status.find(elections.front());
-            found.push_back({"preemption_waits",
-                             status.name_of(id) + " has lost the lead before, so it waits" +
-                                 for_more(first.preemption_wait) + " before it takes over " + label,
-                             "`bellwether transfer " + status.name_of(id) + " --election " + first.name.str() +
-                                 "` ends the wait" + (elections.size() == 1 ? "" : " for one shard")});
+            add_to(found, {"preemption_waits",
+                           status.name_of(id) + " has lost the lead before, so it waits" +
+                               for_more(first.preemption_wait) + " before it takes over " + label,
+                           "`bellwether transfer " + status.name_of(id) + " --election " + first.name.str() +
+                               "` ends the wait" + (elections.size() == 1 ? "" : " for one shard")});
         }
     }
 }

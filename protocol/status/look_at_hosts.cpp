@@ -52,9 +52,9 @@ void look_at_report(Findings& found, const Status& status, const std::string& ho
     for (const Trouble& trouble : report.troubles) found.push_back(finding_of(host, trouble));
     if (host == status.name || report.unreached.empty()) return;  // Of its own connections a node knows more.
     const std::string others = joined(status.names_of(report.unreached));
-    found.push_back({"connection_fails", host + " cannot reach the vote port of " + others,
-                     "check the firewall for both ports of " + others + "; `bellwether status` on " + host +
-                         " says what the connection does"});
+    add_to(found, {"connection_fails", host + " cannot reach the vote port of " + others,
+                   "check the firewall for both ports of " + others + "; `bellwether status` on " + host +
+                       " says what the connection does"});
 }
 
 constexpr std::uint64_t tolerance_s = 120;
@@ -84,10 +84,10 @@ void compare_times(Findings& found, const HostTime& judged, const HostTime& trus
     const auto& [witness, right] = trusted;
     if (between(time, right) < tolerance_s) return;
     const std::string minutes = std::to_string((between(time, right) + 30) / 60) + " min";
-    found.push_back({"time_differs",
-                     "the clock of " + host + " is " + minutes + (time > right ? " ahead of" : " behind") +
-                         " that of " + witness + ", and scheduled jobs need the time of day within 5 min",
-                     "set the clock that is wrong, and let NTP keep it right"});
+    add_to(found, {"time_differs",
+                   "the clock of " + host + " is " + minutes + (time > right ? " ahead of" : " behind") + " that of " +
+                       witness + ", and scheduled jobs need the time of day within 5 min",
+                   "set the clock that is wrong, and let NTP keep it right"});
 }
 
 void look_at_times_of_day(Findings& found, const Status& status) {
@@ -114,9 +114,9 @@ void look_at_own_host(Findings& found, const Status& status) {
     look_at_report(found, status, status.name, status.report);
     const auto look_at_limit = [&](std::size_t used, std::size_t limit, const std::string& what) {
         if (10 * used < 9 * limit) return;
-        found.push_back({"limit_near",
-                         status.name + " is near a limit: it has " + text(used) + " " + what + " of " + text(limit),
-                         "use fewer names or shards, or a second mesh"});
+        add_to(found, {"limit_near",
+                       status.name + " is near a limit: it has " + text(used) + " " + what + " of " + text(limit),
+                       "use fewer names or shards, or a second mesh"});
     };
     std::size_t in_use = 0;
     std::size_t sessions = 0;
@@ -135,10 +135,10 @@ void look_at_other_hosts(Findings& found, const Status& status) {
         if (peer.other_mesh) continue;
         if (status.hears(peer)) look_at_report(found, status, peer.name, peer.report);
         if (peer.crashes < too_many_crashes) continue;
-        found.push_back({"node_crashes",
-                         "the daemon of " + peer.name + " keeps crashing: " + amount(peer.crashes, "time") + " in " +
-                             text(crash_memory),
-                         "the logs of that host say why; after the repair, restart its daemon to end this finding"});
+        add_to(found, {"node_crashes",
+                       "the daemon of " + peer.name + " keeps crashing: " + amount(peer.crashes, "time") + " in " +
+                           text(crash_memory),
+                       "the logs of that host say why; after the repair, restart its daemon to end this finding"});
     }
     look_at_times_of_day(found, status);
 }

@@ -149,11 +149,11 @@ void look_at_shard_counts(Findings& found, const Status& status) {
         const bool is_whole = whole != nullptr && whole->leader != nobody;
         for (const auto& [shards, names] : hosts) {
             const bool is_known = is_whole || shards != set.shards;
-            found.push_back(
-                {"shard_counts_differ",
-                 set.name.str() + " is led " + (is_known ? as(is_whole ? 0 : set.shards) : "with another count") +
-                     ", so it does not start " + as(shards) + " on " + joined({names.begin(), names.end()}),
-                 "give all hosts the same count; the new one begins a lease after the old one has stopped"});
+            add_to(found,
+                   {"shard_counts_differ",
+                    set.name.str() + " is led " + (is_known ? as(is_whole ? 0 : set.shards) : "with another count") +
+                        ", so it does not start " + as(shards) + " on " + joined({names.begin(), names.end()}),
+                    "give all hosts the same count; the new one begins a lease after the old one has stopped"});
         }
     }
 }

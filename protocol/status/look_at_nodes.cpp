@@ -119,11 +119,11 @@ Finding unfit_host(const std::string& name, const std::string& output) {
 void look_at_settings(Findings& found, const Status& status, const PeerStatus& peer) {
     const std::string remedy = "give all hosts the same file, and run `bellwether reload` on each";
     if (!peer.same_membership) {
-        found.push_back({"voters_differ", peer.name + " has another list of voters than " + status.name, remedy});
+        add_to(found, {"voters_differ", peer.name + " has another list of voters than " + status.name, remedy});
     } else if (!peer.same_config) {
-        found.push_back({"settings_differ",
-                         peer.name + " has other settings than " + status.name + after_colon(joined(peer.differences)),
-                         remedy});
+        add_to(found,
+               {"settings_differ",
+                peer.name + " has other settings than " + status.name + after_colon(joined(peer.differences)), remedy});
     }
 }
 
@@ -131,16 +131,15 @@ void look_at_peer(Findings& found, const Status& status, const PeerStatus& peer)
     if (peer.other_mesh || peer.rival_list) return;  // All else follows from that.
     if (!status.hears(peer)) return found.push_back(silent_peer(status, peer));
     if (!peer.hindrance.empty()) {
-        found.push_back(
-            {"connection_fails", "a connection fails to " + peer.name + ": " + peer.hindrance,
-             "check the addresses and the key of " + peer.name + ", and the firewall for both of its ports"});
+        add_to(found, {"connection_fails", "a connection fails to " + peer.name + ": " + peer.hindrance,
+                       "check the addresses and the key of " + peer.name + ", and the firewall for both of its ports"});
     }
     if (!peer.namesakes.empty()) found.push_back(cloned_node(peer.name, peer.namesakes));
     if (!peer.voter) return;  // It is about to become one, and `change` says what that waits for.
     const bool is_starting = peer.quarantine || status.quarantine_left > Duration{};
     if (const auto unheard = unheard_by(status, peer); peer.same_membership && !is_starting && !unheard.empty()) {
-        found.push_back({"link_down", peer.name + " does not hear " + joined(unheard),
-                         "`bellwether status` on " + peer.name + " says what is wrong with the connection"});
+        add_to(found, {"link_down", peer.name + " does not hear " + joined(unheard),
+                       "`bellwether status` on " + peer.name + " says what is wrong with the connection"});
     }
     look_at_settings(found, status, peer);
     if (peer.draining) found.push_back(drained_node(peer.name, /*stays=*/false));
@@ -164,24 +163,24 @@ std::vector<std::string> ignoring(const Status& status) {
 void look_at_own_name(Findings& found, const Status& status) {
     if (!status.namesakes.empty()) found.push_back(cloned_node(status.name, status.namesakes));
     if (const auto names = ignoring(status); !names.empty() && status.namesakes.empty()) {
-        found.push_back({"old_state",
-                         status.name + " is ignored by " + joined(names) +
-                             ": its state is an old copy, and its time of day is behind",
-                         "set the time of day of " + status.name + " right, and restart its daemon"});
+        add_to(found, {"old_state",
+                       status.name + " is ignored by " + joined(names) +
+                           ": its state is an old copy, and its time of day is behind",
+                       "set the time of day of " + status.name + " right, and restart its daemon"});
     }
 }
 
 // The voters change step by step while the mesh leads.
 void look_at_voters(Findings& found, const Status& status) {
     if (status.change.empty()) return;
-    found.push_back({"voters_change", "the voters change: " + status.change});
+    add_to(found, {"voters_change", "the voters change: " + status.change});
     std::vector<std::string> unknown;
     for (const PeerStatus& peer : status.peers) {
         if (peer.is_unlisted && std::ranges::count(status.voter_list, peer.id) > 0) unknown.push_back(peer.name);
     }
     if (unknown.empty()) return;
-    found.push_back({"file_lacks_voters", "the configuration of " + status.name + " lacks voters of the mesh",
-                     "write " + joined(unknown) + " into it with role = \"observer\", until the change is done"});
+    add_to(found, {"file_lacks_voters", "the configuration of " + status.name + " lacks voters of the mesh",
+                   "write " + joined(unknown) + " into it with role = \"observer\", until the change is done"});
 }
 
 // The one that fell silent last is the news, so it comes first.
@@ -197,22 +196,22 @@ void look_at_self(Findings& found, const Status& status) {
     const std::string& name = status.name;
     if (status.draining) found.push_back(drained_node(name, status.stays_drained));
     if (!status.waiting_for_restart.empty()) {
-        found.push_back({"restart_needed",
-                         name + " must be restarted for new settings: " + joined(status.waiting_for_restart),
-                         "`bellwether reload` says in which order"});
+        add_to(found,
+               {"restart_needed", name + " must be restarted for new settings: " + joined(status.waiting_for_restart),
+                "`bellwether reload` says in which order"});
     }
     if (!status.refused_reload.empty() && !status.has_self_report()) {
         found.push_back(finding_of(name, {"reload_refused", status.refused_reload}));
     }
     if (status.condition.health != Health::passes) found.push_back(unfit_host(name, status.condition.text));
-    if (status.leaving) found.push_back({"shutting_down", name + " is shutting down"});
+    if (status.leaving) add_to(found, {"shutting_down", name + " is shutting down"});
     for (const ElectionStatus& election : status.elections) {
         if (election.stays_out == Duration{} || election.leader == status.self) continue;
-        found.push_back({"stepped_down", name + " stepped down from " + election.name.str() + ", and stays out" +
-                                             for_more(election.stays_out)});
+        add_to(found, {"stepped_down", name + " stepped down from " + election.name.str() + ", and stays out" +
+                                           for_more(election.stays_out)});
     }
     if (status.voter && status.quarantine_left > Duration{}) {
-        found.push_back({"starting", name + " has just started, and votes in " + text(status.quarantine_left)});
+        add_to(found, {"starting", name + " has just started, and votes in " + text(status.quarantine_left)});
     } else if (status.new_state && status.first_boot_waits_for.empty() && ignoring(status).empty()) {
         found.push_back(new_disk(name, status));
     }

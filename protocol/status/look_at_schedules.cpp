@@ -86,17 +86,17 @@ bool delays_handover(const Status& status, const JobStatus& job) {
 void look_at_callers(Findings& found, const Status& status, const JobStatus& job) {
     const std::string name = job.election.str();
     for (const std::string& obstacle : job.obstacles) {
-        found.push_back({"job_check_fails", "the job " + job.election.str() + " cannot start " + obstacle,
-                         "install the command there; its next call ends this"});
+        add_to(found, {"job_check_fails", "the job " + job.election.str() + " cannot start " + obstacle,
+                       "install the command there; its next call ends this"});
     }
     if (job.callers.size() == 1 && status.voters > 1) {
-        found.push_back({"job_on_one_host",
-                         "only " + job.callers.front() + " calls the job " + name + ", which stops if that host fails",
-                         "put the same line into the crontab of the other hosts"});
+        add_to(found, {"job_on_one_host",
+                       "only " + job.callers.front() + " calls the job " + name + ", which stops if that host fails",
+                       "put the same line into the crontab of the other hosts"});
     }
     if (job.disagreement.empty()) return;
-    found.push_back({"job_schedules_differ", "the job " + name + " is called " + job.disagreement,
-                     "use the same --once-per and the same time zone on all hosts"});
+    add_to(found, {"job_schedules_differ", "the job " + name + " is called " + job.disagreement,
+                   "use the same --once-per and the same time zone on all hosts"});
 }
 
 }  // namespace
@@ -109,8 +109,8 @@ void look_at_schedules(Findings& found, const Status& status) {
         if (knows_what_is_due) look_at_due_runs(found, status, job);
         look_at_callers(found, status, job);
         if (delays_handover(status, job)) {
-            found.push_back(
-                {"handover_waits", status.name + " hands " + job.election.str() + " over only when its job has ended"});
+            add_to(found, {"handover_waits",
+                           status.name + " hands " + job.election.str() + " over only when its job has ended"});
         }
         for (Finding& finding : std::span{found}.subspan(before)) finding.elections = {job.election};
     }

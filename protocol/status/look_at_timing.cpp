@@ -26,10 +26,10 @@ void look_at_lease_use(Findings& found, const Status& status) {
     const std::string cause = 2 * paused >= *used - status.heartbeat
                                   ? "its host paused the daemon for at least " + whole_ms(paused)
                                   : "the network, or the other voters, delayed the answers";
-    found.push_back({"lease_tight",
-                     "in the last hour " + status.name + " waited up to " + whole_ms(*used) +
-                         " to renew its lease of " + whole_ms(status.lease) + ": " + cause,
-                     longer_lease(*used) + "; a failover then takes that long"});
+    add_to(found, {"lease_tight",
+                   "in the last hour " + status.name + " waited up to " + whole_ms(*used) + " to renew its lease of " +
+                       whole_ms(status.lease) + ": " + cause,
+                   longer_lease(*used) + "; a failover then takes that long"});
 }
 
 }  // namespace
@@ -47,35 +47,35 @@ std::string about_packets(std::size_t heartbeat) {
 
 void look_at_heartbeat(Findings& found, const Status& status) {
     const std::string said = about_packets(status.counter("heartbeat_bytes"));
-    if (!said.empty()) found.push_back({"large_heartbeat", said});
+    if (!said.empty()) add_to(found, {"large_heartbeat", said});
 }
 
 void look_at_timing(Findings& found, const Status& status) {
     if (status.clock_alarms > 0) {
-        found.push_back({"clock_wrong",
-                         "a clock is wrong: " + status.name + " has lost its lease " +
-                             amount(status.clock_alarms, "time") +
-                             " while its own clock said that the lease was still valid",
-                         "check the clock source of each host, then restart the daemon of " + status.name});
+        add_to(found,
+               {"clock_wrong",
+                "a clock is wrong: " + status.name + " has lost its lease " + amount(status.clock_alarms, "time") +
+                    " while its own clock said that the lease was still valid",
+                "check the clock source of each host, then restart the daemon of " + status.name});
     }
     for (const PeerStatus& peer : status.peers) {
         // The measured round trip already includes the wait for one heartbeat.
         const Duration needed = peer.round_trip + status.heartbeat;
         if (!peer.voter || !status.hears(peer) || needed < status.lease) continue;
-        found.push_back({"slow_network",
-                         "the round trip to " + peer.name + " takes " + whole_ms(peer.round_trip) +
-                             ": with a heartbeat every " + whole_ms(status.heartbeat) + ", a lease of " +
-                             whole_ms(status.lease) + " expires before it can be renewed",
-                         longer_lease(needed)});
+        add_to(found, {"slow_network",
+                       "the round trip to " + peer.name + " takes " + whole_ms(peer.round_trip) +
+                           ": with a heartbeat every " + whole_ms(status.heartbeat) + ", a lease of " +
+                           whole_ms(status.lease) + " expires before it can be renewed",
+                       longer_lease(needed)});
     }
     look_at_lease_use(found, status);
     const Duration write = std::chrono::microseconds{status.counter("store_usual_write_us")};
     if (write > Duration{} && write >= status.lease && !status.has_self_report()) {
-        found.push_back({"slow_disk",
-                         "a disk write on " + status.name + " takes " + whole_ms(write) +
-                             ", which is not shorter than the lease of " + whole_ms(status.lease) +
-                             ", so its votes come too late",
-                         "use a faster disk, or " + longer_lease(write)});
+        add_to(found, {"slow_disk",
+                       "a disk write on " + status.name + " takes " + whole_ms(write) +
+                           ", which is not shorter than the lease of " + whole_ms(status.lease) +
+                           ", so its votes come too late",
+                       "use a faster disk, or " + longer_lease(write)});
     }
 }
 

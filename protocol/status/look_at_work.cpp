@@ -162,11 +162,11 @@ void look_at_services(Findings& found, const Status& status) {
         const std::string lack =
             (service.elections.size() == 1 ? "the service " : "the service of ") + service.label + " runs nowhere";
         if (first.service == Service::stopped) {
-            found.push_back({"service_stopped", lack + ": its last process was stopped cleanly",
-                             "start it again; if it is retired, this ends after " + text(forget_after)});
+            add_to(found, {"service_stopped", lack + ": its last process was stopped cleanly",
+                           "start it again; if it is retired, this ends after " + text(forget_after)});
         } else {
-            found.push_back({"service_gone", lack + ": its last process is gone",
-                             remedy_for_gone(status, service, "start it again")});
+            add_to(found, {"service_gone", lack + ": its last process is gone",
+                           remedy_for_gone(status, service, "start it again")});
         }
         found.back().elections = service.elections;
         found.back().election = first.set.empty() ? first.name.str() : first.set;

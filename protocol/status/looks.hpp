@@ -1,10 +1,15 @@
 // The parts of findings(), by the file that has them. Each adds what it finds.
 #pragma once
 
+#include <utility>
+
 #include "protocol/status.hpp"
 #include "protocol/status/findings.hpp"
 
 namespace bellwether::protocol {
+
+// emplace_back() cannot take a code, which is checked at compile time.
+inline void add_to(Findings& found, Finding finding) { found.push_back(std::move(finding)); }
 
 // look_at_elections.cpp: whether each election has one leader, and a successor.
 void look_at_leaders(Findings& found, const Status& status);
