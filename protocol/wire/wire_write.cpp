@@ -63,8 +63,11 @@ void put(Packer& out, const Ack& ack) {
 }
 
 void put(Packer& out, const Remarks& remarks) {
-    pack_fields(out, remarks.hindered, remarks.waiting, remarks.wait_s, remarks.fallen_from, remarks.job_stopped,
-                remarks.service, remarks.shards, remarks.waits_for_count, remarks.stands_back);
+    const auto pack_with = [&](const auto&... more) {
+        pack_fields(out, remarks.hindered, remarks.waiting, remarks.wait_s, remarks.fallen_from, remarks.job_stopped,
+                    remarks.service, remarks.shards, remarks.waits_for_count, more...);
+    };
+    remarks.stands_back ? pack_with(true) : pack_with();
 }
 
 void put(Packer& out, const Trouble& trouble) {
