@@ -1,4 +1,4 @@
-# The targets and who may link whom: the arrows of docs/architecture.md.
+# The targets and who may link whom: the arrows of docs/internals/architecture.md.
 #
 #     node -> protocol <- client <- tools          tests -> all
 #

@@ -1,6 +1,6 @@
 // Messages to frames and back: msgpack arrays beginning with wire version, message type, cluster and sender, in the
 // order in which messages.hpp declares their fields. Elements beyond those are ignored, missing ones refused;
-// nothing is sized, indexed or trusted by what the sender claims; no float ever travels. docs/wire.md is the page.
+// nothing is sized, indexed or trusted by what the sender claims; no float ever travels. See docs/internals/wire.md.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
-// The processes of one host that stand for one election, and what the one that leads may believe. docs/rules.md,
-// "Sessions". This only keeps the list: protocol/election/sessions.cpp has the rules.
+// The processes of one host that stand for one election, and what the one that leads may believe.
+// docs/internals/rules.md, "Sessions". This only keeps the list: protocol/election/sessions.cpp has the rules.
 #pragma once
 
 #include <cstddef>

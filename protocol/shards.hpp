@@ -1,7 +1,7 @@
 #pragma once
 
 // A set of shards is many ordinary elections, "orders-0" to "orders-11". Each host has another priority in each, so the
-// work spreads without a coordinator. docs/rules.md, "Shards".
+// work spreads without a coordinator. docs/internals/rules.md, "Shards".
 
 #include <cstdint>
 #include <map>

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Keeps the house in order: layers, banned calls, headers that compile alone, a test for each source, a true README,
-examples that fit the shipped configurations.
+examples that fit the shipped configurations, links that lead somewhere.
 
 Usage: /usr/bin/python3 tests/tidy_test.py build/dev [--headers]
 
@@ -154,7 +154,7 @@ def layers():
             elif kind == "<" and ours and "/" in target:
                 yield f"{path}:{number}: <{target}>: ours are included in quotes"
             elif kind == '"' and (not re.match(LAYERS[folder], target) or is_other_interface(path, target)):
-                yield f"{path}:{number}: {folder}/ must not include {target}, see docs/architecture.md"
+                yield f"{path}:{number}: {folder}/ must not include {target}, see docs/internals/architecture.md"
             elif folder == "protocol" and kind == "<" and ("/" in target or target.endswith((".h", ".hpp"))):
                 if not target.startswith("msgpack"):
                     yield f"{path}:{number}: protocol/ includes the standard library and msgpack only, not <{target}>"
@@ -290,13 +290,43 @@ def wrong_mesh_paths(text, meshes):
 
 def examples():
     meshes = shipped_meshes()
-    pages = [path.relative_to(ROOT).as_posix() for path in (ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md")))]
+    pages = ["README.md", *files(".md", folders=("docs",))]
     for path in [*files(".cpp", ".sh", ".py", folders=("node", "client", "tools")), *pages]:
         text = read(path)
         yield from (f"{path}: {mistake}" for mistake in wrong_mesh_paths(text, meshes))
         for config in re.findall(r"(?<![\w/.])configs/[\w-]+\.toml", text):
             if not (ROOT / config).exists():
                 yield f"{path}: {config} does not exist"
+
+
+def prose_of(page):
+    return re.sub(r"(?ms)^ *```.*?^ *```", "", read(page))
+
+
+def anchors_of(page):
+    """As GitHub makes them of the headings."""
+    headings = re.findall(r"(?m)^#+ (.*)", prose_of(page))
+    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
+
+
+def dead_links(page, text):
+    for link in re.findall(r'(?:\]\(|<img src=")(?!\w+://)([^)"\s]+)', text):
+        name, _, anchor = link.partition("#")
+        target = os.path.normpath(os.path.join(os.path.dirname(page), name)) if name else page
+        if not (ROOT / target).exists():
+            yield f"{page}: {link}: no such file"
+        elif anchor and anchor not in anchors_of(target):
+            yield f"{page}: {link}: no such heading"
+
+
+def links():
+    """Those of the pages, and the pages that programs and comments name."""
+    readmes = [path.relative_to(ROOT).as_posix() for path in (*ROOT.glob("*.md"), *ROOT.glob("client/*/README.md"))]
+    for page in [*sorted(readmes), *files(".md", folders=("docs",))]:
+        yield from dead_links(page, prose_of(page))
+    for path in files(".hpp", ".cpp", ".sh", ".py", ".toml", ".yml", folders=(*FOLDERS, "configs", "packaging")):
+        for link in re.findall(r"\bdocs/[\w/-]+\.md(?:#[\w-]+)?", read(path)):
+            yield from (f"{path}: {link} does not exist" for _ in dead_links("README.md", f"]({link})"))
 
 
 # A check that finds nothing may be blind: each line must be found by its rules, or by none.
@@ -324,6 +354,9 @@ def the_rules_see():
                         ("five/run/five/zulu", True)):
         if bool(list(wrong_mesh_paths(f"--run-dir /tmp/bellwether-mesh-$UID/{path} --for 60s", meshes))) != wrong:
             yield f"{'not ' if wrong else ''}found: {path}"
+    for link, dead in (("../run.md", False), ("run.md", True), ("#liveness-goals", False), ("../run.md#no", True)):
+        if bool(list(dead_links("docs/internals/rules.md", f"[text]({link})"))) != dead:
+            yield f"{'not ' if dead else ''}found: {link}"
 
 
 def main():
@@ -338,6 +371,7 @@ def main():
         "one test per source": one_test_per_source(),
         "README": readme(build),
         "examples": examples(),
+        "links": links(),
     }
     broken = 0
     for name, mistakes in rules.items():

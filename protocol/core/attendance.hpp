@@ -1,5 +1,5 @@
 // Which voters were there at one moment, as far as this node can know: it heard each of them before that moment, and
-// each echoes something that was sent after it. docs/protocol.md 6.11.
+// each echoes something that was sent after it. docs/internals/protocol.md 6.11.
 #pragma once
 
 #include <map>

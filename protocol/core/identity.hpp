@@ -1,5 +1,5 @@
-// Which mesh a node belongs to. State of another mesh with the same name must change nothing here. docs/rules.md
-// 14.9 and 14.10.
+// Which mesh a node belongs to. State of another mesh with the same name must change nothing here.
+// docs/internals/rules.md 14.9 and 14.10.
 #pragma once
 
 #include <vector>

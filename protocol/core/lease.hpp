@@ -1,5 +1,5 @@
-// From acks to the moment up to which a leader may lead. docs/protocol.md, "The lease" (Gray and Cheriton, 1989:
-// the node that promises counts from hearing, the node that relies on it from sending).
+// From acks to the moment up to which a leader may lead. docs/internals/protocol.md, "The lease" (Gray and Cheriton,
+// 1989: the node that promises counts from hearing, the node that relies on it from sending).
 #pragma once
 
 #include <algorithm>

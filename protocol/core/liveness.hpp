@@ -1,4 +1,4 @@
-// Layer 1: which peers this node hears, and what it promised them for it. docs/rules.md, "Liveness".
+// Layer 1: which peers this node hears, and what it promised them for it. docs/internals/rules.md, "Liveness".
 //
 // Hearing a peer's incarnation promises it support for the shorter of the two D; the next heartbeat acks it. An ack of
 // ours echoes our own send time, so what it is worth is counted on our own clock from before the peer heard us.

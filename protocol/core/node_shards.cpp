@@ -1,4 +1,4 @@
-// What a node knows of sets of shards, beside their elections. docs/rules.md, "Shards".
+// What a node knows of sets of shards, beside their elections. docs/internals/rules.md, "Shards".
 
 #include <algorithm>
 #include <map>

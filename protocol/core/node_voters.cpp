@@ -1,5 +1,5 @@
 // The list of voters: how a node takes a newer one, and how the leader of its election changes it step by step.
-// docs/rules.md, "Membership".
+// docs/internals/rules.md, "Membership".
 #include <algorithm>
 #include <utility>
 

@@ -1,5 +1,5 @@
 // After a start a voter may have forgotten something: a promise (quarantine), or votes (new state). Until that can
-// do no harm any more it does not vote. docs/protocol.md, "Quarantine" and "New state".
+// do no harm any more it does not vote. docs/internals/protocol.md, "Quarantine" and "New state".
 #pragma once
 
 #include <algorithm>

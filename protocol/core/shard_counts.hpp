@@ -1,7 +1,7 @@
 #pragma once
 
 // With which counts the shards of each name were led within the last lease. Different counts map keys differently, so
-// they must not work side by side: docs/rules.md 20.2. The election of that name itself has the count 0.
+// they must not work side by side: docs/internals/rules.md 20.2. The election of that name itself has the count 0.
 
 #include <cstdint>
 #include <functional>

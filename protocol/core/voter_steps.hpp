@@ -1,4 +1,4 @@
-// From the present list of voters to that of the files, one voter at a time. docs/rules.md, "Membership".
+// From the present list of voters to that of the files, one voter at a time. docs/internals/rules.md, "Membership".
 #pragma once
 
 #include <functional>

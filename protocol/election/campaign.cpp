@@ -1,4 +1,4 @@
-// When this node campaigns, and what becomes of it. docs/rules.md, "Campaigns".
+// When this node campaigns, and what becomes of it. docs/internals/rules.md, "Campaigns".
 #include <algorithm>
 #include <utility>
 

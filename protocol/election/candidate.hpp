@@ -1,4 +1,4 @@
-// One campaign of this node: its votes, and the lease that comes with them. docs/rules.md 7.5 to 7.9.
+// One campaign of this node: its votes, and the lease that comes with them. docs/internals/rules.md 7.5 to 7.9.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Layer 2: one named election as one node stands in it. docs/rules.md has its rules.
+// Layer 2: one named election as one node stands in it. docs/internals/rules.md has its rules.
 //
 // This class has the role of the node and the order of a step. Each part below it owns its state: `Voter` the vote,
 // `Others` what the other nodes say, `Candidate` a campaign, `Backoff` its failures, `Successor` the word of a leader

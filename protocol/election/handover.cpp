@@ -1,5 +1,5 @@
 // Hand-over: letting go, then an election whose winner was asked beforehand, unless no session stands here any more.
-// docs/rules.md, "Hand-over". It needs no safety rule of its own.
+// docs/internals/rules.md, "Hand-over". It needs no safety rule of its own.
 #include <cassert>
 #include <string>
 #include <utility>

@@ -1,5 +1,5 @@
-// What local processes are told of the leader of an election. docs/rules.md, "For announcements only": none of this
-// counts for a vote or a lease.
+// What local processes are told of the leader of an election. docs/internals/rules.md, "For announcements only": none
+// of this counts for a vote or a lease.
 #pragma once
 
 #include <cstdint>

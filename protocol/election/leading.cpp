@@ -1,4 +1,4 @@
-// Leading: the lease, deposition, preemption. docs/protocol.md, "The lease", "Leading" and "Preemption".
+// Leading: the lease, deposition, preemption. docs/internals/protocol.md, "The lease", "Leading" and "Preemption".
 #include <algorithm>
 
 #include "protocol/election/election.hpp"

@@ -1,5 +1,5 @@
 // What a node does before a campaign that may fail: it asks the voters whether they would vote for it, which binds none
-// of them, and writes to its disk. docs/rules.md 7.12 and 11.2.
+// of them, and writes to its disk. docs/internals/rules.md 7.12 and 11.2.
 #pragma once
 
 #include <cstdint>

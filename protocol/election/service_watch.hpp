@@ -1,7 +1,7 @@
 #pragma once
 
 // What the processes of an election are: a service, which may have been stopped in order, and one of how many shards.
-// The nodes tell each other, so one that has no process, or has restarted, knows it too. docs/rules.md 16.5.
+// The nodes tell each other, so one that has no process, or has restarted, knows it too. docs/internals/rules.md 16.5.
 
 #include <cstdint>
 

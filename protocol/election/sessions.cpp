@@ -1,5 +1,5 @@
-// The processes that stand through this host, and which of them acts with which token until when. docs/rules.md,
-// "Sessions".
+// The processes that stand through this host, and which of them acts with which token until when.
+// docs/internals/rules.md, "Sessions".
 #include <algorithm>
 #include <utility>
 

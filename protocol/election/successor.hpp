@@ -1,4 +1,4 @@
-// This node as the heir of a leader: first asked whether it could follow, then named. docs/rules.md 11.1 to 11.5.
+// This node as the heir of a leader: first asked if it could follow, then named. docs/internals/rules.md 11.1 to 11.5.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // Notices a leader whose token is below one that this node knew before: a majority has lost its state, or a clock is
-// out of its bound. docs/rules.md 16.3.
+// out of its bound. docs/internals/rules.md 16.3.
 #pragma once
 
 #include "protocol/election/others.hpp"

@@ -1,5 +1,5 @@
-// The vote of this node in one election: its term, its last vote, and the node to which it is bound. docs/protocol.md,
-// "The voter" and "Granting".
+// The vote of this node in one election: its term, its last vote, and the node to which it is bound.
+// docs/internals/protocol.md, "The voter" and "Granting".
 //
 // A voter is bound to at most one (node, incarnation): by its vote, or by hearing a claim while it is free. It is free
 // again when that node lets go, or when its promise to it has run out. Everything else follows from that.

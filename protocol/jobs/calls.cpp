@@ -1,4 +1,4 @@
-// The way of a call: candidate, claim, grant, end. docs/rules.md, "Scheduled jobs".
+// The way of a call: candidate, claim, grant, end. docs/internals/rules.md, "Scheduled jobs".
 #include <algorithm>
 #include <string>
 #include <utility>

@@ -1,4 +1,4 @@
-// Starts a scheduled job at most once in each slot. docs/rules.md, "Scheduled jobs".
+// Starts a scheduled job at most once in each slot. docs/internals/rules.md, "Scheduled jobs".
 //
 // It stands between the state machine and the sessions that ask for a slot, which are named calls here. It makes a call
 // a candidate while its slot is free, and holds its grant back until a majority has recorded a claim. The election

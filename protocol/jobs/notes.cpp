@@ -1,4 +1,4 @@
-// What is recorded for people: calls that have started nothing, and jobs that must succeed. docs/rules.md 19.10.
+// What is recorded for people: calls that started nothing, and jobs that must succeed. docs/internals/rules.md 19.10.
 #include <algorithm>
 #include <array>
 

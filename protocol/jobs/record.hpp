@@ -1,4 +1,4 @@
-// What is known of one claim of a slot, and its bytes on the wire and on disk (docs/wire.md).
+// What is known of one claim of a slot, and its bytes on the wire and on disk (docs/internals/wire.md).
 #pragma once
 
 #include <compare>

@@ -1,4 +1,4 @@
-// The span of time in which a scheduled job starts at most once. docs/rules.md 19.1.
+// The span of time in which a scheduled job starts at most once. docs/internals/rules.md 19.1.
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,4 @@
-// What writer and reader of frames must agree on. docs/wire.md lists it; neither a code nor a bit is ever reused.
+// What writer and reader of frames must agree on. docs/internals/wire.md lists it; no code or bit is ever reused.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
-// What must hold at every moment, whatever was done to a mesh: the safety invariants of docs/protocol.md, "What must
-// hold". One checker for the tests in virtual time, the simulator, and whoever else sees all nodes at once. It looks
-// from outside, at what nodes say, write and lead, with the true time in hand; it shares no state with them.
+// What must hold at every moment, whatever was done to a mesh: the safety invariants of docs/internals/protocol.md,
+// "What must hold". One checker for the tests in virtual time, the simulator, and whoever else sees all nodes at once.
+// It looks from outside, at what nodes say, write and lead, with the true time in hand; it shares no state with them.
 //
 //   S8   An announced leader was alive in that incarnation: S9 finds its leadership, which S1 saw begin in a process
 //        that ran.
@@ -36,7 +36,7 @@ struct Leadership {
 
 class Invariants {
 public:
-    // `number` as in docs/protocol.md, "S2". The first report is the one to read.
+    // `number` as in docs/internals/protocol.md, "S2". The first report is the one to read.
     using Report = std::function<void(std::string_view number, const std::string& what)>;
 
     Invariants(std::vector<NodeId> voters, Report report);

@@ -1,6 +1,6 @@
 // What must come to pass once the faults have stopped, or while they leave a leader its quorum: the liveness
-// invariants of docs/rules.md, "Liveness goals". Like invariants.hpp it looks from outside, in true time; unlike
-// there, somebody has to say what is to be expected, as only he knows which links are whole.
+// invariants of docs/internals/rules.md, "Liveness goals". Like invariants.hpp it looks from outside, in true time;
+// unlike there, somebody has to say what is to be expected, as only he knows which links are whole.
 //
 //   L1, L2  a leader, known to all who must know it, within `leader_within`, and again so soon whenever it is lost
 //   L3, L4  from `steady_after` on no change of leader, and no term grows on any disk

@@ -1,4 +1,5 @@
-// What must hold of a scheduled job, as seen from outside by its processes and by the disks (docs/rules.md, section
+// What must hold of a scheduled job, as seen from outside by its processes and by the disks (docs/internals/rules.md,
+// section
  // 19).
 #pragma once
 

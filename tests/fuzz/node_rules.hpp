@@ -1,5 +1,5 @@
-// What one node keeps to whatever its peers say: the rules of docs/rules.md that can be seen from outside, by what
-// it asks for. Whoever runs it tells everything here before it is performed; a breach ends the process.
+// What one node keeps to whatever its peers say: the rules of docs/internals/rules.md that can be seen from outside, by
+// what it asks for. Whoever runs it tells everything here before it is performed; a breach ends the process.
 #pragma once
 
 #include <cstdint>

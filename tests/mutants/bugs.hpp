@@ -1,5 +1,5 @@
-// The bugs of tests/mutants/bugs/, each the absence of one rule of docs/rules.md: a checker that does not find them
-// would not find the next real one either. plant.py writes them into a copy of protocol/.
+// The bugs of tests/mutants/bugs/, each the absence of one rule of docs/internals/rules.md: a checker that does not
+// find them would not find the next real one either. plant.py writes them into a copy of protocol/.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ extern Bug planted_bug;
 struct Mutant {
     Bug bug;
     std::string_view name;
-    std::string_view rule;  // Of docs/rules.md.
+    std::string_view rule;  // Of docs/internals/rules.md.
     // A mix, a named partition or a story of the simulator, and the first seed that showed it there.
     std::string_view where;
     std::uint64_t seed;

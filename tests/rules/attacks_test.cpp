@@ -1,5 +1,5 @@
-// The histories that broke earlier versions of the rules (docs/rules.md names the rule each of them gave): replayed
-// in a mesh of real state machines, or against one of them. The invariants are checked after every step.
+// The histories that broke earlier versions of the rules (docs/internals/rules.md names the rule each of them gave):
+// replayed in a mesh of real state machines, or against one of them. The invariants are checked after every step.
 #include <gtest/gtest.h>
 
 #include "tests/support/cluster.hpp"

@@ -1,5 +1,5 @@
-// docs/rules.md, "Liveness goals": the liveness bounds L1 to L7, measured in a mesh of real state machines. The
-// safety invariants are checked after every step of every test (tests/support/checks.hpp).
+// docs/internals/rules.md, "Liveness goals": the liveness bounds L1 to L7, measured in a mesh of real state machines.
+// The safety invariants are checked after every step of every test (tests/support/checks.hpp).
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// docs/rules.md, "Campaigns": its three rules. A test a rule, in the order of the page.
+// docs/internals/rules.md, "Campaigns": its three rules. A test a rule, in the order of the page.
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// docs/rules.md, "Campaigns": how a candidate stands, wins and lets go. A test a rule, in the
+// docs/internals/rules.md, "Campaigns": how a candidate stands, wins and lets go. A test a rule, in the
 // order of the page; its timeout and cool-down are in protocol_page_timeout_test.cpp.
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// docs/rules.md 11.9, 11.13 and 11.14: waits are for nodes that fail.
+// docs/internals/rules.md 11.9, 11.13 and 11.14: waits are for nodes that fail.
 #include <gtest/gtest.h>
 
 #include "protocol/session.hpp"

@@ -1,4 +1,4 @@
-// docs/rules.md, "Hand-over": when it fails, and how a leader is drained, shut down, and stays away after a
+// docs/internals/rules.md, "Hand-over": when it fails, and how a leader is drained, shut down, and stays away after a
 // step-down. A test a rule, in the order of the page.
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// docs/rules.md, "Granting": a test a rule, in the order of the page.
+// docs/internals/rules.md, "Granting": a test a rule, in the order of the page.
 #include <gtest/gtest.h>
 
 #include "tests/support/stage.hpp"

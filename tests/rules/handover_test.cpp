@@ -1,4 +1,4 @@
-// docs/rules.md, "Hand-over", the leader's side: a test a rule, in the order of the page. The heir's is in
+// docs/internals/rules.md, "Hand-over", the leader's side: a test a rule, in the order of the page. The heir's is in
 // protocol_page_heir_test.cpp, what goes wrong and what follows in protocol_page_departure_test.cpp.
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// docs/rules.md, "Hand-over", the heir's side: a test a rule, in the order of the page.
+// docs/internals/rules.md, "Hand-over", the heir's side: a test a rule, in the order of the page.
 #include <gtest/gtest.h>
 
 #include <utility>

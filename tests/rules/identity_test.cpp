@@ -1,4 +1,4 @@
-// docs/rules.md 6.8, 14.2, 14.9, 14.10 and 16.3: a second mesh is not founded, is ignored, or is shown.
+// docs/internals/rules.md 6.8, 14.2, 14.9, 14.10 and 16.3: a second mesh is not founded, is ignored, or is shown.
 #include <gtest/gtest.h>
 
 #include <vector>

@@ -1,4 +1,4 @@
-// docs/rules.md, "Scheduled jobs".
+// docs/internals/rules.md, "Scheduled jobs".
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

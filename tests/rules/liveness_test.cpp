@@ -1,4 +1,4 @@
-// docs/rules.md, "Layer 1: liveness": a test a rule, in the order of the page.
+// docs/internals/rules.md, "Layer 1: liveness": a test a rule, in the order of the page.
 #include <gtest/gtest.h>
 
 #include <algorithm>

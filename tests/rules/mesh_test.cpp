@@ -1,5 +1,5 @@
-// docs/rules.md, "Forgetting", "Membership", "Bad neighbours" and "For announcements only": a test a rule, in the
-// order of the page.
+// docs/internals/rules.md, "Forgetting", "Membership", "Bad neighbours" and "For announcements only": a test a rule, in
+// the order of the page.
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// docs/rules.md, "What travels": a test a rule, in the order of the page. How replies are counted is in
+// docs/internals/rules.md, "What travels": a test a rule, in the order of the page. How replies are counted is in
 // protocol_page_candidate_test.cpp.
 #include <gtest/gtest.h>
 

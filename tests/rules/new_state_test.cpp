@@ -1,4 +1,4 @@
-// docs/protocol.md, "New state": a test a rule, in the order of the page.
+// docs/internals/protocol.md, "New state": a test a rule, in the order of the page.
 #include <gtest/gtest.h>
 
 #include "protocol/core/recovery.hpp"

@@ -1,4 +1,4 @@
-// docs/rules.md, "Preemption": a test a rule, in the order of the page, and 11.9 of it.
+// docs/internals/rules.md, "Preemption": a test a rule, in the order of the page, and 11.9 of it.
 #include <gtest/gtest.h>
 
 #include <functional>

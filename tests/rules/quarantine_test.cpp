@@ -1,4 +1,4 @@
-// docs/protocol.md, "Quarantine": a test a rule, in the order of the page.
+// docs/internals/protocol.md, "Quarantine": a test a rule, in the order of the page.
 #include <gtest/gtest.h>
 
 #include "tests/support/stage.hpp"

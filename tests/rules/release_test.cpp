@@ -1,4 +1,4 @@
-// docs/rules.md, "Sessions", the second half: how a session is made to stop, and when its host lets go.
+// docs/internals/rules.md, "Sessions", the second half: how a session is made to stop, and when its host lets go.
 #include <gtest/gtest.h>
 
 #include "tests/support/led_by_session.hpp"

@@ -1,4 +1,4 @@
-// docs/rules.md, "Sessions": who stands, who is granted what, and until when he may act. How it ends is in
+// docs/internals/rules.md, "Sessions": who stands, who is granted what, and until when he may act. How it ends is in
 // protocol_page_release_test.cpp.
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-// docs/rules.md, "Shards", 13.4, 16.5 and 16.6.
+// docs/internals/rules.md, "Shards", 13.4, 16.5 and 16.6.
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// docs/rules.md, "Campaigns": the campaign timeout and the cool-down. A test a rule, in the order of
+// docs/internals/rules.md, "Campaigns": the campaign timeout and the cool-down. A test a rule, in the order of
 // the page.
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
-// A history that somebody wrote down, a thing a line: docs/verification.md has the language. It is played as what a
-// seed draws is, with the same faults; here a seed decides only what the story leaves open.
+// A history that somebody wrote down, a thing a line: docs/internals/verification.md has the language. It is played as
+// what a seed draws is, with the same faults; here a seed decides only what the story leaves open.
 #pragma once
 
 #include <istream>

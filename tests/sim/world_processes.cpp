@@ -186,7 +186,7 @@ void World::back_up(Daemon& daemon) const {
 }
 
 // Only where every other voter has heard how far this one had come, and remembers it; and where it promised nothing
-// longer since, nor voted without a new ceiling: docs/protocol.md, "What is not covered".
+// longer since, nor voted without a new ceiling: docs/internals/protocol.md, "What is not covered".
 void World::restore(Daemon& daemon) {
     SimulatedDisk& disk = daemon.disk;
     if (disk.backups.empty()) return;

@@ -25,7 +25,8 @@ void World::begin_quiet() {
     calendar_.plan(now_, {.what = Entry::What::look});
 }
 
-// By docs/rules.md, "Liveness goals": what may come on top of a lease and its campaign is added up, worst case each.
+// By docs/internals/rules.md, "Liveness goals": what may come on top of a lease and its campaign is added up, worst
+// case each.
 void World::expect() {
     Expectation expectation = plan_.expectation;
     Duration lease{};
@@ -63,7 +64,7 @@ void World::expect() {
     }
     expectation.favourite_within += expectation.leader_within + preempt_delay + campaign + 8 * timeout + 500ms;
     // Where a write and a round trip take longer than the timeout, campaigns fail until it has doubled often enough,
-    // and cool-downs come between: docs/verification.md, "How long without a leader".
+    // and cool-downs come between: docs/internals/verification.md, "How long without a leader".
     if (!plan_.expects_at_once && write + 2 * (plan_.wires.delay + plan_.wires.jitter) > timeout) {
         expectation.favourite_within = 24h;  // An heir whose disk is so slow is not able.
         expectation.terms_at_most *= 2;
@@ -71,7 +72,7 @@ void World::expect() {
     for (const auto& [name, settings] : daemons_.front().setup.elections) {
         progress_.knows(now_, nobody, name, nobody);
     }
-    // Who has heard a higher token believes in no lower one: see docs/protocol.md, "What is not covered".
+    // Who has heard a higher token believes in no lower one: see docs/internals/protocol.md, "What is not covered".
     if (!plan_.clocks_in_bounds) expectation.knowing.clear();
     expectation.known_within = 60ms + 4 * plan_.wires.delay + 2 * plan_.wires.jitter;
     progress_.expect(expectation);

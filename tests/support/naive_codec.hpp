@@ -11,7 +11,7 @@
 
 namespace bellwether::tests {
 
-// Nothing if any rule of docs/wire.md refuses the frame; which one, it does not say.
+// Nothing if any rule of docs/internals/wire.md refuses the frame; which one, it does not say.
 [[nodiscard]] std::optional<protocol::Message> naive_decode(std::span<const std::byte> frame, std::string_view cluster);
 
 }  // namespace bellwether::tests

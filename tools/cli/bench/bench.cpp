@@ -235,7 +235,7 @@ void add_bench(CLI::App& app, int& exit_status) {
     add_bench_options(*bench, *options);
     bench->footer(
         "Starts daemons on loopback, with their files below $TMPDIR, and removes all of it at the end. A round in "
-        "which this machine stood still for more than 5 ms does not count. docs/performance.md explains the "
+        "which this machine stood still for more than 5 ms does not count. docs/internals/performance.md explains the "
         "figures.\n"
         "Examples:\n"
         "  bellwether bench\n"
