@@ -1,6 +1,5 @@
 // What must hold of a scheduled job, as seen from outside by its processes and by the disks (docs/internals/rules.md,
-// section
- // 19).
+// section 19).
 #pragma once
 
 #include <cstdint>

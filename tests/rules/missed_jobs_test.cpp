@@ -1,6 +1,5 @@
 // docs/internals/rules.md 7.16, 19.4, 19.10 and 19.11: where a scheduled job runs, and what becomes of a run that does
-// not
- // happen.
+// not happen.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
