@@ -1,9 +1,11 @@
 #!/usr/bin/python3 -B
-"""Three hosts own shards, through bellwether's Python package and through etcd's Go election package, one after the
-other on this host. Measures what a host costs while nothing happens, and how long it takes after kill -9 of a daemon
-and its client until the last of their shards has another owner.
+"""Three hosts own shards, through bellwether's Python package, through `bellwether run --shards` and through etcd's Go
+election package, one after the other on this host. Measures what a host costs while nothing happens, and how long it
+takes after kill -9 of a daemon and its client until the last of their shards has another owner.
 
-Both have their timing for real hosts: a lease of 1 s, and etcd's default with a time to live of 2 s.
+The client of `run` is all its processes, with the guardians and the commands, which sleep. Traffic is what a host sends
+to the other two, with the headers of TCP and IP. All have their timing for real hosts: a lease of 1 s, and etcd's
+default with a time to live of 2 s.
 
 Needs root, for a network namespace. etcd is left out without Debian's packages etcd-server, golang-go and
 golang-etcd-server-dev.
@@ -11,6 +13,7 @@ golang-etcd-server-dev.
 
 import argparse
 import os
+import re
 import select
 import shutil
 import signal
@@ -35,11 +38,13 @@ GO_PATH = Path("/usr/share/gocode")
 NODES = ["alpha", "bravo", "charlie"]
 CALM_S = 4
 PATIENCE_S = 60
+CLIENTS = ("python", "run", "etcd")
+MOST_SHARDS_OF_RUN = 256
 
 
 class Host(NamedTuple):
     daemon: Process
-    client: Process  # Prints "+SHARD" when it gets a shard, and "-SHARD" when it loses one.
+    client: Process  # Prints "+SHARD" when it gets a shard, and may print "-SHARD" when it loses one.
     shards: set[bytes]
 
 
@@ -47,6 +52,8 @@ class Figures(NamedTuple):
     failover_ms: float
     daemon_percent: float
     client_percent: float
+    host_percent: float
+    sent_kb_per_s: float
     daemon_mb: float
     client_mb: float
     largest_share: float
@@ -55,32 +62,49 @@ class Figures(NamedTuple):
 Start = Callable[[ExitStack, Namespace, Path, int], list[Host]]
 
 
+class Contender(NamedTuple):
+    client: str
+    name: str
+    start_hosts: Start
+
+
 def start(stack: ExitStack, network: Namespace, command: Command, **options: Any) -> Process:
     return stack.enter_context(closing(Process([*network.enter, *command], **options)))
 
 
-def start_bellwether(tool: Path, owner: Command, stack: ExitStack, network: Namespace, folder: Path,
-                     count: int) -> list[Host]:
+def python_owner(_: Path, count: int) -> Command:
+    return [f"PYTHONPATH={ROOT}/client/python", sys.executable, "-B", OWNERS / "owner.py", count]
+
+
+def run_owner(tool: Path, count: int) -> Command:
+    return [tool, "run", "--election", "orders", "--shards", count, "--restart", "--",
+            "sh", "-c", "echo +$BELLWETHER_SHARD; exec sleep infinity"]
+
+
+def start_bellwether(tool: Path, owner: Callable[[Path, int], Command], stack: ExitStack, network: Namespace,
+                     folder: Path, count: int) -> list[Host]:
     file = folder / "mesh.toml"
     file.write_text(run(tool, "init", "--hosts", "localhost,localhost,localhost", "--network", "cloud").out)
     run(tool, "keygen", "--mesh", file)
     daemons = [start(stack, network, daemon_command(tool.parent, file, node, folder)) for node in NODES]
     run(tool, "leader", "--run-dir", folder / "run/demo/alpha", "--wait", f"{PATIENCE_S}s")
-    return [Host(daemon, start(stack, network, ["env", f"BELLWETHER_RUN_DIR={folder}/run/demo/{node}", *owner, count],
-                               stdout=subprocess.PIPE, stderr=None), set())
+    return [Host(daemon, start(stack, network, ["env", f"BELLWETHER_RUN_DIR={folder}/run/demo/{node}",
+                                                *owner(tool, count)],
+                               log=folder / f"{node}.client.log", stdout=subprocess.PIPE), set())
             for daemon, node in zip(daemons, NODES)]
 
 
 def start_etcd(owner: Path, stack: ExitStack, network: Namespace, folder: Path, count: int) -> list[Host]:
     peers = {node: f"http://127.0.0.1:{12380 + 2 * i}" for i, node in enumerate(NODES)}
-    urls = [f"http://127.0.0.1:{12379 + 2 * i}" for i in range(len(NODES))]
+    urls = [f"unix://{node}:0" for node in NODES]  # Files in the folder, so that only the peers make traffic.
     daemons = [start(stack, network, [*etcd_command(node, peers, folder, 100, 1000), f"--listen-client-urls={url}",
-                                      f"--advertise-client-urls={url}"], log=folder / f"{node}.log")
+                                      f"--advertise-client-urls={url}"], log=folder / f"{node}.log", cwd=folder)
                for node, url in zip(NODES, urls)]
     if not wait_for(lambda: all("ready to serve" in daemon.output() for daemon in daemons), PATIENCE_S):
         raise Failure(f"etcd does not start: {daemons[0].output()}")
-    return [Host(daemon, start(stack, network, [owner, url, count], stdout=subprocess.PIPE, stderr=None), set())
-            for daemon, url in zip(daemons, urls)]
+    return [Host(daemon, start(stack, network, [owner, url, count], log=folder / f"{node}.client.log",
+                               stdout=subprocess.PIPE, cwd=folder), set())
+            for daemon, node, url in zip(daemons, NODES, urls)]
 
 
 def await_owners(hosts: list[Host], count: int) -> float:
@@ -92,78 +116,131 @@ def await_owners(hosts: list[Host], count: int) -> float:
         if not ready and sum(len(host.shards) for host in hosts) == count:
             return changed
         for pipe in ready:
-            changed, said = time.monotonic(), os.read(pipe, 1 << 16)
+            changed, said, host = time.monotonic(), os.read(pipe, 1 << 16), by_pipe[pipe]
             if not said:
-                raise Failure("a client has ended")
+                last_words = host.client.output().strip().rpartition("\n")[2]
+                raise Failure(f"a client has ended: {last_words}")
             for word in said.split():
-                shards = by_pipe[pipe].shards
-                (shards.add if word.startswith(b"+") else shards.discard)(word[1:])
+                if word.startswith(b"+"):
+                    for other in hosts:
+                        other.shards.discard(word[1:])
+                    host.shards.add(word[1:])
+                else:
+                    host.shards.discard(word[1:])
     raise Failure(f"{count} shards do not come to rest")
 
 
-def cpu_seconds(process: Process) -> float:
+def cpu_seconds(processes: list[Process]) -> float:
+    """Of these and of all that they have started."""
+    pids = [each.pid for process in processes for each in process.session()]
     return sum(int((task / "schedstat").read_text().split()[0])
-               for task in Path(f"/proc/{process.pid}/task").iterdir()) / 1e9
+               for pid in pids for task in Path(f"/proc/{pid}/task").iterdir()) / 1e9
+
+
+def memory_mb(process: Process) -> float:
+    """Its children share most of their pages, so each counts with its part of them."""
+    def kilobytes(pid: int) -> int:
+        words = Path(f"/proc/{pid}/smaps_rollup").read_text().split()
+        return int(words[words.index("Rss:" if pid == process.pid else "Pss:") + 1])
+    return sum(kilobytes(each.pid) for each in process.session()) * 1024 / 1e6
+
+
+def sent_bytes(network: Namespace) -> int:
+    return int(Path(f"/proc/{network.pid}/net/dev").read_text().partition(" lo:")[2].split()[8])
 
 
 def measure(stack: ExitStack, start_hosts: Start, count: int, seconds: int) -> Figures:
-    hosts = start_hosts(stack, Namespace(stack), temporary_folder(stack), count)
+    network = Namespace(stack)
+    hosts = start_hosts(stack, network, temporary_folder(stack), count)
     await_owners(hosts, count)
-    sides = [host.daemon for host in hosts], [host.client for host in hosts]
-    before = [sum(map(cpu_seconds, side)) for side in sides]
-    time.sleep(seconds)
-    percent = [100 * (sum(map(cpu_seconds, side)) - spent) / seconds / len(side) for side, spent in zip(sides, before)]
-    memory = [statistics.mean(process.resident_mb() for process in side) for side in sides]
+    daemons, clients = [host.daemon for host in hosts], [host.client for host in hosts]
+
+    def counters() -> list[float]:
+        return [time.monotonic(), 100 * cpu_seconds(daemons), 100 * cpu_seconds(clients), sent_bytes(network) / 1000]
+
+    before = counters()
+    if select.select([client.stdout for client in clients if client.stdout], [], [], seconds)[0]:
+        raise Failure("a shard has moved while nothing should happen: this host is too busy")
+    span, *used = (after - first for after, first in zip(counters(), before))
+    daemon, client, traffic = (amount / span / len(hosts) for amount in used)
+    memory = [statistics.mean(map(memory_mb, side)) for side in (daemons, clients)]
     victim = max(hosts, key=lambda host: len(host.shards))
     killed = time.monotonic()
     for process in (victim.daemon, victim.client):
         process.send_signal(signal.SIGKILL)
     moved = await_owners([host for host in hosts if host is not victim], count)
-    return Figures(1000 * (moved - killed), percent[0], percent[1], memory[0], memory[1], len(victim.shards))
+    return Figures(1000 * (moved - killed), daemon, client, daemon + client, traffic, memory[0], memory[1],
+                   len(victim.shards))
 
 
-def report(name: str, start_hosts: Start, count: int, options: argparse.Namespace) -> None:
-    rounds = []
+def report(field: list[Contender], count: int, options: argparse.Namespace) -> None:
+    """The contenders take turns, so that a slow minute of this host hits all alike."""
+    rounds: dict[Contender, list[Figures]] = {contender: [] for contender in field}
     for _ in range(options.rounds):
-        with cleaning_up("compare_shards") as stack:
-            try:
-                rounds.append(measure(stack, start_hosts, count, options.seconds))
-            except Failure as failure:
-                return print(f"{name:12}{count:6}  {failure}", flush=True)
-    median = Figures._make(statistics.median(column) for column in zip(*rounds))
-    print(f"{name:12}{count:6}{median.failover_ms:9.0f} ms{max(each.failover_ms for each in rounds):6.0f} ms"
-          f"{median.daemon_percent:8.1f} %{median.client_percent:6.1f} %{median.daemon_mb:7.0f} MB"
-          f"{median.client_mb:5.0f} MB{median.largest_share:15.0f}", flush=True)
+        for contender, results in rounds.items():
+            with cleaning_up("compare_shards") as stack:
+                try:
+                    results.append(measure(stack, contender.start_hosts, count, options.seconds))
+                except Failure as failure:
+                    print(f"{contender.name:16}{count:6}  a round is left out: {failure}", flush=True)
+    for contender, results in rounds.items():
+        if not results:
+            continue
+        median = Figures._make(statistics.median(column) for column in zip(*results))
+        worst = max(each.failover_ms for each in results)
+        print(f"{contender.name:16}{count:6}{median.failover_ms:7.0f} ms{worst:6.0f} ms"
+              f"{median.daemon_percent:6.1f} %{median.client_percent:6.1f} %{median.host_percent:6.1f} %"
+              f"{median.sent_kb_per_s:8.1f} kB/s{median.daemon_mb:5.0f} MB{median.client_mb:5.0f} MB"
+              f"{median.largest_share:15.0f}", flush=True)
 
 
-def contenders(stack: ExitStack, tool: Path) -> dict[str, Start]:
-    owner: Command = ["env", f"PYTHONPATH={ROOT}/client/python", sys.executable, "-B", OWNERS / "owner.py"]
-    found: dict[str, Start] = {"bellwether": partial(start_bellwether, tool, owner)}
+def contenders(stack: ExitStack, options: argparse.Namespace) -> list[Contender]:
+    builds = {"": options.bellwether} | ({", beside": options.beside / "bellwether"} if options.beside else {})
+    found = [Contender(client, client + suffix, partial(start_bellwether, tool.absolute(), owner))
+             for client, owner in (("python", python_owner), ("run", run_owner)) for suffix, tool in builds.items()]
+    if not any("etcd" in clients for clients, _ in options.shards):
+        return found
     if shutil.which("etcd") and shutil.which("go") and (GO_PATH / "src/go.etcd.io/etcd").exists():
         program = temporary_folder(stack) / "owner"
         run("env", "GO111MODULE=off", f"GOPATH={GO_PATH}", "go", "build", "-o", program, OWNERS / "etcd.go")
-        found["etcd"] = partial(start_etcd, program)
+        found.append(Contender("etcd", "etcd", partial(start_etcd, program)))
     else:
         print("etcd is left out: apt install etcd-server golang-go golang-etcd-server-dev")
     return found
 
 
+def clients_and_count(word: str) -> tuple[list[str], int]:
+    match = re.fullmatch(r"(?:([a-z,]+):)?([1-9][0-9]*)", word)
+    named = match[1].split(",") if match and match[1] else []
+    if not match or not set(named) <= set(CLIENTS):
+        raise argparse.ArgumentTypeError(f"write a number from 1, or one with clients, as in {','.join(CLIENTS)}:240")
+    count = int(match[2])
+    able = [client for client in CLIENTS if client != "run" or count <= MOST_SHARDS_OF_RUN]
+    if not set(named) <= set(able):
+        raise argparse.ArgumentTypeError(f"run takes at most {MOST_SHARDS_OF_RUN} shards")
+    return named or able, count
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("shards", type=int, nargs="*", default=[12, 240, 960], help="default: 12 240 960")
+    parser.add_argument("shards", type=clients_and_count, nargs="*", metavar="[CLIENTS:]SHARDS",
+                        default=[clients_and_count(word) for word in ("12", "240", "960")],
+                        help="such as 240 for all clients, or python,etcd:960 for some (default: 12 240 960)")
     parser.add_argument("--rounds", type=int, default=3, help="default: 3")
     parser.add_argument("--seconds", type=int, default=10, help="length of the idle time (default 10)")
     parser.add_argument("--bellwether", type=Path, default=ROOT / "build/release/bin/bellwether", metavar="PATH")
+    parser.add_argument("--beside", type=Path, metavar="DIR", help="also measure the programs of another build")
     options = parser.parse_args()
-    if min(options.rounds, options.seconds, *options.shards) < 1:
-        parser.error("the numbers of shards, rounds and seconds must be 1 or more")
+    if min(options.rounds, options.seconds) < 1:
+        parser.error("the numbers of rounds and seconds must be 1 or more")
+    if options.beside and not (options.beside / "bellwetherd").exists():
+        parser.error(f"--beside must name a folder with bellwether and bellwetherd, and {options.beside} is none")
     with cleaning_up("compare_shards") as stack:
         require_namespaces()
-        starts = contenders(stack, options.bellwether.absolute())
-        print(f"{'':12}shards    failover    worst    daemon  client    daemon  client  largest share")
-        for count in options.shards:
-            for name, start_hosts in starts.items():
-                report(name, start_hosts, count, options)
+        field = contenders(stack, options)
+        print(f"{'':16}shards  failover    worst  daemon  client    both      traffic  daemon  client  largest share")
+        for clients, count in options.shards:
+            report([contender for contender in field if contender.client in clients], count, options)
 
 
 if __name__ == "__main__":
