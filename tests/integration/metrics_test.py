@@ -58,10 +58,11 @@ class Metrics(harness.TestCase):
     def test_each_finding_fires_the_alert_of_its_row(self):
         rows = re.findall(r'{"(\w+)", +Severity::(\w+), +"(\w*)"}', (ROOT / "protocol/status/codes.hpp").read_text())
         page = (ROOT / "docs/findings.md").read_text()
-        documented = {(code, part.split("`")[1]) for part in page.split("\n## ")[1:]
+        documented = {(code, part.split("`")[1]) for part in page.split("\n## ")[1:] if part.startswith("`")
                       for code in re.findall(r"(?m)^\| `(\w+)` \|", part)}
         self.assertEqual(documented, {(code, severity) for code, severity, _ in rows})
         rules = dict(re.findall(r"(?s)- alert: Bellwether(\w+)(.*?)annotations:", ALERTS.read_text()))
+        self.assertEqual(set(re.findall(r"`Bellwether(\w+)`", page)), set(rules), "the page explains each alert")
         self.assertLessEqual(set("|".join(re.findall(r'code=~?"([\w|]+)"', ALERTS.read_text())).split("|")),
                              {code for code, _, _ in rows})
         series = [{"series": f'bellwether_finding{{job="{code}",code="{code}",severity="{severity}"}}',

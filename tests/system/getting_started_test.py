@@ -35,19 +35,20 @@ class Page(harness.TestCase):
 
     def test_a_job_survives_the_kill_of_its_node(self):
         user = NewUser(self)
-        (user.home / "tools").symlink_to(ROOT / "tools")
         (user.home / "configs").mkdir()
         config = re.sub(r':\d+"', lambda _: f':{harness.free_port()}"', (ROOT / "configs/three-nodes.toml").read_text())
         (user.home / "configs/three-nodes.toml").write_text(config + '[timing]\nlease = "1s"\n')
-        shell = user.spawn("bash", "-e", stdin=subprocess.PIPE)
+        trials = self.folder()
+        shell = user.spawn("env", f"TMPDIR={trials}", "bash", "-e", stdin=subprocess.PIPE)
         for commands, node in ((UP, "alpha"), (KILL, "bravo")):
             print(commands, file=shell.stdin, flush=True)
             until(lambda: re.findall(r"working on (\w+)", shell.output())[-1:] == [node], f"{node} works")
         # `status` fails while the election `default` has no leader.
-        user.run("bellwether", "leader", "--node", "bravo", "--wait", "30s")
+        user.run("bellwether", "leader", "--run-dir", *trials.glob("*/run"), "--node", "bravo", "--wait", "30s")
         print(DOWN, "exit", file=shell.stdin, flush=True)
         self.assertEqual(shell.wait(), 0, shell.output())
         self.assertRegex(shell.output(), "(?s)took over from.*2 of 3 voters")
+        self.assertEqual(list(trials.iterdir()), [])
 
 
 class Help(harness.TestCase):

@@ -54,6 +54,7 @@ class Uses(harness.TestCase):
         self.type_into(shell, kill)
         second = until(lambda: re.search(r"bravo (\d+)\n$", subscriber.output()), "bravo leads")
         self.assertGreater(int(second[1]), int(first[1]))
+        self.assertNotIn("None", subscriber.output())
         self.type_into(shell, f"{stop}; wait; exit")
         self.assertEqual(shell.wait(), 0, shell.output())
 
