@@ -13,6 +13,7 @@ from drill.stage import Stage, eventually
 EXIT_STATUS = {"info": 0, "warning": 1, "critical": 2}
 HEADLINES = ["demo is well", "demo is degraded", "demo (lacks a leader|is in danger|has work that is not done)"]
 FROM_THE_HISTORY = {"job_killed", "job_froze", "job_failed", "job_died", "lease_lost", "leader_died"}
+OF_A_PAUSED_HOST = "lease_tight"  # A note that is true whenever other tests hold a daemon up, and stays for an hour.
 
 
 @dataclass(frozen=True)
@@ -79,7 +80,7 @@ def status_agrees(node, row):
     """Asserts what each surface says, the cheap ones first. Returns the remedy."""
     found = findings(node)
     named = [each for each in found if each["code"] == row.code and re.search(row.cause, each["sentence"])]
-    others = [each for each in found if each["code"] != row.besides]
+    others = [each for each in found if each["code"] not in (row.besides, OF_A_PAUSED_HOST)]
     assert kinds(named) == {(row.code, row.severity)} if row.code else not others, f"{node} finds {found}"
     assert all(each["remedy"] for each in found if each["severity"] != "info"), found
     remedy = named[0]["remedy"] if named else ""

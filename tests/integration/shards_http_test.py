@@ -46,8 +46,8 @@ class ShardsOverHttp(harness.TestCase):
         stream.until("granted", 3)
         tokens = {grant["shard"]: grant["token"] for grant in stream.named("granted")}
         say("orders-0/stopped", token=tokens[0], status=1, failure="stuck", busy=1)
-        until(lambda: sessions() == [0, 1, 1], "it has resigned")
-        holds(lambda: sessions() == [0, 1, 1], "a busy process does not stand again", 1.5)
+        until(lambda: not a.election("orders-0").get("leader"), "it has resigned")
+        holds(lambda: len(stream.named("granted")) == 3, "a busy process is not granted the shard again", 1.5)
         say("orders-0/ready")
         self.assertEqual(stream.until("granted", 4)["shard"], 0)
 

@@ -135,6 +135,7 @@ TEST(AGuardianInRealTime, PassesASignalOnUnlessWhoeverSentItHasSentItToAll) {
                 guardian.order(Order::Kind::resume);
                 if (sent_to_all) ::kill(guardian.pid(), SIGTERM);
                 guardian.order(Order::Kind::pass_on, SIGTERM);
+                if (sent_to_all && await(guardian).value_or(Report{}).kind != Report::Kind::in_doubt) return false;
                 const auto ended = await(guardian);
                 return ended && WEXITSTATUS(int(ended->value)) == (sent_to_all ? 5 : 3);
             },
