@@ -1,5 +1,6 @@
 #include "protocol/codec.hpp"
 
+#include "protocol/wire/frame_parts.hpp"
 #include "protocol/wire/msgpack_reader.hpp"
 #include "protocol/wire/msgpack_writer.hpp"
 #include "protocol/wire/wire.hpp"
@@ -32,11 +33,7 @@ void read_fields(MsgpackReader& in, wire::Type type, Message& message) {
 }
 
 void read_message(MsgpackReader& in, std::uint64_t cluster_hash, std::size_t frame_size, Message& message) {
-    if (in.number(UINT64_MAX) != wire_version) in.fail(DecodeError::version);
-    const std::uint64_t code = in.number(UINT64_MAX);
-    if (in.number(UINT64_MAX) != cluster_hash) in.fail(DecodeError::cluster);
-    if (code > UINT8_MAX) in.fail(DecodeError::type);
-    const auto type = static_cast<wire::Type>(code);
+    const wire::Type type = wire::read_envelope(in, cluster_hash);
     if (type != wire::Type::heartbeat && frame_size > max_frame) in.fail(DecodeError::limit);
     if (in.ok()) read_fields(in, type, message);
 }

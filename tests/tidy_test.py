@@ -86,6 +86,7 @@ TESTED_BY = {
     # Only a Config as a whole shows what its tables were read as.
     "node/config/reader.cpp": "tests/unit/node/config/config_test.cpp",
     # What a connection needs.
+    "node/mesh/older_subscribers.cpp": "tests/unit/node/mesh/heartbeat_publisher_test.cpp",
     "node/http/http_sessions.cpp": "tests/unit/node/http/http_api_test.cpp",
     "node/http/stream.cpp": "tests/unit/node/http/server_test.cpp",
     # A program's arguments need the program.

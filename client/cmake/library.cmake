@@ -14,7 +14,7 @@ foreach(folder IN ITEMS protocol client)
     if(NOT PROJECT_IS_TOP_LEVEL)
         # Only nodes need these sources, which take twice as long to build as the rest.
         list(FILTER sources EXCLUDE REGEX
-             "/protocol/((core|election|history)/.*|codec|durable|json|session|setup|wire/wire_read|wire/wire_write)\\.cpp$")
+             "/protocol/((core|election|history)/.*|codec|durable|json|session|setup|wire/(heartbeat_series|wire_read|wire_write))\\.cpp$")
         list(FILTER sources EXCLUDE REGEX "/protocol/status/(findings|look_at_.*|losses|mesh_forecast|readiness)\\.cpp$")
         list(FILTER sources EXCLUDE REGEX "/protocol/jobs/(calls|exchange|jobs|ledger|notes|outline|poll|record|summary)\\.cpp$")
     endif()

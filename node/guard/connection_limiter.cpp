@@ -13,6 +13,7 @@
 #include <sys/epoll.h>
 #include <sys/socket.h>
 
+#include "node/guard/connection_ends.hpp"
 #include "node/guard/read_limit.hpp"
 
 namespace bellwether::node {
@@ -28,22 +29,6 @@ void watch(int epoll, int fd, std::uint32_t events) {
     event.events = events;
     event.data.fd = fd;
     must(epoll_ctl(epoll, EPOLL_CTL_ADD, fd, &event), "epoll_ctl");
-}
-
-using AddressOf = int (*)(int, sockaddr*, socklen_t*);
-
-// Empty if there is no address.
-std::string text_of_address(AddressOf address_of, int fd) {
-    sockaddr_storage address{};
-    socklen_t size = sizeof(address);
-    if (address_of(fd, reinterpret_cast<sockaddr*>(&address), &size) != 0) return {};
-    return {reinterpret_cast<const char*>(&address), size};
-}
-
-// The addresses of both ends; empty if the connection has ended.
-std::string ends_of(int fd) {
-    const std::string remote = text_of_address(getpeername, fd);
-    return remote.empty() ? remote : text_of_address(getsockname, fd) + remote;
 }
 
 std::string remote_address(int fd) {
@@ -84,8 +69,6 @@ const char* fault_of(const MonitorEvent& failure) {
     return was_refused_by_us(failure) ? "a client connected that claims a reserved routing id, or does not speak ZMTP 3"
                                       : "a client connected that does not speak the protocol of this port";
 }
-
-int source_of(const zmq::message_t& message) { return zmq_msg_get(message.handle(), ZMQ_SRCFD); }
 
 }  // namespace
 

@@ -43,10 +43,13 @@ bool is_answer(const protocol::Message& message) {
 
 bool Decoder::decode(const zmq::message_t& frame, protocol::Message& message, std::string_view from) const {
     const DecodeError error = codec_->decode({frame.data<std::byte>(), frame.size()}, message);
-    if (error == DecodeError::none) return true;
+    if (error != DecodeError::none) refuse(error, from);
+    return error == DecodeError::none;
+}
+
+void Decoder::refuse(DecodeError error, std::string_view from) const {
     const std::string word{to_string(error)};
     refusals_->report("frames_refused_" + word, from, "sent a frame that is refused (" + word + ")");
-    return false;
 }
 
 }  // namespace bellwether::node

@@ -44,6 +44,7 @@ class Decoder {
 public:
     Decoder(const protocol::Codec& codec, Refusals& refusals) : codec_{&codec}, refusals_{&refusals} {}
     [[nodiscard]] bool decode(const zmq::message_t& frame, protocol::Message& message, std::string_view from) const;
+    void refuse(protocol::DecodeError error, std::string_view from) const;
 
 private:
     const protocol::Codec* codec_;

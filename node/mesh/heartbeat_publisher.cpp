@@ -1,6 +1,7 @@
 #include "node/mesh/heartbeat_publisher.hpp"
 
 #include <string>
+#include <utility>
 
 namespace bellwether::node {
 namespace {
@@ -20,11 +21,13 @@ bool is_an_end(const zmq::message_t& subscription) {
 
 }  // namespace
 
-HeartbeatPublisher::HeartbeatPublisher(zmq::context_t& context, const LinkWaits& waits, Refusals& refusals)
+HeartbeatPublisher::HeartbeatPublisher(zmq::context_t& context, std::string_view cluster, const LinkWaits& waits,
+                                       Refusals& refusals)
     : socket_{context, zmq::socket_type::xpub},
       reader_{socket_},
       ports_{socket_, "heartbeats", waits.retransmit},
-      refusals_{refusals} {
+      refusals_{refusals},
+      writer_{cluster} {
     set_publisher_options(socket_, waits);
 }
 
@@ -66,13 +69,36 @@ void HeartbeatPublisher::look_at(const zmq::message_t& subscription) {
                              " subscribed with a key that is no longer in the configuration: connection shut");
         return;
     }
-    if (is_to_everything(subscription)) return;
+    if (is_to_everything(subscription)) return welcome(subscription);
     refusals_.report("subscriptions_refused", "listener for heartbeats",
                      "a client subscribed to a topic, which no node does: connection shut");
     limiter_->shut(subscription);
 }
 
-void HeartbeatPublisher::publish(std::span<const std::byte> frame) {
+// The subscriber does not wait for the next heartbeat: it gets the last one as if that had never been short.
+void HeartbeatPublisher::welcome(const zmq::message_t& subscription) {
+    older_.note(subscription);
+    writer_.repeat_list();
+    if (std::exchange(was_short_, false)) send(writer_.whole_frame());
+}
+
+void HeartbeatPublisher::publish(const protocol::Heartbeat& heartbeat) {
+    was_short_ = false;
+    writer_.take(heartbeat);
+    was_short_ = writer_.may_be_short() && can_all_read_short();
+    if (was_short_) ++short_heartbeats_;
+    send(was_short_ ? writer_.short_frame() : writer_.whole_frame());
+}
+
+// Sending also takes in the subscriptions that have arrived, so this looks at them first.
+bool HeartbeatPublisher::can_all_read_short() {
+    if (older_.is_any_connected()) return false;
+    reader_.touch();
+    const bool are_some_unread = receive();
+    return !are_some_unread && writer_.may_be_short();
+}
+
+void HeartbeatPublisher::send(std::span<const std::byte> frame) {
     // Never waits: a subscriber that reads too slowly misses heartbeats.
     (void)socket_.send(zmq::buffer(frame.data(), frame.size()), zmq::send_flags::dontwait);
     reader_.touch();

@@ -1,9 +1,14 @@
 // Publishes the heartbeats of a voter. The socket is an XPUB, which reports subscriptions: nodes subscribe to
 // everything, so a client that subscribes to a topic can only be filling our memory and is disconnected.
+//
+// A heartbeat is short only while all subscribers read that form. A subscription, be it the first of its connection or
+// a further one, asks for the list of elections.
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <span>
+#include <string_view>
 
 #include <zmq.hpp>
 
@@ -12,14 +17,16 @@
 #include "node/guard/curve.hpp"
 #include "node/guard/part_reader.hpp"
 #include "node/guard/refusals.hpp"
+#include "node/mesh/older_subscribers.hpp"
 #include "node/mesh/socket_options.hpp"
 #include "node/mesh/tcp_port.hpp"
+#include "protocol/wire/heartbeat_series.hpp"
 
 namespace bellwether::node {
 
 class HeartbeatPublisher {
 public:
-    HeartbeatPublisher(zmq::context_t& context, const LinkWaits& waits, Refusals& refusals);
+    HeartbeatPublisher(zmq::context_t& context, std::string_view cluster, const LinkWaits& waits, Refusals& refusals);
 
     // Call this once, before the other functions. The limiter must end before this object does. `own` is null without
     // encryption.
@@ -36,10 +43,16 @@ public:
     // Checks new subscriptions. Returns whether it stopped at the limit of a turn.
     [[nodiscard]] bool receive();
 
-    void publish(std::span<const std::byte> frame);
+    void publish(const protocol::Heartbeat& heartbeat);
+
+    [[nodiscard]] std::size_t whole_size() const { return writer_.whole_size(); }  // Of the last heartbeat.
+    [[nodiscard]] std::uint64_t short_heartbeats() const { return short_heartbeats_; }  // Since the start.
 
 private:
     void look_at(const zmq::message_t& subscription);
+    void welcome(const zmq::message_t& subscription);
+    [[nodiscard]] bool can_all_read_short();
+    void send(std::span<const std::byte> frame);
 
     zmq::socket_t socket_;
     PartReader reader_;
@@ -47,6 +60,10 @@ private:
     ConnectionLimiter* limiter_ = nullptr;
     Refusals& refusals_;
     zmq::message_t frame_;
+    protocol::HeartbeatWriter writer_;
+    OlderSubscribers older_;
+    bool was_short_ = false;  // The last heartbeat has gone out in its short form only.
+    std::uint64_t short_heartbeats_ = 0;
 };
 
 }  // namespace bellwether::node

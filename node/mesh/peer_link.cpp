@@ -2,7 +2,8 @@
 
 #include <tuple>
 #include <utility>
-#include <variant>
+
+#include "node/os/clock.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -13,6 +14,8 @@ constexpr int heartbeats_per_turn = 4;
 constexpr std::chrono::seconds time_to_recover{3};
 // Twice the largest answer, and more than all answers in a full mesh together.
 constexpr std::int64_t untaken_answer_bytes = std::int64_t{512} << 10U;
+// At this pace the subscriptions stay within what the publisher allows for pings (node/guard/account.hpp).
+constexpr std::chrono::milliseconds time_between_asks{200};
 
 }  // namespace
 
@@ -20,8 +23,8 @@ std::string describe(const NodeConfig& peer) {
     return "peer " + std::to_string(peer.id.value) + " (" + peer.name + ")";
 }
 
-PeerLink::PeerLink(zmq::context_t& context, const NodeConfig& peer, SecurityMode mode, const KeyPair* own,
-                   const LinkWaits& waits, Decoder decoder, Resolver& resolver, Refusals& refusals)
+PeerLink::PeerLink(zmq::context_t& context, std::string_view cluster, const NodeConfig& peer, SecurityMode mode,
+                   const KeyPair* own, const LinkWaits& waits, Decoder decoder, Resolver& resolver, Refusals& refusals)
     : id_{peer.id},
       heartbeats_{context,  zmq::socket_type::sub, peer.heartbeat, describe(peer), ways_to(peer, mode),
                   resolver, resolver.new_asker(),  refusals},
@@ -31,7 +34,7 @@ PeerLink::PeerLink(zmq::context_t& context, const NodeConfig& peer, SecurityMode
       vote_reader_{votes_.socket()},
       decoder_{decoder},
       refusals_{refusals},
-      heartbeat_{protocol::Received{.from = peer.id, .message = protocol::Heartbeat{}, .route = {}}} {
+      series_{cluster, peer.id} {
     set_subscriber_options(heartbeats_.socket(), waits);
     set_dealer_options(votes_.socket(), waits);
     votes_.limit_unread(untaken_answer_bytes);
@@ -75,11 +78,35 @@ bool PeerLink::receive_heartbeat() {
 }
 
 void PeerLink::take_heartbeat() {
-    protocol::Message& message = std::get<protocol::Received>(heartbeat_).message;
-    fresh_ = decoder_.decode(frame_, message, heartbeats_.peer()) && is_from_peer(message);
-    if (!fresh_ || std::holds_alternative<protocol::Heartbeat>(message)) return;
-    fresh_ = false;
-    refusals_.report("messages_misplaced", heartbeats_.peer(), "published a message that is not a heartbeat");
+    using Result = protocol::HeartbeatReader::Result;
+    switch (series_.read({frame_.data<std::byte>(), frame_.size()})) {
+        case Result::heard: fresh_ = is_peer(series_.heartbeat().sender); break;
+        case Result::repeated: break;
+        case Result::lacks_list:
+            fresh_ = false;
+            ask_for_list();
+            break;
+        case Result::refused:
+            fresh_ = false;
+            refuse_heartbeat();
+            break;
+    }
+}
+
+void PeerLink::refuse_heartbeat() {
+    if (series_.error() != protocol::DecodeError::type) return decoder_.refuse(series_.error(), heartbeats_.peer());
+    protocol::Message other;
+    if (decoder_.decode(frame_, other, heartbeats_.peer()) && is_peer(sender_of(other))) {
+        refusals_.report("messages_misplaced", heartbeats_.peer(), "published a message that is not a heartbeat");
+    }
+}
+
+// It subscribes once more, which needs no other connection than the one that has just brought a heartbeat.
+void PeerLink::ask_for_list() {
+    const protocol::Time now = clock_now();
+    if (now < next_ask_) return;
+    next_ask_ = now + time_between_asks;
+    heartbeats_.socket().set(zmq::sockopt::subscribe, "");
 }
 
 bool PeerLink::receive_answers(Inbox& inbox) {
@@ -91,7 +118,7 @@ bool PeerLink::receive_answers(Inbox& inbox) {
         if (read != Read::message) continue;
         votes_.credit(frame_);
         protocol::Message& message = inbox.draft();
-        if (!decoder_.decode(frame_, message, votes_.peer()) || !is_from_peer(message)) continue;
+        if (!decoder_.decode(frame_, message, votes_.peer()) || !is_peer(sender_of(message))) continue;
         if (is_answer(message)) {
             inbox.keep(id_, {});
         } else {
@@ -101,8 +128,7 @@ bool PeerLink::receive_answers(Inbox& inbox) {
     return true;
 }
 
-bool PeerLink::is_from_peer(const protocol::Message& message) {
-    const protocol::NodeId sender = sender_of(message);
+bool PeerLink::is_peer(protocol::NodeId sender) {
     if (sender == id_) {
         misdirection_.clear();
         return true;
@@ -118,7 +144,7 @@ void PeerLink::refuse_parts() {
 }
 
 void PeerLink::deliver_heartbeat(const EventSink& sink) {
-    if (fresh_) sink(heartbeat_);
+    if (fresh_) sink(series_.event());
     fresh_ = false;
 }
 

@@ -20,6 +20,7 @@
 #include "node/mesh/resolver.hpp"
 #include "node/mesh/socket_options.hpp"
 #include "node/os/poller.hpp"
+#include "protocol/wire/heartbeat_series.hpp"
 
 namespace bellwether::node {
 
@@ -33,8 +34,8 @@ struct Safety {
 class PeerLink {
 public:
     // `own` is the key for encrypted connections; null if there are none.
-    PeerLink(zmq::context_t& context, const NodeConfig& peer, SecurityMode mode, const KeyPair* own,
-             const LinkWaits& waits, Decoder decoder, Resolver& resolver, Refusals& refusals);
+    PeerLink(zmq::context_t& context, std::string_view cluster, const NodeConfig& peer, SecurityMode mode,
+             const KeyPair* own, const LinkWaits& waits, Decoder decoder, Resolver& resolver, Refusals& refusals);
 
     void watch_with(Poller& poller);
     void leave(Poller& poller);  // Call this before it ends.
@@ -76,8 +77,10 @@ public:
 private:
     [[nodiscard]] bool receive_heartbeat();
     void take_heartbeat();
+    void refuse_heartbeat();
+    void ask_for_list();
     [[nodiscard]] bool receive_answers(Inbox& inbox);
-    [[nodiscard]] bool is_from_peer(const protocol::Message& message);
+    [[nodiscard]] bool is_peer(protocol::NodeId sender);
     void refuse_parts();
     void report_half_up(protocol::Time now);
 
@@ -89,8 +92,9 @@ private:
     Decoder decoder_;
     Refusals& refusals_;
     zmq::message_t frame_;
-    protocol::Event heartbeat_;  // Received, decoded in place.
-    bool fresh_ = false;
+    protocol::HeartbeatReader series_;
+    bool fresh_ = false;  // It holds a heartbeat that was not delivered yet.
+    protocol::Time next_ask_{};
     protocol::Time half_up_since_ = protocol::never;  // Exactly one of the two connections is up.
     protocol::Time report_half_up_at_ = protocol::never;
     std::string misdirection_;  // Why another node answers at this endpoint, if one does.

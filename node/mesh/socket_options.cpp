@@ -6,6 +6,8 @@
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 
+#include "node/mesh/older_subscribers.hpp"
+
 namespace bellwether::node {
 namespace {
 
@@ -68,6 +70,7 @@ void set_subscriber_options(zmq::socket_t& subscriber, const LinkWaits& waits) {
     subscriber.set(zmq::sockopt::conflate,
                    true);  // After a pause, read the newest heartbeat and not a queue of old ones.
     subscriber.set(zmq::sockopt::subscribe, "");
+    offer_to_read_short_heartbeats(subscriber);
 }
 
 void set_router_options(zmq::socket_t& router, const LinkWaits& waits) {

@@ -82,10 +82,7 @@ public:
     }
 
     void publish(const protocol::Heartbeat& heartbeat) {
-        if (!publisher_) return;
-        codec_.encode(heartbeat, frame_);
-        heartbeat_bytes_ = frame_.size();
-        publisher_->publish(frame_);
+        if (publisher_) publisher_->publish(heartbeat);
     }
 
     void send(NodeId to, const protocol::Message& message, protocol::Route route) {
@@ -120,7 +117,8 @@ public:
     [[nodiscard]] std::vector<protocol::Counter> counters() const {
         std::vector<protocol::Counter> counters;
         refusals_.append_counters(counters);
-        counters.push_back({"heartbeat_bytes", heartbeat_bytes_});
+        counters.push_back({"heartbeat_bytes", publisher_ ? publisher_->whole_size() : 0});
+        counters.push_back({"short_heartbeats", publisher_ ? publisher_->short_heartbeats() : 0});
         return counters;
     }
 
@@ -157,7 +155,7 @@ private:
         }
         const SecurityMode mode = config.security.mode;
         for (const auto& [id, node] : wanted) {
-            const auto [link, is_new] = links_.try_emplace(id, context_, *node, mode, own, waits_,
+            const auto [link, is_new] = links_.try_emplace(id, context_, config.cluster, *node, mode, own, waits_,
                                                            Decoder{codec_, refusals_}, resolver_, refusals_);
             if (!is_new) link->second.change_keys(*node, mode, has_new_key ? own : nullptr);
             if (is_new && poller_ != nullptr) link->second.watch_with(*poller_);
@@ -190,7 +188,7 @@ private:
         await_port(self.listener(self.heartbeat), "heartbeats", longest_wait_for_port);
         await_port(self.listener(self.vote), "votes", longest_wait_for_port);
         if (own != nullptr) zap_handler_.emplace(context_, keys_, refusals_);
-        publisher_.emplace(context_, waits_, refusals_);
+        publisher_.emplace(context_, config.cluster, waits_, refusals_);
         listener_.emplace(context_, config, self, waits_, Decoder{codec_, refusals_}, refusals_);
         limiter_.emplace(context_, refusals_, Strangers::hosts,
                          [this](const Proof& proof) { return !zap_handler_ || is_listed(proof); });
@@ -245,7 +243,6 @@ private:
     Alarm alarm_;  // For the next attempt to connect.
     Inbox inbox_;
     std::vector<std::byte> frame_;
-    std::size_t heartbeat_bytes_ = 0;  // Of the last one that was sent.
     bool more_ = false;
     PeerNotes notes_;
     protocol::Time next_questions_;

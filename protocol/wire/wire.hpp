@@ -21,7 +21,7 @@ enum class Type : std::uint8_t {
     history_request,
     history_reply,
     jobs_request,
-    jobs_reply
+    jobs_reply  // 11 is taken: the short heartbeat.
 };
 
 // The bits of a heartbeat's flags.

@@ -5,6 +5,7 @@
 #include "protocol/metadata.hpp"
 #include "protocol/params.hpp"
 #include "protocol/shards.hpp"
+#include "protocol/wire/frame_parts.hpp"
 #include "protocol/wire/wire.hpp"
 
 namespace bellwether::protocol::wire {
@@ -120,7 +121,7 @@ void read_view(MsgpackReader& in, ElectionView& view) {
         view.reason = enumerator(in, static_cast<Reason>(reason_count - 1));
         view.hold_ms = hold_ms(in);
         view.metadata_version = number32(in);
-        if (in.has_more()) view.lease_left = at_most_a_lease(in);
+        view.lease_left = in.has_more() ? at_most_a_lease(in) : Duration{};
         view.remarks = in.has_more() ? remarks(in) : Remarks{};
     });
 }
@@ -160,7 +161,21 @@ void read_metadata(MsgpackReader& in, std::vector<std::uint8_t>& metadata) {
 
 }  // namespace
 
+Type read_envelope(MsgpackReader& in, std::uint64_t cluster) {
+    if (in.number(any) != wire_version) in.fail(DecodeError::version);
+    const std::uint64_t code = in.number(any);
+    if (in.number(any) != cluster) in.fail(DecodeError::cluster);
+    if (code > UINT8_MAX) in.fail(DecodeError::type);
+    return static_cast<Type>(code);
+}
+
 void read(MsgpackReader& in, Heartbeat& m) {
+    read_before_list(in, m);
+    read_list(in, m.elections);
+    read_after_list(in, m);
+}
+
+void read_before_list(MsgpackReader& in, Heartbeat& m) {
     m.sender = node(in);
     m.incarnation = incarnation(in);
     m.sent = sent(in);
@@ -172,7 +187,13 @@ void read(MsgpackReader& in, Heartbeat& m) {
     m.ceiling = term(in);
     m.largest_promise = at_most_a_lease(in);
     in.list(m.acks, max_nodes, [&](Ack& ack) { read_ack(in, ack); });
-    in.list(m.elections, max_elections, [&](ElectionView& view) { read_view(in, view); });
+}
+
+void read_list(MsgpackReader& in, std::vector<ElectionView>& elections) {
+    in.list(elections, max_elections, [&](ElectionView& view) { read_view(in, view); });
+}
+
+void read_after_list(MsgpackReader& in, Heartbeat& m) {
     m.version = in.has_more() ? in.text(max_version_bytes) : std::string_view{};
     m.voters.clear();
     m.wanted.clear();

@@ -5,6 +5,7 @@
 
 #include "protocol/codec.hpp"
 #include "protocol/params.hpp"
+#include "protocol/wire/frame_parts.hpp"
 #include "protocol/wire/wire.hpp"
 #include "protocol/wording.hpp"
 
@@ -40,14 +41,18 @@ void put_list(Packer& out, const std::vector<Element>& elements) {
 }
 
 void put(Packer& out, const std::vector<Ack>& acks) { put_list(out, acks); }
-void put(Packer& out, const std::vector<ElectionView>& views) { put_list(out, views); }
 void put(Packer& out, const std::vector<Trouble>& troubles) { put_list(out, troubles); }
 void put(Packer& out, const std::vector<NodeId>& nodes) { put_list(out, nodes); }
 
 template <class... Fields>
+void put_each(Packer& out, const Fields&... fields) {
+    (put(out, fields), ...);
+}
+
+template <class... Fields>
 void pack_fields(Packer& out, const Fields&... fields) {
     out.pack_array(sizeof...(Fields));
-    (put(out, fields), ...);
+    put_each(out, fields...);
 }
 
 void put(Packer& out, const Instance& instance) { pack_fields(out, instance.node, instance.incarnation); }
@@ -95,17 +100,40 @@ std::uint8_t flags_of(const Heartbeat& heartbeat) {
                                      (heartbeat.lacks_records ? lacks_records_bit : 0));
 }
 
+bool has_report(const Heartbeat& heartbeat) { return heartbeat.report != SelfReport{}; }
+
 }  // namespace
 
 void write(Packer& out, std::uint64_t cluster, const Heartbeat& m) {
-    assert(m.acks.size() <= max_nodes && m.elections.size() <= max_elections);
+    write_envelope(out, Type::heartbeat, cluster, m);
+    write_before_list(out, m);
+    write_list(out, m.elections);
+    write_after_list(out, m);
+}
+
+void write_envelope(Packer& out, Type type, std::uint64_t cluster, const Heartbeat& m) {
+    constexpr std::uint32_t envelope = 3;
+    constexpr std::uint32_t before_list = 11;
+    const std::uint32_t after_list = has_report(m) ? 6 : 4;
+    out.pack_array(envelope + before_list + 1 + after_list);
+    put_each(out, wire_version, type, cluster);
+}
+
+void write_before_list(Packer& out, const Heartbeat& m) {
+    assert(m.acks.size() <= max_nodes);
+    put_each(out, m.sender, m.incarnation, m.sent, m.lease, m.membership, m.config_hash, flags_of(m), m.floor,
+             m.ceiling, m.largest_promise, m.acks);
+}
+
+void write_list(Packer& out, const std::vector<ElectionView>& elections) {
+    assert(elections.size() <= max_elections);
+    put_list(out, elections);
+}
+
+void write_after_list(Packer& out, const Heartbeat& m) {
     assert(m.version.size() <= max_version_bytes);
-    const auto pack_with = [&](const auto&... more) {
-        pack_fields(out, wire_version, Type::heartbeat, cluster, m.sender, m.incarnation, m.sent, m.lease, m.membership,
-                    m.config_hash, flags_of(m), m.floor, m.ceiling, m.largest_promise, m.acks, m.elections,
-                    std::string_view{m.version}, m.voters, m.wanted, m.mesh, more...);
-    };
-    m.report == SelfReport{} ? pack_with() : pack_with(m.report.unreached, m.report.troubles);
+    put_each(out, std::string_view{m.version}, m.voters, m.wanted, m.mesh);
+    if (has_report(m)) put_each(out, m.report.unreached, m.report.troubles);
 }
 
 void write(Packer& out, std::uint64_t cluster, const VoteRequest& m) {

@@ -4,7 +4,9 @@
 #include "protocol/codec.hpp"
 #include "protocol/local_codec.hpp"
 #include "protocol/session_codec.hpp"
+#include "protocol/wire/heartbeat_series.hpp"
 #include "tests/fuzz/seeds.hpp"
+#include "tests/support/mesh_messages.hpp"
 #include "tests/support/wire_messages.hpp"
 
 namespace bellwether::fuzz {
@@ -13,7 +15,7 @@ using namespace protocol;
 
 namespace {
 
-Input input_of(const std::vector<std::byte>& frame) {
+Input input_of(std::span<const std::byte> frame) {
     Input input(frame.size());
     std::transform(frame.begin(), frame.end(), input.begin(),
                    [](std::byte byte) { return std::to_integer<std::uint8_t>(byte); });
@@ -98,6 +100,11 @@ Seeds wire_seeds() {
     const auto messages = tests::one_of_each();
     Seeds seeds;
     for (std::size_t i = 0; i < names.size(); ++i) seeds[names[i]] = wire_frame(messages[i]);
+
+    HeartbeatWriter writer{"mesh"};
+    for (const std::uint64_t turn : {1U, 3U}) writer.take(tests::long_heartbeat_of(tests::two, turn, 16));
+    seeds["repeated_heartbeat"] = input_of(writer.whole_frame());
+    seeds["short_heartbeat"] = input_of(writer.short_frame());
 
     tests::RandomMessages any{7};
     for (std::size_t acks = 0; acks < 4; ++acks) {

@@ -5,7 +5,9 @@
 #include "protocol/codec.hpp"
 #include "protocol/history/account.hpp"
 #include "protocol/jobs/record.hpp"
+#include "protocol/wire/heartbeat_series.hpp"
 #include "tests/fuzz/target.hpp"
+#include "tests/support/mesh_messages.hpp"
 
 namespace {
 
@@ -42,9 +44,36 @@ void read_frame(std::span<const std::byte> frame) {
     if (const auto* request = std::get_if<protocol::JobsRequest>(&message)) read_job_records(request->records);
 }
 
+// The same frame as the next one of a publisher. `earlier` is the whole heartbeat before it.
+void read_after(const protocol::Heartbeat& earlier, std::span<const std::byte> frame) {
+    using Result = protocol::HeartbeatReader::Result;
+    static const protocol::Codec codec{"mesh"};
+    std::vector<std::byte> first;
+    codec.encode(earlier, first);
+    protocol::HeartbeatReader reader{"mesh", earlier.sender};
+    fuzz::require(reader.read(first) == Result::heard, "a whole heartbeat is not heard");
+
+    const bool is_heard = reader.read(frame) == Result::heard;
+    const protocol::Heartbeat& heard = reader.heartbeat();
+    protocol::Message alone;
+    const DecodeError error = codec.decode(frame, alone);
+    if (const auto* whole = std::get_if<protocol::Heartbeat>(&alone); whole != nullptr && error == DecodeError::none) {
+        fuzz::require(is_heard && heard == *whole, "an earlier heartbeat changes how a whole one is read");
+    } else if (is_heard) {
+        fuzz::require(error == DecodeError::type || frame.size() > protocol::max_frame, "a bad frame is heard");
+        fuzz::require(heard.elections == earlier.elections, "a short heartbeat has a list of its own");
+        fuzz::require(heard.sender == earlier.sender && heard.incarnation == earlier.incarnation,
+                      "a short heartbeat has the list of another life");
+        fuzz::require(heard.sent >= earlier.sent, "a short heartbeat has a later list");
+    }
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+    // The seeds that are short, or repeat its list, follow this one.
+    static const protocol::Heartbeat earlier = tests::long_heartbeat_of(tests::two, 1, 16);
     read_frame(fuzz::bytes_of(data, size));
+    read_after(earlier, fuzz::bytes_of(data, size));
     return 0;
 }

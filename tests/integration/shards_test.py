@@ -1,6 +1,7 @@
 """`run --shards` with real daemons, judged by the journal of the commands.
 
-BELLWETHER_FAULTS=100 makes the campaign longer, and BELLWETHER_SEED=N plays other faults.
+BELLWETHER_FAULTS=100 makes the campaign longer, and BELLWETHER_SEED=N plays other faults. BELLWETHER_OLDER=46381d2
+mixes the mesh: two voters and an observer are of that release, and one more fault upgrades them or rolls them back.
 """
 
 import os
@@ -152,12 +153,18 @@ class AsManyAsAllowed(_Shards):
 
 class Campaign(_Shards):
     def test_five_hosts_share_64_shards_through_faults(self):
-        self.begin("a b c d e", lan=True, lease=1)
+        self.begin("a b c d e", lan=True, lease=1, start=False)
+        self.older = os.environ.get("BELLWETHER_OLDER")
+        if self.older:
+            self.boot_mixed()
+        else:
+            self.hosts.boot()
         self.dice = random.Random(int(os.environ.get("BELLWETHER_SEED", 1)))
         self.runs = {node: self.run_on(node, 64) for node in self.hosts}
         self.until_even(harness.PATIENCE)
         faults = self.dice.choices([self.lose_power, self.kill_daemon, self.kill_run, self.deploy, self.pause_daemon,
-                                    self.cut_off, self.cut_off_two, self.drain],
+                                    self.cut_off, self.cut_off_two, self.drain,
+                                    *[self.change_versions] * bool(self.older)],
                                    k=int(os.environ.get("BELLWETHER_FAULTS", 2)))
         for fault in faults:
             fault(self.dice.choice(list(self.hosts)))
@@ -165,6 +172,8 @@ class Campaign(_Shards):
         self.hosts.until_linked()
         until(lambda: len(self.living()) == 64, "each shard works")
         self.until_even(min(90 * len(faults), 900))  # With the usual faults, that ends before ctest's own limit.
+        if self.older:
+            self.ask_the_older_observer()
         tokens = {}
         for shard, _, _, token, _ in self.starts():
             self.assertGreaterEqual(int(token), tokens.get(shard, 0), f"UNSAFE: the token of shard {shard} fell")
@@ -172,6 +181,34 @@ class Campaign(_Shards):
         owners = {(shard, token, host) for shard, _, host, token, _ in self.starts()}
         self.assertEqual(len(owners), len({owner[:2] for owner in owners}), "UNSAFE: two hosts had one token")
         print(dict(Counter(fault.__name__ for fault in faults)), len(self.starts()), "starts")
+
+    def boot_mixed(self):
+        watcher = self.hosts["watcher"]
+        self.changing = [watcher, *self.hosts.nodes("d e")]
+        for node in self.changing:
+            node.bin = harness.release(self.older)
+        self.hosts.give(self.hosts.file(observers=[watcher]), [*self.hosts, watcher])
+        self.hosts.boot()
+        watcher.start()
+
+    def change_versions(self, _):
+        for node in self.changing:
+            node.bin = harness.release(self.older) if node.bin == harness.BIN else harness.BIN
+            node.restart()
+
+    def ask_the_older_observer(self):
+        watcher = self.hosts["watcher"]
+        if watcher.bin == harness.BIN:
+            watcher.bin = harness.release(self.older)
+            watcher.restart()
+
+        def knows_the_owners():
+            seen = {each["name"]: each.get("leader") for each in watcher.status()["elections"]}
+            return sum(seen.get(f"orders-{shard}") == host for shard, _, host, *_ in self.living()) == 64
+
+        until(knows_the_owners, "the observer knows the owner of each shard")
+        for node in self.changing:
+            self.assertNotIn("sent a frame that is refused", node.log())
 
     def until_even(self, seconds):
         """A host that has failed again and again waits for minutes before it takes its shards back (rule 11.9)."""

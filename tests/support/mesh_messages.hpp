@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "protocol/codec.hpp"
@@ -20,6 +21,15 @@ inline protocol::Heartbeat heartbeat_of(protocol::NodeId sender, std::uint64_t s
     heartbeat.incarnation = {7};
     heartbeat.sent = {sent};
     heartbeat.lease = std::chrono::milliseconds{300};
+    return heartbeat;
+}
+
+// With so many elections that it may be short. A lease passes from one `turn` to the next.
+inline protocol::Heartbeat long_heartbeat_of(protocol::NodeId sender, std::uint64_t turn, int elections = 40) {
+    protocol::Heartbeat heartbeat = heartbeat_of(sender, turn * 300'000'000);
+    for (int i = 0; i < elections; ++i) {
+        heartbeat.elections.emplace_back().name = *protocol::ElectionName::parse("shard-" + std::to_string(100 + i));
+    }
     return heartbeat;
 }
 

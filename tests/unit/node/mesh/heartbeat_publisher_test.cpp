@@ -3,8 +3,9 @@
 
 #include <gtest/gtest.h>
 
-#include <cstddef>
-#include <vector>
+#include <array>
+#include <cstdint>
+#include <string>
 
 #include "tests/support/mesh_messages.hpp"
 #include "tests/support/mesh_sockets.hpp"
@@ -21,8 +22,9 @@ protected:
         limiter.start();
     }
 
-    zmq::socket_t subscriber(const std::string& topic) {
+    zmq::socket_t subscriber(const std::string& topic, bool reads_short = false) {
         zmq::socket_t socket{context, zmq::socket_type::sub};
+        if (reads_short) offer_to_read_short_heartbeats(socket);
         socket.set(zmq::sockopt::linger, 0);
         socket.set(zmq::sockopt::reconnect_ivl, -1);
         socket.set(zmq::sockopt::subscribe, topic);
@@ -33,16 +35,38 @@ protected:
     bool hears(zmq::socket_t& socket) {
         return eventually([&] {
             (void)publisher.receive();
-            publisher.publish(tests::frame_of(tests::heartbeat_of({1})));
+            publisher.publish(tests::heartbeat_of({1}));
             zmq::message_t frame;
             return socket.recv(frame, zmq::recv_flags::dontwait).has_value();
         });
     }
 
+    // Publishes the next heartbeat of a mesh at rest.
+    bool is_next_short() {
+        const std::uint64_t before = publisher.short_heartbeats();
+        (void)publisher.receive();
+        publisher.publish(tests::long_heartbeat_of({1}, ++turn));
+        return publisher.short_heartbeats() > before;
+    }
+
+    // Whether the last heartbeat comes in its whole form.
+    bool gets_it_whole(zmq::socket_t& socket) {
+        const auto whole = tests::frame_of(tests::long_heartbeat_of({1}, turn));
+        return eventually([&] {
+            (void)publisher.receive();
+            zmq::message_t frame;
+            while (socket.recv(frame, zmq::recv_flags::dontwait)) {
+                if (frame == zmq::message_t{whole}) return true;
+            }
+            return false;
+        });
+    }
+
+    std::uint64_t turn = 0;
     zmq::context_t context;
     Refusals refusals;
     const Endpoint endpoint{"127.0.0.1", tests::free_port()};
-    HeartbeatPublisher publisher{context, link_waits({}), refusals};
+    HeartbeatPublisher publisher{context, "test", link_waits({}), refusals};
     ConnectionLimiter limiter{context, refusals};
 };
 
@@ -64,12 +88,36 @@ TEST_F(HeartbeatPublisherInRealTime, ShutsTheConnectionOfWhoAsksForATopic) {
     EXPECT_TRUE(hears(peer));
 }
 
+TEST_F(HeartbeatPublisherInRealTime, SendsTheListAtOnceToASubscriberThatComesOrAsks) {
+    ASSERT_TRUE(eventually([&] { return is_next_short(); }));
+    auto peer = subscriber("", true);
+    EXPECT_TRUE(gets_it_whole(peer));
+    EXPECT_FALSE(is_next_short());
+    EXPECT_TRUE(is_next_short());
+    peer.set(zmq::sockopt::subscribe, "");
+    EXPECT_TRUE(gets_it_whole(peer));
+    EXPECT_EQ(refusals.of("subscriptions_refused"), 0U);
+}
+
+TEST_F(HeartbeatPublisherInRealTime, IsNeverShortUntilTheLastOlderSubscriberHasLeft) {
+    auto peer = subscriber("", true);
+    auto older = std::array{subscriber(""), subscriber("")};
+    for (zmq::socket_t& socket : older) ASSERT_TRUE(hears(socket));
+    for (zmq::socket_t& socket : older) {
+        for (int i = 0; i < 10; ++i) EXPECT_FALSE(is_next_short());
+        EXPECT_TRUE(gets_it_whole(socket));
+        socket.close();
+    }
+    EXPECT_TRUE(eventually([&] { return is_next_short(); }));
+}
+
 TEST_F(HeartbeatPublisherInRealTime, DropsWhatASubscriberDoesNotRead) {
     auto slow = subscriber("");
     ASSERT_TRUE(hears(slow));
     constexpr int frames = 100'000;
-    const std::vector<std::byte> frame(1024);
-    for (int i = 0; i < frames; ++i) publisher.publish(frame);
+    protocol::Heartbeat large = tests::heartbeat_of({1});
+    large.report.troubles.assign(4, {.code = "full_disk", .text = std::string(protocol::max_trouble_text, 'x')});
+    for (int i = 0; i < frames; ++i) publisher.publish(large);
     slow.set(zmq::sockopt::rcvtimeo, 1000);
     int kept = 0;
     zmq::message_t read;

@@ -23,6 +23,7 @@ class PeerLinkInRealTime : public ::testing::Test {
 protected:
     PeerLinkInRealTime() {
         publisher.set(zmq::sockopt::linger, 0);
+        publisher.set(zmq::sockopt::xpub_verbose, true);
         publisher.bind(peer.heartbeat.str());
         router.set(zmq::sockopt::linger, 0);
         router.bind(peer.vote.str());
@@ -62,13 +63,14 @@ protected:
     const Config config = tests::mesh_of(2);
     const NodeConfig& peer = config.nodes.back();
     zmq::context_t context;
-    zmq::socket_t publisher{context, zmq::socket_type::pub};
+    zmq::socket_t publisher{context, zmq::socket_type::xpub};
     zmq::socket_t router{context, zmq::socket_type::router};
     Refusals refusals;
     protocol::Codec codec{config.cluster};
     Resolver resolver;
-    PeerLink link{context,  peer,    SecurityMode::off, nullptr, link_waits(config.params), Decoder{codec, refusals},
-                  resolver, refusals};
+    PeerLink link{
+        context,  config.cluster, peer, SecurityMode::off, nullptr, link_waits(config.params), Decoder{codec, refusals},
+        resolver, refusals};
     Inbox inbox;
 };
 
@@ -82,6 +84,38 @@ TEST_F(PeerLinkInRealTime, DeliversAHeartbeatOnce) {
     const auto& received = std::get<Received>(events.front());
     EXPECT_EQ(received.from, two);
     EXPECT_EQ(std::get<Heartbeat>(received.message), heartbeat_of(two, 5));
+}
+
+TEST_F(PeerLinkInRealTime, AsksForAListThatItLacksAndRefusesNothing) {
+    protocol::HeartbeatWriter writer{config.cluster};
+    const auto publish = [&](std::span<const std::byte> frame) {
+        publisher.send(zmq::buffer(frame.data(), frame.size()));
+    };
+    const auto delivers = [&](const Heartbeat& heartbeat) {
+        return eventually([&] {
+            const auto received = tests::find<Heartbeat>(take());
+            return received && std::get<Heartbeat>(received->message) == heartbeat;
+        });
+    };
+    writer.take(tests::long_heartbeat_of(two, 1));
+    writer.take(tests::long_heartbeat_of(two, 3));
+    int subscriptions = 0;
+    ASSERT_TRUE(eventually([&] {
+        publish(writer.short_frame());
+        EXPECT_TRUE(take().empty());
+        zmq::message_t subscription;
+        const bool has_come = publisher.recv(subscription, zmq::recv_flags::dontwait).has_value();
+        return has_come && subscription.to_string_view() == "\1" && ++subscriptions == 2;
+    }));
+    writer.take(tests::long_heartbeat_of(two, 4));
+    publish(writer.whole_frame());
+    EXPECT_TRUE(delivers(tests::long_heartbeat_of(two, 4)));
+    writer.take(tests::long_heartbeat_of(two, 5));
+    publish(writer.short_frame());
+    EXPECT_TRUE(delivers(tests::long_heartbeat_of(two, 5)));
+    std::vector<protocol::Counter> counters;
+    refusals.append_counters(counters);
+    for (const auto& [name, value] : counters) EXPECT_FALSE(name.starts_with("frames_refused") && value > 0) << name;
 }
 
 TEST_F(PeerLinkInRealTime, RefusesAHeartbeatInAnothersName) {

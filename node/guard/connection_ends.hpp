@@ -1,0 +1,16 @@
+// Identifies the connection that a message came by. Its descriptor alone does not, because descriptors are used again.
+#pragma once
+
+#include <string>
+
+#include <zmq.hpp>
+
+namespace bellwether::node {
+
+// The descriptor of the message's connection.
+[[nodiscard]] int source_of(const zmq::message_t& message);
+
+// The addresses of both ends, as bytes; empty if the connection has ended.
+[[nodiscard]] std::string ends_of(int fd);
+
+}  // namespace bellwether::node
