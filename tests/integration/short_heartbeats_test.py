@@ -1,8 +1,11 @@
 """With many shards at rest heartbeats are short, and no node is the worse for it."""
 
 import re
+import time
+import tomllib
 
 import harness
+import manual
 from harness import until
 
 SHARDS = 48
@@ -94,6 +97,23 @@ class ShortHeartbeatsBeside46381d2(_AtRest):
             self.assert_nothing_refused(a, b, late)
             late.kill()
         self.until_short(a)
+
+
+class AMeteredLink(harness.TestCase):
+    def test_the_timing_of_the_manual_sends_a_tenth_of_the_bytes_or_less(self):
+        harness.need("ss")
+        a, _ = mesh = self.mesh("a b", start=False)
+        mesh.timing = tomllib.loads(manual.blocks("docs/networks.md", "toml")[0])["timing"]
+        mesh.give(mesh.file())
+        mesh.boot()
+
+        def is_quiet():
+            begin, before = time.monotonic(), published(a)
+            time.sleep(3)
+            rate = (published(a) - before) / (time.monotonic() - begin)
+            return 0 < rate < counter(a, "heartbeat_bytes") / 0.05 / 10
+
+        until(is_quiet, "the link is quiet")
 
 
 if __name__ == "__main__":

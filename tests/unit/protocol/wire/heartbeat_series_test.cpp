@@ -45,8 +45,8 @@ protected:
 
 TEST_F(HeartbeatSeries, AWholeFrameIsWhatTheCodecWrites) {
     tests::RandomMessages any{2};
-    for (std::size_t elections = 0; elections < 40; ++elections) {
-        beat = any.heartbeat(elections % 5, elections / 2);
+    for (std::size_t i = 0; i < 40; ++i) {
+        beat = any.heartbeat(i % 5, i / 2);
         writer.take(beat);
         EXPECT_EQ(kept(writer.whole_frame()), tests::encoded(beat));
         EXPECT_EQ(writer.whole_size(), tests::encoded(beat).size());
