@@ -214,6 +214,7 @@ std::optional<SessionEvent> Session::on(const Joined& joined) {
                        .text = "the daemon is an older version that does not know shards: upgrade and restart it"};
     }
     stage_ = Stage::joined;
+    joined_ = joined;
     due_ = now() + alive_interval;
     if (reported_) send(protocol::session::Alive{reported_});  // It may have changed since the campaign.
     if (!was_late_) all_is_well();
@@ -296,6 +297,23 @@ std::optional<SessionEvent> Session::refuse_the_clock() {
                        "on one kernel and in one time namespace"};
 }
 
+std::optional<std::uint64_t> Session::number_in_bundle() const {
+    return stage_ == Stage::joined && joined_.may_bundle ? std::optional{joined_.session} : std::nullopt;
+}
+
+void Session::rely_on_bundle(bool relies) {
+    if (stage_ != Stage::joined || relies == (due_ == protocol::never)) return;
+    due_ = relies ? protocol::never : now();
+    set_timer();
+}
+
+// Setting the timer is a system call, so it is put off until half of the lease is gone.
+bool Session::take_from_bundle(const Extended& extended) {
+    if (!on(extended)) return false;
+    if (timer_at_ - extended.clock < (extended.valid_until - extended.clock) / 2) set_timer();
+    return true;
+}
+
 void Session::revoked() {
     mandate_.withdraw();
     if (const auto held = std::exchange(holding_, std::nullopt)) send(Revoked{held->token});
@@ -376,6 +394,7 @@ void Session::drop_connection() {
 void Session::set_timer() {
     Time time = stage_ == Stage::over ? protocol::never : due_;
     if (holding_) time = std::min(time, holding_->valid_until);
+    timer_at_ = time;
     const std::int64_t ns = time == protocol::never ? 0 : time.time_since_epoch().count();
     itimerspec spec{};
     spec.it_value = {.tv_sec = ns / 1'000'000'000, .tv_nsec = ns % 1'000'000'000};

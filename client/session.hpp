@@ -126,10 +126,12 @@ public:
     [[nodiscard]] bool is_over() const { return stage_ == Stage::over; }
 
 private:
+    friend class SessionBundle;
+
     enum class Stage : std::uint8_t {
         apart,  // Not connected; tries again at due_.
         joining,  // Waits for the daemon to accept it; gives up at due_.
-        joined,  // Tells the daemon at due_ that it is alive.
+        joined,  // Tells the daemon at due_ that it is alive; never while a bundle does that.
         over,
     };
     struct Holding {
@@ -157,6 +159,11 @@ private:
     std::optional<SessionEvent> on_late(const Granted& granted);
     std::optional<SessionEvent> refuse_the_clock();
 
+    // Nothing unless it has joined a daemon that knows bundles.
+    [[nodiscard]] std::optional<std::uint64_t> number_in_bundle() const;
+    void rely_on_bundle(bool relies);
+    [[nodiscard]] bool take_from_bundle(const Extended& extended);  // False if it does not hold that token.
+
     void end_with(const protocol::session::Resign& last_message);
     void all_is_well();
     void send(const protocol::session::FromProcess& message);
@@ -181,6 +188,8 @@ private:
     bool waits_for_daemon_ = true;
     bool was_late_{};  // The last grant had already expired when it arrived.
     std::string said_;  // Text of the last Waiting, which is not repeated.
+    Joined joined_{};  // The last one.
+    protocol::Time timer_at_{};
 };
 
 }  // namespace bellwether::client

@@ -163,6 +163,7 @@ void LocalApi::end_turn() {
     if (of_this_turn_.empty()) return;
     worker_.post([this, jobs = std::exchange(of_this_turn_, {})] {
         for (const Worker::Job& job : jobs) job();
+        control_.flush();
         http_.flush();
     });
 }

@@ -222,10 +222,11 @@ void write(MapWriter& map, const Joined& joined) {
     map.field("session", joined.session);
     write_slot(map, joined.slot);
     if (joined.shards != 0) map.field("shards", joined.shards);
+    if (joined.may_bundle) map.field("may_bundle", true);
 }
 bool read_all(const ReceivedMap& map, Joined& joined) {
     std::uint64_t shards = 0;
-    if (!map.read("shards", shards, max_shards)) return false;
+    if (!map.read("shards", shards, max_shards) || !map.read("may_bundle", joined.may_bundle)) return false;
     joined.shards = static_cast<std::uint16_t>(shards);
     return read_slot(map, joined.slot) && has_all(map, {"session"}) && map.read("session", joined.session);
 }

@@ -106,6 +106,7 @@ struct Joined {
     std::uint64_t session{};
     std::optional<std::chrono::sys_seconds> slot{};  // Its beginning, if the campaign has `once`.
     std::uint16_t shards{};  // As in the campaign. An older daemon ignores that, and says 0.
+    bool may_bundle{};  // The process may name this session in a `bundle`.
     friend bool operator==(const Joined&, const Joined&) = default;
 };
 

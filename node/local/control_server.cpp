@@ -69,6 +69,21 @@ void ControlServer::serve(const ControlSocket::Spoken& spoken) {
     sessions_.hear(clock_now(), {Interface::control, spoken.caller}, spoken.process, spoken.words);
 }
 
+// Each incarnation numbers its sessions from 1, so the numbers of another one would name the wrong sessions.
+void ControlServer::serve(const ControlSocket::Listed& listed) {
+    protocol::session::Bundled bundled;
+    if (listed.bundle.incarnation == incarnation_) {
+        bundled = sessions_.bundle({Interface::control, listed.caller}, listed.process, listed.bundle.sessions);
+    }
+    socket_.reply(listed.caller, protocol::session::encode_to_bundle(bundled, incarnation_));
+}
+
+void ControlServer::flush() {
+    sessions_.flush([this](Caller bundle, const protocol::session::Extensions& extensions) {
+        return socket_.send(bundle.connection, protocol::session::encode_to_bundle(extensions, incarnation_));
+    });
+}
+
 void ControlServer::tell(std::uint64_t caller, const protocol::session::FromNode& message) {
     socket_.reply(caller, protocol::session::encode(message, incarnation_));
 }

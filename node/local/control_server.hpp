@@ -46,11 +46,14 @@ public:
     void perform(const protocol::Answer& answer);
     void show(const protocol::Status& status, std::vector<protocol::Counter> counters);
     void tell(std::uint64_t caller, const protocol::session::FromNode& message);
+    // Sends the extensions of bundles. Call it after the messages of one turn of the loop.
+    void flush();
     void reply(std::uint64_t caller, const protocol::Frame& frame) { socket_.reply(caller, frame); }
 
 private:
     void serve(const ControlSocket::Asked& asked);
     void serve(const ControlSocket::Spoken& spoken);
+    void serve(const ControlSocket::Listed& listed);
     void serve(const ControlSocket::Closed& closed) { sessions_.lose({Interface::control, closed.caller}); }
     void ask_for_status();
 

@@ -74,6 +74,8 @@ void ControlSocket::take(std::size_t count) {
     const std::span frame{payload.data<std::byte>(), payload.size()};
     if (auto words = protocol::session::decode_from_process(frame)) {
         std::visit([&](auto& each) { take_words(caller, payload, std::move(each)); }, *words);
+    } else if (auto bundle = protocol::session::decode_bundle(frame)) {
+        take_bundle(caller, payload, *std::move(bundle));
     } else {
         take_request(caller, payload);
     }
@@ -106,6 +108,13 @@ void ControlSocket::take_words(std::uint64_t caller, const zmq::message_t& paylo
         session_connections_[zmq_msg_get(payload.handle(), ZMQ_SRCFD)] = sender_of(payload).pid;
     }
     heard_.emplace_back(Spoken{caller, sender_of(payload), std::move(words)});
+}
+
+void ControlSocket::take_bundle(std::uint64_t caller, const zmq::message_t& payload,
+                                std::variant<protocol::session::Bundle, protocol::BadRequest> said) {
+    if (const auto* bad = std::get_if<protocol::BadRequest>(&said)) return take_words(caller, payload, *bad);
+    if (auto objection = objection_to(payload)) return take_words(caller, payload, *std::move(objection));
+    heard_.emplace_back(Listed{caller, sender_of(payload), std::get<protocol::session::Bundle>(std::move(said))});
 }
 
 // ZeroMQ closes a connection when it has passed on all that came before its end.

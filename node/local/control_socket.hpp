@@ -22,6 +22,7 @@
 #include "node/sessions/command_access.hpp"
 #include "node/sessions/process_status.hpp"
 #include "node/sessions/session_registry.hpp"
+#include "protocol/bundle.hpp"
 #include "protocol/local_codec.hpp"
 #include "protocol/local_messages.hpp"
 #include "protocol/session_messages.hpp"
@@ -55,11 +56,16 @@ public:
         PeerProcess process;
         Words words;
     };
+    struct Listed {
+        std::uint64_t caller{};
+        PeerProcess process;
+        protocol::session::Bundle bundle;
+    };
     // A reply has found the connection closed. This comes after its last message.
     struct Closed {
         std::uint64_t caller{};
     };
-    using Heard = std::variant<Asked, Spoken, Closed>;
+    using Heard = std::variant<Asked, Spoken, Listed, Closed>;
     using Sink = std::function<void(Heard&&)>;
     // The connection of a session has ended, and ZeroMQ has not read all of it yet.
     [[nodiscard]] bool has_last_words_on_their_way();
@@ -67,16 +73,19 @@ public:
 
     // Uses the form in which the client has asked.
     void reply(std::uint64_t caller, const protocol::Frame& frame);
+    // The same, but the caller handles a failure: the connection is closed, or its queue is full.
+    [[nodiscard]] bool send(std::uint64_t caller, const protocol::Frame& frame);
 
 private:
     void take(std::size_t count);
     void explain_form(std::size_t count);
     void take_words(std::uint64_t caller, const zmq::message_t& payload, Words words);
+    void take_bundle(std::uint64_t caller, const zmq::message_t& payload,
+                     std::variant<protocol::session::Bundle, protocol::BadRequest> said);
     void take_request(std::uint64_t caller, const zmq::message_t& payload);
     // The reason why the sender may not give commands; nothing if it may.
     [[nodiscard]] std::optional<Forbidden> objection_to(const zmq::message_t& payload);
     void refuse(std::uint64_t caller, std::uint64_t id, std::string_view reason, const std::string& text);
-    [[nodiscard]] bool send(std::uint64_t caller, const protocol::Frame& frame);
 
     zmq::socket_t socket_;
     PartReader reader_;

@@ -305,6 +305,10 @@ void SessionRegistry::perform(const protocol::TellSession& tell) {
     if (found->second.lease.is_final && std::holds_alternative<session::Extended>(tell.message)) return;
     note_lease(tell.session, tell.message);
     if (const auto* joined = std::get_if<session::Joined>(&tell.message)) return welcome(found->second, *joined);
+    if (const auto* extended = std::get_if<session::Extended>(&tell.message); extended && found->second.bundle) {
+        gathered_[*found->second.bundle][tell.session] = *extended;
+        return;
+    }
     tell_(caller, tell.message);
     if (std::holds_alternative<session::Refused>(tell.message)) {
         of_caller_.erase(caller);
@@ -314,6 +318,7 @@ void SessionRegistry::perform(const protocol::TellSession& tell) {
 
 void SessionRegistry::welcome(const Session& session, session::Joined joined) {
     if (joined.slot && session.once) joined.slot = local_beginning(*joined.slot, *session.once);
+    joined.may_bundle = joined.shards != 0 && session.caller->via == Interface::control;
     tell_(*session.caller, joined);
     const auto& last = rooms_.at(session.election).last;
     if (last && session.wants_news) tell_(*session.caller, *last);
@@ -390,7 +395,11 @@ void SessionRegistry::refuse(Caller caller, std::string reason, std::string text
 }
 
 std::vector<protocol::Counter> SessionRegistry::counters() const {
-    return {{"sessions", sessions_.size()}, {"watched_processes", watch_.size()}};
+    const auto bundled =
+        std::ranges::count_if(sessions_, [](const auto& each) { return each.second.bundle.has_value(); });
+    return {{"sessions", sessions_.size()},
+            {"watched_processes", watch_.size()},
+            {"bundled_sessions", static_cast<std::uint64_t>(bundled)}};
 }
 
 }  // namespace bellwether::node

@@ -20,6 +20,7 @@
 #include "node/sessions/process_status.hpp"
 #include "node/sessions/process_watch.hpp"
 #include "protocol/action.hpp"
+#include "protocol/bundle.hpp"
 #include "protocol/event.hpp"
 #include "protocol/local_codec.hpp"
 #include "protocol/session_messages.hpp"
@@ -45,6 +46,15 @@ public:
 
     // Handles a message of a connection. Each has at most one session.
     void hear(protocol::Time now, Caller caller, const PeerProcess& process, const Said& said);
+
+    // These sessions are alive, and get their extensions through this connection from now on. Returns those that belong
+    // to the process; it has no say about the others.
+    [[nodiscard]] protocol::session::Bundled bundle(Caller caller, const PeerProcess& process,
+                                                    const std::vector<std::uint64_t>& sessions);
+    // Sends the extensions that perform() has gathered, in one message for each bundle. If `tell_bundle` returns false,
+    // each goes to the connection of its session instead. Call this after the actions of one turn of the loop.
+    using TellBundle = std::function<bool(Caller, const protocol::session::Extensions&)>;
+    void flush(const TellBundle& tell_bundle);
 
     // Keeps the wire for as long as the session of that user may act with that token. Otherwise it trips at once.
     void attach(KillSocket::Named named);
@@ -105,6 +115,7 @@ private:
         bool works_unseen = false;
         Lease lease{};
         KillWire wire{};
+        std::optional<Caller> bundle{};  // The connection for its extensions, if that is another one.
     };
     struct Room {
         std::set<protocol::SessionId> sessions;
@@ -136,6 +147,7 @@ private:
     std::map<Caller, protocol::SessionId> of_caller_;
     std::unordered_map<Process, protocol::SessionId> of_process_;
     std::map<protocol::ElectionName, Room> rooms_;
+    std::map<Caller, std::map<protocol::SessionId, protocol::session::Extended>> gathered_;  // For each bundle.
     protocol::SessionId last_id_{};
 };
 

@@ -104,4 +104,12 @@ bool ReceivedMap::read_map(std::string_view key, std::vector<std::uint8_t>& valu
     return is_metadata(std::as_bytes(std::span{value}));
 }
 
+bool ReceivedMap::read_numbers(std::string_view key, std::vector<std::uint64_t>& values, std::size_t most) const {
+    const auto found = find(key);
+    if (found.empty()) return true;
+    MsgpackReader in = reader_of(found);
+    in.list(values, most, [&](std::uint64_t& value) { value = in.number(std::numeric_limits<std::uint64_t>::max()); });
+    return in.ok();
+}
+
 }  // namespace bellwether::protocol

@@ -33,6 +33,9 @@ public:
     // An embedded map as bytes. An empty one is no bytes.
     [[nodiscard]] bool read_map(std::string_view key, std::vector<std::uint8_t>& value) const;
 
+    // A list of at most `most` unsigned integers.
+    [[nodiscard]] bool read_numbers(std::string_view key, std::vector<std::uint64_t>& values, std::size_t most) const;
+
     template <class Tag, class Rep>
     [[nodiscard]] bool read(std::string_view key, Strong<Tag, Rep>& value) const {
         std::uint64_t number = value.value;

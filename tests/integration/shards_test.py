@@ -6,13 +6,17 @@ mixes the mesh: two voters and an observer are of that release, and one more fau
 
 import os
 import random
+import re
 import signal
 import time
 from collections import Counter
 
 import harness
 import manual
-from harness import until
+import msgpack
+import zmq
+from drill.hardware import little_memory
+from harness import holds, until
 
 # The lock is the work: a second owner would find it taken.
 CONSUMER = """exec 9>../$BELLWETHER_ELECTION.lock
@@ -49,6 +53,13 @@ class _Shards(harness.TestCase):
 
     def until_shares(self, **shares):
         until(lambda: Counter(host for _, _, host, *_ in self.living()) == shares, f"the shares are {shares}")
+
+    def until_bundled(self, node, sessions):
+        until(lambda: node.status()["counters"]["bundled_sessions"] == sessions, f"{sessions} sessions are bundled")
+
+    def assert_rests(self, seconds):
+        starts = self.starts()
+        holds(lambda: self.starts() == starts, "no command starts again", seconds)
 
 
 class TheSameLineOnAllHosts(_Shards):
@@ -125,14 +136,35 @@ class OneHost(_Shards):
         self.until_shares(a=3)
         self.assertIn(str(third), [start[-1] for start in self.living()])
 
+    def test_a_kill_for_memory_explains_the_end_of_one_command_only(self):
+        a, = self.begin("a", start=False)
+        script = """echo STARTED $BELLWETHER_SHARD $$
+            until [ $BELLWETHER_SHARD = 1 ] && rm eat 2>/dev/null; do sleep 0.1; done
+            exec choom -n 1000 tail /dev/zero"""
+        with little_memory() as entrance:
+            run = a.spawn("bellwether", "run", "--election", "orders", "--shards", 2, "--restart", "--",
+                          "sh", "-c", script)
+            run.until_says("waiting")
+            entrance.write_text(str(run.pid))  # Only now, because a sanitizer takes more than the limit to start.
+            self.hosts.boot()
+            neighbour = until(lambda: re.search(r"STARTED 0 (\d+)\n", run.output()))[1]
+            (a.home / "eat").touch()
+            run.until_says("orders-1: the kernel has killed the command")
+            os.kill(int(neighbour), signal.SIGKILL)
+            run.until_says("orders-0: the command ended with status 137")
+            run.stop()
+        self.assertNotIn("orders-0: the kernel has killed", run.output())
+
     def test_nothing_outlives_a_run_that_is_killed_or_a_daemon_that_hangs(self):
         a, = self.begin("a")
         run = self.run_on(a, 20)
         self.until_shares(a=20)
+        self.until_bundled(a, 20)
         a.pause()
         self.until_shares()
         a.resume()
         self.until_shares(a=20)
+        self.until_bundled(a, 20)
         run.stop(signal.SIGKILL)
         self.until_shares()
 
@@ -142,6 +174,71 @@ class OneHost(_Shards):
                              (["--shards", "2", "--priority", "5"], "[elections.default]"),
                              (["--shards", "9"], "add --election")):
             self.assertEqual(a.cli("run", *flags, "--", "true", status=125).text.count(words), 1, flags)
+
+
+class OneConnectionForTheDeadlines(_Shards):
+    def test_keeps_leaders_and_standbys_alive_also_after_a_restart_of_the_daemon(self):
+        a, b, _ = self.begin(config='[local]\nsession_timeout = "4s"')
+        runs = [self.run_on(node, 4) for node in (a, b)]
+        self.until_bundled(a, 4)
+        a.kill()
+        self.until_shares(b=4)
+        a.start()
+        self.until_shares(a=2, b=2)
+        for node in (a, b):
+            self.until_bundled(node, 4)
+        said = [run.output() for run in runs]
+        self.assert_rests(6)
+        self.assertEqual([run.output() for run in runs], said)  # It would report a session that was refused.
+
+    def test_the_commands_of_a_stopped_run_end_while_its_daemon_goes_on_extending(self):
+        a, = self.begin("a", config='[local]\nsession_timeout = "10m"')
+        run = self.run_on(a, 4)
+        self.until_shares(a=4)
+        self.until_bundled(a, 4)
+        run.send_signal(signal.SIGSTOP)
+        self.until_shares()
+        run.send_signal(signal.SIGCONT)
+        self.until_shares(a=4)
+        self.assertIn("the lease was not extended in time", run.output())
+
+    def test_the_frames_are_those_of_the_manual(self):
+        a, = self.begin("a", config='[local]\nsession_timeout = "10m"')
+        *sessions, bundle = sockets = [zmq.Context.instance().socket(zmq.DEALER) for _ in range(3)]
+        for socket in sockets:
+            self.addCleanup(socket.close, 0)
+            socket.connect(f"ipc://{a.run_dir}/control.sock")
+
+        def say(socket, kind, **fields):
+            socket.send(msgpack.packb({"v": 1, "type": kind, **fields}))
+
+        def hear(socket, kind):
+            def next_one():
+                frame = msgpack.unpackb(socket.recv()) if socket.poll(100) else {}
+                return frame.get("type") == kind and frame
+            return until(next_one, f"the daemon says {kind}")
+
+        tokens = {}
+        for shard, socket in enumerate(sessions):
+            say(socket, "campaign", election="orders", shards=2, shard=shard)
+            say(socket, "answer", nonce=hear(socket, "challenge")["nonce"])
+            joined = hear(socket, "joined")
+            self.assertIs(joined["may_bundle"], True)
+            tokens[joined["session"]] = hear(socket, "granted")["token"]
+
+        say(bundle, "bundle", incarnation=joined["incarnation"], sessions="all")
+        self.assertIn("sessions must be a list of at most 256", hear(bundle, "refused")["text"])
+        say(bundle, "bundle", incarnation=joined["incarnation"] ^ 1, sessions=[*tokens])
+        self.assertEqual(hear(bundle, "bundled")["sessions"], [])
+        say(bundle, "bundle", incarnation=joined["incarnation"], sessions=[*tokens, 99])
+        self.assertEqual(hear(bundle, "bundled")["sessions"], [*tokens])
+        both = until(lambda: len((frame := hear(bundle, "extensions"))["sessions"]) == 2 and frame)
+        self.assertEqual(dict(zip(both["sessions"], both["tokens"])), tokens)
+        self.assertGreater(min(both["valid_until_ns"]), both["clock_ns"])
+
+        bundle.close(0)
+        closed = harness.now()
+        until(lambda: hear(sessions[0], "extended")["clock_ns"] > closed, "the session is extended by itself again")
 
 
 class AsManyAsAllowed(_Shards):
@@ -260,6 +357,21 @@ class Campaign(_Shards):
 
 
 class BesideAnOlderVersion(_Shards):
+    def test_run_and_its_daemon_may_differ_in_whether_they_know_bundles(self):
+        old = harness.release("46381d2")
+        a, b, _ = self.begin(start=False)
+        a.bin = old
+        self.hosts.boot()
+        for node, programs in ((a, harness.BIN), (b, old)):
+            node.spawn(programs / "bellwether", "run", "--election", "orders", "--shards", 4, "--restart", "--",
+                       "sh", "-c", CONSUMER)
+        self.until_shares(a=2, b=2)
+        self.assert_rests(4)
+        self.assertFalse(a.status()["counters"].get("requests_refused"))
+        a.pause()
+        self.until_shares(b=4)
+        a.resume()
+
     def test_its_voters_elect_and_its_host_says_what_is_missing(self):
         a, b, c = self.hosts = self.mesh(start=False)
         b.bin = c.bin = harness.release("903320c")

@@ -36,10 +36,11 @@ Attempt::Attempt(Surroundings& around, const Plan& plan, const Program& program,
       plan_{plan},
       awaits_check_{around.check && !around.check->has_passed()},
       began_{client::now()},
-      seat_{around.context, plan, campaign_of(plan, around.check)},
+      seat_{around, plan, campaign_of(plan, around.check), [this](const client::Extended& extended) { on(extended); }},
       command_{around, plan, program, guardian} {}
 
 Time Attempt::next_deadline() const {
+    if (can_start()) return protocol::long_ago;  // Since an extension from the bundle.
     return std::min(command_.next_deadline(), seat_.risks_slot() ? command_.lease().kill_at() : gives_up_at());
 }
 
@@ -92,8 +93,12 @@ void Attempt::name_processes() {
     if (std::exchange(named_command_, command_.pid()) != command_.pid()) seat_.name_command(*command_.pid());
 }
 
+bool Attempt::can_start() const {
+    return is_being_prepared() && is_command_held_ && client::now() < command_.lease().kill_at();
+}
+
 void Attempt::start_if_possible() {
-    if (!is_being_prepared() || !is_command_held_ || client::now() >= command_.lease().kill_at()) return;
+    if (!can_start()) return;
     if (!plan_.is_quiet)
         around_.voice.say("leading " + plan_.name.str() + " with token " + std::to_string(token_.value));
     command_.start({token_.value, slot_.value_or(std::chrono::sys_seconds{}).time_since_epoch().count()});
@@ -162,8 +167,9 @@ void Attempt::on(const client::Granted& granted) {
     command_.extend(granted.valid_until, granted.valid_until - granted.clock);
 }
 
+// They come on two connections, so one may overtake another.
 void Attempt::on(const client::Extended& extended) {
-    if (extended.token != token_) return;
+    if (extended.token != token_ || extended.valid_until < command_.lease().valid_until) return;
     command_.extend(extended.valid_until, extended.valid_until - extended.clock);
 }
 

@@ -57,6 +57,7 @@ private:
 
     [[nodiscard]] bool is_granted() const { return !has_started() && seat_.token() != protocol::Token{}; }
     void name_processes();
+    [[nodiscard]] bool can_start() const;
     void start_if_possible();
     [[nodiscard]] protocol::Time gives_up_at() const;
     void watch_the_wait();

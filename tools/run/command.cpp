@@ -46,7 +46,7 @@ void Command::start(Start start) {
     began_ = client::now();
     if (plan_.is_alone) around_.terminal.offer(*pid_);
     guardian_->go(start, lease_.kill_at());
-    memory_kills_.emplace();
+    memory_kills_ = MemoryKills::count();
 }
 
 void Command::stop(Time at_the_latest) {
@@ -201,7 +201,7 @@ void Command::finish(End end) {
 protocol::session::Failure Command::failure_of(int exit_status) const {
     using protocol::session::Failure;
     if (is_stuck_) return Failure::stuck;
-    if (exit_status == 128 + SIGKILL && memory_kills_->has_hit(*pid_)) {
+    if (exit_status == 128 + SIGKILL && around_.memory_kills.claim(*pid_, memory_kills_)) {
         say("the kernel has killed the command, as memory had run out");
         return Failure::out_of_memory;
     }

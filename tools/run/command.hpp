@@ -15,7 +15,6 @@
 #include "protocol/session_messages.hpp"
 #include "protocol/time.hpp"
 #include "tools/run/guardian.hpp"
-#include "tools/run/memory_kills.hpp"
 #include "tools/run/plan.hpp"
 #include "tools/run/surroundings.hpp"
 
@@ -104,7 +103,7 @@ private:
     std::optional<pid_t> pid_;
     LeaseEnd lease_;
     std::optional<protocol::Time> began_;
-    std::optional<MemoryKills> memory_kills_;  // Since then.
+    std::uint64_t memory_kills_{};  // Until then.
     std::set<int> passed_on_;
     bool is_stopping_{};
     bool is_stuck_{};

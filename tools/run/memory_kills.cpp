@@ -1,5 +1,6 @@
 #include "tools/run/memory_kills.hpp"
 
+#include <algorithm>
 #include <fstream>
 #include <string>
 
@@ -7,10 +8,8 @@
 
 namespace bellwether::run {
 
-namespace {
-
 // A line of /proc/self/cgroup is "0::/PATH" for version 2, and "4:memory:/PATH" for version 1.
-std::uint64_t kills_in_own_cgroup() {
+std::uint64_t MemoryKills::count() {
     std::ifstream groups{"/proc/self/cgroup"};
     for (std::string line; std::getline(groups, line);) {
         const std::string path = line.substr(line.find(':', line.find(':') + 1) + 1);
@@ -26,12 +25,11 @@ std::uint64_t kills_in_own_cgroup() {
     return 0;
 }
 
-}  // namespace
-
-MemoryKills::MemoryKills() : before_{kills_in_own_cgroup()} {}
-
-bool MemoryKills::has_hit(pid_t command) const {
-    return kills_in_own_cgroup() > before_ || node::was_killed_for_memory(command);
+bool MemoryKills::claim(pid_t command, std::uint64_t count_at_start) {
+    const std::uint64_t next = std::max(claimed_, count_at_start) + 1;
+    if (next > count()) return node::was_killed_for_memory(command);
+    claimed_ = next;
+    return true;
 }
 
 }  // namespace bellwether::run

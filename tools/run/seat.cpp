@@ -4,6 +4,7 @@
 #include <array>
 #include <csignal>
 #include <string_view>
+#include <utility>
 
 namespace bellwether::run {
 
@@ -34,8 +35,14 @@ bool leaves_job_undone(std::string_view reason) {
 
 }  // namespace
 
-Seat::Seat(zmq::context_t& context, const Plan& plan, const protocol::session::Campaign& campaign)
-    : plan_{plan}, is_call_{campaign.once.has_value()}, session_{context, plan.run_dir, campaign} {}
+Seat::Seat(Surroundings& around, const Plan& plan, const protocol::session::Campaign& campaign,
+           client::SessionBundle::OnExtended on_extended)
+    : plan_{plan},
+      is_call_{campaign.once.has_value()},
+      bundle_{around.bundle},
+      session_{around.context, plan.run_dir, campaign} {
+    if (campaign.shards != 0) bundle_.add(session_, std::move(on_extended));
+}
 
 void Seat::give_back() { risks_slot() ? session_.leave_unused() : session_.revoked(); }
 

@@ -1,5 +1,5 @@
 // The place of one attempt in its election: all that it says to the daemon and hears from it. A seat has a session of
-// its own, and no other part of `run` depends on that. It also knows what the call of a scheduled job must say besides.
+// its own; those of shards share a bundle for their deadlines. It also knows what the call of a scheduled job must say.
 #pragma once
 
 #include <sys/types.h>
@@ -8,16 +8,21 @@
 #include <optional>
 #include <string>
 
-#include <zmq.hpp>
-
 #include "client/session.hpp"
+#include "client/session_bundle.hpp"
 #include "tools/run/plan.hpp"
+#include "tools/run/surroundings.hpp"
 
 namespace bellwether::run {
 
 class Seat {
 public:
-    Seat(zmq::context_t& context, const Plan& plan, const protocol::session::Campaign& campaign);
+    // An extension comes either from next(), or through `on_extended` when the bundle is tended.
+    Seat(Surroundings& around, const Plan& plan, const protocol::session::Campaign& campaign,
+         client::SessionBundle::OnExtended on_extended);
+    ~Seat() { bundle_.remove(session_); }
+    Seat(const Seat&) = delete;
+    Seat& operator=(const Seat&) = delete;
 
     // When it is readable, call next() until that returns nothing.
     [[nodiscard]] int fd() const { return session_.fd(); }
@@ -48,6 +53,7 @@ private:
 
     const Plan& plan_;
     const bool is_call_;
+    client::SessionBundle& bundle_;
     client::Session session_;
     bool has_begun_{};
 };

@@ -3,7 +3,9 @@
 #include <poll.h>
 
 #include <algorithm>
+#include <array>
 #include <csignal>
+#include <set>
 #include <utility>
 
 #include "client/clock.hpp"
@@ -39,12 +41,13 @@ Outcome Supervisor::run() {
         unit_.report(static_cast<std::size_t>(std::ranges::count_if(runners_, &Runner::works)));
         std::vector<Runner*> due = wait();
         for (Runner* runner : due) runner->take_reports();
+        around_.bundle.tend();
         const bool had_signals = take_signals();
         if (take_checks() || had_signals) {
             due.clear();
             for (Runner& runner : runners_) due.push_back(&runner);
         }
-        for (Runner* runner : due) runner->go_on();
+        for (Runner* runner : due) go_on(*runner);
         end_together();
         start_one();
         // --wait is about the first shard. The others are the standbys of other hosts.
@@ -61,17 +64,20 @@ bool Supervisor::is_over() const {
     return std::ranges::all_of(runners_, [](const Runner& runner) { return runner.outcome().has_value(); });
 }
 
+void Supervisor::go_on(Runner& runner) {
+    runner.go_on();
+    doorbells_.arm(runner);
+}
+
 std::vector<Runner*> Supervisor::wait() {
-    std::vector<pollfd> items;
-    protocol::Time deadline =
-        std::min({start_at_, check_again_at_, around_.reaper.next_deadline(), unit_.next_deadline()});
-    for (const Runner& runner : runners_) {
-        for (const int fd : runner.descriptors()) items.push_back({fd, POLLIN, 0});
-        deadline = std::min(deadline, runner.next_deadline());
-    }
-    items.push_back({around_.signals.fd(), POLLIN, 0});
-    items.push_back({around_.check ? around_.check->fd() : -1, POLLIN, 0});
-    items.push_back({around_.voice.fd(), POLLOUT, 0});
+    protocol::Time deadline = std::min({start_at_, check_again_at_, around_.reaper.next_deadline(),
+                                        around_.bundle.next_deadline(), unit_.next_deadline()});
+    for (const Runner& runner : runners_) deadline = std::min(deadline, runner.next_deadline());
+    std::array<pollfd, 5> items{{{doorbells_.fd(), POLLIN, 0},
+                                 {around_.bundle.fd(), POLLIN, 0},
+                                 {around_.signals.fd(), POLLIN, 0},
+                                 {around_.check ? around_.check->fd() : -1, POLLIN, 0},
+                                 {around_.voice.fd(), POLLOUT, 0}}};
     const protocol::Time now = client::now();
     const auto span = std::chrono::ceil<std::chrono::milliseconds>(std::clamp(deadline, now, now + 1min) - now);
     (void)::poll(items.data(), items.size(), static_cast<int>(span.count()));
@@ -79,10 +85,10 @@ std::vector<Runner*> Supervisor::wait() {
     around_.voice.flush();
 
     std::vector<Runner*> due;
+    const std::set<Runner*> rung = doorbells_.take();
     const protocol::Time woken = client::now();
-    for (std::size_t i = 0; i < runners_.size(); ++i) {
-        const bool is_readable = items[2 * i].revents != 0 || items[2 * i + 1].revents != 0;
-        if (is_readable || runners_[i].next_deadline() <= woken) due.push_back(&runners_[i]);
+    for (Runner& runner : runners_) {
+        if (rung.contains(&runner) || runner.next_deadline() <= woken) due.push_back(&runner);
     }
     return due;
 }
@@ -96,6 +102,7 @@ void Supervisor::start_one() {
     } else if (std::ranges::count_if(runners_, &Runner::is_being_prepared) < most_being_prepared &&
                pace_.allows_start(now, runnable_threads())) {
         first.prepare();
+        go_on(first);
         start_at_ = now;
     } else {
         start_at_ = now + look_at_load_every;
@@ -128,7 +135,7 @@ void Supervisor::end_together() {
     is_ending_ = true;
     for (Runner& runner : runners_) {
         runner.take_signal(SIGTERM);
-        runner.go_on();
+        go_on(runner);
     }
 }
 

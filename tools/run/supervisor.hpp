@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "tools/run/doorbells.hpp"
 #include "tools/run/pace.hpp"
 #include "tools/run/runner.hpp"
 #include "tools/run/surroundings.hpp"
@@ -31,6 +32,7 @@ private:
     [[nodiscard]] std::vector<Runner*> wait();  // Returns the runners that have something to do.
     [[nodiscard]] bool take_signals();
     [[nodiscard]] bool take_checks();
+    void go_on(Runner& runner);
     void start_check();
     void start_one();
     void end_together();
@@ -41,6 +43,7 @@ private:
     Unit& unit_;
     Surroundings around_;
     std::deque<Runner> runners_;
+    Doorbells doorbells_;
     Pace pace_{own_processors()};
     protocol::Time start_at_ = protocol::never;  // When a runner that waits for its turn may get it.
     protocol::Time check_again_at_ = protocol::never;  // Its process has ended.

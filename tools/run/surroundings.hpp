@@ -5,7 +5,9 @@
 
 #include <zmq.hpp>
 
+#include "client/session_bundle.hpp"
 #include "tools/run/check_process.hpp"
+#include "tools/run/memory_kills.hpp"
 #include "tools/run/reaper.hpp"
 #include "tools/run/signals.hpp"
 #include "tools/run/terminal.hpp"
@@ -19,7 +21,9 @@ struct Surroundings {
     const Signals signals;
     Voice voice;
     Terminal terminal;
+    MemoryKills memory_kills;
     zmq::context_t context;
+    client::SessionBundle bundle;  // Of the seats of shards.
 };
 
 }  // namespace bellwether::run
