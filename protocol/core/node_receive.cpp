@@ -80,7 +80,8 @@ void Node::hear(const Heartbeat& heartbeat) {
         host_.recovery.hear(heartbeat, ack_for(host_.self, heartbeat), host_.last_sent());
     }
     const bool may_change = host_.wanted_voters != host_.listed_voters();
-    const bool is_count_new = same_voters && host_.shard_counts.hear(heartbeat, host_.now, host_.params().lease);
+    // A leader works on while the voters change, so its claim counts whatever list it goes by (20.2).
+    const bool is_count_new = !is_foreign && host_.shard_counts.hear(heartbeat, host_.now, host_.params().lease);
     if (!is_as_before || !same_voters || is_count_new || may_change || (host_.is_voter && !host_.votes())) {
         wake_all();
     }
