@@ -43,7 +43,7 @@ void Progress::stepped(TrueTime now, const Instance& self, const std::vector<Hel
     }
     for (const Held& one : held) {
         // Nodes stand in that of the voters only when there is something to change.
-        if (one.election == voters_election() || one.election == unwatched) continue;
+        if (one.election == voters_election() || is_unwatched(one.election)) continue;
         Watched& watched = elections_[one.election];
         if (has(watched.leaders, self)) continue;
         watched.leaders.push_back(self);
@@ -70,7 +70,7 @@ void Progress::changed(TrueTime now, const ElectionName& name, Watched& watched,
 }
 
 void Progress::knows(TrueTime now, NodeId node, const ElectionName& election, NodeId leader) {
-    if (election == unwatched) return;
+    if (is_unwatched(election)) return;
     Watched& watched = elections_[election];
     watched.known[node] = leader;
     compare(now, election, watched);
@@ -103,7 +103,7 @@ void Progress::compare(TrueTime now, const ElectionName& name, Watched& watched)
 void Progress::is_on_disk(TrueTime now, const Durable& record) {
     floor_ = std::max(floor_, record.floor);
     for (const ElectionRecord& election : record.elections) {
-        if (election.name == voters_election() || election.name == unwatched) continue;
+        if (election.name == voters_election() || is_unwatched(election.name)) continue;
         Watched& watched = elections_[election.name];
         // The floor of all elections holds for each; no node campaigned for it.
         if (election.term <= std::max(watched.term, record.floor)) continue;

@@ -49,13 +49,14 @@ public:
     std::uint64_t most_messages = 0;
     Duration span = std::chrono::seconds{1};
 
-    // An election that needs no leader, as that of a scheduled job.
-    std::optional<ElectionName> unwatched;
+    // Elections that need no leader, as that of a scheduled job, or that another checker watches, as shards.
+    std::function<bool(const ElectionName&)> is_unwatched = [](const ElectionName& /*election*/) { return false; };
 
     // From now on. But for the messages, nothing is asked before.
     void expect(const Expectation& expectation) { expectation_ = expectation; }
     // A node that could not lead, or took the lead a moment ago, does not get it back by itself before that.
     void has_to_wait(TrueTime until) { wait_until_ = std::max(wait_until_, until); }
+    [[nodiscard]] TrueTime waits_until() const { return wait_until_; }
 
     // What nodes do, from the start on: what one leads, whom it takes for the leader, what it has on disk.
     void stepped(TrueTime now, const Instance& self, const std::vector<Held>& held);

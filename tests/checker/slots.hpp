@@ -17,12 +17,11 @@ class Slots {
 public:
     explicit Slots(Invariants::Report report) : report_{std::move(report)} {}
 
-    // A process has started the job, on a node that goes by these voters. S13: no slot starts twice, but for a
-    // repetition. S14: this daemon has reached a majority, which now has a record of each slot that it saw missed.
-    void started(const Instance& daemon, const std::vector<NodeId>& voters, const ElectionName& job,
-                 const jobs::Slot& slot, bool is_repetition);
-    // The daemon has seen a call end that started nothing.
-    void call_ended(const Instance& daemon, const ElectionName& job, const jobs::Slot& slot);
+    // A process has started the job. S13: no slot starts twice, but for a repetition.
+    void started(NodeId node, const ElectionName& job, const jobs::Slot& slot, bool is_repetition);
+    // A node saw a call of this slot start nothing, and has since reached a majority of these voters. S14: unless the
+    // slot has run, a majority has a record of it.
+    void must_be_known(NodeId node, const std::vector<NodeId>& voters, const ElectionName& job, const jobs::Slot& slot);
     void is_on_disk(NodeId node, const jobs::Write& write);
 
     [[nodiscard]] std::size_t runs() const { return started_.size(); }
@@ -35,7 +34,6 @@ private:
 
     Invariants::Report report_;
     std::set<Name> started_;
-    std::map<Instance, std::set<Name>> unstarted_;
     std::map<Name, std::set<NodeId>> recorded_;  // On a disk at any time, as a run or with a cause.
 };
 

@@ -37,6 +37,9 @@ std::optional<Catch> hunt(Bug bug, const sim::Options& options, std::uint64_t fi
 std::optional<sim::Options> hunting_ground(std::string_view name) {
     if (name == "calls") return sim::Options{.mix = *sim::mix_named("restarts"), .has_calls = true};
     if (const auto mix = sim::mix_named(name)) return sim::Options{.mix = *mix};
+    constexpr std::string_view with_shards = "shards-";
+    if (const auto mix = name.starts_with(with_shards) ? sim::mix_named(name.substr(with_shards.size())) : std::nullopt)
+        return sim::Options{.mix = *mix, .has_shards = true};
     if (sim::scenario_named(name) != nullptr) return sim::Options{.scenario = std::string{name}};
     if (const auto story = sim::story_named(name)) return sim::Options{.story = story};
     return std::nullopt;
@@ -53,7 +56,7 @@ std::vector<std::string_view> all_hunting_grounds() {
     for (const sim::NamedMix& mix : sim::all_mixes()) {
         names.push_back(mix.name);
     }
-    names.emplace_back("calls");
+    names.insert(names.end(), {"calls", "shards-restarts", "shards-links", "shards-members"});
     return names;
 }
 

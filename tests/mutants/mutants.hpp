@@ -12,7 +12,7 @@
 
 namespace bellwether::mutants {
 
-// A mix, a named partition or a story.
+// A mix, a named partition or a story. "calls" is the mix `restarts` with jobs, and "shards-MIX" a mix with shards.
 [[nodiscard]] std::optional<sim::Options> hunting_ground(std::string_view name);
 [[nodiscard]] std::vector<std::string_view> all_hunting_grounds();
 

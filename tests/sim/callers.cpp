@@ -107,18 +107,22 @@ void Callers::use_token(Call& call, const session::Granted& granted) {
     call.was_granted = true;
     call.slot.begin = granted.slot.value_or(call.slot.begin);
     world_.tell(call.node, "the job of " + call.slot.text() + " starts");
+    slots_.started(call.node, election(), call.slot, call.again);
     // The majority that has answered this claim need not know yet what happened after the call.
-    for (const Call& other : calls_) {
-        if (other.daemon == call.daemon && other.missed_at < call.called_at) {
-            slots_.call_ended(other.daemon, election(), other.slot);
-        }
-    }
-    slots_.started(call.daemon, daemon_of(call)->voters, election(), call.slot, call.again);
+    reached_majority(*daemon_of(call), call.called_at);
     if (fate == 2) return end(call, SessionGone{});
     if (fate == 3) return end(call, SessionResign{});
     say(call, SessionAlive{.has_started = true});
     after(call.is_plain ? 10ms : dice_.between(1ms, 1500ms),
           [this, &call, fate] { end(call, SessionResign{.exit_status = fate == 4 ? 1 : 0}); });
+}
+
+void Callers::reached_majority(const Daemon& daemon, TrueTime then) {
+    for (const Call& call : calls_) {
+        if (call.daemon == daemon.instance() && call.missed_at < then) {
+            slots_.must_be_known(call.node, daemon.voters, election(), call.slot);
+        }
+    }
 }
 
 void Callers::told(Daemon& daemon, const TellSession& tell) {

@@ -21,6 +21,8 @@ public:
     void happens(std::uint32_t number);  // Of an errand.
     void told(Daemon& daemon, const protocol::TellSession& tell);
     void told(const protocol::SessionOver& over);
+    // The daemon has had the time to tell a majority of each call that ended before then.
+    void reached_majority(const Daemon& daemon, protocol::TrueTime then);
 
 private:
     static constexpr std::uint64_t first_session = std::uint64_t{1} << 32U;

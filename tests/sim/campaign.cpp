@@ -20,6 +20,8 @@ void add(Totals& totals, const Options& options, const Outcome& outcome) {
     totals.faults += outcome.faults;
     totals.leaderships += outcome.leaderships;
     totals.slots_run += outcome.slots_run;
+    totals.changes_of_count += outcome.changes_of_count;
+    totals.shares_judged += outcome.has_judged_shares ? 1U : 0U;
     totals.busiest_second = std::max(totals.busiest_second, outcome.busiest_second);
     totals.refused_writes += outcome.refused_writes;
     totals.leader_changes += outcome.leader_changes;

@@ -30,6 +30,8 @@ struct Totals {
     std::uint64_t faults = 0;
     std::uint64_t leaderships = 0;
     std::uint64_t slots_run = 0;
+    std::uint64_t changes_of_count = 0;
+    std::uint64_t shares_judged = 0;  // Runs.
     std::uint64_t busiest_second = 0;  // Messages of one node in it.
     std::uint64_t refused_writes = 0;
     std::uint64_t leader_changes = 0;  // Since the faults stopped, like the next two.

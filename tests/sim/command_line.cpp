@@ -125,6 +125,9 @@ void add_options(CLI::App& app, Call& call, Words& words) {
                        ->type_name("N")
                        ->check(CLI::Range(1, 9));
     app.add_flag("--calls", call.options.has_calls, "Every host calls a scheduled job, again and again");
+    app.add_flag("--shards", call.options.has_shards, "Every host runs a set of shards, whose count changes");
+    app.add_flag("--no-rest", call.options.lets_none_rest, "No election sleeps; the run must have the same hash");
+    app.add_flag("--ask-early", call.options.asks_early, "Check that no node acts before the deadline that it gave");
     auto* only =
         app.add_option("--only-faults", words.only, "Inflict only these of the plan: 3,7,9 or none")->type_name("LIST");
     auto* trace = app.add_flag("--trace", call.trace, "Tell the story of the run in decisions");
@@ -212,12 +215,17 @@ Wait percentile(const std::vector<Wait>& sorted, double part) {
 }
 
 std::string summary(const Totals& totals) {
-    const std::string slots = totals.slots_run == 0 ? "" : ", " + std::to_string(totals.slots_run) + " slots run";
+    const auto if_any = [](std::uint64_t number, const char* what) {
+        return number == 0 ? "" : ", " + std::to_string(number) + what;
+    };
+    const std::string work = if_any(totals.slots_run, " slots run") +
+                             if_any(totals.changes_of_count, " changes of the count of shards") +
+                             if_any(totals.shares_judged, " runs with their shares judged");
     const auto& waits = totals.waits;
     return std::to_string(totals.seeds) + " seeds, " + shown(totals.simulated_s, 0) + " s simulated in " +
            shown(totals.wall_s, 1) + " s (" + shown(totals.simulated_s / std::max(totals.cpu_s, 1e-9), 0) +
            " times real time a core), " + std::to_string(totals.steps) + " steps, " + std::to_string(totals.faults) +
-           " faults, " + std::to_string(totals.leaderships) + " leaderships" + slots + "; then a leader within " +
+           " faults, " + std::to_string(totals.leaderships) + " leaderships" + work + "; then a leader within " +
            shown(percentile(waits, 0.5).leases, 2) + " D (half), " + shown(percentile(waits, 0.99).leases, 2) +
            " D (99 %), " + shown(percentile(waits, 1).leases, 2) + " D (all; the longest: seed " +
            std::to_string(percentile(waits, 1).seed) + "), " + std::to_string(totals.leader_changes) + " changes, " +

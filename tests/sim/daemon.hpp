@@ -2,6 +2,7 @@
 // process stood still. The world steps it and performs its actions.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -70,6 +71,7 @@ struct Daemon {
         return {clock.at(now), protocol::jobs::TimeOfDay{std::chrono::floor<protocol::jobs::Seconds>(since_1970)}};
     }
     [[nodiscard]] bool may_run() const { return downs == 0; }
+    [[nodiscard]] bool is_listed() const { return is_voter && std::ranges::count(voters, id()) > 0; }
 
     protocol::Setup setup;
     tests::NodeClock clock;
@@ -89,6 +91,8 @@ struct Daemon {
         TrueTime until{};
     };
     std::vector<PastList> past_lists;  // By which a lease of this life may still last.
+    bool is_old = false;  // The present life is of 0.2.0.
+    unsigned old_versions = 0;  // Faults that make the next one so.
     bool booting = false;
     bool begins_anew = false;  // It is dying, and its next life begins at once.
     bool dying = false;  // In the middle of a step: the rest of its actions is not performed.

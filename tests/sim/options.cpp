@@ -60,6 +60,8 @@ std::string arguments(const Options& options) {
         text += " --duration " + std::to_string(options.duration / 1ms) + "ms";
     }
     if (options.has_calls) text += " --calls";
+    if (options.has_shards) text += " --shards";
+    if (options.asks_early) text += " --ask-early";
     if (options.nodes != 0) {
         text += " --nodes " + std::to_string(options.nodes);
     }

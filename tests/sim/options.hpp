@@ -65,6 +65,7 @@ struct Options {
     // Only these of the plan's faults are inflicted; nothing: all.
     std::optional<std::vector<std::size_t>> only_faults{};
     bool has_calls = false;  // Every host calls a scheduled job, again and again.
+    bool has_shards = false;  // Every host runs a set of shards: plan_shards.hpp.
     bool asks_early = false;  // Before each event a node is asked whether it has anything to do before its deadline.
     bool lets_none_rest = false;  // Each step looks at every election, as if a word or a deadline was for all.
 

@@ -21,13 +21,15 @@ struct Violation {
 
 struct Outcome {
     std::optional<Violation> violation;  // The first: the run ends there.
-    std::uint64_t hash = 0;              // Of everything that was said and decided.
+    std::uint64_t hash = 0;              // Of every step and every action: digest.hpp.
     Duration simulated{};
     std::uint64_t steps = 0;
     std::uint64_t frames = 0;
     std::size_t faults = 0;  // Of the plan.
     std::uint64_t leaderships = 0;
     std::uint64_t slots_run = 0;
+    std::uint64_t changes_of_count = 0;  // Under which the set of shards was worked.
+    bool has_judged_shares = false;      // The set came to rest where even shares are promised.
     std::uint64_t busiest_second = 0;  // Messages of one node in it.
     std::uint64_t refused_writes = 0;  // Of processes that acted for a leader of the past.
     // Since the faults stopped:

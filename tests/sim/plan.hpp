@@ -55,6 +55,11 @@ enum class FaultKind : std::uint8_t {
     new_voters,   // The file of a names the voters in `mask` from now on, and a reloads it, or starts as one.
     shut_down,    // And starts again at the end.
     replay,       // a hears `rate` frames again that it or others once heard.
+    // The line of a stops, and at the end one with `rate` shards starts; 0: for the whole. `power`: it is killed.
+    // `holds`: the new line starts first, and the old one stops at the end.
+    shards,
+    fail_shard,   // On a, the work of the shard `rate` fails soon after each start.
+    old_version,  // The lives of a that begin meanwhile are of 0.2.0: old_version.hpp.
 };
 
 struct Fault {
@@ -74,6 +79,7 @@ struct Fault {
     bool votes = true;
 
     [[nodiscard]] TrueTime end() const { return at + lasts; }
+    [[nodiscard]] bool is_about_shards() const { return kind >= FaultKind::shards; }
 };
 
 // "7: 1.204s for 500ms cut 1 -> 3"
@@ -100,6 +106,8 @@ struct ProcessPlan {
     Duration starts_after{};
     std::optional<Duration> lives{};  // Then it ends and does not come back; nothing: it goes by its dice.
     bool dies = false;                // At that end; else it resigns.
+    Duration fate_within = 4s;        // So often its dice are thrown; 0: nothing happens to it by itself.
+    std::optional<std::uint16_t> shards{};  // It works for the set, under this count.
 };
 
 // A call of the scheduled job that a story names.
@@ -126,6 +134,7 @@ struct Plan {
     std::vector<NodePlan> nodes;
     std::vector<ProcessPlan> processes;
     std::vector<CallPlan> calls;
+    Duration fate_of_lines_within{};  // Of each process of the set of shards.
     Wires wires;
     bool first_boot = false;
     protocol::Term led_before{};  // "default", by voters who are gone.
@@ -150,7 +159,10 @@ struct Plan {
     [[nodiscard]] Duration least_timeout() const { return 4 * (wires.delay + wires.jitter) + 10ms; }
 
     [[nodiscard]] bool has_calls() const { return options.has_calls || !calls.empty(); }
+    [[nodiscard]] std::size_t elections_of_set() const;  // 0: no host runs it.
     [[nodiscard]] std::vector<NodeId> voters() const { return nodes.front().setup.voters(); }
+
+    void sort_faults();  // And numbers them.
 };
 
 // A plan that somebody wrote, and where.

@@ -1,6 +1,7 @@
 // How large a mesh is, its numbers, its wires.
 #include <algorithm>
 
+#include "tests/sim/plan_shards.hpp"
 #include "tests/sim/planner.hpp"
 #include "tests/sim/scenarios.hpp"
 #include "tests/sim/story_files.hpp"
@@ -23,8 +24,22 @@ Plan plan_for(const Options& options) {
 
 }  // namespace
 
+std::size_t Plan::elections_of_set() const {
+    std::size_t most = 0;
+    for (const Fault& fault : faults) {
+        if (fault.kind == FaultKind::shards) most = std::max(most, 1 + static_cast<std::size_t>(fault.rate));
+    }
+    return most;
+}
+
+void Plan::sort_faults() {
+    std::stable_sort(faults.begin(), faults.end(), [](const Fault& a, const Fault& b) { return a.at < b.at; });
+    for (std::size_t i = 0; i < faults.size(); ++i) faults[i].index = i;
+}
+
 Plan make_plan(const Options& options) {
     Plan plan = plan_for(options);
+    if (options.has_shards) add_shards(plan);
     for (NodePlan& node : plan.nodes) node.setup.dynamic.candidate = Candidacy::session;  // As in every real node.
     return plan;
 }
@@ -55,11 +70,7 @@ Planner::Planner(const Options& options)
 }
 
 Plan Planner::made() && {
-    std::stable_sort(plan_.faults.begin(), plan_.faults.end(),
-                     [](const Fault& a, const Fault& b) { return a.at < b.at; });
-    for (std::size_t i = 0; i < plan_.faults.size(); ++i) {
-        plan_.faults[i].index = i;
-    }
+    plan_.sort_faults();
     return std::move(plan_);
 }
 

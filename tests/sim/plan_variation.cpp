@@ -25,9 +25,7 @@ public:
         for (NodePlan& node : plan_.nodes) vary(node);
         for (const Fault& fault : std::exchange(plan_.faults, {})) add(fault);
         if (dice_.once_in(3)) add_another();
-        std::stable_sort(plan_.faults.begin(), plan_.faults.end(),
-                         [](const Fault& a, const Fault& b) { return a.at < b.at; });
-        for (std::size_t i = 0; i < plan_.faults.size(); ++i) plan_.faults[i].index = i;
+        plan_.sort_faults();
     }
 
 private:

@@ -28,6 +28,12 @@ std::string listed(std::uint32_t mask) {
     return nodes;
 }
 
+std::string new_line(const Fault& fault) {
+    const std::string count = fault.rate == 0 ? "no" : std::to_string(fault.rate);
+    return "a line with " + count + " shards on " + of(fault.a) + (fault.holds ? ", beside the old one" : "") +
+           (fault.power ? ", the old one is killed" : "");
+}
+
 std::string deed(const Fault& fault) {
     switch (fault.kind) {
         case FaultKind::kill: return (fault.power ? "power loss of " : "kill ") + of(fault.a);
@@ -70,6 +76,9 @@ std::string deed(const Fault& fault) {
         case FaultKind::reprioritise: return "priority " + std::to_string(fault.rate) + " for " + of(fault.a);
         case FaultKind::shut_down: return "shut down " + of(fault.a);
         case FaultKind::replay: return "replay " + std::to_string(fault.rate) + " frames at " + of(fault.a);
+        case FaultKind::shards: return new_line(fault);
+        case FaultKind::fail_shard: return "shard " + std::to_string(fault.rate) + " fails on " + of(fault.a);
+        case FaultKind::old_version: return of(fault.a) + " starts as 0.2.0";
     }
     return "";
 }

@@ -13,13 +13,15 @@ std::string words(SessionId session) { return "session " + std::to_string(sessio
 
 }  // namespace
 
-Processes::Processes(const Plan& plan, World world) : world_{std::move(world)} {
-    for (const ProcessPlan& one : plan.processes) {
-        const auto number = static_cast<std::uint64_t>(processes_.size());
-        Process& process = processes_.emplace_back(
-            Process{.index = processes_.size(), .plan = one, .dice = Random::stream(plan.options.seed, 1000 + number)});
-        this->plan(process, one.starts_after, Kind::campaign);
-    }
+Processes::Processes(const Plan& plan, World world)
+    : world_{std::move(world)}, seed_{plan.options.seed}, fate_of_lines_within_{plan.fate_of_lines_within} {
+    for (const ProcessPlan& one : plan.processes) add(one);
+}
+
+void Processes::add(const ProcessPlan& one) {
+    const std::size_t index = processes_.size();
+    processes_.push_back({.index = index, .plan = one, .dice = Random::stream(seed_, 1000 + index)});
+    plan(processes_.back(), one.starts_after, Kind::campaign);
 }
 
 Daemon& Processes::daemon_of(const Process& process) const { return world_.daemons[process.plan.node.value - 1U]; }
@@ -40,6 +42,15 @@ void Processes::plan(Process& process, Duration after, Kind kind) {
     plan(world_.now + after, Errand{.process = process.index, .generation = process.generation, .kind = kind});
 }
 
+void Processes::plan_fate(Process& process) {
+    if (process.goes_by_dice()) plan(process, process.dice.between(20ms, process.plan.fate_within), Kind::fate);
+}
+
+// A line has many processes, so they speak less often where their daemon allows it.
+void Processes::plan_sign_of_life(Process& process) {
+    plan(process, process.plan.shards ? daemon_of(process).setup.session_timeout / 4 : 300ms, Kind::alive);
+}
+
 void Processes::happens(std::uint32_t number) {
     const Errand errand = errands_[number];
     Process& process = processes_[errand.process];
@@ -56,6 +67,7 @@ void Processes::happens(std::uint32_t number) {
     switch (errand.kind) {
         case Kind::campaign: return campaign(process);
         case Kind::fate: return fate(process);
+        case Kind::fail: return fail(process);
         case Kind::stop: return answer(process, errand.token);
         case Kind::child_dies: return child_dies(process);
         case Kind::watch_child: process.daemon_ran_all_along = !daemon_of(process).stands_still(); return;
@@ -63,8 +75,8 @@ void Processes::happens(std::uint32_t number) {
         case Kind::say: return;
         case Kind::alive:
             if (process.is_over || !process.is_alive) return;
-            if (!process.hangs) say(process, SessionAlive{});
-            return plan(process, 300ms, Kind::alive);
+            if (!process.hangs) say(process, sign_of_life(process));
+            return plan_sign_of_life(process);
         case Kind::wake:
             process.hangs = false;
             if (process.is_over) return restart(process);
@@ -75,7 +87,7 @@ void Processes::happens(std::uint32_t number) {
 
 void Processes::say(Process& process, decltype(SessionEvent::news) news) {
     if (process.is_over) return;
-    const Duration takes = process.plan.lives         ? Duration{50us}
+    const Duration takes = !process.goes_by_dice()    ? Duration{50us}
                            : process.dice.once_in(20) ? process.dice.between(1ms, 60ms)
                                                       : process.dice.between(Duration{20us}, Duration{900us});
     plan(world_.now + takes, Errand{.process = process.index,
@@ -89,21 +101,27 @@ void Processes::say(Process& process, decltype(SessionEvent::news) news) {
 void Processes::campaign(Process& process) {
     Daemon& daemon = daemon_of(process);
     const bool works_on = process.child_lives && !process.is_over;
-    if (!daemon.machine || daemon.stands_still() || works_on) return plan(process, 200ms, Kind::campaign);
+    if (process.is_retired) return;
+    if (!daemon.machine || daemon.stands_still() || works_on || process.refused_by == daemon.life) {
+        return plan(process, 200ms, Kind::campaign);
+    }
     ++process.generation;
     process.session = {++last_session_};
     by_session_[process.session] = process.index;
     process.life = daemon.life;
     draw_life(process);
     SessionJoin join{.election = process.plan.election, .metadata = {}, .priority = {}, .forks = process.forks};
-    if (!process.plan.lives && process.dice.once_in(5))
+    if (process.plan.shards) {
+        add_words_of_line(process, join);
+    } else if (process.goes_by_dice() && process.dice.once_in(5)) {
         join.priority = Priority{static_cast<std::uint16_t>(process.dice.between(1, 30))};
+    }
     if (process.dice.once_in(5)) join.metadata = {0x81, 0xa1, 's', static_cast<std::uint8_t>(last_session_ % 128)};
     world_.tell(daemon.id(), words(process.session) + " campaigns");
     world_.deliver(daemon, SessionEvent{process.session, std::move(join)});
-    plan(process, 300ms, Kind::alive);
+    plan_sign_of_life(process);
     if (process.plan.lives) return plan(process, *process.plan.lives, Kind::fate);
-    if (!is_calm_) plan(process, process.dice.between(20ms, 4s), Kind::fate);
+    if (!is_calm_) plan_fate(process);
 }
 
 void Processes::draw_life(Process& process) const {
@@ -116,7 +134,7 @@ void Processes::draw_life(Process& process) const {
     process.token = {};
     process.asked_to_stop = {};
     process.stops_after = process.dice.between(Duration{}, 5ms);
-    if (process.plan.lives) {
+    if (!process.goes_by_dice()) {
         process.child_lives = process.forks = false;
         process.stops_after = 1ms;
         return;
@@ -151,14 +169,14 @@ void Processes::fate(Process& process) {
             break;
         default: break;
     }
-    plan(process, process.dice.between(20ms, 4s), Kind::fate);
+    plan_fate(process);
 }
 
-void Processes::resign(Process& process) {
+void Processes::resign(Process& process, std::optional<std::uint8_t> exit_status) {
     world_.tell(process.plan.node, words(process.session) + " resigns");
     stops_acting(process);
     process.has_left = true;
-    say(process, SessionResign{});
+    say(process, SessionResign{.exit_status = exit_status});
     restart(process);
 }
 
@@ -174,8 +192,8 @@ void Processes::die(Process& process) {
 
 // The same program again, some time later, as another session.
 void Processes::restart(Process& process) {
-    if (process.plan.lives) return;
-    const Duration after = is_calm_ ? Duration{50ms} : process.dice.between(20ms, 2s);
+    if (process.plan.lives || process.is_retired) return;
+    const Duration after = is_calm_ ? Duration{50ms} : process.dice.between(20ms, process.plan.shards ? 300ms : 2000ms);
     if (!process.child_lives) {
         ++process.generation;
     }
@@ -191,6 +209,7 @@ void Processes::stops_acting(Process& process) {
     Daemon& daemon = daemon_of(process);
     if (daemon.machine && daemon.life == process.life) {
         world_.invariants.session_stopped(daemon.instance(), process.plan.election, process.session, daemon.clock);
+        world_.sets.stopped(process.session);
     }
 }
 
@@ -217,6 +236,13 @@ void Processes::believe(Process& process, const session::Granted& told, bool is_
         return stops_acting(process);
     process.token = told.token;
     process.valid_until = told.valid_until;
+    if (process.plan.shards && is_grant) {
+        const Sets::Piece piece{daemon.instance(), process.plan.election, *process.plan.shards, &daemon.clock};
+        world_.sets.granted(world_.now, process.session, piece, told);
+        fail_soon_if_poisoned(process);
+    } else if (process.plan.shards) {
+        world_.sets.extended(world_.now, process.session, told.valid_until);
+    }
     if (!process.child_lives) return;
     Errand watch{.process = process.index,
                  .generation = process.generation,
@@ -264,14 +290,21 @@ void Processes::told(Daemon& daemon, const TellSession& tell) {
         believe(*process, {extended->token, extended->valid_until, extended->clock}, false);
         if (process->has_ended) world_.violate("S10", words(tell.session) + " has ended, and is extended");
     } else if (const auto* revoke = std::get_if<session::Revoke>(&tell.message)) {
+        world_.sets.revoked(tell.session);
         if (!process->stops_after) return;
         plan(world_.now + *process->stops_after, Errand{.process = by_session_.at(tell.session),
                                                         .generation = process->generation,
                                                         .kind = Kind::stop,
                                                         .token = revoke->token});
+    } else if (const auto* joined = std::get_if<session::Joined>(&tell.message)) {
+        if (joined->shards == process->plan.shards.value_or(0)) return;
+        world_.tell(daemon.id(), words(tell.session) + " finds its daemon too old for shards");
+        process->refused_by = daemon.life;
+        resign(*process);
     } else if (std::holds_alternative<session::Refused>(tell.message)) {
         world_.tell(daemon.id(), words(tell.session) + " is refused");
         process->has_ended = true;
+        if (process->plan.shards && !daemon.is_voter) process->refused_by = daemon.life;
     }
 }
 

@@ -8,11 +8,15 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "protocol/action.hpp"
 #include "tests/checker/invariants.hpp"
+#include "tests/checker/sets.hpp"
 #include "tests/sim/calendar.hpp"
 #include "tests/sim/daemon.hpp"
 #include "tests/sim/plan.hpp"
@@ -26,6 +30,7 @@ public:
     struct World {
         Calendar& calendar;
         protocol::Invariants& invariants;
+        protocol::Sets& sets;
         std::deque<Daemon>& daemons;
         const TrueTime& now;
         std::function<void(Daemon&, const protocol::Event&)> deliver;
@@ -44,6 +49,14 @@ public:
     void calm();
 
     [[nodiscard]] std::uint64_t sessions() const { return last_session_; }
+
+    // processes_lines.cpp: the set of shards.
+    [[nodiscard]] static bool is_of_set(const protocol::ElectionName& election);
+    void start_line(NodeId node, std::uint16_t count);
+    void stop_lines(NodeId node, std::size_t kept, bool kills);  // All but the newest ones.
+    void poison(NodeId node, std::uint16_t shard, bool begins);
+    // Of its newest line. Nothing if it has none, or one that its daemon is too old for.
+    [[nodiscard]] std::optional<std::uint16_t> count_on(NodeId node) const;
 
 private:
     struct Process {
@@ -65,8 +78,13 @@ private:
         protocol::Time valid_until{};
         std::optional<Duration> stops_after{};  // Nothing: never.
         protocol::Token asked_to_stop{};
+        bool is_retired = false;  // Its line has stopped.
+        bool stands_back = false;
+        std::optional<std::uint32_t> refused_by{};  // This life of its daemon is too old, or an observer.
+
+        [[nodiscard]] bool goes_by_dice() const { return !plan.lives && plan.fate_within > Duration{}; }
     };
-    enum class Kind : std::uint8_t { campaign, alive, fate, wake, stop, child_dies, say, watch_child, see_child };
+    enum class Kind : std::uint8_t { campaign, alive, fate, fail, wake, stop, child_dies, say, watch_child, see_child };
     struct Errand {
         std::size_t process{};
         std::uint32_t generation{};
@@ -78,13 +96,16 @@ private:
 
     [[nodiscard]] Daemon& daemon_of(const Process& process) const;
     [[nodiscard]] Process* find(protocol::SessionId session);
+    void add(const ProcessPlan& one);
+    void plan_fate(Process& process);
+    void plan_sign_of_life(Process& process);
     void plan(TrueTime when, Errand errand);
     void plan(Process& process, Duration after, Kind kind);
     void say(Process& process, decltype(protocol::SessionEvent::news) news);
     void campaign(Process& process);
     void draw_life(Process& process) const;
     void fate(Process& process);
-    void resign(Process& process);
+    void resign(Process& process, std::optional<std::uint8_t> exit_status = {});
     void die(Process& process);
     void answer(Process& process, protocol::Token token);
     void stops_acting(Process& process);
@@ -94,7 +115,18 @@ private:
     void see_child(Process& process, const Errand& errand);
     void restart(Process& process);
 
+    [[nodiscard]] static const protocol::ElectionName& set();
+    [[nodiscard]] bool is_poisoned(const Process& process) const;
+    void fail_soon_if_poisoned(Process& process);
+    void fail(Process& process);
+    void add_words_of_line(const Process& process, protocol::SessionJoin& join) const;
+    [[nodiscard]] protocol::SessionAlive sign_of_life(Process& process) const;
+
     World world_;
+    std::uint64_t seed_;
+    Duration fate_of_lines_within_;
+    std::map<NodeId, std::deque<std::vector<std::size_t>>> lines_;  // Oldest first, each with its processes.
+    std::multiset<std::pair<NodeId, protocol::ElectionName>> poisoned_;
     std::deque<Process> processes_;
     std::deque<Errand> errands_;  // All that ever were.
     std::map<protocol::SessionId, std::size_t> by_session_;

@@ -49,18 +49,24 @@ std::string identifier(std::string_view name) {
 
 class EveryStepOf : public ::testing::TestWithParam<std::tuple<NamedMix, unsigned>> {};
 
+// The first piece has jobs, and the last fifth of each has shards.
 TEST_P(EveryStepOf, KeepsTheInvariants) {
     const auto& [mix, piece] = GetParam();
     Options options;
     options.mix = mix.mix;
     options.has_calls = piece == 0;
-    const std::uint64_t seeds = share_of(mix, seeds_a_piece);
-    const std::uint64_t first = 1 + piece * seeds;
-    const Totals totals = campaign(options, first, first + seeds - 1, 1);
-    EXPECT_EQ(totals.seeds, seeds);
-    EXPECT_TRUE(totals.failures.empty()) << told(totals);
-    EXPECT_GT(totals.faults, totals.seeds) << "nothing was done to it";
-    EXPECT_GE(totals.leaderships, totals.seeds / 2) << "nobody led";
+    const std::uint64_t seeds = std::max<std::uint64_t>(2, share_of(mix, seeds_a_piece));
+    const std::uint64_t with_shards = std::max<std::uint64_t>(1, seeds / 5);
+    std::uint64_t first = 1 + piece * seeds;
+    for (const std::uint64_t part : {seeds - with_shards, with_shards}) {
+        const Totals totals = campaign(options, first, first + part - 1, 1);
+        EXPECT_EQ(totals.seeds, part);
+        EXPECT_TRUE(totals.failures.empty()) << told(totals);
+        EXPECT_GT(totals.faults, totals.seeds) << "nothing was done to it";
+        EXPECT_GE(totals.leaderships, totals.seeds / 2) << "no node led";
+        first += part;
+        options.has_shards = true;
+    }
 }
 
 INSTANTIATE_TEST_SUITE_P(Mixes, EveryStepOf,
@@ -103,21 +109,32 @@ TEST(ASeed, IsOneRunBitForBit) {
 }
 
 // A node looks only at elections that have something to do. The naive one, which looks at all of them in each step,
-// says and decides the same at the same moments.
+// does the same at the same moments: each frame, write, announcement and decision, and each word to a session.
 TEST(ASeed, GoesTheSameWayWithoutRest) {
     for (const NamedMix& mix : all_mixes()) {
-        const Options options{.mix = mix.mix, .duration = 10s};
-        const Options naive{.mix = mix.mix, .duration = 10s, .lets_none_rest = true};
-        const std::uint64_t last = 100 + share_of(mix, seeds_a_piece / 8);
-        EXPECT_EQ(campaign(options, 101, last, 1).hash, campaign(naive, 101, last, 1).hash) << mix.name;
+        for (std::uint64_t seed = 101; seed <= 100 + share_of(mix, seeds_a_piece / 8); ++seed) {
+            const Options options{.seed = seed, .mix = mix.mix, .duration = 10s, .has_shards = seed % 3 == 2};
+            Options naive = options;
+            naive.lets_none_rest = true;
+            EXPECT_EQ(run(options).hash, run(naive).hash) << "simulate " << arguments(options) << " --no-rest";
+        }
     }
+}
+
+TEST(ASetOfShards, ChangesItsCountAndComesToRest) {
+    const Totals totals = campaign({.mix = Mix::drift, .nodes = 3, .has_shards = true}, 1, 12, 1);
+    EXPECT_TRUE(totals.failures.empty()) << told(totals);
+    EXPECT_GT(totals.changes_of_count, 0U);
+    EXPECT_GT(totals.shares_judged, 0U);
 }
 
 TEST(ANode, HasNothingToDoBeforeTheDeadlineThatItGave) {
     for (const NamedMix& mix : all_mixes()) {
-        const Totals totals =
-            campaign({.mix = mix.mix, .asks_early = true}, 201, 200 + share_of(mix, seeds_a_piece / 8), 1);
-        EXPECT_TRUE(totals.failures.empty()) << mix.name << ": " << told(totals);
+        for (std::uint64_t seed = 201; seed <= 200 + share_of(mix, seeds_a_piece / 8); ++seed) {
+            const Totals totals =
+                campaign({.mix = mix.mix, .has_shards = seed % 5 == 1, .asks_early = true}, seed, seed, 1);
+            EXPECT_TRUE(totals.failures.empty()) << told(totals);
+        }
     }
 }
 

@@ -319,11 +319,8 @@ Plan StoryReader::made(const StoryLine& last) && {
         for (const ElectionName& name : names_) node.setup.elections.emplace_back(name, election_);
         if (std::abs(node.clock_ppm) > allowed_ppm) plan_.clocks_in_bounds = false;
     }
-    std::stable_sort(plan_.faults.begin(), plan_.faults.end(),
-                     [](const Fault& a, const Fault& b) { return a.at < b.at; });
-    for (std::size_t i = 0; i < plan_.faults.size(); ++i) {
-        Fault& fault = plan_.faults[i];
-        fault.index = i;
+    plan_.sort_faults();
+    for (const Fault& fault : plan_.faults) {
         const bool is_too_fast = fault.kind == FaultKind::clock_rate && std::abs(fault.rate) > allowed_ppm;
         if (is_too_fast || fault.kind == FaultKind::clock_jump || fault.kind == FaultKind::clock_stop) {
             plan_.clocks_in_bounds = false;

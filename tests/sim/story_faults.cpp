@@ -5,6 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "protocol/shards.hpp"
+
 namespace bellwether::sim {
 
 namespace {
@@ -54,6 +56,9 @@ constexpr Word fault_words[] = {
     {"voters", FaultKind::new_voters, Whom::one_and_several, "", ""},
     {"shut_down", FaultKind::shut_down, Whom::one, "", ""},
     {"replay", FaultKind::replay, Whom::one, "rate", ""},
+    {"shards", FaultKind::shards, Whom::one, "count", "power holds"},
+    {"fail_shard", FaultKind::fail_shard, Whom::one, "shard", ""},
+    {"old_version", FaultKind::old_version, Whom::one, "", ""},
 };
 
 const Word& fault_word(StoryLine& line) {
@@ -94,6 +99,8 @@ void read_option(StoryLine& line, const std::string& option, Fault& fault) {
         fault.period = line.span("period");
     } else if (option == "rate") {
         fault.rate = line.number("rate", -1'000'000, 1'000'000);
+    } else if (option == "count" || option == "shard") {
+        fault.rate = line.number(option, 0, protocol::max_shards - (option == "shard" ? 1 : 0));
     } else if (option == "power") {
         fault.power = true;
     } else if (option == "holds") {

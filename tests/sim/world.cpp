@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "tests/explore/inspector.hpp"
+#include "tests/sim/old_version.hpp"
 
 namespace bellwether::sim {
 
@@ -25,10 +26,13 @@ World::World(const Plan& plan, Teller teller)
       invariants_{plan.voters(), [this](std::string_view number, const std::string& what) { violate(number, what); }},
       progress_{[this](std::string_view number, const std::string& what) { violate(number, what); }},
       dice_{Random::stream(plan.options.seed, 1)},
+      sets_{[this](std::string_view number, const std::string& what) { violate(number, what); }},
       processes_{plan, for_processes()},
       slots_{[this](std::string_view number, const std::string& what) { violate(number, what); }},
       callers_{plan, for_processes(), slots_} {
-    progress_.unwatched = Callers::election();
+    progress_.is_unwatched = [](const ElectionName& election) {
+        return election == Callers::election() || Processes::is_of_set(election);
+    };
     stands_behind_ = [this](NodeId voter, const ElectionName& election, const Instance& leader) {
         const Daemon& at = daemon(voter);
         return !at.machine ||
@@ -41,7 +45,7 @@ World::World(const Plan& plan, Teller teller)
         for (const auto& past : at.past_lists) lists.push_back(past.voters);
         return lists;
     };
-    invariants_.clocks_are_in_bounds = plan.clocks_in_bounds;
+    invariants_.clocks_are_in_bounds = sets_.clocks_are_in_bounds = plan.clocks_in_bounds;
     if (plan.led_before != Term{}) invariants_.was_led({}, plan.led_before);
     for (const NodePlan& node : plan.nodes) {
         Daemon& daemon = daemons_.emplace_back(node, now_, plan.options.seed);
@@ -73,6 +77,7 @@ World::World(const Plan& plan, Teller teller)
 Processes::World World::for_processes() {
     return {.calendar = calendar_,
             .invariants = invariants_,
+            .sets = sets_,
             .daemons = daemons_,
             .now = now_,
             .deliver = [this](Daemon& daemon, const Event& event) { take_in(daemon, event); },
@@ -98,8 +103,9 @@ void World::limit_messages() {
     progress_.span = std::max<Duration>(1s, 10 * heartbeat);
     const auto rounds = static_cast<std::uint64_t>(progress_.span / heartbeat) + 1;
     const std::uint64_t clocks = plan_.clocks_in_bounds ? 1 : 2;
-    progress_.most_messages = (3 + plan_.nodes.front().setup.elections.size() + (plan_.has_calls() ? 1 : 0)) *
-                              plan_.nodes.size() * rounds * clocks;
+    const std::size_t elections =
+        plan_.nodes.front().setup.elections.size() + (plan_.has_calls() ? 1 : 0) + plan_.elections_of_set();
+    progress_.most_messages = (3 + elections) * plan_.nodes.size() * rounds * clocks;
 }
 
 // --- The loop ---
@@ -131,13 +137,17 @@ Outcome World::run() {
     }
     if (!outcome_.violation) {
         now_ = plan_.end;
-        progress_.look(now_);
+        look();
         look_at_voters();
+        look_at_missed_slots();
     }
+    outcome_.hash = digest_.value();
     outcome_.simulated = now_.time_since_epoch();
     outcome_.frames = network_.sent();
     outcome_.leaderships = invariants_.leaderships().size() - (plan_.led_before != Term{} ? 1 : 0);
     outcome_.slots_run = slots_.runs();
+    outcome_.changes_of_count = sets_.changes_of_count();
+    outcome_.has_judged_shares = sets_.has_judged_shares();
     outcome_.busiest_second = progress_.busiest_span();
     outcome_.leader_changes = progress_.leader_changes();
     outcome_.terms_grown = progress_.terms_grown();
@@ -182,7 +192,7 @@ void World::handle(const Entry& entry) {
             if (entry.life == daemon(entry.at).life) recorded(daemon(entry.at));
             return;
         case Entry::What::quiet: return begin_quiet();
-        case Entry::What::look: progress_.look(now_); return calendar_.plan(now_ + 50ms, {.what = Entry::What::look});
+        case Entry::What::look: look(); return calendar_.plan(now_ + 50ms, {.what = Entry::What::look});
     }
 }
 
@@ -233,9 +243,9 @@ void World::hear(Daemon& daemon, NodeId from, FrameId frame, bool is_heartbeat) 
         return violate("codec",
                        "a frame of " + std::to_string(from.value) + " is refused: " + std::string{to_string(error)});
     }
-    if (keeps_backups_ && is_heartbeat) {
-        Term& ceiling = daemon.ceilings[from];
-        ceiling = std::max(ceiling, std::get<Heartbeat>(received.message).ceiling);
+    if (auto* heartbeat = std::get_if<Heartbeat>(&received.message)) {
+        if (keeps_backups_) daemon.ceilings[from] = std::max(daemon.ceilings[from], heartbeat->ceiling);
+        daemon.is_old ? drop_new_remarks(*heartbeat) : sets_.heard(now_, daemon.instance(), *heartbeat);
     }
     step(daemon, event);
 }
@@ -264,7 +274,8 @@ void World::violate(std::string_view number, const std::string& what) {
         const Membership& list = daemon.disk.content.membership;
         return daemon.disk.content.new_state && list.phase == just_made && list.lists.front().size() == 2;
     });
-    if ((number == "L1" || number == "L9") && waits_for_operator && !plan_.expects_at_once) return;
+    const bool needs_leader = number == "L1" || number == "L9" || number == "L10";
+    if (needs_leader && waits_for_operator && !plan_.expects_at_once) return;
     if (outcome_.violation) return;
     outcome_.violation = Violation{std::string{number}, what, now_.time_since_epoch()};
     tell(nobody, "VIOLATION of " + std::string{number} + ": " + what);

@@ -2,7 +2,9 @@
 // step the invariants are asked.
 #pragma once
 
+#include <algorithm>
 #include <functional>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -11,9 +13,11 @@
 #include "protocol/codec.hpp"
 #include "tests/checker/invariants.hpp"
 #include "tests/checker/progress.hpp"
+#include "tests/checker/sets.hpp"
 #include "tests/sim/calendar.hpp"
 #include "tests/sim/callers.hpp"
 #include "tests/sim/daemon.hpp"
+#include "tests/sim/digest.hpp"
 #include "tests/sim/frames.hpp"
 #include "tests/sim/network.hpp"
 #include "tests/sim/outcome.hpp"
@@ -42,7 +46,6 @@ private:
     void arrive(const Entry& entry);
     void hear(Daemon& daemon, NodeId from, FrameId frame, bool is_heartbeat);
     void take_in(Daemon& daemon, const protocol::Event& event);  // Now, or when it goes on.
-    void mix(std::uint64_t value) { outcome_.hash = (outcome_.hash ^ value) * 0x100000001b3U; }
     void tell(NodeId node, const std::string& line, bool notable = true);
     void violate(std::string_view number, const std::string& what);
 
@@ -52,7 +55,7 @@ private:
     void perform(Daemon& daemon, const protocol::Core::Effects& effects);
     void note_list(Daemon& daemon) const;
     void perform(Daemon& daemon, const protocol::Action& action);
-    void publish(Daemon& daemon, const protocol::Heartbeat& heartbeat);
+    void publish(Daemon& daemon, protocol::Heartbeat heartbeat);
     void announce(Daemon& daemon, const protocol::Announcement& announcement);
     void store(Daemon& daemon, const protocol::Store& store);
     [[nodiscard]] bool is_refused(NodeId from, const protocol::Send& send) const;
@@ -94,7 +97,16 @@ private:
     // world_quiet.cpp: the second phase.
     void begin_quiet();
     void expect();
+    void find_intact();
+    void look();
     void look_at_voters();
+    void look_at_missed_slots();
+    [[nodiscard]] bool is_intact(NodeId node) const { return std::ranges::count(intact_, node) > 0; }
+
+    // world_shards.cpp: the set of shards.
+    void touch_line(const Fault& fault, bool begins);
+    void look_at_shards();
+    [[nodiscard]] bool can_take_over_shards(const std::vector<NodeId>& voters) const;
 
     [[nodiscard]] Daemon& daemon(NodeId id) { return daemons_[id.value - 1U]; }
     [[nodiscard]] bool is_inflicted(const Fault& fault) const;
@@ -115,6 +127,7 @@ private:
     const Plan& plan_;
     Teller teller_;
     Outcome outcome_;
+    Digest digest_;
     TrueTime now_{};
     Calendar calendar_;
     Frames frames_;
@@ -125,6 +138,7 @@ private:
     protocol::Invariants::StandsBehind stands_behind_;
     protocol::Progress progress_;
     Random dice_;
+    protocol::Sets sets_;
     Processes processes_;
     protocol::Slots slots_;
     Callers callers_;
@@ -139,6 +153,11 @@ private:
     std::set<std::pair<NodeId, NodeId>> refused_;  // Vote connections: who opens one, and to whom.
     std::vector<bool> is_on_;          // Of each fault, whether it is there now.
     bool is_quiet_ = false;
+    std::vector<NodeId> intact_;  // Once it is quiet: a majority, and the nodes linked with it, that no fault disturbs.
+    Duration records_within_{};
+    Duration owners_within_{};
+    std::optional<Duration> even_within_;
+    TrueTime lines_rest_from_{};
     std::uint64_t last_command_ = 0;
     unsigned steps_without_progress_ = 0;
 };

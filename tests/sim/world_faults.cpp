@@ -89,6 +89,9 @@ void World::inflict(const Fault& fault) {
         case FaultKind::new_lease: daemon(fault.a).new_lease = fault.amount; return;
         case FaultKind::new_voters: return touch_voters(fault);
         case FaultKind::time_of_day: daemon(fault.a).time_of_day_off += fault.amount; return;
+        case FaultKind::shards:
+        case FaultKind::fail_shard: return touch_line(fault, true);
+        case FaultKind::old_version: ++daemon(fault.a).old_versions; return;
     }
 }
 
@@ -133,6 +136,9 @@ void World::lift(const Fault& fault) {
         case FaultKind::fail_check:
         case FaultKind::reprioritise: return touch_settings(fault, false);
         case FaultKind::time_of_day: daemon.time_of_day_off -= fault.amount; return;
+        case FaultKind::shards:
+        case FaultKind::fail_shard: return touch_line(fault, false);
+        case FaultKind::old_version: --daemon.old_versions; return;
         case FaultKind::shut_down:
             end_process(daemon, true);  // Whoever waits for it loses patience.
             return boot(daemon);

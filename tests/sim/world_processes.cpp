@@ -41,6 +41,7 @@ void World::boot(Daemon& daemon) {
 
 void World::booted(Daemon& daemon) {
     daemon.booting = false;
+    daemon.is_old = daemon.old_versions > 0;
     Durable& disk = daemon.disk.content;
     const bool was_no_voter = disk.membership.lists.empty();
     if (daemon.setup.own().voter && (was_no_voter || !is_agreed(disk.membership, disk.new_state, disk.floor))) {

@@ -21,8 +21,21 @@ void World::begin_quiet() {
         take_in(daemon, Deadline{});
     }
     processes_.calm();
+    find_intact();
     expect();
     calendar_.plan(now_, {.what = Entry::What::look});
+}
+
+// A plan whose faults stay says which nodes they leave alone.
+void World::find_intact() {
+    const bool does_any_stay = std::ranges::any_of(plan_.faults, [&](const Fault& fault) {
+        return fault.end() > now_ && is_inflicted(fault) && !fault.is_about_shards();
+    });
+    if (does_any_stay) {
+        intact_ = plan_.expectation.knowing;
+        return;
+    }
+    for (const Daemon& daemon : daemons_) intact_.push_back(daemon.id());
 }
 
 // By docs/internals/rules.md, "Liveness goals": what may come on top of a lease and its campaign is added up, worst
@@ -65,10 +78,16 @@ void World::expect() {
     expectation.favourite_within += expectation.leader_within + preempt_delay + campaign + 8 * timeout + 500ms;
     // Where a write and a round trip take longer than the timeout, campaigns fail until it has doubled often enough,
     // and cool-downs come between: docs/internals/verification.md, "How long without a leader".
-    if (!plan_.expects_at_once && write + 2 * (plan_.wires.delay + plan_.wires.jitter) > timeout) {
+    const bool is_slow = write + 2 * (plan_.wires.delay + plan_.wires.jitter) > timeout;
+    if (!plan_.expects_at_once && is_slow) {
         expectation.favourite_within = 24h;  // An heir whose disk is so slow is not able.
         expectation.terms_at_most *= 2;
     }
+    // Before a shard has its leader, another count may have to stop.
+    const ElectionSettings& of_shards = daemons_.front().setup.dynamic;
+    owners_within_ = of_shards.handover_timeout + 6 * lease + campaign;
+    if (of_shards.preempt && !is_slow) even_within_ = owners_within_ + of_shards.preempt_delay;
+    records_within_ = 2 * lease + 4 * write + 1s;
     for (const auto& [name, settings] : daemons_.front().setup.elections) {
         progress_.knows(now_, nobody, name, nobody);
     }
@@ -78,13 +97,28 @@ void World::expect() {
     progress_.expect(expectation);
 }
 
+void World::look() {
+    progress_.look(now_);
+    if (is_quiet_) look_at_shards();
+}
+
+// S14, also if the job never runs again.
+void World::look_at_missed_slots() {
+    if (!is_quiet_ || now_ < plan_.expectation.since + records_within_) return;
+    for (const Daemon& at : daemons_) {
+        if (at.machine && at.is_listed() && is_intact(at.id())) callers_.reached_majority(at, now_ - records_within_);
+    }
+}
+
 // L9: the list of the voters is that of the files, if all of them name the same ones.
 void World::look_at_voters() {
-    const bool is_still_broken = std::find(is_on_.begin(), is_on_.end(), true) != is_on_.end();
+    const bool is_still_broken = std::ranges::any_of(
+        plan_.faults, [&](const Fault& fault) { return is_on_[fault.index] && !fault.is_about_shards(); });
     if (!is_quiet_ && is_still_broken) return;  // Liveness is promised once the faults have stopped.
     const std::vector<NodeId> wanted = daemons_.front().setup.voters();
     const bool do_agree =
         std::all_of(daemons_.begin(), daemons_.end(), [&](const Daemon& at) { return at.setup.voters() == wanted; });
+    if (!can_take_over_shards(wanted)) return;
     for (const NodeId voter : do_agree ? wanted : std::vector<NodeId>{}) {
         const Daemon& at = daemon(voter);
         if (!at.machine || at.stands_still()) continue;

@@ -6,6 +6,7 @@
 
 #include "tests/checker/overloaded.hpp"
 #include "tests/explore/inspector.hpp"
+#include "tests/sim/old_version.hpp"
 
 namespace bellwether::sim {
 
@@ -35,8 +36,8 @@ void World::step(Daemon& daemon, const Event& event) {
     if (plan_.options.asks_early && !std::holds_alternative<Deadline>(event) && !outcome_.violation) ask_early(daemon);
     if (outcome_.violation) return;
     ++outcome_.steps;
-    mix(static_cast<std::uint64_t>(now_.time_since_epoch().count()) ^ (std::uint64_t{daemon.id().value} << 48U) ^
-        (std::uint64_t{event.index()} << 56U));
+    digest_.add_number(static_cast<std::uint64_t>(now_.time_since_epoch().count()) ^
+                       (std::uint64_t{daemon.id().value} << 48U) ^ (std::uint64_t{event.index()} << 56U));
     if (plan_.options.lets_none_rest) Inspector::wake_all(Inspector::elections_of(*daemon.machine));
     perform(daemon, daemon.machine->step(daemon.moment(now_), event));
 }
@@ -85,14 +86,12 @@ void World::perform(Daemon& daemon, const Action& action) {
             const FrameId frame = frames_.make();
             frames_.hold(frame);
             codec_.encode(send.message, frames_.bytes(frame));
-            mix(frames_.bytes(frame).size());
+            digest_.add_frame(frames_.bytes(frame));
             network_.send(now_, daemon.id(), send.to, Channel::votes, frame);
             if (!is_of_jobs(send.message)) progress_.spoke(now_, daemon.id(), 1);
             frames_.drop(frame);
         },
-        [&](const Publish& publish) {
-            this->publish(daemon, plan_.has_calls() ? publish.heartbeat : tests::without_jobs(publish.heartbeat));
-        },
+        [&](const Publish& publish) { this->publish(daemon, publish.heartbeat); },
         [&](const Announce& announce) { this->announce(daemon, announce.announcement); },
         [&](const HideDeadline& hide) {
             daemon.hidden.push_back({hide.election, hide.valid_until, daemon.shown[hide.election]});
@@ -104,15 +103,12 @@ void World::perform(Daemon& daemon, const Action& action) {
             }
         },
         [&](const Decision& decision) {
-            mix((static_cast<std::uint64_t>(decision.rule) << 32U) ^ decision.term.value ^
-                (std::uint64_t{decision.peer.value} << 48U));
             if (decision.rule == Rule::has_to_wait) progress_.has_to_wait(now_ + decision.span);
             if (teller_) {
                 tell(daemon.id(), words(decision), is_notable(decision.rule));
             }
         },
         [&](const RoleChange& change) {
-            mix(change.leader.value);
             progress_.knows(now_, daemon.id(), change.election, change.leader);
             if (teller_) {
                 tell(daemon.id(), words(change), false);
@@ -129,6 +125,7 @@ void World::perform(Daemon& daemon, const Action& action) {
             daemon.begins_anew = left.begins_anew;
         },
     };
+    digest_.add_action(action);
     std::visit(handlers, action);
 }
 
@@ -141,7 +138,9 @@ bool World::is_refused(NodeId from, const Send& send) const {
     return refused_.contains(answers ? std::pair{send.to, from} : std::pair{from, send.to});
 }
 
-void World::publish(Daemon& daemon, const Heartbeat& heartbeat) {
+void World::publish(Daemon& daemon, Heartbeat heartbeat) {
+    if (!plan_.has_calls()) heartbeat = tests::without_jobs(std::move(heartbeat));
+    daemon.is_old ? drop_new_remarks(heartbeat) : sets_.heard(now_, daemon.instance(), heartbeat);
     const auto& newest = daemon.disk.waiting ? daemon.disk.waiting : daemon.disk.writing;
     invariants_.published(heartbeat, daemon.disk.content, newest ? &newest->record : nullptr);
     for (const ElectionView& view : heartbeat.elections) {
@@ -152,7 +151,7 @@ void World::publish(Daemon& daemon, const Heartbeat& heartbeat) {
     const FrameId frame = frames_.make();
     frames_.hold(frame);
     codec_.encode(heartbeat, frames_.bytes(frame));
-    mix(frames_.bytes(frame).size());
+    digest_.add_frame(frames_.bytes(frame));
     for (const Daemon& other : daemons_) {
         if (other.id() != daemon.id()) {
             network_.send(now_, daemon.id(), other.id(), Channel::heartbeats, frame);
