@@ -116,8 +116,6 @@ std::optional<SessionEvent> Session::next(std::chrono::milliseconds timeout) {
     const Time deadline = now() + timeout;
     for (bool undisturbed = true;;) {
         auto event = step();
-        // Sending may have used up the edge of a message that arrived meanwhile.
-        if (!event && stage_ != Stage::over && connection_ && connection_->has_message()) continue;
         set_timer();
         if (event || !undisturbed || now() >= deadline) return event;
         undisturbed = wait_until(deadline);
@@ -380,6 +378,7 @@ void Session::send(const protocol::session::FromProcess& message) {
     if (!connection_) return;
     connection_->send(protocol::session::encode(message));
     if (stage_ == Stage::joined) due_ = now() + alive_interval;
+    set_timer();
 }
 
 void Session::ignore_connection() const {
@@ -394,6 +393,8 @@ void Session::drop_connection() {
 void Session::set_timer() {
     Time time = stage_ == Stage::over ? protocol::never : due_;
     if (holding_) time = std::min(time, holding_->valid_until);
+    // Sending may have used up the edge of a message that arrived meanwhile, so the timer stands in for it.
+    if (stage_ != Stage::over && connection_ && connection_->has_message()) time = now();
     timer_at_ = time;
     const std::int64_t ns = time == protocol::never ? 0 : time.time_since_epoch().count();
     itimerspec spec{};

@@ -334,6 +334,18 @@ TEST_F(SessionInRealTime, OneDescriptorIsAllThatAnEventLoopNeeds) {
     EXPECT_TRUE(await_by_fd(is(std::in_place_type<Joined>)));
 }
 
+TEST_F(SessionInRealTime, SendingHidesNoMessageFromAnEventLoop) {
+    join();
+    while (session_->next(0ms)) {
+    }
+    node_->grant(first, 1h);
+    pollfd item{.fd = session_->fd(), .events = POLLIN, .revents = 0};
+    ASSERT_EQ(::poll(&item, 1, 10'000), 1);
+    (void)::poll(nullptr, 0, 10);  // A send takes ZeroMQ's signal only if the last look is a millisecond old.
+    session_->started();
+    EXPECT_EQ(::poll(&item, 1, 200), 1);  // Sooner than the next `alive` is due, which would wake it, too.
+}
+
 // A sanitizer needs more address space all the time.
 #ifndef BELLWETHER_SANITIZED
 TEST_F(SessionInRealTime, LeavesNoDescriptorBehindIfThereIsNoMemory) {
