@@ -3,13 +3,18 @@
 
 const { BellwetherError } = require('./error');
 const { LONGEST_TIMER } = require('./options');
-const { monotonicNs, uptimeNs } = require('./platform');
+const { UPTIME_STEP, monotonicNs, uptimeNs } = require('./platform');
 
 const STUCK = { status: 1, failure: 'stuck' }; // What `stopped` says. Daemons up to 0.3.0 read only the status.
 
+// The deadline of a line that has just arrived, as an uptime. With LXCFS, the uptime is that of the container, and so
+// lags behind the clock of the daemon.
+const uptimeDeadlineOf = (line) =>
+  Math.min(line.valid_until_ns, line.monotonic_valid_until_ns - monotonicNs() + uptimeNs() + UPTIME_STEP);
+
 // In milliseconds. One clock is exact, and the other goes on while the host sleeps, so both are asked.
 const untilDeadlineOf = (line) =>
-  Math.min(line.monotonic_valid_until_ns - monotonicNs(), line.valid_until_ns - uptimeNs()) / 1e6;
+  Math.min(line.monotonic_valid_until_ns - monotonicNs(), line.uptimeDeadline - uptimeNs()) / 1e6;
 const spanOf = (line) => (line.valid_until_ns - line.clock_ns) / 1e6;
 
 // The milliseconds until a tenth of the lease before the deadline of this line, so that the work has time to notice.
@@ -91,4 +96,4 @@ class Lease {
   }
 }
 
-module.exports = { Lease, STUCK, spanOf, timeLeftOf };
+module.exports = { Lease, STUCK, spanOf, timeLeftOf, uptimeDeadlineOf };

@@ -1,6 +1,7 @@
 // What differs between Node.js on Linux and other systems and runtimes.
 'use strict';
 
+const fs = require('node:fs');
 const os = require('node:os');
 const { BellwetherError } = require('./error');
 
@@ -10,6 +11,7 @@ const PORT_FILE = 'fake.port'; // In the run directory of a FakeNode on other sy
 // The exact clock stands still while the host sleeps. The uptime goes on, but is coarse.
 const monotonicNs = () => Number(process.hrtime.bigint());
 const uptimeNs = () => (IS_LINUX ? os.uptime() * 1e9 : monotonicNs());
+const UPTIME_STEP = fs.existsSync('/proc/uptime') ? 1e7 : 1e9; // Without that file, Node.js counts whole seconds.
 
 // The error for a line that was sent later than now.
 function clockError() {
@@ -19,4 +21,4 @@ function clockError() {
     : 'the clock of the daemon is ahead of that of this process: run both on one kernel and in one time namespace');
 }
 
-module.exports = { IS_LINUX, PORT_FILE, clockError, monotonicNs, uptimeNs };
+module.exports = { IS_LINUX, PORT_FILE, UPTIME_STEP, clockError, monotonicNs, uptimeNs };

@@ -4,7 +4,7 @@
 const { setTimeout: sleep } = require('node:timers/promises');
 const { BellwetherError } = require('./error');
 const { ask, askForLine, later, onAbort } = require('./http');
-const { Lease, STUCK, spanOf, timeLeftOf } = require('./lease');
+const { Lease, STUCK, spanOf, timeLeftOf, uptimeDeadlineOf } = require('./lease');
 const { clockError, monotonicNs } = require('./platform');
 
 // After these reasons of `lost`, another session would be refused as well.
@@ -47,7 +47,10 @@ class Session {
     if (heard.event === 'joined') this.joined = heard;
     if (heard.event === 'granted') this.token = heard.token;
     if (heard.event === 'lost') this.isLost = true;
-    if (heard.valid_until_ns !== undefined) this.checkClock(heard);
+    if (heard.valid_until_ns !== undefined) {
+      heard.uptimeDeadline = uptimeDeadlineOf(heard);
+      this.checkClock(heard);
+    }
     return heard;
   }
 
