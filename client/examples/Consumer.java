@@ -24,6 +24,7 @@ public class Consumer {
     private static void consume(String url, Leadership lead) throws SQLException, InterruptedException {
         Properties limits = new Properties(); // JDBC ignores interrupts, so a broken connection must time out.
         limits.setProperty("socketTimeout", "10");
+        limits.setProperty("prepareThreshold", "0"); // Behind PgBouncer, the next transaction may get another session.
         try (var database = DriverManager.getConnection(url, limits);
                 var fence = database.prepareStatement("CALL pass_fence(?, ?)");
                 var ship = database.prepareStatement(SHIP)) {

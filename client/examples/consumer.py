@@ -20,9 +20,10 @@ PAUSE = 0.2  # Seconds, while the queue is empty.
 
 def consume(lead: bellwether.Shard) -> None:
     """An exception is logged, and another host takes the shard."""
-    # With these limits, a connection that the network has broken fails instead of blocking the shard.
+    # With these limits, a connection that the network has broken fails instead of blocking the shard. It prepares no
+    # statement, because behind PgBouncer the next transaction may get another session.
     with psycopg.connect(sys.argv[1], autocommit=True, connect_timeout=5, tcp_user_timeout=5000, keepalives_idle=5,
-                         keepalives_interval=1) as database:
+                         keepalives_interval=1, prepare_threshold=None) as database:
         while lead.may_act():
             orders = database.execute(f"SELECT id FROM orders WHERE customer %% {SHARDS} = %s ORDER BY id LIMIT %s",
                                       [lead.shard, BATCH]).fetchall()

@@ -18,9 +18,12 @@ PAUSE = 0.2  # Seconds, while the outbox is empty.
 
 
 def connect(address: str) -> psycopg.Connection[psycopg.rows.TupleRow]:
-    """With these limits, a connection that the network has broken ends the program instead of blocking it."""
-    return psycopg.connect(address, autocommit=True, connect_timeout=10, tcp_user_timeout=10_000, keepalives_idle=5,
-                           keepalives_interval=1)
+    return psycopg.connect(
+        address, autocommit=True,
+        client_encoding="utf8",  # Otherwise the text of a SQL_ASCII database comes as bytes, and is written as hex.
+        prepare_threshold=None,  # Behind PgBouncer, the next transaction may get another session.
+        # With these limits, a connection that the network has broken ends the program instead of blocking it.
+        connect_timeout=10, tcp_user_timeout=10_000, keepalives_idle=5, keepalives_interval=1)
 
 
 def relay(source_address: str, target_address: str, election: str, token: int) -> None:
