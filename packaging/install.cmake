@@ -19,10 +19,10 @@ if(HELP2MAN)
     add_custom_command(
         OUTPUT man/man8/bellwetherd.8.gz
         COMMAND ${PROJECT_SOURCE_DIR}/packaging/man_pages.sh ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} ${PROJECT_VERSION} man
-        DEPENDS bellwether bellwetherd packaging/man_pages.sh
+        DEPENDS bellwether bellwetherd packaging/man_pages.sh packaging/config_page.py configs/reference.toml
         VERBATIM)
     add_custom_target(man_pages ALL DEPENDS man/man8/bellwetherd.8.gz)
-    install(DIRECTORY ${PROJECT_BINARY_DIR}/man/man1 ${PROJECT_BINARY_DIR}/man/man8 TYPE MAN COMPONENT programs OPTIONAL)
+    install(DIRECTORY ${PROJECT_BINARY_DIR}/man/ TYPE MAN COMPONENT programs OPTIONAL)
 endif()
 
 # --- The systemd units ---
@@ -46,13 +46,14 @@ install(DIRECTORY tools/chaos tools/lab DESTINATION ${CMAKE_INSTALL_DATADIR}/bel
 
 # --- Docs ---
 
-install(FILES README.md CHANGELOG.md DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT docs)
+install(FILES README.md CHANGELOG.md SECURITY.md LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT docs)
 install(FILES LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright COMPONENT docs)
 install(DIRECTORY docs configs DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT docs)
-install(DIRECTORY client/examples DESTINATION ${CMAKE_INSTALL_DOCDIR}/client USE_SOURCE_PERMISSIONS COMPONENT docs
-        PATTERN "__pycache__" EXCLUDE)
-foreach(language IN ITEMS go node python)
-    install(FILES client/${language}/README.md DESTINATION ${CMAKE_INSTALL_DOCDIR}/client/${language} COMPONENT docs)
+# What the pages link to.
+foreach(folder IN ITEMS client/examples client/go client/java client/node client/python packaging/container)
+    install(DIRECTORY ${folder}/ DESTINATION ${CMAKE_INSTALL_DOCDIR}/${folder} USE_SOURCE_PERMISSIONS COMPONENT docs
+            REGEX "/(__pycache__|build|target|node_modules|[^/]*\\.egg-info|\\.[a-z.]+)$" EXCLUDE
+            REGEX "/(keys|mesh\\.toml)$" EXCLUDE)
 endforeach()
 
 # --- The client library ---

@@ -179,5 +179,7 @@ endforeach()
 # Each has over forty tests, one after the other.
 set_tests_properties(clients_test.Python clients_test.Go clients_test.NodeJs clients_test.Java
                      PROPERTIES TIMEOUT 900 COST 60)
+# Its tests share one archive, so they run one after the other, too.
+set_tests_properties(archive_test.Archive PROPERTIES TIMEOUT 900 COST 60)
 # These start hundreds of processes.
 set_tests_properties(shards_test.AsManyAsAllowed shards_test.Campaign PROPERTIES LABELS flood RUN_SERIAL ON)

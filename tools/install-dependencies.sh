@@ -7,9 +7,9 @@ usage() {
 Usage: tools/install-dependencies.sh [--test] [--ci] [--package] [--release=ARCH] [--list]
 
   --test     also install what tools/test.sh needs
-  --ci       also install what .ci/run needs: linters, a browser, other languages, and the servers HAProxy, nginx and
-             PostgreSQL, which Debian starts; of cron it only unpacks the program. With micromamba, it also installs the
-             oldest Python, Node.js and Go that the clients promise, for the tests alone
+  --ci       also install what .ci/run needs: linters, a browser, other languages, and the servers HAProxy, nginx,
+             PostgreSQL and PgBouncer, which Debian starts; of cron it only unpacks the program. With micromamba, it
+             also installs the oldest Python, Node.js and Go that the clients promise, for the tests alone
   --package  also install what tools/package.sh needs
   --release=ARCH
              also install what tools/release.sh needs for amd64 or arm64
@@ -44,15 +44,19 @@ ci_packages=(
     python3-pip python3-setuptools python3-venv python3-wheel  # Install the Python package.
     chromium                                                   # Shows the page.
     default-jdk-headless golang-go jq nodejs                   # Run the clients and examples.
-    haproxy iputils-arping nginx-light postgresql              # Run the recipes.
+    haproxy iputils-arping nginx-light pgbouncer postgresql    # Run the recipes.
     faketime                                                   # Sets the clock of cron.
     python3-psycopg                                            # For the relay between two databases.
     nftables                                                   # Drops packets.
-    debootstrap lintian                                        # Test the packages.
+    busybox-static debootstrap groff-base help2man lintian     # Test the archive and the packages.
     systemd                                                    # Checks the unit files; it need not run.
 )
 package_packages=(dpkg-dev file help2man) # For the dependencies of a package, the types of files, and the man pages.
-release_packages=(dpkg-dev make)          # Unpack and build Debian's sources.
+release_packages=(
+    dpkg-dev make                                          # Unpack and build Debian's sources.
+    default-jdk-headless python3-setuptools python3-wheel  # Build the jar and the wheel.
+    help2man
+)
 declare -A cross_compilers=([amd64]=g++-x86-64-linux-gnu [arm64]=g++-aarch64-linux-gnu)
 
 packages=("${build_packages[@]}")
@@ -73,7 +77,7 @@ for argument in "$@"; do
         --release=amd64 | --release=arm64)
             packages+=("${release_packages[@]}")
             arch=${argument#*=}
-            [[ $arch == "$(dpkg --print-architecture 2>/dev/null)" ]] || packages+=("${cross_compilers[$arch]}")
+            [[ $arch == "$(dpkg --print-architecture 2>/dev/null)" ]] || packages+=("${cross_compilers[$arch]}" qemu-user)
             ;;
         --list) list_only=true ;;
         -h | --help) usage && exit 0 ;;

@@ -17,8 +17,8 @@ fail() {
 # is searched.
 find_programs() {
     local candidate program
-    # The last directory is for an installed copy of this script, in PREFIX/share/bellwether/tools.
-    local -a candidates=("$root/build/release/bin" "$root/build/dev/bin" "${root%/share/bellwether}/bin")
+    # The last two are for a copy of this script in the archive, and for one that is installed below PREFIX/share.
+    local -a candidates=("$root/build/release/bin" "$root/build/dev/bin" "$root" "${root%/share/*}/bin")
     [[ -z ${BELLWETHER_BIN:-} ]] || candidates=("$BELLWETHER_BIN")
     for candidate in "${candidates[@]}"; do
         for program in "$@"; do

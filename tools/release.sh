@@ -9,8 +9,8 @@ Usage: tools/release.sh [amd64|arm64]
 
 Builds static programs for that architecture, or for this host's, and prints the name of their archive in
 build/archives. SHA256SUMS is beside it. Runs on Debian 12 or 13, and takes all libraries from Debian's archive. Needs
-root only to install the compilers. The same commit and the same Debian packages give the same bytes, on all hosts of
-one architecture with 2.4 GB of memory or more.
+root only to install the build tools. The same commit and the same Debian packages give the same bytes, on all hosts
+of one architecture with 2.4 GB of memory or more.
 
 Example: tools/release.sh && scp build/archives/bellwether-*-linux-amd64.tar.gz a:
 END
@@ -59,7 +59,7 @@ export SOURCE_DATE_EPOCH
 build_programs() {
     cmake --preset release -B "$work/programs" --toolchain "$PWD/packaging/static/toolchain.cmake" \
         -DBELLWETHER_STATIC=ON -DBUILD_TESTING=OFF &&
-        cmake --build "$work/programs" --target bellwether bellwetherd
+        cmake --build "$work/programs" --target bellwether bellwetherd bellwether-observe
 }
 
 tools/install-dependencies.sh "--release=$arch" >&2

@@ -29,7 +29,10 @@ javac --release 17 -encoding UTF-8 --module-version "$version" -g -d target/jar 
 mkdir -p target/jar/META-INF/maven/bellwether/bellwether-client
 cp pom.xml target/jar/META-INF/maven/bellwether/bellwether-client # For `mvn install:install-file`.
 cp LICENSE target/jar/META-INF
-jar --create --file "$name.jar" -C target/jar .
+# For a build that gives the same bytes each time.
+dated=()
+[[ -z ${SOURCE_DATE_EPOCH:-} ]] || dated=(--date 2000-01-01T00:00:00Z)
+jar --create --file "$name.jar" "${dated[@]}" -C target/jar .
 if [[ $* == --docs ]]; then
     javadoc -quiet -Xdoclint:all,-missing -d target/apidocs "${sources[@]}"
     jar --create --file "$name-javadoc.jar" -C target/apidocs .

@@ -14,7 +14,8 @@ RUN --mount=type=bind,from=build,source=/source/build/package,target=/packages \
     cp /packages/bellwether_*.deb /opt/bellwether.deb && \
     cp -r /archives /opt/archives && \
     # The static programs replace those of the package, so that any image can copy them, as web/Dockerfile does.
-    tar -xf /archives/*.tar.gz -C /usr/bin --strip-components 1 --wildcards '*/bellwether' '*/bellwetherd' && \
+    tar -xf /archives/*.tar.gz -C /usr/bin --strip-components 1 \
+        --wildcards --no-wildcards-match-slash '*/bellwether' '*/bellwetherd' && \
     # Any user can create its directories here. New volumes start as copies of these directories.
     install -d -m 1777 /var/lib/bellwether /run/bellwether && \
     # Keys are mounted here, each with its own owner and mode.

@@ -32,7 +32,7 @@ class Archive(Hosts):
         self.check_order_of_shutdown(self.hosts["a"])
 
     def check_removal(self, host):
-        host.sh(printed("sudo rm"))
+        host.sh(printed("install.sh --remove"))
         left = "systemctl list-units --state active --no-legend 'bellwether*.service'; find /usr /etc -name 'bellw*'"
         self.assertEqual(host.sh(left), "/etc/bellwether")
 

@@ -6,7 +6,7 @@ from pathlib import Path
 import harness
 from harness.older_kernel import AFTER_5_3
 
-PROGRAMS = ["bellwether", "bellwetherd"]
+PROGRAMS = ["bellwether", "bellwetherd", "bellwether-observe"]
 # For each library that may be linked in, its line in VERSIONS.
 PACKAGES = {"libc": "libc6-dev", "libm": "libc6-dev", "libmvec": "libc6-dev", "libgcc": "gcc", "libgcc_eh": "gcc",
             "libstdc++": "gcc", "libzmq": "zeromq3", "libsodium": "libsodium-dev", "libsqlite3": "libsqlite3-dev",

@@ -18,7 +18,7 @@ Builds the archives, and runs these steps, or all:
   cost      memory beside etcd, failover and idle time beside the package; needs a quiet host
   twice     a build by another user in another directory gives the same bytes
 
-Needs root on Debian 12 for amd64, the packages of `tools/install-dependencies.sh --ci`, also busybox-static, cpio,
+Needs root on Debian 12 for amd64, the packages of `tools/install-dependencies.sh --ci`, also cpio,
 etcd-server and qemu-system-arm, and for the old glibc micromamba. It keeps its files in build/release-tests.
 END
 }
@@ -58,8 +58,6 @@ check_roots() {
 
 check_daemons() {
     tests/build_releases.sh "$BELLWETHER_RELEASES" 2b569dc 903320c
-    cmake --build build/static-amd64/programs --target bellwether-observe >"$work/observe.log"
-    cp build/static-amd64/programs/bin/bellwether-observe "$BELLWETHER_BIN"
     tests/release/daemon_tests.sh "$work/logs"
 }
 

@@ -1,0 +1,202 @@
+"""A user who has only the archive: its links, pages and packages, and install.sh as docs/install.md describes it.
+
+The archive is packed from the programs under test. tests/release checks the static ones.
+"""
+
+import gzip
+import os
+import platform
+import re
+import tempfile
+import tomllib
+from pathlib import Path
+
+import harness
+import manual
+from box import BUSYBOX, SYSTEMD, Box
+from clients import java
+from clients.conformance import shell
+from harness import BIN, PYTHON, ROOT, run
+from harness.places import environment
+
+INSTALL = "/archive/install.sh"
+# One node with keys, and the job of the page.
+FILES = r"""
+bellwether init --hosts localhost --cluster box | sed 's/^name = .*/name = "a"/' >mesh.toml
+printf '[timing]\nlease = "2s"\n' >>mesh.toml
+bellwether keygen --mesh mesh.toml
+cat >indexer <<'END'
+{}END
+sed -i '1a exec >>/tmp/tokens' indexer
+touch /tmp/tokens; chmod 666 /tmp/tokens
+"""
+
+
+def printed(words):
+    block, = (each for each in manual.blocks("docs/install.md", "") + manual.blocks("docs/install.md", "sh")
+              if words in each)
+    return block
+
+
+def anchors(page):
+    text = re.sub(r"(?ms)^```.*?^```", "", page.read_text())
+    return {re.sub(r"[^\w -]", "", title.lower()).replace(" ", "-") for title in re.findall(r"(?m)^#+ (.*)", text)}
+
+
+def dead_links(folder):
+    for page in sorted(folder.rglob("*.md")):
+        text = re.sub(r"(?ms)^```.*?^```|`[^`\n]*`", "", page.read_text())
+        for link in re.findall(r'(?:\]\(|<img src=")([^):"\s]+)[)"]', text):
+            path, _, anchor = link.partition("#")
+            target = (page.parent / path).resolve() if path else page
+            if not (target.is_relative_to(folder) and target.exists()) or anchor and anchor not in anchors(target):
+                yield f"{page.relative_to(folder)}: {link}"
+
+
+class Archive(harness.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        harness.need("help2man", "javac", f"{platform.machine()}-linux-gnu-strip")
+        work = Path(tempfile.mkdtemp()).resolve()
+        for folder in "programs/bin", "licences":
+            (work / folder).mkdir(parents=True)
+        (work / "versions").touch()
+        for program in "bellwether", "bellwetherd", "bellwether-observe":
+            (work / "programs/bin" / program).symlink_to(BIN / program)
+        given = {"RELEASE_CPU": platform.machine(), "RELEASE_SYSROOT": str(work), "SOURCE_DATE_EPOCH": "1700000000",
+                 "JAVA_TOOL_OPTIONS": " ".join(java.QUICK)}
+        run("packaging/static/archive.sh", work, work / "bellwether.tar.gz", cwd=ROOT, env=environment() | given,
+            timeout=600)
+        run("tar", "-xf", "bellwether.tar.gz", cwd=work)
+        cls.files = work / "bellwether"
+
+    # --- What it contains ---
+
+    def test_each_link_leads_to_a_file_and_a_heading_of_the_archive(self):
+        self.assertEqual(list(dead_links(self.files)), [])
+        pages = {path.relative_to(ROOT) for path in [*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md")]}
+        self.assertEqual([page for page in pages if not (self.files / page).exists()], [])
+
+        trial = self.folder().resolve()
+        (trial / "a.md").write_text("# A `b`\n[x](#a-b) [x](a.md#c) [x](b.md) [x](..) [x](https://example.org)")
+        self.assertEqual(list(dead_links(trial)), ["a.md: a.md#c", "a.md: b.md", "a.md: .."])
+
+    def test_each_command_and_each_key_has_its_page(self):
+        harness.need("groff")
+        commands = re.findall(r"(?m)^  ([a-z][a-z-]*)  ", run(self.files / "bellwether", "--help").out)
+        self.assertIn("run", commands)
+        for page in "man1/bellwether.1", "man8/bellwetherd.8", *(f"man1/bellwether-{name}.1" for name in commands):
+            self.assertIn(rb"\-\-help", gzip.decompress((self.files / f"man/{page}.gz").read_bytes()), page)
+        source = gzip.decompress((self.files / "man/man5/mesh.toml.5.gz").read_bytes()).decode()
+        shown = run("groff", "-man", "-ww", "-Tascii", "-P-cbou", "-rLL=200n", input=source)
+        self.assertEqual(shown.err, "")
+        reference = (ROOT / "configs/reference.toml").read_text()
+        for table in tomllib.loads(reference):
+            self.assertIn(table, shown.out)
+        for line in reference.splitlines():
+            self.assertIn(" ".join(line.lstrip("#").replace("`", "").split()), " ".join(shown.out.split()))
+
+    def test_the_four_packages_install_without_a_network(self):
+        harness.need("npm", "go")
+        project = self.folder()
+        (project / "main.go").write_text('package main\nimport "bellwether"\nfunc main() { _ = bellwether.Election{} }')
+        shell(f"""{PYTHON} -m venv --system-site-packages --without-pip .venv
+                  echo {{}} >package.json; go mod init service
+                  {printed("clients=").replace("/usr/share/doc/bellwether", str(self.files))}
+                  go list -deps . | grep -x bellwether
+                  node -e 'require("bellwether-client").lead.call; require("bellwether-client/testing.js")'
+                  javap -cp *.jar bellwether.Election
+                  cd /; $OLDPWD/.venv/bin/python -c 'from bellwether import lead, testing'""", project)
+
+    def test_its_scripts_find_its_programs(self):
+        config = self.folder() / "mesh.toml"
+        config.write_text(re.sub(r':\d+"', lambda _: f':{harness.free_port()}"',
+                                 (self.files / "configs/three-nodes.toml").read_text()))
+        alone = {"PATH": os.defpath, "BELLWETHER_MESH_DIR": str(self.folder())}
+        for command in "up", "status", "down":
+            run("tools/mesh.sh", command, config, "--node", "alpha", cwd=self.files, env=alone)
+        for script in "rotate_keys", "chaos/kill_leader", "chaos/kill_random", "chaos/network":
+            run(f"tools/{script}.sh", "--help", cwd=self.files, env=alone)
+
+    # --- install.sh ---
+
+    def make_old(self, box, folder):
+        """Programs that differ from those of the archive, also for the processes that start from now on."""
+        box.sh(f"mkdir -p {folder}; for each in bellwether bellwetherd; do "
+               f"{{ cat /archive/$each; echo old; }} >{folder}/new; chmod 755 {folder}/new; "
+               f"mv {folder}/new {folder}/$each; done")
+
+    def test_busybox_installs_runs_a_job_upgrades_and_removes(self):
+        box = Box(self, BUSYBOX, self.files)
+        listing = "find /usr /etc /opt -xdev ! -type d 2>/dev/null | grep -v ^/etc/bellwether/ | sort"
+        before = box.sh(listing)
+        self.assertIn("no units", box.sh(f"umask 077; {INSTALL}"))
+        box.sh("cd /usr/share; ls man/man5/mesh.toml.5.gz bash-completion/completions/bellwether; cd doc/bellwether;"
+               "for each in client configs docs packaging tools; do diff -r $each /archive/$each; done")
+        self.assertEqual(box.sh("find /usr/share /usr/bin ! -perm -444"), "")
+
+        self.make_old(box, "/usr/bin")
+        box.sh(FILES.format(printed("indexing")) + printed("setsid"))
+        box.until("test -s /tmp/tokens")
+        daemon = box.sh("pidof bellwetherd")
+        self.assertRegex(box.sh(INSTALL), f"not upgraded yet.* old bellwetherd: {daemon}\n.* old bellwether: ")
+
+        self.assertIn(daemon, box.sh(printed("--remove")).partition("still run")[2])
+        self.assertEqual(box.sh(listing), before)
+        box.sh("ls /etc/bellwether/keys/a.secret /etc/bellwether/mesh.toml /var/lib/bellwether/box/a/*")
+        self.assertIn("nothing is installed in /usr/bin", box.sh(f"{INSTALL} --remove", status=1))
+
+        box.sh("kill -9 $(pidof bellwether bellwetherd)")
+        box.until("! ls -l /proc/*/exe | grep bellwether")
+        self.assertNotIn("not upgraded", box.sh(f"{INSTALL} /opt/bin/"))
+        box.sh("/opt/share/doc/bellwether/install.sh --remove /opt/bin")
+        self.assertEqual(box.sh(listing), before)
+        for wrong in "bin", "'/my programs'", "/opt/bin /usr/bin", "--purge":
+            box.sh(f"{INSTALL} {wrong}", status=2)
+
+    def test_an_upgrade_under_systemd_takes_effect_or_fails(self):
+        box = Box(self, SYSTEMD, self.files)
+        running = "/proc/$(systemctl show --value --property MainPID bellwetherd@a)/exe"
+
+        def refused(reason):
+            self.assertRegex(box.sh(INSTALL, status=1), reason)
+            box.sh(f"cmp {running} /archive/bellwetherd", status=1)
+
+        # As `cmake --install` leaves it.
+        box.sh(f"""{INSTALL} /usr/local/bin; mkdir -p /usr/local/lib/systemd
+                   mv /etc/systemd/system /usr/local/lib/systemd; mkdir /etc/systemd/system; systemctl daemon-reload""")
+        self.make_old(box, "/usr/local/bin")
+        box.sh(FILES.format(printed("indexing")) + printed("bellwetherd@a") + printed("bellwether-run@indexer"))
+        box.until("test -s /tmp/tokens")
+        refused("nothing was changed, because /usr/local/lib/systemd/system/.* starts /usr/local/bin/bellwether")
+        box.sh("test ! -e /usr/bin/bellwetherd")
+
+        said = box.sh(f"{INSTALL} /usr/local/bin; cmp {running} /archive/bellwetherd")
+        self.assertRegex(said, "not upgraded yet.* old bellwether: ")
+        self.assertNotIn("old bellwetherd", said)
+
+        box.sh(f"{INSTALL} --remove /usr/local/bin")
+        self.assertEqual(box.sh("! pidof bellwetherd bellwether; find /etc/systemd /usr/local -name 'bellw*'"), "")
+        count = int(box.sh("wc -l </tmp/tokens"))
+        box.sh(f"{INSTALL}; systemctl enable --now bellwetherd@a bellwether-run@indexer")
+        box.until(f"test $(wc -l </tmp/tokens) -gt {count}")
+        tokens = [int(line.split()[-1]) for line in box.sh("cat /tmp/tokens").splitlines()]
+        self.assertGreater(tokens[count], tokens[count - 1])  # The votes have stayed.
+
+        self.make_old(box, "/opt/old")
+        start = "/opt/old/bellwetherd /etc/bellwether/mesh.toml --node a --state-dir /var/lib/bellwether"
+        for wrapper, reason in (("", "nothing was changed, because .*/own.conf starts /opt/old/bellwetherd"),
+                                ("/usr/bin/env", "bellwetherd@a.service has started the old /opt/old/bellwetherd")):
+            box.sh(f"""printf '[Service]\\nExecStart=\\nExecStart={wrapper} {start} --run-dir /run/bellwether\\n' |
+                           install -D -m 644 /proc/self/fd/0 /etc/systemd/system/bellwetherd@a.service.d/own.conf
+                       systemctl daemon-reload; systemctl restart bellwetherd@a""")
+            refused(reason)
+        box.sh("rm -r /etc/systemd/system/bellwetherd@a.service.d; cp /opt/old/bellwether /usr/local/bin")
+        refused("a shell finds /usr/local/bin/bellwether")
+        box.sh("rm /usr/local/bin/bellwether; echo 'priorty = 1' >>/etc/bellwether/mesh.toml")
+        refused("(?s)priorty.*keeps running the old version")
+        box.sh(f"sed -i /priorty/d /etc/bellwether/mesh.toml; {INSTALL}; cmp {running} /archive/bellwetherd")
+
+
+if __name__ == "__main__":
+    harness.main()
