@@ -1,0 +1,91 @@
+"""The recipe "Replacing each host" of docs/recipes.md. The test plays the cloud, and a script plays ssh."""
+
+import faults
+import harness
+import manual
+from harness import ROOT, until
+from harness.places import environment
+
+LINE, = manual.blocks("docs/recipes.md", "sh", "Replacing each host")
+SCRIPTS = {
+    "ssh": 'while [ "$1" = -o ]; do shift 2; done; echo "$*" >>asked\n'
+           'export BELLWETHER_RUN_DIR=run/demo/$1; shift; exec "$@"',
+    "reimage": 'echo "$1" >>ordered; test ! -e broken',  # Like a cloud, it returns before anything has happened.
+}
+
+
+class ReplaceHosts(harness.TestCase):
+    def setUp(self):
+        self.hosts = self.mesh("a b c", lease=2)
+        self.home = self.hosts.folder
+        for name, text in SCRIPTS.items():
+            (self.home / name).write_text(f"#!/bin/sh\n{text}\n")
+            (self.home / name).chmod(0o755)
+
+    def roll_out(self, line=LINE, **variables):
+        for name in "asked", "ordered":
+            (self.home / name).write_text("")
+        variables["PATH"] = f"{self.home}:{ROOT}/client/examples:{environment()['PATH']}"
+        program = harness.Process(["sh", "-c", line], self.folder() / "log", cwd=self.home,
+                                  env=environment() | variables)
+        self.addCleanup(program.close)
+        return program
+
+    def lines(self, name):
+        return (self.home / name).read_text().splitlines()
+
+    def until_asked_twice(self):
+        count = self.lines("asked").count
+        again = f"{self.lines('ordered')[-1]} bellwether status --json"
+        until(lambda: self.lines("asked").count(again) >= count(again) + 2, "it has looked at the host")
+
+    def assert_stops(self, program, reason, ordered):
+        self.assertEqual(program.wait(), 1)
+        self.assertRegex(program.output(), f"(?s)({reason}).*Not done: c")
+        self.assertEqual(self.lines("ordered"), ordered)
+
+    def test_it_takes_the_next_host_only_when_the_last_one_votes_again(self):
+        job = self.hosts.job().run_on(*self.hosts.nodes("a b"))  # So a drain leaves only one candidate.
+        job.working()
+        program = self.roll_out()
+        for number, node in enumerate(self.hosts.nodes("c b a"), 1):
+            until(lambda: len(self.lines("ordered")) >= number, f"it orders {node}")
+            self.assertTrue(all(each.status()["votes"] for each in self.hosts))
+            self.assertTrue(node.status()["draining"])
+            self.until_asked_twice()
+            self.assertEqual(self.lines("ordered"), list("cba"[:number]))
+            faults.kill(node)
+            node.wipe()
+            job.working()
+            node.start()
+            if node.name in job.runs:
+                job.run_on(node)
+        self.assertEqual(program.wait(), 0, program.output())
+        self.assertTrue(all(each.status()["votes"] for each in self.hosts))
+        job.working()
+
+    def test_it_stops_if_the_command_fails_or_a_voter_is_missing(self):
+        a, _, c = self.hosts
+        (self.home / "broken").touch()
+        self.assert_stops(self.roll_out(), "exit status 1", ["c"])
+        c.cli("undrain")
+
+        a.kill()  # It is not among the hosts to replace.
+        until(lambda: c.status()["linked"] == 2 and c.cli("status", "--ready", status=None).status == 0, "c knows it")
+        program = self.roll_out(LINE.replace("c b a", "c"), WAIT_SECONDS="3")
+        self.assert_stops(program, "c gets no vote from a|--json` on c says", [])
+        self.assertFalse(c.status()["draining"])
+
+    def test_it_stops_if_the_new_host_does_not_join(self):
+        c = self.hosts["c"]
+        program = self.roll_out(WAIT_SECONDS="20")
+        until(lambda: self.lines("ordered"), "it orders c")
+        c.kill()
+        c.wipe()
+        c.start(file=self.hosts.file("c") + '[election]\ncandidate = "session"\n')  # A mesh of its own, and ready.
+        self.assert_stops(program, "come back with the voter_list|on c says", ["c"])
+        self.hosts.leader(among="a b")
+
+
+if __name__ == "__main__":
+    harness.main()
