@@ -38,11 +38,16 @@ set_partition() {
     kubectl patch "statefulset/$name" --patch '{"spec": {"updateStrategy": {"rollingUpdate": {"partition": '"$1}}}}"
 }
 
+# within SECONDS COMMAND...: macOS has no `timeout`, but it has Perl.
+within() {
+    if command -v timeout >/dev/null; then timeout "$@"; else perl -e 'alarm shift; exec @ARGV; exit 127' "$@"; fi
+}
+
 # Prints the token if the new pod leads and passes the check within $1 seconds. Each start of the service has a new one.
 token_if_well() {
     local leader
     leader=$(in_pod "$POD" leader --format '{leader} {token}') && [[ $leader == "$POD "* ]] &&
-        timeout "$1" bash -c "$check" >&2 && echo "${leader#* }"
+        within "$1" bash -c "$check" >&2 && echo "${leader#* }"
 }
 
 try_service() {
