@@ -15,14 +15,20 @@ bool is_name_character(char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
 }
 
-// Adds the unit, ms or s, that brings the number closer to the default.
-std::string with_unit(std::int64_t number, protocol::Duration usual) {
-    const std::string as_written = std::to_string(number);
+// Adds the unit, ms or s, that brings the number closer to the default. If that is out of range, or the key is a
+// long time without a default, it names the range instead.
+std::string with_unit(std::int64_t number, protocol::Duration usual, protocol::Duration least,
+                      protocol::Duration most) {
     const bool is_ms = number > usual / std::chrono::milliseconds{1} / 32;
-    const std::string text = as_written + (is_ms ? "ms" : "s");
+    const std::string text = std::to_string(number) + (is_ms ? "ms" : "s");
     const auto parsed = parse_duration(text);
     const auto* duration = std::get_if<protocol::Duration>(&parsed);
-    const std::string shortest = duration == nullptr ? text : to_text(*duration);
+    const bool has_no_clue = usual < least && least >= std::chrono::seconds{1};
+    if (duration == nullptr || *duration < least || *duration > most || has_no_clue) {
+        return "a duration from " + quote(to_text(least)) + " to " + quote(to_text(most)) +
+               ", with one of the units ms, s, m, h and d";
+    }
+    const std::string shortest = to_text(*duration);
     return quote(text) + (shortest == text ? "" : " or " + quote(shortest));
 }
 
@@ -151,7 +157,7 @@ std::optional<Place> TableReader::duration(std::string_view key, protocol::Durat
         return std::nullopt;
     }
     if (const auto* number = std::get_if<std::int64_t>(&value->data)) {
-        report_at(value->place, key, "a bare number has no unit: write " + with_unit(*number, into));
+        report_at(value->place, key, "a bare number has no unit: write " + with_unit(*number, into, least, most));
         return std::nullopt;
     }
     const auto* text = typed<std::string>(*value, key, "a string such as " + quote(to_text(into)));

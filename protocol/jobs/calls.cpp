@@ -106,7 +106,8 @@ const Record* Jobs::rival_of(const Call& call) const {
 // The clocks come first: a host that is an hour behind would find each of its slots done, and never say a word.
 std::optional<Hindrance> Jobs::hindrance(const Call& call) const {
     if (!call.slot.is_near(now_.time_of_day)) {
-        return Hindrance{"clock", too_far_text(call.slot, host_name(setup_, self_.node)), true};
+        const std::string too_far = too_far_text(call.slot, host_name(setup_, self_.node));
+        return Hindrance{"clock", too_far + ", and the planned time if the program passes one", true};
     }
     const Poll voters = poll(call, 0);
     auto of_voters = voters.hindrance(setup_);

@@ -233,6 +233,9 @@ const Wrong wrong_things[] = {
      R"(19:17: election.preempt_delay: a bare number has no unit: write "2s")"},
     {"DurationInMillisecondsWithoutUnit", with("[local]\nsession_timeout = 10000\n"),
      R"(19:19: local.session_timeout: a bare number has no unit: write "10000ms" or "10s")"},
+    {"DurationWithoutUnitOrDefault", with("[elections.job]\ncandidate = \"session\"\noverdue_after = 26\n"),
+     R"(20:17: elections.job.overdue_after: a bare number has no unit: write a duration from "1s" to "24000h", )"
+     "with one of the units ms, s, m, h and d"},
     {"DurationThatIsAFloat", with("[timing]\nlease = 0.3\n"),
      R"(19:9: timing.lease: must be a string such as "300ms", not a float)"},
     {"BooleanThatIsAString", with("[election]\npreempt = \"yes\"\n"),
