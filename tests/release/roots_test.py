@@ -30,7 +30,7 @@ class TheReadme(harness.TestCase):
         lines = re.search(r"(?s)```\n(sha256sum .*?)```", (harness.ROOT / "README.md").read_text())[1]
         script = "cd /new\n" + lines.replace("sudo ", "") + "bellwetherd --version"
         said = harness.run("chroot", root, "/bin/env", "PATH=/usr/bin:/bin", "sh", "-ec", script).out
-        self.assertRegex(said, r"is in /usr/bin.*\nbellwetherd \d")
+        self.assertRegex(said, r"(?s)is in /usr/bin.*\nbellwetherd \d")
 
 
 class Roots(harness.TestCase):
