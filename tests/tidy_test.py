@@ -64,6 +64,8 @@ TESTED_BY = {
     "protocol/election/sessions.cpp": "tests/rules/sessions_test.cpp",
     "protocol/election/status.cpp": "tests/rules/mesh_test.cpp",
     "protocol/core/agenda.cpp": "tests/sim/run_test.cpp",
+    "protocol/core/node_sleep.cpp": "tests/sim/run_test.cpp",
+    "protocol/election/sleep.cpp": "tests/sim/run_test.cpp",
     "protocol/core/host.cpp": "tests/rules/departure_test.cpp",
     "protocol/election/token_watch.cpp": "tests/rules/identity_test.cpp",
     "protocol/core/identity.cpp": "tests/rules/identity_test.cpp",

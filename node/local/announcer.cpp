@@ -51,7 +51,7 @@ void Subscriptions::apply(std::string_view frame) {
 }
 
 bool Subscriptions::want(std::string_view topic) const {
-    if (unknown_ > 0) return true;
+    if (unknown_ > 0 || prefixes_.empty()) return unknown_ > 0;
     for (std::size_t size = 0; size <= topic.size(); ++size) {
         if (prefixes_.contains(topic.substr(0, size))) return true;
     }
@@ -127,7 +127,7 @@ void Announcer::greet() {
         if (is_leader_new || is_view_new) note_listeners(name, state, true);
         if (state.lacks_deadline) continue;  // The node announces it again at once.
         if (is_leader_new) send_with_deadline(state);
-        if (is_view_new) send(state.view_topic, state.without_deadline);
+        if (is_view_new) send_view(state);
     }
 }
 
@@ -135,7 +135,7 @@ void Announcer::greet() {
 void Announcer::forget_silent() {
     std::erase_if(elections_, [this](const auto& entry) {
         const auto& [name, state] = entry;
-        if (clock_ - state.clock <= silence) return false;
+        if (clock_ - state.last.clock <= silence) return false;
         // After a pause of the host the node may know it still, and its next state begins as heard.
         if (state.is_unheard) listened_.push_back({name, true});
         return true;
@@ -150,12 +150,10 @@ void Announcer::announce(const protocol::Announcement& announcement) {
         state.leader_topic = protocol::leader_topic(announcement.election);
         state.view_topic = protocol::view_topic(announcement.election);
     }
-    state.valid_until = announcement.valid_until;
-    state.clock = announcement.clock;
-    state.with_deadline = protocol::encode_announcement(announcement, true);
-    send_with_deadline(state);
-    state.without_deadline = protocol::encode_announcement(announcement, false);
-    send(state.view_topic, state.without_deadline);
+    state.last = announcement;
+    // A subscriber that is not known yet gets this as its greeting.
+    if (subscriptions_.want(state.leader_topic)) send_with_deadline(state);
+    if (subscriptions_.want(state.view_topic)) send_view(state);
     state.lacks_deadline = announcement.is_leader && !announcement.valid_until && state.is_unheard;
     note_listeners(announcement.election, state,
                    subscriptions_.want(state.leader_topic) || subscriptions_.want(state.view_topic));
@@ -171,9 +169,13 @@ void Announcer::note_listeners(const protocol::ElectionName& election, State& st
 // sending. A false positive only delays a hand-over.
 void Announcer::send_with_deadline(State& state) {
     bool wanted = read_subscriptions(subscriptions_per_turn) || subscriptions_.want(state.leader_topic);
-    send(state.leader_topic, state.with_deadline);
+    send(state.leader_topic, protocol::encode_announcement(state.last, true));
     wanted = read_subscriptions(subscriptions_per_turn) || wanted || subscriptions_.want(state.leader_topic);
-    if (wanted && state.valid_until) state.shown_until = std::max(state.shown_until, *state.valid_until);
+    if (wanted) state.shown_until = std::max(state.shown_until, state.last.valid_until.value_or(protocol::long_ago));
+}
+
+void Announcer::send_view(const State& state) {
+    send(state.view_topic, protocol::encode_announcement(state.last, false));
 }
 
 void Announcer::send(const std::string& topic, const protocol::Frame& frame) {
@@ -189,8 +191,7 @@ protocol::Hidden Announcer::hide(const protocol::HideDeadline& deadline) {
     if (found == elections_.end()) return hidden;
     State& state = found->second;
     hidden.shown_until = state.shown_until;
-    state.valid_until.reset();
-    state.with_deadline = state.without_deadline;
+    state.last.valid_until.reset();
     return hidden;
 }
 

@@ -70,11 +70,8 @@ private:
     struct State {
         std::string leader_topic;
         std::string view_topic;
-        protocol::Frame with_deadline;
-        protocol::Frame without_deadline;
-        std::optional<protocol::Time> valid_until;
+        protocol::Announcement last;
         protocol::Time shown_until = protocol::long_ago;  // The last deadline that may have reached a subscriber.
-        protocol::Time clock;
         bool is_unheard = false;  // As the node was told.
         bool lacks_deadline = false;  // It leads, and gives none because of that.
     };
@@ -85,6 +82,7 @@ private:
     void note_listeners(const protocol::ElectionName& election, State& state, bool is_heard);
     void forget_silent();
     void send_with_deadline(State& state);
+    void send_view(const State& state);
     void send(const std::string& topic, const protocol::Frame& frame);
 
     zmq::socket_t socket_;

@@ -1,9 +1,11 @@
-// Which elections a step looks at, and a summary of those that sleep. So a step for one election of a thousand does not
-// visit the others.
+// Which elections a step looks at, and all that the node needs of those that sleep. So neither a word on one election
+// of a thousand nor a heartbeat that says nothing new visits the others. node_sleep.cpp decides when they wake.
 #pragma once
 
 #include <cstddef>
 #include <map>
+#include <set>
+#include <utility>
 #include <vector>
 
 #include "protocol/election/election.hpp"
@@ -13,29 +15,50 @@ namespace bellwether::protocol {
 class Agenda {
 public:
     using Elections = std::map<ElectionName, Election>;
+    using List = std::vector<Election*>;  // Sorted by name.
 
-    // Starts anew. Call it when an election was removed, or when the deadline of one that sleeps has moved.
+    // Starts anew. Call it when an election was removed.
     void review(Elections& elections);
     void add(Election& election);
+
     // Call it before the election changes.
     void wake(Election& election);
+    void wake_due(Time now);
+    void wake_light_sleepers();
+    [[nodiscard]] const List& awake() const { return awake_; }
+
+    // Those that are awake apply their rules. The shards that sleep are extended, if that is due.
+    void settle(const Host& host);
     // Ends a step: all elections sleep.
     void rest(Elections& elections);
 
-    [[nodiscard]] const std::vector<Election*>& awake() const { return awake_; }  // Sorted by name.
+    [[nodiscard]] Term highest_vote() const;  // On disk.
+    // The elections of a peer's list for which it stands, and which this node does not have.
+    [[nodiscard]] std::vector<ElectionName> unknown_of(const std::vector<ElectionView>& list) const;
 
-    // These three hold between steps.
-    [[nodiscard]] Time next_deadline() const { return awake_.empty() ? earliest_ : long_ago; }
+    // These four hold between steps.
+    [[nodiscard]] const std::vector<ElectionView>& shown();
+    [[nodiscard]] Time next_deadline() const { return next_deadline_after(long_ago); }
     [[nodiscard]] bool leads_any() const { return leading_ > 0; }
     [[nodiscard]] bool follows_any() const { return following_ > 0; }
 
-private:
-    void count_sleeper(const Election& election);
+    // The same as next_deadline(), without the extensions that are overdue: those wait for a heartbeat.
+    [[nodiscard]] Time next_deadline_after(Time now) const;
 
-    std::vector<Election*> awake_;
+private:
+    void enter_sleeper(Election& election);
+    void remove_sleeper(Election& election);
+    void note_shown(const Election& election);
+    [[nodiscard]] List take_extensions(Time now, Time lease_until);
+
+    List awake_;
+    std::vector<ElectionView> shown_;  // Of all elections, sorted by name, as each last went to sleep.
+
     // Of the elections that sleep:
-    Time earliest_ = never;  // No deadline is earlier.
-    std::size_t due_at_earliest_ = 0;
+    std::set<std::pair<Time, Election*>> deadlines_;
+    List light_sleepers_;
+    List shown_anew_;
+    std::map<Extension, List> extensions_;  // Shards that were extended together. There are one or two such groups.
     std::size_t leading_ = 0;
     std::size_t following_ = 0;
 };

@@ -100,6 +100,12 @@ bool Host::quorum_linked() const {
     });
 }
 
+Time Host::quorum_linked_until() const {
+    return quorum.lasts([&](NodeId voter) {
+        return voter == self.node ? now + params().counted_lease() : liveness.link_until(*liveness.find(voter));
+    });
+}
+
 bool Host::quorum_linked_soon() const {
     return quorum.reached([&](NodeId voter) {
         if (voter == self.node) {

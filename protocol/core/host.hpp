@@ -82,7 +82,9 @@ public:
     }
     // Links up to a quorum of voters whose heartbeats say that they vote and stay, itself counted.
     [[nodiscard]] bool quorum_linked() const;
-    // The same, counting voters that only have to end their quarantine or new state: a cold start.
+    // Up to when the links to a quorum last without another echo, itself counted as in a lease.
+    [[nodiscard]] Time quorum_linked_until() const;
+    // Like quorum_linked(), counting voters that only have to end their quarantine or new state: a cold start.
     [[nodiscard]] bool quorum_linked_soon() const;
     // It has copied the records of scheduled jobs from a majority of the present list (19.9).
     [[nodiscard]] bool has_records() const;

@@ -11,14 +11,14 @@ void Lease::count(NodeId voter, Sent echo, Duration worth) {
     }
 }
 
+Time Lease::promised_by(NodeId voter) const {
+    const auto promise = until_.find(voter);
+    return promise == until_.end() ? long_ago : promise->second;
+}
+
 Time Lease::until(const Quorum& quorum, NodeId self, Time now) const {
-    const Time by_this_list = quorum.lasts([&](NodeId voter) {
-        if (voter == self) {
-            return now + counted_;
-        }
-        const auto promise = until_.find(voter);
-        return promise == until_.end() ? long_ago : promise->second;
-    });
+    const Time by_this_list =
+        quorum.lasts([&](NodeId voter) { return voter == self ? now + counted_ : promised_by(voter); });
     return std::max(by_this_list, kept_until_);
 }
 

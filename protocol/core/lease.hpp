@@ -24,6 +24,7 @@ public:
     // The list of voters changes: what lasts up to here by the present one goes on lasting so long.
     void keep(Time until) { kept_until_ = std::max(kept_until_, until); }
 
+    [[nodiscard]] Time promised_by(NodeId voter) const;  // The end of its promise, as counted here.
     // The quorum-th largest support, this node counted as now + D'.
     [[nodiscard]] Time until(const Quorum& quorum, NodeId self, Time now) const;
 

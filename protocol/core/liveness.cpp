@@ -61,11 +61,15 @@ auto self_of(const Heartbeat& heartbeat) {
 
 }  // namespace
 
+bool Liveness::is_as_before(Time now, const Heartbeat& heartbeat) const {
+    const Peer& peer = peers_.at(heartbeat.sender);
+    return now < peer.heard_until && peer.is_last_believed() && self_of(heartbeat) == self_of(peer.last);
+}
+
 bool Liveness::hear(Time now, const Heartbeat& heartbeat, bool believed) {
     assert(is_news(heartbeat));
     Peer& peer = peers_.at(heartbeat.sender);
-    const bool is_as_before =
-        is_linked(peer, now) && now < peer.heard_until && self_of(heartbeat) == self_of(peer.last);
+    const bool is_steady = is_linked(peer, now) && is_as_before(now, heartbeat);
     if (heartbeat.incarnation != peer.last.incarnation) {
         begin_incarnation(peer, now);
     }
@@ -85,7 +89,7 @@ bool Liveness::hear(Time now, const Heartbeat& heartbeat, bool believed) {
         peer.heard = std::max(peer.heard, heartbeat.sent);
         peer.ceiling = std::max(peer.ceiling, heartbeat.ceiling);
     }
-    return is_as_before;
+    return is_steady;
 }
 
 void Liveness::hear_of_old(Time now, NodeId sender) {

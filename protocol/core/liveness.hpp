@@ -40,6 +40,7 @@ struct Peer {
     Time disbelieved_since = never;  // Since then it is heard, with another list or of another mesh.
 
     [[nodiscard]] Instance instance() const { return {last.sender, last.incarnation}; }
+    [[nodiscard]] bool is_last_believed() const { return heard == last.sent; }
 };
 
 // What the heartbeat says that its sender last heard of `self`; nullptr if nothing of this incarnation.
@@ -61,9 +62,12 @@ public:
     // One that is no news. Its sender is acked with what is known of its later life, so that it learns of that.
     void hear_of_old(Time now, NodeId sender);
 
+    // The sender of this one is heard, and says the same of itself as in its last heartbeat, which was believed.
+    [[nodiscard]] bool is_as_before(Time now, const Heartbeat& heartbeat) const;
+
     // Takes a heartbeat that is news, and the echo of ours in it. With `believed` false it is kept for status, but
-    // promises nothing, acks nothing and counts for no link (another voter list). Returns whether the peer is as
-    // before: linked, heard, and saying the same of itself.
+    // promises nothing, acks nothing and counts for no link (another voter list). Returns whether the peer was linked,
+    // and is as before.
     bool hear(Time now, const Heartbeat& heartbeat, bool believed);
 
     // To grant a vote promises as much as to hear a heartbeat. Only the grant acks the request, which may have

@@ -60,18 +60,6 @@ Node::Node(const Node& other) : NodeState{other}, host_(other.host_) {
     agenda_.review(elections_);
 }
 
-namespace {
-
-// Nothing changes by it that any other election goes by. (A vote lengthens a promise, which only moves deadlines.) Of a
-// heartbeat, `hear` decides.
-bool is_for_one_election(const Event& event) {
-    return std::holds_alternative<Received>(event) || std::holds_alternative<Hidden>(event) ||
-           std::holds_alternative<Listened>(event) || std::holds_alternative<SessionEvent>(event) ||
-           std::holds_alternative<Deadline>(event);
-}
-
-}  // namespace
-
 Actions& Node::step(Time now, const Event& event) {
     host_.actions.clear();
     if (agenda_.leads_any()) gauge_.lead(host_.now, std::max(host_.now, now), host_.interval());
@@ -92,28 +80,6 @@ Actions& Node::step(Time now, const Event& event) {
     leads_ = agenda_.leads_any();
     publish_if_due();
     return host_.actions;
-}
-
-// An election goes by what it knows, by what the host shares, and by the time. After a step it has nothing more to do
-// until one of the three changes, and sleeps. So with many elections a word on one of them costs no more than with one.
-// `find` wakes the election that a word is for.
-void Node::wake(Time now, const Event& event) {
-    const bool all = !is_for_one_election(event) || now >= shared_deadline() || now > host_.now + host_.params().lease;
-    if (std::exchange(is_count_new_, false) || all) {
-        wake_all();
-    } else if (now >= agenda_.next_deadline()) {
-        for (auto& [name, election] : elections_) {
-            if (now >= election.next_deadline()) {
-                wake(election);
-            }
-        }
-    }
-}
-
-void Node::wake_all() {
-    for (auto& [name, election] : elections_) {
-        wake(election);
-    }
 }
 
 void Node::on(const LinkDown& down) {
@@ -206,15 +172,6 @@ void Node::join(SessionId id, const SessionJoin& wish) {
     host_.end_session(id);
 }
 
-Election* Node::find(const ElectionName& name) {
-    const auto place = elections_.find(name);
-    if (place == elections_.end()) {
-        return nullptr;
-    }
-    wake(place->second);
-    return &place->second;
-}
-
 Election* Node::find_or_create(const ElectionName& name) {
     if (Election* known = find(name)) {
         return known;
@@ -293,7 +250,7 @@ void Node::settle_once() {
     recover();
     host_.liveness.note_links(host_.now);
     change_voters();
-    for (Election* election : agenda_.awake()) election->settle();
+    agenda_.settle(host_);
     forget();
     finish_drain();
     const bool shows_new = host_.recovery.shows_new(host_.now);
@@ -377,25 +334,7 @@ void Node::store_if_wanted() {
     }
 }
 
-Term Node::ceiling() const {
-    Term highest = floor_on_disk_;
-    for (const auto& [name, election] : elections_) {
-        highest = std::max(highest, election.voted_on_disk());
-    }
-    return highest;
-}
-
-// The next moment that matters to all elections.
-Time Node::shared_deadline() const {
-    Time next = host_.liveness.next_deadline(host_.now);
-    if (host_.is_voter) {
-        next = std::min(next, host_.recovery.next_deadline(host_.now));
-    }
-    if (host_.draining()) {
-        next = std::min(next, host_.drained_until);
-    }
-    return next;
-}
+Term Node::ceiling() const { return std::max(floor_on_disk_, agenda_.highest_vote()); }
 
 Time Node::next_deadline() const {
     Time next = shared_deadline();
@@ -405,7 +344,7 @@ Time Node::next_deadline() const {
     if (speaks()) {
         next = std::min(next, next_publish());
     }
-    return std::min(next, agenda_.next_deadline());
+    return std::min(next, agenda_.next_deadline_after(host_.now));
 }
 
 std::vector<Held> Node::held() const {

@@ -37,7 +37,7 @@ struct NodeState {
     Time settled_from_ = never;  // A majority goes by the present list, and all promises to others have run out.
     std::optional<Durable> kept_;  // Of an observer that was a whole voter: its votes stay on disk, and do not bind it.
     LeaseGauge gauge_;
-    bool is_count_new_ = false;  // By the own last heartbeat. The next step shows that to all elections.
+    bool is_count_new_ = false;  // A heartbeat has told of it (20.2), and the elections have not woken since.
 };
 
 class Node : NodeState {
@@ -68,6 +68,7 @@ private:
     void join(SessionId id, const SessionJoin& wish);
 
     void hear(const Heartbeat& heartbeat);
+    void create_elections(const Heartbeat& heartbeat);
     void tell_elections(const Heartbeat& heartbeat);
     void measure_lease();
     void keep_pace(const Heartbeat& heartbeat);
@@ -94,9 +95,15 @@ private:
     [[nodiscard]] bool supports_the_same(const Heartbeat& heartbeat) const;
     [[nodiscard]] Term highest_known_term() const;
 
+    // node_sleep.cpp
+    [[nodiscard]] Election* find(const ElectionName& name);  // Wakes it.
     void wake(Time now, const Event& event);
+    void wake_before(const Heartbeat& heartbeat, bool is_believed);
+    void wake_after_heartbeat();
     void wake(Election& election) { agenda_.wake(election); }
     void wake_all();
+    [[nodiscard]] Time shared_deadline() const;
+
     void recover();
     void settle();
     void settle_once();
@@ -114,12 +121,10 @@ private:
     // When the next life is about to begin, this one has nothing more to say.
     [[nodiscard]] bool speaks() const { return host_.is_voter && (last_write_of_life_ == 0 || !left_); }
     [[nodiscard]] Time next_publish() const;
-    [[nodiscard]] Time shared_deadline() const;
     [[nodiscard]] Heartbeat heartbeat();
     [[nodiscard]] Term ceiling() const;
     [[nodiscard]] Durable durable() const;
 
-    [[nodiscard]] Election* find(const ElectionName& name);
     [[nodiscard]] Election* find_or_create(const ElectionName& name);
     [[nodiscard]] const ElectionSettings& settings_of_undeclared(const ElectionName& name) const;
 

@@ -22,7 +22,7 @@ Heartbeat Node::heartbeat() {
                    .ceiling = ceiling(),
                    .largest_promise = std::max(host_.largest_promise, host_.params().lease),
                    .acks = host_.liveness.acks(host_.now),
-                   .elections = {},
+                   .elections = agenda_.shown(),
                    .version = host_.setup.version,
                    .voters = host_.listed_voters(),
                    .wanted = host_.wanted_voters,
@@ -32,10 +32,6 @@ Heartbeat Node::heartbeat() {
                    .report = report()};
     for (Ack& ack : beat.acks) {
         ack.first_boot = host_.recovery.booted_with({ack.peer, ack.incarnation});
-    }
-    beat.elections.reserve(elections_.size());
-    for (const auto& [name, election] : elections_) {
-        beat.elections.push_back(election.shown());
     }
     return beat;
 }

@@ -71,7 +71,8 @@ void Node::hear(const Heartbeat& heartbeat) {
         host_.publish_within(host_.params().publish_patience());  // It waits for this echo (1.9).
     }
     if (heartbeat.incarnation != before->last.incarnation) gauge_.excuse();
-    const bool is_as_before = host_.liveness.hear(host_.now, heartbeat, same_voters);
+    wake_before(heartbeat, same_voters);
+    host_.liveness.hear(host_.now, heartbeat, same_voters);
     take_newer_list(heartbeat);
     if (same_voters) {
         if (!coming_list_) host_.learn_mesh(heartbeat.mesh);
@@ -79,13 +80,11 @@ void Node::hear(const Heartbeat& heartbeat) {
         notice_copy(heartbeat);
         host_.recovery.hear(heartbeat, ack_for(host_.self, heartbeat), host_.last_sent());
     }
-    const bool may_change = host_.wanted_voters != host_.listed_voters();
     // A leader works on while the voters change, so its claim counts whatever list it goes by (20.2).
-    const bool is_count_new = !is_foreign && host_.shard_counts.hear(heartbeat, host_.now, host_.params().lease);
-    if (!is_as_before || !same_voters || is_count_new || may_change || (host_.is_voter && !host_.votes())) {
-        wake_all();
-    }
+    is_count_new_ |= !is_foreign && host_.shard_counts.hear(heartbeat, host_.now, host_.params().lease);
+    wake_after_heartbeat();
     if (same_voters) {
+        create_elections(heartbeat);
         tell_elections(heartbeat);
         keep_pace(heartbeat);
         measure_lease();
@@ -109,30 +108,22 @@ void Node::keep_pace(const Heartbeat& heartbeat) {
     }
 }
 
-// A complete heartbeat: an election not listed is one in which the sender neither stands nor supports. Both lists are
-// sorted by name.
+// Those for which the sender stands.
+void Node::create_elections(const Heartbeat& heartbeat) {
+    for (const ElectionName& name : agenda_.unknown_of(heartbeat.elections)) {
+        if (find_or_create(name) == nullptr) break;
+    }
+}
+
+// A complete heartbeat: an election not listed is one in which the sender neither stands nor supports.
 void Node::tell_elections(const Heartbeat& heartbeat) {
-    auto known = elections_.begin();
-    for (const ElectionView& view : heartbeat.elections) {
-        while (known != elections_.end() && known->first < view.name) ++known;
-        const bool is_known = known != elections_.end() && known->first == view.name;
-        if (view.stands == Stands::none || is_known) continue;
-        if (find_or_create(view.name) == nullptr) break;
-        known = elections_.find(view.name);  // Others may have made room.
-    }
     static const ElectionView nothing;
-    const Ack* ack = ack_for(host_.self, heartbeat);
     auto listed = heartbeat.elections.begin();
-    for (auto& [name, election] : elections_) {
-        while (listed != heartbeat.elections.end() && listed->name < name) ++listed;
-        const bool is_listed = listed != heartbeat.elections.end() && listed->name == name;
-        const ElectionView& view = is_listed ? *listed : nothing;
-        if (election.is_awake() || !election.hear_again(heartbeat, view, ack)) {
-            wake(election);
-            election.hear(heartbeat, view);
-        }
+    for (Election* election : agenda_.awake()) {
+        while (listed != heartbeat.elections.end() && listed->name < election->name()) ++listed;
+        const bool is_listed = listed != heartbeat.elections.end() && listed->name == election->name();
+        election->hear(heartbeat, is_listed ? *listed : nothing);
     }
-    agenda_.review(elections_);  // `hear_again` has moved deadlines.
 }
 
 // Peers echo the newest incarnation and the highest ceiling they ever heard of this node. More than its own: the state

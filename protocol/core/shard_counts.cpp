@@ -42,4 +42,12 @@ std::optional<ShardCounts::Rival> ShardCounts::rival(std::string_view set, std::
     return found;
 }
 
+Time ShardCounts::next_deadline(Time now) const {
+    Time next = never;
+    for (const auto& [set, counts] : led_until_) {
+        for (const auto& [count, until] : counts) next = until > now ? std::min(next, until) : next;
+    }
+    return next;
+}
+
 }  // namespace bellwether::protocol

@@ -30,6 +30,8 @@ public:
     void keep_only(const std::function<bool(std::string_view set)>& is_in_use);
 
     [[nodiscard]] std::optional<Rival> rival(std::string_view set, std::uint16_t count, Time now) const;
+    // The first moment after now at which a count stops being a rival.
+    [[nodiscard]] Time next_deadline(Time now) const;
 
 private:
     std::map<std::string, std::map<std::uint16_t, Time>, std::less<>> led_until_;

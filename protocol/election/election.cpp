@@ -109,9 +109,7 @@ void Election::hear(const Heartbeat& news, const ElectionView& view) {
     if (view.stands != Stands::none) {
         last_event_ = host_.now;
     }
-    if (takes_sessions() && !is_leading()) {
-        service_.hear(view, known_leader().node != nobody, news.sender == leader_view_.last_leader());
-    }
+    service_ = service_after(news.sender, view);
     hear_departure(news, view, before);
     if (view.stands != Stands::none) {
         yield_to(news.sender, view.stands, view.term, view.priority);
@@ -122,18 +120,13 @@ void Election::hear(const Heartbeat& news, const ElectionView& view) {
     count_support(news, view, ack_for(host_.self, news));
 }
 
-bool Election::hear_again(const Heartbeat& news, const ElectionView& view, const Ack* ack) {
-    if (!is_steady_ || !others_.hear_again(news, view)) {
-        return false;
+ServiceWatch Election::service_after(NodeId sender, const ElectionView& view) const {
+    ServiceWatch service = service_;
+    if (takes_sessions() && !is_leading()) {
+        const bool is_led = view.stands == Stands::leading || known_leader().node != nobody;
+        service.hear(view, is_led, sender == leader_view_.last_leader());
     }
-    if (view.stands != Stands::none) {
-        last_event_ = host_.now;
-    }
-    count_support(news, view, ack);
-    if (is_leading() || due_ > host_.now + idle_announcement) {
-        due_ = deadline();  // The end of the lease has moved, or the hour after which it may be forgotten.
-    }
-    return true;
+    return service;
 }
 
 void Election::hear_departure(const Heartbeat& news, const ElectionView& view, const ElectionView& before) {
@@ -308,73 +301,9 @@ void Election::let_go(Reason reason) {
 bool Election::is_idle_for(Duration span) const {
     return !declared_ && std::holds_alternative<Follower>(role_) && voter_.is_free() && !voter_.has_grants_to_send() &&
            !departure_ && !successor_.is_asked() && sessions_.empty() && voter_.is_on_disk(host_) &&
-           host_.now >= last_event_ + span && !others_.is_any_standing(host_);
+           !others_.is_any_standing(host_) && host_.now >= last_event() + span;
 }
 
 bool Election::is_settled() const { return !is_leading() && !departure_ && sessions_.holder() == nullptr; }
-
-void Election::rest() {
-    is_awake_ = false;
-    is_steady_ = is_steady();
-    due_ = deadline();
-}
-
-// Nothing is under way, and the voter is where the other nodes say that it should be. Then a node that says the same
-// again moves the lease on, and only that; when that matters, a deadline wakes this election.
-bool Election::is_steady() const {
-    if (std::holds_alternative<Candidate>(role_) || departure_ || may_since_ || successor_.is_asked() ||
-        heir_wait_until_ > host_.now) {
-        return false;
-    }
-    if (const auto* leader = std::get_if<Leader>(&role_)) {
-        const Holder* holder = sessions_.holder();
-        const bool waits_for_lease = takes_sessions() && (holder == nullptr || host_.now >= next_extension(*holder));
-        return !leader->handover && !waits_for_lease && preemptor() == nobody;
-    }
-    if (voter_.is_free()) {
-        return !host_.is_voter || !others_.is_any_standing(host_);
-    }
-    const OtherNode* leader = others_.find(voter_.binding()->to.node);
-    return leader != nullptr && leader->incarnation == voter_.binding()->to.incarnation &&
-           leader->view.stands == Stands::leading;
-}
-
-Time Election::deadline() const {
-    Time next = never;
-    const auto consider = [&](Time time) { next = time > host_.now ? std::min(next, time) : next; };
-    if (const auto* candidate = std::get_if<Candidate>(&role_)) {
-        consider(candidate->deadline);
-    }
-    if (const auto* leader = std::get_if<Leader>(&role_)) {
-        consider(lease_until());
-        consider(steady_from(*leader));
-        if (leader->handover) {
-            consider(leader->handover->phase == HandOver::Phase::probing ? leader->handover->deadline
-                                                                         : leader->believed_until());
-        }
-        consider(others_.end_of_waits(host_.now));
-    }
-    if (may_since_) {
-        consider(turn());
-    }
-    consider(backoff_.cools_down_until());
-    consider(backoff_.cools_down_until() - host_.params().campaign_timeout);  // From then on it says `soon`.
-    consider(stepped_down_until_);
-    consider(heir_wait_until_);
-    consider(hold_until_);
-    if (departure_) {
-        consider(departure_->until);
-    }
-    consider(rehearsal_.deadline());
-    consider(rehearsal_.next_one());
-    consider(successor_.deadline());
-    consider(forwarded_.next_deadline(host_.now));
-    consider(next_session_deadline());
-    consider(leader_view_.next_deadline(host_.now, announcement_interval()));
-    if (!declared_) {
-        consider(forgotten_from());
-    }
-    return next;
-}
 
 }  // namespace bellwether::protocol

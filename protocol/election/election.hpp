@@ -5,9 +5,11 @@
 // that wants to hand over, `Sessions` the processes that stand through this host, and `LeaderView` what is announced.
 //
 // eligibility.cpp has whether this node may lead, campaign.cpp when it campaigns, leading.cpp the lease and preemption,
-// handover.cpp letting go in favour of another node, sessions.cpp the processes, status.cpp what people are told.
+// handover.cpp letting go in favour of another node, sessions.cpp the processes, status.cpp what people are told,
+// sleep.cpp the time between steps.
 #pragma once
 
+#include <compare>
 #include <optional>
 #include <string>
 #include <variant>
@@ -58,6 +60,23 @@ struct Eligibility {
     Obstacle obstacle{};
 };
 
+// When the process of a shard is told its next deadline. All shards that were extended together have the same one.
+struct Extension {
+    Time kill_at{};  // If it was not extended by then. That is for the election to decide, so it wakes.
+    Time valid_until{};
+    Time due{};
+    friend auto operator<=>(const Extension&, const Extension&) = default;
+};
+
+// What an election asks of the agenda while it sleeps.
+struct Sleep {
+    Time until = long_ago;  // When time alone wakes it.
+    bool is_light = false;  // Any heartbeat wakes it, even one that says nothing new.
+    bool is_shown_anew = false;  // What it shows may differ from one heartbeat to the next.
+    bool is_lease_shared = false;  // It leads for as long as the links to a quorum last.
+    std::optional<Extension> extension{};  // The agenda extends its session by that lease.
+};
+
 // All that an election remembers, so that it can be copied as a value; the node around it is not part of that.
 struct ElectionState {
     ElectionName name_{};
@@ -96,8 +115,7 @@ struct ElectionState {
 
     bool has_listeners_ = true;  // On this host: else no deadline is announced.
     bool is_awake_ = true;  // This step looks at it.
-    bool is_steady_ = false;  // What a node says again changes nothing but the lease.
-    Time due_ = long_ago;  // When time alone wakes it; a new one is looked at at once.
+    Sleep sleep_{};
 };
 
 class Election : ElectionState {
@@ -130,20 +148,24 @@ public:
     [[nodiscard]] bool may_be_forgotten() const { return is_idle_for(forget_after); }
     [[nodiscard]] bool is_idle_for(Duration span) const;
     [[nodiscard]] bool has_had_leader() const { return leader_view_.last_leader() != nobody; }
-    [[nodiscard]] Time last_event() const { return last_event_; }
+    [[nodiscard]] Time last_event() const;
     [[nodiscard]] Service service() const;
     [[nodiscard]] bool has_session_for_shard() const;
 
     // A step looks at those that are awake.
-    void wake() { is_awake_ = true; }
+    void wake();
+    void rest();  // The step is over for it, and it was awake.
     [[nodiscard]] bool is_awake() const { return is_awake_; }
+    [[nodiscard]] const Sleep& sleep() const { return sleep_; }
+    [[nodiscard]] Time next_deadline() const { return sleep_.until; }
+    void extend_in_sleep(Time until);
 
     // Before anything else, at each event: a leader compares its lease with the clock, a voter its promise.
     void check_clock();
 
     // `news`: the newest heartbeat of a peer of the same membership; `view` is its word on this election.
     void hear(const Heartbeat& news, const ElectionView& view);
-    // Does the same for less, if the peer is as before and so is its word. Else it does nothing, and returns false.
+    // For a heartbeat that it has slept through. If the word is another one it does nothing, and returns false.
     [[nodiscard]] bool hear_again(const Heartbeat& news, const ElectionView& view, const Ack* ack);
     void on_request(const VoteRequest& request, Route route);
     void on_reply(const VoteReply& reply);
@@ -176,8 +198,6 @@ public:
     // After each event: whatever time or news now makes true.
     void settle();
     void announce();
-    void rest();  // The step is over for it, and it was awake.
-    [[nodiscard]] Time next_deadline() const { return due_; }
 
 private:
     [[nodiscard]] Context context() const { return {host_, name_}; }
@@ -186,19 +206,28 @@ private:
     // When a rule next has something to do though nothing happens. Those below are used by the rules themselves, too.
     [[nodiscard]] Time deadline() const;
     [[nodiscard]] Time steady_from(const Leader& leader) const { return leader.won_at + host_.params().probation(); }
-    [[nodiscard]] Time forgotten_from() const { return last_event_ + forget_after; }
+    [[nodiscard]] Time forgotten_from() const { return last_event() + forget_after; }
     [[nodiscard]] Duration announcement_interval() const {
         return is_leading() && has_listeners_ ? host_.interval() : idle_announcement;
     }
-    [[nodiscard]] bool is_steady() const;
     [[nodiscard]] ElectionView view() const;
     [[nodiscard]] std::uint32_t hold_ms() const;
     [[nodiscard]] bool is_waited_for(const ElectionView& shows) const;
+    [[nodiscard]] ServiceWatch service_after(NodeId sender, const ElectionView& view) const;
     void hear_departure(const Heartbeat& news, const ElectionView& view, const ElectionView& before);
     void hear_claim(const Heartbeat& news, const ElectionView& view, const ElectionView& before);
     void count_support(const Heartbeat& news, const ElectionView& view, const Ack* ack);
     // Back to following, bound to no node. The caller's line in the log says why.
     void let_go(Reason reason);
+
+    // Sleeping.
+    void catch_up();
+    [[nodiscard]] const Peer* slept_through(NodeId id, const OtherNode& node) const;
+    [[nodiscard]] bool is_supported_by_all_links() const;
+    [[nodiscard]] std::optional<Extension> shared_extension() const;
+    [[nodiscard]] bool is_steady() const;
+    [[nodiscard]] bool has_heard_all() const;
+    [[nodiscard]] bool is_shown_anew() const;
 
     // Eligibility.
     [[nodiscard]] Priority configured_priority(NodeId node) const;
@@ -254,6 +283,7 @@ private:
     void end_silent_sessions();
     [[nodiscard]] Time next_extension(const Holder& holder) const;
     void drive_holder(Holder& holder);
+    void extend(Holder& holder, Time until);
     [[nodiscard]] bool has_work() const;
     void drive_holding(Leader& leader);
     [[nodiscard]] bool holds(const Holder& holder) const;

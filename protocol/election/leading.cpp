@@ -6,6 +6,7 @@
 namespace bellwether::protocol {
 
 Time Election::lease_until() const {
+    if (sleep_.is_lease_shared) return host_.quorum_linked_until();
     const auto* leader = std::get_if<Leader>(&role_);
     return leader == nullptr ? long_ago : leader->lease.until(host_.quorum, host_.self.node, host_.now);
 }

@@ -34,6 +34,8 @@ public:
         }
     }
 
+    friend bool operator==(const ServiceWatch&, const ServiceWatch&) = default;
+
 private:
     Service service_{};
     std::uint16_t shards_{};

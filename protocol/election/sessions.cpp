@@ -164,12 +164,7 @@ void Election::drive_holder(Holder& holder) {
     if (is_extended) {
         const Time until = lease_until();
         const Time due = std::min(next_extension(holder), holder.valid_until - margin);
-        if (host_.now >= due && until > holder.valid_until) {
-            holder.valid_until = until;
-            holder.told_at = host_.now;
-            holder.killed = false;
-            tell(holder.session.id, session::Extended{holder.token, until, host_.now});
-        }
+        if (host_.now >= due && until > holder.valid_until) extend(holder, until);
     }
     if (!holder.killed && host_.now >= holder.valid_until - margin) {
         kill_held(holder);
@@ -178,6 +173,13 @@ void Election::drive_holder(Holder& holder) {
         decide({.rule = Rule::session_ran_out, .session = holder.session.id, .token = holder.token});
         release_holder("ran out of time");
     }
+}
+
+void Election::extend(Holder& holder, Time until) {
+    holder.valid_until = until;
+    holder.told_at = host_.now;
+    holder.killed = false;
+    tell(holder.session.id, session::Extended{holder.token, until, host_.now});
 }
 
 void Election::kill_held(Holder& holder) {
@@ -322,7 +324,6 @@ Time Election::next_session_deadline() const {
     }
     consider(silent_at(sessions_.heard_since()));
     if (const Session* first = sessions_.front()) consider(first->patient_until);
-    if (const auto rival = rival_count()) consider(rival->until);
     const auto* leader = std::get_if<Leader>(&role_);
     const Holder* holder = sessions_.holder();
     if (leader != nullptr && !leader->handover) {
@@ -334,6 +335,9 @@ Time Election::next_session_deadline() const {
     if (holder->end == SessionEnd::none) {
         consider(silent_at(holder->session.heard_at));
         consider(holder->stop_by);
+    }
+    if (sleep_.extension) {
+        return next;  // The agenda has the rest.
     }
     if (may_be_extended(*holder)) {
         consider(next_extension(*holder));

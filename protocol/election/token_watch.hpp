@@ -14,8 +14,12 @@ public:
     // The highest token, if a leader has a lower term; else 0. A claim that was only delayed does not count: its
     // heartbeat must echo something that this node sent when it knew the higher one.
     [[nodiscard]] Token fallen_from(const Host& host, const Others& others) const;
+    // An echo could make it so.
+    [[nodiscard]] bool may_have_fallen(const Host& host, const Others& others) const;
 
 private:
+    [[nodiscard]] bool is_lower(const ElectionView& view) const;
+
     Token highest_{};
     Sent known_since_{};
 };

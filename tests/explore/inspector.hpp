@@ -37,6 +37,8 @@ struct Inspector {
 
     // Its next step looks at every election, at rest or not.
     static void wake_all(StateMachine& machine);
+    // Each election takes note of the heartbeats that it has slept through, and sleeps on.
+    static void catch_up(StateMachine& machine);
 
 private:
     static void describe(explore::Canon& out, const Node& node);

@@ -151,6 +151,7 @@ void Play::step(Change& change, const Event& event) {
     const TrueTime now = Setting::moment(change.world.at);
     StateMachine& machine = *change.seat.machine;
     const Actions& actions = machine.step(setting_.local(self, change.world.at), event);
+    Inspector::catch_up(machine);  // So that the same knowledge is the same state.
     change.checks.stepped(now, {self, change.seat.disk.incarnation}, machine.held(), setting_.clock(self));
     change.checks.votes_stand(now, [&](NodeId voter, const ElectionName& election, const Instance& leader) {
         return stands_behind(change, voter, election, leader);

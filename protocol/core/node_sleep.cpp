@@ -1,0 +1,83 @@
+// When an election wakes. It goes by what it knows, by what the host shares, and by the time. After a step it has
+// nothing more to do until one of the three changes, and sleeps; election/sleep.cpp says what it asks for then.
+//
+// Waking is never wrong, so in doubt all wake. The simulator checks the rest: a seed goes the same way if none sleeps.
+#include <algorithm>
+#include <utility>
+
+#include "protocol/core/node.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+// Nothing changes by it that any other election goes by. (A vote lengthens a promise, which only moves deadlines.)
+bool is_for_one_election(const Event& event) {
+    return std::holds_alternative<Received>(event) || std::holds_alternative<Hidden>(event) ||
+           std::holds_alternative<Listened>(event) || std::holds_alternative<SessionEvent>(event) ||
+           std::holds_alternative<Deadline>(event);
+}
+
+// Calls `differs` with the name of each election that is not the same in both lists, which are sorted by name.
+void compare_lists(const std::vector<ElectionView>& before, const std::vector<ElectionView>& now, const auto& differs) {
+    auto old = before.begin();
+    for (const ElectionView& view : now) {
+        if (old != before.end() && *old == view) {
+            ++old;
+            continue;
+        }
+        for (; old != before.end() && old->name <= view.name; ++old) differs(old->name);
+        differs(view.name);
+    }
+    for (; old != before.end(); ++old) differs(old->name);
+}
+
+}  // namespace
+
+// A word on one election wakes that one: the node has no other way to an election that it wants to change.
+Election* Node::find(const ElectionName& name) {
+    const auto place = elections_.find(name);
+    if (place == elections_.end()) return nullptr;
+    wake(place->second);
+    return &place->second;
+}
+
+// At the beginning of a step.
+void Node::wake(Time now, const Event& event) {
+    const bool all = !is_for_one_election(event) || now >= shared_deadline() || now > host_.now + host_.params().lease;
+    if (std::exchange(is_count_new_, false) || all) return wake_all();
+    agenda_.wake_due(now);
+}
+
+// Before the host takes this heartbeat: an election that wakes catches up with the one before it. If the peer is as
+// before, then so are all elections of which it says the same, and they sleep on.
+void Node::wake_before(const Heartbeat& heartbeat, bool is_believed) {
+    const Peer& peer = *host_.liveness.find(heartbeat.sender);
+    const Ack* ack = ack_for(host_.self, heartbeat);
+    const bool stays_linked = host_.is_linked(heartbeat.sender) && ack != nullptr && ack->heard >= peer.echoed;
+    const bool is_as_before = is_believed && host_.liveness.is_as_before(host_.now, heartbeat) &&
+                              (stays_linked || !host_.is_voter);  // An observer has no links.
+    if (!is_as_before) return wake_all();
+    agenda_.wake_light_sleepers();
+    compare_lists(peer.last.elections, heartbeat.elections, [&](const ElectionName& name) { (void)find(name); });
+}
+
+// After the host has taken it. While the node does not vote, or its voters are to change, any echo may matter.
+void Node::wake_after_heartbeat() {
+    const bool is_in_motion = host_.wanted_voters != host_.listed_voters() || (host_.is_voter && !host_.votes());
+    if (std::exchange(is_count_new_, false) || is_in_motion) wake_all();
+}
+
+void Node::wake_all() {
+    for (auto& [name, election] : elections_) wake(election);
+}
+
+// The next moment that matters to all elections.
+Time Node::shared_deadline() const {
+    Time next = std::min(host_.liveness.next_deadline(host_.now), host_.shard_counts.next_deadline(host_.now));
+    if (host_.is_voter) next = std::min(next, host_.recovery.next_deadline(host_.now));
+    if (host_.draining()) next = std::min(next, host_.drained_until);
+    return next;
+}
+
+}  // namespace bellwether::protocol
