@@ -36,12 +36,12 @@ public:
     // The elections of a peer's list for which it stands, and which this node does not have.
     [[nodiscard]] std::vector<ElectionName> unknown_of(const std::vector<ElectionView>& list) const;
 
-    // These four hold between steps.
+    // The rest holds between steps.
     [[nodiscard]] const std::vector<ElectionView>& shown();
+    [[nodiscard]] const List& shown_anew() const { return shown_anew_; }
     [[nodiscard]] Time next_deadline() const { return next_deadline_after(long_ago); }
     [[nodiscard]] bool leads_any() const { return leading_ > 0; }
     [[nodiscard]] bool follows_any() const { return following_ > 0; }
-
     // The same as next_deadline(), without the extensions that are overdue: those wait for a heartbeat.
     [[nodiscard]] Time next_deadline_after(Time now) const;
 

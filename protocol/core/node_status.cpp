@@ -98,9 +98,9 @@ SelfReport Node::report() const {
         const bool is_new = std::ranges::count(all.troubles, code, &Trouble::code) == 0;
         if (is_new && all.troubles.size() < max_troubles) all.troubles.push_back({code, words});
     };
-    for (const auto& [name, election] : elections_) {
-        if (election.has_ignored_revoke()) add("revoke_ignored", election.ignored_revoke_text());
-        if (election.keeps_service_from_its_name()) add("shard_name_taken", name.str());
+    for (const Election* election : agenda_.shown_anew()) {
+        if (election->has_ignored_revoke()) add("revoke_ignored", election->ignored_revoke_text());
+        if (election->keeps_service_from_its_name()) add("shard_name_taken", election->name().str());
     }
     return all;
 }

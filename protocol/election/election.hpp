@@ -72,7 +72,7 @@ struct Extension {
 struct Sleep {
     Time until = long_ago;  // When time alone wakes it.
     bool is_light = false;  // Any heartbeat wakes it, even one that says nothing new.
-    bool is_shown_anew = false;  // What it shows may differ from one heartbeat to the next.
+    bool is_shown_anew = false;  // Each own heartbeat has to ask it. Of the others, the agenda knows what they show.
     bool is_lease_shared = false;  // It leads for as long as the links to a quorum last.
     std::optional<Extension> extension{};  // The agenda extends its session by that lease.
 };

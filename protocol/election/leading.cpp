@@ -66,8 +66,9 @@ void Election::drive_leading(Leader& leader) {
     if (host_.now >= steady_from(leader)) {
         backoff_.clear_failures();
     }
-    const bool was_handing_over = leader.handover.has_value();
-    if (was_handing_over) {
+    // A hand-over for lack of a session ends without a word when one stands again, so no further round would follow.
+    const bool was_handing_over = leader.handover && (leader.handover->reason != Reason::session_ended || !has_work());
+    if (leader.handover) {
         drive_handover(leader);
     }
     if (takes_sessions() && leads_without_handover() && !host_.leaving) {

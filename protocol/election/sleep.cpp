@@ -53,8 +53,8 @@ Time Election::last_event() const {
     return last;
 }
 
-// 9.2 counts the same echoes as a link does. So if each linked peer supports this leader, and no other promise runs, its
-// lease ends when the links to a quorum do. That stays so until a peer says something new, or a link comes or goes.
+// 9.2 counts the same echoes as a link does. So if each linked peer supports this leader, and no other promise runs,
+// its lease ends when the links to a quorum do. That stays so until a peer says something new, or a link comes or goes.
 bool Election::is_supported_by_all_links() const {
     const auto* leader = std::get_if<Leader>(&role_);
     if (leader == nullptr || lease_until() != host_.quorum_linked_until()) return false;
@@ -114,10 +114,11 @@ bool Election::has_heard_all() const {
     });
 }
 
-// Whether `shown` changes by the time, or by an echo.
+// `shown` changes by the time or by an echo, or there is a trouble to report.
 bool Election::is_shown_anew() const {
     const bool counts_down = hold_ms() > 0 || (is_leading() && others_.end_of_waits(host_.now) != never);
-    return counts_down || tokens_.may_have_fallen(host_, others_);
+    return counts_down || tokens_.may_have_fallen(host_, others_) || has_ignored_revoke() ||
+           keeps_service_from_its_name();
 }
 
 Time Election::deadline() const {
