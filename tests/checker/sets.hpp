@@ -1,5 +1,5 @@
-// What must hold of a set of shards, as seen from outside by its processes and on the wires (docs/rules.md, section
-// 20). The counts are those of the processes: what a node remarks about them is not believed here.
+// What must hold of a set of shards, as seen from outside by its processes and on the wires (docs/internals/rules.md,
+// section 20). The counts are those of the processes: what a node remarks about them is not believed here.
 //
 //   S15  No work begins beside work under another count whose claim its host has heard. Where both have begun, the
 //        host of the higher count tells its work to stop once it hears the lower one.
