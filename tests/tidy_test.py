@@ -332,6 +332,20 @@ def links():
             yield from (f"{path}: {link} does not exist" for _ in dead_links("README.md", f"]({link})"))
 
 
+def index():
+    """It lists every page, and each page of the guide names the next."""
+    text = read("docs/README.md")
+    for page in files(".md", folders=("docs",)):
+        if page != "docs/README.md" and f"]({page.removeprefix('docs/')})" not in text:
+            yield f"docs/README.md does not list {page}"
+    guide = re.findall(r"(?m)^\| \d\. \[.*?\]\((.*?)\)", text)
+    if not guide:
+        yield "docs/README.md has no guide"
+    for page, following in zip(guide, guide[1:]):
+        if re.findall(r"(?m)^Next: \[.*?\]\((.*?)\)", read(f"docs/{page}")) != [following]:
+            yield f"docs/{page} must name {following} in one line that begins with Next:"
+
+
 # A check that finds nothing may be blind: each line must be found by its rules, or by none.
 SEEN = [
     (BANNED_IN_PROTOCOL, "#include <thread>", True),
@@ -375,6 +389,7 @@ def main():
         "README": readme(build),
         "examples": examples(),
         "links": links(),
+        "index": index(),
     }
     broken = 0
     for name, mistakes in rules.items():

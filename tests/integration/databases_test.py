@@ -6,7 +6,7 @@ from harness import PYTHON, ROOT, holds, until
 from harness.places import environment
 from postgres import Postgres
 
-FENCE = manual.blocks("docs/jobs.md", "sql")[0]
+FENCE = manual.blocks("docs/fencing.md", "sql")[0]
 EXAMPLES = ROOT / "client/examples"
 
 

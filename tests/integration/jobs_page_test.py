@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs the commands and the SQL of docs/jobs.md, as the page prints them."""
+"""Runs the commands of docs/jobs.md and the SQL of docs/fencing.md, as the pages print them."""
 
 import itertools
 import re
@@ -22,7 +22,7 @@ def blocks(language):
 
 
 def fenced_write():
-    return next(block for block in blocks("sh") if "pass_fence" in block)
+    return manual.blocks("docs/fencing.md", "sh")[0]
 
 
 def cron_lines():
@@ -159,7 +159,7 @@ class Fencing(harness.TestCase):
         cls.server = Postgres()
         cls.addClassCleanup(cls.server.close)
         cls.sql = cls.server.sql
-        cls.sql(blocks("sql")[0] + "CREATE TABLE reports (body text);"
+        cls.sql(manual.blocks("docs/fencing.md", "sql")[0] + "CREATE TABLE reports (body text);"
                 "CREATE ROLE app LOGIN; GRANT ALL ON fence, reports TO app;")
         cls.server.env["PGUSER"] = "app"  # No superuser.
 

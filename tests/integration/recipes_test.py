@@ -71,7 +71,7 @@ class SharingTheLoad(_WithDatabase):
     def setUp(self):
         super().setUp()
         self.server.sql("CREATE ROLE consumer LOGIN; CREATE DATABASE shop")
-        self.server.sql(manual.blocks("docs/jobs.md", "sql")[0] + self.blocks("sql")[0]
+        self.server.sql(manual.blocks("docs/fencing.md", "sql")[0] + self.blocks("sql")[0]
                         + "GRANT ALL ON ALL TABLES IN SCHEMA public TO consumer", "shop")
         self.rounds = 0
 
@@ -195,7 +195,7 @@ class ReplicatingData(_WithDatabase):
         grant = "GRANT ALL ON ALL TABLES IN SCHEMA public TO relay"
         source, target = self.blocks("sql")
         self.server.sql(source + grant, "shop")
-        self.server.sql(manual.blocks("docs/jobs.md", "sql")[0] + target + grant, "reports")
+        self.server.sql(manual.blocks("docs/fencing.md", "sql")[0] + target + grant, "reports")
         self.written = []
 
     def start_on(self, node):
