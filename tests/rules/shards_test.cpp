@@ -137,6 +137,29 @@ TEST_F(Shards, OfTwoCountsThatBeginAtOnceTheHigherOneGivesWay) {
     EXPECT_THAT(shares(), ElementsAre(3, 0, 0));
 }
 
+TEST_F(Shards, AClaimCountsWhileItsLeaderGoesByAnotherListOfVoters) {
+    run_on(2, 3);
+    mesh.elapse(5s);
+    run_on(1, 6);
+    mesh.elapse(3s);
+    protocol::Heartbeat claims;
+    mesh.be_witnessed([&](const Host&, protocol::Time, protocol::Time, const protocol::Event&, const auto& actions) {
+        for (const protocol::Action& action : actions) {
+            const auto* publish = std::get_if<protocol::Publish>(&action);
+            if (publish != nullptr && publish->heartbeat.sender.value == 2) claims = publish->heartbeat;
+        }
+    });
+    mesh.cut_one_way(2, 1);
+    for (int beat = 0; beat < 20; ++beat) {
+        mesh.elapse(100ms);
+        protocol::Heartbeat of_next_list = claims;
+        ++of_next_list.membership.generation;
+        of_next_list.voters.clear();  // So 1 stays behind, as with a slow disk.
+        mesh.inject(1, {.from = {2}, .message = of_next_list});
+        ASSERT_THAT(shares(), ElementsAre(0, 3, 0)) << "UNSAFE: 6 beside 3";
+    }
+}
+
 TEST(UsedNames, MakeRoomAndThatOfAServiceGoesLast) {
     Cluster mesh{{.nodes = 1, .keeps_story = false}};
     mesh.elapse(2s);
