@@ -5,7 +5,7 @@ bellwether_library(
     bellwether_fuzz
     SOURCES ${sources} ${PROJECT_SOURCE_DIR}/tests/support/naive_codec.cpp
             ${PROJECT_SOURCE_DIR}/tests/support/wire_messages.cpp
-    LINK bellwether_node bellwether_config bellwether_protocol nlohmann_json::nlohmann_json)
+    LINK bellwether_node bellwether_config bellwether_protocol cppzmq spdlog::spdlog nlohmann_json::nlohmann_json)
 
 bellwether_library(bellwether_smoke SOURCES ${CMAKE_CURRENT_SOURCE_DIR}/smoke.cpp)
 bellwether_program(fuzz-seeds SOURCES ${CMAKE_CURRENT_SOURCE_DIR}/seeds_main.cpp LINK bellwether_fuzz)
@@ -15,6 +15,7 @@ set_tests_properties(fuzz_seeds PROPERTIES LABELS long)
 # How many mutations the smoke test tries, where the usual number takes too long or finds too little.
 set(mutations 5000)
 set(mutations_of_state_file_fuzz 400)
+set(mutations_of_http_fuzz 1000)
 
 bellwether_sources(fuzzers tests/fuzz/*_fuzz.cpp)
 foreach(source IN LISTS fuzzers)

@@ -123,10 +123,13 @@ std::map<std::string, Seeds> all_seeds() {
             {"codec_differential_fuzz", wire_seeds()},
             {"config_fuzz", config_seeds()},
             {"control_request_fuzz", control_seeds()},
+            {"greeting_fuzz", greeting_seeds()},
+            {"http_fuzz", http_seeds()},
             {"local_codec_fuzz", local_seeds()},
             {"state_file_fuzz", state_seeds()},
             {"step_fuzz", step_seeds()},
-            {"wire_codec_fuzz", wire_seeds()}};
+            {"wire_codec_fuzz", wire_seeds()},
+            {"zap_fuzz", zap_seeds()}};
 }
 
 }  // namespace bellwether::fuzz

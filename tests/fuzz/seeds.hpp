@@ -17,6 +17,9 @@ using Seeds = std::map<std::string, Input>;
 [[nodiscard]] Seeds config_seeds();   // Files of TOML.
 [[nodiscard]] Seeds step_seeds();     // step_fuzz: a node, then what happens to it.
 [[nodiscard]] Seeds state_seeds();    // state_file_fuzz: a way, then a file or changes to one.
+[[nodiscard]] Seeds http_seeds();     // http_fuzz: who asks, then requests.
+[[nodiscard]] Seeds greeting_seeds();  // greeting_fuzz: how it is read, then the beginning of a connection.
+[[nodiscard]] Seeds zap_seeds();       // zap_fuzz: parts, each after its length.
 
 // By fuzzer.
 [[nodiscard]] std::map<std::string, Seeds> all_seeds();
