@@ -233,8 +233,8 @@ std::optional<SessionEvent> Session::on(const Granted& granted) {
 }
 
 std::optional<SessionEvent> Session::on_late(const Granted& granted) {
-    // The node has given up a hand-over and grants the same token again. This process still holds the token with a
-    // valid deadline, so nothing changes.
+    // Only a daemon of 0.1.0 can grant the same token again (17.6). This process still holds that token with a valid
+    // deadline, so nothing changes.
     if (token() == granted.token) return std::nullopt;
     if (!std::exchange(was_late_, true)) {
         // The grant may have waited in the queue while this process was stopped. Give it back.

@@ -111,7 +111,7 @@ struct PeerStatus {
     bool rival_list{};  // It votes by another list of voters, and neither side takes the list of the other.
     std::vector<NodeId> voter_list{};  // By which it goes; empty if it does not say.
     SelfReport report{};  // Its last one, also if it is not heard any more.
-    std::size_t crashes{};  // Within `crash_memory`, and since it last stopped in order.
+    std::size_t crashes{};  // Within `crash_memory`, and since it last stopped cleanly.
     std::uint64_t unix_s{};  // Its time of day; 0: not known.
     LinkFault link_fault{};
     bool is_unlisted{};  // The file of this node lacks it.

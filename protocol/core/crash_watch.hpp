@@ -20,7 +20,7 @@ private:
     struct Seen {
         Incarnation incarnation{};
         bool is_leaving{};
-        std::deque<Time> crashes{};  // Since it last stopped in order.
+        std::deque<Time> crashes{};  // Since it last stopped cleanly.
     };
 
     std::map<NodeId, Seen> peers_;

@@ -1,6 +1,6 @@
 #pragma once
 
-// What the processes of an election are: a service, which may have been stopped in order, and one of how many shards.
+// What the processes of an election are: a service, which may have been stopped cleanly, and one of how many shards.
 // The nodes tell each other, so one that has no process, or has restarted, knows it too. docs/internals/rules.md 16.5.
 
 #include <cstdint>

@@ -73,11 +73,11 @@ void Election::on_session(const SessionEvent& event) {
     }
 }
 
-// A service that is stopped in order says so, or resigns without an end of its work to report.
+// A service that is stopped cleanly says so, or resigns without an end of its work to report.
 void Election::note_resignation(const Session& session, const SessionResign& resign) {
     if (resign.was_stopped()) sessions_.note_stop();
-    const bool is_in_order = resign.was_stopped() || (!resign.exit_status && !resign.late);
-    if (session.is_service && is_in_order) service_.note_stop();
+    const bool is_clean = resign.was_stopped() || (!resign.exit_status && !resign.late);
+    if (session.is_service && is_clean) service_.note_stop();
 }
 
 // Its process is dead; those that it named may live.

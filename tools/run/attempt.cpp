@@ -222,8 +222,10 @@ void Attempt::finish_with(const Command::End& end) {
     } else if (end.kind == Kind::expired || (revoked_ && end.kind != Kind::stuck)) {
         // A command that was asked to stop has lost leadership, whatever its exit status.
         revoked_ ? seat_.give_back() : seat_.leave_late();
-        const std::string why = revoked_ ? "it was revoked (" + std::string{protocol::to_string(*revoked_)} + ')'
-                                         : "the lease was not extended in time";
+        std::string why = revoked_ ? "it was revoked (" + std::string{protocol::to_string(*revoked_)} + ')'
+                                   : "the lease was not extended in time";
+        const auto& lease = command_.lease();
+        if (!revoked_ && end.time < lease.kill_at() - lease.margin()) why = "the daemon has ended, or " + why;
         outcome.kind = Outcome::Kind::lost;
         outcome.text = "leadership is lost: " + why + what_is_left(end.time);
     } else if (!has_started()) {
