@@ -9,6 +9,7 @@
 
 #include "node/local/command_dispatcher.hpp"
 #include "node/sessions/session_registry.hpp"
+#include "protocol/bundle.hpp"
 #include "protocol/core/state_machine.hpp"
 #include "protocol/local_codec.hpp"
 #include "protocol/session_codec.hpp"
@@ -47,6 +48,10 @@ public:
     void receive(std::span<const std::byte> frame) {
         if (const auto words = protocol::session::decode_from_process(frame)) {
             return std::visit([this](const auto& each) { hear(each); }, *words);
+        }
+        if (const auto bundle = protocol::session::decode_bundle(frame)) {
+            const auto* bad = std::get_if<protocol::BadRequest>(&*bundle);
+            return fuzz::require(bad == nullptr || !bad->text.empty(), "a bundle is refused without a word");
         }
         const auto request = protocol::decode_request(frame);
         if (const auto* bad = std::get_if<protocol::BadRequest>(&request)) {
