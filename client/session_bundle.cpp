@@ -12,6 +12,7 @@ namespace bellwether::client {
 namespace {
 
 constexpr std::chrono::seconds list_interval{1};  // Each list counts as an `alive`.
+constexpr unsigned most_unanswered = 3;  // Then the connection may never have been made.
 
 }  // namespace
 
@@ -38,6 +39,7 @@ bool SessionBundle::can_list(const Session& session) const {
 
 void SessionBundle::list_sessions() {
     due_ = now() + list_interval;
+    if (unanswered_ >= most_unanswered) disconnect();
     listed_.clear();
     protocol::session::Bundle list;
     for (const auto& [session, on_extended] : members_) {
@@ -49,6 +51,7 @@ void SessionBundle::list_sessions() {
     if (!connection_ || listed_.empty()) return disconnect();
     list.incarnation = incarnation_;
     connection_->send(protocol::session::encode_bundle(list));
+    ++unanswered_;
 }
 
 void SessionBundle::connect(const Session& joined) {
@@ -67,6 +70,7 @@ void SessionBundle::disconnect() {
 }
 
 void SessionBundle::on(const protocol::session::Bundled& bundled) {
+    unanswered_ = 0;
     const std::set<std::uint64_t> confirmed{bundled.sessions.begin(), bundled.sessions.end()};
     for (const auto& [session, on_extended] : members_) {
         session->rely_on_bundle(can_list(*session) && confirmed.contains(*session->number_in_bundle()));

@@ -46,6 +46,7 @@ private:
     std::unique_ptr<Connection> connection_;
     protocol::Incarnation incarnation_{};  // Of the connected daemon.
     protocol::Time due_ = protocol::long_ago;  // The next list.
+    unsigned unanswered_ = 0;  // Lists in a row.
 };
 
 }  // namespace bellwether::client

@@ -57,6 +57,8 @@ bool ControlSocket::receive() {
             refusals_.report("local_parts_refused", who, "a request of many parts is refused: connection shut");
             limiter_->shut(parts_.back());
         }
+        // A bundle gives the loop as much work as hundreds of requests.
+        if (!heard_.empty() && std::holds_alternative<Listed>(heard_.back())) break;
     }
     return true;
 }

@@ -39,7 +39,7 @@ public:
     // The rest holds between steps.
     [[nodiscard]] const std::vector<ElectionView>& shown();
     [[nodiscard]] const List& shown_anew() const { return shown_anew_; }
-    [[nodiscard]] Time next_deadline() const { return next_deadline_after(long_ago); }
+    [[nodiscard]] Time next_deadline() const { return next_deadline_after(long_ago); }  // Kept from 0.3.0.
     [[nodiscard]] bool leads_any() const { return leading_ > 0; }
     [[nodiscard]] bool follows_any() const { return following_ > 0; }
     // The same as next_deadline(), without the extensions that are overdue: those wait for a heartbeat.
@@ -58,7 +58,7 @@ private:
     std::set<std::pair<Time, Election*>> deadlines_;
     List light_sleepers_;
     List shown_anew_;
-    std::map<Extension, List> extensions_;  // Shards that were extended together. There are one or two such groups.
+    std::map<Extension, List> extensions_;  // Shards that were extended together. At rest: one or two groups.
     std::size_t leading_ = 0;
     std::size_t following_ = 0;
 };

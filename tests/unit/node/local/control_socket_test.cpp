@@ -61,6 +61,26 @@ protected:
     std::size_t words_at_close = 0;
 };
 
+// The server asks between two turns whether the loop keeps up.
+TEST_F(ControlSocketInItsDirectory, TakesOneBundleInATurn) {
+    auto socket = client(zmq::socket_type::dealer);
+    const auto frame = protocol::session::encode_bundle({.incarnation = {1}, .sessions = {1, 2, 3}});
+    for (int i = 0; i < 10; ++i) socket.send(zmq::buffer(frame));
+    int all = 0;
+    int most = 0;
+    ASSERT_TRUE(eventually([&] {
+        int now = 0;
+        (void)control.receive();
+        control.deliver([&](ControlSocket::Heard&& heard) {
+            if (std::holds_alternative<ControlSocket::Listed>(heard)) ++now;
+        });
+        all += now;
+        most = std::max(most, now);
+        return all == 10;
+    }));
+    EXPECT_EQ(most, 1);
+}
+
 TEST_F(ControlSocketInItsDirectory, AnswersDealerAndReqInTheirOwnForm) {
     for (const auto type : {zmq::socket_type::dealer, zmq::socket_type::req}) {
         requests.clear();
