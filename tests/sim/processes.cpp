@@ -344,7 +344,8 @@ void Processes::daemon_stood_still(const Daemon& daemon) {
 void Processes::calm() {
     is_calm_ = true;
     for (Process& process : processes_) {
-        process.stops_after = process.stops_after.value_or(1ms);
+        // A shard that is slow to stop would hold up even shares, and a voter that is to go.
+        process.stops_after = process.plan.shards ? 1ms : process.stops_after.value_or(1ms);
         if (process.hangs) plan(process, 1ms, Kind::wake);
     }
 }
