@@ -3,6 +3,7 @@
 // Meanwhile a process leads the three shards of "orders" with the token 1001, and "$SECRET" stands for its secret.
 #include <array>
 #include <atomic>
+#include <cerrno>
 #include <string>
 #include <variant>
 
@@ -11,6 +12,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "node/guard/read_limit.hpp"
 #include "node/http/http_api.hpp"
 #include "node/os/clock.hpp"
 #include "protocol/core/quorum.hpp"
@@ -30,6 +32,7 @@ Descriptor listening() {
     Descriptor socket{::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0)};
     const sockaddr any{.sa_family = AF_UNIX, .sa_data = {}};
     require(::bind(socket.get(), &any, sizeof any.sa_family) == 0 && ::listen(socket.get(), 1) == 0, "no listener");
+    node::leave_listener_alone(socket.get());  // As listen_at() does: HTTP has no greeting of ZMTP.
     return socket;
 }
 
