@@ -64,7 +64,8 @@ class _Starved(harness.TestCase):
             time.sleep(0.3)
             relieve()
             until(lambda: len(runs[0].session()) <= 3, "the service has ended on a")
-            self.assertEqual(tokens(), sorted(tokens()), "UNSAFE: the old service acted after the new one had begun")
+            acted = tokens()  # The new service goes on writing.
+            self.assertEqual(acted, sorted(acted), "UNSAFE: the old service acted after the new one had begun")
             (a.home / "busy").unlink()
             a.plug()
         self.assertNotIn("cannot kill", runs[0].output())

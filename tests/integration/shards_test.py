@@ -141,13 +141,18 @@ class OneHost(_Shards):
         script = """echo STARTED $BELLWETHER_SHARD $$
             until [ $BELLWETHER_SHARD = 1 ] && rm eat 2>/dev/null; do sleep 0.1; done
             exec choom -n 1000 tail /dev/zero"""
+
+        def living_neighbour():  # A first boot restarts the daemon, and with it the commands.
+            started = re.findall(r"STARTED 0 (\d+)\n", run.output())
+            return next((pid for pid in started if os.path.exists(f"/proc/{pid}")), None)
+
         with little_memory() as entrance:
             run = a.spawn("bellwether", "run", "--election", "orders", "--shards", 2, "--restart", "--",
                           "sh", "-c", script)
             run.until_says("waiting")
             entrance.write_text(str(run.pid))  # Only now, because a sanitizer takes more than the limit to start.
             self.hosts.boot()
-            neighbour = until(lambda: re.search(r"STARTED 0 (\d+)\n", run.output()))[1]
+            neighbour = until(living_neighbour)
             (a.home / "eat").touch()
             run.until_says("orders-1: the kernel has killed the command")
             os.kill(int(neighbour), signal.SIGKILL)
