@@ -19,6 +19,15 @@ ShardSet& set_named(ShardSets& sets, std::string_view name) {
     return set;
 }
 
+// 20.2. A peer may have led with a longer lease than the own one, also in the life before its quarantine.
+Duration longest_lease(const Host& host) {
+    Duration longest = host.params().lease;
+    for (const auto& [id, peer] : host.liveness.peers()) {
+        longest = std::max({longest, peer.last.lease, peer.last.largest_promise});
+    }
+    return longest;
+}
+
 // Only the election without shards, or the shards of the present count, can lack a leader.
 void settle_duties(Status& status, ShardSets& sets) {
     for (ElectionStatus& election : status.elections) {
@@ -84,7 +93,7 @@ void Node::join_shard(Election& election) {
     if (!shard) return;
     const auto whole = elections_.find(ElectionName::parse(shard->set).value_or(ElectionName{}));
     const bool was_led = whole != elections_.end() && whole->second.has_had_leader();
-    host_.shard_counts.watch(shard->set, was_led ? whole->second.last_event() + host_.params().lease : long_ago);
+    host_.shard_counts.watch(shard->set, was_led ? whole->second.last_event() + longest_lease(host_) : long_ago);
     if (declared_settings(election.name().view()) == nullptr)
         election.change(settings_of_shard(election.name()), false);
 }

@@ -5,6 +5,7 @@
 
 #include "protocol/status/findings.hpp"
 #include "tests/support/cluster.hpp"
+#include "tests/support/stage.hpp"
 
 namespace bellwether::tests {
 namespace {
@@ -173,6 +174,20 @@ TEST(UsedNames, MakeRoomAndThatOfAServiceGoesLast) {
     for (std::size_t order = 0; order < protocol::max_elections + 10; ++order)
         use({.election = "o" + std::to_string(order)});
     EXPECT_EQ(warnings_of(mesh, 1), "service_gone: the service indexer runs nowhere: its last process is gone\n");
+}
+
+TEST(AFirstShard, WaitsOutTheLongerLeaseOfTheLeaderOfTheWholeName) {
+    Stage stage{{.election = {.candidate = protocol::Candidacy::session}, .more_elections = {"default-0"}}};
+    stage.peer(2).heartbeat.lease = 2s;
+    stage.peer(2).lead({5});
+    stage.peer(2).stop();
+    stage.elapse(100ms);
+    const protocol::ElectionName shard = *protocol::ElectionName::parse("default-0");
+    stage.step(protocol::SessionEvent{{1}, protocol::SessionJoin{.election = shard, .shards = 1}});
+    stage.elapse(1800ms);
+    EXPECT_TRUE(stage.status().find(shard)->waits_for_count) << "UNSAFE: the whole may still be worked";
+    stage.elapse(200ms);
+    EXPECT_FALSE(stage.status().find(shard)->waits_for_count);
 }
 
 TEST(AServiceWithoutAProcess, IsGoneOrStoppedByItsLastLeaderAlsoForANodeThatRestarts) {
