@@ -5,7 +5,7 @@
 
   <groupId>bellwether</groupId>
   <artifactId>bellwether-client</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0</version>
   <description>Lead from a Java program: one process of a few hosts does the work</description>
 
   <licenses>

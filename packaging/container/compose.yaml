@@ -13,7 +13,7 @@ x-container: &container
 
 x-node: &node
   <<: *container
-  image: bellwether:0.3.0
+  image: bellwether:0.4.0
   build:
     context: ../..
     dockerfile: packaging/container/Dockerfile
@@ -22,7 +22,7 @@ x-node: &node
 
 x-web: &web
   <<: *container
-  image: bellwether-web:0.3.0
+  image: bellwether-web:0.4.0
   profiles: [web]
 
 # The nodes mount the directory of mesh.toml and keys/. A mount of one file would keep a key that was replaced.
