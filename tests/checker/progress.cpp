@@ -137,10 +137,15 @@ void Progress::spoke(TrueTime now, NodeId node, std::uint64_t messages) {
     }
     current.messages += messages;
     busiest_span_ = std::max(busiest_span_, current.messages);
-    if (most_messages > 0 && current.messages > most_messages) {
-        report_("L6", std::to_string(node.value) + " says more than " + std::to_string(most_messages) +
-                          " messages within " + ms(span));
+    const std::uint64_t limit = most_messages + current.allowed;
+    if (most_messages > 0 && current.messages > limit) {
+        report_("L6", std::to_string(node.value) + " says more than " + std::to_string(limit) + " messages within " +
+                          ms(span));
     }
+}
+
+void Progress::allow(std::uint64_t messages) {
+    for (auto& [node, current] : spans_) current.allowed += messages;
 }
 
 void Progress::look(TrueTime now) {

@@ -64,6 +64,8 @@ public:
     void is_on_disk(TrueTime now, const Durable& record);
     void died(TrueTime now, const Instance& self);
     void spoke(TrueTime now, NodeId node, std::uint64_t messages);
+    // A process has caused an election. Each node may say so much more in its present span.
+    void allow(std::uint64_t messages);
     // Whatever has a time limit: now and then, and at the end.
     void look(TrueTime now);
 
@@ -92,6 +94,7 @@ private:
     struct Span {
         TrueTime begin{};
         std::uint64_t messages{};
+        std::uint64_t allowed{};  // Beyond most_messages.
     };
 
     [[nodiscard]] bool is_asked(TrueTime now) const { return expectation_ && now >= expectation_->since; }

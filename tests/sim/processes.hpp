@@ -36,6 +36,7 @@ public:
         std::function<void(Daemon&, const protocol::Event&)> deliver;
         std::function<void(NodeId, const std::string&)> tell;
         std::function<void(std::string_view, const std::string&)> violate;
+        std::function<void()> shard_failed;
     };
     Processes(const Plan& plan, World world);
 

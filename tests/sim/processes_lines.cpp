@@ -74,6 +74,7 @@ void Processes::fail_soon_if_poisoned(Process& process) {
 void Processes::fail(Process& process) {
     if (process.token == Token{} || process.is_over || !process.is_alive || process.hangs) return;
     process.stands_back = true;
+    world_.shard_failed();
     resign(process, 1);
 }
 

@@ -82,7 +82,8 @@ Processes::World World::for_processes() {
             .now = now_,
             .deliver = [this](Daemon& daemon, const Event& event) { take_in(daemon, event); },
             .tell = [this](NodeId node, const std::string& line) { tell(node, line); },
-            .violate = [this](std::string_view number, const std::string& what) { violate(number, what); }};
+            .violate = [this](std::string_view number, const std::string& what) { violate(number, what); },
+            .shard_failed = [this] { progress_.allow(4 * (daemons_.size() - 1)); }};
 }
 
 bool World::is_inflicted(const Fault& fault) const {

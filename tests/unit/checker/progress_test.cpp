@@ -188,5 +188,16 @@ TEST(Progress, L6ANodeSaysSoMuchWithinASecondAndNoMore) {
     EXPECT_THAT(watch.reports, ElementsAre("L6", "L6"));
 }
 
+TEST(Progress, L6AnElectionThatAProcessCausesAddsToThePresentSpanOnly) {
+    ProgressWatch watch;
+    watch.progress.most_messages = 10;
+    watch.progress.spoke(ProgressWatch::at(1s), {1}, 10);
+    watch.progress.allow(4);
+    watch.progress.spoke(ProgressWatch::at(1500ms), {1}, 4);
+    EXPECT_THAT(watch.reports, IsEmpty());
+    watch.progress.spoke(ProgressWatch::at(2s), {1}, 11);
+    EXPECT_THAT(watch.reports, ElementsAre("L6"));
+}
+
 }  // namespace
 }  // namespace bellwether::tests
