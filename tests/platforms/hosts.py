@@ -7,6 +7,7 @@ import boxes
 ADDRESSES = {"a": "192.0.2.1", "b": "192.0.2.2", "c": "192.0.2.3"}
 LOGS = "journalctl --merge --unit 'bellwether*'; bellwether status"
 CONFIG = "/etc/bellwether/mesh.toml"
+RESTART_JOBS = boxes.printed("versions.md", "--ready")
 
 
 def printed(words):
@@ -49,7 +50,7 @@ class Hosts(boxes.TestCase):
         self.boot(self.hosts[act.node])
         with self.step("all restart"):
             for host in a, b, c:
-                host.sh(f"systemctl restart bellwetherd@{host.name}\n" + printed("--ready"))
+                host.sh(f"systemctl restart bellwetherd@{host.name}\n" + RESTART_JOBS)
         a.until("bellwether status --json | jq -e '.elections[] | select(.name == \"indexer\").required'")
 
     def check_order_of_shutdown(self, host):
@@ -70,7 +71,7 @@ class Hosts(boxes.TestCase):
         self.assertRegex(said, "(?s)priorty.*keeps running the old version")
         host.sh(f"systemctl reload bellwetherd@{host.name}", status=1)
         self.assertEqual(daemon_pid(host), before)
-        host.sh(f"sed -i /priorty/d {CONFIG}; {install}\n" + printed("--ready"))
+        host.sh(f"sed -i /priorty/d {CONFIG}; {install}\n" + RESTART_JOBS)
         self.assertNotEqual(daemon_pid(host), before)
 
     def check_sandbox(self, host):

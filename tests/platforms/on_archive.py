@@ -1,7 +1,7 @@
 """docs/install.md with the archive, on three hosts that have none of the libraries."""
 
 import boxes
-from hosts import Hosts, printed
+from hosts import RESTART_JOBS, Hosts, printed
 
 UNPACK = "cp build/archives/* .\n"
 INSTALL = "./bellwether-*-linux-amd64/install.sh"
@@ -28,7 +28,7 @@ class Archive(Hosts):
         with self.step("all hosts change to the archive"):
             for host in hosts:
                 host.sh(f"""apt remove bellwether; {INSTALL}
-                    systemctl start bellwetherd@{host.name} bellwether-run@indexer\n""" + printed("--ready"))
+                    systemctl start bellwetherd@{host.name} bellwether-run@indexer\n""" + RESTART_JOBS)
         self.check_order_of_shutdown(self.hosts["a"])
 
     def check_removal(self, host):

@@ -1,7 +1,7 @@
 """docs/install.md with the package, on three hosts."""
 
 import boxes
-from hosts import Hosts, printed
+from hosts import RESTART_JOBS, Hosts, printed
 
 
 class Systemd(Hosts):
@@ -24,7 +24,7 @@ class Systemd(Hosts):
             self.assertIn("Permission denied", host.sh("runuser -u member -- bellwether status", status=4))
         with self.step("the upgrade"):
             for host in hosts:
-                host.sh(printed("apt install") + printed("--ready"))
+                host.sh(printed("apt install") + RESTART_JOBS)
                 self.check_access(host)
         with self.step("the job moves to the new unit"):
             for host in hosts:
