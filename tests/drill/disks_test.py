@@ -117,7 +117,7 @@ class NoRoomForJobs(System):
         assert (call.wait(), call.output()) == (0, "ran\n"), call.output()
 
 
-class VotesThatCannotBeWritten(System):
+class VotesThatCannotBeWritten(Integration):
     @fault("node_silent", "b was shut down", "start (the|its) daemon", "LinkDown", asked="c d e", nodes="a b c d e",
            work="")
     def test_a_file_may_not_grow(stage, a, b, c, *_):

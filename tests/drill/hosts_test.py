@@ -66,7 +66,7 @@ class Planned(System):
         assert " c  " in history and history.count("\n") == lines_before + 3, history
 
 
-class Followers(System):
+class Followers(Integration):
     @fault("node_silent", "c has been silent .*connection refused", "start the daemon of c", "LinkDown", work="")
     def test_one_is_killed(stage, a, b, c):
         c.kill()
@@ -170,7 +170,7 @@ class DeadLeaders(System):
         yield
 
 
-class SilentLeaders(System):
+class SilentLeaders(Integration):
     @fault("lease_lost", "lost its lease .*a signal had stopped the daemon of a", "take load off the host",
            "WorkInterrupted", why="a signal had stopped the daemon of a for ", config=STAYING, work="")
     def test_one_was_paused(stage, a, b, c):

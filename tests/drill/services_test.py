@@ -72,7 +72,7 @@ class Gone(Integration):
         stage.start_service(b, c)
 
 
-class Obstacles(System):
+class Obstacles(Integration):
     @fault("no_successor", "only a may lead indexer", "start the job there", "NextFailureMayStopIt", why="^a leads: ",
            election="indexer")
     def test_the_standbys_do_not_run_it(stage, a, b, c):
@@ -129,7 +129,7 @@ class UsersText(System):
         b.cli("run", "--election", "report", "--once-per", "1d", "--", "true", env=NOON)
 
 
-class Interruptions(System):
+class Interruptions(Integration):
     @fault("job_killed", "the job of indexer was killed", "take load off the host", "WorkInterrupted", work="service")
     def test_its_lease_comes_late(stage, a, b, c):
         first = stage.service.working()
@@ -156,7 +156,7 @@ class Interruptions(System):
         yield
 
 
-class Failures(System):
+class Failures(Integration):
     @fault("job_failed", "the job of indexer failed .*the job on a ended with status 137", OUTPUT[0],
            severity="info")
     def test_it_is_killed_and_runs_again(stage, a, b, c):

@@ -6,7 +6,7 @@ import socket
 
 import harness
 from drill.hosts_test import STAYING
-from drill.table import Integration, System, fault, quoted
+from drill.table import Integration, fault, quoted
 from harness import until
 
 USER = 61234
@@ -136,7 +136,7 @@ class NextStarts(Integration):
         c.restart()
 
 
-class Settings(System):
+class Settings(Integration):
     @fault("settings_differ", "other settings .*lease .*4s on c", "give all hosts the same file", "Misconfigured")
     def test_one_host_has_another_lease(stage, a, b, c):
         c.restart(file=stage.mesh.file().replace('lease = "3000ms"', 'lease = "4s"'))
@@ -170,7 +170,7 @@ class Settings(System):
         clone.stop()
 
 
-class Deployment(System):
+class Deployment(Integration):
     @fault("first_boot_waits", "first start of the mesh waits for c", "start them with this file", "NoMajority",
            "critical", config='first_boot = "all"', start="", work="")
     def test_a_host_is_missing_at_the_first_start(stage, a, b, c):
@@ -193,7 +193,7 @@ class Deployment(System):
         start_anew(c, stage.mesh.file())
 
 
-class Reinstalls(System):
+class Reinstalls(Integration):
     @fault("rival_voters", "a has a rival list of voters", "delete their state directories, and start them with the "
            "present file", "InDanger", "critical", asked="b c", lease=2, start="", judged=False, keys=False,
            work="")
