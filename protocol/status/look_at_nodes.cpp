@@ -20,13 +20,15 @@ std::string silence_of(const PeerStatus& peer) {
 
 // Empty unless the connection shows that a daemon runs there.
 std::string remedy_for_running(const Status& status, const PeerStatus& peer) {
-    const auto publish_key_of = [](const std::string& name) {
-        return "write the present public_key of " + name +
+    // The key that the node uses may be one that was revoked on purpose.
+    const auto match_keys_of = [](const std::string& name) {
+        return "give " + name + " the secret key that the newest file names; or, unless its own key was revoked, " +
+               "write the present public_key of " + name +
                " into the file of all hosts, and run `bellwether reload` on each";
     };
     switch (peer.link_fault) {
-        case LinkFault::wrong_key: return publish_key_of(peer.name) + "; or give it its old secret key back";
-        case LinkFault::refuses_key: return publish_key_of(status.name);
+        case LinkFault::wrong_key: return match_keys_of(peer.name);
+        case LinkFault::refuses_key: return match_keys_of(status.name);
         case LinkFault::hangs: return "let the daemon of " + peer.name + " go on, or restart it";
         case LinkFault::other_mode: return "give all hosts the same security.mode, and restart what differs";
         default: return "";

@@ -52,19 +52,33 @@ void look_at_last_run(Findings& found, const Status& status, const JobStatus& jo
     if (job.result == "claimed") add(" was claimed, and is not known to have started", look_there);
 }
 
+Finding of_missed_run(const Status& status, const JobStatus& job) {
+    const std::string name = job.election.str();
+    const auto missed = [&](const std::string& cause, const std::string& first_step, MakeUp how) {
+        return of_job(job, "job_missed",
+                      "the run of " + name + " for " + job.missed_slot_text + " was missed: " + cause, first_step, how);
+    };
+    if (const ElectionStatus* election = status.find(job.election); election != nullptr && election->shards != 0) {
+        return missed("a shard of " + election->set + " has its name", "give the job another election on all hosts",
+                      MakeUp::not_now);
+    }
+    // A slot that has run is missed only by a second command, and a success is never repeated.
+    if (job.missed_slot == job.slot && job.result == "succeeded" && job.period_s != 0) {
+        return missed(job.missed_cause,
+                      "the first command has succeeded on " + job.host +
+                          "; give the second another election, and end this finding with `bellwether run --election " +
+                          name + " --once-per " + jobs::period_text(std::chrono::seconds{job.period_s}) +
+                          " --again -- true`",
+                      MakeUp::not_now);
+    }
+    return missed(job.missed_cause,
+                  job.result == "running" ? "end the run on " + job.host + " if it hangs" : "remove the cause",
+                  MakeUp::again);
+}
+
 void look_at_due_runs(Findings& found, const Status& status, const JobStatus& job) {
     const std::string name = job.election.str();
-    if (job.missed_slot != 0) {
-        const std::string first_step =
-            job.result == "running" ? "end the run on " + job.host + " if it hangs" : "remove the cause";
-        const ElectionStatus* election = status.find(job.election);
-        const bool is_taken = election != nullptr && election->shards != 0;
-        found.push_back(of_job(job, "job_missed",
-                               "the run of " + name + " for " + job.missed_slot_text + " was missed: " +
-                                   (is_taken ? "a shard of " + election->set + " has its name" : job.missed_cause),
-                               is_taken ? "give the job another election on all hosts" : first_step,
-                               is_taken ? MakeUp::not_now : MakeUp::again));
-    }
+    if (job.missed_slot != 0) found.push_back(of_missed_run(status, job));
     if (!job.is_overdue()) return;
     const std::string since = text(std::chrono::seconds{job.without_success_s});
     const std::string lack = job.last_success == 0 ? " has not succeeded in the " + since + " since it was declared"

@@ -108,6 +108,12 @@ class Archive(harness.TestCase):
                   javap -cp *.jar bellwether.Election
                   cd /; $OLDPWD/.venv/bin/python -c 'from bellwether import lead, testing'""", project)
 
+    def test_the_environment_of_the_recipes_has_the_package_and_psycopg(self):
+        shop = self.folder()
+        lines, = (each for each in manual.blocks("docs/recipes.md", "") if "-m venv" in each)
+        lines = lines.replace("python3", str(PYTHON)).replace("/usr/share/doc/bellwether", str(self.files))
+        shell(lines.replace("/opt/shop", str(shop)) + ".venv/bin/python -c 'import bellwether, psycopg'", shop)
+
     def test_its_scripts_find_its_programs(self):
         config = self.folder() / "mesh.toml"
         config.write_text(re.sub(r':\d+"', lambda _: f':{harness.free_port()}"',

@@ -39,6 +39,8 @@ class TheSameLineOnAllHosts(harness.TestCase):
             job = job_of(node, "succeeded")
             self.assertEqual((job["host"], job["slot"], job["period_s"]), (host, int(slot), 86400))
         self.assertRegex(b.cli("status").text, rf"backups +1d +\S+ 00:00:00 \S+ +{host} +succeeded")
+        harness.until(lambda: "needs no leader between its runs" in b.cli("why", "--election", "backups").text,
+                      "`why` takes the end of the run for no outage")
         self.assertIn(f'bellwether_job_last_run{{election="backups",host="{host}",result="succeeded"}} 1',
                       c.http("/metrics").text)
 

@@ -143,6 +143,9 @@ void Attempt::leave_when_joined(int signal) { leaves_for_ = signal; }
 // --- What the daemon says ---
 
 void Attempt::on(const client::Joined& /*joined*/) {
+    if (!waits_for_.text.empty() && !lack_of_room() && !plan_.is_quiet) {
+        around_.voice.say_at_most_every(plan_.is_alone ? 0s : 10s, "the daemon answers now");
+    }
     has_joined_ = true;
     waits_for_ = {};
     named_guardian_ = named_command_ = std::nullopt;

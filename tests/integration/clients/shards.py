@@ -56,13 +56,13 @@ class Shards:
 
     def test_shards_need_a_new_daemon_and_a_valid_count(self):
         a, = self.mesh("a", lease=1, start=False)
-        a.start()
-        self.assert_ends(self.start(a, "shards", 257), 1, "256")
-        a.stop()
-        a.wipe()
-        a.bin = harness.release("903320c")
+        present, a.bin = a.bin, harness.release("903320c")
         a.start()
         self.assert_ends(self.start(a, "shards", 12), 1, "too old for shards: upgrade bellwetherd")
+        a.stop()
+        a.bin = present
+        a.start()
+        self.assert_ends(self.start(a, "shards", 257), 1, "256")
 
     def test_each_shard_is_given_back_only_after_its_own_work_has_returned(self):
         node, driver, slow, quick, kept = self.sharing(2, 3, 4)

@@ -50,7 +50,12 @@ std::string why_none_follows(const std::filesystem::path& run_dir, const protoco
     const auto answer = read_status(run_dir, answer_timeout);
     const auto* reply = std::get_if<StatusReply>(&answer);
     const protocol::ElectionStatus* election = reply == nullptr ? nullptr : reply->status.find(name);
-    if (election == nullptr || election->leader != protocol::nobody || !election->candidates.empty()) return "";
+    if (election == nullptr || election->leader != protocol::nobody) return "";
+    if (reply->status.is_scheduled(*election)) {
+        return name.str() + " is a scheduled job, and needs no leader between its runs: `bellwether status` shows " +
+               "how the last one ended";
+    }
+    if (!election->candidates.empty()) return "";
     return reply->status.name + " hears no node that may lead now, and may not lead itself: " + election->hindrance;
 }
 
