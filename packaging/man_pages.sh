@@ -5,17 +5,27 @@ set -euo pipefail
 PATH=$1:$PATH version=$2 folder=$3
 here=$(dirname "${BASH_SOURCE[0]}")
 
+# help2man would join the lines of the examples, so they get a section of their own, line by line.
+examples_begin='/^Examples\?:/'
+examples() {
+    local lines
+    lines=$(sed -n "$examples_begin,\$p" | sed -E '1s/^Examples?: *//; /^$/d; s/^  //; s/\\/\\e/g; s/-/\\-/g; s/^/\\\&/')
+    [[ -z $lines ]] || printf '.SH EXAMPLES\n.nf\n%s\n.fi\n' "${lines//\'/\\(aq}"
+}
+
 # pages SECTION PROGRAM [SUBCOMMAND...]
 pages() {
     local section=$1 command=${*:2} help subcommand
     local name=${command// /-}
     help=$($command --help)
     mkdir -p "$folder/man$section"
-    help2man --no-info --section="$section" --version-string="$version" --source="bellwether $version" \
-        --name="${help%%$'\n'*}" "$command" |
-        sed "s/^\.TH [A-Z]* /.TH ${name^^} /; s/^$command \\\\- /$name \\\\- /" |
-        cat - <(printf '.SH "SEE ALSO"\n.BR bellwether (1),\n.BR mesh.toml (5),\n.BR bellwetherd (8)\n') |
-        gzip -9n >"$folder/man$section/$name.$section.gz"
+    {
+        help2man --no-info --section="$section" --version-string="$version" --source="bellwether $version" \
+            --help-option="--help | sed '$examples_begin,\$d'" --name="${help%%$'\n'*}" "$command" |
+            sed "s/^\.TH [^\"]*/.TH ${name^^} /; s/^$command \\\\- /$name \\\\- /"
+        examples <<<"$help"
+        printf '.SH "SEE ALSO"\n.BR bellwether (1),\n.BR mesh.toml (5),\n.BR bellwetherd (8)\n'
+    } | gzip -9n >"$folder/man$section/$name.$section.gz"
     sed -n '/^Subcommands:/I,/^$/s/^  \([a-z-]\+\) .*/\1/p' <<<"$help" | while read -r subcommand; do
         pages "$@" "$subcommand"
     done

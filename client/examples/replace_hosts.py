@@ -13,6 +13,7 @@ new daemon votes there. If a step fails or takes too long, it exits with 1 and t
 import json
 import os
 import shlex
+import signal
 import subprocess
 import sys
 import time
@@ -70,26 +71,44 @@ def check_replaced(host: str, before: Any) -> None:
 
 def wait_for(check: Callable[[], None]) -> None:
     deadline = time.monotonic() + WAIT_SECONDS
+    has_told = False
     while True:
         try:
             return check()
-        except Obstacle:
+        except Obstacle as obstacle:
             if time.monotonic() > deadline:
                 raise
+            if not has_told:
+                print(f"waiting: {obstacle}", flush=True)
+            has_told = True
         time.sleep(1)
 
 
+def run_command(command: str, host: str) -> None:
+    """If it takes too long, or on Ctrl-C, all its processes are killed: none may destroy the host later."""
+    with subprocess.Popen(command, shell=True, env={**os.environ, "HOST": host}, start_new_session=True) as process:
+        try:
+            status = process.wait(WAIT_SECONDS)
+        except subprocess.TimeoutExpired:
+            raise Obstacle(f"the command took more than {WAIT_SECONDS:g} s for {host}, and was killed") from None
+        finally:
+            if process.returncode is None:
+                os.killpg(process.pid, signal.SIGKILL)
+    if status != 0:
+        raise Obstacle(f"the command ended with exit status {status} for {host}")
+
+
 def replace(host: str, command: str) -> None:
+    wait_for(lambda: check_votes(host))
+    if len(status_of(host)["voter_list"]) < 3:
+        raise Obstacle("a mesh of fewer than three voters has no leader while a host is replaced")
     wait_for(lambda: check_whole(host))
     before = status_of(host)
     print(f"{host}: draining", flush=True)
     ask(host, "drain", seconds=WAIT_SECONDS)  # It waits for a scheduled job to end, so a voter may fail meanwhile.
     wait_for(lambda: check_votes(host))
     print(f"{host}: replacing", flush=True)
-    try:
-        subprocess.run(command, shell=True, env={**os.environ, "HOST": host}, timeout=WAIT_SECONDS, check=True)
-    except subprocess.SubprocessError as error:
-        raise Obstacle(error) from None
+    run_command(command, host)
     wait_for(lambda: check_replaced(host, before))
     print(f"{host}: votes again", flush=True)
 
@@ -97,9 +116,11 @@ def replace(host: str, command: str) -> None:
 if __name__ == "__main__":
     if len(sys.argv) < 3:
         sys.exit(__doc__)
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
     hosts = sys.argv[2:]
     for index, name in enumerate(hosts):
         try:
             replace(name, sys.argv[1])
-        except (Obstacle, OSError) as obstacle:
-            sys.exit(f"replace_hosts.py: {obstacle}\nStopped at {name}. Not done: {' '.join(hosts[index:])}")
+        except (Obstacle, OSError, KeyboardInterrupt) as obstacle:
+            reason = str(obstacle) or "interrupted"
+            sys.exit(f"replace_hosts.py: {reason}\nStopped at {name}. Not done: {' '.join(hosts[index:])}")

@@ -22,11 +22,12 @@ for word in "$@"; do
         *:--remove) action=remove_all ;;
         *:-h | *:--help) usage && exit 0 ;;
         :/*[!A-Za-z0-9/._+@-]*) say "a unit cannot name \"$word\": use letters, digits and ._+@-" && exit 2 ;;
-        :/?*) bin=${word%/} ;;
+        :/?*) bin=$word ;;
         *) usage >&2 && exit 2 ;;
     esac
 done
-bin=${bin:-/usr/bin}
+bin=$(echo "${bin:-/usr/bin}" | sed 's,//*,/,g; s,\(.\)/$,\1,')
+[ "$(readlink -f "$bin")" != /usr/bin ] || bin=/usr/bin
 case $bin in
     /bin | /sbin) prefix=/usr ;;
     */bin | */sbin) prefix=${bin%/*} ;;
@@ -61,7 +62,7 @@ other_units() {
     replaced=''
     for folder in $unit_folders; do
         [ "$folder" != "$units" ] || replaced=$unit_names
-        for file in "$folder"/bellwether*.service "$folder"/bellwether*.service.d/*.conf; do
+        for file in "$folder"/*.service "$folder"/*.service.d/*.conf; do
             case " $replaced " in *" ${file##*/} "*) continue ;; esac
             [ ! -f "$file" ] || echo "$file"
         done
@@ -77,11 +78,14 @@ $3}"
 }
 
 refuse_other_installations() {
-    for file in $(other_units); do
+    other_units | while read -r file; do
         for program in $(started_by "$file"); do
             is_new "$program" "${program##*/}" ||
                 refuse "$file starts" "$program" "If you wrote that file yourself, let it start the program in $bin."
         done
+    done
+    for file in /usr/bin/bellwether /bin/bellwether; do
+        [ ! -f $file ] || is_new $file bellwether || refuse "cron finds" $file
     done
     # The PATH of sudo may lack /usr/local/bin, where all other users look first.
     for folder in /usr/local/bin $(echo "$PATH" | tr : ' '); do
@@ -210,6 +214,16 @@ chosen_unit() {
     done
 }
 
+disable_units() {
+    enabled=''
+    for link in /etc/systemd/system/*.wants/bellwetherd@*.service /etc/systemd/system/*.wants/bellwether-run@*.service; do
+        [ -L "$link" ] || continue
+        rm "$link"
+        case "$enabled " in *" ${link##*/} "*) ;; *) enabled="$enabled ${link##*/}" ;; esac
+    done
+    [ -z "$enabled" ] || echo "The units are disabled. After a new installation, run: systemctl enable --now$enabled"
+}
+
 remove_service() {
     # The jobs first, so that they stop cleanly. The units of another installation go on.
     if systemd_runs && is_own_unit "$(chosen_unit)"; then
@@ -220,8 +234,8 @@ remove_service() {
         for unit in $unit_names; do rm -f "$folder/$unit"; done
     done
     if [ -z "$(chosen_unit)" ] || is_own_unit "$(chosen_unit)"; then
-        rm -f /etc/systemd/system/*.wants/bellwetherd@*.service /etc/systemd/system/*.wants/bellwether-run@*.service \
-            /etc/sysusers.d/bellwether.conf
+        disable_units
+        rm -f /etc/sysusers.d/bellwether.conf
     fi
     ! systemd_runs || systemctl daemon-reload
 }

@@ -81,6 +81,23 @@ class Archive(harness.TestCase):
         (trial / "a.md").write_text("# A `b`\n[x](#a-b) [x](a.md#c) [x](b.md) [x](..) [x](https://example.org)")
         self.assertEqual(list(dead_links(trial)), ["a.md: a.md#c", "a.md: b.md", "a.md: .."])
 
+    def test_each_example_of_the_help_is_a_line_of_its_page(self):
+        harness.need("groff")
+        for command in "run", "why", "is-leader", "init", "alive", "member add":
+            name = f"bellwether {command}".replace(" ", "-")
+            source = gzip.decompress((self.files / f"man/man1/{name}.1.gz").read_bytes()).decode()
+            shown = run("groff", "-man", "-Tascii", "-P-cbou", "-rLL=200n", input=source).out
+            self.assertRegex(shown, rf"^\s*{name.upper()}\(1\)")
+            examples = re.split(r"(?m)^Examples?:", run(self.files / "bellwether", *command.split(), "--help").out)[1]
+            self.assertLessEqual(*({line.strip() for line in text.splitlines()} for text in (examples, shown)))
+
+    def test_completion_offers_subcommands_and_their_options(self):
+        offers = {"dr": "drain", "drain --k": "--keep", "member r": "remove", "member remove --l": "--lost"}
+        for words, offered in offers.items():
+            said = run("bash", "-c", f"""source completion.bash; PATH=$PWD:$PATH COMP_WORDS=(bellwether {words})
+                COMP_CWORD={len(words.split())} _bellwether; echo "${{COMPREPLY[*]}}" """, cwd=self.files)
+            self.assertEqual(said.out.strip(), offered)
+
     def test_each_command_and_each_key_has_its_page(self):
         harness.need("groff")
         commands = re.findall(r"(?m)^  ([a-z][a-z-]*)  ", run(self.files / "bellwether", "--help").out)
@@ -145,7 +162,9 @@ class Archive(harness.TestCase):
         box.sh(FILES.format(printed("indexing")) + printed("setsid"))
         box.until("test -s /tmp/tokens")
         daemon = box.sh("pidof bellwetherd")
-        self.assertRegex(box.sh(INSTALL), f"not upgraded yet.* old bellwetherd: {daemon}\n.* old bellwether: ")
+        self.assertIn("cron finds /usr/bin/bellwether", box.sh(f"{INSTALL} /usr/local/bin", status=1))
+        self.assertRegex(box.sh(f"{INSTALL} /usr//bin//"),
+                         f"not upgraded yet.* old bellwetherd: {daemon}\n.* old bellwether: ")
 
         self.assertIn(daemon, box.sh(printed("--remove")).partition("still run")[2])
         self.assertEqual(box.sh(listing), before)
@@ -181,10 +200,10 @@ class Archive(harness.TestCase):
         self.assertRegex(said, "not upgraded yet.* old bellwether: ")
         self.assertNotIn("old bellwetherd", said)
 
-        box.sh(f"{INSTALL} --remove /usr/local/bin")
+        enable = re.search("systemctl enable .*", box.sh(f"{INSTALL} --remove /usr/local/bin"))[0]
         self.assertEqual(box.sh("! pidof bellwetherd bellwether; find /etc/systemd /usr/local -name 'bellw*'"), "")
         count = int(box.sh("wc -l </tmp/tokens"))
-        box.sh(f"{INSTALL}; systemctl enable --now bellwetherd@a bellwether-run@indexer")
+        box.sh(f"{INSTALL}; {enable}")
         box.until(f"test $(wc -l </tmp/tokens) -gt {count}")
         tokens = [int(line.split()[-1]) for line in box.sh("cat /tmp/tokens").splitlines()]
         self.assertGreater(tokens[count], tokens[count - 1])  # The votes have stayed.
@@ -199,7 +218,10 @@ class Archive(harness.TestCase):
             refused(reason)
         box.sh("rm -r /etc/systemd/system/bellwetherd@a.service.d; cp /opt/old/bellwether /usr/local/bin")
         refused("a shell finds /usr/local/bin/bellwether")
-        box.sh("rm /usr/local/bin/bellwether; echo 'priorty = 1' >>/etc/bellwether/mesh.toml")
+        own = "/etc/systemd/system/own.service"
+        box.sh(f"rm /usr/local/bin/bellwether; echo 'ExecStart=/opt/old/bellwether run -- true' >{own}")
+        refused(f"{own} starts /opt/old/bellwether")
+        box.sh(f"rm {own}; echo 'priorty = 1' >>/etc/bellwether/mesh.toml")
         refused("(?s)priorty.*keeps running the old version")
         box.sh(f"sed -i /priorty/d /etc/bellwether/mesh.toml; {INSTALL}; cmp {running} /archive/bellwetherd")
 

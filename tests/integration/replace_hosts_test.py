@@ -76,6 +76,13 @@ class ReplaceHosts(harness.TestCase):
         self.assert_stops(program, "c gets no vote from a|--json` on c says", [])
         self.assertFalse(c.status()["draining"])
 
+    def test_no_process_of_the_command_outlives_an_interruption(self):
+        program = self.roll_out("""exec replace_hosts.py 'flock lock sh -c "reimage c; sleep 600"; true' c""")
+        until(lambda: self.lines("ordered"), "it orders c")
+        program.stop()
+        self.assertIn("Not done: c", program.output())
+        harness.run("flock", "--wait", "30", self.home / "lock", "true")
+
     def test_it_stops_if_the_new_host_does_not_join(self):
         c = self.hosts["c"]
         program = self.roll_out(WAIT_SECONDS="20")
@@ -85,6 +92,15 @@ class ReplaceHosts(harness.TestCase):
         c.start(file=self.hosts.file("c") + '[election]\ncandidate = "session"\n')  # A mesh of its own, and ready.
         self.assert_stops(program, "come back with the voter_list|on c says", ["c"])
         self.hosts.leader(among="a b")
+
+
+class TooFewHosts(harness.TestCase):
+    def test_two_voters_are_refused_at_once(self):
+        a, _ = self.mesh("a b", lease=2)
+        ssh = f"env BELLWETHER_RUN_DIR={a.run_dir} sh -c 'exec \"$@\"'"
+        said = harness.run(ROOT / "client/examples/replace_hosts.py", "false", "a", env=environment() | {"SSH": ssh},
+                           status=1)
+        self.assertIn("fewer than three voters", said.text)
 
 
 if __name__ == "__main__":

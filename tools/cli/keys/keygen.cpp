@@ -145,8 +145,7 @@ void add_keygen(CLI::App& app, int& exit_status) {
         "\n"
         "Examples:\n"
         "  bellwether keygen --mesh mesh.toml                   # keys for a whole mesh\n"
-        "  bellwether keygen --mesh mesh.toml --new-key alpha   # start to replace alpha's key; see "
-        "docs/security.md\n"
+        "  bellwether keygen --mesh mesh.toml --new-key alpha   # begin to replace one\n"
         "  bellwether keygen --out alpha.secret                 # a single key pair");
     keygen->callback([options, &exit_status] { exit_status = run_keygen(*options); });
 }

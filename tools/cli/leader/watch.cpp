@@ -196,7 +196,7 @@ void add_watch(CLI::App& app, int& exit_status) {
         "finds it again after a restart. Stops with an error if this user may not ask the daemon.\n"
         "Examples:\n"
         "  bellwether watch --run-dir /run/bellwether/demo/alpha\n"
-        "  bellwether watch --exec 'logger \"$BELLWETHER_LEADER leads $BELLWETHER_ELECTION\"'");
+        "  bellwether watch --exec 'logger \"${BELLWETHER_LEADER:-no node} leads $BELLWETHER_ELECTION\"'");
     watch->callback([options, &exit_status] { exit_status = run_watch(*options); });
 }
 

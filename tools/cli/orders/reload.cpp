@@ -15,7 +15,8 @@ void add_reload(CLI::App& app, int& exit_status) {
     add_order_options(*reload, *options);
     reload->footer(
         "Prints which changes are in effect now, which need a restart, and in which order to restart the daemons. If "
-        "the file has an error, nothing is applied. Run it on each host, first where the priority rises.\n"
+        "the file has an error, nothing is applied. Run it on each host. If you have raised the priority of a host, "
+        "begin there.\n"
         "Example:\n"
         "  bellwether check mesh.toml && bellwether reload");
     reload->callback([options, &exit_status] { exit_status = give_order("reload", *options); });
