@@ -64,7 +64,7 @@ public:
     void is_on_disk(TrueTime now, const Durable& record);
     void died(TrueTime now, const Instance& self);
     void spoke(TrueTime now, NodeId node, std::uint64_t messages);
-    // A process has caused an election. Each node may say so much more in its present span.
+    // A process has caused an election. Each node may send this many more messages in its present span.
     void allow(std::uint64_t messages);
     // Whatever has a time limit: now and then, and at the end.
     void look(TrueTime now);

@@ -58,6 +58,8 @@ public:
     void poison(NodeId node, std::uint16_t shard, bool begins);
     // Of its newest line. Nothing if it has none, or one that its daemon is too old for.
     [[nodiscard]] std::optional<std::uint16_t> count_on(NodeId node) const;
+    // A shard works there that does not stop within `handover_timeout` when it is asked to.
+    [[nodiscard]] bool has_stubborn_shard(NodeId node) const;
 
 private:
     struct Process {

@@ -50,6 +50,13 @@ std::optional<std::uint16_t> Processes::count_on(NodeId node) const {
     return first.plan.shards != 0 && daemon_of(first).is_old ? std::nullopt : first.plan.shards;
 }
 
+bool Processes::has_stubborn_shard(NodeId node) const {
+    return std::ranges::any_of(processes_, [&](const Process& process) {
+        if (process.plan.node != node || !process.plan.shards || process.token == Token{}) return false;
+        return !process.stops_after || *process.stops_after > daemon_of(process).setup.dynamic.handover_timeout;
+    });
+}
+
 void Processes::poison(NodeId node, std::uint16_t shard, bool begins) {
     const std::pair place{node, shard_name(set(), shard)};
     if (!begins) {

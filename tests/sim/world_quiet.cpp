@@ -114,9 +114,7 @@ void World::look_at_missed_slots() {
 void World::look_at_voters() {
     const bool is_still_broken = std::ranges::any_of(
         plan_.faults, [&](const Fault& fault) { return is_on_[fault.index] && !fault.is_about_shards(); });
-    // A shard that does not stop when it is asked to leads on (17.8), and so keeps its host a voter.
-    const bool do_shards_misbehave = plan_.fate_of_lines_within > Duration{};
-    if (!is_quiet_ && (is_still_broken || do_shards_misbehave)) return;  // Liveness is promised once faults stop.
+    if (!is_quiet_ && is_still_broken) return;  // Liveness is promised once the faults have stopped.
     const std::vector<NodeId> wanted = daemons_.front().setup.voters();
     const bool do_agree =
         std::all_of(daemons_.begin(), daemons_.end(), [&](const Daemon& at) { return at.setup.voters() == wanted; });

@@ -45,11 +45,12 @@ void World::look_at_shards() {
     sets_.look(now_, goal);
 }
 
-// L9: a voter does not go while it has shards that no other can take.
+// L9: a voter does not go while it has shards that no other can take, or that do not stop (17.8).
 bool World::can_take_over_shards(const std::vector<NodeId>& voters) const {
     return std::ranges::all_of(daemons_, [&](const Daemon& host) {
         const auto count = processes_.count_on(host.id());
         if (!count || std::ranges::count(voters, host.id()) > 0) return true;
+        if (processes_.has_stubborn_shard(host.id())) return false;
         return std::ranges::any_of(voters, [&](NodeId voter) {
             return processes_.count_on(voter) == count && daemons_[voter.value - 1U].setup.own().priority > Priority{};
         });
