@@ -287,9 +287,6 @@ TEST_F(RunInRealTime, WithRestartItWaitsForADaemonThatIsNotThereYet) {
     node_.emplace(run_dir_);
     grant(first_token, 1h);
     EXPECT_EQ(await_lines(1).front(), "1001");
-    const std::string said = content_of(errors_);
-    EXPECT_TRUE(said.find("found the daemon") != std::string::npos || said.find("answers now") != std::string::npos)
-        << said;
     const auto status_of = [&](std::vector<std::string> arguments) {
         return run({.program = bellwether(), .arguments = std::move(arguments)}).status;
     };

@@ -109,6 +109,16 @@ class Stops(harness.TestCase):
             job.working(on=a)
             job.runs["a"].stop()
 
+    def test_a_run_that_has_missed_its_daemon_says_when_it_is_back(self):
+        a, = self.mesh("a")
+        run = a.spawn(*RUN, "--restart", *SERVICE)
+        run.until_says("STARTED")
+        a.kill()
+        run.until_says("no daemon at")
+        self.assertNotIn("answers now", run.output())
+        a.start()
+        run.until_says("the daemon answers now")
+
     def test_a_shutdown_of_the_host_sends_one_sigterm_in_any_order(self):
         for daemon_first in (True, False):
             a, = self.mesh("a", '[election]\nhandover_timeout = "2m"')

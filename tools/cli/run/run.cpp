@@ -158,21 +158,18 @@ std::filesystem::path daemon_to_join(const RunOptions& options) {
 std::variant<std::filesystem::path, Outcome> await_daemon(const RunOptions& options, protocol::Time lead_before,
                                                           run::Unit& unit) {
     const run::Signals signals;
-    for (bool was_refused = false, was_missing = false;;) {
+    for (bool was_refused = false;;) {
         unit.report(0);
         const bool is_late = client::now() >= lead_before;
         const bool may_wait = options.restart || (options.wait && !is_late);
         try {
-            std::filesystem::path run_dir = daemon_to_join(options);
-            if (was_missing && !is_quiet(options)) run::say("found the daemon at " + run_dir.string());
-            return run_dir;
+            return daemon_to_join(options);
         } catch (const NoAccess&) {
             // A starting daemon creates its sockets a moment before it gives the group access to them.
             if (!may_wait || is_late || std::exchange(was_refused, true)) throw;
         } catch (const Failure& missing) {
             if (!may_wait || missing.status != exit_no_daemon) throw;
             if (!is_quiet(options)) run::say_once(std::string{missing.what()} + "; waiting");
-            was_missing = true;
         }
         if (is_late) {
             run::say("this host did not lead within --wait");
