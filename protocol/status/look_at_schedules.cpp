@@ -13,6 +13,11 @@ namespace {
 // `--again` repeats the last slot that was run or missed, whatever became of it. A plain call runs the present one.
 enum class MakeUp : std::uint8_t { not_now, again, present_slot };
 
+std::string line_for(const JobStatus& job, const std::string& rest) {
+    return "`bellwether run --election " + job.election.str() + " --once-per " +
+           jobs::period_text(std::chrono::seconds{job.period_s}) + " " + rest + "`";
+}
+
 // A node that cannot ask the others does not know whether one of them has run the job.
 Finding of_job(const JobStatus& job, FindingCode code, const std::string& sentence, const std::string& first_step,
                MakeUp how = MakeUp::again) {
@@ -22,9 +27,8 @@ Finding of_job(const JobStatus& job, FindingCode code, const std::string& senten
         finding.sentence += " (as far as this node knows: it cannot ask a majority)";
         finding.remedy = "look again when there is a majority: another host may have done the work";
     } else if (job.period_s != 0 && how != MakeUp::not_now) {
-        finding.remedy += "; to make up for it now: `bellwether run --election " + job.election.str() + " --once-per " +
-                          jobs::period_text(std::chrono::seconds{job.period_s}) +
-                          (how == MakeUp::again ? " --again" : "") + " -- COMMAND`";
+        finding.remedy +=
+            "; to make up for it now: " + line_for(job, how == MakeUp::again ? "--again -- COMMAND" : "-- COMMAND");
     }
     return finding;
 }
@@ -66,9 +70,8 @@ Finding of_missed_run(const Status& status, const JobStatus& job) {
     if (job.missed_slot == job.slot && job.result == "succeeded" && job.period_s != 0) {
         return missed(job.missed_cause,
                       "the first command has succeeded on " + job.host +
-                          "; give the second another election, and end this finding with `bellwether run --election " +
-                          name + " --once-per " + jobs::period_text(std::chrono::seconds{job.period_s}) +
-                          " --again -- true`",
+                          "; give the second another election, and end this finding with " +
+                          line_for(job, "--again -- true"),
                       MakeUp::not_now);
     }
     return missed(job.missed_cause,
