@@ -116,7 +116,9 @@ def replace(host: str, command: str) -> None:
 if __name__ == "__main__":
     if len(sys.argv) < 3:
         sys.exit(__doc__)
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    for number in signal.SIGTERM, signal.SIGHUP:  # Like Ctrl-C, unless `nohup` has said to ignore it.
+        if signal.getsignal(number) != signal.SIG_IGN:
+            signal.signal(number, signal.default_int_handler)
     hosts = sys.argv[2:]
     for index, name in enumerate(hosts):
         try:

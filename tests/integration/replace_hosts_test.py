@@ -1,5 +1,7 @@
 """The recipe "Replacing each host" of docs/recipes.md. The test plays the cloud, and a script plays ssh."""
 
+import signal
+
 import faults
 import harness
 import manual
@@ -77,11 +79,12 @@ class ReplaceHosts(harness.TestCase):
         self.assertFalse(c.status()["draining"])
 
     def test_no_process_of_the_command_outlives_an_interruption(self):
-        program = self.roll_out("""exec replace_hosts.py 'flock lock sh -c "reimage c; sleep 600"; true' c""")
-        until(lambda: self.lines("ordered"), "it orders c")
-        program.stop()
-        self.assertIn("Not done: c", program.output())
-        harness.run("flock", "--wait", "30", self.home / "lock", "true")
+        for number in signal.SIGTERM, signal.SIGHUP:
+            program = self.roll_out("""exec replace_hosts.py 'flock lock sh -c "reimage c; sleep 600"; true' c""")
+            until(lambda: self.lines("ordered"), "it orders c")
+            program.stop(number)
+            self.assertIn("Not done: c", program.output())
+            harness.run("flock", "--wait", "30", self.home / "lock", "true")
 
     def test_it_stops_if_the_new_host_does_not_join(self):
         c = self.hosts["c"]
