@@ -20,6 +20,10 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
+// As in the daemon, the logger exists before any thread. libspdlog would create it for the first thread that logs,
+// behind a guard that ThreadSanitizer cannot see.
+[[maybe_unused]] const spdlog::logger* const logger_of_all_tests = spdlog::default_logger_raw();
+
 // What is logged while it lives.
 class CapturedLog {
 public:
