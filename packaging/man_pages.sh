@@ -7,10 +7,11 @@ here=$(dirname "${BASH_SOURCE[0]}")
 
 # help2man would join the lines of the examples, so they get a section of their own, line by line.
 examples_begin='/^Examples\?:/'
+escape_for_roff() { sed -e 's/\\/\\e/g' -e 's/-/\\-/g' -e "s/'/\\\\(aq/g" -e 's/^/\\\&/'; }
 examples() {
     local lines
-    lines=$(sed -n "$examples_begin,\$p" | sed -E '1s/^Examples?: *//; /^$/d; s/^  //; s/\\/\\e/g; s/-/\\-/g; s/^/\\\&/')
-    [[ -z $lines ]] || printf '.SH EXAMPLES\n.nf\n%s\n.fi\n' "${lines//\'/\\(aq}"
+    lines=$(sed -n "$examples_begin,\$p" | sed -E '1s/^Examples?: *//; /^$/d; s/^  //' | escape_for_roff)
+    [[ -z $lines ]] || printf '.SH EXAMPLES\n.nf\n%s\n.fi\n' "$lines"
 }
 
 # pages SECTION PROGRAM [SUBCOMMAND...]

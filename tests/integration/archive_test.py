@@ -83,7 +83,7 @@ class Archive(harness.TestCase):
 
     def test_each_example_of_the_help_is_a_line_of_its_page(self):
         harness.need("groff")
-        for command in "run", "why", "is-leader", "init", "alive", "member add":
+        for command in "run", "why", "is-leader", "init", "alive", "watch", "member add":
             name = f"bellwether {command}".replace(" ", "-")
             source = gzip.decompress((self.files / f"man/man1/{name}.1.gz").read_bytes()).decode()
             shown = run("groff", "-man", "-Tascii", "-P-cbou", "-rLL=200n", input=source).out

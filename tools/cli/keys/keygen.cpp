@@ -140,7 +140,8 @@ void add_keygen(CLI::App& app, int& exit_status) {
     add_options(*keygen, *options);
     keygen->footer(
         "Secrets are written to secret_key_dir of the configuration as NAME.secret, with mode 0600. No secret is "
-        "overwritten, and existing keys stay, so a repeated call changes nothing.\n"
+        "overwritten, and existing keys stay, so a repeated call changes nothing. docs/security.md has the steps for "
+        "replacing a key.\n"
         "Exit status: 0 done, 1 failed and nothing was changed, 2 wrong arguments or an error in the configuration.\n"
         "\n"
         "Examples:\n"
