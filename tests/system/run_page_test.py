@@ -143,6 +143,26 @@ class HungCommands(harness.TestCase):
         self.assertIn("the command is stuck: it has given no sign of life for 4", first.output())
         until(lambda: "stuck" in b.cli("status", status=None).text, "the status has the cause")
 
+    def test_a_probe_reports_for_a_server_that_cannot(self):
+        harness.need("curl")
+        _, b = mesh = self.mesh("a b", '[election]\npreempt_delay = "1s"')
+        script, = manual.blocks("docs/troubleshooting.md", "sh", "A service hangs, and no other host takes over")
+        port = str(harness.free_port())
+        flags = ("--restart", "--stuck-after", "4s", "--start-within", "1m", "--grace", "1s")
+        runs = []
+        for node in mesh:
+            install(node, "probed", script.replace("8080", port).replace("/usr/local/bin/", "./"))
+            install(node, "server", f"#!/bin/sh\necho PID $$; exec python3 -m http.server -b 127.0.0.1 {port}\n")
+            runs.append(node.spawn(*RUN, *flags, "--", "./probed"))
+            runs[0].until_says("PID")
+        first, second = runs
+        until(lambda: first.output().count("GET /") > 5, "the probe outlasts --stuck-after")
+        pid, = re.findall(r"PID (\d+)", first.output())
+        os.kill(int(pid), signal.SIGSTOP)
+        second.until_says("PID")
+        until(lambda: "stuck" in b.cli("status", status=None).text, "the status has the cause")
+        until(lambda: first.output().count("PID") == 2, "the host with the higher priority takes the service back")
+
     def test_a_start_has_its_own_bound_and_a_stop_is_no_silence(self):
         a, = self.mesh("a", PATIENT)
         flags = ("--stuck-after", "200ms", "--grace", "1m")
