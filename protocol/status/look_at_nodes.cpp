@@ -65,12 +65,18 @@ Finding silent_peer(const Status& status, const PeerStatus& peer) {
             remedy_for_silent(status, peer, runs)};
 }
 
+// It closes its connections, and then counts as heard for one more lease. Its vote is missing already.
+Finding leaving_peer(const PeerStatus& peer) {
+    return Finding{"shutting_down", peer.name + " is shutting down", "start the daemon of " + peer.name + " again"}.as(
+        Severity::warning);
+}
+
 // The voters that are up and that this peer does not hear.
 std::vector<std::string> unheard_by(const Status& status, const PeerStatus& peer) {
     std::vector<std::string> missing;
     if (status.voter && !peer.link_up && !peer.knows_later_life) missing.push_back(status.name);
     for (const PeerStatus& other : status.peers) {
-        if (other.id == peer.id || !other.voter || other.other_mesh || other.rival_list) continue;
+        if (other.id == peer.id || !other.voter || other.leaving || other.other_mesh || other.rival_list) continue;
         if (status.hears(other) && !peer.acknowledges(other.id)) missing.push_back(other.name);
     }
     return missing;
@@ -132,6 +138,7 @@ void look_at_settings(Findings& found, const Status& status, const PeerStatus& p
 void look_at_peer(Findings& found, const Status& status, const PeerStatus& peer) {
     if (peer.other_mesh || peer.rival_list) return;  // All else follows from that.
     if (!status.hears(peer)) return found.push_back(silent_peer(status, peer));
+    if (peer.leaving) return found.push_back(leaving_peer(peer));
     if (!peer.hindrance.empty()) {
         add_to(found, {"connection_fails", "a connection fails to " + peer.name + ": " + peer.hindrance,
                        "check the addresses and the key of " + peer.name + ", and the firewall for both of its ports"});

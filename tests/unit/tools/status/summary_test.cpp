@@ -54,6 +54,18 @@ TEST(ASummary, NamesASilentPeerWithTheReason) {
     EXPECT_THAT(shown(status), HasSubstr("charlie was shut down 1.5 min ago"));
 }
 
+TEST(ASummary, BlamesNoConnectionForANodeThatShutsDown) {
+    Status status = seen_mesh();
+    status.peers[1].leaving = true;
+    status.peers[1].link_up = false;
+    status.peers[1].hindrance = "cannot reach tcp://c:7101 (heartbeats): connection refused";
+    status.peers[0].hears = {{1}};
+    EXPECT_EQ(shown(status),
+              "demo is degraded: alpha leads, 3 of 3 voters are up, none may fail\n"
+              "- charlie is shutting down\n"
+              "  > start the daemon of charlie again\n");
+}
+
 TEST(ASummary, SaysHowFarAChangeOfTheVotersIs) {
     Status status = seen_mesh();
     status.voter_list = {{1}, {2}, {3}};
