@@ -79,8 +79,9 @@ class ReplaceHosts(harness.TestCase):
         self.assertFalse(c.status()["draining"])
 
     def test_no_process_of_the_command_outlives_an_interruption(self):
+        line = """replace_hosts.py 'flock lock sh -c "reimage c; sleep 600"; true' c"""
         for number in signal.SIGTERM, signal.SIGHUP:
-            program = self.roll_out("""exec replace_hosts.py 'flock lock sh -c "reimage c; sleep 600"; true' c""")
+            program = self.roll_out(f"exec env --default-signal=HUP {line}")  # This test may run under nohup.
             until(lambda: self.lines("ordered"), "it orders c")
             program.stop(number)
             self.assertIn("Not done: c", program.output())
