@@ -77,8 +77,8 @@ std::vector<std::string> compare_settings(const SettingsOfNode& one, const Setti
         for (const auto& [name, value] : values) {
             const std::string different = value_in(same->second, name);
             if (value == different) continue;
-            differences.push_back(name + (name.empty() ? "" : " of ") + subject + " (" + on(one, value) + ", " +
-                                  on(other, different) + ")");
+            const std::string owner = (name.empty() ? "" : " of ") + subject;
+            differences.push_back(name + owner + " (" + on(one, value) + ", " + on(other, different) + ")");
         }
     }
     for (const auto& [subject, values] : second) {

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <map>
+#include <utility>
 
 #include "tests/support/cluster.hpp"
 #include "tests/support/stage.hpp"
@@ -24,7 +25,7 @@ std::vector<NodeId> asked(const Stage& stage) {
 
 // Node 2 of four leads; 3 and 4 outrank it and are not eligible, until a test lets them be.
 struct Outranked {
-    explicit Outranked(StageOptions options = {}) : stage{with_defaults(options)} {
+    explicit Outranked(StageOptions options = {}) : stage{with_defaults(std::move(options))} {
         stage.peer(3).view.eligible = stage.peer(4).view.eligible = Eligible::no;
         stage.let_it_lead();
         stage.elapse(3s);

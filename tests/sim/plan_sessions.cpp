@@ -21,11 +21,11 @@ void Planner::draw_sessions() {
         }
     }
     if (dice_.once_in(2)) names.push_back(ElectionName::parse("created").value());
-    for (std::uint16_t id = 1; id <= voters_; ++id) {
+    for (unsigned id = 1; id <= voters_; ++id) {
         for (const ElectionName& name : names) {
             const auto crowd = static_cast<unsigned>(dice_.between(1, 3));
             for (unsigned i = 0; i < crowd; ++i) {
-                plan_.processes.push_back({{id}, name, dice_.between(Duration{}, 1s)});
+                plan_.processes.push_back({{static_cast<std::uint16_t>(id)}, name, dice_.between(Duration{}, 1s)});
             }
         }
     }

@@ -139,7 +139,7 @@ TEST(Forecast, LinksThatAreDownCount) {
 }
 
 TEST(Forecast, AnElectionInWhichOneHostStandsDiesWithThatHost) {
-    const auto stand_on = [](std::vector<Id> hosts) {
+    const auto stand_on = [](const std::vector<Id>& hosts) {
         return Situation{{.nodes = 3, .election = {.candidate = Candidacy::session}}, [hosts](Cluster& cluster) {
                              cluster.elapse(2s);
                              for (const Id host : hosts) cluster.campaign(host);

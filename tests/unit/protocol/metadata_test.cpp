@@ -40,7 +40,7 @@ TEST(Metadata, HoldsNoFloat) { EXPECT_FALSE(good("81 a1 61 ca 00 00 00 00")); }
 
 TEST(Metadata, HasALimitInDepthAndInBytes) {
     std::string nested = "c0";
-    for (std::size_t level = 0; level < max_metadata_depth; ++level) nested = "81 a1 61 " + nested;
+    for (std::size_t level = 0; level < max_metadata_depth; ++level) nested.insert(0, "81 a1 61 ");
     EXPECT_TRUE(good(nested));
     EXPECT_FALSE(good("81 a1 61 " + nested));
 
