@@ -93,7 +93,7 @@ std::string found(const Bounds& bounds) {
     Report report = explore(bounds, most_states);
     EXPECT_EQ(report.outcome, Outcome::violated) << report.states << " states";
     report = simplest(bounds, report, most_states);
-    const std::string told = story(bounds, report);
+    std::string told = story(bounds, report);
     // The same moves without the search: copies of the machines did what the machines themselves do.
     EXPECT_FALSE(report.breaches.empty());
     EXPECT_TRUE(report.breaches.empty() || told.find(report.breaches.front()) != std::string::npos) << told;
