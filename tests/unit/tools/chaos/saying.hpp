@@ -6,6 +6,7 @@
 
 #include "protocol/local_messages.hpp"
 #include "protocol/time.hpp"
+#include "tools/chaos/history.hpp"
 
 namespace bellwether::chaos {
 
