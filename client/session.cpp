@@ -314,7 +314,9 @@ bool Session::take_from_bundle(const Extended& extended) {
 
 void Session::revoked() {
     mandate_.withdraw();
-    if (const auto held = std::exchange(holding_, std::nullopt)) send(Revoked{held->token});
+    const Duration killed_after = std::exchange(killed_after_, {});
+    if (const auto held = std::exchange(holding_, {}))
+        send(Revoked{.token = held->token, .killed_after = killed_after});
 }
 
 void Session::leave_unused() {
@@ -338,10 +340,11 @@ void Session::ended(std::uint8_t exit_status, protocol::session::Failure failure
     end_with({.exit_status = exit_status, .failure = failure});
 }
 
-void Session::end_with(const protocol::session::Resign& last_message) {
+void Session::end_with(protocol::session::Resign last_message) {
     mandate_.withdraw();
     holding_.reset();
     if (stage_ == Stage::over) return;
+    last_message.killed_after = killed_after_;
     send(last_message);
     const bool has_news =
         campaign_.once || campaign_.is_service || last_message.late || last_message.exit_status.has_value();

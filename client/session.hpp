@@ -90,6 +90,10 @@ public:
     // another token.
     void revoked();
 
+    // Call this before revoked() or ended() if the work was killed, because it had not stopped within this time. The
+    // order that caused it, `bellwether why` and `bellwether status` then say so.
+    void note_kill(protocol::Duration after) { killed_after_ = after; }
+
     // Ends the session: the process neither acts nor stands any more, and another one may lead at once.
     void resign();
     // The same after the work was killed, because its lease was not extended in time. `bellwether why` then says so.
@@ -164,7 +168,7 @@ private:
     void rely_on_bundle(bool relies);
     [[nodiscard]] bool take_from_bundle(const Extended& extended);  // False if it does not hold that token.
 
-    void end_with(const protocol::session::Resign& last_message);
+    void end_with(protocol::session::Resign last_message);
     void all_is_well();
     void send(const protocol::session::FromProcess& message);
     void ignore_connection() const;
@@ -190,6 +194,7 @@ private:
     std::string said_;  // Text of the last Waiting, which is not repeated.
     Joined joined_{};  // The last one.
     protocol::Time timer_at_{};
+    protocol::Duration killed_after_{};
 };
 
 }  // namespace bellwether::client

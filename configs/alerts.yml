@@ -96,7 +96,7 @@ groups:
       - alert: BellwetherWorkInterrupted
         expr: |
           group by (job, code) (last_over_time(bellwether_finding{severity!="info",
-            code=~"job_killed|job_froze|job_failed|job_died|last_run_failed|lease_lost|leader_died"}[1m]))
+            code=~"job_killed|job_froze|job_failed|job_died|grace_too_short|last_run_failed|lease_lost|leader_died"}[1m]))
         labels: {severity: warning}
         annotations:
           summary: "A fault has interrupted the work of {{ $labels.job }}: {{ $labels.code }}"

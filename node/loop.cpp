@@ -37,16 +37,16 @@ constexpr Duration longest_without_handover = 1s;
 // The id of a command that no client has sent.
 constexpr std::uint64_t own_command = 0;
 
-Duration longest_handover(const protocol::Setup& setup) {
-    Duration longest = setup.dynamic.handover_timeout;
-    for (const auto& [name, settings] : setup.elections) longest = std::max(longest, settings.handover_timeout);
+Duration longest_handover(const protocol::Status& status) {
+    Duration longest{};
+    for (const protocol::ElectionStatus& election : status.elections)
+        longest = std::max(longest, election.handover_time);
     return longest;
 }
 
 }  // namespace
 
-Loop::Loop(const Parts& parts)
-    : parts_(parts), decisions_(parts.setup.self), now_(clock_now()), longest_handover_(longest_handover(parts.setup)) {
+Loop::Loop(const Parts& parts) : parts_(parts), decisions_(parts.setup.self), now_(clock_now()) {
     decisions_.name_nodes(parts_.setup);
     if (parts_.supervisor.watchdog()) next_watchdog_ = now_;
     parts_.transport.watch_with(poller_);
@@ -153,7 +153,6 @@ void Loop::apply(const NewSettings& settings) {
     if (settings.after_restart != nullptr) parts_.transport.listen_also(*settings.after_restart);
     parts_.transport.notes().set_settings(settings.config.safety_settings());
     protocol::Setup setup = setup_of(settings.config, settings.self, parts_.setup.version);
-    longest_handover_ = longest_handover(setup);
     parts_.health.change(check_of(settings.config, settings.self));
     parts_.local_api.change(setup);
     decisions_.name_nodes(setup);
@@ -252,7 +251,7 @@ void Loop::keep_deadlines() {
 }
 
 void Loop::begin_shutdown(bool is_broken) {
-    const Duration longest = longest_handover_ + leaving_allowance;
+    const Duration longest = longest_handover(parts_.core.status(moment())) + leaving_allowance;
     // Without this, the service manager may kill the daemon during a hand-over that takes longer than its own timeout.
     parts_.supervisor.tell(
         "STOPPING=1\nEXTEND_TIMEOUT_USEC=" +

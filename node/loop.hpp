@@ -122,7 +122,6 @@ private:
     protocol::Time next_watchdog_ = protocol::never;
     // Needs no wake-up of its own: the next turn after this time does it.
     protocol::Time next_tidy_ = protocol::long_ago;
-    protocol::Duration longest_handover_;
     protocol::Health health_{};  // As logged last.
     protocol::Time next_inspection_ = protocol::long_ago;  // Needs no wake-up either.
     protocol::SelfReport report_;  // As the core was told last.

@@ -89,6 +89,7 @@ struct SessionJoin {
     std::uint16_t shards{};  // `election` is one of so many; 0: it is no shard.
     bool stands_back{};
     std::uint32_t pid{};  // For people; 0: not known.
+    Duration grace{};  // So long its work may need to stop; 0: it does not say.
 };
 struct SessionAlive {
     std::optional<Condition> condition{};  // Nothing: as before.
@@ -98,12 +99,14 @@ struct SessionAlive {
 struct SessionRevoked {  // It acts with this token no more.
     Token token{};
     bool is_unused{};  // It has not started its scheduled job with it.
+    Duration killed_after{};  // Its work had not stopped so long after it was told to, and was killed; 0: it was not.
 };
 struct SessionResign {
     bool late{};  // For the history: its work was killed, because the lease was not extended in time.
     std::optional<std::uint8_t> exit_status{};  // Of its job, as a shell has it.
     bool is_unused{};  // It has not started its scheduled job.
     session::Failure failure{};
+    Duration killed_after{};  // As in SessionRevoked.
 
     // A job that ends by SIGINT or SIGTERM was stopped by a person or a service manager.
     [[nodiscard]] bool was_stopped() const { return exit_status == 130 || exit_status == 143; }

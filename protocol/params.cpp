@@ -1,5 +1,7 @@
 #include "protocol/params.hpp"
 
+#include "protocol/wording.hpp"
+
 #include <algorithm>
 
 namespace bellwether::protocol {
@@ -30,6 +32,22 @@ std::vector<std::string> Params::validate() const {
 
 Duration default_campaign_timeout(Duration heartbeat, Duration lease) {
     return std::max(heartbeat, std::min<Duration>(50ms, lease / 2));
+}
+
+// The process needs a moment to kill what has outlasted the grace, and to answer.
+Duration time_to_stop(const ElectionSettings& settings, Duration grace) {
+    const bool follows = settings.timeout_follows_grace && grace > Duration{};
+    return follows ? std::max(settings.handover_timeout, grace + 2s) : settings.handover_timeout;
+}
+
+std::string objection_to_grace(const ElectionSettings& settings, Duration grace) {
+    if (settings.timeout_follows_grace) {
+        if (grace <= max_grace) return "";
+        return "may be at most " + text(max_grace) + ", unless the file of the mesh sets a longer handover_timeout";
+    }
+    if (grace == Duration{} || grace < settings.handover_timeout - 1s) return "";
+    return "must be more than 1 s below handover_timeout, which is " + std::to_string(settings.handover_timeout / 1ms) +
+           " ms, or a hand-over never succeeds";
 }
 
 }  // namespace bellwether::protocol

@@ -56,7 +56,13 @@ struct ElectionSettings {
     bool required = false;  // It is a fault if this election has no leader, even while no process asks to lead it.
     Duration overdue_after{};  // Its scheduled job must succeed so often; 0: it need not.
     std::map<NodeId, Priority> priorities{};  // Of all nodes that have another one here.
+    bool timeout_follows_grace = true;  // The file sets no handover_timeout, so a session may ask for more (17.8).
 };
+
+// 17.8. So long a hand-over waits for work that needs this grace.
+[[nodiscard]] Duration time_to_stop(const ElectionSettings& settings, Duration grace);
+// Why a hand-over could never wait so long; "" if it can.
+[[nodiscard]] std::string objection_to_grace(const ElectionSettings& settings, Duration grace);
 
 inline constexpr std::uint16_t max_priority = 1000;
 inline constexpr std::size_t max_nodes = 1024;  // In a mesh; also the acks of one heartbeat.
@@ -66,6 +72,7 @@ inline constexpr std::size_t max_metadata = 1024;  // Bytes of msgpack.
 inline constexpr Duration max_lease = 60s;
 inline constexpr Duration max_hold = 24h;  // The longest `--for` of a step-down or transfer.
 inline constexpr Duration default_hold = 60s;
+inline constexpr Duration max_grace = 1h;  // A longer one needs a handover_timeout in the file.
 inline constexpr Duration publish_spacing = 1ms;  // At most one heartbeat in this time.
 inline constexpr Duration idle_announcement = 1s;  // How often a node that does not lead repeats what it knows.
 inline constexpr Duration forget_after = 1h;  // An election in which nothing happened.

@@ -77,6 +77,7 @@ Holder& Sessions::grant(Token token, Time valid_until, Time now) {
         queue_.erase(first);
     }
     was_stopped_ = false;
+    killed_after_ = {};
     holder_->token = token;
     holder_->valid_until = valid_until;
     holder_->told_at = now;

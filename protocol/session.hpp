@@ -30,6 +30,7 @@ struct Session {
     bool stands_back{};
     std::uint32_t pid{};  // For people; 0: not known.
     bool has_ignored_revoke{};  // For people, too.
+    Duration grace{};  // So long its work may need to stop.
 };
 
 // Why a session that may still act stands no more.
@@ -50,6 +51,7 @@ struct Holder {
     Time stop_by = never;   // It was told to stop, and has so long to answer.
     SessionEnd end{};
     bool killed{};          // What it named was, since it was last told a valid_until.
+    Time revoked_at{};      // With stop_by. For people.
 };
 
 class Sessions {
@@ -96,6 +98,11 @@ public:
     void note_stop() { was_stopped_ = true; }
     [[nodiscard]] bool was_stopped() const { return was_stopped_; }
 
+    // The work of the last holder had not stopped within this time, and was killed; 0: it was not. This holds until the
+    // next grant, too.
+    void note_kill(Duration after) { killed_after_ = after; }
+    [[nodiscard]] Duration killed_after() const { return killed_after_; }
+
 private:
     [[nodiscard]] std::deque<Session>::const_iterator next() const;
 
@@ -103,6 +110,7 @@ private:
     std::optional<Holder> holder_;
     Time heard_since_ = never;
     bool was_stopped_ = false;
+    Duration killed_after_{};
 
     friend struct Inspector;
 };

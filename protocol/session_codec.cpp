@@ -48,6 +48,17 @@ std::string read(const ReceivedMap& map, std::optional<Priority>& wanted) {
     return "";
 }
 
+// Whole milliseconds, left out if there are none.
+void write_span(MapWriter& map, std::string_view key, Duration span) {
+    if (span > Duration{}) map.field(key, std::chrono::ceil<std::chrono::milliseconds>(span).count());
+}
+std::string read_span(const ReceivedMap& map, std::string_view key, Duration& span) {
+    std::uint64_t whole = 0;
+    if (!map.read(key, whole, max_hold / 1ms)) return std::string{key} + " must be whole milliseconds, at most 24 h";
+    span = std::chrono::milliseconds{whole};
+    return "";
+}
+
 void write(MapWriter& map, const Once& once) {
     // An older daemon ignores this key, where it would take `once_per` for a call of a fresh slot.
     map.field(once.again ? "again_per" : "once_per", once.per.count());
@@ -92,6 +103,7 @@ void write(MapWriter& map, const Campaign& campaign) {
     if (campaign.once) write(map, *campaign.once);
     if (campaign.is_service) map.field("service", true);
     if (campaign.stands_back) map.field("stands_back", true);
+    write_span(map, "grace_ms", campaign.grace);
     if (campaign.shards == 0) return;
     map.field("shards", campaign.shards);
     map.field("shard", campaign.shard);
@@ -121,6 +133,7 @@ std::string read(const ReceivedMap& map, Campaign& campaign) {
     if (!map.read("news", campaign.news)) return "news must be true or false";
     if (!map.read("service", campaign.is_service)) return "service must be true or false";
     if (!map.read("stands_back", campaign.stands_back)) return "stands_back must be true or false";
+    if (std::string wrong = read_span(map, "grace_ms", campaign.grace); !wrong.empty()) return wrong;
     std::optional<Condition> condition;
     std::string wrong = read(map, condition);
     campaign.condition = condition.value_or(Condition{});
@@ -165,11 +178,13 @@ constexpr std::string_view word_of(const Revoked& /*message*/) { return "revoked
 void write(MapWriter& map, const Revoked& revoked) {
     map.field("token", revoked.token);
     if (revoked.is_unused) map.field("unused", true);
+    write_span(map, "killed_after_ms", revoked.killed_after);
 }
 std::string read(const ReceivedMap& map, Revoked& revoked) {
     if (!map.read("unused", revoked.is_unused)) return "unused must be true or false";
     const bool good = map.has("token") && map.read("token", revoked.token);
-    return good ? "" : "token must be the unsigned integer of the revocation";
+    if (!good) return "token must be the unsigned integer of the revocation";
+    return read_span(map, "killed_after_ms", revoked.killed_after);
 }
 
 constexpr std::string_view word_of(const Resign& /*message*/) { return "resign"; }
@@ -180,6 +195,7 @@ void write(MapWriter& map, const Resign& resign) {
     if (resign.failure == Failure::early) map.field("failure", std::string_view{"early"});
     if (resign.failure == Failure::out_of_memory) map.field("failure", std::string_view{"out_of_memory"});
     if (resign.failure == Failure::stuck) map.field("failure", std::string_view{"stuck"});
+    write_span(map, "killed_after_ms", resign.killed_after);
 }
 std::string read(const ReceivedMap& map, Resign& resign) {
     std::uint64_t status = 0;
@@ -191,7 +207,8 @@ std::string read(const ReceivedMap& map, Resign& resign) {
     if (failure == "early") resign.failure = Failure::early;
     if (failure == "out_of_memory") resign.failure = Failure::out_of_memory;
     if (failure == "stuck") resign.failure = Failure::stuck;
-    return map.read("late", resign.late) ? "" : "late must be true or false";
+    if (!map.read("late", resign.late)) return "late must be true or false";
+    return read_span(map, "killed_after_ms", resign.killed_after);
 }
 
 // --- From the node: the word, its fields, and whether those of a frame are all there and good ---
@@ -223,11 +240,13 @@ void write(MapWriter& map, const Joined& joined) {
     write_slot(map, joined.slot);
     if (joined.shards != 0) map.field("shards", joined.shards);
     if (joined.may_bundle) map.field("may_bundle", true);
+    write_span(map, "grace_ms", joined.grace);
 }
 bool read_all(const ReceivedMap& map, Joined& joined) {
     std::uint64_t shards = 0;
     if (!map.read("shards", shards, max_shards) || !map.read("may_bundle", joined.may_bundle)) return false;
     joined.shards = static_cast<std::uint16_t>(shards);
+    if (!read_span(map, "grace_ms", joined.grace).empty()) return false;
     return read_slot(map, joined.slot) && has_all(map, {"session"}) && map.read("session", joined.session);
 }
 

@@ -45,6 +45,7 @@ struct Campaign {
     std::uint16_t shards{};  // If not 0, `election` names a set of so many shards,
     std::uint16_t shard{};  // and the session stands for this one of them.
     bool stands_back{};  // It asks for a low priority, because its work keeps failing on this host. For the status.
+    Duration grace{};  // So long its work may need to stop after a revoke; 0: it does not say.
     friend bool operator==(const Campaign&, const Campaign&) = default;
 };
 
@@ -73,6 +74,7 @@ struct Alive {
 struct Revoked {
     Token token{};
     bool is_unused{};  // It has not started its scheduled job with this token, so the slot is free again.
+    Duration killed_after{};  // Its work had not stopped so long after it was told to, and was killed; 0: it was not.
     friend bool operator==(const Revoked&, const Revoked&) = default;
 };
 
@@ -90,6 +92,7 @@ struct Resign {
     std::optional<std::uint8_t> exit_status{};  // Of its job, if that has ended by itself.
     bool is_unused{};  // As in Revoked.
     Failure failure{};
+    Duration killed_after{};  // As in Revoked.
     friend bool operator==(const Resign&, const Resign&) = default;
 };
 
@@ -107,6 +110,7 @@ struct Joined {
     std::optional<std::chrono::sys_seconds> slot{};  // Its beginning, if the campaign has `once`.
     std::uint16_t shards{};  // As in the campaign. An older daemon ignores that, and says 0.
     bool may_bundle{};  // The process may name this session in a `bundle`.
+    Duration grace{};  // As in the campaign. An older daemon ignores that, and says 0.
     friend bool operator==(const Joined&, const Joined&) = default;
 };
 

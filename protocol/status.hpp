@@ -65,6 +65,8 @@ struct ElectionStatus {
     bool was_let_go{};  // It has no leader, because the last one let go by itself.
     bool is_retried{};  // Its work has just failed, and is about to start again (status/losses.hpp).
     bool keeps_failing{};  // On each host that takes it.
+    bool timeout_follows_grace{};  // The file sets no handover_timeout.
+    Duration handover_time{};  // So long the work of the leader may take to stop.
 };
 
 // A leadership of this node, as cheap to ask for as can be: what a checker looks at after every step.
@@ -125,7 +127,15 @@ struct PeerStatus {
 
 inline constexpr Duration crash_memory = std::chrono::minutes{10};
 
-enum class LossKind : std::uint8_t { job_killed, job_froze, job_failed, lease_lost, leader_died, job_died };
+enum class LossKind : std::uint8_t {
+    job_killed,
+    job_froze,
+    job_failed,
+    lease_lost,
+    leader_died,
+    job_died,
+    grace_too_short
+};
 [[nodiscard]] std::string_view to_string(LossKind kind);
 
 // The leaderships that one kind of fault has ended in the last minutes (status/losses.hpp).

@@ -21,6 +21,7 @@ struct NodePlaces {
 
 struct ElectionPlaces {
     ValuePlace candidate;
+    ValuePlace handover_timeout;
     ValuePlace overdue_after;
 };
 

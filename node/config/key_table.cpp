@@ -22,6 +22,17 @@ KeyValue<Config> campaign_timeout_value() {
     return value;
 }
 
+// The same: the timeout then no longer follows the grace of a session.
+KeyValue<protocol::ElectionSettings> handover_timeout_value() {
+    using protocol::ElectionSettings;
+    KeyValue<ElectionSettings> value = key_types::stored(
+        key_types::duration(std::chrono::milliseconds{1}, protocol::max_hold), &ElectionSettings::handover_timeout);
+    value.is_same = [](const ElectionSettings& a, const ElectionSettings& b) {
+        return a.handover_timeout == b.handover_timeout && a.timeout_follows_grace == b.timeout_follows_grace;
+    };
+    return value;
+}
+
 }  // namespace
 
 // A row: the key; what applies a change; whether nodes compare it; its type and its member; where its line is noted.
@@ -102,7 +113,7 @@ const ElectionKeys& election_keys() {
          stored(one_of<Candidacy>({"node", "session"}), &ElectionSettings::candidate), &ElectionPlaces::candidate},
         {"preempt", reload, compared, stored(boolean(), &ElectionSettings::preempt)},
         {"preempt_delay", reload, compared, stored(duration(0ns, max_hold), &ElectionSettings::preempt_delay)},
-        {"handover_timeout", reload, compared, stored(duration(1ms, max_hold), &ElectionSettings::handover_timeout)},
+        {"handover_timeout", reload, compared, handover_timeout_value(), &ElectionPlaces::handover_timeout},
         {"required", reload, may_differ, stored(boolean(), &ElectionSettings::required)},
         {"overdue_after", reload, may_differ,
          stored(duration(1s, std::chrono::days{1000}), &ElectionSettings::overdue_after), &ElectionPlaces::overdue_after},

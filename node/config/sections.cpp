@@ -44,6 +44,7 @@ ValuePlace read_election(TableReader& reader, const std::string& path, protocol:
                          ConfigErrors& errors) {
     ElectionPlaces places;
     read_keys(reader, election_keys(), election, places);
+    if (places.handover_timeout) election.timeout_follows_grace = false;
     if (places.overdue_after && path == "election") {
         report(errors, *places.overdue_after,
                "election.overdue_after: is for one scheduled job: write it below [elections.NAME], with candidate = "

@@ -42,7 +42,7 @@ void log(const std::vector<Change>& changes, std::string_view beginning) {
     static const protocol::ElectionName usual;
     for (const protocol::ShardEvent& event : with_repetitions_folded(protocol::events_of(changes))) {
         const Change& change = event.summary;
-        spdlog::log(protocol::is_planned(change.cause) ? spdlog::level::info : spdlog::level::warn, "{}{}{}",
+        spdlog::log(protocol::is_clean(change) ? spdlog::level::info : spdlog::level::warn, "{}{}{}",
                     change.election == usual ? "" : event.label + ": ", beginning, change.sentence);
     }
 }

@@ -188,6 +188,10 @@ std::variant<session::Campaign, Mistake> read_campaign(const Query& query, std::
             campaign.priority = protocol::Priority{static_cast<std::uint16_t>(*number)};
         } else if (key == "forks" && number && *number <= 1) {
             campaign.forks = *number == 1;
+        } else if (key == "grace_ms") {
+            const auto grace = read_number(value, 0, protocol::max_hold / std::chrono::milliseconds{1});
+            if (!grace) return Mistake{"grace_ms must be whole milliseconds, at most 24 h"};
+            campaign.grace = std::chrono::milliseconds{*grace};
         } else if (key == "shards") {
             if (campaign.once) return Mistake{"a scheduled job has no shards"};
             campaign.shards = static_cast<std::uint16_t>(number.value_or(0));
@@ -198,7 +202,7 @@ std::variant<session::Campaign, Mistake> read_campaign(const Query& query, std::
             // The packages up to 0.3.0 look for the first two words.
             return Mistake{
                 "write ?priority= with a number from 0 to 1000, ?forks=1, ?once_per= with a duration, "
-                "?shards= with a count, or none",
+                "?shards= with a count, ?grace_ms= with a number, or none",
                 key == "priority" || key == "forks" ? "bad_request" : "unknown_parameter"};
         }
     }

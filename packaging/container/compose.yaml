@@ -8,7 +8,7 @@ x-container: &container
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   restart: unless-stopped
-  # A leader hands over before it stops; handover_timeout is 10 s.
+  # A leader hands over before it stops, so this must exceed the grace of its work by 10 s.
   stop_grace_period: 30s
 
 x-node: &node

@@ -164,10 +164,13 @@ void Node::join(SessionId id, const SessionJoin& wish) {
     } else if (Election* election = find_or_create(wish.election); election == nullptr) {
         refuse("limit", "this node has " + text(max_elections) + " elections in use, as many as it may");
     } else {
-        host_.sessions.emplace(id, wish.election);
         if (wish.shards != 0) join_shard(*election);
-        election->join(id, wish);
-        return;
+        const std::string objection = objection_to_grace(election->settings(), wish.grace);
+        if (objection.empty()) {
+            host_.sessions.emplace(id, wish.election);
+            return election->join(id, wish);
+        }
+        refuse("bad_request", "the grace " + objection);
     }
     host_.end_session(id);
 }

@@ -4,6 +4,8 @@
 
 #include "protocol/core/node.hpp"
 #include "protocol/core/voter_steps.hpp"
+#include "protocol/history/sentence.hpp"
+#include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
 
@@ -17,6 +19,17 @@ Answer refused_drain(std::uint64_t command, const Election& election) {
     return {command, false, "no_heir",
             "no other node can take over election " + election.name().str() +
                 " now, so this one leads on: try again when one can, or stop the work here first"};
+}
+
+// 17.13. What follows the outcome of a drain; "" if all work has stopped in time.
+std::string kills_among(const auto& elections) {
+    std::vector<std::string> names;
+    Duration longest{};
+    for (const auto& [name, election] : elections) {
+        if (election.killed_after() > Duration{}) names.push_back(name.str());
+        longest = std::max(longest, election.killed_after());
+    }
+    return names.empty() ? "" : "; but " + kill_text("the work of " + joined(names), longest) + ": " + remedy_for_kill;
 }
 
 }  // namespace
@@ -64,6 +77,9 @@ void Node::drain(const Command& command) {
             return;
         }
     }
+    for (auto& [name, election] : elections_) {
+        if (!host_.draining() && election.is_settled()) election.forget_kill();  // Another step has caused it.
+    }
     if (drain_commands_.empty()) drained_before_ = host_.drained_until;
     drain_commands_.push_back(command.id);
     drain_until(command.keep || host_.stays_drained() ? never : host_.now + command.hold);
@@ -96,6 +112,7 @@ void Node::finish_drain() {
         drain_until(drained_before_);
         for (const std::uint64_t drain : std::exchange(drain_commands_, {})) {
             answers_after_write_.push_back(refused_drain(drain, led->second));
+            answers_after_write_.back().text += kills_among(elections_);
         }
         host_.publish_within({});
     }
@@ -122,7 +139,7 @@ void Node::finish_drain() {
     const char* done = host_.stays_drained() ? "drained until `bellwether undrain`: this node leads nothing"
                                              : "drained: this node leads nothing";
     for (const std::uint64_t drain : std::exchange(drain_commands_, {})) {
-        host_.actions.emplace_back(Answer{drain, true, "", done});
+        host_.actions.emplace_back(Answer{drain, true, "", done + kills_among(elections_)});
     }
 }
 

@@ -186,6 +186,7 @@ void Election::win(Candidate& candidate) {
     if (departure_) {
         end_departure(host_.self.node);
     }
+    forget_kill();
     role_ = std::move(leader);
 }
 

@@ -133,6 +133,9 @@ void Election::hear_departure(const Heartbeat& news, const ElectionView& view, c
     const bool has_departed = view.stands == Stands::none || passes_lease_on(view);
     if (has_departed && before.stands == Stands::leading) {
         leader_view_.note_parting(view.reason);
+        if (const Duration after = view.remarks.killed_after_ms * 1ms; after > Duration{}) {
+            decide({.rule = Rule::work_killed, .peer = news.sender, .term = before.term, .span = after});
+        }
     }
     voter_.hear_letting_go(context(), news, view);
     if (has_departed && view.heir != nobody && view.heir != before.heir) {

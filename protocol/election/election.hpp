@@ -130,6 +130,7 @@ public:
     void change(const ElectionSettings& settings, bool declared);
 
     [[nodiscard]] const ElectionName& name() const { return name_; }
+    [[nodiscard]] const ElectionSettings& settings() const { return settings_; }
     [[nodiscard]] ElectionRecord record() const { return {name_, voter_.term(), voter_.vote()}; }
     [[nodiscard]] Term term() const { return voter_.term(); }
     [[nodiscard]] Term voted_on_disk() const { return voter_.term_on_disk(); }
@@ -193,6 +194,11 @@ public:
     // The process that leads was told to stop, and has not answered in time, nor since.
     [[nodiscard]] bool has_ignored_revoke() const;
     [[nodiscard]] std::string ignored_revoke_text() const;
+    // So long the work of the leader may take to stop, also if that is another node.
+    [[nodiscard]] Duration handover_time() const;
+    // The last work here had not stopped within this time, and was killed; 0: it was not.
+    [[nodiscard]] Duration killed_after() const { return sessions_.killed_after(); }
+    void forget_kill() { sessions_.note_kill({}); }
     [[nodiscard]] bool keeps_service_from_its_name() const;  // It is led as a shard, and a plain service waits here.
 
     // After each event: whatever time or news now makes true.
@@ -277,6 +283,7 @@ private:
     void lead_on(Leader& leader, const std::string& why);
     void depart(Leader& leader, NodeId heir, Reason reason);
     void end_departure(NodeId claimant);
+    [[nodiscard]] std::string with_kill(std::string outcome) const;
 
     // Sessions.
     void drive_sessions();
@@ -295,6 +302,7 @@ private:
     void revoke(Holder& holder, Reason reason, Time stop_by);
     void note_resignation(const Session& session, const SessionResign& resign);
     void release_holder(const char* end);
+    void note_kill(const Holder& holder, Duration as_reported);
     void end_holder(Holder& holder, const SessionEvent& event);
     void kill_held(Holder& holder);
     void tell(SessionId session, session::FromNode message);

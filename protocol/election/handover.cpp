@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "protocol/election/election.hpp"
+#include "protocol/history/sentence.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
@@ -21,7 +22,12 @@ bool Election::has_ignored_revoke() const {
 std::string Election::ignored_revoke_text() const {
     const std::uint32_t pid = sessions_.holder()->session.pid;
     return "the process" + (pid == 0 ? "" : " " + std::to_string(pid)) + " that leads " + name_.str() + " on " +
-           host_.setup.own().name + " did not stop within " + text(settings_.handover_timeout);
+           host_.setup.own().name + " did not stop within " + text(handover_time());
+}
+
+std::string Election::with_kill(std::string outcome) const {
+    if (killed_after() == Duration{}) return outcome;
+    return outcome + "; but " + kill_text("the work of " + name_.str(), killed_after()) + ": " + remedy_for_kill;
 }
 
 void Election::step_down(NodeId target, Duration hold, Requester requester) {
@@ -177,7 +183,7 @@ void Election::handover_failed(Leader& leader, Rule why) {
 }
 
 void Election::lead_on(Leader& leader, const std::string& why) {
-    answer(context(), leader.handover->requester, false, "unable", why);
+    answer(context(), leader.handover->requester, false, "unable", with_kill(why));
     leader.handover.reset();
 }
 
@@ -217,10 +223,10 @@ void Election::end_departure(NodeId claimant) {
     const bool as_asked = claimant == departed.heir || (claimant != nobody && departed.reason != Reason::transfer);
     if (claimant == nobody) {
         stepped_down_until_ = long_ago;  // It stepped down for an heir, and there is none.
-        answer(context(), departed.requester, false, "unable", "the chosen node did not win");
+        answer(context(), departed.requester, false, "unable", with_kill("the chosen node did not win"));
     } else {
         answer(context(), departed.requester, as_asked, as_asked ? "" : "unable",
-               std::string{host_.setup.name_of(claimant)} + " leads");
+               with_kill(std::string{host_.setup.name_of(claimant)} + " leads"));
     }
 }
 
@@ -232,7 +238,7 @@ void Election::forward_transfer(NodeId target, Duration hold, std::uint64_t comm
         return;
     }
     // The leader asks its heir and waits for its last deadline before it gives its process that time.
-    forwarded_.forward(context(), leader, target, hold, command, settings_.handover_timeout + 2 * host_.params().lease);
+    forwarded_.forward(context(), leader, target, hold, command, handover_time() + 2 * host_.params().lease);
 }
 
 void Election::on_response(const Response& response) {

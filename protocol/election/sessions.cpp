@@ -31,11 +31,12 @@ void Election::join(SessionId id, const SessionJoin& wish) {
                           .is_service = wish.is_service,
                           .shards = wish.shards,
                           .stands_back = wish.stands_back,
-                          .pid = wish.pid};
+                          .pid = wish.pid,
+                          .grace = wish.grace};
     sessions_.join(joining);
     if ((wish.is_service || wish.shards != 0) && known_leader().node == nobody) service_.note(joining);
     last_event_ = host_.now;
-    tell(id, session::Joined{.session = id.value, .shards = wish.shards});
+    tell(id, session::Joined{.session = id.value, .shards = wish.shards, .grace = wish.grace});
     decide({.rule = Rule::session_joined, .have = sessions_.size(), .session = id});
 }
 
@@ -58,12 +59,14 @@ void Election::on_session(const SessionEvent& event) {
         if (is_holder) holder->session.has_ignored_revoke = false;
         if (is_holder && revoked->token == holder->token) {
             decide({.rule = Rule::session_stopped, .session = event.session, .token = holder->token});
+            note_kill(*holder, revoked->killed_after);
             release_holder("acts no more");
         }
     } else if (is_holder && !resigns) {
         end_holder(*holder, event);
     } else if (is_holder) {
         note_resignation(holder->session, std::get<SessionResign>(event.news));
+        note_kill(*holder, std::get<SessionResign>(event.news).killed_after);
         holder->end = SessionEnd::gone;  // By its own word.
         release_holder("resigned");
     } else if (sessions_.leave(event.session)) {
@@ -78,6 +81,15 @@ void Election::note_resignation(const Session& session, const SessionResign& res
     if (resign.was_stopped()) sessions_.note_stop();
     const bool is_clean = resign.was_stopped() || (!resign.exit_status && !resign.late);
     if (session.is_service && is_clean) service_.note_stop();
+}
+
+// 17.13. The process reports a kill of its own. Work that outlasts the time of its hand-over is extended no more.
+void Election::note_kill(const Holder& holder, Duration as_reported) {
+    const bool is_late = host_.now >= holder.stop_by;
+    if (!holds(holder) || (as_reported == Duration{} && !is_late)) return;
+    const Duration after = as_reported > Duration{} ? as_reported : holder.stop_by - holder.revoked_at;
+    sessions_.note_kill(std::max<Duration>(after, 1ms));
+    decide({.rule = Rule::work_killed, .peer = host_.self.node, .term = term_of(holder.token), .span = killed_after()});
 }
 
 // Its process is dead; those that it named may live.
@@ -171,6 +183,7 @@ void Election::drive_holder(Holder& holder) {
     }
     if (!is_extended && host_.now >= holder.valid_until) {
         decide({.rule = Rule::session_ran_out, .session = holder.session.id, .token = holder.token});
+        note_kill(holder, {});
         release_holder("ran out of time");
     }
 }
@@ -280,12 +293,23 @@ void Election::revoke(Holder& holder, Reason reason, Time stop_by) {
         return;  // Its process is gone.
     }
     holder.stop_by = stop_by;
+    holder.revoked_at = host_.now;
     decide({.rule = Rule::session_revoked,
             .span = std::max(Duration{}, stop_by - host_.now),
             .reason = reason,
             .session = holder.session.id,
             .token = holder.token});
     tell(holder.session.id, session::Revoke{holder.token, reason, stop_by});
+}
+
+Duration Election::handover_time() const {
+    if (is_leading()) {
+        const Session* speaker = sessions_.speaker();
+        return time_to_stop(settings_, speaker == nullptr ? Duration{} : speaker->grace);
+    }
+    const OtherNode* leader = others_.find(known_leader().node);
+    return std::max<Duration>(settings_.handover_timeout,
+                              leader == nullptr ? 0s : leader->view.remarks.handover_s * 1s);
 }
 
 // A hand-over is about to let go: no process of this host may still act. One that does not stop in time keeps
@@ -301,11 +325,11 @@ bool Election::holder_has_stopped(Leader& leader) {
     if (holder->end != SessionEnd::none) {
         return false;
     }
-    const Time stop_by = host_.now + (host_.leaving_at_once ? Duration{} : settings_.handover_timeout);
+    const Time stop_by = host_.now + (host_.leaving_at_once ? Duration{} : handover_time());
     if (holder->stop_by == never) {
         revoke(*holder, handover.reason, stop_by);
     } else if (host_.now >= holder->stop_by && !must_go) {
-        decide({.rule = Rule::session_late, .span = settings_.handover_timeout, .session = holder->session.id});
+        decide({.rule = Rule::session_late, .span = handover_time(), .session = holder->session.id});
         others_.pause_longer_for(context(), handover.heir);
         holder->session.has_ignored_revoke = true;
         lead_on(leader, ignored_revoke_text() + "; it leads on");

@@ -142,7 +142,11 @@ Remarks Election::remarks() const {
                 .job_stopped = sessions_.was_stopped(),
                 .service = service(),
                 .shards = service_.shards(),
-                .stands_back = first != nullptr && first->stands_back};
+                .stands_back = first != nullptr && first->stands_back,
+                .killed_after_ms = static_cast<std::uint32_t>(killed_after() / 1ms)};
+    if (is_leading() && handover_time() > settings_.handover_timeout) {
+        own.handover_s = static_cast<std::uint32_t>(std::chrono::ceil<std::chrono::seconds>(handover_time()).count());
+    }
     if (!is_leading() && rival_count()) {
         own.shards = sessions_.front()->shards;
         own.waits_for_count = true;
@@ -218,6 +222,8 @@ ElectionStatus Election::status(Time now) const {
     status.cooldown_left = left(backoff_.cools_down_until());
     status.required = settings_.required;
     status.is_declared = declared_;
+    status.timeout_follows_grace = settings_.timeout_follows_grace;
+    status.handover_time = handover_time();
     status.service = service();
     status.shards = service_.shards();
     status.waits_for_count = remarks().waits_for_count;

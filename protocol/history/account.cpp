@@ -38,7 +38,7 @@ Cause read_cause(MsgpackReader& in) { return read_word(in, cause_count, Cause::u
 void put(Packer& out, const Account& account) {
     using protocol::put;
     const auto code = [&](auto word) { put(out, static_cast<std::uint8_t>(word)); };
-    out.pack_array(23);
+    out.pack_array(24);
     put(out, account.election);
     put(out, account.previous);
     put(out, account.previous_term);
@@ -73,6 +73,7 @@ void put(Packer& out, const Account& account) {
     put(out, account.process_died);
     code(account.failure);
     put(out, account.shards);
+    put(out, number_of(account.killed_after));
 }
 
 void read(MsgpackReader& in, Account& account) {
@@ -115,6 +116,7 @@ void read(MsgpackReader& in, Account& account) {
         if (in.has_more()) account.process_died = in.boolean();
         if (in.has_more()) account.failure = read_word(in, 4, session::Failure::none);
         if (in.has_more()) account.shards = static_cast<std::uint16_t>(in.number(UINT16_MAX));
+        if (in.has_more()) account.killed_after = read_span(in).value_or(Duration{});
     });
 }
 

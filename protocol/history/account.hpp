@@ -68,6 +68,7 @@ struct Account {
     session::Failure failure{};  // With job_failed.
 
     std::uint16_t shards{};  // The election was one of so many; 0: it was no shard.
+    Duration killed_after{};  // The work had not stopped so long after it was told to, and was killed; 0: it was not.
 
     [[nodiscard]] Term term() const { return term_of(token); }
     // The leadership went on; this node did not hear of it for a while.

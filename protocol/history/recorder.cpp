@@ -90,6 +90,7 @@ void Recorder::see(Time now, const Decision& d) {
     if (const auto end = sessions_.see(now, d)) tracks_[d.election].session_end = end;
     switch (d.rule) {
         case Rule::session_granted: return note_grant(now, d, tracks_[d.election]);
+        case Rule::work_killed: return note_kill(d, tracks_[d.election]);
         case Rule::campaign:
         case Rule::campaign_as_heir: return note_campaign(tracks_[d.election], {setup_.self, d.term, now});
         case Rule::own_vote_written:
@@ -184,6 +185,7 @@ void Recorder::lose(Time now, const Announcement& said, Track& track) {
     account.previous_term = track.term;
     account.shards = track.shards;
     account.reason = said.reason;
+    account.killed_after = track.killed_after;
     add_own_part(now, track, account);
     const auto wish = this->wish(said.reason, track);
     if (wish == Cause::session_ended && track.leader == setup_.self && track.session_end) {
@@ -255,10 +257,11 @@ void Recorder::find(Time now, const Announcement& said, Track& track) {
     told_.push_back(std::move(account));
 }
 
-// The next process of the same host leads without an election. That is worth an account if the one before has failed.
+// The next process of the same host leads without an election. That is worth an account if the one before has failed,
+// or was killed.
 void Recorder::note_grant(Time now, const Decision& grant, Track& track) {
-    const auto end = std::exchange(track.session_end, std::nullopt);
-    if (!end || is_planned(end->cause) || term_of(grant.token) != track.term) return;
+    const auto end = std::exchange(track.session_end, {}).value_or(SessionWitness::End{Cause::session_ended, now});
+    if (term_of(grant.token) != track.term || (is_planned(end.cause) && track.killed_after == Duration{})) return;
     Account account{.election = grant.election,
                     .previous = setup_.self,
                     .previous_term = track.term,
@@ -267,13 +270,21 @@ void Recorder::note_grant(Time now, const Decision& grant, Track& track) {
                     .reason = Reason::session_ended,
                     .cause = Cause::session_ended,
                     .gap = Duration{},
-                    .session_end = end->cause,
-                    .session_silence = now - end->last_sign,
-                    .exit_status = end->exit_status,
-                    .failure = end->failure,
-                    .shards = track.shards};
+                    .session_end = end.cause,
+                    .session_silence = now - end.last_sign,
+                    .exit_status = end.exit_status,
+                    .failure = end.failure,
+                    .shards = track.shards,
+                    .killed_after = std::exchange(track.killed_after, {})};
     add_own_part(now, track, account);
     told_.push_back(std::move(account));
+}
+
+void Recorder::note_kill(const Decision& kill, Track& track) {
+    if (kill.term != track.term) return;
+    track.killed_after = kill.span;
+    if (track.loss) track.loss->account.killed_after = kill.span;
+    is_lost_new_ = true;
 }
 
 void Recorder::tell_absence(Loss& loss) {

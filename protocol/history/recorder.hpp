@@ -101,12 +101,14 @@ private:
         std::optional<SessionWitness::End> session_end{};  // No other session was granted a token since.
         std::uint16_t shards{};  // As announced last.
         std::optional<Time> led_since{};  // By `leader`, with `token`.
+        Duration killed_after{};  // The work of `leader`, at its stop.
     };
 
     [[nodiscard]] std::optional<Cause> wish(Reason reason, const Track& track) const;
     void lose(Time now, const Announcement& said, Track& track);
     void find(Time now, const Announcement& said, Track& track);
     void note_grant(Time now, const Decision& grant, Track& track);
+    void note_kill(const Decision& kill, Track& track);
     void tell_absence(Loss& loss);
     void suspect_brief_leader(Time now, Track& track);
     void look_around(Time now, Track& track);

@@ -124,6 +124,8 @@ std::string sentence(const Change& change, const Circumstances& circumstances) {
         said += ", " + text(*change.process_gap) + " after the old process was last heard";
     }
     said += ": " + cause(change, circumstances);
+    if (change.killed_after > Duration{})
+        said += "; " + kill_text("the work on " + change.previous, change.killed_after);
     if (!circumstances.missing.empty() && change.cause != Cause::cut_off && change.cause != Cause::no_majority) {
         said += "; without " + list(circumstances.missing) + " there is no majority";
     }
@@ -147,6 +149,10 @@ std::string failure_text(const std::string& host, session::Failure failure, std:
     if (failure == Failure::stuck) return job + " was stuck: it gave no sign of life for too long";
     std::string end = job + " ended with status " + std::to_string(exit_status);
     return failure == Failure::early ? end + ended_early + "; a service must stay in the foreground" : end;
+}
+
+std::string kill_text(const std::string& work, Duration killed_after) {
+    return work + " had not stopped within " + text(killed_after) + ", and was killed";
 }
 
 bool is_planned(Cause cause) {

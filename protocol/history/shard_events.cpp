@@ -33,9 +33,12 @@ bool stands_alone(const Change& change) {
 // jobs are killed before the lease is lost, and some after it.
 auto kind_of_event(const Change& change) {
     const bool is_of_host = !is_planned(change.cause) && change.cause != Cause::job_failed;
-    return std::tuple{set_of(change), is_of_host ? Cause::unknown : change.cause,
-                      change.cause == Cause::preempted ? change.leader : change.previous, change.leader.empty(),
-                      change.leader == change.previous};
+    return std::tuple{set_of(change),
+                      is_of_host ? Cause::unknown : change.cause,
+                      change.cause == Cause::preempted ? change.leader : change.previous,
+                      change.leader.empty(),
+                      change.leader == change.previous,
+                      change.killed_after > Duration{}};
 }
 
 // A failure hits all shards at once, however long each waits for its next owner.
@@ -107,7 +110,8 @@ ShardEvent event_at(const ChangePlaces& places, const std::vector<Change>& chang
 
 // Each process of a set ends alike, as far as other hosts know at first.
 bool may_be_repeated(const Change& change) {
-    return change.cause == Cause::job_failed || (change.cause == Cause::session_ended && change.shards != 0);
+    return change.cause == Cause::job_failed ||
+           (change.cause == Cause::session_ended && change.shards != 0 && is_clean(change));
 }
 
 // The newest of them stands for all.

@@ -101,6 +101,8 @@ void status_fields(auto& map, MaybeConst<ElectionStatus> auto& election) {
     map.field("let_go", election.was_let_go);
     map.field("retried", election.is_retried);
     map.field("keeps_failing", election.keeps_failing);
+    map.field("timeout_follows_grace", election.timeout_follows_grace);
+    map.time("handover_time_ms", election.handover_time, 1ms);
 }
 
 void status_fields(auto& map, MaybeConst<PeerStatus> auto& peer) {
@@ -155,7 +157,7 @@ void status_fields(auto& map, MaybeConst<ShardSet> auto& set) {
 }
 
 void status_fields(auto& map, MaybeConst<Loss> auto& loss) {
-    map.word("kind", loss.kind, LossKind::job_died);
+    map.word("kind", loss.kind, LossKind::grace_too_short);
     map.field("elections", loss.elections);
     map.field("times", loss.times);
     map.time("ago_ms", loss.ago, 1ms);

@@ -34,7 +34,7 @@ constexpr auto known_troubles = std::to_array<TroubleWords>({
      "correct that before the daemon restarts, and reload"},
     {"limit_near", "% is near a limit", "raise that limit on %, and restart its daemon"},
     {"revoke_ignored", "a process on % does not stop when it is told to, so no hand-over can finish",
-     "end that process on %, and another one takes over; if it only needs more time, raise handover_timeout"},
+     "end that process on %, and another one takes over; if it only needs more time, raise its grace"},
     {"shard_name_taken", "a service on % does not start, because a shard has its name",
      "give that service another election on all hosts"},
     {"no_pidfd", "% cannot watch processes, so the next leader waits for the lease of one that dies",

@@ -103,6 +103,8 @@ Finding finding_of(const Status& status, const Loss& loss) {
         case LossKind::job_died:
             return {"job_died", "the job of " + which + " died " + how,
                     "the log of that process, or of the kernel, says why"};
+        case LossKind::grace_too_short:
+            return {"grace_too_short", "the job of " + which + " was killed at a planned step " + how, remedy_for_kill};
         case LossKind::lease_lost: return {"lease_lost", "the leader of " + which + " lost its lease " + how, steadier};
         case LossKind::leader_died: break;
     }

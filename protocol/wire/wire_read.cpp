@@ -102,6 +102,8 @@ Remarks remarks(MsgpackReader& in) {
         if (in.has_more()) said.shards = number16(in, max_shards);
         said.waits_for_count = in.has_more() && in.boolean();
         said.stands_back = in.has_more() && in.boolean();
+        if (in.has_more()) said.handover_s = number32(in);
+        if (in.has_more()) said.killed_after_ms = number32(in);
     });
     return said;
 }

@@ -155,6 +155,13 @@ class Interruptions(Integration):
         stage.start_service(a, b, c)
         yield
 
+    @fault("grace_too_short", "the job of indexer was killed at a planned step", "raise --grace", "WorkInterrupted",
+           why="the work on a had not stopped within 1 s", election="indexer", work="service",
+           flags=("--restart", "--grace", "1s", "--stop-signal", "WINCH"))
+    def test_its_grace_is_too_short(stage, a, b, c):
+        a.cli("stepdown", "--election", "indexer", "--for", "1h")
+        yield
+
 
 class Failures(Integration):
     @fault("job_failed", "the job of indexer failed .*the job on a ended with status 137", OUTPUT[0],

@@ -12,7 +12,7 @@ from drill.stage import Stage, eventually
 
 EXIT_STATUS = {"info": 0, "warning": 1, "critical": 2}
 HEADLINES = ["demo is well", "demo is degraded", "demo (lacks a leader|is in danger|has work that is not done)"]
-FROM_THE_HISTORY = {"job_killed", "job_froze", "job_failed", "job_died", "lease_lost", "leader_died"}
+FROM_THE_HISTORY = {"job_killed", "job_froze", "job_failed", "job_died", "grace_too_short", "lease_lost", "leader_died"}
 OF_A_PAUSED_HOST = "lease_tight"  # A note that is true whenever other tests hold a daemon up, and stays for an hour.
 
 

@@ -45,7 +45,7 @@ class MissedRuns(harness.TestCase):
 
     def test_a_line_that_does_not_fit_the_settings_of_the_daemon_is_a_cause(self):
         a, b, _ = self.mesh()
-        a.run(*line("true", "--grace", "1h"), env=NOON, status=125)
+        a.run(*line("true", "--grace", "2h"), env=NOON, status=125)
         self.assertIn("handover_timeout", b.until_finding("job_missed")["sentence"])
         self.assertIn("--wait 2s or more", a.run(*line("true", "--again", "--wait", "1s"), status=125).text)
 

@@ -1,4 +1,4 @@
-"""The lines of docs/run.md with the real programs: none loses its work at a stop, a transfer or a drain.
+"""The lines of docs/run.md with the real programs: none loses its work at a planned step.
 
 It needs root, and Debian's celery, python3-redis, redis-server, nginx-light, gunicorn and ruby-sidekiq.
 """
@@ -17,14 +17,14 @@ def line_for(program):
 
 
 class _Program(harness.TestCase):
-    """A subclass starts the line on a node, begins 3 s of work there, and knows whether that was finished."""
+    """A subclass starts the line on a node, begins some work there, and knows whether that was finished."""
 
     election = ""
 
     def test_no_planned_step_loses_work(self):
-        for step in ("stop", "transfer", "drain"):
+        for step in ("stop", "transfer", "drain", "daemon"):
             with self.subTest(step):
-                a, b = self.hosts = self.mesh("a b", "[election]\npreempt = false")
+                a, b, _ = self.hosts = self.mesh("a b c", "[election]\npreempt = false")
                 self.prepare()
                 stop = self.start(a)
                 until(lambda: a.leads(self.election))
@@ -33,6 +33,8 @@ class _Program(harness.TestCase):
                 has_finished = self.begin_work(a)
                 if step == "stop":
                     stop()
+                elif step == "daemon":
+                    a.stop()
                 else:
                     a.cli(step, *(["b", "--election", self.election] if step == "transfer" else []))
                 self.hosts.until_leads(b, self.election)
@@ -72,7 +74,7 @@ app = celery.Celery("shop", broker="redis+socket://{}")
 @app.task
 def ship():
     pathlib.Path("begun").touch()
-    time.sleep(3)
+    time.sleep(20)
     pathlib.Path("finished").touch()
 """
 
@@ -135,7 +137,7 @@ class Sidekiq(_InAUnit):
     APP = """require "sidekiq"
 class Mail
   include Sidekiq::Worker
-  def perform = (File.write("begun", ""); sleep 3; File.write("finished", ""))
+  def perform = (File.write("begun", ""); sleep 20; File.write("finished", ""))
 end
 """
 

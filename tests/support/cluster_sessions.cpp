@@ -40,6 +40,7 @@ SessionId Cluster::campaign(Id node, ProcessOptions options) {
     join.forks = process.options.forks;
     join.is_service = process.options.is_service;
     join.shards = process.options.shards;
+    join.grace = process.options.grace;
     if (const auto& call = process.options.call) {
         const jobs::TimeOfDay time = host(node).moment(now_).time_of_day;
         process.slot = jobs::Slot::at(time, call->per, call->utc_offset);
@@ -82,7 +83,9 @@ void Cluster::resign(SessionId session, SessionResign words) {
 
 void Cluster::revoked(SessionId session, Token token) {
     if (process(session).token == token) stops(processes_.at(session));
-    say(session, saying_takes, SessionRevoked{token});
+    const ProcessOptions& options = process(session).options;
+    const Duration killed_after = options.kills ? options.stops_after.value_or(0s) : 0s;
+    say(session, saying_takes, SessionRevoked{.token = token, .killed_after = killed_after});
 }
 
 void Cluster::kill_process(SessionId session) {

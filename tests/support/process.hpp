@@ -38,6 +38,8 @@ struct ProcessOptions {
     std::optional<Call> call = {};
     bool is_service = false;
     std::uint16_t shards = 0;  // `election` is one of so many.
+    Duration grace{};
+    bool kills = false;  // It says that its work had to be killed when `stops_after` was over.
 };
 
 struct Process {

@@ -215,6 +215,7 @@ void Attempt::on(const protocol::Announcement& announcement) {
 void Attempt::finish_with(const Command::End& end) {
     using Kind = Command::End::Kind;
     Outcome outcome{.was_told_to_end = end.was_told, .was_typed = end.was_typed};
+    if (end.kind != Kind::stuck && (revoked_ || end.was_told)) seat_.note_kill(end.killed_after);
     if (end.kind == Kind::guardian_died || end.kind == Kind::guardian_late) {
         outcome.kind = Outcome::Kind::broken;
         outcome.text =

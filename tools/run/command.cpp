@@ -146,7 +146,10 @@ void Command::on_ended(const Report& report) {
             "foreground");
     }
     const End::Kind kind = is_stuck_ ? End::Kind::stuck : has_expired ? End::Kind::expired : End::Kind::ended;
-    finish({.kind = kind, .time = report.time, .wait_status = static_cast<int>(report.value)});
+    finish({.kind = kind,
+            .time = report.time,
+            .wait_status = static_cast<int>(report.value),
+            .killed_after = report.kind == Report::Kind::overdue ? std::max<Duration>(program_.grace, 1ms) : 0ms});
 }
 
 // The daemon takes its margin from the whole lease, of which a grant shows only what is left. So with a long lease it

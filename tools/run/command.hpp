@@ -52,6 +52,7 @@ public:
         int wait_status{};
         bool was_told{};  // A signal to `run`, or one that was typed, has asked for its end.
         bool was_typed{};
+        protocol::Duration killed_after{};  // It has outlasted this grace; 0: it has not.
     };
 
     // All of these outlive the command. The next one uses the same `guardian`.

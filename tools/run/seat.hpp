@@ -38,6 +38,7 @@ public:
     [[nodiscard]] bool risks_slot() const { return is_call_ && !has_begun_ && token() != protocol::Token{}; }
     void give_back();  // The command does not act with the token. The seat stays.
     void begin();  // The command has started.
+    void note_kill(protocol::Duration grace) { session_.note_kill(grace); }  // Goes with the next of these words.
 
     // These end the seat. Only the first one counts.
     void leave_after(int exit_status, protocol::session::Failure failure, bool was_told);

@@ -42,7 +42,7 @@ spec:
       labels:
         app: bellwether
     spec:
-      # Longer than handover_timeout, because a leader hands over before it stops.
+      # A leader hands over before it stops, so this must exceed the grace of its work by 10 s.
       terminationGracePeriodSeconds: 30
       # The daemon sees the service die, so the next pod need not wait for the lease.
       shareProcessNamespace: true

@@ -27,7 +27,8 @@ protocol::Change change_in(const Json& change) {
             .cause = cause_named(text_of(change, "cause")),
             .sentence = text_of(change, "sentence"),
             .gap = std::chrono::microseconds{number_of(change, "gap_us")},
-            .shards = static_cast<std::uint16_t>(number_of(change, "shards"))};
+            .shards = static_cast<std::uint16_t>(number_of(change, "shards")),
+            .killed_after = std::chrono::microseconds{number_of(change, "killed_after_us")}};
 }
 
 }  // namespace

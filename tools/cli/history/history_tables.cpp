@@ -61,12 +61,13 @@ std::string votes(const Json& change, const Screen& screen) {
 Colour colour_of(const Json& change) {
     static const std::set<std::string> wanted{"first",    "stepdown",  "transfer", "drain",
                                               "shutdown", "preempted", "removed",  "session_ended"};
-    return wanted.contains(text_of(change, "cause")) ? Colour::none : Colour::doubtful;
+    return wanted.contains(text_of(change, "cause")) && !was_work_killed(change) ? Colour::none : Colour::doubtful;
 }
 
 std::string cause_of(const Json& change) {
     const std::string repetition = text_of(change, "repetition");
-    return in_words(text_of(change, "cause")) + (repetition.empty() ? "" : ", " + repetition);
+    return in_words(text_of(change, "cause")) + (was_work_killed(change) ? ", work killed" : "") +
+           (repetition.empty() ? "" : ", " + repetition);
 }
 
 std::string sentence_of(const Json& change, const Screen& screen) {
@@ -74,6 +75,8 @@ std::string sentence_of(const Json& change, const Screen& screen) {
 }
 
 }  // namespace
+
+bool was_work_killed(const Json& change) { return number_of(change, "killed_after_us") != 0; }
 
 std::string local_time(std::uint64_t unix_ms) {
     const auto seconds = static_cast<std::time_t>(unix_ms / 1000);

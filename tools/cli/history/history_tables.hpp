@@ -20,4 +20,7 @@ namespace bellwether::cli {
 // "2026-03-01 12:00:00", in the time zone of the user.
 [[nodiscard]] std::string local_time(std::uint64_t unix_ms);
 
+// At a planned step, because it had not stopped in time.
+[[nodiscard]] bool was_work_killed(const Json& change);
+
 }  // namespace bellwether::cli

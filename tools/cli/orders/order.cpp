@@ -10,6 +10,7 @@
 #include "protocol/local_codec.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/duration_option.hpp"
+#include "tools/cli/orders/handover_wait.hpp"
 #include "tools/cli/status/shard_table.hpp"
 #include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/text/terminal.hpp"
@@ -20,7 +21,8 @@ namespace bellwether::cli {
 void add_order_options(CLI::App& app, OrderOptions& options) {
     add_daemon_options(app, options.daemon);
     add_duration(app, "--timeout", options.timeout,
-                 "Wait up to this long for the outcome; a scheduled job is waited for to its end unless this is given")
+                 "Wait up to this long for the outcome. Unless this is given, the time that work may take to stop is "
+                 "added, and a scheduled job is waited for to its end")
         ->each([&options](const std::string& /*text*/) { options.has_timeout = true; });
     app.add_flag("--json", options.json, "Print the reply as one JSON object");
 }
@@ -35,7 +37,9 @@ protocol::Frame reply_to(const std::string& type, const OrderOptions& options) {
                                            .hold = options.hold,
                                            .keep = options.keep};
     const auto run_dir = options.any_node ? locate_any_daemon(options.daemon) : locate_daemon(options.daemon);
-    auto answer = client::ask(run_dir, request, options.timeout);
+    const bool moves_work = type == "drain" || type == "transfer" || type == "stepdown";
+    auto answer = moves_work ? ask_for_handover(run_dir, request, options.timeout, !options.has_timeout)
+                             : client::ask(run_dir, request, options.timeout);
     if (const auto* none = std::get_if<client::NoReply>(&answer)) {
         throw Failure{none->was_asked() ? exit_no : exit_no_daemon, none->text};
     }

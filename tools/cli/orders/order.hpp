@@ -17,7 +17,7 @@ struct OrderOptions : ElectionOptions {
     std::optional<protocol::Duration> hold;
     bool keep{};
     bool any_node{};  // The daemon of any node of the mesh takes it.
-    // A bit more than the default handover_timeout, because the daemon answers when the hand-over is over.
+    // Unless it was given, an order that moves work gets the time of the hand-over on top of it.
     std::chrono::milliseconds timeout{12'000};
     bool has_timeout{};  // It was given, so it also ends the wait for a scheduled job.
     bool json{};

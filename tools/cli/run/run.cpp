@@ -41,7 +41,6 @@ using run::Outcome;
 
 constexpr protocol::Duration daemon_look_interval = 200ms;  // While there is no daemon.
 constexpr protocol::Duration default_wait_for_slot = 1min;
-constexpr protocol::Duration usual_grace = 5s;
 constexpr protocol::Duration usual_time_to_start = 90s;  // As in systemd.
 constexpr protocol::Duration time_for_one_try = 5s;  // Of --wait 0s. An election takes much less, if it succeeds.
 
@@ -98,7 +97,7 @@ std::optional<int> pause_for(protocol::Duration span, const run::Signals& signal
 run::Program program_of(const RunOptions& options, const run::Unit& unit) {
     run::Program program{.words = options.command,
                          .environment = {},
-                         .grace = options.grace.value_or(usual_grace),
+                         .grace = options.grace.value_or(options.usual_grace),
                          .stop_signal = options.stop_signal,
                          .reports = unit.exists(),
                          .title = options.title};
@@ -119,7 +118,8 @@ run::Plan plan_of(const RunOptions& options, const std::filesystem::path& run_di
                          .priority = options.session.priority,
                          .once = options.session.once,
                          .is_service = options.restart,
-                         .shards = options.shards},
+                         .shards = options.shards,
+                         .grace = options.grace.value_or(0s)},
             .is_quiet = is_quiet(options),
             .lead_before = tries_once ? client::now() + time_for_one_try : lead_before,
             .yields = tries_once};
@@ -179,24 +179,34 @@ std::variant<std::filesystem::path, Outcome> await_daemon(const RunOptions& opti
     }
 }
 
-// The daemon abandons a hand-over that takes too long and goes on leading, so --grace must be shorter. If the daemon
-// does not report its limit, any value is accepted. One that does not report its health ignores that of the command.
+// The daemon abandons a hand-over that takes too long and goes on leading, so the grace must be shorter. If the daemon
+// does not report its limit, any value is accepted.
+void fit_grace(RunOptions& options, const protocol::Status& status) {
+    const protocol::ElectionStatus* election = status.find(options.election);
+    // An election that the daemon does not know yet gets the default settings.
+    if (election == nullptr) election = status.find(protocol::ElectionName{});
+    if (election == nullptr || election->handover_timeout == 0s) return;
+    const protocol::ElectionSettings limit{.handover_timeout = election->handover_timeout,
+                                           .timeout_follows_grace = election->timeout_follows_grace};
+    const std::string objection = objection_to_grace(limit, options.grace.value_or(options.usual_grace));
+    if (objection.empty()) return;
+    if (!options.grace) {
+        options.usual_grace = limit.handover_timeout / 2;
+        return;
+    }
+    const char* remedy = election->handover_time == 0s ? "; raise that in the file, or upgrade and restart the daemon"
+                         : limit.timeout_follows_grace ? ""
+                                                       : "; raise that in the file, or take it out, and reload";
+    throw Failure{exit_bad_call, "--grace " + objection + remedy};
+}
+
+// A daemon that does not report its health ignores that of the command.
 void fit_to_daemon(RunOptions& options, const protocol::Status& status) {
     if (!options.check.empty() && status.is_of_first_release) {
         throw Failure{exit_bad_call, "the daemon is an older version that does not know --check: restart it"};
     }
     warn_of_capped_priority(options.session, status, options.election);
-    const protocol::ElectionStatus* election = status.find(options.election);
-    // An election that the daemon does not know yet gets the default settings.
-    if (election == nullptr) election = status.find(protocol::ElectionName{});
-    const std::chrono::milliseconds limit{election == nullptr ? 0 : election->handover_timeout / 1ms};
-    if (limit == 0ms || options.grace.value_or(usual_grace) < limit - 1s) return;
-    if (!options.grace) {
-        options.grace = limit / 2;
-        return;
-    }
-    throw Failure{exit_bad_call, "--grace must be more than 1 s below handover_timeout, which is " +
-                                     std::to_string(limit.count()) + " ms, or a hand-over never succeeds"};
+    fit_grace(options, status);
 }
 
 // Few bits, because a command may hold a password.

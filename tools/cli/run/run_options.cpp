@@ -13,8 +13,8 @@ using namespace std::chrono_literals;
 
 void add_stop_options(CLI::App& run, RunOptions& options) {
     add_duration(run, "--grace", options.grace,
-                 "Allow all processes of the command this long to end after a stop (default 5s, or half of a shorter "
-                 "handover_timeout)");
+                 "Allow all processes of the command this long to end after a stop (default 5s, or half of a "
+                 "handover_timeout of 6s or less). Up to 1h, unless the file sets handover_timeout");
     const auto take_signal = [&options](const std::string& name) {
         options.stop_signal = run::signal_named(name);
         if (options.stop_signal) return;

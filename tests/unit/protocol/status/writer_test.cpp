@@ -111,7 +111,8 @@ TEST(StatusCodec, NodesAreShownByNameAndById) {
                          R"("job":{"health":"passes","check":""},"challenger_wait_ms":0,"fallen_from":0,)"
                          R"("waiting_node":null,"waiting_node_id":0,"preemption_wait_ms":0,"service":"no",)"
                          R"("shards":0,"waits_for_count":false,"standing_back":[],"set":"","shard":0,"declared":false,)"
-                         R"("unchanged_for_ms":null,"let_go":false,"retried":false,"keeps_failing":false})"))
+                         R"("unchanged_for_ms":null,"let_go":false,"retried":false,"keeps_failing":false,)"
+                         R"("timeout_follows_grace":false,"handover_time_ms":0})"))
         << shown(status);
 }
 

@@ -1,0 +1,119 @@
+"""Planned steps go at the pace of the work, and a grace that is too short is reported on every host."""
+
+import re
+import signal
+import socket
+
+import harness
+from harness import until
+
+# Needs as many seconds to stop as its argument says.
+WORKER = """#!/bin/sh
+trap 'sleep $1; touch finished-$BELLWETHER_ELECTION; exit' TERM
+touch begun-$BELLWETHER_ELECTION; sleep 1000 & wait
+"""
+KILLED = "had not stopped within 1 s, and was killed"
+
+
+class _Work(harness.TestCase):
+    def work_on(self, node, election, grace, needs=0, options=()):
+        (node.home / f"worker-{election}").write_text(WORKER)
+        return node.spawn("bellwether", "run", "--election", election, "--restart", "--grace", grace, *options, "--",
+                          "sh", f"worker-{election}", needs)
+
+    def lead(self, node, standby, election, grace, needs):
+        run = self.work_on(node, election, grace, needs)
+        until((node.home / f"begun-{election}").exists, "the work has begun")
+        self.work_on(standby, election, "1s", options=("--priority", 1))
+        until(lambda: standby.name in node.election(election)["candidates"], "another host could take it")
+        return run
+
+
+class LongGrace(_Work):
+    """13 s are more than handover_timeout, and than an order waits for a daemon."""
+
+    def test_each_order_waits_for_the_work_and_says_so(self):
+        a, b, c = self.mesh(config="[election]\npreempt = false")
+        for node, election in ((a, "stepdown"), (a, "transfer"), (c, "drain")):
+            self.lead(node, b, election, "1m", 13)
+        until(lambda: b.election("transfer")["handover_time_ms"] == 62000, "the others know how long it may take")
+        orders = [(a, "stepdown", a.spawn("bellwether", "stepdown", "--election", "stepdown")),
+                  (a, "transfer", b.spawn("bellwether", "transfer", "b", "--election", "transfer")),
+                  (c, "drain", c.spawn("bellwether", "drain"))]
+        for node, election, order in orders:
+            self.assertEqual(order.wait(), 0, order.output())
+            self.assertRegex(order.output(), rf"waiting for the work of {election} on {node} to stop, up to \d+ s")
+            self.assertNotIn("killed", order.output())
+            self.assertTrue((node.home / f"finished-{election}").exists())
+            self.assertTrue(b.leads(election))
+
+    def test_a_daemon_that_stops_waits_and_asks_systemd_for_the_time(self):
+        mesh = a, b, _ = self.mesh()
+        with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
+            systemd.bind(str(a.home / "notify"))
+            systemd.settimeout(harness.PATIENCE)
+            a.stop()
+            a.start(env={"NOTIFY_SOCKET": str(a.home / "notify")})
+            mesh.settle()
+            self.lead(a, b, "tasks", "1m", 16)
+            a.signal(signal.SIGTERM)
+            asked = until(lambda: re.search(rb"EXTEND_TIMEOUT_USEC=(\d+)", systemd.recv(4096)))
+            self.assertGreater(int(asked[1]), 62_000_000)
+            a.until_exit(0)
+        self.assertTrue((a.home / "finished-tasks").exists())
+        mesh.until_leads(b, "tasks")
+
+
+class ShortGrace(_Work):
+    def assert_told(self, node, election, cause):
+        finding = until(lambda: election in (found := node.until_finding("grace_too_short"))["sentence"] and found)
+        self.assertIn("--grace", finding["remedy"])
+        self.assertIn(KILLED, " ".join(node.cli("why", "--election", election).out.split()))
+        self.assertIn(f"{cause}, work killed", node.cli("history", "--election", election).out)
+
+    def test_the_order_and_every_host_report_the_kill(self):
+        mesh = a, b, c = self.mesh()
+        for election, host, order in (("one", c, ("transfer", "b", "--election", "one")), ("two", a, ("drain",))):
+            self.lead(a, b, election, "1s", 1000)
+            said = host.cli(*order).out
+            self.assertIn(f"but the work of {election} {KILLED}: raise --grace", said)
+            for node in mesh:
+                self.assert_told(node, election, order[0])
+
+    def test_so_do_the_other_hosts_after_the_daemon_has_stopped(self):
+        a, b, c = self.mesh()
+        self.lead(a, b, "tasks", "1s", 1000)
+        a.stop()
+        self.assert_told(c, "tasks", "shutdown")
+
+    def test_the_killed_shards_of_a_drain_are_one_event(self):
+        a, b = self.mesh("a b")
+        for node in (a, b):
+            self.work_on(node, "orders", "1s", 1000, ("--shards", 4))
+        until(lambda: sorted(sum((each["owners"] for each in b.status()["shard_sets"]), []), key=str) == list("aabb"))
+        until(lambda: all((a.home / f"begun-orders-{n}").exists() for n in range(4) if a.leads(f"orders-{n}")))
+        self.assertIn(KILLED, a.cli("drain").out)
+        until(lambda: re.search("2 shards of orders .* drain, work killed", b.cli("history").out))
+        self.assertIn("shards of orders", b.until_finding("grace_too_short")["sentence"])
+
+
+class Limits(_Work):
+    def refusal(self, node, grace):
+        return node.cli("run", "--election", "tasks", "--grace", grace, "--", "true", status=125).err
+
+    def test_a_timeout_in_the_file_is_a_limit_until_a_reload_takes_it_out(self):
+        mesh = a, = self.mesh("a", '[election]\nhandover_timeout = "10s"')
+        self.assertIn("below handover_timeout, which is 10000 ms", self.refusal(a, "9s"))
+        lost = a.stream("/lead/tasks?grace_ms=9000").next()
+        self.assertEqual((lost["event"], lost["reason"]), ("lost", "bad_request"))
+        self.assertIn("handover_timeout", lost["text"])
+
+        mesh.config = ""
+        self.assertIn("handover_timeout", a.reload(mesh.file()))
+        a.cli("run", "--election", "tasks", "--grace", "1h", "--", "true")
+        self.assertIn("at most 1 h", self.refusal(a, "61m"))
+        self.assertIn("grace_ms", a.http("/lead/tasks?grace_ms=-1", "POST").text)
+
+
+if __name__ == "__main__":
+    harness.main()

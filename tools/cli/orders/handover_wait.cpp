@@ -1,0 +1,69 @@
+#include "tools/cli/orders/handover_wait.hpp"
+
+#include <algorithm>
+#include <future>
+#include <string>
+#include <vector>
+
+#include "client/clock.hpp"
+#include "protocol/wording.hpp"
+#include "tools/cli/status/status_reply.hpp"
+#include "tools/run/say.hpp"
+
+namespace bellwether::cli {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr auto wait_in_silence = 1s;  // Most hand-overs are over sooner.
+constexpr auto wait_between_lines = 10s;
+
+// The work that an order moves, and that has not stopped yet.
+struct AwaitedWork {
+    std::string label{};  // "tasks and 4 shards of orders on a"; "" if there is none.
+    protocol::Duration longest{};  // That it may take to stop, from the order on.
+};
+
+// Only a transfer goes to a leader on another host. A daemon of 0.4.0 knows no time but handover_timeout.
+AwaitedWork awaited_work(const std::filesystem::path& run_dir, const protocol::ControlRequest& request) {
+    const auto answer = read_status(run_dir, answer_timeout);
+    const auto* reply = std::get_if<StatusReply>(&answer);
+    if (reply == nullptr) return {};
+    const protocol::Status& status = reply->status;
+    AwaitedWork work;
+    std::vector<protocol::ElectionName> names;
+    std::string host;
+    for (const protocol::ElectionStatus& election : status.elections) {
+        const bool is_named = request.type == "drain" || election.name == request.election;
+        const bool is_to_go = request.type == "transfer" ? status.name_of(election.leader) != request.target
+                                                         : election.leader == status.self;
+        if (!is_named || !is_to_go || election.leader == protocol::nobody) continue;
+        if (election.candidate != protocol::Candidacy::session) continue;
+        names.push_back(election.name);
+        host = status.name_of(election.leader);
+        work.longest = std::max({work.longest, election.handover_timeout, election.handover_time});
+    }
+    if (!names.empty()) work.label = status.label_of(names) + " on " + host;
+    return work;
+}
+
+}  // namespace
+
+std::variant<protocol::Frame, client::NoReply> ask_for_handover(const std::filesystem::path& run_dir,
+                                                                const protocol::ControlRequest& request,
+                                                                std::chrono::milliseconds timeout, bool adds_handover) {
+    if (adds_handover) timeout += std::chrono::ceil<std::chrono::milliseconds>(awaited_work(run_dir, request).longest);
+    const protocol::Time began = client::now();
+    auto answer = std::async(std::launch::async, client::ask, run_dir, request, timeout);
+    for (auto pause = wait_in_silence; answer.wait_for(pause) != std::future_status::ready;
+         pause = wait_between_lines) {
+        const AwaitedWork work = awaited_work(run_dir, request);
+        const auto left = std::chrono::ceil<std::chrono::seconds>(began + work.longest - client::now());
+        if (work.label.empty() || left <= 0s) continue;
+        run::say("waiting for the work of " + work.label + " to stop, up to " + std::to_string(left.count()) + " s");
+    }
+    return answer.get();
+}
+
+}  // namespace bellwether::cli
