@@ -1,6 +1,7 @@
 #include "node/sessions/kill_socket.hpp"
 
 #include <sys/epoll.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -26,6 +27,16 @@ void watch_for_input(const Descriptor& epoll, int fd) {
 }
 
 }  // namespace
+
+// A health check that is being started has a copy of the connection, so closing is not enough. Reading closes the
+// descriptors that wait in it.
+KillWire::~KillWire() {
+    if (!connection_) return;
+    ::shutdown(fd(), SHUT_RDWR);
+    std::array<char, 4096> unread{};
+    while (::recv(fd(), unread.data(), unread.size(), MSG_DONTWAIT) > 0) {
+    }
+}
 
 KillSocket::KillSocket(CommandAccess access) : access_{std::move(access)}, epoll_{::epoll_create1(EPOLL_CLOEXEC)} {
     if (!epoll_) throw std::system_error{errno, std::generic_category(), "no epoll for kill.sock"};

@@ -2,7 +2,6 @@
 // connection closes (tools/run/tripwire.hpp). So the daemon can end work that gets no processor, or is another user's.
 #pragma once
 
-#include <sys/socket.h>
 #include <sys/types.h>
 
 #include <deque>
@@ -15,15 +14,12 @@
 
 namespace bellwether::node {
 
-// Such a connection. Its end is the order to kill.
+// Such a connection. Its end is the order to kill. Descriptors that come after the name stay unread, and close with it.
 class KillWire {
 public:
     KillWire() = default;
     explicit KillWire(Descriptor connection) : connection_{std::move(connection)} {}
-    // A health check that is being started has a copy of the descriptor, so closing is not enough.
-    ~KillWire() {
-        if (connection_) ::shutdown(connection_.get(), SHUT_RDWR);
-    }
+    ~KillWire();
     KillWire(KillWire&&) noexcept = default;
     KillWire& operator=(KillWire&&) noexcept = default;
 

@@ -2,6 +2,7 @@
 
 import os
 import tempfile
+from contextlib import suppress
 from pathlib import Path
 from unittest import SkipTest
 
@@ -19,6 +20,15 @@ def _controller(name: str) -> Path | None:
             Path(tempfile.gettempdir(), f"{cgroup.name}.cgroup").symlink_to(cgroup)
             return cgroup
     return None
+
+
+def wired_groups(guardian: int) -> int:
+    """How many process groups the kernel would kill. Of its armed files, the first has one and each other has three."""
+    armed = 0
+    for file in Path(f"/proc/{guardian}/fdinfo").iterdir():
+        with suppress(OSError):  # It was closed meanwhile.
+            armed += bool(int(file.read_text().partition("flags:")[2].split()[0], 8) & os.O_ASYNC)
+    return (armed + 2) // 3 if armed % 3 == 1 else 0
 
 
 class Cgroup:

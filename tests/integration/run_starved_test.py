@@ -10,13 +10,18 @@ import time
 
 import harness
 from harness import Systemd, until
-from harness.starving import CpuLimit, Freezer, Trap
+from harness.starving import Cgroup, CpuLimit, Freezer, Trap, wired_groups
+from harness.systemd import new_cgroup
 
 # 32 busy processes write their token to a file that all hosts share, as fast as they can once "busy" exists.
+# 8 are in the process group of the command, 12 below `timeout` and 12 below `setsid`.
 SERVICE = """exec 9<>../never
-for i in {1..32}; do
-    (while :; do echo $BELLWETHER_TOKEN >>../acts; [[ -e busy ]] || read -t 0.2 -u 9; done) &
-done; wait"""
+echo $PPID >guardian
+work='while :; do echo $BELLWETHER_TOKEN >>../acts; [[ -e busy ]] || read -t 0.2 -u 9; done'
+for i in {1..8}; do bash -c "$work" & done
+for i in {1..12}; do timeout 1000 bash -c "$work" & setsid bash -c "$work" & done
+wait"""
+GROUPS = 25
 
 
 def as_user(uid):
@@ -26,8 +31,19 @@ def as_user(uid):
 class _Starved(harness.TestCase):
     """The daemons are one user, outside the cgroup. `run` and the service are another."""
 
-    def cut(self, cgroup, starve, relieve):
+    def test_without_a_cgroup_the_service_never_acts_after_the_next_leader_has_begun(self):
+        self.trial(delegated=False)
+
+    def test_with_a_cgroup_the_service_never_acts_after_the_next_leader_has_begun(self):
+        self.trial(delegated=True)
+
+    def cut(self, cgroup, starve, relieve, delegated):
         harness.need_root("to be two other users")
+        enter = cgroup.enter
+        if delegated:  # `run` may make cgroups of version 2 below its own.
+            own = cgroup if (cgroup.path / "cgroup.controllers").exists() else Cgroup(new_cgroup())
+            harness.run("chown", "60002", own.path, own.path / "cgroup.procs")
+            enter = [*enter, *own.enter]
         a, b, _ = mesh = self.mesh(config="[local]\ngroup = 60001", lan=True, start=False, judged=False,
                                    lease=float(os.environ.get("BELLWETHER_LEASE", 3)))
         programs = mesh.folder / "bin"
@@ -41,8 +57,9 @@ class _Starved(harness.TestCase):
         harness.run("chmod", "g+w", acts, mesh.folder / "never")
         for node in mesh:
             node.bin = programs
+            node.home.chmod(0o775)
         line = [*as_user(60002), "bellwether", "run", "--election", "web", "--restart", "--", "bash", "-c", SERVICE]
-        runs = [a.spawn(*cgroup.enter, *line), b.spawn(*line)]
+        runs = [a.spawn(*enter, *line), b.spawn(*line)]
         self.addCleanup(relieve)
         for node in mesh:
             node.confine(*as_user(60001))
@@ -51,10 +68,12 @@ class _Starved(harness.TestCase):
         def tokens():
             return [int(word) for word in acts.read_text().split("\n")[:-1]]
 
-        for _ in range(int(os.environ.get("BELLWETHER_CUTS", 2))):
+        for _ in range(int(os.environ.get("BELLWETHER_CUTS", 1))):
             until(lambda: a.cli("transfer", "a", "--election", "web", status=None).status == 0, "a leads")
             old = until(lambda: a.election("web")["token"])
             until(lambda: old in tokens(), "the service works on a")
+            until(lambda: wired_groups(int((a.home / "guardian").read_text())) == GROUPS, "all groups are found")
+            ends = runs[0].output().count("nothing of the command is left")
             os.truncate(acts, 0)
             (a.home / "busy").touch()
             starve()
@@ -63,24 +82,25 @@ class _Starved(harness.TestCase):
             until(lambda: max(tokens(), default=0) > old, "the service works on b")
             time.sleep(0.3)
             relieve()
-            until(lambda: len(runs[0].session()) <= 3, "the service has ended on a")
+            until(lambda: runs[0].output().count("nothing of the command is left") > ends, "the service has ended on a")
             acted = tokens()  # The new service goes on writing.
             self.assertEqual(acted, sorted(acted), "UNSAFE: the old service acted after the new one had begun")
             (a.home / "busy").unlink()
             a.plug()
         self.assertNotIn("cannot kill", runs[0].output())
+        self.assertEqual("bellwether-run-" in runs[0].output(), delegated, "whether `run` names its cgroup")
 
 
 class UnderALimit(_Starved):
-    def test_the_service_never_acts_after_the_next_leader_has_begun(self):
+    def trial(self, delegated):
         cgroup = CpuLimit()
-        self.cut(cgroup, lambda: cgroup.limit(100), lambda: cgroup.limit(None))
+        self.cut(cgroup, lambda: cgroup.limit(100), lambda: cgroup.limit(None), delegated)
 
 
 class AfterAThaw(_Starved):
-    def test_the_service_never_acts_after_the_next_leader_has_begun(self):
+    def trial(self, delegated):
         cgroup = Freezer()
-        self.cut(cgroup, cgroup.freeze, lambda: cgroup.freeze(False))
+        self.cut(cgroup, cgroup.freeze, lambda: cgroup.freeze(False), delegated)
 
 
 class ACommandThatCannotDie(harness.TestCase):

@@ -97,6 +97,10 @@ void Command::take(const Report& report) {
         case Report::Kind::out_of_reach:
             return say("process " + std::to_string(report.value) +
                        " of the command cannot be killed, as it is another user's; waiting for its end");
+        case Report::Kind::unwired:
+            return around_.voice.say_once(
+                "processes outside the process group of the command may outlive the lease while `run` gets no "
+                "processor: there are too many groups for the descriptors (ulimit -Hn), or /proc does not list them");
         case Report::Kind::ended:
         case Report::Kind::overdue:
         case Report::Kind::expired: return on_ended(report);

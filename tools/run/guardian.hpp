@@ -48,6 +48,7 @@ struct Report {
         stuck,  // It has given no further one for `value` ns.
         in_doubt,  // It may have the signal for its stop already, so that is held back.
         out_of_reach,  // Its process `value` cannot be killed, as it is another user's.
+        unwired,  // The kernel cannot be made to kill all its process groups.
         // After these three, nothing of the command is left, and `value` is its wait status.
         ended,  // It has ended. Other processes of it may have been killed.
         overdue,  // Something of it was killed, because the time for its stop was over.

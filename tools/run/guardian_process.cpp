@@ -2,6 +2,7 @@
 
 #include <poll.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/timerfd.h>
@@ -54,6 +55,7 @@ void GuardianProcess::run() {
         shut_out_signals();
         hurry(0);
         adopt_orphans();
+        make_room_for_wires();
         timer_ = node::Descriptor{::timerfd_create(CLOCK_BOOTTIME, TFD_NONBLOCK | TFD_CLOEXEC)};
         if (!timer_) throw std::system_error(errno, std::generic_category(), "timerfd");
         if (notify_socket_) program_.environment.emplace_back("NOTIFY_SOCKET", notify_socket_->open());
@@ -65,6 +67,7 @@ void GuardianProcess::run() {
             send_due_signals();
             listen_to_the_command();
             look_at_children();
+            wire_new_groups();
         }
     } catch (const std::exception&) {
         // The guardian cannot work without these resources. It only ends everything, and `run` notices that it is gone.
@@ -101,9 +104,18 @@ void GuardianProcess::shut_out_signals() {
     if (!signals_) throw std::system_error(errno, std::generic_category(), "signalfd");
 }
 
+// The command keeps the limit that `run` was given.
+void GuardianProcess::make_room_for_wires() {
+    rlimit limit{};
+    if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;
+    if (!program_.descriptors) program_.descriptors = limit;
+    limit.rlim_cur = limit.rlim_max;
+    (void)::setrlimit(RLIMIT_NOFILE, &limit);
+}
+
 void GuardianProcess::wait() const {
-    const Time time =
-        std::min({deadline(), life_.stop_by, finish_by(), life_.relay.next_deadline(), life_.silence.stuck_at()});
+    const Time time = std::min({deadline(), life_.stop_by, finish_by(), life_.relay.next_deadline(),
+                                life_.silence.stuck_at(), life_.group_wires.next_search()});
     const std::int64_t ns = time == protocol::never ? 0 : std::max<std::int64_t>(time.time_since_epoch().count(), 1);
     itimerspec spec{};
     spec.it_value = {.tv_sec = ns / 1'000'000'000, .tv_nsec = ns % 1'000'000'000};
@@ -183,6 +195,7 @@ void GuardianProcess::go(Start start) {
     if (notify_socket_) (void)notify_socket_->open();
     life_.has_token = true;
     life_.tripwire = Tripwire{program_.tripwire, start.token, command_->pid()};
+    if (life_.tripwire.fd() >= 0) life_.group_wires = GroupWires{command_->pid(), program_.commands, client::now()};
     life_.silence = Silence{program_.silence, client::now()};
     keep_the_deadline();
     if (command_) command_->go(start);
@@ -232,6 +245,13 @@ void GuardianProcess::look_at_children() {
     }
 }
 
+void GuardianProcess::wire_new_groups() {
+    if (client::now() < life_.group_wires.next_search()) return;
+    if (life_.group_wires.search(life_.tripwire, std::min(deadline(), life_.stop_by))) return;
+    if (!life_.tripwire.has_tripped() && !std::exchange(life_.has_unwired_groups, true))
+        report(Report::Kind::unwired, 0);
+}
+
 // A shell dies of SIGTERM at once, while the worker below it finishes its task. The logger of a script reads the last
 // lines only after the script has ended; it gets no SIGTERM then, which would lose them. `run` leads until the report,
 // so the deadline and all orders hold as before. The sender of a SIGKILL, which may be the daemon at the end of the
@@ -277,6 +297,7 @@ void GuardianProcess::kill_everything() {
     if (command) hurry(*command);
     if (command) ::kill(-*command, SIGKILL);
     if (cgroup_) cgroup_->kill();
+    life_.group_wires = {};  // Kills those groups, and frees descriptors for the search below.
     had_left_others_ = false;
     const auto reaped = [&](pid_t pid, int status) {
         if (pid == command) {

@@ -8,6 +8,7 @@
 #include "node/os/descriptor.hpp"
 #include "protocol/time.hpp"
 #include "tools/run/cgroup.hpp"
+#include "tools/run/group_wires.hpp"
 #include "tools/run/guardian.hpp"
 #include "tools/run/program.hpp"
 #include "tools/run/scheduling.hpp"
@@ -30,6 +31,8 @@ private:
     struct Life {
         StopRelay relay;
         Tripwire tripwire{};
+        GroupWires group_wires{};
+        bool has_unwired_groups = false;
         Silence silence{};
         bool has_token = false;
         protocol::Time grace_until = protocol::long_ago;  // Of the last stop that was asked for.
@@ -39,6 +42,7 @@ private:
 
     void take_own_name() const;
     void shut_out_signals();
+    void make_room_for_wires();
     void wait() const;
     void take_signals();
     void obey_orders();
@@ -49,6 +53,7 @@ private:
     void send_due_signals();
     void listen_to_the_command();
     void look_at_children();
+    void wire_new_groups();
     void let_the_others_finish(int fatal_signal);
     [[nodiscard]] protocol::Time deadline() const;
     [[nodiscard]] protocol::Time finish_by() const;

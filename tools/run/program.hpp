@@ -45,6 +45,7 @@ struct Program {
     bool reports{};  // It gets a NOTIFY_SOCKET.
     Silence::Limits silence{};
     Tripwire::Address tripwire{};
+    int commands = 1;  // That this `run` may have at once.
     std::span<char> title{};  // The memory of the arguments of `run`, which `ps` shows.
 };
 

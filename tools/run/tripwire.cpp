@@ -15,6 +15,17 @@
 
 namespace bellwether::run {
 
+// A group that has ended leaves the file aimed at nothing, and not at the group before.
+void aim(const node::Descriptor& file, pid_t group) {
+    if (::fcntl(file.get(), F_SETOWN, -group) != 0) (void)::fcntl(file.get(), F_SETOWN, 0);
+}
+
+void arm(const node::Descriptor& file) {
+    if (::fcntl(file.get(), F_SETSIG, SIGKILL) == 0) (void)::fcntl(file.get(), F_SETFL, O_NONBLOCK | O_ASYNC);
+}
+
+void disarm(const node::Descriptor& file) { (void)::fcntl(file.get(), F_SETFL, O_NONBLOCK); }
+
 bool Tripwire::Address::is_offered() const { return ::access((run_dir / protocol::kill_socket).c_str(), F_OK) == 0; }
 
 Tripwire::Tripwire(const Address& address, std::uint64_t token, pid_t group) {
@@ -24,14 +35,18 @@ Tripwire::Tripwire(const Address& address, std::uint64_t token, pid_t group) {
     const std::string line = address.election.str() + ' ' + std::to_string(token) + '\n';
     if (!node::send_with_descriptor(socket.get(), line, socket.get())) return;
     // If a sandbox forbids this, the guardian still sees the wire trip.
-    (void)(::fcntl(socket.get(), F_SETOWN, -group) == 0 && ::fcntl(socket.get(), F_SETSIG, SIGKILL) == 0 &&
-           ::fcntl(socket.get(), F_SETFL, O_NONBLOCK | O_ASYNC) == 0);
+    aim(socket, group);
+    arm(socket);
     socket_ = std::move(socket);
 }
 
 bool Tripwire::has_tripped() const {
     pollfd item{.fd = fd(), .events = POLLIN, .revents = 0};
     return ::poll(&item, 1, 0) > 0;
+}
+
+bool Tripwire::close_with_it(const node::Descriptor& file) const {
+    return node::send_with_descriptor(fd(), "\n", file.get());
 }
 
 }  // namespace bellwether::run

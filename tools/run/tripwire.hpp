@@ -16,6 +16,11 @@
 
 namespace bellwether::run {
 
+// An event of a file that is aimed and armed, such as the end of its other side, kills the group.
+void aim(const node::Descriptor& file, pid_t group);
+void arm(const node::Descriptor& file);
+void disarm(const node::Descriptor& file);
+
 class Tripwire {
 public:
     struct Address {
@@ -33,6 +38,8 @@ public:
     [[nodiscard]] int fd() const { return socket_.get(); }
     // Also if that was before the wire was armed, so that the kernel has killed nothing.
     [[nodiscard]] bool has_tripped() const;
+    // Sends a copy of the file to the daemon, which leaves it in the connection until the wire trips.
+    [[nodiscard]] bool close_with_it(const node::Descriptor& file) const;
 
 private:
     node::Descriptor socket_;

@@ -54,6 +54,7 @@ rlimit make_room_for_shards(std::uint16_t shards) {
 std::vector<Work> for_each_shard(Work set) {
     const std::uint16_t shards = set.plan.campaign.shards;
     set.program.descriptors = make_room_for_shards(shards);
+    set.program.commands = shards;
     set.plan.is_alone = set.plan.may_stand_back = set.plan.yields = false;
     set.plan.time_for_the_others = (shards - 1) * time_to_kill_one;
     // Shards move between hosts that are well, and one that has left may have to come back.

@@ -2,9 +2,11 @@
 
 #include <gtest/gtest.h>
 
+#include <fcntl.h>
 #include <poll.h>
 
 #include "node/http/listener.hpp"
+#include "node/os/descriptor_passing.hpp"
 #include "node/os/unix_address.hpp"
 #include "tests/support/session_registry.hpp"
 #include "tests/support/temporary_directory.hpp"
@@ -63,6 +65,22 @@ TEST_F(AKillSocket, TripsOneThatNamesNoHolderAndLeavesTheRightOneAlone) {
         EXPECT_TRUE(has_tripped(wire_for(line))) << line;
     }
     EXPECT_FALSE(has_tripped(right));
+}
+
+TEST(AKillWire, ClosesWhatWasSentThroughItAlsoWhileAChildHasACopyOfIt) {
+    std::array<int, 2> pair{};
+    std::array<int, 2> pipe{};
+    ASSERT_EQ(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair.data()), 0);
+    ASSERT_EQ(::pipe2(pipe.data(), O_CLOEXEC | O_NONBLOCK), 0);
+    const Descriptor ours{pair[0]};
+    const Descriptor reading{pipe[0]};
+    const Descriptor copy_of_a_child{::dup(pair[1])};
+    KillWire wire{Descriptor{pair[1]}};
+    ASSERT_TRUE(send_with_descriptor(ours.get(), "\n", Descriptor{pipe[1]}.get()));
+    char byte = 0;
+    EXPECT_EQ(::read(reading.get(), &byte, 1), -1);
+    wire = {};
+    EXPECT_EQ(::read(reading.get(), &byte, 1), 0);
 }
 
 TEST_F(AKillSocket, KeepsALimitedNumberThatSayNothing) {

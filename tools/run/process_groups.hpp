@@ -1,0 +1,25 @@
+// Finds the process groups of the descendants of this process, which has one thread and adopts orphans.
+#pragma once
+
+#include <sys/types.h>
+
+#include <optional>
+#include <set>
+
+#include "protocol/time.hpp"
+
+namespace bellwether::run {
+
+struct ProcessGroups {
+    std::set<pid_t> ids;  // Without a group of strangers that a descendant has joined.
+    int threads = 0;  // Of all descendants. Each makes the search longer.
+};
+
+// Misses what it has not found by `until`, and may miss a process whose parent ends meanwhile. Returns nothing if /proc
+// does not list our children.
+[[nodiscard]] std::optional<ProcessGroups> find_process_groups(protocol::Time until);
+
+// Whether a process is in this group, be it another user's.
+[[nodiscard]] bool has_members(pid_t group);
+
+}  // namespace bellwether::run
