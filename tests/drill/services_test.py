@@ -159,7 +159,7 @@ class Interruptions(Integration):
            why="the work on a had not stopped within 1 s", election="indexer", work="service",
            flags=("--restart", "--grace", "1s", "--stop-signal", "WINCH"))
     def test_its_grace_is_too_short(stage, a, b, c):
-        a.cli("stepdown", "--election", "indexer", "--for", "1h")
+        a.cli("transfer", "b", "--election", "indexer")
         yield
 
 

@@ -104,7 +104,7 @@ class Limits(_Work):
     def test_a_timeout_in_the_file_is_a_limit_until_a_reload_takes_it_out(self):
         mesh = a, = self.mesh("a", '[election]\nhandover_timeout = "10s"')
         self.assertIn("below handover_timeout, which is 10000 ms", self.refusal(a, "9s"))
-        lost = a.stream("/lead/tasks?grace_ms=9000").next()
+        lost = a.stream("/lead/tasks?grace_ms=9000").until("lost")
         self.assertEqual((lost["event"], lost["reason"]), ("lost", "bad_request"))
         self.assertIn("handover_timeout", lost["text"])
 

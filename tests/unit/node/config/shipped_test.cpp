@@ -93,7 +93,6 @@ TEST(ShippedConfigs, OfTheReferenceNameEveryKey) {
                                   "candidate",
                                   "preempt",
                                   "preempt_delay",
-                                  "handover_timeout",
                                   "mode",
                                   "secret_key_dir",
                                   "allow_plaintext",
@@ -108,8 +107,8 @@ TEST(ShippedConfigs, OfTheReferenceNameEveryKey) {
                                   "vote"}) {
         EXPECT_NE(reference.find("\n" + key + " = "), std::string::npos) << key;
     }
-    for (const std::string key : {"campaign_timeout", "bind", "public_key", "metadata", "command", "file", "interval",
-                                  "timeout", "rise", "fall"}) {
+    for (const std::string key : {"campaign_timeout", "handover_timeout", "bind", "public_key", "metadata", "command",
+                                  "file", "interval", "timeout", "rise", "fall"}) {
         EXPECT_NE(reference.find("\n# " + key + " = "), std::string::npos) << key;
     }
 }

@@ -52,7 +52,7 @@ TEST(AccountBytes, OfAnOlderVersionSayNothingOfSessions) {
     const std::vector<Account> accounts{{.cause = Cause::session_ended}};
     AccountBytes bytes = encode(accounts);
     bytes.at(3) = 17;  // The number of fields.
-    bytes.resize(bytes.size() - 6);
+    bytes.resize(bytes.size() - 7);
     EXPECT_EQ(decode_accounts(bytes), accounts);
 }
 
