@@ -47,11 +47,20 @@ type Election struct {
 	Timeout time.Duration
 
 	// StuckAfter ends a leadership, with the reason "stuck", whose work has not called MayAct for so long. The next
-	// leader begins when the last deadline has passed. Zero means no limit.
+	// leader begins when the last deadline has passed, and a step that is only slow goes on beside it. Zero means no
+	// limit.
 	StuckAfter time.Duration
 
 	// Log is told why a call waits for the daemon. The default is the standard logger.
 	Log *log.Logger
+
+	// ExitWhenStuck ends the process after StuckAfter, before the leadership is given up. Its status is 121, and no
+	// deferred function runs.
+	ExitWhenStuck bool
+
+	// Grace is how long the work may need to return after its context has ended. A hand-over waits so long, and
+	// StuckAfter does not cut it short. With zero, a hand-over waits for handover_timeout, by default 10 s.
+	Grace time.Duration
 }
 
 // A RefusedError means that a retry cannot help.

@@ -65,10 +65,10 @@ func (e Election) campaign(ctx context.Context, query url.Values) (s *session, g
 		if err != nil {
 			return err
 		}
-		s, grant, err = takePart(waiting, socket, e.path("/lead/"), query, metadata)
+		s, grant, err = e.takePart(waiting, socket, query, metadata)
 		if errors.Is(err, errNoJobs) && query.Has("wait_ms") { // 0.2.0 has jobs, but not this parameter.
 			query.Del("wait_ms")
-			s, grant, err = takePart(waiting, socket, e.path("/lead/"), query, metadata)
+			s, grant, err = e.takePart(waiting, socket, query, metadata)
 		}
 		return err
 	})
@@ -81,8 +81,8 @@ func (e Election) campaign(ctx context.Context, query url.Values) (s *session, g
 }
 
 // takePart opens one session, and waits until it leads. Otherwise it gives back what it was granted.
-func takePart(ctx context.Context, socket, path string, query url.Values, metadata []byte) (*session, event, error) {
-	s := open(socket, path, query, metadata)
+func (e Election) takePart(ctx context.Context, socket string, query url.Values, body []byte) (*session, event, error) {
+	s := e.open(socket, query, body)
 	grant, err := s.awaitGrant(ctx)
 	if err == nil {
 		return s, grant, nil
@@ -101,8 +101,11 @@ func takePart(ctx context.Context, socket, path string, query url.Values, metada
 
 // wishes adds the parameters of a session to query, and returns the body of its request.
 func (e Election) wishes(query url.Values) ([]byte, error) {
-	if e.StuckAfter < 0 {
-		return nil, &RefusedError{"bad_request", "StuckAfter must be positive, or zero for no limit"}
+	if err := e.checkPace(); err != nil {
+		return nil, err
+	}
+	if e.Grace != 0 {
+		query.Set("grace_ms", fmt.Sprint(e.Grace.Milliseconds()))
 	}
 	if e.Priority != 0 {
 		query.Set("priority", fmt.Sprint(e.Priority))

@@ -19,11 +19,12 @@ type Leadership struct {
 	// Under LeadShards, this is the leadership of Shard, from 0, of so many Shards. Otherwise both are zero.
 	Shard, Shards int
 
-	ctx     context.Context
-	cancel  context.CancelFunc
-	stopAt  atomic.Int64
-	askedAt atomic.Int64
-	reason  atomic.Value
+	ctx        context.Context
+	cancel     context.CancelFunc
+	stopAt     atomic.Int64
+	validUntil atomic.Int64 // The last deadline that the work was shown.
+	askedAt    atomic.Int64
+	reason     atomic.Value
 }
 
 func newLeadership(ctx context.Context, grant event, slot int64) *Leadership {
@@ -32,7 +33,7 @@ func newLeadership(ctx context.Context, grant event, slot int64) *Leadership {
 		l.Slot = time.Unix(slot, 0)
 	}
 	l.ctx, l.cancel = context.WithCancel(ctx)
-	l.stopAt.Store(int64(grant.stopAt()))
+	l.show(grant)
 	l.askedAt.Store(int64(platform.Now()))
 	return l
 }
@@ -64,6 +65,18 @@ func (l *Leadership) Reason() string {
 
 // silence is for how long the work has not called MayAct.
 func (l *Leadership) silence() time.Duration { return platform.Now() - time.Duration(l.askedAt.Load()) }
+
+func (l *Leadership) show(deadline event) {
+	l.validUntil.Store(int64(deadline.ValidUntil))
+	l.stopAt.Store(int64(deadline.stopAt()))
+}
+
+// drop ends the leadership, and leaves no time for a step that has begun.
+func (l *Leadership) drop(reason string) {
+	l.reason.CompareAndSwap(nil, reason) // First, or MayAct could name another one.
+	l.stopAt.Store(0)
+	l.cancel()
+}
 
 func (l *Leadership) end(reason string) {
 	l.reason.CompareAndSwap(nil, reason)

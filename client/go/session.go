@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"sync/atomic"
@@ -87,14 +88,14 @@ type session struct {
 	isStuck      bool // The work was, and follow has told the daemon.
 }
 
-func open(socket, path string, query url.Values, metadata []byte) *session {
+func (e Election) open(socket string, query url.Values, metadata []byte) *session {
 	ctx, cancel := context.WithCancel(context.Background())
-	s := &session{socket: socket, path: path, close: cancel, events: make(chan event)}
+	s := &session{socket: socket, path: e.path("/lead/"), close: cancel, events: make(chan event)}
 	s.secret.Store("")
-	target, wantsSlot, wantsShards := path+"?"+query.Encode(), query.Has("once_per"), query.Has("shards")
+	wishes, wantsSlot, wantsShards := query.Encode(), query.Has("once_per"), query.Has("shards")
 	go func() {
 		defer close(s.events)
-		body, err := ask(ctx, socket, http.MethodPost, target, metadata)
+		body, err := e.join(ctx, socket, wishes, metadata)
 		switch isTooOld := errors.As(err, new(unknownParameter)); {
 		case isTooOld && wantsSlot:
 			s.err = errNoJobs
@@ -107,6 +108,20 @@ func open(socket, path string, query url.Values, metadata []byte) *session {
 		}
 	}()
 	return s
+}
+
+// join asks for the stream, and again without the grace if the daemon is too old for it but waits long enough.
+func (e Election) join(ctx context.Context, socket, wishes string, metadata []byte) (io.ReadCloser, error) {
+	body, err := ask(ctx, socket, http.MethodPost, e.path("/lead/")+"?"+wishes, metadata)
+	if e.Grace == 0 || !errors.As(err, new(unknownParameter)) {
+		return body, err
+	}
+	if err := e.checkGrace(ctx, socket); err != nil {
+		return nil, err
+	}
+	query, _ := url.ParseQuery(wishes)
+	query.Del("grace_ms")
+	return ask(ctx, socket, http.MethodPost, e.path("/lead/")+"?"+query.Encode(), metadata)
 }
 
 func (s *session) read(ctx context.Context, lines *json.Decoder, wantsSlot bool) error {
@@ -181,6 +196,7 @@ func (s *session) hold(ctx context.Context, e Election, grant event, work Work) 
 		s.follow(e, lead, grant, returned)
 	}()
 	defer func() {
+		e.noteReturn(lead)
 		lead.end("left")
 		close(returned)
 		<-followed
@@ -198,19 +214,14 @@ func (s *session) hold(ctx context.Context, e Election, grant event, work Work) 
 func (s *session) follow(e Election, lead *Leadership, shown event, returned <-chan struct{}) {
 	expiry := time.AfterFunc(lead.TimeLeft(), func() { lead.end("expired") })
 	defer expiry.Stop()
-	var watchdog, passed <-chan time.Time
-	if e.StuckAfter > 0 {
-		watchdog = time.After(e.StuckAfter)
-	}
+	var passed <-chan time.Time
+	watchdog := make(chan struct{}, 1)
+	e.watch(lead, returned, func() { watchdog <- struct{}{} })
 	for events := s.events; ; {
 		select {
 		case <-returned:
 			return
 		case <-watchdog:
-			if left := e.StuckAfter - lead.silence(); left > 0 {
-				watchdog = time.After(left)
-				continue
-			}
 			lead.end("stuck")
 			e.logf("giving up the leadership: MayAct was not called for %v", e.StuckAfter)
 			s.isStuck, returned, passed = true, nil, time.After(shown.untilReport())
@@ -224,15 +235,14 @@ func (s *session) follow(e Election, lead *Leadership, shown event, returned <-c
 				events = nil // The deadline stays valid, even if the daemon has died.
 			case heard.Event == "extended" && heard.Token == lead.Token && !s.isStuck:
 				shown.ValidUntil = heard.ValidUntil
-				lead.stopAt.Store(int64(heard.stopAt()))
+				lead.show(heard)
 				expiry.Reset(lead.TimeLeft())
 			case heard.Event == "granted":
 				s.token = heard.Token
 			case heard.Event == "revoke":
 				lead.end(heard.Reason)
 			case heard.Event == "lost":
-				lead.end(heard.Reason)
-				lead.stopAt.Store(0)
+				lead.drop(heard.Reason)
 			}
 		}
 	}

@@ -191,8 +191,7 @@ func (s *share) hear(heard event) error {
 	case "lost":
 		for _, at := range s.seats {
 			if at.term != nil {
-				at.term.lead.end(heard.Reason)
-				at.term.lead.stopAt.Store(0)
+				at.term.lead.drop(heard.Reason)
 			}
 		}
 		if heard.Reason == "limit" {
@@ -229,7 +228,7 @@ func (s *share) extend(at *seat, heard event) {
 		s.begin(at, heard)
 	} else if t != nil && t.lead.Token == heard.Token && !t.isFrozen {
 		t.shown = heard
-		t.lead.stopAt.Store(int64(heard.stopAt()))
+		t.lead.show(heard)
 		t.expiry.Reset(t.lead.TimeLeft())
 	}
 }
@@ -239,18 +238,19 @@ func (s *share) begin(at *seat, grant event) {
 	lead.Shard, lead.Shards = at.shard, s.shards
 	t := &term{lead: lead, shown: grant, expiry: time.AfterFunc(lead.TimeLeft(), func() { lead.end("expired") })}
 	at.term = t
-	if s.election.StuckAfter > 0 {
-		s.lookWhetherStuck(at, t)
-	}
 	go s.run(at, t)
 }
 
 func (s *share) run(at *seat, t *term) {
 	var outcome url.Values
+	returned := make(chan struct{})
+	s.election.watch(t.lead, returned, func() { s.send(func() { s.giveUp(at, t) }) })
 	defer func() { // Also after runtime.Goexit, as from t.Fatal.
 		if failure := recover(); failure != nil {
 			panic(failure) // It ends the process. Until then other goroutines may work, so the daemon is told nothing.
 		}
+		close(returned)
+		s.election.noteReturn(t.lead)
 		t.lead.end("left")
 		s.send(func() { s.finish(at, t, outcome) })
 	}()
@@ -266,12 +266,8 @@ func (s *share) run(at *seat, t *term) {
 }
 
 // Work that is stuck may go on at any moment, so its shard goes only when the last deadline shown has passed.
-func (s *share) lookWhetherStuck(at *seat, t *term) {
+func (s *share) giveUp(at *seat, t *term) {
 	if t.hasReturned {
-		return
-	}
-	if left := s.election.StuckAfter - t.lead.silence(); left > 0 {
-		s.after(left, func() { s.lookWhetherStuck(at, t) })
 		return
 	}
 	t.isStuck, t.outcome = true, stuck()
@@ -308,8 +304,7 @@ func (s *share) release(at *seat, t *term) {
 		return
 	}
 	t.expiry.Stop()
-	t.lead.end("expired")
-	t.lead.stopAt.Store(0)
+	t.lead.drop("expired")
 	if t.lingers = !t.hasReturned; !t.lingers {
 		at.term = nil
 	}

@@ -44,10 +44,21 @@ export interface LeadOptions extends Options {
    */
   forks?: boolean;
   /**
+   * How many milliseconds the work may need to settle after its signal has aborted. A hand-over waits so long, and
+   * `stuckAfter` does not cut it short. Without it, a hand-over waits for handover_timeout, by default 10 s.
+   */
+  grace?: number;
+  /**
    * Ends a leadership, with the code 'stuck', whose work has not called mayAct() for so many milliseconds. The next
-   * leader begins when the last deadline has passed. By default there is no limit.
+   * leader begins when the last deadline has passed, and a step that is only slow goes on beside it. By default there
+   * is no limit.
    */
   stuckAfter?: number;
+  /**
+   * Ends the process after `stuckAfter`, before the leadership is given up, with status 121 and without any clean-up.
+   * That needs the event loop.
+   */
+  exitWhenStuck?: boolean;
   /** Limits each wait for the leadership, in milliseconds. By default lead() waits for ever, and once() a minute. */
   timeout?: number;
 }

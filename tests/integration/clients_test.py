@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
 """How each package is installed, and the tests that only it needs. clients/conformance.py has those of all four."""
 
+import os
 import re
 
 import harness
 from clients import java
 from clients.conformance import DRIVERS, OLDEST, Cancellation, Conformance, oldest, shell
 from clients.fake import Node
+from clients.pace import Pace
 from harness import PYTHON, ROOT, run
 
 # What the test in the README of the Go package leaves out.
@@ -40,7 +42,7 @@ JAVA_EXIT = """public class Main { public static void main(String[] args) {
 SCHEDULER = "class Main { public static void main(String[] args) { new Reports().send(); } }"
 
 
-class Python(Conformance, harness.TestCase):
+class Python(Pace, Conformance, harness.TestCase):
     package, source, tools = "python", "driver.py", ()
     keeps_lead_through_pause = True
     new_project = f'python3() {{ {PYTHON} "$@" --without-pip; }}'  # The pip of the system saves seconds.
@@ -80,7 +82,7 @@ class Python(Conformance, harness.TestCase):
         self.assert_ends(self.start(node, program=[*self.driver[:-1], "-c", call.format("'today'")]), 1, "a datetime")
 
 
-class Go(Cancellation, harness.TestCase):
+class Go(Pace, Cancellation, harness.TestCase):
     package, source, tools = "go", "driver.go", ("go",)
     new_project = "go mod init service"
     from_archive = """git -C ../bellwether archive --prefix=client/ HEAD:client/go | tar -x
@@ -118,7 +120,7 @@ class Go(Cancellation, harness.TestCase):
         self.assert_ends(self.start(self.enterContext(Node()), "lead", "jobs", program=elsewhere), 1, "needs Linux")
 
 
-class NodeJs(Cancellation, harness.TestCase):
+class NodeJs(Pace, Cancellation, harness.TestCase):
     package, source, tools = "node", "driver.js", ("node", "npm")
     new_project = "echo {} > package.json"
     from_archive = 'npm install "./$(npm pack ../bellwether/client/node)"'
@@ -163,6 +165,15 @@ class NodeJs(Cancellation, harness.TestCase):
         service.until_says(f"with token {token}")
         slept.touch()
         node.await_stopped(token)
+
+    def test_exits_when_stuck_in_a_call_for_which_node_js_would_wait(self):
+        node, pipe = self.enterContext(Node()), self.folder() / "pipe"
+        os.mkfifo(pipe)
+        code = ("require(process.argv[1]).lead('jobs', () => fs.promises.readFile(process.argv[2]),"
+                "{ stuckAfter: 500, exitWhenStuck: true })")
+        service = self.start(node, program=[oldest("node"), "-e", code, ROOT / "client/node", pipe])
+        node.grant(600)
+        self.assert_ends(service, -9, "ending the process")
 
     def test_names_a_runtime_whose_clock_begins_with_the_process(self):
         for runtime in ("Bun", "Deno"):

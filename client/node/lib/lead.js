@@ -3,17 +3,17 @@
 
 const { BellwetherError } = require('./error');
 const { find } = require('./find');
-const { onAbort, pathOf, pauser, warn } = require('./http');
-const { LONGEST_TIMER, check } = require('./options');
-const { Session } = require('./session');
+const { onAbort, pauser, warn } = require('./http');
+const { LONGEST_TIMER, check, wishesOf } = require('./options');
+const { Session, requestOf } = require('./session');
 
 // Opens one session after the other, and returns the first that leads; or null after `options.signal`.
 async function campaign(election, options, wishes) {
-  const { metadata, priority, forks, runDir, signal, timeout = Infinity } = options;
+  const { metadata, priority, runDir, signal, timeout = Infinity } = options;
   if (!(timeout > 0)) throw new RangeError('timeout must be a positive number of milliseconds');
-  const query = new URLSearchParams({ ...wishes, forks: forks ? 1 : 0 });
+  const query = new URLSearchParams({ ...wishes, ...wishesOf(options) });
   if (priority !== undefined) query.set('priority', priority);
-  const request = [pathOf('/lead/', election), query, JSON.stringify(metadata)];
+  const request = requestOf(election, query, metadata);
 
   const waiting = new AbortController();
   const pause = pauser(election, options, waiting.signal);
@@ -23,7 +23,7 @@ async function campaign(election, options, wishes) {
   try {
     while (!waiting.signal.aborted) {
       try {
-        const session = new Session(await find(runDir), ...request);
+        const session = new Session(await find(runDir), request);
         await session.awaitGrant(waiting.signal);
         return session;
       } catch (error) {

@@ -2,10 +2,12 @@
 'use strict';
 
 const { BellwetherError } = require('./error');
+const { exitAsStuck } = require('./exit');
 const { LONGEST_TIMER } = require('./options');
 const { UPTIME_STEP, monotonicNs, uptimeNs } = require('./platform');
 
 const STUCK = { status: 1, failure: 'stuck' }; // What `stopped` says. Daemons up to 0.3.0 read only the status.
+const LATE = 100; // Milliseconds after the last deadline. Work that waits for the end of its leadership returns sooner.
 
 // The deadline of a line that has just arrived, as an uptime. With LXCFS, the uptime is that of the container, and so
 // lags behind the clock of the daemon.
@@ -28,6 +30,7 @@ class Lease {
     this.isDropped = false;
     this.isStuck = false;
     this.askedAt = monotonicNs();
+    this.stopAskedAt = -Infinity;
     this.extend(grant);
   }
 
@@ -38,34 +41,54 @@ class Lease {
     this.expiry = setTimeout(() => this.end('expired'), left);
   }
 
-  // Runs the work. In the result, `ended` is the reason of the signal if the leadership did not outlast the work.
+  // Runs the work. In the result, `ended` is the reason of the signal if the leadership did not outlast the work, and
+  // `lateness` what to log if its last deadline did not.
   async run(work) {
     const { signal } = this.ending;
     try {
       await work({ token: this.token, signal, mayAct: () => this.mayAct(), timeLeft: () => this.timeLeft() });
-      return { ended: signal.reason, failed: false };
+      return { ended: signal.reason, failed: false, lateness: this.lateness() };
     } catch (error) {
       const obeyed = signal.aborted && (error === signal.reason || Object(error).name === 'AbortError');
-      return { ended: signal.reason, failed: !obeyed, error };
+      return { ended: signal.reason, failed: !obeyed, error, lateness: this.lateness() };
     } finally {
       clearTimeout(this.watchdog);
       this.drop('left');
     }
   }
 
-  // Ends the leadership, and calls `onStuck`, when the work has not called mayAct() for so many milliseconds. That
-  // work may go on at any moment, so it is shown no later deadline.
-  watch(stuckAfter = Infinity, onStuck) {
-    const left = stuckAfter - (monotonicNs() - this.askedAt) / 1e6;
+  lateness() {
+    const { reason } = this.ending.signal;
+    const late = -untilDeadlineOf(this.line);
+    if (!reason || late <= LATE) return undefined;
+    return `has returned ${(late / 1000).toFixed(1)} s after its last deadline (${reason.code}), so it may have run ` +
+      'beside the next leader';
+  }
+
+  // Ends the leadership, and calls `onStuck`, when the work has not called mayAct() for `stuckAfter`. That work may go
+  // on at any moment, so it is shown no later deadline. Work that stops has no reason to ask any more, so it is not
+  // stuck within its grace.
+  watch(name, options, onStuck) {
+    const { stuckAfter = Infinity, grace = 0, exitWhenStuck } = options;
+    const since = (moment) => (monotonicNs() - moment) / 1e6;
+    const left = Math.max(stuckAfter - since(this.askedAt), grace - since(this.stopAskedAt));
     if (left === Infinity) return;
     if (left > 0) {
-      this.watchdog = setTimeout(() => this.watch(stuckAfter, onStuck), Math.min(left, LONGEST_TIMER));
+      this.watchdog = setTimeout(() => this.watch(name, options, onStuck), Math.min(left, LONGEST_TIMER));
       return;
     }
+    const why = `mayAct() was not called for ${stuckAfter} ms`;
+    if (exitWhenStuck) exitAsStuck(`bellwether: ${name}: ending the process: ${why}`);
     this.isStuck = true;
     clearTimeout(this.expiry);
     this.end('stuck');
-    onStuck(`mayAct() was not called for ${stuckAfter} ms`);
+    onStuck(why);
+  }
+
+  // A planned end, with which the grace begins.
+  askToStop(reason) {
+    if (!this.ending.signal.aborted) this.stopAskedAt = monotonicNs();
+    this.end(reason);
   }
 
   // No step may begin. One that has begun may go on until the deadline.

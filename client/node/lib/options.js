@@ -6,7 +6,7 @@ const { warn } = require('./http');
 const LONGEST_TIMER = 2 ** 31 - 1; // Milliseconds. A longer one would fire at once.
 
 const OF_ALL = ['runDir', 'signal', 'log'];
-const OF_SHARDS = [...OF_ALL, 'metadata', 'forks', 'stuckAfter'];
+const OF_SHARDS = [...OF_ALL, 'metadata', 'forks', 'grace', 'stuckAfter', 'exitWhenStuck'];
 const OF_LEAD = [...OF_SHARDS, 'priority', 'timeout'];
 const KNOWN = {
   lead: OF_LEAD, once: [...OF_LEAD, 'at', 'timeZone'], leadShards: OF_SHARDS,
@@ -25,10 +25,22 @@ function check(call, election, options) {
     if (!warned.has(text)) warn(election, options, text);
     warned.add(text);
   }
-  const { stuckAfter = Infinity } = options;
-  if (leads && !(typeof stuckAfter === 'number' && stuckAfter > 0)) {
+  if (leads) checkPace(options);
+}
+
+function checkPace({ grace = 0, stuckAfter, exitWhenStuck }) {
+  if (!(Number.isFinite(grace) && grace >= 0)) {
+    throw new RangeError('grace must be a finite number of milliseconds, 0 or more');
+  }
+  if (stuckAfter !== undefined && !(typeof stuckAfter === 'number' && stuckAfter > 0)) {
     throw new RangeError('stuckAfter must be a positive number of milliseconds');
+  }
+  if (exitWhenStuck && stuckAfter === undefined) {
+    throw new TypeError('exitWhenStuck needs stuckAfter, which says when the work is stuck');
   }
 }
 
-module.exports = { LONGEST_TIMER, check };
+// The parameters that a service, a job and a set of shards have in common.
+const wishesOf = ({ forks, grace }) => ({ forks: forks ? 1 : 0, ...(grace && { grace_ms: Math.ceil(grace) }) });
+
+module.exports = { LONGEST_TIMER, check, wishesOf };

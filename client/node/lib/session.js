@@ -3,7 +3,7 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { BellwetherError } = require('./error');
-const { ask, askForLine, later, onAbort } = require('./http');
+const { ask, askForLine, later, onAbort, pathOf } = require('./http');
 const { Lease, STUCK, spanOf, timeLeftOf, uptimeDeadlineOf } = require('./lease');
 const { clockError, monotonicNs } = require('./platform');
 
@@ -12,6 +12,7 @@ const FINAL = new Set(['node_stands', 'observer', 'forbidden', 'exists', 'bad_re
   'other_command']);
 const NO_JOBS = 'this daemon cannot run a job once per slot: upgrade bellwetherd';
 const NO_SHARDS = 'this daemon is too old for shards: upgrade bellwetherd to 0.3.0 or later';
+const NO_GRACE = 'this daemon is too old for a grace: upgrade bellwetherd';
 const LATE = 'each deadline has passed when it arrives, so this process gives up the lead: its clock is ahead of the ' +
   'daemon\'s (run both on one kernel and in one time namespace), or this host is too slow for the lease';
 
@@ -19,14 +20,42 @@ const refusalOf = ({ reason, code = reason, text }) =>
   (FINAL.has(reason) ? new BellwetherError(code, text) : new Error(text));
 const tooOld = (text) => Object.assign(new BellwetherError('bad_request', text), { isOfOldDaemon: true });
 
+const requestOf = (election, query, metadata) =>
+  ({ election, path: pathOf('/lead/', election), query, body: JSON.stringify(metadata) });
+
+// A daemon up to 0.4.0 takes no grace, and waits for the handover_timeout of its file.
+async function checkGrace(address, election, grace, signal) {
+  const mesh = await askForLine(address, 'GET', '/mesh', signal).catch((error) => {
+    throw new Error(`the daemon does not tell its handover_timeout now: ${error.message}`);
+  });
+  const timeouts = new Map(JSON.parse(mesh).status.elections.map((each) => [each.name, each.handover_timeout_ms]));
+  const timeout = timeouts.get(election) || timeouts.get('default');
+  if (!timeout) throw new BellwetherError('bad_request', NO_GRACE);
+  if (grace >= timeout - 1000) {
+    throw new BellwetherError('bad_request', 'the grace must be more than 1 s below handover_timeout, which is ' +
+      `${timeout} ms, or a hand-over never succeeds; raise that in the file, or upgrade and restart the daemon`);
+  }
+}
+
+async function* linesOf(address, { election, path, query, body }, signal) {
+  const post = (wishes) => ask(address, 'POST', `${path}?${wishes}`, { body, signal });
+  try {
+    yield* post(query);
+  } catch (error) {
+    if (!error.isOfOldDaemon || !query.has('grace_ms')) throw error;
+    await checkGrace(address, election, Number(query.get('grace_ms')), signal);
+    yield* post(new URLSearchParams([...query].filter(([name]) => name !== 'grace_ms')));
+  }
+}
+
 class Session {
-  constructor(address, path, query, body) {
-    this.address = address;
-    this.path = path;
+  constructor(address, request) {
+    const { election, path, query } = request;
+    Object.assign(this, { address, election, path });
     this.wantsSlot = query.has('once_per');
     this.wantsShards = query.has('shards');
     this.closing = new AbortController();
-    this.lines = ask(address, 'POST', `${path}?${query}`, { body, signal: this.closing.signal });
+    this.lines = linesOf(address, request, this.closing.signal);
     this.joined = {};
     this.token = 0; // The newest: the daemon grants another one if the work is slow to stop.
     this.obstacle = 'the daemon does not answer';
@@ -106,16 +135,17 @@ class Session {
   }
 
   // Runs the work, as Lease.run() does. If the result `isStuck`, the daemon has been told.
-  async hold(work, { signal, stuckAfter }, complain) {
+  async hold(work, options, complain) {
     const { lease } = this;
-    const forget = onAbort(signal, () => lease.end('cancelled'));
+    const forget = onAbort(options.signal, () => lease.askToStop('cancelled'));
     this.follow().catch(() => {}); // The deadline stays valid, even if the daemon has died.
     let reported;
-    lease.watch(stuckAfter, (why) => {
+    lease.watch(this.election, options, (why) => {
       complain(`giving up the leadership: ${why}`);
       reported = sleep(lease.untilReport()).then(() => this.report('stopped', STUCK)).then(() => this.close());
     });
     const result = await lease.run(work).finally(forget);
+    if (result.lateness) complain(`the work ${result.lateness}`);
     await reported;
     return { ...result, isStuck: lease.isStuck };
   }
@@ -126,7 +156,7 @@ class Session {
     for (;;) {
       const heard = await this.nextEvent();
       if (heard.event === 'extended' && heard.token === lease.token) lease.extend(heard);
-      if (heard.event === 'revoke') lease.end(heard.reason);
+      if (heard.event === 'revoke') lease.askToStop(heard.reason);
       if (heard.event === 'lost') lease.drop(heard.reason);
     }
   }
@@ -143,4 +173,4 @@ class Session {
   }
 }
 
-module.exports = { Session, refusalOf };
+module.exports = { Session, refusalOf, requestOf };

@@ -3,9 +3,9 @@
 
 const { BellwetherError } = require('./error');
 const { find } = require('./find');
-const { onAbort, pathOf, pauser, warn } = require('./http');
-const { check } = require('./options');
-const { Session } = require('./session');
+const { onAbort, pauser, warn } = require('./http');
+const { check, wishesOf } = require('./options');
+const { Session, requestOf } = require('./session');
 const { Share } = require('./share');
 
 async function leadShards(election, shards, work, options = {}) {
@@ -13,16 +13,16 @@ async function leadShards(election, shards, work, options = {}) {
     throw new TypeError('write leadShards(election, shards, work, options), with a number and a function');
   }
   check('leadShards', election, options);
-  const { metadata, forks, runDir, signal = new AbortController().signal } = options;
-  const query = new URLSearchParams({ shards, forks: forks ? 1 : 0 });
-  const request = [pathOf('/lead/', election), query, JSON.stringify(metadata)];
+  const { metadata, runDir, signal = new AbortController().signal } = options;
+  const query = new URLSearchParams({ shards, ...wishesOf(options) });
+  const request = requestOf(election, query, metadata);
   const pause = pauser(election, options, signal);
-  const share = new Share(shards, work, options, (text) => warn(election, options, text));
+  const share = new Share(election, shards, work, options, (text) => warn(election, options, text));
   const forget = onAbort(signal, () => share.leave());
   try {
     while (!signal.aborted) {
       try {
-        await share.serve(new Session(await find(runDir), ...request));
+        await share.serve(new Session(await find(runDir), request));
       } catch (error) {
         if (error instanceof BellwetherError) throw error;
         await pause(error);

@@ -16,8 +16,8 @@ const holdsUpParting = (term) => counts(term) && (runs(term) || term.lease.until
 
 // It outlasts the streams that bring the shards.
 class Share {
-  constructor(shards, work, { forks, stuckAfter }, complain) {
-    Object.assign(this, { shards, work, forks, stuckAfter, complain });
+  constructor(election, shards, work, options, complain) {
+    Object.assign(this, { election, shards, work, options, complain });
     // For each shard: `grant`, the newest until it is given back, and `term`, one call of the work. That may be slow to
     // stop, and have an older token. It `lingers` if it runs on and has lost its shard.
     this.seats = new Map();
@@ -47,7 +47,7 @@ class Share {
     this.isLeaving = true;
     this.report('/leaving');
     for (const seat of this.seats.values()) {
-      if (seat.term) seat.term.lease.end('cancelled');
+      if (seat.term) seat.term.lease.askToStop('cancelled');
       else this.giveBack(seat);
     }
     this.onChange();
@@ -121,31 +121,33 @@ class Share {
     const seat = this.seats.get(shard);
     if (!seat || !seat.grant || seat.grant.token !== token) return;
     seat.isRevoked = true;
-    if (seat.term) seat.term.lease.end(reason);
+    if (seat.term) seat.term.lease.askToStop(reason);
     else this.giveBack(seat);
   }
 
   async run(seat, lease) {
     const { shard } = seat;
     const term = seat.term = { lease };
-    lease.watch(this.stuckAfter, (why) => {
+    lease.watch(`${this.election}-${shard}`, this.options, (why) => {
       term.outcome = STUCK;
       if (!term.lingers) this.releaseAfter(lease.untilReport(), seat);
       this.onChange();
       this.complain(`giving up shard ${shard}: ${why}`);
     });
-    const { ended, failed, error } = await lease.run((lead) => this.work({ ...lead, shard, shards: this.shards }));
+    const work = (lead) => this.work({ ...lead, shard, shards: this.shards });
+    const { ended, failed, error, lateness } = await lease.run(work);
     term.hasSettled = true;
     if (!ended) term.outcome = { status: Number(failed) };
     if (term.lingers) {
       if (seat.isDeclined) this.report(`-${shard}/ready`);
       Object.assign(seat, { term: undefined, isDeclined: false });
-    } else if (this.session && (failed || this.forks || lease.isStuck)) {
+    } else if (this.session && (failed || this.options.forks || lease.isStuck)) {
       this.releaseAfter(lease.untilReport(), seat); // Parts of the work may go on until then, as in Promise.all().
     } else {
       this.release(seat);
     }
     this.onChange();
+    if (lateness) this.complain(`the work of shard ${shard} ${lateness}`);
     if (failed) this.complain(`the work of shard ${shard} has failed: ${Object(error).stack || error}`);
   }
 

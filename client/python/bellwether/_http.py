@@ -36,7 +36,8 @@ class Answer:
             self._wait_at_most(timeout)
             self._socket.connect(str(node) if _platform.IS_LINUX else ("127.0.0.1", int(node.read_text())))
             self._socket.sendall(head.encode() + content)
-            self.is_ok = self.line(timeout).split()[1:2] == [b"200"]
+            self.status = b"".join(self.line(timeout).split()[1:2])
+            self.is_ok = self.status == b"200"
             while self.line(timeout).strip():
                 pass
         except OSError as error:

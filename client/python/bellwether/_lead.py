@@ -5,32 +5,37 @@ from __future__ import annotations
 import asyncio
 import atexit
 import concurrent.futures
-import logging
 import os
 import socket
 import threading
 from collections.abc import Mapping
+from datetime import timedelta
 from types import TracebackType
 from typing import Any
 
 from bellwether import _platform, _threads
-from bellwether._leadership import STUCK, Leadership
+from bellwether._leadership import STUCK, Leadership, log
 from bellwether._node import Error, Folder, Timeout, find
-from bellwether._session import LONGEST_PARTING, RETRY_AFTER, Request, Session, limit, pause_after, refusal, request
-
-log = logging.getLogger("bellwether")
+from bellwether._pace import Pace, limit, pace_of
+from bellwether._session import LONGEST_PARTING, RETRY_AFTER, Request, Session, pause_after, refusal, request
 
 
 def lead(election: str, *, metadata: Mapping[str, object] | None = None, priority: int | None = None,
          forks: bool = False, run_dir: Folder = None, timeout: float | None = None,
-         stuck_after: float | None = None) -> Lead:
+         stuck_after: float | None = None, exit_when_stuck: bool = False,
+         grace: float | timedelta | None = None) -> Lead:
     """Leads while the `with` block runs. Entering it waits until this process leads, or raises Timeout.
 
     All hosts see `metadata` meanwhile. `priority` can only lower that of the node. Set `forks` if child processes do
-    the work: if this process dies, the next one then waits until the last deadline has passed. With `stuck_after`, the
-    leadership lapses if the program does not call may_act() for so many seconds.
+    the work: if this process dies, the next one then waits until the last deadline has passed.
+
+    `grace` is how many seconds the work may need to stop; a hand-over waits so long. With `stuck_after`, the leadership
+    lapses if the program does not call may_act() for so many seconds. A step that is only slow then goes on beside the
+    next leader, unless `exit_when_stuck` ends the process first, with status 121 and without any clean-up.
     """
-    return Lead(request(election, metadata, priority=priority, forks=int(forks)), run_dir, timeout, stuck_after)
+    pace = pace_of(stuck_after, exit_when_stuck, grace)
+    asked = request(election, metadata, priority=priority, forks=int(forks), grace_ms=pace.grace_ms)
+    return Lead(asked, run_dir, timeout, pace)
 
 
 class Lead(Leadership):
@@ -44,9 +49,8 @@ class Lead(Leadership):
 
     _NOT_BEGUN: Mapping[str, int] = {}  # What `stopped` says if the block was not entered.
 
-    def __init__(self, asked: Request, run_dir: Folder, timeout: float | None = None,
-                 stuck_after: float | None = None) -> None:
-        super().__init__(limit("stuck_after", stuck_after))
+    def __init__(self, asked: Request, run_dir: Folder, timeout: float | None = None, pace: Pace = Pace()) -> None:
+        super().__init__(asked.election, pace)
         self._request = asked
         self._run_dir = run_dir
         self._timeout = limit("timeout", timeout)
@@ -96,6 +100,7 @@ class Lead(Leadership):
         """Returns False in a child made by fork(). Its parent may still work in the block."""
         if os.getpid() != self._pid:
             return False
+        self._note_return()
         self._end("left")
         self._is_over = True
         self._has_left.set()
@@ -177,6 +182,7 @@ class Lead(Leadership):
                     self._give_back(session, error)
                     raise
                 self._asked_at = _platform.now()
+                self._start_watchdog()
                 self._has_begun = True
                 self._leads.set_result(None)
                 self._hold(session)
@@ -210,12 +216,12 @@ class Lead(Leadership):
         """Goes on reading after the end of the leadership, so that the node waits for the work to stop."""
         while True:
             now = _platform.now()
-            if not self._is_frozen and now >= self._stuck_at():
+            if not self._is_frozen and now >= self._give_up_at():
                 self._session = None  # The end of the block says nothing now.
                 self._get_stuck()
-                log.warning("giving up the leadership: may_act() was not called for %g s", self._stuck_after)
+                log.warning("giving up the leadership: may_act() was not called for %g s", self._pace.stuck_after)
             if not self._is_frozen:
-                wake_at = self._stuck_at() if self.reason else min(self._stuck_at(), self._extension_due)
+                wake_at = self._give_up_at() if self.reason else min(self._give_up_at(), self._extension_due)
             elif now >= (wake_at := self._valid_until) or self._outcome is STUCK and self._is_nominal:
                 session.report("stopped", **self._outcome)
                 return
@@ -230,7 +236,7 @@ class Lead(Leadership):
         if event == "extended" and heard["token"] == self.token:
             self._extend(*session.deadlines(heard))
         elif event == "revoke":
-            self._end(heard["reason"])
+            self._ask_to_stop(heard["reason"])
         elif event == "lost":
             self._valid_until = 0
             self._end(heard["reason"])

@@ -4,28 +4,37 @@ from __future__ import annotations
 
 import asyncio
 import concurrent.futures
+import logging
 import math
 import os
 import threading
 from collections.abc import Mapping
 
-from bellwether import _platform
+from bellwether import _platform, _threads
+from bellwether._pace import Pace, exit_as_stuck
+
+log = logging.getLogger("bellwether")
 
 STUCK: Mapping[str, object] = {"status": 1, "failure": "stuck"}  # Daemons up to 0.3.0 read only the status.
+LATE = 0.1  # Seconds after the last deadline. Work that waits for the end of its leadership returns sooner.
 
 
 class Leadership:
     """What lead(), once() and lead_shards() give to the work. Any thread may ask it."""
 
-    def __init__(self, stuck_after: float = math.inf) -> None:
+    def __init__(self, name: str = "", pace: Pace = Pace()) -> None:
         self.token = 0
         self.reason: str | None = None  # Why the leadership has ended.
+        self._name = name  # Of the election or the shard.
+        self._pace = pace
         self._pid = 0
         self._has_begun = False
+        self._is_watched = True  # Until the work has returned.
         self._valid_until = 0.0
+        self._last_shown = 0.0  # The same, but it stays when the session is lost.
         self._extension_due = 0.0
         self._asked_at = 0.0
-        self._stuck_after = stuck_after
+        self._grace_ends_at = 0.0
         self._outcome: Mapping[str, object] = {}  # What `stopped` says of the work.
         self._is_nominal = False  # A fake node has granted it, and no test is to wait for the deadline.
         self._is_frozen = False  # The deadline moves no more.
@@ -73,13 +82,45 @@ class Leadership:
         if self._is_frozen:
             return
         self._extension_due = extension_due
-        self._valid_until = valid_until
+        self._valid_until = self._last_shown = valid_until
         if self._awaiting:
             with self._changed:
                 self._changed.notify_all()
 
     def _stuck_at(self) -> float:
-        return self._asked_at + self._stuck_after
+        """Work that stops has no reason to ask any more, so it is not stuck within its grace."""
+        return max(self._asked_at + self._pace.stuck_after, self._grace_ends_at)
+
+    def _give_up_at(self) -> float:
+        return math.inf if self._pace.exit_when_stuck else self._stuck_at()
+
+    def _start_watchdog(self) -> None:
+        """It has a thread of its own, so that it depends on no daemon, and on no lock that the work can hold."""
+        if self._pace.exit_when_stuck:
+            _threads.start(self._exit_if_stuck)
+
+    def _exit_if_stuck(self) -> None:
+        with self._changed:
+            while self._is_watched:
+                if (left := self._stuck_at() - _platform.now()) <= 0:
+                    exit_as_stuck(f"bellwether: {self._name}: ending the process: may_act() was not called for "
+                                  f"{self._pace.stuck_after:g} s")
+                self._changed.wait(min(left, threading.TIMEOUT_MAX))
+
+    def _note_return(self) -> None:
+        with self._changed:
+            was_watched, self._is_watched = self._is_watched, False
+            self._changed.notify_all()
+        late = _platform.now() - self._last_shown
+        if self._has_begun and was_watched and self.reason and late > LATE:
+            log.warning("the work of %s has returned %.1f s after its last deadline (%s), so it may have run beside "
+                        "the next leader", self._name, late, self.reason)
+
+    def _ask_to_stop(self, reason: str) -> None:
+        """A planned end, with which the grace begins."""
+        if self.reason is None:
+            self._grace_ends_at = _platform.now() + self._pace.grace
+        self._end(reason)
 
     def _get_stuck(self) -> None:
         """The work may go on at any moment, so the daemon is told only when this deadline has passed."""

@@ -12,6 +12,7 @@ from typing import Any, SupportsFloat
 from bellwether._http import UnknownParameter
 from bellwether._lead import Lead
 from bellwether._node import Error, Folder
+from bellwether._pace import pace_of
 from bellwether._session import Session, request
 
 TOO_OLD = "this daemon cannot run a job once per slot: upgrade bellwetherd"
@@ -21,7 +22,8 @@ LONGEST_WAIT = 3600  # What the daemon is told of a longer timeout. It needs to 
 
 def once(election: str, *, per: str | float | timedelta, at: date | float | None = None,
          metadata: Mapping[str, object] | None = None, priority: int | None = None, forks: bool = False,
-         run_dir: Folder = None, timeout: float | None = 60, stuck_after: float | None = None) -> Once:
+         run_dir: Folder = None, timeout: float | None = 60, stuck_after: float | None = None,
+         exit_when_stuck: bool = False, grace: float | timedelta | None = None) -> Once:
     """Of all calls in one slot of time, on all hosts, at most one gets a Job. The others get None.
 
         with bellwether.once("report", per="1d") as job:
@@ -33,6 +35,7 @@ def once(election: str, *, per: str | float | timedelta, at: date | float | None
     datetime, or else in that of this process. Entering the block raises Timeout if the job is not known to have started
     anywhere after `timeout` seconds. The other arguments are those of lead().
     """
+    pace = pace_of(stuck_after, exit_when_stuck, grace)
     if isinstance(per, timedelta):
         per = per.total_seconds()
     if at is None:
@@ -45,8 +48,9 @@ def once(election: str, *, per: str | float | timedelta, at: date | float | None
     offset = at.utcoffset() if isinstance(at, datetime) else None
     asked = request(election, metadata, once_per=per if isinstance(per, str) else f"{per:.15g}", time=seconds,
                     utc_offset=time.localtime(seconds).tm_gmtoff if offset is None else int(offset.total_seconds()),
-                    wait_ms=int(1000 * min(LONGEST_WAIT, timeout or math.inf)), priority=priority, forks=int(forks))
-    return Once(Job(asked, run_dir, timeout, stuck_after))
+                    wait_ms=int(1000 * min(LONGEST_WAIT, timeout or math.inf)), priority=priority, forks=int(forks),
+                    grace_ms=pace.grace_ms)
+    return Once(Job(asked, run_dir, timeout, pace))
 
 
 class Interrupted(Error):

@@ -7,11 +7,11 @@ import json
 import math
 from collections.abc import Mapping
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, cast
 from urllib.parse import quote, urlencode
 
 from bellwether import _platform
-from bellwether._http import Answer
+from bellwether._http import Answer, UnknownParameter
 from bellwether._node import Error
 
 REPORT_TIMEOUT = 2.0  # Seconds.
@@ -25,6 +25,7 @@ FINAL = {"node_stands", "observer", "forbidden", "exists", "bad_request", "clock
 class Request(NamedTuple):
     """What opens a session."""
 
+    election: str
     path: str
     wishes: dict[str, object]
     metadata: str
@@ -32,7 +33,7 @@ class Request(NamedTuple):
 
 def request(election: str, metadata: Mapping[str, object] | None, **wishes: object) -> Request:
     given = {name: wish for name, wish in wishes.items() if wish is not None}
-    return Request(f"/lead/{quote(election, safe='')}", given, json.dumps(dict(metadata or {})))
+    return Request(election, f"/lead/{quote(election, safe='')}", given, json.dumps(dict(metadata or {})))
 
 
 class Later(ConnectionError):
@@ -47,15 +48,38 @@ def pause_after(error: OSError) -> float:
     return RETRY_LATER if isinstance(error, Later) else RETRY_AFTER
 
 
-def limit(name: str, seconds: float | None) -> float:
-    if seconds is not None and not seconds > 0:
-        raise ValueError(f"{name} must be a positive number of seconds, or None for no limit")
-    return seconds or math.inf
+def _open(node: Path, asked: Request, timeout: float) -> Answer:
+    def post(wishes: Mapping[str, object]) -> Answer:
+        return Answer(node, "POST", f"{asked.path}?{urlencode(wishes)}", asked.metadata, timeout=timeout)
+
+    answer = post(asked.wishes)
+    if answer.is_ok or "grace_ms" not in asked.wishes:
+        return answer
+    with answer, contextlib.suppress(UnknownParameter):
+        answer.message(REPORT_TIMEOUT)  # Raises any other refusal.
+    wishes = dict(asked.wishes)
+    _check_grace(node, asked.election, cast(int, wishes.pop("grace_ms")))
+    return post(wishes)
+
+
+def _check_grace(node: Path, election: str, grace_ms: int) -> None:
+    """A daemon up to 0.4.0 takes no grace, and waits for the handover_timeout of its file."""
+    with Answer(node, "GET", "/mesh", timeout=REPORT_TIMEOUT) as answer:
+        if answer.status == b"503":
+            raise ConnectionError("the daemon does not tell its handover_timeout now")
+        elections = answer.message(REPORT_TIMEOUT)["status"]["elections"] if answer.is_ok else []
+    timeouts = {each["name"]: each.get("handover_timeout_ms") for each in elections}
+    timeout_ms = timeouts.get(election, timeouts.get("default"))
+    if not timeout_ms:
+        raise Error("this daemon is too old for a grace: upgrade bellwetherd")
+    if grace_ms >= timeout_ms - 1000:
+        raise Error(f"the grace must be more than 1 s below handover_timeout, which is {timeout_ms} ms, or a hand-over "
+                    "never succeeds; raise that in the file, or upgrade and restart the daemon")
 
 
 class Session:
     def __init__(self, node: Path, asked: Request, timeout: float) -> None:
-        self.stream = Answer(node, "POST", f"{asked.path}?{urlencode(asked.wishes)}", asked.metadata, timeout=timeout)
+        self.stream = _open(node, asked, timeout)
         self.token = 0  # The newest: the daemon grants another one if the work is slow to stop.
         self.is_lost = False
         self._node = node

@@ -8,12 +8,14 @@ import inspect
 import math
 import threading
 from collections.abc import Awaitable, Callable, Mapping
+from datetime import timedelta
 
 from bellwether import _threads
 from bellwether._http import UnknownParameter
-from bellwether._lead import log
+from bellwether._leadership import log
 from bellwether._node import Error, Folder, find
-from bellwether._session import Session, limit, pause_after, request
+from bellwether._pace import Pace, pace_of
+from bellwether._session import Session, pause_after, request
 from bellwether._share import Shard, Share
 
 TOO_OLD = "this daemon is too old for shards: upgrade bellwetherd to 0.3.0 or later"
@@ -22,7 +24,8 @@ LOOK_EVERY = 0.2  # Seconds. No thread can wait for two events at once.
 
 def lead_shards(election: str, shards: int, work: Callable[[Shard], object], *,
                 metadata: Mapping[str, object] | None = None, forks: bool = False, run_dir: Folder = None,
-                stop: threading.Event | None = None, stuck_after: float | None = None) -> None:
+                stop: threading.Event | None = None, stuck_after: float | None = None, exit_when_stuck: bool = False,
+                grace: float | timedelta | None = None) -> None:
     """Calls `work` in a thread each time that this process gets one of the shards, also after a restart of the daemon.
 
     `work` must return when its leadership has ended, and only when all that it began has stopped. If it ends before,
@@ -37,6 +40,7 @@ def lead_shards(election: str, shards: int, work: Callable[[Shard], object], *,
 
     def run(lead: Shard) -> None:
         try:
+            lead._start_watchdog()
             work(lead)
         except BaseException as error:
             candidacy.finish(lead, error)
@@ -49,7 +53,8 @@ def lead_shards(election: str, shards: int, work: Callable[[Shard], object], *,
         except RuntimeError as error:  # The process may have no more threads.
             candidacy.finish(lead, error)
 
-    candidacy = _Candidacy(election, shards, metadata, forks, run_dir, stuck_after, begin)
+    pace = pace_of(stuck_after, exit_when_stuck, grace)
+    candidacy = _Candidacy(election, shards, metadata, forks, run_dir, pace, begin)
     try:
         done = _threads.start(candidacy.run)
         while not (stop and stop.is_set()):
@@ -61,12 +66,14 @@ def lead_shards(election: str, shards: int, work: Callable[[Shard], object], *,
 
 async def lead_shards_async(election: str, shards: int, work: Callable[[Shard], Awaitable[object]], *,
                             metadata: Mapping[str, object] | None = None, forks: bool = False,
-                            run_dir: Folder = None, stuck_after: float | None = None) -> None:
+                            run_dir: Folder = None, stuck_after: float | None = None, exit_when_stuck: bool = False,
+                            grace: float | timedelta | None = None) -> None:
     """The same with a task for each shard. Cancel it to end it: it ends each leadership, and waits for the tasks."""
     loop = asyncio.get_running_loop()
     tasks: set[asyncio.Task[None]] = set()  # The loop does not keep them alive.
 
     async def run(lead: Shard) -> None:
+        lead._start_watchdog()
         await work(lead)
 
     def create_task(lead: Shard) -> None:
@@ -81,7 +88,8 @@ async def lead_shards_async(election: str, shards: int, work: Callable[[Shard], 
     def begin(lead: Shard) -> None:
         loop.call_soon_threadsafe(create_task, lead)
 
-    candidacy = _Candidacy(election, shards, metadata, forks, run_dir, stuck_after, begin)
+    pace = pace_of(stuck_after, exit_when_stuck, grace)
+    candidacy = _Candidacy(election, shards, metadata, forks, run_dir, pace, begin)
     try:
         await _threads.aside(candidacy.run)
     finally:
@@ -92,11 +100,11 @@ class _Candidacy:
     """Opens one stream after the other."""
 
     def __init__(self, election: str, shards: int, metadata: Mapping[str, object] | None, forks: bool, run_dir: Folder,
-                 stuck_after: float | None, begin: Callable[[Shard], None]) -> None:
+                 pace: Pace, begin: Callable[[Shard], None]) -> None:
         self._election = election
-        self._request = request(election, metadata, shards=shards, forks=int(forks))
+        self._request = request(election, metadata, shards=shards, forks=int(forks), grace_ms=pace.grace_ms)
         self._run_dir = run_dir
-        self._share = Share(election, shards, forks, limit("stuck_after", stuck_after), begin)
+        self._share = Share(election, shards, forks, pace, begin)
         self._has_left = threading.Event()
 
     def run(self) -> None:

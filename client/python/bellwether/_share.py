@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 import math
 import os
 import socket
@@ -11,18 +10,17 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 from bellwether import _platform
-from bellwether._leadership import STUCK, Leadership
+from bellwether._leadership import STUCK, Leadership, log
+from bellwether._pace import Pace
 from bellwether._reports import Reports
 from bellwether._session import LONGEST_PARTING, RETRY_AFTER, Later, Session, refusal
-
-log = logging.getLogger("bellwether")
 
 
 class Shard(Leadership):
     """The leadership of one shard."""
 
-    def __init__(self, shard: int, shards: int, token: int, stuck_after: float = math.inf) -> None:
-        super().__init__(stuck_after)
+    def __init__(self, shard: int, shards: int, token: int, election: str = "", pace: Pace = Pace()) -> None:
+        super().__init__(f"{election}-{shard}", pace)
         self.shard = shard  # From 0.
         self.shards = shards
         self.token = token
@@ -33,12 +31,11 @@ class Shard(Leadership):
 class Share:
     """One thread calls serve() for one stream after the other. Any thread may call finish() and leave()."""
 
-    def __init__(self, election: str, shards: int, forks: bool, stuck_after: float,
-                 begin: Callable[[Shard], None]) -> None:
+    def __init__(self, election: str, shards: int, forks: bool, pace: Pace, begin: Callable[[Shard], None]) -> None:
         self._election = election
         self._shards = shards
         self._forks = forks
-        self._stuck_after = stuck_after
+        self._pace = pace
         self._begin = begin
         self._changed = threading.Condition()
         self._stream: tuple[Session, Reports] | None = None
@@ -72,7 +69,7 @@ class Share:
                 if lead.shard not in self._working:
                     self._give_back(lead.shard)
             for lead in self._working.values():
-                lead._end("left")
+                lead._ask_to_stop("left")
             while not self._changed.wait_for(self._is_idle, RETRY_AFTER):
                 pass
             self._changed.wait_for(lambda: not self._working or self._last_deadline() > LONGEST_PARTING,
@@ -89,6 +86,7 @@ class Share:
 
     def finish(self, lead: Shard, error: BaseException | None) -> None:
         """The function has ended. After an exception or with forks, parts of the work may go on until the deadline."""
+        lead._note_return()
         with self._changed:
             if lead.reason is None:
                 lead._outcome = {"status": int(error is not None)}
@@ -108,10 +106,9 @@ class Share:
         return all(lead._has_returned or self._is_stuck(lead) for lead in leads)
 
     def _is_stuck(self, lead: Shard) -> bool:
-        if lead._outcome is not STUCK and not lead._has_returned and _platform.now() >= lead._stuck_at():
+        if lead._outcome is not STUCK and not lead._has_returned and _platform.now() >= lead._give_up_at():
             lead._get_stuck()
-            log.warning("giving up %s-%d: may_act() was not called for %g s", self._election, lead.shard,
-                        self._stuck_after)
+            log.warning("giving up %s: may_act() was not called for %g s", lead._name, self._pace.stuck_after)
             self._changed.notify_all()
         return lead._outcome is STUCK
 
@@ -154,7 +151,7 @@ class Share:
         elif event == "revoke":
             lead = self._held.get(heard["shard"])
             if lead and lead.token == heard["token"]:
-                lead._end(heard["reason"])
+                lead._ask_to_stop(heard["reason"])
                 if lead.shard not in self._working:
                     self._give_back(lead.shard)
         elif event == "lost":
@@ -166,7 +163,7 @@ class Share:
     def _take(self, shard: int, token: int, is_nominal: bool) -> None:
         if before := self._held.get(shard):
             before._end("expired")
-        self._held[shard] = Shard(shard, self._shards, token, self._stuck_after)
+        self._held[shard] = Shard(shard, self._shards, token, self._election, self._pace)
         self._held[shard]._is_nominal = is_nominal
         if lingering := self._lingering.get(shard):
             self._give_back(shard, STUCK if self._is_stuck(lingering) else {})
@@ -180,7 +177,7 @@ class Share:
                 lead._extend(valid_until, due)
                 if shard not in self._working and lead.seconds_left():
                     lead._has_begun, lead._asked_at = True, _platform.now()
-                    self._check_at = min(self._check_at, lead._stuck_at())
+                    self._check_at = min(self._check_at, lead._give_up_at())
                     self._working[shard] = lead
                     self._begin(lead)
 
@@ -197,7 +194,7 @@ class Share:
             else:
                 self._check_at = min(self._check_at, due)
             if not is_stuck and not lead._has_returned:
-                self._check_at = min(self._check_at, lead._stuck_at())
+                self._check_at = min(self._check_at, lead._give_up_at())
 
     def _release(self, lead: Shard) -> None:
         lead._is_over = True

@@ -4,6 +4,7 @@ import os
 import threading
 import time
 import unittest
+from datetime import timedelta
 from unittest import mock
 
 import bellwether
@@ -144,6 +145,13 @@ class LeadTest(unittest.TestCase):
         for limit in ({"timeout": 0}, {"stuck_after": -1}, {"timeout": float("nan")}):
             with self.assertRaisesRegex(ValueError, "positive number of seconds"):
                 bellwether.lead("jobs", **limit)
+
+    def test_a_grace_is_seconds_or_a_timedelta(self):
+        for grace, sent in ((0.07, 70), (timedelta(minutes=1), 60000), (1e-5, 1), (0, None), (None, None)):
+            self.assertEqual(bellwether.lead("jobs", grace=grace)._request.wishes.get("grace_ms"), sent)
+        for grace in ("30s", True, float("nan"), float("inf"), timedelta(seconds=-1)):
+            with self.assertRaisesRegex((TypeError, ValueError), "grace must be .*number of seconds"):
+                bellwether.lead("jobs", grace=grace)
 
     def test_stops_at_once_when_the_session_is_lost(self):
         worker, _ = self.begin()

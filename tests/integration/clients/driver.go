@@ -18,6 +18,16 @@ import (
 
 var timeout, _ = time.ParseDuration(os.Getenv("TIMEOUT") + "s")
 var stuckAfter, _ = time.ParseDuration(os.Getenv("STUCK_AFTER") + "s")
+var grace, _ = time.ParseDuration(os.Getenv("GRACE") + "s")
+var stopsIn, _ = time.ParseDuration(os.Getenv("STOPS_IN") + "s")
+
+func paced(e bellwether.Election) bellwether.Election {
+	e.StuckAfter, e.ExitWhenStuck, e.Grace = stuckAfter, os.Getenv("EXIT_WHEN_STUCK") != "", grace
+	if name := os.Getenv("ELECTION"); name != "" {
+		e.Name = name
+	}
+	return e
+}
 
 func exists(path string) bool {
 	_, err := os.Stat(path)
@@ -43,8 +53,14 @@ func writeSteps(lead *bellwether.Leadership, path string) error {
 		return err
 	}
 	defer journal.Close()
-	for word, at := "start", bootTime(); lead.MayAct(); word, at = "work", bootTime() {
-		fmt.Fprintln(journal, word, at, lead.Token, os.Getpid(), os.Getenv("HOST"))
+	write := func(word string, at int64) { fmt.Fprintln(journal, word, at, lead.Token, os.Getpid(), os.Getenv("HOST")) }
+	word := "start"
+	for at := bootTime(); lead.MayAct(); word, at = "work", bootTime() {
+		write(word, at)
+		for exists(path + ".slow-on-" + os.Getenv("HOST")) {
+			write("work", bootTime())
+			time.Sleep(10 * time.Millisecond)
+		}
 		for exists(path + ".hangs-on-" + os.Getenv("HOST")) {
 			time.Sleep(50 * time.Millisecond)
 		}
@@ -53,18 +69,23 @@ func writeSteps(lead *bellwether.Leadership, path string) error {
 		}
 		time.Sleep(50 * time.Millisecond)
 	}
+	if stopsIn > 0 && word == "work" {
+		time.Sleep(stopsIn)
+		if at := bootTime(); lead.TimeLeft() > 0 {
+			write("stop", at)
+		}
+	}
 	return nil
 }
 
 func work(ctx context.Context, path string) error {
-	jobs := bellwether.Election{Name: "jobs", StuckAfter: stuckAfter, Metadata: map[string]any{"host": os.Getenv("HOST")}}
+	jobs := paced(bellwether.Election{Name: "jobs", Metadata: map[string]any{"host": os.Getenv("HOST")}})
 	return jobs.Lead(ctx, func(_ context.Context, lead *bellwether.Leadership) error { return writeSteps(lead, path) })
 }
 
-var orders = bellwether.Election{
-	Name: "orders", StuckAfter: stuckAfter, Forks: os.Getenv("FORKS") != "",
-	Metadata: map[string]any{"host": os.Getenv("HOST")},
-}
+var orders = paced(bellwether.Election{
+	Name: "orders", Forks: os.Getenv("FORKS") != "", Metadata: map[string]any{"host": os.Getenv("HOST")},
+})
 
 func number(text string) int {
 	value, _ := strconv.Atoi(text)
@@ -77,7 +98,7 @@ func share(ctx context.Context, folder string) error {
 		count = 6
 	}
 	return orders.LeadShards(ctx, count, func(_ context.Context, lead *bellwether.Leadership) error {
-		return writeSteps(lead, fmt.Sprintf("%s/orders-%d.journal", folder, lead.Shard))
+		return writeSteps(lead, fmt.Sprintf("%s/%s-%d.journal", folder, orders.Name, lead.Shard))
 	})
 }
 
@@ -121,13 +142,13 @@ func obey(ctx context.Context, lead *bellwether.Leadership) error {
 }
 
 func lead(ctx context.Context, name string) error {
-	election := bellwether.Election{Name: name, Priority: 7, Forks: true, Timeout: timeout, StuckAfter: stuckAfter}
+	election := paced(bellwether.Election{Name: name, Priority: 7, Forks: true, Timeout: timeout})
 	return election.Lead(ctx, obey)
 }
 
 func once(ctx context.Context, seconds string) (err error) {
 	per, _ := time.ParseDuration(seconds + "s")
-	report := bellwether.Election{Name: "report", Timeout: timeout, StuckAfter: stuckAfter}
+	report := paced(bellwether.Election{Name: "report", Timeout: timeout})
 	job := func(ctx context.Context, job *bellwether.Leadership) error {
 		fmt.Println("slot", job.Slot.Unix())
 		return obey(ctx, job)

@@ -7,11 +7,13 @@ const readline = require('node:readline');
 const { setTimeout: sleep } = require('node:timers/promises');
 const bellwether = require('bellwether-client');
 
-const { AT, EARLY, FORKS, HOST, SHARDS = 6, SLEPT_NS, STUCK_AFTER, TIMEOUT, ZONE } = process.env;
+const { AT, EARLY, ELECTION, FORKS, HOST, SHARDS = 6, SLEPT_NS, TIMEOUT, ZONE } = process.env;
+const { EXIT_WHEN_STUCK, GRACE, STOPS_IN, STUCK_AFTER } = process.env;
 const stopping = new AbortController();
 process.once('SIGTERM', () => stopping.abort());
 const options = {
   signal: stopping.signal, timeout: TIMEOUT && 1000 * TIMEOUT, stuckAfter: STUCK_AFTER && 1000 * STUCK_AFTER,
+  exitWhenStuck: Boolean(EXIT_WHEN_STUCK), grace: GRACE && 1000 * GRACE,
 };
 const orders = readline.createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 
@@ -25,24 +27,33 @@ async function obey({ token, signal, mayAct }) {
   if (order === 'fail') throw new Error('the work has failed');
 }
 
-async function writeSteps({ token, signal, mayAct }, journal) {
-  for (let word = 'start'; ; word = 'work') {
-    const at = Number(process.hrtime.bigint()) + Number(SLEPT_NS);
-    if (!mayAct()) return;
-    fs.appendFileSync(journal, `${word} ${at} ${token} ${process.pid} ${HOST}\n`);
+const now = () => Number(process.hrtime.bigint()) + Number(SLEPT_NS);
+
+async function writeSteps({ token, signal, mayAct, timeLeft }, journal) {
+  const write = (word, at) => fs.appendFileSync(journal, `${word} ${at} ${token} ${process.pid} ${HOST}\n`);
+  let word = 'start';
+  for (let at = now(); mayAct(); at = now()) {
+    write(word, at);
+    word = 'work';
+    for (; fs.existsSync(`${journal}.slow-on-${HOST}`); await sleep(10)) write(word, now());
     while (fs.existsSync(`${journal}.hangs-on-${HOST}`)) await sleep(50, null, { ref: false });
     if (fs.existsSync(`${journal}.fails`)) throw new Error('the work has failed');
-    await sleep(50, null, { signal });
+    await sleep(50, null, STOPS_IN ? {} : { signal });
+  }
+  if (STOPS_IN && word === 'work') {
+    await sleep(1000 * STOPS_IN);
+    const at = now();
+    if (timeLeft() > 0) write('stop', at);
   }
 }
 
 const published = { ...options, metadata: { host: HOST } };
 
 const modes = {
-  work: (journal) => bellwether.lead('jobs', (lead) => writeSteps(lead, journal), published),
+  work: (journal) => bellwether.lead(ELECTION || 'jobs', (lead) => writeSteps(lead, journal), published),
 
-  share: (folder) => bellwether.leadShards('orders', Number(SHARDS),
-    (lead) => writeSteps(lead, `${folder}/orders-${lead.shard}.journal`), published),
+  share: (folder) => bellwether.leadShards(ELECTION || 'orders', Number(SHARDS),
+    (lead) => writeSteps(lead, `${folder}/${ELECTION || 'orders'}-${lead.shard}.journal`), published),
 
   shards: (count) => bellwether.leadShards('orders', Number(count), async (lead) => {
     const { shard, shards, token, signal, mayAct } = lead;

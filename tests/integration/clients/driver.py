@@ -10,33 +10,49 @@ from zoneinfo import ZoneInfo
 import bellwether
 
 TIMEOUT = {"timeout": float(os.environ["TIMEOUT"])} if "TIMEOUT" in os.environ else {}
-STUCK = {"stuck_after": float(os.environ["STUCK_AFTER"])} if "STUCK_AFTER" in os.environ else {}
+PACE = {name.lower(): float(os.environ[name]) for name in ("STUCK_AFTER", "GRACE") if name in os.environ}
+PACE["exit_when_stuck"] = "EXIT_WHEN_STUCK" in os.environ
+JOBS, ORDERS = (os.environ.get("ELECTION", name) for name in ("jobs", "orders"))
+
+
+def now():
+    return time.clock_gettime_ns(time.CLOCK_BOOTTIME)
 
 
 def write_steps(lead, path):
     with open(path, "ab", buffering=0) as journal:
-        word = "start"
-        while (at := time.clock_gettime_ns(time.CLOCK_BOOTTIME)) and lead.may_act():
+        def write(word, at):
             journal.write(f"{word} {at} {lead.token} {os.getpid()} {os.environ['HOST']}\n".encode())
+
+        word = "start"
+        while (at := now()) and lead.may_act():
+            write(word, at)
             word = "work"
+            while os.path.exists(f"{path}.slow-on-{os.environ['HOST']}"):
+                write(word, now())
+                time.sleep(0.01)
             while os.path.exists(f"{path}.hangs-on-{os.environ['HOST']}"):
                 time.sleep(0.05)
             if os.path.exists(f"{path}.fails"):
                 raise RuntimeError("the work has failed")
             lead.wait(0.05)
+        if "STOPS_IN" in os.environ and word == "work":
+            time.sleep(float(os.environ["STOPS_IN"]))
+            if (at := now()) and lead.seconds_left():
+                write("stop", at)
 
 
 def work(path):
     while True:
-        with bellwether.lead("jobs", metadata={"host": os.environ["HOST"]}, **STUCK) as lead:
+        with bellwether.lead(JOBS, metadata={"host": os.environ["HOST"]}, **PACE) as lead:
             write_steps(lead, path)
 
 
 def share(folder):
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())
-    bellwether.lead_shards("orders", int(os.environ.get("SHARDS", 6)),
-                           lambda lead: write_steps(lead, f"{folder}/orders-{lead.shard}.journal"),
-                           metadata={"host": os.environ["HOST"]}, **STUCK)
+    bellwether.lead_shards(ORDERS, int(os.environ.get("SHARDS", 6)),
+                           lambda lead: write_steps(lead, f"{folder}/{ORDERS}-{lead.shard}.journal"),
+                           metadata={"host": os.environ["HOST"]}, **PACE)
 
 
 def shards(count):
@@ -50,7 +66,7 @@ def shards(count):
             input()
 
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())
-    bellwether.lead_shards("orders", int(count), by_number, forks="FORKS" in os.environ, **STUCK)
+    bellwether.lead_shards("orders", int(count), by_number, forks="FORKS" in os.environ, **PACE)
 
 
 def owner(shard):
@@ -68,7 +84,7 @@ def obey(lead):
 
 def lead(election):
     while True:
-        with bellwether.lead(election, priority=7, forks=True, **TIMEOUT, **STUCK) as leadership:
+        with bellwether.lead(election, priority=7, forks=True, **TIMEOUT, **PACE) as leadership:
             obey(leadership)
             if not leadership.reason:
                 return
@@ -82,7 +98,7 @@ def once(seconds):
         due = int(time.time() + 1.2)
         print("due", due)
         time.sleep(max(0, due - 0.2 - time.time()))
-    with bellwether.once("report", per=int(seconds), at=at, **TIMEOUT, **STUCK) as job:
+    with bellwether.once("report", per=int(seconds), at=at, **TIMEOUT, **PACE) as job:
         if job:
             print("slot", job.slot)
             obey(job)

@@ -18,7 +18,8 @@ export async function accepted(signal: AbortSignal): Promise<string | null> {
 export async function withShards(): Promise<number | undefined> {
   const node = await FakeNode.start({ patience: 100 });
   await leadShards('orders', 12, ({ shard, shards, token }) => shard + shards + token, { runDir: node.runDir });
-  await leadShards('orders', 12, () => node.wasStuck(1001), { stuckAfter: 30000 });
+  await leadShards('orders', 12, () => node.wasStuck(1001), { stuckAfter: 30000, exitWhenStuck: true });
+  await lead('jobs', () => {}, { grace: 60000 });
   await once('report', '1d', () => {}, { at: new Date(), timeZone: 'Europe/London' });
   node.announce(await owner('orders', 3, { wait: 500 }), { shard: 3 });
   return node.stopped(await node.grant({ shard: 3 }));
