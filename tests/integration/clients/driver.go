@@ -53,7 +53,9 @@ func writeSteps(lead *bellwether.Leadership, path string) error {
 		return err
 	}
 	defer journal.Close()
-	write := func(word string, at int64) { fmt.Fprintln(journal, word, at, lead.Token, os.Getpid(), os.Getenv("HOST")) }
+	write := func(word string, at int64) {
+		fmt.Fprintln(journal, word, at, lead.Token, os.Getpid(), os.Getenv("HOST"))
+	}
 	word := "start"
 	for at := bootTime(); lead.MayAct(); word, at = "work", bootTime() {
 		write(word, at)
