@@ -1,4 +1,5 @@
 // Processes of this host that lead over HTTP. Each has a connection, on which a stream tells it what the node says.
+// This class reads the requests and checks who sends them. The Seats of the stream decide what follows.
 #pragma once
 
 #include <cstdint>
@@ -11,8 +12,8 @@
 #include <string>
 #include <string_view>
 #include <utility>
-#include <vector>
 
+#include "node/http/seats.hpp"
 #include "node/http/server.hpp"
 #include "node/sessions/command_access.hpp"
 #include "node/sessions/process_status.hpp"
@@ -45,71 +46,39 @@ public:
     // Writes the extensions of shards that tell() has gathered. Call it after the messages of one turn of the loop.
     void flush();
 
-    // Writes a line to each stream that had none for a while. Call it often.
+    // Lets time pass for each stream. Call it often.
     void keep_awake(protocol::Time now);
 
 private:
-    // One session. A process that leads shards has one for each, on a single stream.
-    struct Seat {
-        enum class State : std::uint8_t {
-            stands,
-            rests,  // It has resigned, and has no session until `returns_at`.
-            hangs,  // Its earlier work still runs. It has a session that never leads, for the status.
-            left,  // For good, by a clean stop.
-        };
-
-        protocol::ElectionName election;
-        protocol::Token token{};  // Granted last.
-        bool is_revoked = false;
-        State state = State::stands;
-        protocol::Time returns_at = protocol::never;
-    };
-
     struct Lead {
+        std::uint64_t key{};  // The caller of a seat is this key, plus its place.
         std::shared_ptr<HttpStream> stream;
-        protocol::session::Campaign campaign;
         PeerProcess process;
         std::string secret;  // Only its stream tells it.
         protocol::Time connected_at{};
-        protocol::Time wrote_at{};
-        protocol::Time alive_at{};  // The node was told that the process reads its stream.
-        std::vector<Seat> seats{};
-        std::size_t joins = 0;  // Of its seats, also after a rest.
-        bool is_leaving = false;  // It keeps the shards that it has, and stands for no other.
+        Seats seats;
 
-        // The extensions of shards that are not written yet.
-        std::vector<std::uint16_t> extended{};
-        protocol::session::Extended extension{};
-
-        [[nodiscard]] bool has_shards() const { return campaign.shards != 0; }
         [[nodiscard]] bool is_of_process(std::uint32_t pid) const;
-        void write(std::string_view line);
-        void write_extensions();
     };
-
-    // The caller of a seat is the key of its lead, plus its place there.
-    using Leads = std::map<std::uint64_t, Lead>;
 
     struct Holder {
-        std::uint64_t caller;
         Lead& lead;
-        Seat& seat;
+        Seats::Place place;
+        protocol::Token token;
     };
+
+    struct Performer;  // Of the actions of one stream.
 
     // The session that was granted the token in the request.
     [[nodiscard]] std::optional<Holder> holder_of(const HttpRequest& request, const protocol::ElectionName& election);
     // The stream of this set whose secret is in the request, or null.
-    [[nodiscard]] Leads::value_type* stream_of(const HttpRequest& request, std::string_view set);
-    void join_without_leading(std::uint64_t key, const Lead& lead, std::size_t place, bool stands_back) const;
-    void withdraw(std::uint64_t key, Lead& lead, std::size_t place) const;
-    static void refuse(Lead& lead, Seat& seat, const protocol::session::Refused& refusal);
-    void campaign(std::uint64_t key, const Lead& lead, std::size_t place) const;
-    bool look_whether_it_reads(Leads::value_type& entry, protocol::Time now) const;
+    [[nodiscard]] Lead* stream_of(const HttpRequest& request, std::string_view set);
+    void perform(const Lead& lead, const Seats::Actions& actions) const;
 
     const CommandAccess access_;
     const Registry registry_;
     std::mutex mutex_;
-    Leads leads_;
+    std::map<std::uint64_t, Lead> leads_;
     std::uint64_t last_key_ = 0;
     std::set<std::uint64_t> unflushed_;
 };

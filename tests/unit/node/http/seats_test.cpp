@@ -1,0 +1,445 @@
+#include "node/http/seats.hpp"
+
+#include <chrono>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <gtest/gtest.h>
+
+namespace bellwether::node::seats_test {
+namespace {
+
+using namespace std::chrono_literals;
+using protocol::Token;
+namespace session = protocol::session;
+
+// An action in words. Those for the node begin with the place of their seat.
+struct Words {
+    std::string operator()(const Seats::Say& say) const {
+        return fmt::format("{} {}{}", say.place, std::visit(*this, say.message), say.hides_pid ? " without pid" : "");
+    }
+    std::string operator()(const Seats::Prove& prove) const {
+        return fmt::format("{} proves {}", prove.place, prove.nonce);
+    }
+    std::string operator()(const Seats::WriteMessage& line) const {
+        return "line " + std::visit(*this, line.message) + (line.shard ? fmt::format(" of {}", *line.shard) : "");
+    }
+    std::string operator()(const Seats::WriteExtension& line) const {
+        return fmt::format("line extended {} to {}", fmt::join(line.shards, " "), protocol::ns_of(line.valid_until));
+    }
+    std::string operator()(const Seats::WriteNoRoom& line) const { return "line no room: " + line.why; }
+    std::string operator()(Seats::WriteAlive) const { return "line alive"; }
+    std::string operator()(Seats::EndStream) const { return "end"; }
+
+    std::string operator()(const session::Campaign& wish) const {
+        if (wish.priority != protocol::Priority{0}) return "campaigns";
+        return wish.stands_back ? "stands back" : "joins with priority 0";
+    }
+    std::string operator()(const session::Alive&) const { return "is alive"; }
+    std::string operator()(const session::Revoked& revoked) const {
+        return fmt::format("gives up {}{}", revoked.token.value, revoked.is_unused ? " unused" : "");
+    }
+    std::string operator()(const session::Resign& resign) const {
+        return fmt::format("resigns{}{}{}", resign.exit_status ? fmt::format(" with {}", *resign.exit_status) : "",
+                           resign.failure == session::Failure::stuck ? " stuck" : "",
+                           resign.is_unused ? " unused" : "");
+    }
+
+    std::string operator()(const session::Joined&) const { return "joined"; }
+    std::string operator()(const session::Pending&) const { return "pending"; }
+    std::string operator()(const session::Granted&) const { return "granted"; }
+    std::string operator()(const session::Extended&) const { return "extended"; }
+    std::string operator()(const session::Revoke&) const { return "revoke"; }
+    std::string operator()(const session::Refused& refused) const { return "lost " + refused.reason; }
+    std::string operator()(const auto& /*other*/) const { return "?"; }
+};
+
+std::string said(const Seats::Actions& actions) {
+    std::vector<std::string> each;
+    each.reserve(actions.size());
+    for (const Seats::Action& action : actions) each.push_back(std::visit(Words{}, action));
+    return fmt::format("{}", fmt::join(each, ", "));
+}
+
+protocol::ElectionName named(std::string_view text) { return protocol::ElectionName::parse(text).value(); }
+
+// A stream for "orders" in virtual time. Each event returns its actions in words.
+struct Stream {
+    explicit Stream(std::uint16_t shards)
+        : seats{{.election = named("orders"), .shards = shards}}, opening{said(seats.open(now))} {}
+
+    std::string hear(Seats::Place place, const session::FromNode& message) {
+        return said(seats.hear(now, place, message, reads));
+    }
+    std::string grant(Seats::Place place, std::uint64_t token = 7) {
+        return hear(place, session::Granted{Token{token}});
+    }
+    std::string extend(Seats::Place place, std::uint64_t until) {
+        return hear(place, session::Extended{.valid_until = protocol::at_ns(until)});
+    }
+    std::string revoke(Seats::Place place) { return hear(place, session::Revoke{}); }
+    std::string refuse(Seats::Place place, const char* reason) { return hear(place, session::Refused{reason, "full"}); }
+    std::string stop(Seats::Place place, const Seats::Outcome& outcome = {}) {
+        return said(seats.stop(now, place, outcome));
+    }
+    std::string stand_again(Seats::Place place) { return said(seats.stand_again(now, place)); }
+    std::string leave() { return said(seats.leave()); }
+    std::string stop_all() { return said(seats.stop_all()); }
+    std::string flush() { return said(seats.flush(now, reads)); }
+    std::string after(protocol::Duration time) { return said(seats.tick(now += time, reads)); }
+
+    // Ways into a state.
+    void join_all() {
+        for (Seats::Place place = 0; place < seats.size(); ++place) hear(place, session::Joined{});
+    }
+    void rest(Seats::Place place) {
+        grant(place);
+        stop(place, {.status = 1});
+    }
+    void hang(Seats::Place place) {
+        grant(place);
+        stop(place, {.is_busy = true});
+    }
+
+    protocol::Time now{1h};
+    bool reads = false;  // The process has read all its lines.
+    Seats seats;
+    std::string opening;
+};
+
+constexpr std::uint16_t no_shards = 0;
+
+TEST(AStreamWithoutShards, CampaignsOnce) { EXPECT_EQ(Stream{no_shards}.opening, "0 campaigns"); }
+
+TEST(AStreamWithoutShards, HasASeatInItsOwnElectionOnly) {
+    const Stream stream{no_shards};
+    EXPECT_EQ(stream.seats.place_of(named("orders")), 0);
+    EXPECT_EQ(stream.seats.place_of(named("orders-0")), std::nullopt);
+}
+
+TEST(AStreamWithoutShards, PassesOnWhatTheProcessMustKnow) {
+    Stream stream{no_shards};
+    EXPECT_EQ(stream.hear(0, session::Joined{}), "line joined");
+    EXPECT_EQ(stream.hear(0, session::Pending{}), "line pending");
+    EXPECT_EQ(stream.grant(0), "line granted");
+    EXPECT_EQ(stream.revoke(0), "line revoke");
+    EXPECT_EQ(stream.hear(0, session::HeldProcess{}), "");
+}
+
+TEST(AStreamWithoutShards, SkipsExtensionsWhileTheProcessHasUnreadLines) {
+    Stream stream{no_shards};
+    stream.grant(0);
+    EXPECT_EQ(stream.extend(0, 100), "");
+    stream.reads = true;
+    EXPECT_EQ(stream.extend(0, 200), "0 is alive, line extended");
+    EXPECT_EQ(stream.extend(0, 300), "line extended");
+    EXPECT_FALSE(stream.seats.wants_flush());
+}
+
+TEST(AStreamWithoutShards, GoesOnAfterAStopThatWasAskedFor) {
+    Stream stream{no_shards};
+    stream.grant(0);
+    stream.revoke(0);
+    EXPECT_EQ(stream.stop(0, {.is_unused = true}), "0 gives up 7 unused");
+    EXPECT_EQ(stream.grant(0, 8), "line granted");
+}
+
+TEST(AStreamWithoutShards, EndsForGoodWithAStopThatWasNotAskedFor) {
+    Stream stream{no_shards};
+    stream.grant(0);
+    EXPECT_EQ(stream.stop(0, {.is_unused = true}), "0 resigns unused, end");
+    EXPECT_EQ(stream.grant(0, 8), "");
+    EXPECT_EQ(stream.after(1h), "line alive");
+}
+
+TEST(AStreamWithoutShards, EndsAlsoIfItsWorkIsBusy) {
+    Stream stream{no_shards};
+    stream.grant(0);
+    EXPECT_EQ(stream.stop(0, {.is_busy = true}), "0 resigns, end");
+}
+
+TEST(AStreamWithoutShards, EndsWithTheReasonOfTheNodeIfThereIsNoRoom) {
+    EXPECT_EQ(Stream{no_shards}.refuse(0, "limit"), "line lost limit, end");
+}
+
+TEST(AStreamOfShards, CampaignsForEachShardWithTheWishOfTheProcess) {
+    session::Campaign wish{
+        .election = named("orders"), .priority = protocol::Priority{5}, .shards = 256, .grace = 1min};
+    const Seats::Actions actions = Seats{wish}.open({});
+    ASSERT_EQ(actions.size(), 256U);
+    for (const Seats::Action& action : actions) {
+        const auto& say = std::get<Seats::Say>(action);
+        EXPECT_EQ(say.place, wish.shard);
+        EXPECT_TRUE(std::get<session::Campaign>(say.message) == wish);
+        EXPECT_FALSE(say.hides_pid);
+        ++wish.shard;
+    }
+}
+
+TEST(AStreamOfShards, HasASeatInEachOfItsShardsOnly) {
+    const Stream stream{3};
+    EXPECT_EQ(stream.seats.place_of(named("orders-2")), 2);
+    for (const char* other : {"orders", "orders-3", "orders-02", "mails-2"}) {
+        EXPECT_EQ(stream.seats.place_of(named(other)), std::nullopt) << other;
+    }
+}
+
+TEST(AStreamOfShards, SaysJoinedOnce) {
+    Stream stream{2};
+    EXPECT_EQ(stream.hear(1, session::Joined{}), "line joined of 1");
+    EXPECT_EQ(stream.hear(0, session::Joined{}), "");
+}
+
+TEST(AStreamOfShards, WritesOneLineForTheExtensionsOfOneDeadline) {
+    Stream stream{3};
+    EXPECT_EQ(stream.extend(0, 100), "");
+    EXPECT_EQ(stream.extend(2, 100), "");
+    EXPECT_TRUE(stream.seats.wants_flush());
+    EXPECT_EQ(stream.flush(), "line extended 0 2 to 100");
+    EXPECT_FALSE(stream.seats.wants_flush());
+    EXPECT_EQ(stream.flush(), "");
+}
+
+TEST(AStreamOfShards, NeverGivesAShardTheDeadlineOfAnother) {
+    Stream stream{2};
+    stream.extend(0, 100);
+    EXPECT_EQ(stream.extend(1, 200), "line extended 0 to 100");
+    EXPECT_EQ(stream.flush(), "line extended 1 to 200");
+}
+
+TEST(AStreamOfShards, WritesTheExtensionOfAnOldTokenBeforeTheGrantOfANewOne) {
+    Stream stream{1};
+    stream.grant(0, 7);
+    stream.extend(0, 100);
+    EXPECT_EQ(stream.grant(0, 8), "line extended 0 to 100, line granted of 0");
+}
+
+TEST(AStreamOfShards, IsRefusedAsAWholeIfItDoesNotFit) {
+    Stream stream{2};
+    stream.hear(0, session::Joined{});
+    EXPECT_EQ(stream.refuse(1, "limit"), "line no room: full, end");
+}
+
+TEST(AStreamOfShards, EndsWithAnyOtherRefusalOfOneShard) {
+    Stream stream{2};
+    stream.join_all();
+    EXPECT_EQ(stream.refuse(1, "silent"), "line lost silent of 1, end");
+}
+
+TEST(AStreamOfShards, ReportsACleanStopOfEachSeatWhenItsProcessEnds) {
+    Stream stream{4};
+    stream.grant(1);
+    stream.hang(2);
+    stream.rest(3);
+    EXPECT_EQ(stream.stop_all(),
+              "end, 0 resigns with 143, 1 resigns with 143, 2 resigns with 143, "
+              "3 joins with priority 0 without pid, 3 resigns with 143");
+    EXPECT_EQ(stream.seats.token_at(1), Token{});
+    EXPECT_EQ(stream.after(1h), "line alive");
+}
+
+TEST(AnyStream, GetsALineAfterASecondWithoutOne) {
+    Stream stream{1};
+    EXPECT_EQ(stream.after(999ms), "");
+    EXPECT_EQ(stream.after(1ms), "line alive");
+    EXPECT_EQ(stream.after(999ms), "");
+    stream.grant(0);
+    EXPECT_EQ(stream.after(999ms), "");
+    stream.extend(0, 100);
+    stream.flush();
+    EXPECT_EQ(stream.after(999ms), "");
+    EXPECT_EQ(stream.after(1ms), "line alive");
+}
+
+TEST(AnyStream, IsReportedAliveOnceASecondAndOnlyWhileItsProcessReads) {
+    Stream stream{1};
+    EXPECT_EQ(stream.flush(), "");
+    EXPECT_EQ(stream.after(1s), "line alive");
+    stream.reads = true;
+    EXPECT_EQ(stream.flush(), "0 is alive");
+    EXPECT_EQ(stream.after(999ms), "");
+    EXPECT_EQ(stream.after(1ms), "0 is alive, line alive");
+}
+
+TEST(ASeatThatStands, ProvesItsProcessWhenItIsChallenged) {
+    EXPECT_EQ(Stream{2}.hear(1, session::Challenge{42}), "1 proves 42");
+}
+
+TEST(ASeatThatStands, HasItsTokenFromTheGrantToTheStop) {
+    Stream stream{2};
+    EXPECT_EQ(stream.grant(1), "line granted of 1");
+    EXPECT_EQ(stream.revoke(1), "line revoke of 1");
+    EXPECT_EQ(stream.seats.token_at(0), Token{});
+    EXPECT_EQ(stream.seats.token_at(1), Token{7});
+    stream.stop(1);
+    EXPECT_EQ(stream.seats.token_at(1), Token{});
+}
+
+TEST(ASeatThatStands, StandsOnAfterAStopThatWasAskedFor) {
+    Stream stream{1};
+    stream.grant(0);
+    stream.revoke(0);
+    EXPECT_EQ(stream.stop(0), "0 gives up 7");
+    EXPECT_EQ(stream.grant(0, 8), "line granted of 0");
+}
+
+TEST(ASeatThatStands, ForgetsARevokeWhenItIsGrantedAgain) {
+    Stream stream{1};
+    stream.grant(0);
+    stream.revoke(0);
+    stream.grant(0, 8);
+    EXPECT_EQ(stream.stop(0), "0 resigns");
+}
+
+TEST(ASeatThatStands, ResignsWithTheStatusOfItsWorkAlsoAfterARevoke) {
+    Stream stream{1};
+    stream.grant(0);
+    stream.revoke(0);
+    EXPECT_EQ(stream.stop(0, {.status = 0}), "0 resigns with 0");
+}
+
+TEST(ASeatThatStands, ReportsStuckWorkAsAFailureAlsoAfterARevoke) {
+    Stream stream{2};
+    stream.grant(0);
+    stream.revoke(0);
+    EXPECT_EQ(stream.stop(0, {.is_stuck = true}), "0 resigns with 1 stuck");
+    stream.grant(1);
+    EXPECT_EQ(stream.stop(1, {.status = 9, .is_stuck = true}), "1 resigns with 9 stuck");
+}
+
+TEST(ASeatThatStands, HangsIfEarlierWorkStillRunsAlsoAfterARevoke) {
+    Stream stream{2};
+    stream.grant(1);
+    stream.revoke(1);
+    const Seats::Actions actions = stream.seats.stop(stream.now, 1, {.is_busy = true});
+    ASSERT_EQ(said(actions), "1 resigns, 1 stands back without pid");
+    EXPECT_EQ(std::get<session::Campaign>(std::get<Seats::Say>(actions[1]).message).shard, 1);
+}
+
+TEST(ASeatThatStands, RestsForTenSecondsIfTheRoomThatItsSetHadIsGone) {
+    Stream stream{2};
+    stream.join_all();
+    EXPECT_EQ(stream.refuse(1, "limit"), "");
+    EXPECT_EQ(stream.after(9999ms), "line alive");
+    EXPECT_EQ(stream.after(1ms), "1 campaigns");
+}
+
+TEST(ASeatThatStands, IgnoresThatItsProcessIsReady) {
+    Stream stream{1};
+    EXPECT_EQ(stream.stand_again(0), "");
+    EXPECT_EQ(stream.after(1h), "line alive");
+}
+
+TEST(ASeatThatRests, StandsAgainAfterASecond) {
+    Stream stream{2};
+    stream.rest(1);
+    EXPECT_EQ(stream.after(999ms), "");
+    EXPECT_EQ(stream.after(1ms), "1 campaigns, line alive");
+    EXPECT_EQ(stream.after(1ms), "");
+    EXPECT_EQ(stream.grant(1, 8), "line granted of 1");
+}
+
+TEST(ASeatThatRests, IgnoresWhatWasUnderWayToItsOldSession) {
+    Stream stream{1};
+    stream.rest(0);
+    EXPECT_EQ(stream.grant(0, 8), "");
+    EXPECT_EQ(stream.seats.token_at(0), Token{});
+    EXPECT_EQ(stream.refuse(0, "unknown"), "");
+    stream.extend(0, 100);
+    EXPECT_EQ(stream.flush(), "");
+}
+
+TEST(ASeatThatRests, HasNoSessionToKeepAlive) {
+    Stream stream{2};
+    stream.rest(0);
+    stream.reads = true;
+    EXPECT_EQ(stream.flush(), "1 is alive");
+}
+
+TEST(ASeatThatRests, ReturnsWithinASecondOfTheFirstReady) {
+    Stream stream{1};
+    stream.join_all();
+    stream.refuse(0, "limit");
+    EXPECT_EQ(stream.stand_again(0), "");
+    stream.after(500ms);
+    stream.stand_again(0);
+    EXPECT_EQ(stream.after(500ms), "0 campaigns, line alive");
+}
+
+TEST(ASeatThatHangs, KeepsItsSessionAliveAndDoesNotReturnByItself) {
+    Stream stream{1};
+    stream.hang(0);
+    stream.reads = true;
+    EXPECT_EQ(stream.after(1h), "0 is alive, line alive");
+}
+
+TEST(ASeatThatHangs, TakesNoToken) {
+    Stream stream{1};
+    stream.hang(0);
+    EXPECT_EQ(stream.grant(0, 8), "");
+    EXPECT_EQ(stream.seats.token_at(0), Token{});
+}
+
+TEST(ASeatThatHangs, RestsForASecondWhenItsProcessIsReady) {
+    Stream stream{1};
+    stream.hang(0);
+    EXPECT_EQ(stream.stand_again(0), "0 resigns");
+    EXPECT_EQ(stream.stand_again(0), "");
+    EXPECT_EQ(stream.after(999ms), "");
+    EXPECT_EQ(stream.after(1ms), "0 campaigns, line alive");
+}
+
+TEST(AStreamThatLeaves, WithdrawsEachSeatWithoutAToken) {
+    Stream stream{4};
+    stream.grant(1);
+    stream.hang(2);
+    stream.rest(3);
+    EXPECT_EQ(stream.leave(),
+              "0 resigns with 143, 2 resigns with 143, 3 joins with priority 0 without pid, 3 resigns with 143");
+}
+
+TEST(AStreamThatLeaves, KeepsAShardUntilItsWorkHasStopped) {
+    Stream stream{1};
+    stream.grant(0);
+    stream.leave();
+    stream.extend(0, 100);
+    EXPECT_EQ(stream.flush(), "line extended 0 to 100");
+    EXPECT_EQ(stream.stop(0), "0 resigns with 143");
+}
+
+TEST(AStreamThatLeaves, WithdrawsAlsoASeatThatWasRevokedOrIsBusy) {
+    Stream stream{2};
+    stream.grant(0);
+    stream.grant(1);
+    stream.revoke(0);
+    stream.leave();
+    EXPECT_EQ(stream.stop(0), "0 resigns with 143");
+    EXPECT_EQ(stream.stop(1, {.is_busy = true}), "1 resigns with 143");
+}
+
+TEST(AStreamThatLeaves, ReportsWorkThatFailsAndDoesNotStandForItAgain) {
+    Stream stream{2};
+    stream.grant(0);
+    stream.grant(1);
+    stream.leave();
+    EXPECT_EQ(stream.stop(0, {.status = 3}), "0 resigns with 3");
+    EXPECT_EQ(stream.stop(1, {.is_stuck = true}), "1 resigns with 1 stuck");
+    EXPECT_EQ(stream.after(1h), "line alive");
+}
+
+TEST(ASeatThatHasLeft, NeverSaysOrTakesAnythingAgain) {
+    Stream stream{1};
+    stream.leave();
+    stream.reads = true;
+    EXPECT_EQ(stream.grant(0), "");
+    EXPECT_EQ(stream.stand_again(0), "");
+    EXPECT_EQ(stream.after(1h), "line alive");
+    EXPECT_EQ(stream.leave(), "");
+    EXPECT_EQ(stream.stop_all(), "end");
+}
+
+}  // namespace
+}  // namespace bellwether::node::seats_test
