@@ -16,7 +16,7 @@ SCRIPTS = {
 }
 
 
-class ReplaceHosts(harness.TestCase):
+class _RollOut(harness.TestCase):
     def setUp(self):
         self.hosts = self.mesh("a b c", lease=2)
         self.home = self.hosts.folder
@@ -45,7 +45,10 @@ class ReplaceHosts(harness.TestCase):
         self.assertEqual(program.wait(), 1)
         self.assertRegex(program.output(), f"(?s)({reason}).*Not done: c")
         self.assertEqual(self.lines("ordered"), ordered)
+        self.assertEqual("c may still be drained" in program.output(), bool(ordered), program.output())
 
+
+class ReplaceHosts(_RollOut):
     def test_it_takes_the_next_host_only_when_the_last_one_votes_again(self):
         job = self.hosts.job().run_on(*self.hosts.nodes("a b"))  # So a drain leaves only one candidate.
         job.working()
@@ -63,6 +66,7 @@ class ReplaceHosts(harness.TestCase):
             if node.name in job.runs:
                 job.run_on(node)
         self.assertEqual(program.wait(), 0, program.output())
+        self.assertNotIn("{", program.output())
         self.assertTrue(all(each.status()["votes"] for each in self.hosts))
         job.working()
 
@@ -96,6 +100,53 @@ class ReplaceHosts(harness.TestCase):
         c.start(file=self.hosts.file("c") + '[election]\ncandidate = "session"\n')  # A mesh of its own, and ready.
         self.assert_stops(program, "come back with the voter_list|on c says", ["c"])
         self.hosts.leader(among="a b")
+
+
+class Waits(_RollOut):
+    def work_on_c(self, grace):
+        """After SIGTERM it works on until the test lets it finish."""
+        worker = "trap 'until test -e finish; do sleep 0.1; done; exit' TERM; touch begun; sleep 1000 & wait"
+        a, b, c = self.hosts
+        line = ("bellwether", "run", "--election", "tasks", "--restart", "--grace", grace)
+        c.spawn(*line, "--", "sh", "-c", worker)
+        until((c.home / "begun").exists, "the work has begun")
+        for node in a, b:
+            node.spawn(*line, "--priority", 1, "--", "sleep", 1000)
+
+    def test_it_waits_as_long_as_the_work_may_take_to_stop_and_says_so(self):
+        c = self.hosts["c"]
+        self.work_on_c("1h")
+        until(lambda: c.cli("forecast", status=None).status == 0, "any host may fail")
+        program = self.roll_out("exec replace_hosts.py 'sleep 7; reimage c' c", WAIT_SECONDS="6")
+        until(lambda: program.output().count("waiting for the work of tasks on c to stop") >= 2, "it has waited 11 s")
+        self.assertEqual(self.lines("ordered"), [])
+        (c.home / "finish").touch()
+        until(lambda: "waiting: c still runs its old daemon" in program.output(), "the slow command has ended")
+        c.stop()
+        c.start()
+        self.assertEqual(program.wait(), 0, program.output())
+        self.assertNotIn("killed", program.output())
+
+    def test_it_passes_on_that_work_was_killed_and_that_the_new_daemon_is_drained(self):
+        c = self.hosts["c"]
+        self.work_on_c("1s")
+        program = self.roll_out(LINE.replace("c b a", "c"))
+        until(lambda: self.lines("ordered"), "it orders c")
+        self.assertRegex(program.output(), "the work of tasks .* was killed: raise --grace")
+        c.cli("drain", "--keep")
+        c.stop()
+        c.start()
+        self.assertEqual(program.wait(), 0, program.output())
+        self.assertIn("c: votes again, but is drained until `bellwether undrain`", program.output())
+
+    def test_a_host_that_knows_no_leader_is_explained_in_a_sentence(self):
+        a, b, c = self.hosts
+        a.kill()
+        b.kill()
+        until(lambda: c.status()["linked"] == 1 and c.cli("status", status=None).status == 3, "c is alone")
+        program = self.roll_out(WAIT_SECONDS="2")
+        self.assert_stops(program, "waiting: c gets no vote from a, b\n", [])
+        self.assertNotIn("{", program.output())
 
 
 class TooFewHosts(harness.TestCase):
