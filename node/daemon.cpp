@@ -10,6 +10,7 @@
 #include <spdlog/spdlog.h>
 
 #include "build_version.hpp"
+#include "node/config/config_error.hpp"
 #include "node/config/setup.hpp"
 #include "node/history/account_file.hpp"
 #include "node/local/run_directory.hpp"
@@ -143,6 +144,7 @@ Daemon::Daemon(const Config& config, const NodeConfig& self, const Directories& 
 }
 
 std::optional<ExitStatus> Daemon::run() {
+    if (const auto warning = supervisor_.warning()) spdlog::warn("{}", printable(*warning));
     supervisor_.tell("READY=1");
     const Loop::End end = run_loop();
     if (end == Loop::End::forced) return ExitStatus::failure;

@@ -14,6 +14,7 @@ namespace bellwether::node {
 class ServiceManager {
 public:
     ServiceManager();  // Reads the environment.
+    explicit ServiceManager(std::string address);  // One that listens there, and has no watchdog.
 
     [[nodiscard]] bool listens() const { return static_cast<bool>(socket_); }
 
@@ -24,11 +25,19 @@ public:
 
     // The time without "WATCHDOG=1" after which it ends this process. Nothing if it does not expect that word.
     [[nodiscard]] std::optional<protocol::Duration> watchdog() const { return watchdog_; }
+    // A sentence for the operator if the environment speaks of a watchdog that this process cannot feed.
+    [[nodiscard]] std::optional<std::string> warning() const;
 
 private:
+    void read_watchdog();
+
     std::string address_;
     Descriptor socket_;
     std::optional<protocol::Duration> watchdog_;
+    std::string why_not_fed_;
 };
+
+// Whether a variable such as LISTEN_PID holds the pid of this process, and nothing else.
+[[nodiscard]] bool names_this_process(const char* variable);
 
 }  // namespace bellwether::node

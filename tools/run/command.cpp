@@ -18,6 +18,13 @@ namespace {
 
 constexpr Duration time_to_die = 1s;  // After SIGKILL. A longer wait is worth a message.
 
+// Libraries differ: some report only if WATCHDOG_PID is their pid, and none does if it is that of another process.
+std::string advice_on_watchdog_pid(const Program& program) {
+    const bool is_set = std::ranges::count(program.pid_variables, "WATCHDOG_PID") != 0;
+    return is_set ? "with --watchdog-pid, a program below a shell stays silent unless the shell starts it with exec"
+                  : "if its library reports only when WATCHDOG_PID is set, add --watchdog-pid";
+}
+
 }  // namespace
 
 Command::Command(Surroundings& around, const Plan& plan, const Program& program, std::unique_ptr<Guardian>& guardian)
@@ -63,7 +70,7 @@ void Command::pass_on(int signal) {
         complain_at_ = client::now() + program_.grace + time_to_die;
     }
     passed_on_.insert(signal);
-    guardian_->order(Order::Kind::pass_on, signal);
+    guardian_->order(around_.signals.asks_to_end(signal) ? Order::Kind::pass_on : Order::Kind::tell, signal);
 }
 
 Duration Command::age() const { return began_ ? client::now() - *began_ : Duration{}; }
@@ -86,8 +93,9 @@ void Command::take_reports() {
 void Command::take(const Report& report) {
     switch (report.kind) {
         case Report::Kind::ready: pid_ = static_cast<pid_t>(report.value); return;
-        case Report::Kind::stopped: return on_stopped(static_cast<int>(report.value));
+        case Report::Kind::stopped: return on_stopped(report);
         case Report::Kind::never_started:
+        case Report::Kind::never_fed:
         case Report::Kind::stuck: return on_silent(report);
         case Report::Kind::in_doubt:
             return around_.voice.say_once(
@@ -109,17 +117,22 @@ void Command::take(const Report& report) {
 
 // A command that asks at the terminal, as for a password, gets it. Otherwise this process suspends itself like any job
 // of a shell. While it is suspended the lease is not extended, so the guardian ends the command if that lasts too long.
-void Command::on_stopped(int signal) {
+void Command::on_stopped(const Report& stop) {
+    const auto signal = static_cast<int>(stop.value);
     Terminal& terminal = around_.terminal;
     const bool wants_terminal = signal == SIGTTIN || signal == SIGTTOU;
     if (!wants_terminal && signal != SIGTSTP && !terminal.is_lent()) return;
+    // Without a terminal there is no job control, and these signals stop no service of systemd either. The commands of
+    // shards stop together, and `run` only once for them all.
+    if (!around_.signals.has_terminal() || stop.time < terminal.continued_at()) {
+        return guardian_->order(Order::Kind::resume);
+    }
     const auto lend = [&] {
         if (plan_.is_alone) wants_terminal ? terminal.lend(*pid_) : terminal.offer(*pid_);
         return wants_terminal && terminal.is_lent();
     };
     if (!wants_terminal || !lend()) {
-        terminal.take_back();
-        ::kill(0, SIGTSTP);
+        terminal.suspend_job();
         // Without a shell above it this process does not stop, and the command would ask again at once.
         if (!lend() && wants_terminal) {
             resume_at_ = client::now() + 1s;
@@ -133,10 +146,11 @@ void Command::on_silent(const Report& report) {
     if (is_stopping_) return;
     is_stuck_ = true;
     const std::string span = protocol::text(Duration{report.value});
-    say(report.kind == Report::Kind::stuck
-            ? "the command is stuck: it has given no sign of life for " + span + " (--stuck-after); stopping it"
-            : "the command is stuck: it has given no first sign of life within " + span +
-                  " (--start-within); stopping it");
+    std::string text = report.kind == Report::Kind::never_started
+                           ? "no first sign of life within " + span + " (--start-within); stopping it"
+                           : "no sign of life for " + span + " (--stuck-after); stopping it";
+    if (report.kind != Report::Kind::stuck) text += ". It never sent WATCHDOG=1: " + advice_on_watchdog_pid(program_);
+    say("the command is stuck: it has given " + text);
     stop(protocol::never);
 }
 
@@ -200,7 +214,8 @@ void Command::finish(End end) {
     const bool has_died = end.kind == End::Kind::ended && WIFSIGNALED(end.wait_status);
     const int signal = has_died ? WTERMSIG(end.wait_status) : 0;
     end.was_typed = (signal == SIGINT || signal == SIGQUIT) && around_.terminal.is_lent();
-    end.was_told = end.was_typed || passed_on_.contains(signal) || std::ranges::any_of(passed_on_, is_for_all);
+    const auto explains_the_end = [&](int sent) { return sent == signal || around_.signals.asks_to_end(sent); };
+    end.was_told = end.was_typed || std::ranges::any_of(passed_on_, explains_the_end);
     around_.terminal.take_back();
     end_ = end;
 }

@@ -88,7 +88,7 @@ public:
 
 private:
     void take(const Report& report);
-    void on_stopped(int signal);
+    void on_stopped(const Report& stop);
     void on_silent(const Report& report);
     void on_ended(const Report& report);
     void abolish_guardian(End::Kind why);

@@ -31,7 +31,8 @@ struct Order {
         // Send the signal for a stop. Everything must have ended by this time, in ns, and extensions do not change it.
         stop,
         kill,  // Kill everything at once.
-        pass_on,  // `run` has received this signal.
+        pass_on,  // `run` has received this signal, which asks the command to end.
+        tell,  // Send this signal to the command alone.
         resume,  // Let a command go on that the terminal has stopped.
     };
     Kind kind{};
@@ -46,6 +47,7 @@ struct Report {
         stopped,  // The command was stopped by the signal `value`.
         never_started,  // It has given no first sign of life within `value` ns.
         stuck,  // It has given no further one for `value` ns.
+        never_fed,  // The same, and none of its signs was WATCHDOG=1.
         in_doubt,  // It may have the signal for its stop already, so that is held back.
         out_of_reach,  // Its process `value` cannot be killed, as it is another user's.
         unwired,  // The kernel cannot be made to kill all its process groups.

@@ -167,13 +167,10 @@ void GuardianProcess::obey(const Order& order) {
         case Kind::resume: ::kill(-command_->pid(), SIGCONT); break;
         case Kind::kill: end_the_command(Report::Kind::expired); break;
         case Kind::pass_on:
-            if (is_for_all(signal)) {
-                note_stop(signal);
-                life_.relay.pass_on(client::now(), signal);
-            } else {
-                ::kill(command_->pid(), signal);
-            }
+            note_stop(signal);
+            life_.relay.pass_on(client::now(), signal);
             break;
+        case Kind::tell: ::kill(command_->pid(), signal); break;
     }
 }
 
@@ -191,8 +188,7 @@ void GuardianProcess::prepare() {
 // The wire is armed before the last look at the clock. So however long this process waits for a processor, the command
 // does not act after its lease.
 void GuardianProcess::go(Start start) {
-    // What an earlier run has said does not count, and a job that cleans /tmp may have removed the file.
-    if (notify_socket_) (void)notify_socket_->open();
+    if (notify_socket_) notify_socket_->begin_anew();
     life_.has_token = true;
     life_.tripwire = Tripwire{program_.tripwire, start.token, command_->pid()};
     if (life_.tripwire.fd() >= 0) life_.group_wires = GroupWires{command_->pid(), program_.commands, client::now()};
@@ -225,9 +221,12 @@ void GuardianProcess::listen_to_the_command() {
         if (!message) break;
         life_.silence.hear(now, *message);
     }
+    if (notify_socket_->mend()) life_.silence.excuse_missed_report(now);
     if (now < life_.silence.stuck_at()) return;
     const Silence silence = std::exchange(life_.silence, {});
-    report(silence.has_started() ? Report::Kind::stuck : Report::Kind::never_started, silence.length(now).count());
+    using Kind = Report::Kind;
+    const Kind kind = silence.has_fed() ? Kind::stuck : silence.has_started() ? Kind::never_fed : Kind::never_started;
+    report(kind, silence.length(now).count());
 }
 
 void GuardianProcess::look_at_children() {

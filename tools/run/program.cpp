@@ -40,15 +40,17 @@ int status_of(const std::string& path) {
                                    int starter) {
     if (!node::die_with(parent)) ::_exit(exit_cannot_execute);
     in_child();
-    program.signals.restore();
+    program.signals.restore_but_hold_messages();  // Such as a SIGHUP to all processes of a standby.
     if (program.descriptors) ::setrlimit(RLIMIT_NOFILE, &*program.descriptors);
     Start start;
     if (::write(starter, "", 1) != 1 || ::read(starter, &start, sizeof start) != sizeof start) {
         ::_exit(exit_cannot_execute);  // The parent has ended.
     }
     for (const auto& [name, value] : program.environment) ::setenv(name.c_str(), value.c_str(), 1);
+    for (const std::string& name : program.pid_variables) ::setenv(name.c_str(), std::to_string(::getpid()).c_str(), 1);
     ::setenv("BELLWETHER_TOKEN", std::to_string(start.token).c_str(), 1);
     if (start.slot != 0) ::setenv("BELLWETHER_SLOT", std::to_string(start.slot).c_str(), 1);
+    program.signals.restore();
     execute(program);
 }
 

@@ -35,8 +35,9 @@ inline constexpr int exit_not_found = 127;
 struct Program {
     std::vector<std::string> words;  // The command and its arguments.
     std::vector<std::pair<std::string, std::string>> environment;  // Added to the environment of this process.
+    std::vector<std::string> pid_variables{};  // These are added, too, with the pid of the command.
     std::optional<rlimit> descriptors{};  // Its limit, if `run` has raised its own.
-    InheritedSignals signals{};  // The signal settings at the time when this struct is created.
+    InheritedSignals signals{};
     // How long its other processes, such as the logger of a script, may go on after the command has ended. The next
     // leader waits for them.
     protocol::Duration time_to_finish{std::chrono::seconds{1}};

@@ -39,6 +39,7 @@ void Silence::hear(Time now, std::string_view message) {
 void Silence::hear_line(Time now, std::string_view line) {
     const Duration for_a_change = std::max(limits_.start_within, limits_.stuck_after);
     if (line == "READY=1") is_changing_ = false;
+    has_fed_ |= line == "WATCHDOG=1" || line == "WATCHDOG=trigger";
     if (line == "READY=1" || line == "WATCHDOG=1") {
         has_started_ = true;
         expect_within(now, is_changing_ ? for_a_change : limits_.stuck_after);

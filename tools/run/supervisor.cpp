@@ -29,16 +29,17 @@ int weight_of(const Outcome& outcome) {
 
 }  // namespace
 
-Supervisor::Supervisor(std::vector<Work> all, std::optional<node::HealthCheck> check, Unit& unit)
-    : check_settings_{std::move(check)}, is_quiet_{all.front().plan.is_quiet}, unit_{unit} {
+Supervisor::Supervisor(std::vector<Work> all, std::optional<node::HealthCheck> check, Unit& unit,
+                       const Signals& signals)
+    : check_settings_{std::move(check)}, is_quiet_{all.front().plan.is_quiet}, unit_{unit}, around_{signals} {
     if (check_settings_) start_check();
-    std::signal(SIGPIPE, SIG_IGN);
     for (Work& work : all) runners_.emplace_back(around_, std::move(work));
 }
 
 Outcome Supervisor::run() {
     for (bool has_led = false; !is_over();) {
-        unit_.report(static_cast<std::size_t>(std::ranges::count_if(runners_, &Runner::works)));
+        const auto commands = static_cast<std::size_t>(std::ranges::count_if(runners_, &Runner::works));
+        if (const auto complaint = unit_.report(commands)) say(*complaint);
         std::vector<Runner*> due = wait();
         for (Runner* runner : due) runner->take_reports();
         around_.bundle.tend();
@@ -113,9 +114,11 @@ void Supervisor::start_one() {
 bool Supervisor::take_signals() {
     bool had_any = false;
     while (const auto signal = is_over() ? std::nullopt : around_.signals.next()) {
-        is_ending_ |= is_for_all(*signal);
+        const bool asks_to_end = around_.signals.asks_to_end(*signal);
+        is_ending_ |= asks_to_end;
         // A signal such as SIGHUP is for the commands, if there are any. The other shards keep waiting.
-        const bool is_for_commands = !is_for_all(*signal) && std::ranges::any_of(runners_, &Runner::works);
+        const bool is_for_commands = !asks_to_end && std::ranges::any_of(runners_, &Runner::works);
+        if (!is_for_commands) around_.signals.obey_job_control(*signal);
         for (Runner& runner : runners_) {
             if (!is_for_commands || runner.works()) runner.take_signal(*signal);
         }

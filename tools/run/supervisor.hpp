@@ -19,14 +19,12 @@ namespace bellwether::run {
 
 class Supervisor {
 public:
-    Supervisor(std::vector<Work> all, std::optional<node::HealthCheck> check, Unit& unit);
+    Supervisor(std::vector<Work> all, std::optional<node::HealthCheck> check, Unit& unit, const Signals& signals);
 
     void say(const std::string& text) { around_.voice.say(text); }
 
     // Returns when all runners have ended, with the outcome that says most.
     [[nodiscard]] Outcome run();
-
-    [[nodiscard]] const Signals& signals() const { return around_.signals; }
 
 private:
     [[nodiscard]] std::vector<Runner*> wait();  // Returns the runners that have something to do.

@@ -16,9 +16,11 @@
 namespace bellwether::run {
 
 struct Surroundings {
+    explicit Surroundings(const Signals& of_run) : signals{of_run} {}
+
+    const Signals& signals;
     Reaper reaper;
     std::optional<CheckProcess> check;
-    const Signals signals;
     Voice voice;
     Terminal terminal;
     MemoryKills memory_kills;

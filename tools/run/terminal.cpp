@@ -6,6 +6,9 @@
 
 #include <csignal>
 
+#include "client/clock.hpp"
+#include "tools/run/signals.hpp"
+
 namespace bellwether::run {
 
 namespace {
@@ -54,6 +57,12 @@ void Terminal::take_back() {
     ::tcsetpgrp(terminal_.get(), ::getpgrp());
     ::tcsetattr(terminal_.get(), TCSADRAIN, &settings_);
     lent_ = false;
+}
+
+void Terminal::suspend_job() {
+    take_back();
+    suspend(0, SIGTSTP);
+    continued_at_ = client::now();
 }
 
 }  // namespace bellwether::run

@@ -6,6 +6,7 @@
 #include <termios.h>
 
 #include "node/os/descriptor.hpp"
+#include "protocol/time.hpp"
 
 namespace bellwether::run {
 
@@ -24,6 +25,10 @@ public:
     void take_back();
     [[nodiscard]] bool is_lent() const { return lent_; }
 
+    // Takes the terminal back and stops this job, as Ctrl-Z does. Returns when the job continues.
+    void suspend_job();
+    [[nodiscard]] protocol::Time continued_at() const { return continued_at_; }
+
 private:
     [[nodiscard]] bool is_ours() const;
 
@@ -31,6 +36,7 @@ private:
     bool is_interactive_{};
     termios settings_{};
     bool lent_{};
+    protocol::Time continued_at_ = protocol::long_ago;
 };
 
 }  // namespace bellwether::run

@@ -1,12 +1,12 @@
 #include "tools/run/voice.hpp"
 
 #include <poll.h>
-#include <sys/time.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <csignal>
+#include <ctime>
 #include <string_view>
 #include <utility>
 
@@ -27,20 +27,25 @@ bool has_room(int wait_ms) {
 }
 
 // A command may take the room between poll() and write(). O_NONBLOCK would change stderr for the commands, too, so a
-// timer interrupts a write that blocks. Returns the number of bytes that need no other try.
+// timer interrupts a write that blocks. It sends SIGCHLD, because the other signals belong to the commands. Returns the
+// number of bytes that need no other try.
 std::size_t write_briefly(std::string_view text) {
+    sigevent event{};
+    event.sigev_notify = SIGEV_SIGNAL;
+    event.sigev_signo = SIGCHLD;
+    timer_t timer{};
+    const bool has_timer = ::timer_create(CLOCK_MONOTONIC, &event, &timer) == 0;
     struct sigaction interrupt {};
     struct sigaction before {};
     interrupt.sa_handler = [](int) {};
-    ::sigaction(SIGALRM, &interrupt, &before);
-    const timeval moment{.tv_sec = 0, .tv_usec = 2000};
-    const itimerval ticking{.it_interval = moment, .it_value = moment};
-    itimerval inherited{};
-    ::setitimer(ITIMER_REAL, &ticking, &inherited);
+    ::sigaction(SIGCHLD, &interrupt, &before);
+    const timespec moment{.tv_sec = 0, .tv_nsec = 2'000'000};
+    const itimerspec ticking{.it_interval = moment, .it_value = moment};
+    if (has_timer) ::timer_settime(timer, 0, &ticking, nullptr);
     const ssize_t written = ::write(STDERR_FILENO, text.data(), text.size());
     const bool may_succeed_later = errno == EINTR || errno == EAGAIN;
-    ::setitimer(ITIMER_REAL, &inherited, nullptr);
-    ::sigaction(SIGALRM, &before, nullptr);
+    if (has_timer) ::timer_delete(timer);
+    ::sigaction(SIGCHLD, &before, nullptr);
     if (written >= 0) return static_cast<std::size_t>(written);
     return may_succeed_later ? 0 : text.size();
 }

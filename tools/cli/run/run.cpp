@@ -89,14 +89,18 @@ std::optional<int> pause_for(protocol::Duration span, const run::Signals& signal
     for (const protocol::Time end = client::now() + span;;) {
         const auto left = std::chrono::ceil<std::chrono::milliseconds>(end - client::now()).count();
         if (left <= 0 || ::poll(&item, 1, static_cast<int>(left)) <= 0) return std::nullopt;
-        if (const auto signal = signals.next(); signal && signals.ends_a_wait(*signal)) return signal;
+        const auto signal = signals.next();
+        if (!signal) continue;
+        if (signals.ends_a_wait(*signal)) return signal;
+        signals.obey_job_control(*signal);
     }
 }
 
-// Remembers the present signal settings for the command.
-run::Program program_of(const RunOptions& options, const run::Unit& unit) {
+run::Program program_of(const RunOptions& options, const run::Unit& unit, const run::Signals& signals) {
     run::Program program{.words = options.command,
                          .environment = {},
+                         .pid_variables = unit.pid_variables(),
+                         .signals = signals.inherited(),
                          .grace = options.grace.value_or(options.usual_grace),
                          .stop_signal = options.stop_signal,
                          .reports = unit.exists(),
@@ -106,6 +110,7 @@ run::Program program_of(const RunOptions& options, const run::Unit& unit) {
     program.reports = true;
     program.silence = {stuck_after, options.start_within.value_or(std::max(stuck_after, usual_time_to_start))};
     program.environment.emplace_back("WATCHDOG_USEC", std::to_string(stuck_after / 1us));
+    if (options.watchdog_pid) program.pid_variables.emplace_back("WATCHDOG_PID");
     return program;
 }
 
@@ -132,10 +137,11 @@ std::optional<node::HealthCheck> check_of(const RunOptions& options) {
     return check;
 }
 
-Outcome lead_and_run(const RunOptions& options, const run::Plan& plan, run::Unit& unit) {
+Outcome lead_and_run(const RunOptions& options, const run::Plan& plan, run::Unit& unit, const run::Signals& signals) {
     // If SIGCHLD is ignored, as some programs leave it for their children, the end of the command would go unnoticed.
     std::signal(SIGCHLD, SIG_DFL);
-    run::Supervisor supervisor{run::lay_out({program_of(options, unit), plan}), check_of(options), unit};
+    run::Supervisor supervisor{run::lay_out({program_of(options, unit, signals), plan}), check_of(options), unit,
+                               signals};
     if (options.shards == 0) return supervisor.run();
     supervisor.say("waiting to lead a share of the " + protocol::amount(options.shards, "shard") + " of " +
                    options.election.str());
@@ -156,10 +162,9 @@ std::filesystem::path daemon_to_join(const RunOptions& options) {
 
 // Finds the daemon; with --restart or --wait, waits until it exists. Returns how the wait ended if there is none.
 std::variant<std::filesystem::path, Outcome> await_daemon(const RunOptions& options, protocol::Time lead_before,
-                                                          run::Unit& unit) {
-    const run::Signals signals;
+                                                          run::Unit& unit, const run::Signals& signals) {
     for (bool was_refused = false;;) {
-        unit.report(0);
+        if (const auto complaint = unit.report(0)) run::say(*complaint);
         const bool is_late = client::now() >= lead_before;
         const bool may_wait = options.restart || (options.wait && !is_late);
         try {
@@ -245,8 +250,9 @@ std::optional<Outcome> yield_to_leader(const RunOptions& options, const protocol
 }
 
 Outcome run_when_there_is_a_daemon(RunOptions options, run::Unit& unit) {
+    const run::Signals signals;
     const protocol::Time lead_before = options.wait ? client::now() + *options.wait : protocol::never;
-    const auto found = await_daemon(options, lead_before, unit);
+    const auto found = await_daemon(options, lead_before, unit, signals);
     if (const auto* outcome = std::get_if<Outcome>(&found)) return *outcome;
     const auto& run_dir = std::get<std::filesystem::path>(found);
     const auto answer = read_status(run_dir, 1s);
@@ -259,7 +265,7 @@ Outcome run_when_there_is_a_daemon(RunOptions options, run::Unit& unit) {
         }
         if (const auto outcome = yield_to_leader(options, reply->status)) return *outcome;
     }
-    return lead_and_run(options, plan_of(options, run_dir, lead_before), unit);
+    return lead_and_run(options, plan_of(options, run_dir, lead_before), unit, signals);
 }
 
 // What keeps the command from running on this host, and the exit status for that.
@@ -290,6 +296,7 @@ int run_run(RunOptions options) {
     try {
         require_descriptors();
         run::Unit unit;
+        for (const std::string& warning : unit.warnings()) run::say("warning: " + warning);
         if (!options.stuck_after) options.stuck_after = unit.watchdog();
         require_consistent(options);
         if (const auto obstacle = obstacle_of(options)) {

@@ -28,9 +28,12 @@ void add_stop_options(CLI::App& run, RunOptions& options) {
         ->type_name("SIG");
     add_duration(run, "--stuck-after", options.stuck_after,
                  "Stop the command as failed if it gives no sign of life for this long: WATCHDOG=1 as for systemd, or "
-                 "`bellwether alive` (default: WatchdogSec= of the unit; 0s: never)");
+                 "`bellwether alive` (default: WatchdogSec= of the unit; 0: never)");
     add_duration(run, "--start-within", options.start_within,
                  "With --stuck-after: the time until the first sign of life (default 90s, or a longer --stuck-after)");
+    run.add_flag("--watchdog-pid", options.watchdog_pid,
+                 "With --stuck-after: set WATCHDOG_PID to the pid of the command, for a library that reports only "
+                 "then. A program below a shell then reports only if the shell starts it with exec");
 }
 
 void require_fit_for_shards(const RunOptions& options) {
@@ -80,7 +83,7 @@ void add_run_options(CLI::App& run, RunOptions& options) {
     run.footer(
         "The command finds BELLWETHER_TOKEN, BELLWETHER_ELECTION, BELLWETHER_NODE and BELLWETHER_RUN_DIR in its "
         "environment. If leadership cannot be extended, the command and everything that it started are killed before "
-        "the lease expires.\n"
+        "the lease expires. Signals to run, and the sockets of a systemd unit, are passed on to the command.\n"
         "Exit status: that of the command, or 128+n if signal n ended it; 121 the command was stuck, 122 no daemon, "
         "123 leadership lost, 124 "
         "this host did not lead within --wait, 125 wrong arguments or a failure of run itself, 126 the command cannot "
@@ -116,6 +119,9 @@ void require_consistent(const RunOptions& options) {
     }
     if (options.start_within && (*options.start_within == 0s || options.stuck_after.value_or(0s) == 0s)) {
         throw Failure{exit_bad_call, "--start-within needs a time above 0s, and --stuck-after"};
+    }
+    if (options.watchdog_pid && options.stuck_after.value_or(0s) == 0s) {
+        throw Failure{exit_bad_call, "--watchdog-pid needs --stuck-after, or WatchdogSec= in the unit"};
     }
 }
 

@@ -23,6 +23,7 @@ struct RunOptions : ElectionOptions {
     std::optional<int> stop_signal;
     std::optional<protocol::Duration> stuck_after;
     std::optional<protocol::Duration> start_within;
+    bool watchdog_pid{};
     std::optional<protocol::Duration> wait;
     bool restart{};
     bool again{};

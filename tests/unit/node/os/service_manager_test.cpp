@@ -53,6 +53,29 @@ TEST_F(AServiceManager, ExpectsSignsOfLifeOnlyFromTheProcessThatItNames) {
     EXPECT_FALSE(ServiceManager{}.watchdog().has_value());
 }
 
+TEST_F(AServiceManager, IsNotMisreadAndSaysWhyItsWatchdogIsNotFed) {
+    const auto names = [](const char* word) {
+        return ServiceManager{}.warning().value_or("").find(word) != std::string::npos;
+    };
+    for (const char* interval : {"10s", "10", "1e7", "-1", " 3000000", "infinity", "18446744073709551615"}) {
+        ::setenv("WATCHDOG_USEC", interval, 1);
+        EXPECT_FALSE(ServiceManager{}.watchdog()) << interval;
+        EXPECT_TRUE(names("WATCHDOG_USEC is")) << interval;
+    }
+    ::setenv("WATCHDOG_USEC", "3000000", 1);
+    for (const std::string& pid : {std::to_string(::getpid()) + 'x', std::to_string(::getppid()), std::string{"$$"}}) {
+        ::setenv("WATCHDOG_PID", pid.c_str(), 1);
+        EXPECT_FALSE(ServiceManager{}.watchdog()) << pid;
+        EXPECT_TRUE(names("WATCHDOG_PID")) << pid;
+    }
+    ::setenv("WATCHDOG_PID", std::to_string(::getpid()).c_str(), 1);
+    EXPECT_FALSE(ServiceManager{}.warning());
+    ::unsetenv("NOTIFY_SOCKET");
+    EXPECT_TRUE(names("NOTIFY_SOCKET"));
+    ::setenv("WATCHDOG_USEC", "0", 1);
+    EXPECT_FALSE(ServiceManager{}.warning());
+}
+
 TEST_F(AServiceManager, IsToldNothingUnlessItNamesItsSocket) {
     ::unsetenv("NOTIFY_SOCKET");
     ServiceManager{}.tell("READY=1");

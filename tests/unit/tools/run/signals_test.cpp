@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <array>
 #include <csignal>
 #include <set>
 
@@ -34,7 +35,8 @@ TEST(SignalsForTheCommand, WaitToBeTakenInsteadOfEndingTheProcess) {
     const Signals signals;
     EXPECT_FALSE(is_readable(signals.fd()));
     EXPECT_FALSE(signals.next());
-    const std::set<int> sent{SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGUSR1, SIGUSR2};
+    const std::set<int> sent{SIGTERM, SIGINT,  SIGQUIT,  SIGHUP,  SIGUSR1,  SIGUSR2, SIGTSTP,
+                             SIGTTIN, SIGTTOU, SIGWINCH, SIGALRM, SIGRTMIN, SIGRTMAX};
     for (const int signal : sent) ::kill(::getpid(), signal);
     EXPECT_TRUE(is_readable(signals.fd()));
     std::set<int> taken;
@@ -43,12 +45,23 @@ TEST(SignalsForTheCommand, WaitToBeTakenInsteadOfEndingTheProcess) {
     EXPECT_FALSE(is_readable(signals.fd()));
 }
 
-TEST(SignalsForTheCommand, ThoseThatWereIgnoredBeforeStayIgnored) {
-    const Disposition ignored{SIGHUP, SIG_IGN};  // As nohup does.
+// The command may have set a handler.
+TEST(SignalsForTheCommand, ThoseThatWereIgnoredBeforeAreTakenButEndNothing) {
+    for (const int signal : {SIGHUP, SIGINT, SIGQUIT}) {
+        const Disposition ignored{signal, SIG_IGN};
+        const Signals signals;
+        ::kill(::getpid(), signal);
+        EXPECT_EQ(signals.next(), signal);
+        EXPECT_FALSE(signals.asks_to_end(signal) || signals.ends_a_wait(signal)) << signal;
+    }
+}
+
+TEST(SignalsForTheCommand, AFailedWriteOfRunIsNoneOfThem) {
     const Signals signals;
-    ::kill(::getpid(), SIGHUP);
-    ::kill(::getpid(), SIGUSR1);
-    EXPECT_EQ(signals.next(), SIGUSR1);
+    std::array<int, 2> ends{};
+    ASSERT_EQ(::pipe(ends.data()), 0);
+    ::close(ends[0]);
+    EXPECT_EQ(::write(node::Descriptor{ends[1]}.get(), "x", 1), -1);
     EXPECT_FALSE(signals.next());
 }
 
@@ -56,7 +69,10 @@ TEST(SignalsForTheCommand, AfterwardsTheyDoWhatTheyDidBefore) {
     sigset_t before;
     sigset_t after;
     ::sigprocmask(SIG_BLOCK, nullptr, &before);
-    { const Signals signals; }
+    {
+        const Signals signals;
+        ::kill(::getpid(), SIGUSR1);  // It has found no command, and must not end this process later.
+    }
     ::sigprocmask(SIG_BLOCK, nullptr, &after);
     for (int signal = 1; signal < SIGRTMIN; ++signal) {
         EXPECT_EQ(::sigismember(&before, signal), ::sigismember(&after, signal)) << signal;
@@ -64,6 +80,8 @@ TEST(SignalsForTheCommand, AfterwardsTheyDoWhatTheyDidBefore) {
 }
 
 TEST(SignalsForTheCommand, ThoseThatEndAProcessEndAWaitToo) {
+    const Disposition interrupt{SIGINT, SIG_DFL};
+    const Disposition quit{SIGQUIT, SIG_DFL};
     const Signals signals;
     for (const int signal : {SIGTERM, SIGINT, SIGQUIT}) EXPECT_TRUE(signals.ends_a_wait(signal)) << signal;
     for (const int signal : {SIGUSR1, SIGUSR2}) EXPECT_FALSE(signals.ends_a_wait(signal)) << signal;
@@ -81,8 +99,11 @@ TEST(SignalsForTheCommand, AHangupEndsAWaitWhereThereIsATerminal) {
 }
 
 TEST(SignalsForTheCommand, ThoseThatEndAProcessAreForAllOfIt) {
-    for (const int signal : {SIGTERM, SIGINT, SIGQUIT}) EXPECT_TRUE(is_for_all(signal)) << signal;
-    for (const int signal : {SIGHUP, SIGUSR1, SIGUSR2}) EXPECT_FALSE(is_for_all(signal)) << signal;
+    const Disposition interrupt{SIGINT, SIG_DFL};
+    const Disposition quit{SIGQUIT, SIG_DFL};
+    const Signals signals;
+    for (const int signal : {SIGTERM, SIGINT, SIGQUIT}) EXPECT_TRUE(signals.asks_to_end(signal)) << signal;
+    for (const int signal : {SIGHUP, SIGUSR1, SIGUSR2}) EXPECT_FALSE(signals.asks_to_end(signal)) << signal;
 }
 
 }  // namespace

@@ -24,8 +24,16 @@ TEST_F(TheSilenceOfACommand, MayBeLongerUntilItsFirstSignOfLife) {
     EXPECT_FALSE(silence.has_started());
     EXPECT_EQ(after("STATUS=up\nREADY=1\n"), 10s);
     EXPECT_EQ(after(""), 9s);
+    EXPECT_FALSE(silence.has_fed());
     EXPECT_EQ(after("WATCHDOG=1"), 10s);
     EXPECT_TRUE(silence.has_started());
+    EXPECT_TRUE(silence.has_fed());
+}
+
+TEST_F(TheSilenceOfACommand, DoesNotCountWhileItsReportsCouldNotArrive) {
+    EXPECT_EQ(after("WATCHDOG=1"), 10s);
+    silence.excuse_missed_report(now + 9s);
+    EXPECT_EQ(silence.stuck_at(), now + 19s);
 }
 
 TEST_F(TheSilenceOfACommand, MayBeAsLongWhileItReloadsOrStops) {

@@ -30,13 +30,14 @@ bool holds_of_attempt(const std::string& script, const std::function<void(client
     const pid_t child = ::fork();
     if (child == 0) {
         const Program program{.words = {"/bin/sh", "-c", script}, .environment = {{"RUN", std::to_string(::getpid())}}};
+        const Signals signals;
         Unit unit;
-        Supervisor supervisor{{{program, {.run_dir = directory.path(), .name = {}}}}, std::nullopt, unit};
+        Supervisor supervisor{{{program, {.run_dir = directory.path(), .name = {}}}}, std::nullopt, unit, signals};
         client::FakeNode node{directory.path()};
         std::thread life{[&] { node_life(node); }};
         const Outcome outcome = supervisor.run();
         life.join();
-        ::_exit(holds(outcome, supervisor.signals()) ? 0 : 1);
+        ::_exit(holds(outcome, signals) ? 0 : 1);
     }
     int status = 0;
     while (::waitpid(child, &status, WUNTRACED) == child && WIFSTOPPED(status)) {
