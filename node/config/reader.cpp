@@ -156,11 +156,14 @@ std::optional<Place> TableReader::duration(std::string_view key, protocol::Durat
     if (value == nullptr) {
         return std::nullopt;
     }
-    if (const auto* number = std::get_if<std::int64_t>(&value->data)) {
+    const auto* number = std::get_if<std::int64_t>(&value->data);
+    if (number != nullptr && *number != 0) {
         report_at(value->place, key, "a bare number has no unit: write " + with_unit(*number, into, least, most));
         return std::nullopt;
     }
-    const auto* text = typed<std::string>(*value, key, "a string such as " + quote(to_text(into)));
+    const std::string zero = "0";
+    const auto* text =
+        number != nullptr ? &zero : typed<std::string>(*value, key, "a string such as " + quote(to_text(into)));
     if (text == nullptr) {
         return std::nullopt;
     }

@@ -5,9 +5,12 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <chrono>
 #include <cstdint>
 #include <limits>
 #include <optional>
+#include <utility>
+#include <vector>
 
 namespace bellwether::node {
 
@@ -17,6 +20,7 @@ struct Unit {
     std::string_view name;
     std::int64_t ns;
 };
+// Those that are written. Days are not, because nodes compare texts such as "24h".
 constexpr std::array<Unit, 6> units{{{"h", 3'600'000'000'000},
                                      {"m", 60'000'000'000},
                                      {"s", 1'000'000'000},
@@ -30,31 +34,90 @@ const Unit& largest_whole(protocol::Duration duration) {
     return *std::find_if(units.begin(), units.end(), [&](const Unit& unit) { return ns % unit.ns == 0; });
 }
 
+// The names of Go and of systemd, and their plurals. Months and years have no fixed length.
+std::optional<std::int64_t> ns_of_unit(std::string_view name) {
+    using namespace std::chrono;
+    static const std::array<std::pair<nanoseconds, std::vector<std::string_view>>, 8> spellings{{
+        {weeks{1}, {"w", "week", "weeks"}},
+        {days{1}, {"d", "day", "days"}},
+        {1h, {"h", "hr", "hrs", "hour", "hours"}},
+        {1min, {"m", "min", "mins", "minute", "minutes"}},
+        {1s, {"s", "sec", "secs", "second", "seconds"}},
+        {1ms, {"ms", "msec"}},
+        {1us, {"us", "usec", "\u00b5s", "\u03bcs"}},
+        {1ns, {"ns", "nsec"}},
+    }};
+    for (const auto& [length, names] : spellings) {
+        if (std::ranges::find(names, name) != names.end()) return length.count();
+    }
+    return std::nullopt;
+}
+
+constexpr std::string_view decimal_digits = "0123456789";
+
+// Removes the text before `end`, which may be npos, and returns it.
+std::string_view take_until(std::string_view& text, std::size_t end) {
+    const std::string_view taken = text.substr(0, end);
+    text.remove_prefix(taken.size());
+    return taken;
+}
+
+// One part of a duration, such as "1.5s" or "30 min".
+struct DurationPart {
+    std::string_view whole;
+    std::string_view fraction;
+    std::string_view unit;
+
+    // Removes it from the text, with the blanks before the next one.
+    static DurationPart take_from(std::string_view& text) {
+        DurationPart part;
+        part.whole = take_until(text, text.find_first_not_of(decimal_digits));
+        if (text.starts_with('.')) {
+            part.fraction = take_until(text, text.find_first_not_of(decimal_digits, 1)).substr(1);
+        }
+        take_until(text, text.find_first_not_of(' '));
+        part.unit = take_until(text, text.find_first_of(" .0123456789"));
+        take_until(text, text.find_first_not_of(' '));
+        return part;
+    }
+
+    [[nodiscard]] bool has_number() const { return !whole.empty() || !fraction.empty(); }
+
+    // Rounds down. Nothing if it is above `most`.
+    [[nodiscard]] std::optional<std::int64_t> ns(std::int64_t of_unit, std::int64_t most) const {
+        std::int64_t count = 0;
+        const auto error = std::from_chars(whole.data(), whole.data() + whole.size(), count).ec;
+        std::int64_t rest = 0;
+        for (std::size_t place = fraction.size(); place-- > 0;) rest = (rest + (fraction[place] - '0') * of_unit) / 10;
+        if (error == std::errc::result_out_of_range || rest > most || count > (most - rest) / of_unit) return {};
+        return count * of_unit + rest;
+    }
+};
+
 }  // namespace
 
 std::variant<protocol::Duration, Refusal> parse_duration(std::string_view text) {
-    std::int64_t number{};
-    const auto [rest, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    if (error == std::errc::result_out_of_range) {
-        return Refusal{"is too long"};
-    }
-    if (error != std::errc{} || number < 0) {
-        return Refusal{"is not a whole number and a unit, as in \"50ms\" (ns, us, ms, s, m, h, d)"};
-    }
-    const std::string_view name = text.substr(static_cast<std::size_t>(rest - text.data()));
-    if (name.empty()) {
-        return Refusal{"has no unit: write \"" + std::string{text} + "ms\" or \"" + std::string{text} + "s\""};
-    }
-    constexpr Unit day{"d", 24 * units.front().ns};  // Never written, because nodes compare texts such as "24h".
-    const auto* unit = std::find_if(units.begin(), units.end(), [&](const Unit& u) { return u.name == name; });
-    if (name == day.name) unit = &day;
-    if (unit == units.end()) {
-        return Refusal{"is not a whole number and one unit of ns, us, ms, s, m, h, d, as in \"50ms\""};
-    }
-    if (number > std::numeric_limits<std::int64_t>::max() / unit->ns) {
-        return Refusal{"is too long"};
-    }
-    return protocol::Duration{number * unit->ns};
+    constexpr std::int64_t most = std::numeric_limits<std::int64_t>::max();
+    if (text == "0") return protocol::Duration{};
+    std::int64_t sum = 0;
+    std::int64_t unit_before = most;
+    std::string_view rest = text;
+    do {
+        const DurationPart part = DurationPart::take_from(rest);
+        if (part.has_number() && part.unit.empty() && rest.empty()) {
+            if (unit_before != most) return Refusal{"has no unit after its last number, as in \"1m30s\""};
+            return Refusal{"has no unit: write \"" + std::string{text} + "ms\" or \"" + std::string{text} + "s\""};
+        }
+        const auto unit = ns_of_unit(part.unit);
+        if (!part.has_number() || !unit || *unit >= unit_before) {
+            return Refusal{R"(is not a duration such as "50ms", "1.5s" or "1m30s" (ns, us, ms, s, m, h, d, w))"};
+        }
+        const auto ns = part.ns(*unit, most - sum);
+        if (!ns) return Refusal{std::string{too_long_a_duration}};
+        sum += *ns;
+        unit_before = *unit;
+    } while (!rest.empty());
+    return protocol::Duration{sum};
 }
 
 std::string to_text(protocol::Duration duration) {

@@ -14,7 +14,9 @@ namespace bellwether::node {
 
 inline constexpr std::uint32_t max_group_id = 0xFFFF'FFFE;  // For chown(), the next one means no group.
 
-// Accepts a whole number and one of the units ns, us, ms, s, m, h, as in "50ms".
+inline constexpr std::string_view too_long_a_duration = "is too long";  // The refusal of more than 292 years.
+
+// Accepts "0", and numbers with units, the largest unit first: "50ms", "1.5s", "1m30s", "5min", "1h 30min".
 [[nodiscard]] std::variant<protocol::Duration, Refusal> parse_duration(std::string_view text);
 
 // Uses the largest unit that gives a whole number. parse_duration() accepts the result.

@@ -229,5 +229,19 @@ class Watchdog(harness.TestCase):
             self.assertIn("cannot write to NOTIFY_SOCKET", result.err)
 
 
+class Durations(harness.TestCase):
+    def test_flags_and_the_file_take_the_usual_ones(self):
+        a, = self.mesh("a")
+        for number, text in enumerate(("0", "1m30s", "5min")):
+            a.cli("run", "--election", f"lock{number}", "--wait", text, "--", "true")
+            a.cli("history", "--since", text)
+        a.cli("history", "--since", "999999d")
+        a.cli("run", "--election", "cron", "--once-per", "1h30min", "--", "true")
+        self.assertIn("must divide", a.run(*RUN, "--once-per", "1.5s", "--", "true", status=125).err)
+        for value in ("0", '"0"', '"1m30s"', '"5min"'):
+            (a.home / "try.toml").write_text(f"{a.file.read_text()}\n[elections.other]\npreempt_delay = {value}\n")
+            a.cli("check", "try.toml")
+
+
 if __name__ == "__main__":
     harness.main()

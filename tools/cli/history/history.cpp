@@ -33,17 +33,12 @@ struct HistoryOptions : ElectionOptions {
     bool json{};
 };
 
-// As all durations, and days: "1d".
 protocol::Duration parse_since(const std::string& text) {
-    const bool is_in_days = text.ends_with('d');
-    auto parsed = node::parse_duration(is_in_days ? text.substr(0, text.size() - 1) + "h" : text);
-    const auto* duration = std::get_if<protocol::Duration>(&parsed);
-    if (duration == nullptr) {
-        throw CLI::ValidationError{"--since", "\"" + text +
-                                                  "\" is no time span: write a whole number and a unit, as in "
-                                                  "\"12h\" or \"7d\" (ms, s, m, h, d)"};
-    }
-    return std::min(*duration, is_in_days ? longest / 24 : longest) * (is_in_days ? 24 : 1);
+    const auto parsed = node::parse_duration(text);
+    const auto* refusal = std::get_if<node::Refusal>(&parsed);
+    if (refusal == nullptr) return std::min(std::get<protocol::Duration>(parsed), longest);
+    if (refusal->why == node::too_long_a_duration) return longest;
+    throw CLI::ValidationError{"--since", '"' + text + R"(" is no time span: write one like "90m", "12h" or "7d")"};
 }
 
 void drop_older_than(protocol::Duration since, std::vector<Json>& changes) {

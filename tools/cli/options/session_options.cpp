@@ -1,12 +1,16 @@
 #include "tools/cli/options/session_options.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <span>
 #include <string>
+#include <string_view>
+#include <variant>
 
 #include <nlohmann/json.hpp>
 
 #include "client/session.hpp"
+#include "node/config/values.hpp"
 #include "protocol/jobs/slot.hpp"
 #include "protocol/metadata.hpp"
 #include "protocol/params.hpp"
@@ -39,18 +43,23 @@ std::vector<std::uint8_t> encoded_metadata(const std::vector<std::string>& texts
     return bytes;
 }
 
+std::chrono::seconds period_in(const std::string& text) {
+    const auto refuse = [&](std::string_view why) {
+        return CLI::ValidationError{"--once-per", '"' + text + "\" " + std::string{why}};
+    };
+    if (text.find_first_not_of("0123456789") == std::string::npos) throw refuse("has no unit: add s, m, h or d");
+    const auto parsed = node::parse_duration(text);
+    if (const auto* duration = std::get_if<protocol::Duration>(&parsed)) {
+        const auto period = std::chrono::floor<std::chrono::seconds>(*duration);
+        if (period == *duration && protocol::jobs::is_period(period)) return period;
+    }
+    throw refuse(protocol::jobs::period_rule);
+}
+
 }  // namespace
 
 void add_session_options(CLI::App& app, SessionOptions& options) {
-    const auto take_period = [&options](const std::string& text) {
-        const auto period = protocol::jobs::parse_period(text);
-        if (!period)
-            throw CLI::ValidationError{"--once-per", '"' + text + "\" " + std::string{protocol::jobs::period_rule}};
-        if (text.find_first_not_of("0123456789") == std::string::npos) {
-            throw CLI::ValidationError{"--once-per", '"' + text + "\" has no unit: add s, m, h or d"};
-        }
-        options.once = client::once_per(*period);
-    };
+    const auto take_period = [&options](const std::string& text) { options.once = client::once_per(period_in(text)); };
     app.add_option_function<std::string>("--once-per", take_period,
                                          "For cron on several hosts: start the command at most once in each slot of "
                                          "this length in the whole mesh, such as 5m, 1h or 1d; sets --wait to 1m")

@@ -43,7 +43,7 @@ TEST(ConfigErrors, OfOneSettingHideNoneOfThoseThatDoNotDependOnIt) {
                              "campaign_timeout = \"soon\"\n")),
               R"(mesh.toml:20:9: timing.lease: 200ms is less than 4 heartbeats of 100ms: at least 400ms
 mesh.toml:21:19: timing.clock_drift_ppm: must be from 0 to 100000, not 200000
-mesh.toml:22:20: timing.campaign_timeout: "soon" is not a whole number and a unit, as in "50ms" (ns, us, ms, s, m, h, d)
+mesh.toml:22:20: timing.campaign_timeout: "soon" is not a duration such as "50ms", "1.5s" or "1m30s" (ns, us, ms, s, m, h, d, w)
 )");
 }
 

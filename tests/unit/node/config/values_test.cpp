@@ -4,7 +4,9 @@
 
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <variant>
+#include <vector>
 
 namespace bellwether::node {
 namespace {
@@ -27,12 +29,24 @@ TEST(Durations, AreAWholeNumberAndAUnit) {
     EXPECT_EQ(std::get<0>(parse_duration("24h")), 24h);
 }
 
+TEST(Durations, MayBeWrittenAsForGoAndSystemd) {
+    const std::vector<std::pair<const char*, protocol::Duration>> cases{
+        {"0", 0s},           {"1m30s", 90s},           {"5min", 5min},
+        {"1h 30min", 90min}, {"2 hours", 2h},          {"1.5s", 1500ms},
+        {".25d", 6h},        {"1w1d", 192h},           {"10sec", 10s},
+        {"3\u00b5s", 3us},   {"1h0m0.001s", 1h + 1ms}, {"0.1234567899s", 123'456'789ns}};
+    for (const auto& [text, duration] : cases) EXPECT_EQ(std::get<0>(parse_duration(text)), duration) << text;
+}
+
 TEST(Durations, WithoutAUnitAreRefusedWithTheStringsThatWouldBeRight) {
     EXPECT_EQ(refusal("50"), R"(has no unit: write "50ms" or "50s")");
+    EXPECT_EQ(refusal("0.5"), R"(has no unit: write "0.5ms" or "0.5s")");
+    EXPECT_EQ(refusal("1h30"), R"(has no unit after its last number, as in "1m30s")");
 }
 
 TEST(Durations, OfAnyOtherFormAreRefused) {
-    for (const char* text : {"", "ms", "1.5s", "1h30m", "-5ms", "+5ms", " 5ms", "5 ms", "5MS", "5w", "0x5s"}) {
+    for (const char* text : {"", "ms", ".s", "1,5s", "1.2.3s", "1 2s", "30s1m", "1m1m", "1m-5s", "-5ms", "+5ms", " 5ms",
+                             "5MS", "5M", "1y", "0x5s", "1e3s"}) {
         EXPECT_NE(refusal(text), "") << text;
     }
 }
@@ -41,6 +55,8 @@ TEST(Durations, ThatNoClockCanHoldAreRefused) {
     EXPECT_EQ(refusal("99999999999999999999ns"), "is too long");
     EXPECT_EQ(refusal("2562048h"), "is too long");
     EXPECT_EQ(refusal("9223372036854775807s"), "is too long");
+    EXPECT_EQ(refusal("2562047h48m"), "is too long");
+    EXPECT_EQ(refusal("2562047.9h"), "is too long");
     EXPECT_EQ(refusal("9223372036854775807ns"), "");
 }
 
