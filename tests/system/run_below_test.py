@@ -127,6 +127,33 @@ class Signals(harness.TestCase):
             until(lambda: len(shell.session()) == 1, "Ctrl-C ends it")
 
 
+class FurtherGroups(harness.TestCase):
+    WORKER = """sh -c 'trap "echo FINISHED; exit" TERM; echo STARTED; sleep 1000 & wait'"""
+
+    def start(self, script, workers):
+        self.a, = self.mesh("a")
+        run = self.a.spawn(*RUN, "--grace", "1h", "--", "sh", "-c", script)
+        until(lambda: run.output().count("STARTED") == workers, "all workers run")
+        return run
+
+    def test_they_get_the_stop_signal_when_the_shell_above_them_has_died(self):
+        worker = self.WORKER
+        run = self.start(f"setsid {worker} & (setsid {worker} &); (timeout 1h {worker}; :); :", 3)
+        self.a.stop()
+        self.assertEqual(run.wait(), 123)
+        self.assertEqual(run.output().count("FINISHED"), 3)
+
+    def test_they_are_left_to_a_parent_that_lives(self):
+        parent = f"trap 'echo DRAINING' TERM; setsid {self.WORKER} & until [ -e drained ]; do sleep 0.1; done"
+        run = self.start(f"({parent}); :", 1)
+        run.terminate()
+        run.until_says("DRAINING")
+        harness.holds(lambda: "FINISHED" not in run.output(), "the worker goes on", 1)
+        (self.a.home / "drained").touch()
+        run.wait()
+        self.assertIn("FINISHED", run.output())
+
+
 class Sockets(harness.TestCase):
     def ask(self, path):
         with socket.socket(socket.AF_UNIX) as connection:

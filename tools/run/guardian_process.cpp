@@ -22,6 +22,7 @@
 
 #include "client/clock.hpp"
 #include "tools/run/children.hpp"
+#include "tools/run/process_groups.hpp"
 
 namespace bellwether::run {
 
@@ -208,7 +209,9 @@ void GuardianProcess::send_due_signals() {
     const bool was_in_doubt = life_.relay.is_in_doubt();
     for (const auto [signal, is_for_group] : life_.relay.take_due(client::now())) {
         life_.grace_until = client::now() + program_.grace;
-        if (command_) ::kill(is_for_group ? -command_->pid() : command_->pid(), signal);
+        if (!command_) continue;
+        ::kill(is_for_group ? -command_->pid() : command_->pid(), signal);
+        if (is_for_group && signal == SIGTERM) life_.terminated_groups.insert(command_->pid());
     }
     if (!was_in_doubt && life_.relay.is_in_doubt()) report(Report::Kind::in_doubt, 0);
 }
@@ -266,6 +269,19 @@ void GuardianProcess::let_the_others_finish(int fatal_signal) {
         end_the_command(life_.tripwire.has_tripped() ? Report::Kind::expired : Report::Kind::ended);
     } else if (now >= finish_by()) {
         end_the_command(life_.grace_until > life_.ended_at ? Report::Kind::overdue : Report::Kind::ended);
+    } else if (!life_.terminated_groups.empty()) {
+        terminate_orphaned_groups();
+    }
+}
+
+// A program such as PostgreSQL or supervisord gives its workers groups of their own, and stops them in its own order.
+// So a further group gets the signal only when the command and its own parent have ended, like the shell above
+// `timeout`: then no other process would send it.
+void GuardianProcess::terminate_orphaned_groups() {
+    for (const pid_t group : find_groups_of_children()) {
+        if (!life_.terminated_groups.insert(group).second) continue;
+        ::kill(-group, SIGTERM);
+        ::kill(-group, SIGCONT);
     }
 }
 

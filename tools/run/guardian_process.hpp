@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 
 #include "node/os/descriptor.hpp"
 #include "protocol/time.hpp"
@@ -33,6 +34,7 @@ private:
         Tripwire tripwire{};
         GroupWires group_wires{};
         bool has_unwired_groups = false;
+        std::set<pid_t> terminated_groups{};  // They have had the SIGTERM of a stop.
         Silence silence{};
         bool has_token = false;
         protocol::Time grace_until = protocol::long_ago;  // Of the last stop that was asked for.
@@ -55,6 +57,7 @@ private:
     void look_at_children();
     void wire_new_groups();
     void let_the_others_finish(int fatal_signal);
+    void terminate_orphaned_groups();
     [[nodiscard]] protocol::Time deadline() const;
     [[nodiscard]] protocol::Time finish_by() const;
     void keep_the_deadline();

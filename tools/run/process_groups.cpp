@@ -36,6 +36,11 @@ bool add_children_of_thread(const std::string& thread, std::vector<pid_t>& famil
     return true;
 }
 
+// This path is missing, too, if /proc is that of another pid namespace, whose numbers would name strangers.
+bool add_own_children(std::vector<pid_t>& family) {
+    return add_children_of_thread("/proc/self/task/" + std::to_string(::getpid()), family);
+}
+
 // Returns the number of its threads.
 int add_children_of_process(pid_t process, std::vector<pid_t>& family) {
     const std::string path = "/proc/" + std::to_string(process) + "/task/";
@@ -59,8 +64,7 @@ bool is_of_strangers(pid_t group, const std::vector<pid_t>& family) {
 
 std::optional<ProcessGroups> find_process_groups(protocol::Time until) {
     std::vector<pid_t> family;
-    // This path is missing, too, if /proc is that of another pid namespace, whose numbers would name strangers.
-    if (!add_children_of_thread("/proc/self/task/" + std::to_string(::getpid()), family)) return std::nullopt;
+    if (!add_own_children(family)) return std::nullopt;
     ProcessGroups found;
     for (std::size_t next = 0; next < family.size() && client::now() < until; ++next) {
         if (const pid_t group = ::getpgid(family[next]); group > 0) found.ids.insert(group);
@@ -68,6 +72,16 @@ std::optional<ProcessGroups> find_process_groups(protocol::Time until) {
     }
     std::erase_if(found.ids, [&](pid_t group) { return is_of_strangers(group, family); });
     return found;
+}
+
+std::set<pid_t> find_groups_of_children() {
+    std::vector<pid_t> children;
+    (void)add_own_children(children);
+    std::set<pid_t> groups;
+    for (const pid_t child : children) {
+        if (const pid_t group = ::getpgid(child); group > 0 && !is_of_strangers(group, children)) groups.insert(group);
+    }
+    return groups;
 }
 
 bool has_members(pid_t group) { return ::kill(-group, 0) == 0 || errno != ESRCH; }

@@ -19,6 +19,9 @@ struct ProcessGroups {
 // does not list our children.
 [[nodiscard]] std::optional<ProcessGroups> find_process_groups(protocol::Time until);
 
+// Those of the children alone, by the same rules.
+[[nodiscard]] std::set<pid_t> find_groups_of_children();
+
 // Whether a process is in this group, be it another user's.
 [[nodiscard]] bool has_members(pid_t group);
 
