@@ -149,6 +149,7 @@ struct Loss {
     Duration gap{};  // The longest time without a leader that followed.
     session::Failure failure{};  // With job_failed, of the last time.
     std::uint8_t exit_status{};  // Likewise.
+    bool by_stops{};  // With lease_lost, of the last time: clean stops of other voters took the majority away.
 };
 
 // The longest wait of this node, as a leader in the last hour, until a majority renewed its lease.

@@ -35,7 +35,7 @@ struct Account {
     // The voters that it did not hear when the leadership ended.
     struct Absence {
         NodeId node{};
-        Cause cause{};  // ended or silent.
+        Cause cause{};  // ended or silent; shutdown if it had said that it was leaving.
         friend bool operator==(const Absence&, const Absence&) = default;
     };
     std::vector<Absence> absent{};

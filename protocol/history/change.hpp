@@ -88,6 +88,7 @@ struct Change {
     session::Failure failure{};  // With job_failed. Only for the status.
     std::uint8_t exit_status{};  // Likewise.
     Duration killed_after{};  // The work had not stopped so long after it was told to, and was killed; 0: it was not.
+    bool by_stops{};  // With no_majority: a clean stop took it away, and not a delay. Only for the status.
     friend bool operator==(const Change&, const Change&) = default;
 };
 

@@ -28,6 +28,11 @@ std::optional<Cause> wish_of(Reason reason) {
     }
 }
 
+// A daemon that cannot write to its disk leaves, too.
+bool tells_of_clean_stop(const Heartbeat& heartbeat) {
+    return heartbeat.leaving && std::ranges::count(heartbeat.report.troubles, "disk_fails", &Trouble::code) == 0;
+}
+
 }  // namespace
 
 Recorder::Recorder(const Setup& setup, Past past) : past_{std::move(past)}, sessions_{setup.params.lease} {
@@ -74,6 +79,7 @@ void Recorder::see(Time now, const Event& event) {
         has_returned_ |= now >= voter->second.heard + setup_.params.lease;
         has_returned_ |= !std::exchange(voter->second.votes, heartbeat->votes) && heartbeat->votes;
         voter->second.heard = now;
+        voter->second.is_told_to_stop = tells_of_clean_stop(*heartbeat);
     } else if (const auto* down = std::get_if<LinkDown>(&event)) {
         const auto voter = voters_.find(down->peer);
         if (voter != voters_.end() && !down->is_refused) voter->second.broke = now;
@@ -195,11 +201,13 @@ void Recorder::lose(Time now, const Announcement& said, Track& track) {
         account.failure = track.session_end->failure;
         account.process_died = track.session_end->has_died;
     }
+    const bool is_killed =
+        sessions_.is_killed(said.election) || (track.session_end && track.session_end->cause == Cause::lease_late);
+    const bool may_lack_lease = wish == Cause::session_ended || (wish && is_killed);
     if (track.leader == nobody) {
         account.cause = Cause::first;
-    } else if (wish == Cause::session_ended && track.leader == setup_.self && !has_just_paused(now) &&
-               !hears_quorum(now)) {
-        // A process ends its session, too, because nothing extends its lease any more.
+    } else if (may_lack_lease && track.leader == setup_.self && !has_just_paused(now) && !hears_quorum(now)) {
+        // A process ends its session, too, because nothing extends its lease any more. So does one in its grace.
         account.cause = Cause::cut_off;
         account.absent = absent(now);
         loss.last_sign = now;
@@ -355,7 +363,8 @@ std::optional<Cause> Recorder::absence_of(Time now, NodeId voter) const {
 std::vector<Account::Absence> Recorder::absent(Time now) const {
     std::vector<Account::Absence> absent;
     for (const NodeId voter : counted_voters()) {
-        if (const auto cause = absence_of(now, voter)) absent.push_back({voter, *cause});
+        const auto cause = absence_of(now, voter);
+        if (cause) absent.push_back({voter, voters_.at(voter).is_told_to_stop ? Cause::shutdown : *cause});
     }
     return absent;
 }

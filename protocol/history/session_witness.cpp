@@ -59,4 +59,11 @@ std::optional<SessionWitness::End> SessionWitness::see(Time now, const Decision&
     return std::nullopt;
 }
 
+bool SessionWitness::is_killed(const ElectionName& election) const {
+    const auto leader = leaders_.find(election);
+    if (leader == leaders_.end()) return false;
+    const Seen& seen = sessions_.at(leader->second);
+    return seen.cause == Cause::lease_late || seen.killed_at != long_ago;
+}
+
 }  // namespace bellwether::protocol

@@ -28,6 +28,8 @@ public:
     void see(Time now, const SessionEvent& event);
     // Returns the end of a session, if that is the decision and the session was the last one to lead its election.
     [[nodiscard]] std::optional<End> see(Time now, const Decision& decision);
+    // The session that leads is still there, and its work was killed for want of a lease.
+    [[nodiscard]] bool is_killed(const ElectionName& election) const;
 
 private:
     struct Seen {

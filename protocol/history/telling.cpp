@@ -24,6 +24,24 @@ const Account* of_node(const Accounts& accounts, NodeId node) {
     return found == accounts.end() ? nullptr : *found;
 }
 
+bool is_down(const Fate& fate) {
+    switch (fate.cause) {
+        case Cause::shutdown:
+        case Cause::ended:
+        case Cause::silent:
+        case Cause::crashed:
+        case Cause::out_of_memory:
+        case Cause::host_restarted:
+        case Cause::disk_failed: return true;
+        default: return false;
+    }
+}
+
+// A longer lease helps only if one of the missing voters was late, and not down.
+bool is_lost_by_stops(const std::vector<Fate>& lost) {
+    return std::ranges::count(lost, Cause::shutdown, &Fate::cause) > 0 && std::ranges::all_of(lost, is_down);
+}
+
 // One change, from the accounts of its two sides: of the leadership that ended, and of the one that began.
 class Teller {
 public:
@@ -57,6 +75,7 @@ public:
         const bool have_others_ended =
             std::any_of(all.lost.begin(), all.lost.end(), [](const Fate& f) { return f.cause != Cause::unknown; });
         change.cause = witness.cause == Cause::cut_off && have_others_ended ? Cause::no_majority : witness.cause;
+        change.by_stops = change.cause == Cause::no_majority && is_lost_by_stops(all.lost);
         if (change.cause == Cause::session_ended && all.is_process_known) change.cause = witness.session_end;
         change.process_died = change.cause == Cause::session_ended && witness.process_died;
         if (change.gap && witness.session_silence) change.process_gap = *change.gap + *witness.session_silence;
@@ -133,8 +152,10 @@ private:
         }
         for (const Account::Absence& absence : witness.absent) {
             const Account* account = of_node(ends_, absence.node);
-            all.lost.push_back(account == nullptr ? Fate{.node = name_of(absence.node), .cause = absence.cause}
-                                                  : fate_of(*account, name_of(absence.node)));
+            const Fate seen{.node = name_of(absence.node), .cause = absence.cause};
+            const Fate told = account == nullptr ? seen : fate_of(*account, seen.node);
+            // A voter may have given its account before it left.
+            all.lost.push_back(seen.cause == Cause::shutdown && told.cause == Cause::unknown ? seen : told);
         }
         const std::size_t voters = setup_.voters().size();
         if (best_.leader == nobody && best_.absent.size() >= voters - voters / 2) {

@@ -166,6 +166,7 @@ void status_fields(auto& map, MaybeConst<Loss> auto& loss) {
     map.time("gap_ms", loss.gap, 1ms);
     map.word("failure", loss.failure, session::Failure::stuck);
     map.field("exit_status", loss.exit_status);
+    map.field("by_stops", loss.by_stops);
 }
 
 void status_fields(auto& map, MaybeConst<JobStatus> auto& job) {

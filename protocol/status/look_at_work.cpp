@@ -21,12 +21,16 @@ Finding failing_job(const ElectionGroup& job, const std::string& host, const std
         .of(job.elections);
 }
 
+bool has_ended_no_job(const Status& status, const Loss& loss) {
+    return std::ranges::all_of(loss.elections, [&](const ElectionName& name) {
+        const ElectionStatus* election = status.find(name);
+        return election != nullptr && election->candidate == Candidacy::node;
+    });
+}
+
 // One death of a daemon is what a mesh is there for. It needs a person if it took a job along, or happens again.
 bool is_plain_failover(const Status& status, const Loss& loss) {
-    return loss.times == 1 && std::all_of(loss.elections.begin(), loss.elections.end(), [&](const ElectionName& name) {
-               const ElectionStatus* election = status.find(name);
-               return election != nullptr && election->candidate == Candidacy::node;
-           });
+    return loss.times == 1 && has_ended_no_job(status, loss);
 }
 
 // A service manager is there for one crash. It needs a person if the work does not come back, or if the host has to
@@ -53,6 +57,7 @@ Severity severity_of(const Status& status, const Loss& loss) {
                                                          : unless(has_healed_at_once(status, loss));
         case LossKind::job_died:  // A deployment may end one or two like that.
             return stops_required_work && loss.times > 2 ? Severity::critical : unless(loss.times < 3);
+        case LossKind::lease_lost: return unless(loss.by_stops && has_ended_no_job(status, loss));
         case LossKind::leader_died: return unless(is_plain_failover(status, loss));
         default: return Severity::warning;
     }
@@ -105,7 +110,10 @@ Finding finding_of(const Status& status, const Loss& loss) {
                     "the log of that process, or of the kernel, says why"};
         case LossKind::grace_too_short:
             return {"grace_too_short", "the job of " + which + " was killed at a planned step " + how, remedy_for_kill};
-        case LossKind::lease_lost: return {"lease_lost", "the leader of " + which + " lost its lease " + how, steadier};
+        case LossKind::lease_lost:
+            if (!loss.by_stops) return {"lease_lost", "the leader of " + which + " lost its lease " + how, steadier};
+            return {"lease_lost", "the leader of " + which + " was left without a majority " + how,
+                    "ask `bellwether forecast` before you stop a daemon; to stop all hosts, stop their work first"};
         case LossKind::leader_died: break;
     }
     return {"leader_died", "the leader of " + which + " died " + how, "the logs of that host say why"};

@@ -179,7 +179,8 @@ void add_losses(Status& status, const std::vector<Change>& changes, std::uint64_
                                      .ago = time_since(*change, unix_ms),
                                      .sentence = change->sentence,
                                      .failure = change->failure,
-                                     .exit_status = change->exit_status});
+                                     .exit_status = change->exit_status,
+                                     .by_stops = change->by_stops});
         }
         const auto& [index, first] = place->second;
         add_series(status.losses[index], *first, all[{change->election, kind}], unix_ms);

@@ -163,6 +163,39 @@ TEST_F(History, TellsWhyNoNodeLeads) {
     EXPECT_EQ(recorders.changes(3).size(), 2U);
 }
 
+TEST_F(History, KnowsAtOnceThatCleanStopsTookTheMajority) {
+    const std::string stops = "the daemon of n1 was told to stop; the daemon of n2 was told to stop";
+    cluster.shutdown(1);
+    cluster.shutdown(2);
+    cluster.elapse(3s);
+    EXPECT_THAT(recorders.newest(3).sentence, HasSubstr(stops));
+    EXPECT_TRUE(recorders.newest(3).by_stops);
+    cluster.start(1);
+    cluster.start(2);
+    cluster.elapse_until(all_follow(3));
+    EXPECT_THAT(recorders.newest().sentence, HasSubstr(stops));
+    EXPECT_TRUE(recorders.newest().by_stops);
+}
+
+TEST_F(History, BlamesAStopWhileAnotherVoterIsDown) {
+    cluster.kill(1);
+    cluster.elapse(3s);
+    cluster.shutdown(2);
+    cluster.elapse(3s);
+    EXPECT_TRUE(recorders.newest(3).by_stops) << recorders.newest(3).sentence;
+}
+
+TEST_F(History, DoesNotBlameAStopIfTheOtherVoterRanOn) {
+    cluster.shutdown(1);
+    cluster.elapse(3s);
+    cluster.isolate(2);
+    cluster.elapse(3s);
+    cluster.heal();
+    cluster.elapse(3s);
+    expect_newest(Cause::no_majority, "n3", "n3", 3);
+    EXPECT_FALSE(recorders.newest(3).by_stops) << recorders.newest(3).sentence;
+}
+
 TEST(HistoryOfSessions, KnowsThatAProcessGaveUpAsNoMajorityWasLeft) {
     Led mesh{{}};
     Recorders recorders{mesh.cluster};
