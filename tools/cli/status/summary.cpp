@@ -117,6 +117,15 @@ std::string facts_of(const Status& status, const MeshForecast* forecast) {
     return facts + (survivable == 0 ? ", none may fail" : ", any " + std::to_string(survivable) + " may fail");
 }
 
+std::vector<std::string> voters_without_vote(const Status& status) {
+    std::vector<std::string> names;
+    if (status.voter && !status.votes) names.push_back(status.name);
+    for (const protocol::PeerStatus& peer : status.peers) {
+        if (peer.voter && status.hears(peer) && !peer.votes) names.push_back(peer.name);
+    }
+    return names;
+}
+
 std::string numbers_of(const Status& status, const MeshForecast* forecast) {
     return "voters_up=" + std::to_string(status.voters_up()) + " voters=" + std::to_string(status.voters) +
            (forecast == nullptr ? "" : " survivable_failures=" + std::to_string(forecast->survivable_failures));
@@ -136,6 +145,7 @@ Summary summary_of(const std::vector<Account>& accounts, const MeshForecast* for
     Summary summary{
         .facts = facts_of(best, forecast), .findings = findings(best, others), .numbers = numbers_of(best, forecast)};
     if (!summary.findings.empty()) summary.severity = summary.findings.front().severity;
+    summary.not_voting = voters_without_vote(best);
     std::vector<protocol::ElectionName> idle;
     for (const ElectionStatus& election : best.elections) {
         if (!is_unwanted(best, election) || best.is_scheduled(election)) continue;
@@ -178,9 +188,9 @@ std::string finding_lines(const protocol::Findings& found, const Screen& screen,
 }
 
 Verdict verdict(const std::string& cluster, const Summary& summary) {
-    const int status = summary.severity == Severity::critical  ? check_critical
-                       : summary.severity == Severity::warning ? check_warning
-                                                               : check_ok;
+    // A start is no fault, but a script that restarts one host after the other must not go on yet.
+    const bool is_degraded = summary.severity == Severity::warning || !summary.not_voting.empty();
+    const int status = summary.severity == Severity::critical ? check_critical : is_degraded ? check_warning : check_ok;
     std::string text = cluster + ": ";
     const auto faults = static_cast<std::size_t>(
         std::ranges::count_if(summary.findings, [](const Finding& each) { return each.severity != Severity::info; }));
@@ -190,6 +200,7 @@ Verdict verdict(const std::string& cluster, const Summary& summary) {
             std::string{protocol::cut(worst, longest_in_check)} + (worst.size() > longest_in_check ? "...; " : "; ");
     }
     if (faults > 1) text += protocol::amount(faults - 1, "more finding") + "; ";
+    if (faults == 0 && is_degraded) text += protocol::joined(summary.not_voting) + " cannot vote yet; ";
     text += summary.facts;
     if (!summary.idle.empty()) text += "; no candidate for " + protocol::joined(summary.idle);
     std::replace(text.begin(), text.end(), '|', '/');  // It separates the text from the numbers.

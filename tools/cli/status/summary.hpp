@@ -16,6 +16,7 @@ struct Summary {
     protocol::Findings findings;  // The worst first.
     std::string numbers;  // "voters_up=3 voters=3 survivable_failures=1", as monitoring plugins append them.
     std::vector<std::string> idle{};  // The elections that have no process, and need none.
+    std::vector<std::string> not_voting{};  // The voters that are up, and cannot vote yet.
 };
 
 // At least one node answered.

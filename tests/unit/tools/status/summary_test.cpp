@@ -211,6 +211,20 @@ TEST(ASummary, HasWhatANodeSaysOfItself) {
     EXPECT_THAT(shown(status), HasSubstr("- alpha has just started, and votes in 200 ms\n"));
 }
 
+TEST(ASummary, IsNotOkWhileAVoterCannotVoteYet) {
+    Status own = seen_mesh();
+    own.quarantine_left = 200ms;
+    own.votes = false;
+    Status other = seen_mesh();
+    other.peers.front().quarantine = true;
+    other.peers.front().votes = false;
+    for (const auto& [status, name] : {std::pair{own, "alpha"}, std::pair{other, "bravo"}}) {
+        const Verdict found = verdict("demo", summary_of_one(status));
+        EXPECT_EQ(found.exit_status, 1);
+        EXPECT_THAT(found.line, HasSubstr("WARNING - demo: " + std::string{name} + " cannot vote yet; "));
+    }
+}
+
 TEST(ASummary, RemarksThatAHeartbeatTakesSeveralPackets) {
     EXPECT_TRUE(summary_of_one(seen_mesh(), {{"heartbeat_bytes", 1166}}).findings.empty());
     const Summary summary = summary_of_one(seen_mesh(), {{"heartbeat_bytes", 2375}});
