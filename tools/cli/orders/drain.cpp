@@ -1,13 +1,50 @@
 // bellwether drain and undrain: keep a node from leading while people work on its host, and end that.
+#include <algorithm>
+#include <filesystem>
 #include <memory>
+#include <string>
+#include <variant>
+#include <vector>
 
 #include "node/config/values.hpp"
 #include "protocol/params.hpp"
+#include "protocol/status/mesh_forecast.hpp"
+#include "protocol/wording.hpp"
+#include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/duration_option.hpp"
 #include "tools/cli/orders/order.hpp"
+#include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/subcommands.hpp"
+#include "tools/run/say.hpp"
 
 namespace bellwether::cli {
+
+namespace {
+
+// A drained node still votes, so a drain succeeds where the reboot that follows it stops all work.
+void warn_if_majority_needs(const protocol::Status& status) {
+    const auto forecast = protocol::forecast_of(status);
+    const auto is_fatal = [&](const auto& death) { return death.host == status.name && !death.has_quorum; };
+    if (!forecast || std::ranges::none_of(forecast->deaths, is_fatal)) return;
+    std::vector<std::string> missing;
+    for (const protocol::PeerStatus& peer : status.peers) {
+        if (peer.voter && (!status.hears(peer) || peer.leaving)) missing.push_back(peer.name);
+    }
+    run::say(
+        "warning: the mesh has no majority without " + status.name + ", so all work stops if this host goes down; " +
+        (missing.empty() ? "`bellwether forecast` says more" : "bring back " + protocol::joined(missing) + " first"));
+}
+
+int run_drain(const OrderOptions& options) {
+    const std::filesystem::path run_dir = locate_daemon(options.daemon);
+    const int outcome = give_order("drain", options);
+    if (outcome != exit_done) return outcome;
+    const auto answer = read_status(run_dir, answer_timeout);
+    if (const auto* reply = std::get_if<StatusReply>(&answer)) warn_if_majority_needs(reply->status);
+    return outcome;
+}
+
+}  // namespace
 
 void add_drain(CLI::App& app, int& exit_status) {
     auto options = std::make_shared<OrderOptions>();
@@ -25,9 +62,10 @@ void add_drain(CLI::App& app, int& exit_status) {
         ->excludes(hold);
     add_order_options(*drain, *options);
     drain->footer(
+        "Warns if the mesh has no majority without this host, and exits with 0 all the same.\n"
         "Example:\n"
-        "  bellwether drain --keep && reboot");
-    drain->callback([options, &exit_status] { exit_status = give_order("drain", *options); });
+        "  bellwether forecast && bellwether drain --keep && reboot");
+    drain->callback([options, &exit_status] { exit_status = run_drain(*options); });
 }
 
 void add_undrain(CLI::App& app, int& exit_status) {
