@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "protocol/wording.hpp"
 #include "tests/support/led_by_session.hpp"
 #include "tests/support/recorders.hpp"
@@ -165,6 +167,7 @@ TEST_F(History, TellsWhyNoNodeLeads) {
 
 TEST_F(History, KnowsAtOnceThatCleanStopsTookTheMajority) {
     const std::string stops = "the daemon of n1 was told to stop; the daemon of n2 was told to stop";
+    cluster.elapse(10ms);
     cluster.shutdown(1);
     cluster.shutdown(2);
     cluster.elapse(3s);
@@ -179,21 +182,25 @@ TEST_F(History, KnowsAtOnceThatCleanStopsTookTheMajority) {
 
 TEST_F(History, BlamesAStopWhileAnotherVoterIsDown) {
     cluster.kill(1);
-    cluster.elapse(3s);
+    cluster.elapse(3010ms);
     cluster.shutdown(2);
     cluster.elapse(3s);
     EXPECT_TRUE(recorders.newest(3).by_stops) << recorders.newest(3).sentence;
 }
 
 TEST_F(History, DoesNotBlameAStopIfTheOtherVoterRanOn) {
+    cluster.elapse(10ms);
     cluster.shutdown(1);
     cluster.elapse(3s);
     cluster.isolate(2);
     cluster.elapse(3s);
     cluster.heal();
     cluster.elapse(3s);
-    expect_newest(Cause::no_majority, "n3", "n3", 3);
-    EXPECT_FALSE(recorders.newest(3).by_stops) << recorders.newest(3).sentence;
+    const std::vector<Change> changes = recorders.changes(3);
+    const auto loss = std::ranges::find(changes, Cause::no_majority, &Change::cause);
+    ASSERT_NE(loss, changes.end());
+    EXPECT_THAT(loss->sentence, HasSubstr("the daemon of n1 was told to stop; it was cut off from n2"));
+    EXPECT_FALSE(loss->by_stops);
 }
 
 TEST(HistoryOfSessions, KnowsThatAProcessGaveUpAsNoMajorityWasLeft) {
