@@ -31,13 +31,18 @@ class Order : public ::testing::Test {
 protected:
     // Runs the order and returns its exit status; `seen` becomes the request that the daemon received.
     int call_and_reply(const std::string& command_line, bool done) {
-        auto status = std::async(std::launch::async,
-                                 [&] { return order(command_line + " --run-dir " + directory_.path().string()); });
+        // Without a timeout, it first asks for the status.
+        const std::string options = " --timeout 30s --run-dir " + directory_.path().string();
+        auto status = std::async(std::launch::async, [&] { return order(command_line + options); });
         EXPECT_TRUE(daemon_.serve_one([&](const protocol::ControlRequest& request) {
             seen = request;
             return protocol::encode_reply(
                 {.id = request.id, .done = done, .reason = done ? "" : "no_heir", .text = "so it is"});
         }));
+        if (done && seen.type == "drain") {  // It asks whether the majority needs this host, and must do without.
+            EXPECT_TRUE(
+                daemon_.serve_one([](const auto& request) { return protocol::encode_reply({.id = request.id}); }));
+        }
         return status.get();
     }
 
