@@ -184,7 +184,7 @@ class NodeJs(Pace, Cancellation, harness.TestCase):
             self.assert_ends(driver, 1, f"{runtime} cannot lead.*Node.js")
 
 
-class Java(Cancellation, harness.TestCase):
+class Java(Pace, Cancellation, harness.TestCase):
     package, source, tools = "java", "Driver.java", ("java", "javac")
     new_project = from_archive = ""
     after_sigterm = 143
@@ -210,7 +210,7 @@ class Java(Cancellation, harness.TestCase):
         return project
 
     def samples(self):
-        return self.readme("java")[:-1]
+        return [each for each in self.readme("java") if "class " in each]
 
     def test_its_fake_works_also_without_linux(self):
         def elsewhere(program):

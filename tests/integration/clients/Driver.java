@@ -41,16 +41,27 @@ public class Driver {
     private static Election named(String name) {
         Election election = Election.named(name);
         if (ENV.containsKey("TIMEOUT")) election = election.timeout(seconds(ENV.get("TIMEOUT")));
+        if (ENV.containsKey("GRACE")) election = election.grace(seconds(ENV.get("GRACE")));
+        election = election.exitWhenStuck(ENV.containsKey("EXIT_WHEN_STUCK"));
         return ENV.containsKey("STUCK_AFTER") ? election.stuckAfter(seconds(ENV.get("STUCK_AFTER"))) : election;
+    }
+
+    private static long bootTime() {
+        return System.nanoTime() + Long.parseLong(ENV.get("SLEPT_NS"));
     }
 
     private static void writeSteps(Leadership lead, String path) throws IOException, InterruptedException {
         String rest = " " + lead.token() + " " + ProcessHandle.current().pid() + " " + HOST + "\n";
         try (FileWriter journal = new FileWriter(path, true)) {
             for (String word = "start "; true; word = "work ") {
-                long at = System.nanoTime() + Long.parseLong(ENV.get("SLEPT_NS"));
+                long at = bootTime();
                 if (!lead.mayAct()) return;
                 journal.append(word + at + rest).flush();
+                while (Files.exists(Path.of(path + ".slow-on-" + HOST))) {
+                    journal.append("work " + bootTime() + rest).flush();
+                    Thread.interrupted();
+                    LockSupport.parkNanos(10_000_000);
+                }
                 while (Files.exists(Path.of(path + ".hangs-on-" + HOST))) {
                     Thread.interrupted();
                     LockSupport.parkNanos(50_000_000);
@@ -62,6 +73,7 @@ public class Driver {
     }
 
     private static String awaitInterrupt(Leadership lead) {
+        if (ENV.containsKey("GRACE")) return lead.ended().toCompletableFuture().join(); // The interrupt comes later.
         while (!Thread.interrupted()) LockSupport.park();
         return lead.reason().orElseThrow() + " " + lead.mayAct();
     }

@@ -99,6 +99,47 @@ public class WithFakeNode {
         call.await();
     }
 
+    void testAGraceDelaysTheInterruptOfAPlannedEndOnly() throws InterruptedException {
+        Call call = orders.grace(Duration.ofHours(1)).lead(this::sleep);
+        long token = node.grant();
+        Leadership lead = leads.take();
+        node.revoke(token, "drain");
+        expect(lead.ended().toCompletableFuture().join(), "drain");
+        Thread.sleep(300);
+        expect(List.of(lead.mayAct(), lead.timeLeft().isZero(), node.hasStopped(token)), List.of(false, false, false));
+        node.setLease(Duration.ofMillis(1));
+        node.extend(token);
+        node.awaitStopped(token);
+        call.close();
+    }
+
+    void testWorkThatOutlastsItsGraceIsInterruptedAndThatIsLogged() throws InterruptedException {
+        BlockingQueue<String> log = new LinkedBlockingQueue<>();
+        onLog(log::add);
+        Call call = orders.grace(Duration.ofMillis(300)).leadShards(12, this::sleep);
+        node.grantShard(3);
+        leads.take();
+        call.close();
+        expect(log.take().contains("has not stopped within its grace of 0.3 s"), true);
+    }
+
+    void testAJobMayActInItsGraceUnlessItsSessionIsLost() {
+        Election patient = orders.grace(Duration.ofHours(1));
+        CompletableFuture<Long> token = CompletableFuture.supplyAsync(node::grant);
+        expect(patient.once(Duration.ofDays(1), job -> {
+            node.revoke(token.join(), "shutdown");
+            Thread.sleep(300);
+            expect(job.mayAct(), true);
+        }), true);
+        expect(node.awaitStopped(token.join()), OptionalInt.of(0));
+        CompletableFuture<Long> next = CompletableFuture.supplyAsync(node::grant);
+        expect(thrown(BellwetherException.class, () -> patient.once(Duration.ofDays(1), job -> {
+            node.revoke(next.join(), "shutdown");
+            node.lose("silent", "nothing was heard");
+            sleep(job);
+        })).code(), "interrupted");
+    }
+
     void testTheWorkMayCloseItsOwnCall() throws InterruptedException {
         CompletableFuture<Call> call = new CompletableFuture<>();
         call.complete(orders.lead(lead -> call.join().close()));

@@ -1,6 +1,6 @@
 package bellwether;
 
-import java.util.Arrays;
+import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -13,11 +13,16 @@ import java.util.function.Function;
  * so that the mesh sees a clean stop.
  */
 public final class Call implements AutoCloseable {
+    private static final long TIDY_EVERY = 1000; // Milliseconds. Each attempt may cost a full garbage collection.
+    private static final int ROOM_TO_TIDY = 1 << 20; // Bytes.
+
     private final Routine routine;
     private final CompletableFuture<Void> result = new CompletableFuture<>();
-    private final CountDownLatch ended = new CountDownLatch(1);
-    private final CompletableFuture<Void> abandoned = new CompletableFuture<>(); // The JVM ends without the work.
+    private final CountDownLatch ended = new CountDownLatch(1); // It needs no memory to count down.
+    private final CountDownLatch released = new CountDownLatch(1); // It has ended, or the JVM ends without the work.
     private final Thread hook = new Thread(this::closeAtExit, "bellwether exit");
+    private volatile Throwable failure;
+    private volatile boolean isTidy;
 
     Call(Routine routine) {
         this.routine = routine;
@@ -27,6 +32,9 @@ public final class Call implements AutoCloseable {
             routine.leave(); // The JVM ends already.
         }
         try {
+            Thread tidier = new Thread(this::tidyLater, "bellwether tidier"); // A full heap has no room for a new one.
+            tidier.setDaemon(true);
+            tidier.start();
             routine.start(this::finish);
         } catch (OutOfMemoryError e) { // There is no further thread, and the hook must not wait for one.
             finish(e);
@@ -35,7 +43,7 @@ public final class Call implements AutoCloseable {
     }
 
     /**
-     * Waits until the call has ended. If an unchecked exception of the work has ended it, that is passed on.
+     * Waits until the call has ended. If an unchecked exception or an Error has ended it, that is passed on.
      *
      * @throws BellwetherException if the daemon has refused, after the timeout, or for a checked exception of the work
      * @throws InterruptedException if this thread is interrupted. The call goes on
@@ -48,63 +56,122 @@ public final class Call implements AutoCloseable {
     /**
      * The same as {@link #await()}, without a thread that waits.
      *
-     * @return a stage that completes when the call has ended
+     * @return a stage that completes when the call has ended; if the heap is full then, as soon as it has room
      */
     public CompletionStage<Void> completion() {
         return result.thenApplyAsync(Function.identity());
     }
 
     /**
-     * Ends each leadership, which interrupts its work, and waits for all work that is not stuck. Each shard moves as
-     * soon as its own work has returned. It does not wait if the work calls it in its own thread. A later stage of
-     * asynchronous work must call it in another thread, and not wait for that.
+     * Ends each leadership, which interrupts its work after {@link Election#grace}, and waits for all work that is not
+     * stuck. Each shard moves as soon as its own work has returned. It does not wait if the work calls it in its own
+     * thread. A later stage of asynchronous work must call it in another thread, and not wait for that.
      */
     @Override
     public void close() {
         routine.leave();
-        if (!routine.isOwnThread()) CompletableFuture.anyOf(result, abandoned).exceptionally(failure -> null).join();
+        if (!routine.isOwnThread()) awaitDespiteInterrupts(released);
     }
 
-    void throwFailure() {
+    /** The same as await(), but an interrupt is kept for later. */
+    void join() {
+        awaitDespiteInterrupts(ended);
+        throwFailure();
+    }
+
+    private void throwFailure() {
+        if (failure instanceof Error error) throw error;
+        if (failure != null) throw (RuntimeException) failure;
+    }
+
+    private static void awaitDespiteInterrupts(CountDownLatch latch) {
+        boolean isInterrupted = false;
+        while (latch.getCount() > 0) {
+            try {
+                latch.await();
+            } catch (InterruptedException e) {
+                isInterrupted = true;
+            }
+        }
+        if (isInterrupted) Thread.currentThread().interrupt();
+    }
+
+    private void finish(Throwable cause) {
+        failure = cause;
         try {
-            result.join();
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof Error error) throw error;
-            throw (RuntimeException) e.getCause();
+            tidy();
+        } finally {
+            ended.countDown();
+            released.countDown();
         }
     }
 
-    private void finish(Throwable failure) {
+    // It begins only if the heap has room: a socket whose close() has failed stays open.
+    private void tidy() {
+        try {
+            routine.stopWork();
+            if (failure instanceof Error) needRoom();
+            routine.cleanUp();
+            if (failure != null && !routine.isAwaited()) {
+                routine.log(Level.ERROR, "the call has ended, and does not begin again: " + failure, null);
+            }
+            removeHook();
+            if (failure == null) {
+                result.complete(null);
+            } else {
+                result.completeExceptionally(new CompletionException(failure));
+            }
+            isTidy = true;
+        } catch (OutOfMemoryError e) {
+            // The tidier tries again.
+        }
+    }
+
+    private void tidyLater() {
+        awaitDespiteInterrupts(ended);
+        try {
+            while (!isTidy) {
+                Thread.sleep(TIDY_EVERY);
+                tidy();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static byte[] needRoom() {
+        return new byte[ROOM_TO_TIDY];
+    }
+
+    private void removeHook() {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // The JVM ends, and the hook waits for this.
+            // The JVM ends, and the hook waits for the end of the call.
         }
-        if (failure == null) {
-            result.complete(null);
-        } else {
-            result.completeExceptionally(new CompletionException(failure));
-        }
-        ended.countDown();
     }
 
+    // A thread that has called System.exit() never returns, and the work may wait for it.
     private void closeAtExit() {
-        routine.leave();
         try {
-            for (long start = System.nanoTime(); !ended.await(100, TimeUnit.MILLISECONDS); ) {
-                if (routine.waitsOnlyForExit()) return;
-                if (System.nanoTime() - start > Candidacy.LONGEST_PARTING && hasProgramCalledExit()) return;
+            boolean isPlanned = Exit.isBySignal();
+            routine.leaveAtExit(isPlanned);
+            if (waitForWork(routine.grace.nanos() + Candidacy.LONGEST_PARTING)) return;
+            while (isPlanned && !Exit.isCalledByProgram()) {
+                if (waitForWork(Candidacy.LONGEST_PARTING)) return;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            abandoned.complete(null); // The hook of a framework may wait in close().
+            released.countDown(); // The hook of a framework may wait in close().
         }
     }
 
-    // That thread never returns, and the work may wait for it. A signal does not pass through Runtime.exit().
-    private static boolean hasProgramCalledExit() {
-        return Thread.getAllStackTraces().values().stream().flatMap(Arrays::stream).anyMatch(
-                frame -> frame.getClassName().equals("java.lang.Runtime") && frame.getMethodName().equals("exit"));
+    // Returns whether nothing is left to wait for.
+    private boolean waitForWork(long nanos) throws InterruptedException {
+        for (long start = System.nanoTime(); System.nanoTime() - start < nanos; ) {
+            if (ended.await(100, TimeUnit.MILLISECONDS) || routine.waitsOnlyForExit()) return true;
+        }
+        return false;
     }
 }

@@ -17,8 +17,14 @@ abstract class Candidacy extends Routine {
     /** Why the session is over or did not begin: an IOException, or a BellwetherException if no retry can help. */
     Exception breach;
 
-    Candidacy(Options options) {
-        super(options);
+    private boolean omitsGrace; // In the next session only: the daemon or its file may change.
+    private boolean hasSaidGrace;
+
+    Candidacy(Options options, Grace byDefault) {
+        super(options, options.grace == null ? byDefault : options.grace);
+        if (options.exitWhenStuck && options.stuckAfter == Options.FOR_EVER) {
+            throw new IllegalArgumentException("exitWhenStuck needs stuckAfter, which says when the work is stuck");
+        }
     }
 
     /** The terms whose work has not been forgotten. Any thread may ask. */
@@ -27,7 +33,7 @@ abstract class Candidacy extends Routine {
     abstract void hear(Line line) throws IOException;
 
     /** Does what has become due, after the terms have looked at the time. */
-    abstract void step(Moment now);
+    void step(Moment now) { }
 
     @Override
     final boolean isOwnThread() {
@@ -42,19 +48,31 @@ abstract class Candidacy extends Routine {
 
     // The daemon would extend an open session for ever.
     @Override
-    final void cleanUp() {
+    void cleanUp() {
         hangUp();
-        terms().forEach(term -> term.drop("left"));
     }
 
     final void open(String query) {
         breach = null;
+        hasSaidGrace = grace.nanos() > 0 && !omitsGrace;
+        omitsGrace = false;
         try {
-            session = new Session(options, query);
+            session = new Session(options, query + (hasSaidGrace ? grace.query() : ""));
             stream = session.stream;
         } catch (IOException | BellwetherException e) {
             breach = e;
         }
+    }
+
+    /** Whether the daemon has refused the session for its grace, and the next one is to do without saying it. */
+    final boolean triesWithoutGrace() {
+        if (!hasSaidGrace || !(breach instanceof BellwetherException refusal)) return false;
+        try {
+            omitsGrace = grace.canGoUnsaid(refusal.code(), options);
+        } catch (IOException e) {
+            breach = e;
+        }
+        return omitsGrace;
     }
 
     final void hangUp() {
@@ -66,10 +84,14 @@ abstract class Candidacy extends Routine {
     /** Serves the session and the terms until the condition holds. Deadlines stay valid if the daemon dies. */
     final Moment until(Predicate<Moment> condition) {
         while (true) {
+            throwIfAborted();
             if (Thread.interrupted()) isLeaving = true; // The flag would end each wait at once.
             Moment now = Moment.now();
             long wait = LONGEST_WAIT;
-            for (Term term : terms()) wait = Math.min(wait, term.look(now));
+            for (Term term : terms()) {
+                if (isLeaving) term.stop(Term.LEFT, grace.nanos());
+                wait = Math.min(wait, term.look(now));
+            }
             step(now);
             if (condition.test(now)) return now;
             if (session == null || breach != null) {

@@ -27,6 +27,7 @@ import java.util.function.Consumer;
  */
 public final class Election {
     private static final Duration EARLY = Duration.ofMillis(250); // A timer may fire so much too early.
+    private static final Duration LONGEST_HANDOVER = Duration.ofDays(1); // That a file can set.
     private static final long ASK_EVERY = 20; // Milliseconds.
 
     private final Options options;
@@ -103,13 +104,42 @@ public final class Election {
 
     /**
      * Ends a leadership, with the reason {@code stuck}, whose work has not called {@link Leadership#mayAct()} for so
-     * long. The next leader begins when the last deadline has passed.
+     * long. The next leader begins when the last deadline has passed. A step that ignores the interrupt then goes on
+     * beside it, unless {@link #exitWhenStuck} is set.
      *
      * @param stuckAfter longer than the longest step. By default there is no limit
      * @return an election with this setting
      */
     public Election stuckAfter(Duration stuckAfter) {
         return with(copy -> copy.stuckAfter = nanosOf("stuckAfter", stuckAfter));
+    }
+
+    /**
+     * Ends the process instead of the leadership when the work is stuck, so that no step goes on beside the next
+     * leader. It writes one line to standard error, and halts with the exit status 121. No shutdown hook runs.
+     *
+     * @param exits false by default. It needs {@link #stuckAfter}
+     * @return an election with this setting
+     */
+    public Election exitWhenStuck(boolean exits) {
+        return with(copy -> copy.exitWhenStuck = exits);
+    }
+
+    /**
+     * Says how long the work may go on before its interrupt at a planned end: a hand-over, a stop of the daemon,
+     * SIGTERM or {@link Call#close()}. The next leader waits for it. Meanwhile {@link Leadership#mayAct()} is false for
+     * {@code lead} and shards, which finish their step, and true for the job of {@code once}. A lost lease allows no
+     * grace. The call fails with {@code bad_request} if the daemon cannot wait so long.
+     *
+     * @param grace up to 1 h, or more than 1 s below a {@code handover_timeout} that the file sets. By default,
+     *     {@code once} has 25 s, or as much of that as the daemon gives; other work has none
+     * @return an election with this setting
+     */
+    public Election grace(Duration grace) {
+        if (grace.isNegative() || grace.compareTo(LONGEST_HANDOVER) > 0) {
+            throw new IllegalArgumentException("grace must be from 0 to 1 h, or below handover_timeout, not " + grace);
+        }
+        return with(copy -> copy.grace = new Grace(grace.toNanos(), true));
     }
 
     /**
@@ -124,7 +154,7 @@ public final class Election {
 
     /**
      * Calls the work each time that this process becomes the leader, also after a restart of the daemon. The call ends
-     * when it is closed, when the JVM ends, or when the work ends while it still leads.
+     * when it is closed, when the JVM ends, or when the work returns or throws while it still leads.
      *
      * @param work what the leader does
      * @return at once, the call that goes on in the background

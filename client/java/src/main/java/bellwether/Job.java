@@ -2,26 +2,25 @@ package bellwether;
 
 import java.io.IOException;
 import java.time.ZonedDateTime;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.CountDownLatch;
 
 /** One call of a scheduled job: docs/http.md, "Once per slot". */
 final class Job extends Single {
     private static final long TIMEOUT = 60_000_000_000L; // Nanoseconds.
     private static final long LONGEST_WAIT_MS = 3_600_000; // The daemon needs to know only of short timeouts.
     private static final String TOO_OLD = "this daemon cannot run a job once per slot: upgrade bellwetherd";
-    private static final Runnable NOTHING = () -> { };
 
     private final AsyncWork work;
     private final long timeout;
     private final String ofSlot; // Made once, so that a second connection asks for the same slot.
-    private final BlockingQueue<Runnable> forCaller = new LinkedBlockingQueue<>();
+    private final CountDownLatch callersTurn = new CountDownLatch(1);
+    private volatile Runnable forCaller; // Null if there is no job to run.
     private boolean tellsWait = true;
     private boolean hasSaidStarted;
     private volatile boolean hasRun;
 
     Job(Options options, long per, ZonedDateTime planned, AsyncWork work) {
-        super(options);
+        super(options, Grace.OF_JOB);
         this.work = work;
         timeout = options.timeout == 0 ? TIMEOUT : options.timeout;
         ofSlot = "&once_per=" + Options.seconds(per) + "&time=" + planned.toEpochSecond()
@@ -32,13 +31,16 @@ final class Job extends Single {
     boolean runHere() {
         Call call = new Call(this);
         try {
-            forCaller.take().run();
+            callersTurn.await();
+            if (forCaller != null) forCaller.run();
         } catch (InterruptedException e) {
             leave();
             Thread.currentThread().interrupt();
+        } catch (Error e) {
+            abort(e);
         }
         if (isCancelled()) Thread.currentThread().interrupt(); // The exception has cleared the flag.
-        call.throwFailure();
+        call.join();
         return hasRun;
     }
 
@@ -50,15 +52,20 @@ final class Job extends Single {
     @Override
     void run() {
         try {
-            if (!campaign(timeout, work, forCaller::add)) {
+            if (!campaign(timeout, work, this::giveToCaller)) {
                 throw new BellwetherException("cancelled", "the call has ended before the job could begin");
             }
             finish();
         } catch (BellwetherException e) {
             if (term != null || !e.code().equals("done")) throw e;
         } finally {
-            forCaller.add(NOTHING);
+            callersTurn.countDown();
         }
+    }
+
+    private void giveToCaller(Runnable job) {
+        forCaller = job;
+        callersTurn.countDown();
     }
 
     // A failure is reported at once: no other host waits to run this slot.

@@ -4,6 +4,7 @@ import java.math.BigDecimal;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.concurrent.Executor;
 
 /** The settings of an {@link Election}. Only its own methods change them, on a fresh copy. Times are nanoseconds. */
@@ -17,6 +18,8 @@ final class Options {
     boolean forks;
     long timeout; // 0: that of the call.
     long stuckAfter = FOR_EVER;
+    boolean exitWhenStuck;
+    Grace grace; // Null: that of the call.
     Executor executor;
 
     Options(String name) {
@@ -31,6 +34,8 @@ final class Options {
         copy.forks = forks;
         copy.timeout = timeout;
         copy.stuckAfter = stuckAfter;
+        copy.exitWhenStuck = exitWhenStuck;
+        copy.grace = grace;
         copy.executor = executor;
         return copy;
     }
@@ -49,5 +54,9 @@ final class Options {
 
     static String text(long nanos) {
         return seconds(nanos) + " s";
+    }
+
+    static String roughly(long nanos) {
+        return String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
     }
 }

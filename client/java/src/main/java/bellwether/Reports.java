@@ -12,11 +12,16 @@ import java.util.concurrent.TimeUnit;
  */
 final class Reports {
     private final Session session;
-    private final ExecutorService sender = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(), task -> new Thread(task, "bellwether reports"));
+    private final ExecutorService sender;
 
-    Reports(Session session) {
+    Reports(Session session, Routine routine) {
         this.session = session;
+        sender = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+            Thread thread = new Thread(task, "bellwether reports");
+            thread.setDaemon(true);
+            thread.setUncaughtExceptionHandler((failed, error) -> routine.abort(error));
+            return thread;
+        });
     }
 
     void add(String suffix, String fields) {

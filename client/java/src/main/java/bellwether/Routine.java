@@ -20,19 +20,26 @@ abstract class Routine {
     private static final long RETRY_LATER = 5_000_000_000L;
 
     final Options options;
+    volatile Grace grace;
     volatile boolean isLeaving;
     volatile Connection stream;
     private volatile Thread thread;
+    private volatile Throwable fault;
+    private volatile boolean isExiting;
     private String logged = "";
 
-    Routine(Options options) {
+    Routine(Options options, Grace grace) {
         this.options = options;
+        this.grace = grace;
     }
 
     /** Returns or throws when the call has ended. */
     abstract void run();
 
-    /** Leaves nothing behind, however run() has ended. */
+    /** Interrupts all work, however run() has ended. It needs no memory. */
+    void stopWork() { }
+
+    /** Leaves nothing behind, however run() has ended. It may be called again. */
     void cleanUp() { }
 
     /** Whether this thread must not wait for the end of the call. */
@@ -50,14 +57,9 @@ abstract class Routine {
         thread = new Thread(() -> {
             Throwable failure = null;
             try {
-                try {
-                    run();
-                } finally {
-                    cleanUp();
-                }
+                run();
             } catch (RuntimeException | Error e) {
                 failure = e;
-                if (!isAwaited()) log(Level.ERROR, "the call has ended: " + e.getMessage(), null);
             } finally {
                 atEnd.accept(failure);
             }
@@ -69,6 +71,22 @@ abstract class Routine {
     final void leave() {
         isLeaving = true;
         wake();
+    }
+
+    final void leaveAtExit(boolean hasGrace) {
+        if (!hasGrace) grace = Grace.NONE;
+        isExiting = true;
+        leave();
+    }
+
+    /** Another thread of the library has failed, as on a full heap. Without it, the call might lead and not work. */
+    final void abort(Throwable cause) {
+        fault = cause; // The next look sees it, as no wait is longer than 200 ms.
+    }
+
+    final void throwIfAborted() {
+        if (fault instanceof Error error) throw error;
+        if (fault != null) throw new BellwetherException("failed", "the library has failed with " + fault, fault);
     }
 
     final void wake() {
@@ -92,6 +110,8 @@ abstract class Routine {
 
     final void log(Level level, String text, Throwable cause) {
         try {
+            // The JDK's own logger is closed by a shutdown hook.
+            if (isExiting) System.err.println("bellwether: " + options.name + ": " + text);
             System.getLogger("bellwether").log(level, options.name + ": " + text, cause);
         } catch (RuntimeException | Error e) {
             // A logger that fails, as it may when memory is short, must not keep a leadership from ending.

@@ -5,7 +5,7 @@ final class Service extends Single {
     private final AsyncWork work;
 
     Service(Options options, AsyncWork work) {
-        super(options);
+        super(options, Grace.NONE);
         this.work = work;
     }
 

@@ -29,7 +29,7 @@ final class Share extends Candidacy {
     private boolean hasSaidLeaving;
 
     Share(Options options, int shards, AsyncWork work) {
-        super(options);
+        super(options, Grace.NONE);
         this.work = work;
         seats = new Seat[shards];
         Arrays.setAll(seats, shard -> new Seat());
@@ -46,22 +46,42 @@ final class Share extends Candidacy {
             while (!isLeaving) {
                 open("&shards=" + seats.length);
                 if (session != null) serve();
+                if (triesWithoutGrace()) continue;
                 if (hasBreach("unknown_parameter")) {
                     throw new BellwetherException("bad_request",
                             "this daemon is too old for shards: upgrade bellwetherd to 0.3.0 or later");
                 }
                 if (!isLeaving) pause(Options.FOR_EVER);
             }
-        } finally {
-            hangUp();
-            isLeaving = true;
-            until(now -> terms.stream().noneMatch(Term::runs));
+        } catch (BellwetherException e) {
+            awaitWork();
+            throw e;
         }
+        awaitWork();
+    }
+
+    private void awaitWork() {
+        hangUp();
+        isLeaving = true;
+        until(now -> terms.stream().noneMatch(Term::runs));
+    }
+
+    @Override
+    void stopWork() {
+        for (Seat at : seats) {
+            if (at.term != null) at.term.drop(Term.LEFT);
+        }
+    }
+
+    @Override
+    void cleanUp() {
+        if (reports != null) reports.close(0);
+        super.cleanUp();
     }
 
     // Returns when the stream or the call has ended, and no work may act any more.
     private void serve() {
-        reports = new Reports(session);
+        reports = new Reports(session, this);
         until(now -> breach != null || hasSaidLeaving && Arrays.stream(seats).noneMatch(at -> holdsUpParting(at, now)));
         reports.close(breach == null ? Connection.SILENCE : 0);
         reports = null;
@@ -83,7 +103,6 @@ final class Share extends Candidacy {
         if (isLeaving && !hasSaidLeaving) {
             hasSaidLeaving = true;
             if (reports != null) reports.add("/leaving", "");
-            terms.forEach(term -> term.end("left"));
         }
         for (int shard = 0; shard < seats.length; shard++) {
             Seat at = seats[shard];
@@ -143,7 +162,7 @@ final class Share extends Candidacy {
                 Seat at = seats[shard];
                 if (at.grant == null || at.grant.token() != line.number("token")) return;
                 at.isRevoked = true;
-                if (at.term != null) at.term.end(line.text("reason"));
+                if (at.term != null) at.term.stop(line.text("reason"), grace.after(line));
             }
             case "lost" -> {
                 terms.forEach(term -> term.drop(line.text("reason")));

@@ -15,8 +15,8 @@ abstract class Single extends Candidacy {
     private Deadline deadline;
     private String obstacle;
 
-    Single(Options options) {
-        super(options);
+    Single(Options options, Grace byDefault) {
+        super(options, byDefault);
     }
 
     /** The further parameters of a session. */
@@ -37,8 +37,8 @@ abstract class Single extends Candidacy {
     }
 
     @Override
-    final void step(Moment now) {
-        if (isLeaving && term != null) term.end("left");
+    final void stopWork() {
+        if (term != null) term.drop(Term.LEFT);
     }
 
     /** Opens one session after the other until one leads, and begins the work. Returns false if the call ends first. */
@@ -60,6 +60,7 @@ abstract class Single extends Candidacy {
             }
             boolean mayHold = token != 0 && (isLost || !report("/stopped", slot == 0 ? "" : "&unused=1"));
             hangUp();
+            if (token == 0 && triesWithoutGrace()) continue;
             noteFutileSession(mayHold);
             if (breach != null) {
                 obstacle = breach.getMessage();
@@ -98,7 +99,7 @@ abstract class Single extends Candidacy {
     final void part() {
         hangUp();
         until(now -> term.hasReturned() || isLeaving);
-        term.drop("left");
+        term.drop(Term.LEFT);
     }
 
     final boolean report(String what, String fields) {
@@ -131,7 +132,7 @@ abstract class Single extends Candidacy {
             }
             case "revoke" -> {
                 if (term == null) throw new IOException("the leadership was revoked before the work could begin");
-                term.end(line.text("reason"));
+                term.stop(line.text("reason"), grace.after(line));
             }
             case "lost" -> {
                 isLost = true;

@@ -19,7 +19,13 @@ final class Term implements Leadership {
     /** What the daemon has granted. No test is to wait for a nominal deadline, which only a fake node gives. */
     record Grant(long token, int shard, int shards, long slot, boolean isNominal) { }
 
+    /** A planned end, whose grace runs between two times of System.nanoTime(). */
+    private record Plan(String reason, long beganAt, long endsAt) { }
+
+    static final String LEFT = "left";
+
     private static final String STUCK = "&status=1&failure=stuck"; // Daemons up to 0.3.0 read only the status.
+    private static final long TOO_LATE = 100_000_000; // Nanoseconds. Work that obeys its interrupt returns sooner.
     private static final long LONGEST_QUEUING = 2_000_000_000L; // Nanoseconds. Then a warning is logged.
 
     private final Routine routine;
@@ -34,8 +40,10 @@ final class Term implements Leadership {
     private volatile boolean hasReturned;
     private volatile boolean hasEndedByItself;
     private volatile Throwable failure;
-    private volatile boolean hasBegun; // These four change under the lock of `end`.
-    private boolean hasInterrupted;
+    private volatile boolean hasBegun; // These six change under the lock of `end`.
+    private volatile String reason; // Null as long as a step may begin.
+    private volatile Plan plan;
+    private volatile boolean isCut; // The work was interrupted.
     private Thread worker;
     private CompletableFuture<String> endAside;
     private boolean hasWarned;
@@ -56,7 +64,7 @@ final class Term implements Leadership {
     public boolean mayAct() {
         askedAt = System.nanoTime();
         if (timeLeft().isZero()) end("expired");
-        return !end.isDone();
+        return reason == null;
     }
 
     @Override
@@ -67,7 +75,7 @@ final class Term implements Leadership {
 
     @Override
     public Optional<String> reason() {
-        return Optional.ofNullable(end.getNow(null));
+        return Optional.ofNullable(reason);
     }
 
     @Override
@@ -121,36 +129,56 @@ final class Term implements Leadership {
             throw new IllegalArgumentException("the executor must run the work in another thread than its caller's");
         }
         synchronized (end) {
-            if (end.isDone()) return;
+            if (reason != null) return;
             hasBegun = true;
             worker = Thread.currentThread();
         }
-        CompletionStage<?> stage;
         try {
-            stage = work.start(this).whenComplete((result, error) -> { });
+            CompletionStage<?> stage;
+            try {
+                stage = work.start(this);
+            } finally {
+                releaseWorker();
+            }
+            stage.whenComplete((result, error) -> finish(error));
         } catch (Throwable e) {
-            stage = CompletableFuture.failedFuture(e);
+            finish(e);
         }
+    }
+
+    private void releaseWorker() {
         synchronized (end) {
             worker = null;
-            if (hasInterrupted) Thread.interrupted(); // The thread is the caller's again.
+            if (isCut) Thread.interrupted(); // The thread is the caller's again.
         }
-        stage.whenComplete((result, error) -> finish(error));
     }
 
     private void finish(Throwable error) {
-        Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+        try {
+            judge(error instanceof CompletionException && error.getCause() != null ? error.getCause() : error);
+            hasReturned = true;
+            routine.wake();
+        } catch (Error e) { // The heap is full.
+            routine.abort(e);
+        }
+    }
+
+    private void judge(Throwable cause) {
         if (timeLeft().isZero()) end("expired"); // After a pause, the work may be the first to run.
         synchronized (end) {
-            hasEndedByItself = end.complete("left");
+            hasEndedByItself = reason == null;
             failure = hasEndedByItself || !isObedience(cause) ? cause : null;
             isVoid = true;
+            announce(LEFT);
+        }
+        long late = -deadline.untilPassed(Moment.now());
+        if (hasBegun && late > TOO_LATE) {
+            routine.log(Level.WARNING, "the work of " + this + " has returned " + Options.roughly(late)
+                    + " after its last deadline, so it may have run beside the next leader", null);
         }
         if (failure != null && !routine.isAwaited()) {
             routine.log(Level.ERROR, "the work of " + this + " has failed", cause);
         }
-        hasReturned = true;
-        routine.wake();
     }
 
     // Libraries often wrap the interrupt in an exception of their own.
@@ -165,23 +193,48 @@ final class Term implements Leadership {
         return false;
     }
 
-    /** No step may begin. One that has begun may go on until the deadline. */
-    void end(String reason) {
+    /** A planned end. For so many nanoseconds, a service may finish its step, and a job all its steps. */
+    void stop(String why, long grace) {
         synchronized (end) {
-            if (!end.complete(reason)) return;
-            if (worker != null) {
-                hasInterrupted = true;
-                worker.interrupt();
+            if (grace <= 0 || !hasBegun) {
+                end(plan == null ? why : plan.reason());
+                return;
             }
+            long now = System.nanoTime();
+            if (plan == null) {
+                plan = new Plan(why, now, now + grace);
+            } else if (grace < plan.endsAt() - now) {
+                plan = new Plan(plan.reason(), plan.beganAt(), now + grace);
+            }
+            if (grant.slot() == 0) announce(why);
+        }
+    }
+
+    /** No step may begin, and the work is interrupted. One that has begun may go on until the deadline. */
+    void end(String why) {
+        synchronized (end) {
+            if (isCut) return;
+            isCut = true;
+            if (reason == null) reason = why;
+            if (worker != null) worker.interrupt();
             if (!hasBegun) hasReturned = true; // It still waits in the executor, and will not begin.
+            announce(why);
         }
         routine.wake();
     }
 
     /** No step may go on, either. */
-    void drop(String reason) {
-        end(reason);
-        isVoid = true;
+    void drop(String why) {
+        try {
+            end(why);
+        } finally {
+            isVoid = true;
+        }
+    }
+
+    private void announce(String why) {
+        if (reason == null) reason = why;
+        end.complete(reason);
     }
 
     boolean isWorker(Thread thread) {
@@ -208,12 +261,14 @@ final class Term implements Leadership {
 
     /** Does what time has made due. Returns the nanoseconds until it needs the next look. */
     long look(Moment now) {
-        long untilStuck = routine.options.stuckAfter - Math.max(0, now.monotonic() - askedAt);
+        long ofGrace = lookAtGrace(now); // Work that stops has no reason to ask, so it is not stuck meanwhile.
+        long untilStuck = ofGrace > 0 ? ofGrace : routine.options.stuckAfter - Math.max(0, now.monotonic() - askedAt);
         if (runs() && untilStuck <= 0) {
+            String why = "mayAct() was not called for " + Options.text(routine.options.stuckAfter);
+            if (routine.options.exitWhenStuck) Exit.haltAsStuck(this + ": ending the process: " + why);
             isStuck = true;
             end("stuck");
-            routine.log(Level.WARNING, "giving up " + this + ": mayAct() was not called for "
-                    + Options.text(routine.options.stuckAfter), null);
+            routine.log(Level.WARNING, "giving up " + this + ": " + why, null);
         }
         if (runs() && !hasBegun && !hasWarned && now.monotonic() - madeAt > LONGEST_QUEUING) {
             hasWarned = true;
@@ -221,8 +276,19 @@ final class Term implements Leadership {
                     + "it meanwhile: give the executor a thread for each leadership", null);
         }
         long left = runs() ? deadline.timeLeft(now) : untilHarmless(now);
-        if (left <= 0 && !end.isDone()) end("expired");
+        if (left <= 0 && !hasReturned) end("expired");
         return Math.min(runs() ? untilStuck : Long.MAX_VALUE, left > 0 ? left : Long.MAX_VALUE);
+    }
+
+    // Interrupts the work when its grace is over. Returns the nanoseconds that are left of it.
+    private long lookAtGrace(Moment now) {
+        if (plan == null || isCut || hasReturned) return 0;
+        long left = plan.endsAt() - now.monotonic();
+        if (left > 0) return left;
+        end(plan.reason());
+        routine.log(Level.WARNING, "the work of " + this + " has not stopped within its grace of "
+                + Options.roughly(plan.endsAt() - plan.beganAt()) + ", and is interrupted: raise the grace", null);
+        return 0;
     }
 
     boolean runs() {

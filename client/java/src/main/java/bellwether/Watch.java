@@ -11,7 +11,7 @@ final class Watch extends Routine {
     private Announcement last;
 
     Watch(Options options, Consumer<Announcement> listener) {
-        super(options);
+        super(options, Grace.NONE);
         this.listener = listener;
     }
 

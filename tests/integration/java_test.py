@@ -1,0 +1,185 @@
+#!/usr/bin/env python3
+"""Java with real daemons: planned steps lose no work, and no trouble of the JVM leaves a leader that does not work."""
+
+import os
+import re
+import subprocess
+import tempfile
+from pathlib import Path
+
+import harness
+import manual
+from clients import java
+from clients.conformance import DRIVERS, OFFLINE
+from clients.fake import order
+from harness import ROOT, run, until
+
+# Around the loop of the README.
+SERVER = """import bellwether.*;
+public class Server {
+    static int calls;
+    public static void main(String[] args) throws InterruptedException {
+        Work work = lead -> {
+            if (++calls == 1) throw new java.sql.SQLException("no database");
+            if (calls == 2) throw new StackOverflowError();
+            System.out.println("works");
+            Thread.sleep(Long.MAX_VALUE);
+        };
+        %s
+    }
+}"""
+
+
+def compiled(package, *programs):
+    classes = Path(tempfile.mkdtemp())
+    java.javac("--release", 17, "-d", classes, *package.glob("src/main/java/bellwether/**/*.java"), *programs)
+    return classes
+
+
+class _Java(harness.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        harness.need("java", "javac")
+        cls.classes = compiled(ROOT / "client/java", DRIVERS / "Tasks.java", DRIVERS / "Troubles.java")
+
+    def start(self, node, *words, jvm=java.JAVA, classes=None, **variables):
+        variables |= {"BELLWETHER_RUN_DIR": str(node.run_dir)}
+        return node.spawn(*jvm, "-cp", classes or self.classes, *words, env=variables, stdin=subprocess.PIPE)
+
+
+class PlannedSteps(_Java):
+    seconds = 3  # Of each job and task.
+
+    def work_through(self, step):
+        mesh = a, b, _ = self.mesh("a b c", "[election]\npreempt = false")
+        worker = self.start(a, "Tasks", "lead", "shards", SECONDS=str(self.seconds))
+        until(lambda: a.leads("tasks") and a.leads("orders-0"))
+        self.start(b, "Tasks", "lead", "shards", SECONDS="1")
+        until(lambda: all("b" in a.election(name)["candidates"] for name in ("tasks", "orders-0")))
+        job = self.start(a, "Tasks", "once", SECONDS=str(self.seconds))
+        job.until_says("begun report")
+        step(a, worker, job)
+        for name in ("tasks", "orders-0"):
+            mesh.until_leads(b, name)
+        job.wait()
+        self.assertIn("finished report\nmay act true\nran true", job.output())
+        for name in ("tasks", "orders"):
+            self.assertEqual(worker.output().count(f"finished {name}"), worker.output().count(f"begun {name}"))
+        until(lambda: re.search('job_last_run.*result="succeeded"', b.http("/metrics").text), "the mesh knows it")
+        self.assertNotRegex(b.cli("history").out, "killed|died")
+
+    def test_a_drain(self):
+        self.work_through(lambda a, *_: a.cli("drain"))
+
+    def test_a_transfer(self):
+        def transfer(a, *_):
+            orders = [a.spawn("bellwether", "transfer", "b", "--election", name) for name in ("tasks", "orders-0")]
+            self.assertEqual([each.wait() for each in orders], [0, 0])
+
+        self.work_through(transfer)
+
+    def test_a_stop_of_the_daemon(self):
+        self.work_through(lambda a, *_: a.stop())
+
+    def test_sigterm(self):
+        def deploy(_, *jvms):
+            for jvm in jvms:
+                jvm.terminate()
+            self.assertEqual(jvms[0].wait(), 143)
+
+        self.work_through(deploy)
+
+
+class DefaultOfAJob(_Java):
+    def begin(self, config, seconds, programs=harness.BIN):
+        mesh = a, = self.mesh("a", config, lease=2, start=False)
+        a.bin = programs
+        mesh.boot()
+        job = self.start(a, "Tasks", "once", SECONDS=str(seconds))
+        job.until_says("begun report")
+        return a, job
+
+    def test_the_daemon_is_told_of_it_and_a_lost_lease_cuts_it_short(self):
+        a, job = self.begin("", 1000)
+        self.assertEqual(a.election("report")["handover_time_ms"], 27000)
+        job.terminate()
+        a.kill()
+        job.until_says("ended while the job ran: expired")
+
+    def test_it_shrinks_to_a_short_handover_timeout(self):
+        a, job = self.begin('[election]\nhandover_timeout = "3s"', 1000)
+        a.stop()
+        job.until_says("ended while the job ran: shutdown")
+        self.assertRegex(job.output(), r"has not stopped within its grace of [0-2]\.\d s")
+
+    def test_it_holds_with_a_daemon_of_0_4_0(self):
+        _, job = self.begin("", 3, harness.release("d66b8d2"))
+        job.stop()
+        self.assertIn("ran true", job.output())
+
+    def test_the_package_of_0_4_0_works_with_this_daemon(self):
+        harness.release("d66b8d2")  # Then the clone has that commit.
+        old = self.folder()
+        run("git", "archive", "-o", old / "tar", "d66b8d2", "client/java", "tests/integration/clients", cwd=ROOT)
+        run("tar", "-xf", "tar", cwd=old)
+        classes = compiled(old / "client/java", old / "tests/integration/clients/Driver.java")
+        mesh = a, b = self.mesh("a b")
+        service, shard = mesh.job("jobs"), mesh.job("orders-0")
+        for node in mesh:
+            for words in (("work", service.journal), ("share", mesh.folder)):
+                self.start(node, "Driver", *words, classes=classes, HOST=node.name, SHARDS="1", **OFFLINE)
+        until(lambda: all(len(a.election(job.election).get("candidates", [])) == 2 for job in (service, shard)))
+        a.cli("drain")
+        service.working(on=b)
+        shard.working(on=b)
+        call = self.start(b, "Driver", "once", 3600, classes=classes)
+        order(call, "return")
+        call.until_says("ran true")
+
+
+class Troubles(_Java):
+    def test_the_loop_of_the_readme_leads_again_after_an_exception_and_an_error(self):
+        loop, = manual.blocks("client/java/README.md", "java", "After an exception")
+        source = self.folder() / "Server.java"
+        source.write_text(SERVER % loop.replace("5000", "50"))
+        java.javac("-cp", self.classes, "-d", self.classes, source)
+        a, = self.mesh("a", lease=1)
+        server = self.start(a, "Server")
+        server.until_says("works")
+        self.assertEqual(server.stop(), 143)
+
+    def test_a_heap_that_stays_full_ends_each_call(self):
+        a, = self.mesh("a", '[local]\nsession_timeout = "2s"')
+        for kind in ("lead", "shards", "once"):
+            for trouble in ("full", "beside"):
+                jvm = self.start(a, "-Xmx8m", "Troubles", kind, trouble)
+                self.assertEqual(jvm.wait(), 1, jvm.output())
+                self.assertIn("leads", jvm.output())
+
+    def test_a_server_gives_up_the_lead_on_a_full_heap_and_hears_of_it_when_there_is_room(self):
+        a, = self.mesh("a", '[local]\nsession_timeout = "2s"')
+        server = self.start(a, "-Xmx8m", "Troubles", "server", "beside")
+        server.until_says("leads")
+        until(lambda: not a.leads("server-beside"), "it leads no more")
+        order(server, "")
+        server.until_says("leads again")
+        self.assertRegex(server.output(), "the call has ended.*OutOfMemoryError")
+        self.assertRegex(server.output(), "ended with .*OutOfMemoryError")
+
+    def test_exit_in_a_virtual_thread_ends_the_jvm_also_after_sigterm(self):
+        homes = [Path(os.environ.get("JAVA_HOME", "/usr/lib/jvm")), *Path("/usr/lib/jvm").glob("*")]
+        recent = [home for home in homes if (home / "release").exists()
+                  and int(re.search(r'JAVA_VERSION="(\d+)', (home / "release").read_text())[1]) >= 21]
+        if not recent:
+            self.skipTest("virtual threads need Java 21: name it in JAVA_HOME")
+        a, = self.mesh("a")
+        jvm = [recent[0] / "bin/java", *java.QUICK]
+        exiting = [self.start(a, "Troubles", kind, "exit", jvm=jvm) for kind in ("lead", "shards", "once")]
+        stopped = self.start(a, "Troubles", "lead", "later", jvm=jvm)
+        stopped.until_says("leads")
+        self.assertEqual(stopped.stop(), 143)
+        self.assertEqual([each.wait() for each in exiting], [3, 3, 3])
+
+
+if __name__ == "__main__":
+    harness.main()
