@@ -167,7 +167,7 @@ TEST_F(History, TellsWhyNoNodeLeads) {
 
 TEST_F(History, KnowsAtOnceThatCleanStopsTookTheMajority) {
     const std::string stops = "the daemon of n1 was told to stop; the daemon of n2 was told to stop";
-    cluster.elapse(10ms);
+    cluster.elapse(17ms);  // Between two heartbeats.
     cluster.shutdown(1);
     cluster.shutdown(2);
     cluster.elapse(3s);
@@ -189,7 +189,7 @@ TEST_F(History, BlamesAStopWhileAnotherVoterIsDown) {
 }
 
 TEST_F(History, DoesNotBlameAStopIfTheOtherVoterRanOn) {
-    cluster.elapse(10ms);
+    cluster.elapse(17ms);  // Between two heartbeats.
     cluster.shutdown(1);
     cluster.elapse(3s);
     cluster.isolate(2);
