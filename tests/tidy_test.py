@@ -79,6 +79,8 @@ TESTED_BY = {
     "protocol/core/node_receive.cpp": "tests/rules/attacks_test.cpp",
     "protocol/core/recovery.cpp": "tests/rules/new_state_test.cpp",
     "protocol/core/state_machine.cpp": "tests/rules/mesh_test.cpp",
+    "protocol/history/recorder_accounts.cpp": "tests/unit/protocol/history/recorder_test.cpp",
+    "protocol/history/recorder_voters.cpp": "tests/unit/protocol/history/recorder_test.cpp",
     "protocol/jobs/calls.cpp": "tests/rules/jobs_test.cpp",
     "protocol/jobs/notes.cpp": "tests/rules/missed_jobs_test.cpp",
     "protocol/jobs/outline.cpp": "tests/rules/missed_jobs_test.cpp",

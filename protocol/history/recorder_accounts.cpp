@@ -1,0 +1,206 @@
+// How the recorder writes an account: it begins one when a leader is lost, and completes it when the next is found.
+#include <algorithm>
+#include <utility>
+
+#include "protocol/history/recorder.hpp"
+#include "protocol/history/sentence.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+constexpr std::size_t max_campaigns = 16;
+
+// The causes that nodes tell each other, because a node or a person wanted it so.
+std::optional<Cause> wish_of(Reason reason) {
+    switch (reason) {
+        case Reason::stepdown: return Cause::stepdown;
+        case Reason::transfer: return Cause::transfer;
+        case Reason::drain: return Cause::drain;
+        case Reason::shutdown: return Cause::shutdown;
+        case Reason::health: return Cause::health;
+        case Reason::preempted: return Cause::preempted;
+        case Reason::session_ended: return Cause::session_ended;
+        default: return std::nullopt;
+    }
+}
+
+}  // namespace
+
+// A leader that is to be no voter any more makes room as if it were drained.
+std::optional<Cause> Recorder::wish(Reason reason, const Track& track) const {
+    const Member* leader = setup_.find(track.leader);
+    const bool is_voter = leader != nullptr && leader->voter;
+    return reason == Reason::drain && track.leader != nobody && !is_voter ? Cause::removed : wish_of(reason);
+}
+
+void Recorder::lose(Time now, const Announcement& said, Track& track) {
+    is_lost_new_ = true;
+    Loss& loss = track.loss.emplace(Loss{.noticed = now});
+    Account& account = loss.account;
+    account.election = said.election;
+    account.previous = track.leader;
+    account.previous_term = track.term;
+    account.shards = track.shards;
+    account.reason = said.reason;
+    account.killed_after = track.killed_after;
+    add_own_part(now, track, account);
+    const auto wish = this->wish(said.reason, track);
+    if (wish == Cause::session_ended && track.leader == setup_.self && track.session_end) {
+        account.session_end = track.session_end->cause;
+        account.session_silence = now - track.session_end->last_sign;
+        account.exit_status = track.session_end->exit_status;
+        account.failure = track.session_end->failure;
+        account.process_died = track.session_end->has_died;
+    }
+    const bool is_killed =
+        sessions_.is_killed(said.election) || (track.session_end && track.session_end->cause == Cause::lease_late);
+    const bool may_lack_lease = wish == Cause::session_ended || (wish && is_killed);
+    if (track.leader == nobody) {
+        account.cause = Cause::first;
+    } else if (may_lack_lease && track.leader == setup_.self && !has_just_paused(now) && !hears_quorum(now)) {
+        // A process ends its session, too, because nothing extends its lease any more. So does one in its grace.
+        account.cause = Cause::cut_off;
+        account.absent = absent(now);
+        loss.last_sign = now;
+    } else if (wish) {
+        account.cause = *wish;
+        loss.last_sign = now;
+    } else if (track.is_of_last_life) {
+        if (track.leader != setup_.self) return;
+        account.cause = past_.end;
+        account.lost_ms = past_.last_seen_ms;
+    } else if (track.leader == setup_.self) {
+        account.cause = track.own_end;
+        account.absent = absent(now);
+        loss.last_sign = track.led_until;
+    } else if (!is_silence_its_own(now, track.leader)) {
+        account.cause = absence_of(now, track.leader).value_or(Cause::unknown);
+        account.absent = absent(now);
+        loss.last_sign = voters_[track.leader].heard;
+    }
+}
+
+// More voters may be gone since. What a leader lost its majority by is known already.
+void Recorder::look_around(Time now, Track& track) {
+    std::vector<Account::Absence>& known = track.loss->account.absent;
+    if (track.leader == setup_.self && !known.empty()) return;
+    std::vector<Account::Absence> absent = this->absent(now);
+    is_lost_new_ |= absent != known;
+    known = std::move(absent);
+}
+
+void Recorder::find(Time now, const Announcement& said, Track& track) {
+    if (!track.loss) lose(now, said, track);
+    const Loss& loss = *track.loss;
+    Account account = loss.account;
+    account.leader = said.leader_id;
+    account.token = said.token;
+    account.shards = track.shards;
+    account.reason = said.reason;
+    account.cause = wish(said.reason, track).value_or(account.cause);
+    add_own_part(now, track, account);
+    const auto campaign = std::find_if(track.campaigns.begin(), track.campaigns.end(), [&](const Campaign& each) {
+        return each.candidate == account.leader && each.term == account.term();
+    });
+    const bool is_known = campaign != track.campaigns.end();
+    if (loss.last_sign) account.gap = now - *loss.last_sign;
+    if (loss.last_sign && is_known) account.detection = campaign->begun - *loss.last_sign;
+    if (is_known) account.vote = now - campaign->begun;
+    for (const Account::Ballot& ballot : track.ballots) {
+        if (ballot.term > account.previous_term && ballot.term <= account.term()) account.ballots.push_back(ballot);
+    }
+    is_lost_new_ = true;
+    track = Track{.leader = account.leader,
+                  .term = account.term(),
+                  .token = account.token,
+                  .shards = track.shards,
+                  .led_since = now};
+    told_.push_back(std::move(account));
+}
+
+// The next process of the same host leads without an election. That is worth an account if the one before has failed,
+// or was killed.
+void Recorder::note_grant(Time now, const Decision& grant, Track& track) {
+    const auto end = std::exchange(track.session_end, {}).value_or(SessionWitness::End{Cause::session_ended, now});
+    if (term_of(grant.token) != track.term || (is_planned(end.cause) && track.killed_after == Duration{})) return;
+    Account account{.election = grant.election,
+                    .previous = setup_.self,
+                    .previous_term = track.term,
+                    .leader = setup_.self,
+                    .token = grant.token,
+                    .reason = Reason::session_ended,
+                    .cause = Cause::session_ended,
+                    .gap = Duration{},
+                    .session_end = end.cause,
+                    .session_silence = now - end.last_sign,
+                    .exit_status = end.exit_status,
+                    .failure = end.failure,
+                    .shards = track.shards,
+                    .killed_after = std::exchange(track.killed_after, {})};
+    add_own_part(now, track, account);
+    told_.push_back(std::move(account));
+}
+
+void Recorder::note_kill(const Decision& kill, Track& track) {
+    if (kill.term != track.term) return;
+    track.killed_after = kill.span;
+    if (track.loss) track.loss->account.killed_after = kill.span;
+    is_lost_new_ = true;
+}
+
+void Recorder::tell_absence(Loss& loss) {
+    loss.is_told = true;
+    told_.push_back(loss.account);
+}
+
+// This node led until `ago`. That it heard too few others is no cause if it did not run itself.
+void Recorder::end_own(Time now, Duration ago, Track& track) const {
+    track.led_until = now - ago;
+    if (has_just_paused(now)) {
+        track.own_end = pause_.why;
+        return;
+    }
+    track.own_end = hears_quorum(now) ? Cause::unheard : Cause::cut_off;
+}
+
+void Recorder::add_own_part(Time now, const Track& track, Account& account) const {
+    if (account.own != Cause::unknown) return;
+    if (track.is_of_last_life) {
+        account.own = past_.end;
+        account.own_text = past_.text;
+    } else if (has_just_paused(now)) {
+        account.own = pause_.why;
+        account.own_span = pause_.span;
+    } else if (track.slow_disk > Duration{}) {
+        account.own = Cause::disk_slow;
+        account.own_span = track.slow_disk;
+    } else if (condition_.health != Health::passes && track.leader != nobody) {
+        account.own = Cause::health;
+        account.own_text = condition_.text;
+    }
+}
+
+void Recorder::note_campaign(Track& track, const Campaign& campaign) const {
+    const bool is_known = std::any_of(track.campaigns.begin(), track.campaigns.end(), [&](const Campaign& each) {
+        return each.candidate == campaign.candidate && each.term == campaign.term;
+    });
+    if (is_known) return;
+    if (track.campaigns.size() == max_campaigns) track.campaigns.erase(track.campaigns.begin());
+    track.campaigns.push_back(campaign);
+}
+
+// A candidate that repeats its question is judged again: the last verdict counts.
+void Recorder::note_ballot(Time now, Track& track, Account::Ballot ballot) {
+    is_lost_new_ = true;
+    if (ballot.candidate == setup_.self && !track.campaigns.empty() && track.campaigns.back().term == ballot.term) {
+        ballot.after = now - track.campaigns.back().begun;
+    }
+    std::erase_if(track.ballots, [&](const Account::Ballot& each) {
+        return each.voter == ballot.voter && each.candidate == ballot.candidate && each.term == ballot.term;
+    });
+    if (track.ballots.size() == max_ballots) track.ballots.erase(track.ballots.begin());
+    track.ballots.push_back(ballot);
+}
+
+}  // namespace bellwether::protocol
