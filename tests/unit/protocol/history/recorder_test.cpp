@@ -167,7 +167,6 @@ TEST_F(History, TellsWhyNoNodeLeads) {
 
 TEST_F(History, KnowsAtOnceThatCleanStopsTookTheMajority) {
     const std::string stops = "the daemon of n1 was told to stop; the daemon of n2 was told to stop";
-    cluster.elapse(17ms);  // Between two heartbeats.
     cluster.shutdown(1);
     cluster.shutdown(2);
     cluster.elapse(3s);
@@ -182,14 +181,13 @@ TEST_F(History, KnowsAtOnceThatCleanStopsTookTheMajority) {
 
 TEST_F(History, BlamesAStopWhileAnotherVoterIsDown) {
     cluster.kill(1);
-    cluster.elapse(3010ms);
+    cluster.elapse(3s);
     cluster.shutdown(2);
     cluster.elapse(3s);
     EXPECT_TRUE(recorders.newest(3).by_stops) << recorders.newest(3).sentence;
 }
 
 TEST_F(History, DoesNotBlameAStopIfTheOtherVoterRanOn) {
-    cluster.elapse(17ms);  // Between two heartbeats.
     cluster.shutdown(1);
     cluster.elapse(3s);
     cluster.isolate(2);
