@@ -12,6 +12,8 @@
 #include <utility>
 #include <vector>
 
+#include "protocol/jobs/slot.hpp"
+
 namespace bellwether::node {
 
 namespace {
@@ -118,6 +120,15 @@ std::variant<protocol::Duration, Refusal> parse_duration(std::string_view text) 
         unit_before = *unit;
     } while (!rest.empty());
     return protocol::Duration{sum};
+}
+
+std::optional<std::chrono::seconds> parse_period(std::string_view text) {
+    const bool has_unit = text.find_first_not_of(decimal_digits) != std::string_view::npos;
+    const auto parsed = parse_duration(std::string{text} + (has_unit ? "" : "s"));
+    const auto* duration = std::get_if<protocol::Duration>(&parsed);
+    if (duration == nullptr) return std::nullopt;
+    const auto period = std::chrono::floor<std::chrono::seconds>(*duration);
+    return period == *duration && protocol::jobs::is_period(period) ? std::optional{period} : std::nullopt;
 }
 
 std::string to_text(protocol::Duration duration) {

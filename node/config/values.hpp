@@ -1,6 +1,7 @@
 // Values that people write as text in the configuration and on the command line: durations and endpoints.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -18,6 +19,9 @@ inline constexpr std::string_view too_long_a_duration = "is too long";  // The r
 
 // Accepts "0", and numbers with units, the largest unit first: "50ms", "1.5s", "1m30s", "5min", "1h 30min".
 [[nodiscard]] std::variant<protocol::Duration, Refusal> parse_duration(std::string_view text);
+
+// The period of a scheduled job: a duration, or seconds without a unit. Nothing if it breaks jobs::period_rule.
+[[nodiscard]] std::optional<std::chrono::seconds> parse_period(std::string_view text);
 
 // Uses the largest unit that gives a whole number. parse_duration() accepts the result.
 [[nodiscard]] std::string to_text(protocol::Duration duration);

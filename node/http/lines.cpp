@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "node/config/values.hpp"
 #include "node/os/clock.hpp"
 #include "protocol/jobs/slot.hpp"
 #include "protocol/metadata.hpp"
@@ -85,7 +86,7 @@ std::int64_t unix_ms_at(Time time) {
 // Returns the error, if there is one.
 std::optional<std::string> read_once(const Query& query, session::Once& once) {
     namespace jobs = protocol::jobs;
-    const auto period = jobs::parse_period(query.at("once_per"));
+    const auto period = parse_period(query.at("once_per"));
     if (!period) return "once_per " + std::string{jobs::period_rule};
     once.per = *period;
     if (query.contains("time")) {

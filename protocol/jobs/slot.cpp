@@ -2,7 +2,6 @@
 
 #include <array>
 #include <cassert>
-#include <charconv>
 #include <cstdint>
 #include <system_error>
 
@@ -31,18 +30,6 @@ bool is_period(Seconds period) {
     if (period <= 0s || period > max_period) return false;
     if (period <= 1h) return 1h % period == 0s;
     return 24h % period == 0s || period % 24h == 0s;
-}
-
-std::optional<Seconds> parse_period(std::string_view text) {
-    std::uint32_t count = 0;
-    const char* end = text.data() + text.size();
-    const auto [rest, error] = std::from_chars(text.data(), end, count);
-    if (error != std::errc{}) return std::nullopt;
-    const std::string_view name = rest == end ? "s" : std::string_view{rest, end};
-    for (const PeriodUnit& unit : period_units) {
-        if (unit.name == name && is_period(count * unit.size)) return count * unit.size;
-    }
-    return std::nullopt;
 }
 
 std::string period_text(Seconds period) {

@@ -30,8 +30,7 @@ inline constexpr std::string_view period_rule =
     "longest one that is not above the shortest gap between two calls";
 
 [[nodiscard]] bool is_period(Seconds period);
-// "90s", "15m", "2h", "1d", or seconds without a unit. Nothing if that is no period.
-[[nodiscard]] std::optional<Seconds> parse_period(std::string_view text);
+// "90s", "15m", "2h", "1d"
 [[nodiscard]] std::string period_text(Seconds period);
 // "UTC", "UTC+05:30"
 [[nodiscard]] std::string zone_text(Seconds utc_offset);

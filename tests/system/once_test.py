@@ -192,6 +192,8 @@ class OverHttp(harness.TestCase):
         for query in ("once_per=7m", "once_per=", "once_per=1d&time=1.5", "once_per=1d&utc_offset=99999", "time=1"):
             self.assertEqual(a.http(f"/lead/backups?{query}", "POST").status, 400, query)
         self.assertEqual(a.stream("/lead/backups?once_per=1d&time=0").until("lost")["reason"], "clock")
+        for period in ("5min", "1m30s", "1.5h", "1w", "60"):
+            self.assertIn("slot", a.stream(f"/lead/other?once_per={period}").until("joined"), period)
 
 
 class OtherVoters(harness.TestCase):

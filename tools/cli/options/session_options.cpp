@@ -48,11 +48,7 @@ std::chrono::seconds period_in(const std::string& text) {
         return CLI::ValidationError{"--once-per", '"' + text + "\" " + std::string{why}};
     };
     if (text.find_first_not_of("0123456789") == std::string::npos) throw refuse("has no unit: add s, m, h or d");
-    const auto parsed = node::parse_duration(text);
-    if (const auto* duration = std::get_if<protocol::Duration>(&parsed)) {
-        const auto period = std::chrono::floor<std::chrono::seconds>(*duration);
-        if (period == *duration && protocol::jobs::is_period(period)) return period;
-    }
+    if (const auto period = node::parse_period(text)) return *period;
     throw refuse(protocol::jobs::period_rule);
 }
 

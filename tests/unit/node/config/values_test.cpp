@@ -146,5 +146,14 @@ TEST(Loopback, IsWhatNoOtherHostReaches) {
     }
 }
 
+TEST(APeriod, IsADurationOrANumberOfSeconds) {
+    for (const char* text : {"90m", "90min", "1.5h", "1h30m", "1h 30min", "5400"}) {
+        EXPECT_EQ(parse_period(text), 90min) << text;
+    }
+    for (const char* bad : {"", "d", "0", "-1s", "7s", "8d", "500ms", "1.5s", "1.5", "99999999999d"}) {
+        EXPECT_FALSE(parse_period(bad)) << bad;
+    }
+}
+
 }  // namespace
 }  // namespace bellwether::node

@@ -14,14 +14,19 @@ using namespace std::chrono_literals;
 using tests::new_year;
 
 TEST(JobSlot, APeriodDividesAnHourOrADayOrIsWholeDays) {
-    for (const char* good : {"1s", "90s", "15m", "1h", "90m", "12h", "1d", "3d", "7d"}) {
-        EXPECT_EQ(period_text(parse_period(good).value()), good);
+    for (const Seconds good : std::initializer_list<Seconds>{1s, 90s, 15min, 1h, 90min, 12h, 24h, 72h, max_period}) {
+        EXPECT_TRUE(is_period(good)) << good.count();
     }
-    EXPECT_EQ(parse_period("86400"), 24h);
-    for (const char* bad :
-         {"", "d", "0s", "-1s", "7s", "45m", "5h", "36h", "8d", "1.5h", "500ms", "1d ", "99999999999d"}) {
-        EXPECT_FALSE(parse_period(bad)) << bad;
+    for (const Seconds bad : std::initializer_list<Seconds>{0s, -1s, 7s, 45min, 5h, 36h, max_period + 24h}) {
+        EXPECT_FALSE(is_period(bad)) << bad.count();
     }
+}
+
+TEST(JobSlot, APeriodIsWrittenInItsLargestWholeUnit) {
+    EXPECT_EQ(period_text(90s), "90s");
+    EXPECT_EQ(period_text(90min), "90m");
+    EXPECT_EQ(period_text(12h), "12h");
+    EXPECT_EQ(period_text(max_period), "7d");
 }
 
 TEST(JobSlot, UpToAnHourItCountsInUtcAndAboveInLocalTime) {
