@@ -99,7 +99,8 @@ struct SessionAlive {
 struct SessionRevoked {  // It acts with this token no more.
     Token token{};
     bool is_unused{};  // It has not started its scheduled job with it.
-    Duration killed_after{};  // Its work had not stopped so long after it was told to, and was killed; 0: it was not.
+    Duration killed_after{};  // Its work had not stopped so long after it was told to; 0: it had.
+    Overrun overrun{};  // With killed_after.
 };
 struct SessionResign {
     bool late{};  // For the history: its work was killed, because the lease was not extended in time.
@@ -107,6 +108,7 @@ struct SessionResign {
     bool is_unused{};  // It has not started its scheduled job.
     session::Failure failure{};
     Duration killed_after{};  // As in SessionRevoked.
+    Overrun overrun{};  // Likewise.
 
     // A job that ends by SIGINT or SIGTERM was stopped by a person or a service manager.
     [[nodiscard]] bool was_stopped() const { return exit_status == 130 || exit_status == 143; }

@@ -77,7 +77,7 @@ Holder& Sessions::grant(Token token, Time valid_until, Time now) {
         queue_.erase(first);
     }
     was_stopped_ = false;
-    killed_after_ = {};
+    note_kill({});
     holder_->token = token;
     holder_->valid_until = valid_until;
     holder_->told_at = now;
@@ -94,6 +94,11 @@ void Sessions::release() {
         queue_.push_front(std::move(holder_->session));
     }
     holder_.reset();
+}
+
+void Sessions::note_kill(Duration after, Overrun overrun) {
+    killed_after_ = after;
+    overrun_ = overrun;
 }
 
 bool Sessions::has_waiting_service_without_shards() const {

@@ -98,9 +98,9 @@ public:
     void note_stop() { was_stopped_ = true; }
     [[nodiscard]] bool was_stopped() const { return was_stopped_; }
 
-    // The work of the last holder had not stopped within this time, and was killed; 0: it was not. This holds until the
-    // next grant, too.
-    void note_kill(Duration after) { killed_after_ = after; }
+    // The work of the last holder had not stopped within this time; 0: it had. This holds until the next grant, too.
+    void note_kill(Duration after, Overrun overrun = {});
+    [[nodiscard]] Overrun overrun() const { return overrun_; }
     [[nodiscard]] Duration killed_after() const { return killed_after_; }
 
 private:
@@ -111,6 +111,7 @@ private:
     Time heard_since_ = never;
     bool was_stopped_ = false;
     Duration killed_after_{};
+    Overrun overrun_{};
 
     friend struct Inspector;
 };

@@ -74,7 +74,8 @@ struct Alive {
 struct Revoked {
     Token token{};
     bool is_unused{};  // It has not started its scheduled job with this token, so the slot is free again.
-    Duration killed_after{};  // Its work had not stopped so long after it was told to, and was killed; 0: it was not.
+    Duration killed_after{};  // Its work had not stopped so long after it was told to; 0: it had.
+    Overrun overrun{};  // With killed_after. Only HTTP has a word for it; on control.sock it is a kill.
     friend bool operator==(const Revoked&, const Revoked&) = default;
 };
 
@@ -93,6 +94,7 @@ struct Resign {
     bool is_unused{};  // As in Revoked.
     Failure failure{};
     Duration killed_after{};  // As in Revoked.
+    Overrun overrun{};  // Likewise.
     friend bool operator==(const Resign&, const Resign&) = default;
 };
 

@@ -36,6 +36,11 @@ std::string_view to_string(Reason reason) {
     return words.at(static_cast<std::size_t>(reason));
 }
 
+std::string_view to_string(Overrun overrun) {
+    constexpr std::array<std::string_view, 3> words{"killed", "interrupted", "ran_on"};
+    return words.at(static_cast<std::size_t>(overrun));
+}
+
 std::uint64_t fingerprint(std::string_view text) {
     std::uint64_t hash = 14695981039346656037U;
     for (const char c : text) {

@@ -78,6 +78,15 @@ private:
     std::uint8_t size_{};
 };
 
+// What became of work that had not stopped in time at a planned step (17.13).
+enum class Overrun : std::uint8_t {
+    killed,
+    interrupted,
+    ran_on,  // Nothing has stopped it, and its token was extended no more.
+};
+
+[[nodiscard]] std::string_view to_string(Overrun overrun);
+
 // Why the present leadership, or its absence, is so. The word travels in heartbeats and announcements.
 enum class Reason : std::uint8_t {
     unknown,  // Not heard yet.

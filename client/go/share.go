@@ -283,7 +283,7 @@ func (s *share) finish(at *seat, t *term, outcome url.Values) {
 	switch {
 	case t.lingers:
 		if at.isDeclined {
-			s.unsent = append(s.unsent, report{fmt.Sprintf("-%d/ready", at.shard), url.Values{}})
+			s.sayReady(at)
 		}
 		at.term, at.isDeclined = nil, false
 	case s.hasStream && (s.election.Forks || t.isStuck):
@@ -308,10 +308,15 @@ func (s *share) release(at *seat, t *term) {
 	if t.lingers = !t.hasReturned; !t.lingers {
 		at.term = nil
 	}
-	// A newer token that is not given back begins with its next deadline.
 	if at.grant.Token == t.lead.Token || at.isRevoked || t.outcome != nil || s.isLeaving {
 		s.giveBack(at, t.outcome)
+	} else if at.grant.Token != 0 { // That newer token begins with its next deadline.
+		s.sayReady(at)
 	}
+}
+
+func (s *share) sayReady(at *seat) {
+	s.unsent = append(s.unsent, report{fmt.Sprintf("-%d/ready", at.shard), url.Values{}})
 }
 
 func (s *share) giveBack(at *seat, outcome url.Values) {

@@ -2,6 +2,7 @@
 
 #include <array>
 #include <cerrno>
+#include <chrono>
 #include <numeric>
 #include <string>
 #include <string_view>
@@ -15,6 +16,7 @@
 
 #include "node/http/lines.hpp"
 #include "node/os/clock.hpp"
+#include "protocol/params.hpp"
 #include "protocol/shards.hpp"
 
 namespace bellwether::node {
@@ -45,11 +47,24 @@ std::string_view parameter_of(const HttpRequest& request, std::string_view name)
     return found == request.query.end() ? std::string_view{} : found->second;
 }
 
-Seats::Outcome outcome_of(const HttpRequest& request, const std::optional<std::int64_t>& status) {
+std::variant<Seats::Outcome, Mistake> outcome_of(const HttpRequest& request) {
     Seats::Outcome outcome{.is_unused = parameter_of(request, "unused") == "1",
                            .is_stuck = parameter_of(request, "failure") == "stuck",
                            .is_busy = parameter_of(request, "busy") == "1"};
-    if (status) outcome.status = static_cast<std::uint8_t>(*status);
+    if (request.query.contains("status")) {
+        const auto status = read_number(parameter_of(request, "status"), 0, UINT8_MAX);
+        if (!status) return Mistake{"status must be an exit status from 0 to 255"};
+        outcome.status = static_cast<std::uint8_t>(*status);
+    }
+    for (const protocol::Overrun overrun : {protocol::Overrun::killed, protocol::Overrun::interrupted}) {
+        const std::string name = std::string{to_string(overrun)} + "_after_ms";
+        if (!request.query.contains(name)) continue;
+        const auto after =
+            read_number(parameter_of(request, name), 1, protocol::max_hold / std::chrono::milliseconds{1});
+        if (!after) return Mistake{name + " must be whole milliseconds, above 0 and at most 24 h"};
+        outcome.killed_after = std::chrono::milliseconds{*after};
+        outcome.overrun = overrun;
+    }
     return outcome;
 }
 
@@ -149,9 +164,8 @@ HttpServer::Answer HttpSessions::start(const HttpRequest& request, const Electio
 // The process acts with this token no more, or with any token of its set. Tokens are public, so this is believed only
 // from the process itself, or with the secret of its session.
 HttpServer::Answer HttpSessions::stop(const HttpRequest& request, const ElectionName& election) {
-    const auto status = read_number(parameter_of(request, "status"), 0, UINT8_MAX);
-    if (request.query.contains("status") && !status)
-        return error(400, "bad_request", "status must be an exit status from 0 to 255");
+    const auto outcome = outcome_of(request);
+    if (const auto* wrong = std::get_if<Mistake>(&outcome)) return error(400, wrong->code, wrong->text);
     const PeerProcess sender = process_at(request.connection);
     const std::lock_guard lock{mutex_};
     if (Lead* of_set = stream_of(request, election.view())) {
@@ -169,7 +183,7 @@ HttpServer::Answer HttpSessions::stop(const HttpRequest& request, const Election
         registry_.hear(lead.key + place, lead.process, Hearsay{token});
         return HttpReply{.text = hearsay_line(token)};
     }
-    perform(lead, lead.seats.stop(clock_now(), place, outcome_of(request, status)));
+    perform(lead, lead.seats.stop(clock_now(), place, std::get<Seats::Outcome>(outcome)));
     return HttpReply{.text = stopped_line(token)};
 }
 

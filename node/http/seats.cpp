@@ -44,9 +44,9 @@ Seats::Actions Seats::stop(Time now, Place place, const Outcome& outcome) {
     const protocol::Token token = std::exchange(seat.token, {});
     const bool has_ended_by_itself = outcome.status || outcome.is_stuck;
     if (is_leaving_ && !has_ended_by_itself) {
-        withdraw(place);
+        withdraw(place, outcome);
     } else if (was_revoked && !has_ended_by_itself && !outcome.is_busy) {
-        say(place, session::Revoked{token, outcome.is_unused});
+        say(place, session::Revoked{token, outcome.is_unused, outcome.killed_after, outcome.overrun});
     } else {
         resign(now, place, outcome);
     }
@@ -55,6 +55,7 @@ Seats::Actions Seats::stop(Time now, Place place, const Outcome& outcome) {
 
 Seats::Actions Seats::stand_again(Time now, Place place) {
     Seat& seat = seats_.at(place);
+    if (seat.overdue != protocol::Token{}) say(place, session::Revoked{std::exchange(seat.overdue, {})});
     if (seat.state == State::hangs) {
         say(place, session::Resign{});
         seat.state = State::rests;
@@ -67,14 +68,14 @@ Seats::Actions Seats::stand_again(Time now, Place place) {
 Seats::Actions Seats::leave() {
     is_leaving_ = true;
     for (Place place = 0; place < size(); ++place) {
-        if (seats_[place].token == protocol::Token{}) withdraw(place);
+        if (seats_[place].token == protocol::Token{}) withdraw(place, {});
     }
     return take_actions();
 }
 
 Seats::Actions Seats::stop_all() {
     actions_.emplace_back(EndStream{});
-    for (Place place = 0; place < size(); ++place) withdraw(place);
+    for (Place place = 0; place < size(); ++place) withdraw(place, {});
     return take_actions();
 }
 
@@ -88,7 +89,7 @@ Seats::Actions Seats::hear(Time now, Place place, const session::FromNode& messa
     } else if (std::holds_alternative<session::Pending>(message)) {
         pass_on(now, place, message);
     } else if (const auto* granted = std::get_if<session::Granted>(&message)) {
-        seat = {.token = granted->token};
+        seat = {.token = granted->token, .overdue = seat.is_revoked ? seat.token : protocol::Token{}};
         pass_on(now, place, message);
     } else if (const auto* extended = std::get_if<session::Extended>(&message)) {
         if (has_shards()) {
@@ -130,7 +131,10 @@ void Seats::stand(Place place) {
 
 // The session ends. A shard gets a new one, and a stream without shards is over.
 void Seats::resign(Time now, Place place, const Outcome& outcome) {
-    session::Resign resignation{.exit_status = outcome.status, .is_unused = outcome.is_unused};
+    session::Resign resignation{.exit_status = outcome.status,
+                                .is_unused = outcome.is_unused,
+                                .killed_after = outcome.killed_after,
+                                .overrun = outcome.overrun};
     if (outcome.is_stuck) {
         resignation.exit_status = outcome.status.value_or(1);
         resignation.failure = session::Failure::stuck;
@@ -148,10 +152,11 @@ void Seats::resign(Time now, Place place, const Outcome& outcome) {
 }
 
 // A clean stop. Only a session can report one, so a seat that rests joins for that moment.
-void Seats::withdraw(Place place) {
+void Seats::withdraw(Place place, const Outcome& outcome) {
     if (seats_[place].state == State::left) return;
     if (seats_[place].state == State::rests) join_without_leading(place, false);
-    say(place, session::Resign{.exit_status = status_of_sigterm});
+    say(place, session::Resign{
+                   .exit_status = status_of_sigterm, .killed_after = outcome.killed_after, .overrun = outcome.overrun});
     seats_[place] = {.state = State::left};
 }
 

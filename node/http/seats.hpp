@@ -54,6 +54,8 @@ public:
         bool is_unused{};  // The scheduled job has not started.
         bool is_stuck{};
         bool is_busy{};  // Earlier work of the shard still runs.
+        protocol::Duration killed_after{};  // As in session::Revoked.
+        protocol::Overrun overrun{};
     };
 
     // There must be no objection to the shards of the campaign.
@@ -70,7 +72,7 @@ public:
     // From the process, which has proved who it is. open() comes first, and once.
     [[nodiscard]] Actions open(protocol::Time now);
     [[nodiscard]] Actions stop(protocol::Time now, Place place, const Outcome& outcome);  // The seat has a token.
-    [[nodiscard]] Actions stand_again(protocol::Time now, Place place);  // The work that hung has ended.
+    [[nodiscard]] Actions stand_again(protocol::Time now, Place place);  // Earlier work has ended.
     [[nodiscard]] Actions leave();  // It begins to shut down.
     [[nodiscard]] Actions stop_all();  // It ends, and all its work has stopped.
 
@@ -97,11 +99,12 @@ private:
         protocol::Token token{};
         bool is_revoked = false;
         protocol::Time returns_at = protocol::never;
+        protocol::Token overdue{};  // It was revoked, and `token` has replaced it before the process answered.
     };
 
     void stand(Place place);
     void resign(protocol::Time now, Place place, const Outcome& outcome);
-    void withdraw(Place place);
+    void withdraw(Place place, const Outcome& outcome);
     void join_without_leading(Place place, bool stands_back);
     void refuse(protocol::Time now, Place place, const protocol::session::Refused& refusal);
     void gather(protocol::Time now, Place place, const protocol::session::Extended& extended);

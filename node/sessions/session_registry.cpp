@@ -178,14 +178,15 @@ void SessionRegistry::on(SessionId id, const session::FromProcess& message) {
     if (const auto* holds = std::get_if<session::Holds>(&message)) {
         hold(id, *holds);
     } else if (const auto* revoked = std::get_if<session::Revoked>(&message)) {
-        report_({id, protocol::SessionRevoked{revoked->token, revoked->is_unused, revoked->killed_after}});
+        report_({id, protocol::SessionRevoked{revoked->token, revoked->is_unused, revoked->killed_after,
+                                              revoked->overrun}});
     } else if (const auto* resign = std::get_if<session::Resign>(&message)) {
         // It receives no more messages and may campaign again.
         Session& resigned = sessions_.at(id);
         of_caller_.erase(*resigned.caller);
         resigned.caller.reset();
         report_({id, protocol::SessionResign{resign->late, resign->exit_status, resign->is_unused, resign->failure,
-                                             resign->killed_after}});
+                                             resign->killed_after, resign->overrun}});
     } else if (const auto* alive = std::get_if<session::Alive>(&message)) {
         const auto priority = sessions_.at(id).once ? std::nullopt : alive->priority;  // 19.2 sets that of a call.
         report_({id, protocol::SessionAlive{

@@ -24,12 +24,13 @@ Answer refused_drain(std::uint64_t command, const Election& election) {
 // 17.13. What follows the outcome of a drain; "" if all work has stopped in time.
 std::string kills_among(const auto& elections) {
     std::vector<std::string> names;
-    Duration longest{};
+    std::pair<Duration, Overrun> longest{};
     for (const auto& [name, election] : elections) {
         if (election.killed_after() > Duration{}) names.push_back(name.str());
-        longest = std::max(longest, election.killed_after());
+        longest = std::max(longest, {election.killed_after(), election.overrun()});
     }
-    return names.empty() ? "" : "; but " + kill_text("the work of " + joined(names), longest) + ": " + remedy_for_kill;
+    if (names.empty()) return "";
+    return "; but " + kill_text("the work of " + joined(names), longest.first, longest.second) + ": " + remedy_for_kill;
 }
 
 }  // namespace

@@ -134,7 +134,11 @@ void Election::hear_departure(const Heartbeat& news, const ElectionView& view, c
     if (has_departed && before.stands == Stands::leading) {
         leader_view_.note_parting(view.reason);
         if (const Duration after = view.remarks.killed_after_ms * 1ms; after > Duration{}) {
-            decide({.rule = Rule::work_killed, .peer = news.sender, .term = before.term, .span = after});
+            decide({.rule = Rule::work_killed,
+                    .peer = news.sender,
+                    .term = before.term,
+                    .span = after,
+                    .overrun = view.remarks.overrun});
         }
     }
     voter_.hear_letting_go(context(), news, view);

@@ -196,8 +196,9 @@ public:
     [[nodiscard]] std::string ignored_revoke_text() const;
     // So long the work of the leader may take to stop, also if that is another node.
     [[nodiscard]] Duration handover_time() const;
-    // The last work here had not stopped within this time, and was killed; 0: it was not.
+    // The last work here had not stopped within this time; 0: it had.
     [[nodiscard]] Duration killed_after() const { return sessions_.killed_after(); }
+    [[nodiscard]] Overrun overrun() const { return sessions_.overrun(); }
     void forget_kill() { sessions_.note_kill({}); }
     [[nodiscard]] bool keeps_service_from_its_name() const;  // It is led as a shard, and a plain service waits here.
 
@@ -302,7 +303,7 @@ private:
     void revoke(Holder& holder, Reason reason, Time stop_by);
     void note_resignation(const Session& session, const SessionResign& resign);
     void release_holder(const char* end);
-    void note_kill(const Holder& holder, Duration as_reported);
+    void note_kill(const Holder& holder, Duration reported_after, Overrun reported);
     void end_holder(Holder& holder, const SessionEvent& event);
     void kill_held(Holder& holder);
     void tell(SessionId session, session::FromNode message);

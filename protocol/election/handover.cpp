@@ -27,7 +27,8 @@ std::string Election::ignored_revoke_text() const {
 
 std::string Election::with_kill(std::string outcome) const {
     if (killed_after() == Duration{}) return outcome;
-    return outcome + "; but " + kill_text("the work of " + name_.str(), killed_after()) + ": " + remedy_for_kill;
+    return outcome + "; but " + kill_text("the work of " + name_.str(), killed_after(), overrun()) + ": " +
+           remedy_for_kill;
 }
 
 void Election::step_down(NodeId target, Duration hold, Requester requester) {

@@ -59,14 +59,15 @@ void Election::on_session(const SessionEvent& event) {
         if (is_holder) holder->session.has_ignored_revoke = false;
         if (is_holder && revoked->token == holder->token) {
             decide({.rule = Rule::session_stopped, .session = event.session, .token = holder->token});
-            note_kill(*holder, revoked->killed_after);
+            note_kill(*holder, revoked->killed_after, revoked->overrun);
             release_holder("acts no more");
         }
     } else if (is_holder && !resigns) {
         end_holder(*holder, event);
     } else if (is_holder) {
-        note_resignation(holder->session, std::get<SessionResign>(event.news));
-        note_kill(*holder, std::get<SessionResign>(event.news).killed_after);
+        const auto& resign = std::get<SessionResign>(event.news);
+        note_resignation(holder->session, resign);
+        note_kill(*holder, resign.killed_after, resign.overrun);
         holder->end = SessionEnd::gone;  // By its own word.
         release_holder("resigned");
     } else if (sessions_.leave(event.session)) {
@@ -83,13 +84,23 @@ void Election::note_resignation(const Session& session, const SessionResign& res
     if (session.is_service && is_clean) service_.note_stop();
 }
 
-// 17.13. The process reports a kill of its own. Work that outlasts the time of its hand-over is extended no more.
-void Election::note_kill(const Holder& holder, Duration as_reported) {
-    const bool is_late = host_.now >= holder.stop_by;
-    if (!holds(holder) || (as_reported == Duration{} && !is_late)) return;
-    const Duration after = as_reported > Duration{} ? as_reported : holder.stop_by - holder.revoked_at;
-    sessions_.note_kill(std::max<Duration>(after, 1ms));
-    decide({.rule = Rule::work_killed, .peer = host_.self.node, .term = term_of(holder.token), .span = killed_after()});
+// 17.13. The process reports a kill or an interrupt of its own. Otherwise, work that outlasts its hand-over runs on.
+void Election::note_kill(const Holder& holder, Duration reported_after, Overrun reported) {
+    if (!holds(holder)) return;
+    if (reported_after > Duration{}) {
+        sessions_.note_kill(std::max<Duration>(reported_after, 1ms), reported);
+    } else if (host_.now >= holder.stop_by) {
+        sessions_.note_kill(std::max<Duration>(holder.stop_by - holder.revoked_at, 1ms), Overrun::ran_on);
+    } else if (holder.session.has_ignored_revoke) {
+        sessions_.note_kill(handover_time(), Overrun::ran_on);
+    } else {
+        return;
+    }
+    decide({.rule = Rule::work_killed,
+            .peer = host_.self.node,
+            .term = term_of(holder.token),
+            .span = killed_after(),
+            .overrun = overrun()});
 }
 
 // Its process is dead; those that it named may live.
@@ -183,7 +194,7 @@ void Election::drive_holder(Holder& holder) {
     }
     if (!is_extended && host_.now >= holder.valid_until) {
         decide({.rule = Rule::session_ran_out, .session = holder.session.id, .token = holder.token});
-        note_kill(holder, {});
+        note_kill(holder, {}, {});
         release_holder("ran out of time");
     }
 }
@@ -329,7 +340,12 @@ bool Election::holder_has_stopped(Leader& leader) {
     if (holder->stop_by == never) {
         revoke(*holder, handover.reason, stop_by);
     } else if (host_.now >= holder->stop_by && !must_go) {
-        decide({.rule = Rule::session_late, .span = handover_time(), .session = holder->session.id});
+        decide({.rule = Rule::session_late,
+                .term = leader.term,
+                .span = handover_time(),
+                .reason = handover.reason,
+                .session = holder->session.id,
+                .overrun = Overrun::ran_on});
         others_.pause_longer_for(context(), handover.heir);
         holder->session.has_ignored_revoke = true;
         lead_on(leader, ignored_revoke_text() + "; it leads on");

@@ -143,7 +143,8 @@ Remarks Election::remarks() const {
                 .service = service(),
                 .shards = service_.shards(),
                 .stands_back = first != nullptr && first->stands_back,
-                .killed_after_ms = static_cast<std::uint32_t>(killed_after() / 1ms)};
+                .killed_after_ms = static_cast<std::uint32_t>(killed_after() / 1ms),
+                .overrun = overrun()};
     if (is_leading() && handover_time() > settings_.handover_timeout) {
         own.handover_s = static_cast<std::uint32_t>(std::chrono::ceil<std::chrono::seconds>(handover_time()).count());
     }

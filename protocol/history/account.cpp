@@ -38,7 +38,7 @@ Cause read_cause(MsgpackReader& in) { return read_word(in, cause_count, Cause::u
 void put(Packer& out, const Account& account) {
     using protocol::put;
     const auto code = [&](auto word) { put(out, static_cast<std::uint8_t>(word)); };
-    out.pack_array(24);
+    out.pack_array(25);
     put(out, account.election);
     put(out, account.previous);
     put(out, account.previous_term);
@@ -74,6 +74,7 @@ void put(Packer& out, const Account& account) {
     code(account.failure);
     put(out, account.shards);
     put(out, number_of(account.killed_after));
+    code(account.overrun);
 }
 
 void read(MsgpackReader& in, Account& account) {
@@ -117,6 +118,7 @@ void read(MsgpackReader& in, Account& account) {
         if (in.has_more()) account.failure = read_word(in, 4, session::Failure::none);
         if (in.has_more()) account.shards = static_cast<std::uint16_t>(in.number(UINT16_MAX));
         if (in.has_more()) account.killed_after = read_span(in).value_or(Duration{});
+        if (in.has_more()) account.overrun = read_word(in, 3, Overrun::killed);
     });
 }
 

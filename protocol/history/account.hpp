@@ -68,14 +68,17 @@ struct Account {
     session::Failure failure{};  // With job_failed.
 
     std::uint16_t shards{};  // The election was one of so many; 0: it was no shard.
-    Duration killed_after{};  // The work had not stopped so long after it was told to, and was killed; 0: it was not.
+    Duration killed_after{};  // The work had not stopped so long after it was told to; 0: it had.
+    Overrun overrun{};  // With killed_after.
 
     [[nodiscard]] Term term() const { return term_of(token); }
     // The leadership went on; this node did not hear of it for a while.
     [[nodiscard]] bool is_interruption() const { return leader != nobody && term() == previous_term; }
-    // The node led on, and gave `token` to another process in the place of one that failed. Versions that do not know
-    // `session_end` take this for an interruption, and leave it out.
-    [[nodiscard]] bool is_replacement() const { return is_interruption() && session_end != Cause::unknown; }
+    // The node led on, and gave `token` to another process in the place of one that failed, or to one whose work ran on
+    // after a revoke. Versions that do not know these fields take this for an interruption, and leave it out.
+    [[nodiscard]] bool is_replacement() const {
+        return is_interruption() && (session_end != Cause::unknown || overrun == Overrun::ran_on);
+    }
     friend bool operator==(const Account&, const Account&) = default;
 };
 

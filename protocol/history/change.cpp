@@ -54,7 +54,10 @@ void write_fields(MapWriter& map, const Change& change) {
         field_us(entry, "after_us", vote.after);
     });
     if (change.shards != 0) map.field("shards", change.shards);
-    if (change.killed_after > Duration{}) field_us(map, "killed_after_us", change.killed_after);
+    if (change.killed_after > Duration{}) {
+        field_us(map, "killed_after_us", change.killed_after);
+        map.field("overrun", to_string(change.overrun));
+    }
 }
 
 std::string json_of(const Change& change) {

@@ -87,8 +87,9 @@ struct Change {
     std::uint16_t shards{};  // The election was one of so many; 0: it was no shard.
     session::Failure failure{};  // With job_failed. Only for the status.
     std::uint8_t exit_status{};  // Likewise.
-    Duration killed_after{};  // The work had not stopped so long after it was told to, and was killed; 0: it was not.
+    Duration killed_after{};  // The work had not stopped so long after it was told to; 0: it had.
     bool by_stops{};  // With no_majority: a clean stop took it away, and not a delay. Only for the status.
+    Overrun overrun{};  // With killed_after.
     friend bool operator==(const Change&, const Change&) = default;
 };
 

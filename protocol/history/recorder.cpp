@@ -65,6 +65,9 @@ void Recorder::see(Time now, const Decision& d) {
     switch (d.rule) {
         case Rule::session_granted: return note_grant(now, d, tracks_[d.election]);
         case Rule::work_killed: return note_kill(d, tracks_[d.election]);
+        case Rule::session_late:
+            tracks_[d.election].failed_handover = d.reason;
+            return note_kill(d, tracks_[d.election]);
         case Rule::campaign:
         case Rule::campaign_as_heir: return note_campaign(tracks_[d.election], {setup_.self, d.term, now});
         case Rule::own_vote_written:

@@ -103,6 +103,8 @@ private:
         std::uint16_t shards{};  // As announced last.
         std::optional<Time> led_since{};  // By `leader`, with `token`.
         Duration killed_after{};  // The work of `leader`, at its stop.
+        Overrun overrun{};
+        Reason failed_handover{};  // It has failed because that work ran on.
     };
 
     [[nodiscard]] std::optional<Cause> wish(Reason reason, const Track& track) const;

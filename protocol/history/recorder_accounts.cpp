@@ -44,6 +44,7 @@ void Recorder::lose(Time now, const Announcement& said, Track& track) {
     account.shards = track.shards;
     account.reason = said.reason;
     account.killed_after = track.killed_after;
+    account.overrun = track.overrun;
     add_own_part(now, track, account);
     const auto wish = this->wish(said.reason, track);
     if (wish == Cause::session_ended && track.leader == setup_.self && track.session_end) {
@@ -120,24 +121,29 @@ void Recorder::find(Time now, const Announcement& said, Track& track) {
 }
 
 // The next process of the same host leads without an election. That is worth an account if the one before has failed,
-// or was killed.
+// or was killed. So is the new token of a process whose work has made a hand-over fail.
 void Recorder::note_grant(Time now, const Decision& grant, Track& track) {
     const auto end = std::exchange(track.session_end, {}).value_or(SessionWitness::End{Cause::session_ended, now});
+    const Reason failed_handover = std::exchange(track.failed_handover, {});
     if (term_of(grant.token) != track.term || (is_planned(end.cause) && track.killed_after == Duration{})) return;
     Account account{.election = grant.election,
                     .previous = setup_.self,
                     .previous_term = track.term,
                     .leader = setup_.self,
                     .token = grant.token,
-                    .reason = Reason::session_ended,
-                    .cause = Cause::session_ended,
+                    .reason = failed_handover,
+                    .cause = wish(failed_handover, track).value_or(Cause::session_ended),
                     .gap = Duration{},
-                    .session_end = end.cause,
-                    .session_silence = now - end.last_sign,
-                    .exit_status = end.exit_status,
-                    .failure = end.failure,
                     .shards = track.shards,
-                    .killed_after = std::exchange(track.killed_after, {})};
+                    .killed_after = std::exchange(track.killed_after, {}),
+                    .overrun = std::exchange(track.overrun, {})};
+    if (failed_handover == Reason::unknown) {
+        account.reason = Reason::session_ended;
+        account.session_end = end.cause;
+        account.session_silence = now - end.last_sign;
+        account.exit_status = end.exit_status;
+        account.failure = end.failure;
+    }
     add_own_part(now, track, account);
     told_.push_back(std::move(account));
 }
@@ -145,7 +151,11 @@ void Recorder::note_grant(Time now, const Decision& grant, Track& track) {
 void Recorder::note_kill(const Decision& kill, Track& track) {
     if (kill.term != track.term) return;
     track.killed_after = kill.span;
-    if (track.loss) track.loss->account.killed_after = kill.span;
+    track.overrun = kill.overrun;
+    if (track.loss) {
+        track.loss->account.killed_after = kill.span;
+        track.loss->account.overrun = kill.overrun;
+    }
     is_lost_new_ = true;
 }
 

@@ -109,7 +109,11 @@ std::string opening(const Change& change, const std::string& self) {
         return self + (change.gap ? " has known no leader for " + text(*change.gap) : " knows no leader");
     }
     if (change.previous.empty()) return change.leader + " leads";
-    if (is_within_a_term(change)) return "another process on " + change.leader + " took over";
+    if (is_within_a_term(change)) {
+        const bool is_same_process = change.reason != Reason::session_ended;
+        return is_same_process ? change.leader + " leads on after a hand-over that failed"
+                               : "another process on " + change.leader + " took over";
+    }
     if (change.leader == change.previous) return change.leader + " leads again";
     return change.leader + " took over from " + change.previous;
 }
@@ -125,7 +129,7 @@ std::string sentence(const Change& change, const Circumstances& circumstances) {
     }
     said += ": " + cause(change, circumstances);
     if (change.killed_after > Duration{})
-        said += "; " + kill_text("the work on " + change.previous, change.killed_after);
+        said += "; " + kill_text("the work on " + change.previous, change.killed_after, change.overrun);
     if (!circumstances.missing.empty() && change.cause != Cause::cut_off && change.cause != Cause::no_majority) {
         said += "; without " + list(circumstances.missing) + " there is no majority";
     }
@@ -151,8 +155,14 @@ std::string failure_text(const std::string& host, session::Failure failure, std:
     return failure == Failure::early ? end + ended_early + "; a service must stay in the foreground" : end;
 }
 
-std::string kill_text(const std::string& work, Duration killed_after) {
-    return work + " had not stopped within " + text(killed_after) + ", and was killed";
+std::string kill_text(const std::string& work, Duration killed_after, Overrun overrun) {
+    const std::string late = work + " had not stopped within " + text(killed_after);
+    switch (overrun) {
+        case Overrun::interrupted: return late + ", and was interrupted";
+        case Overrun::ran_on: return late + ", and lost its lease while it still ran";
+        case Overrun::killed: break;
+    }
+    return late + ", and was killed";
 }
 
 bool is_planned(Cause cause) {

@@ -47,7 +47,7 @@ inline constexpr const char* ended_early = " soon after its start, again and aga
 [[nodiscard]] std::string failure_text(const std::string& host, session::Failure failure, std::uint8_t exit_status);
 
 // "the work of tasks had not stopped within 5 s, and was killed"
-[[nodiscard]] std::string kill_text(const std::string& work, Duration killed_after);
+[[nodiscard]] std::string kill_text(const std::string& work, Duration killed_after, Overrun overrun);
 inline constexpr const char* remedy_for_kill =
     "raise --grace of `run`, or the grace of the package, above its longest task";
 

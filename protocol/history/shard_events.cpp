@@ -38,7 +38,8 @@ auto kind_of_event(const Change& change) {
                       change.cause == Cause::preempted ? change.leader : change.previous,
                       change.leader.empty(),
                       change.leader == change.previous,
-                      change.killed_after > Duration{}};
+                      change.killed_after > Duration{},
+                      change.overrun};
 }
 
 // A failure hits all shards at once, however long each waits for its next owner.

@@ -82,7 +82,11 @@ public:
         change.is_doubtful = change.cause == Cause::silent && !all.missing.empty() && setup_.voters().size() > 2;
         change.failure = all.failure;
         change.exit_status = all.exit_status;
-        for (const Account* account : ends_) change.killed_after = std::max(change.killed_after, account->killed_after);
+        for (const Account* account : ends_) {
+            if (account->killed_after <= change.killed_after) continue;
+            change.killed_after = account->killed_after;
+            change.overrun = account->overrun;
+        }
         change.sentence = sentence(change, all);
         return change;
     }

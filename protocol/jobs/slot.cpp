@@ -3,7 +3,6 @@
 #include <array>
 #include <cassert>
 #include <cstdint>
-#include <system_error>
 
 namespace bellwether::protocol::jobs {
 

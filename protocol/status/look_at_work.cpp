@@ -109,7 +109,8 @@ Finding finding_of(const Status& status, const Loss& loss) {
             return {"job_died", "the job of " + which + " died " + how,
                     "the log of that process, or of the kernel, says why"};
         case LossKind::grace_too_short:
-            return {"grace_too_short", "the job of " + which + " was killed at a planned step " + how, remedy_for_kill};
+            return {"grace_too_short", "the job of " + which + " overran its grace at a planned step " + how,
+                    remedy_for_kill};
         case LossKind::lease_lost:
             if (!loss.by_stops) return {"lease_lost", "the leader of " + which + " lost its lease " + how, steadier};
             return {"lease_lost", "the leader of " + which + " was left without a majority " + how,

@@ -27,7 +27,9 @@ constexpr Duration failure_memory = 11min;
 std::optional<LossKind> loss_by(const Change& change) {
     if (change.is_doubtful) return std::nullopt;
     if (change.process_died) return LossKind::job_died;
-    if (is_planned(change.cause) && !is_clean(change)) return LossKind::grace_too_short;
+    // Work that returns late ends its session. It was counted when it made the hand-over fail.
+    const bool has_returned_late = change.cause == Cause::session_ended && change.overrun == Overrun::ran_on;
+    if (is_planned(change.cause) && !is_clean(change) && !has_returned_late) return LossKind::grace_too_short;
     switch (change.cause) {
         case Cause::lease_late: return LossKind::job_killed;
         case Cause::session_silent: return LossKind::job_froze;

@@ -104,6 +104,7 @@ Remarks remarks(MsgpackReader& in) {
         said.stands_back = in.has_more() && in.boolean();
         if (in.has_more()) said.handover_s = number32(in);
         if (in.has_more()) said.killed_after_ms = number32(in);
+        if (in.has_more()) said.overrun = enumerator(in, Overrun::ran_on);
     });
     return said;
 }

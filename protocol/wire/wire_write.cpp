@@ -72,6 +72,9 @@ void put(Packer& out, const Remarks& remarks) {
         pack_fields(out, remarks.hindered, remarks.waiting, remarks.wait_s, remarks.fallen_from, remarks.job_stopped,
                     remarks.service, remarks.shards, remarks.waits_for_count, more...);
     };
+    if (remarks.overrun != Overrun{}) {
+        return pack_with(remarks.stands_back, remarks.handover_s, remarks.killed_after_ms, remarks.overrun);
+    }
     if (remarks.handover_s != 0 || remarks.killed_after_ms != 0) {
         return pack_with(remarks.stands_back, remarks.handover_s, remarks.killed_after_ms);
     }

@@ -155,7 +155,7 @@ class Interruptions(Integration):
         stage.start_service(a, b, c)
         yield
 
-    @fault("grace_too_short", "the job of indexer was killed at a planned step", "raise --grace", "WorkInterrupted",
+    @fault("grace_too_short", "the job of indexer overran its grace", "raise --grace", "WorkInterrupted",
            why="the work on a had not stopped within 1 s", election="indexer", work="service",
            flags=("--restart", "--grace", "1s", "--stop-signal", "WINCH"))
     def test_its_grace_is_too_short(stage, a, b, c):

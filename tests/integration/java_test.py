@@ -90,6 +90,42 @@ class PlannedSteps(_Java):
         self.work_through(deploy)
 
 
+class ShortGrace(_Java):
+    INTERRUPTED = "had not stopped within 1 s, and was interrupted"
+    ELECTIONS = ("tasks", "orders-0")
+
+    def begin(self, programs=harness.BIN):
+        mesh = a, b = self.mesh("a b", "[election]\npreempt = false", start=False)
+        a.bin = programs
+        mesh.boot()
+        worker = self.start(a, "Tasks", "lead", "shards", SECONDS="1000", HASTY="1")
+        worker.until_says("begun tasks")
+        worker.until_says("begun orders")
+        self.start(b, "Tasks", "lead", "shards", SECONDS="1")
+        until(lambda: all("b" in a.election(name)["candidates"] for name in self.ELECTIONS))
+        return mesh, worker
+
+    def assert_told(self, node):
+        self.assertIn(self.INTERRUPTED, node.until_finding("grace_too_short")["sentence"])
+        for name in self.ELECTIONS:
+            until(lambda: "work interrupted" in node.cli("history", "--election", name).out, f"{name} is on record")
+
+    def test_the_order_and_another_host_report_the_interrupt(self):
+        (a, b), _ = self.begin()
+        self.assertIn(self.INTERRUPTED, a.cli("drain").out)
+        self.assert_told(b)
+
+    def test_so_does_that_host_after_sigterm(self):
+        (_, b), worker = self.begin()
+        worker.terminate()
+        self.assert_told(b)
+
+    def test_a_daemon_of_0_4_0_takes_the_report_for_a_clean_stop(self):
+        (a, b), _ = self.begin(harness.release("d66b8d2"))
+        a.cli("drain")
+        self.assertTrue(all(b.leads(name) for name in self.ELECTIONS))
+
+
 class DefaultOfAJob(_Java):
     def begin(self, config, seconds, programs=harness.BIN):
         mesh = a, = self.mesh("a", config, lease=2, start=False)

@@ -102,6 +102,7 @@ TEST_F(Grace, ATimeoutOfTheFileIsTheLimit) {
 // --- 17.13 ---
 
 constexpr const char* killed_in_3s = "had not stopped within 3 s, and was killed";
+constexpr const char* ran_on = "the work on n3 had not stopped within 10 s, and lost its lease while it still ran";
 
 TEST_F(Grace, AKillIsInTheAnswerToTheOrderWhichSucceedsAllTheSame) {
     lead({.stops_after = 3s, .kills = true});
@@ -135,11 +136,31 @@ TEST_F(Grace, EachNodeRecordsAKillByItselfAsTheLeaderMayNeverAnswerAgain) {
     EXPECT_THAT(finding->remedy, HasSubstr("--grace"));
 }
 
-TEST_F(Grace, WorkThatOutlastsAShutdownCountsAsKilled) {
+TEST_F(Grace, WorkThatOutlastsAShutdownIsNotSaidToBeKilled) {
     lead({.stops_after = std::nullopt});
     (void)cluster.shutdown(3);
     cluster.elapse_until(all_follow(2), 20s);
-    EXPECT_EQ(recorders.newest().killed_after, 10s);
+    EXPECT_THAT(recorders.newest().sentence, HasSubstr(ran_on));
+    for (const Id node : {Id{1}, Id{2}}) EXPECT_EQ(recorders.newest_account(node).overrun, Overrun::ran_on);
+}
+
+TEST_F(Grace, WorkThatMakesAHandOverFailIsOnRecordAndCountsOnce) {
+    lead({.stops_after = std::nullopt});
+    EXPECT_FALSE(outcome_of(cluster.drain(3)).done);
+    cluster.elapse(1s);
+    const Change failure = recorders.newest(3);
+    EXPECT_EQ(failure.sentence, std::string{"n3 leads on after a hand-over that failed: n3 was drained; "} + ran_on);
+
+    cluster.resign(work);
+    cluster.elapse_until(all_follow(2));
+    const Change end = recorders.newest(3);
+    EXPECT_THAT(end.sentence, HasSubstr(ran_on));
+
+    Status status = cluster.status(1);
+    add_losses(status, {end, failure}, end.unix_ms);
+    ASSERT_EQ(status.losses.size(), 1U);
+    EXPECT_EQ(status.losses[0].kind, LossKind::grace_too_short);
+    EXPECT_EQ(status.losses[0].times, 1U);
 }
 
 TEST_F(Grace, AKillIsOnRecordAlsoIfTheNextProcessIsOnTheSameHost) {

@@ -143,21 +143,22 @@ TEST_P(AYearOf, FaultsHasAFindingOnAnotherHostForEachMissedRun) {
 }
 
 constexpr days day{1};
-INSTANTIATE_TEST_SUITE_P(Crontab, AYearOf,
-                         ::testing::Values(
+INSTANTIATE_TEST_SUITE_P(
+    Crontab, AYearOf,
+    ::testing::Values(
         // clang-format off
-        CronLine{"*/15 * * * *", 15min, 15min},      CronLine{"*/30 * * * *", 30min, 30min},
-        CronLine{"17 * * * *", 1h, 1h},            CronLine{"5,25,45 * * * *", 20min, 20min},
-        CronLine{"*/10 9-17 * * 1-5", 10min, 64h},   CronLine{"0 8-18 * * *", 1h, 14h},
-        CronLine{"0 */4 * * *", 4h, 4h},           CronLine{"30 */6 * * *", 6h, 6h},
-        CronLine{"0 0,12 * * *", 12h, 12h},        CronLine{"0 7,11 * * *", 4h, 20h},
-        CronLine{"0 0 * * *", 24h, day},            CronLine{"0 2 * * *", 24h, day},
-        CronLine{"30 2 * * *", 24h, day},           CronLine{"59 23 * * *", 24h, day},
-        CronLine{"0 9 * * 1-5", 24h, 3 * day},      CronLine{"0 22 * * 1,3,5", 48h, 3 * day},
-        CronLine{"0 6 * * 0,6", 24h, 6 * day},      CronLine{"47 6 * * 0", 168h, 7 * day},
-        CronLine{"0 0 * * 1", 168h, 7 * day},        CronLine{"0 3 */2 * *", 24h, 2 * day},
-        CronLine{"0 4 1,15 * *", 168h, 17 * day},    CronLine{"52 6 1 * *", 168h, 31 * day},
-        CronLine{"0 5 1 1,4,7,10 *", 168h, 92 * day}, CronLine{"0 12 31 12 *", 168h, 366 * day}));
+        CronLine{"*/15 * * * *", 15min, 15min},          CronLine{"*/30 * * * *", 30min, 30min},
+        CronLine{"17 * * * *", 1h, 1h},                  CronLine{"5,25,45 * * * *", 20min, 20min},
+        CronLine{"*/10 9-17 * * 1-5", 10min, 64h},       CronLine{"0 8-18 * * *", 1h, 14h},
+        CronLine{"0 */4 * * *", 4h, 4h},                 CronLine{"30 */6 * * *", 6h, 6h},
+        CronLine{"0 0,12 * * *", 12h, 12h},              CronLine{"0 7,11 * * *", 4h, 20h},
+        CronLine{"0 0 * * *", day, day},                 CronLine{"0 2 * * *", day, day},
+        CronLine{"30 2 * * *", day, day},                CronLine{"59 23 * * *", day, day},
+        CronLine{"0 9 * * 1-5", day, 3 * day},           CronLine{"0 22 * * 1,3,5", 2 * day, 3 * day},
+        CronLine{"0 6 * * 0,6", day, 6 * day},           CronLine{"47 6 * * 0", 7 * day, 7 * day},
+        CronLine{"0 0 * * 1", 7 * day, 7 * day},         CronLine{"0 3 */2 * *", day, 2 * day},
+        CronLine{"0 4 1,15 * *", 7 * day, 17 * day},     CronLine{"52 6 1 * *", 7 * day, 31 * day},
+        CronLine{"0 5 1 1,4,7,10 *", 7 * day, 92 * day}, CronLine{"0 12 31 12 *", 7 * day, 366 * day}));
 // clang-format on
 
 }  // namespace

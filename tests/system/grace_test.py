@@ -97,6 +97,70 @@ class ShortGrace(_Work):
         self.assertIn("shards of orders", b.until_finding("grace_too_short")["sentence"])
 
 
+class Overruns(harness.TestCase):
+    """The work of a package, which no process kills."""
+
+    RAN_ON = "the work on a had not stopped within 2 s, and lost its lease while it still ran"
+    # Its first step lasts until the file `return` exists.
+    PROGRAM = """import bellwether, pathlib, sys, time
+def work(lead):
+    print("works", flush=True)
+    while not pathlib.Path("return").exists():
+        time.sleep(0.05)
+    lead.wait()
+if sys.argv[1] == "shards":
+    bellwether.lead_shards("tasks", 1, work)
+while True:
+    with bellwether.lead("tasks") as lead:
+        work(lead)
+"""
+
+    def begin(self, kind):
+        mesh = a, b, _ = self.mesh(config='[election]\npreempt = false\nhandover_timeout = "2s"')
+        self.election = "tasks-0" if kind == "shards" else "tasks"
+        line = (harness.PYTHON, "-Bc", self.PROGRAM, kind)
+        a.spawn(*line).until_says("works")
+        (b.home / "return").touch()
+        b.spawn(*line)
+        until(lambda: "b" in a.election(self.election)["candidates"], "b could take it")
+        return mesh
+
+    def assert_told(self, node, cause):
+        finding = node.until_finding("grace_too_short")
+        self.assertIn(self.RAN_ON, finding["sentence"])
+        self.assertNotRegex(finding["sentence"], "killed|times")
+        self.assertIn(self.RAN_ON, " ".join(node.cli("why", "--election", self.election).out.split()))
+        self.assertIn(f"{cause}, work ran on", node.cli("history").out)
+
+    def test_a_drain_that_fails_is_on_record_also_after_the_work_has_returned(self):
+        for kind in ("service", "shards"):
+            with self.subTest(kind):
+                mesh = a, _, c = self.begin(kind)
+                self.assertIn("did not stop within 2 s", a.cli("drain", status=1).text)
+                c.until_finding("revoke_ignored")
+                self.assert_told(c, "drain")
+                (a.home / "return").touch()
+                until(lambda: "does not stop" not in c.cli("status", status=None).out, "revoke_ignored has ended")
+                for node in mesh:
+                    self.assert_told(node, "drain")
+                mesh.close()
+
+    def test_work_that_outlasts_its_daemon_is_not_said_to_be_killed(self):
+        a, _, c = self.begin("service")
+        a.stop()
+        self.assert_told(c, "shutdown")
+
+    def test_a_caller_reports_its_own_kill(self):
+        a, = self.mesh("a")
+        call = a.stream("/lead/tasks")
+        secret, token = call.until("joined")["secret"], call.until("granted")["token"]
+        stopped = f"/lead/tasks/stopped?token={token}&secret={secret}&killed_after_ms="
+        self.assertIn("killed_after_ms must be whole milliseconds", a.http(stopped + "1s", "POST").text)
+        self.assertEqual(a.http(stopped + "1000", "POST").status, 200)
+        a.stream("/lead/tasks").until("granted")
+        self.assertIn(KILLED, a.until_finding("grace_too_short")["sentence"])
+
+
 class Limits(_Work):
     def refusal(self, node, grace):
         return node.cli("run", "--election", "tasks", "--grace", grace, "--", "true", status=125).err

@@ -162,9 +162,9 @@ class Share {
     term.lease.drop('expired');
     term.lingers = !term.hasSettled;
     if (!term.lingers) seat.term = undefined;
-    // A newer token that is not given back begins with its next deadline.
     const isNewest = seat.grant && seat.grant.token === term.lease.token;
     if (isNewest || seat.isRevoked || term.outcome || this.isLeaving) this.giveBack(seat, term.outcome);
+    else if (seat.grant) this.report(`-${seat.shard}/ready`); // That newer token begins with its next deadline.
     this.onChange();
   }
 

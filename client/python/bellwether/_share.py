@@ -203,9 +203,10 @@ class Share:
             self._lingering[lead.shard] = lead
         self._changed.notify_all()
         newest = self._held.get(lead.shard)
-        # A newer token that is not given back begins with its next deadline.
         if newest and (newest.reason or lead._outcome or self._is_leaving):
             self._give_back(lead.shard, lead._outcome)
+        elif newest:  # That newer token begins with its next deadline.
+            self._report(f"-{lead.shard}/ready")
 
     def _give_back(self, shard: int, outcome: Mapping[str, object] | None = None) -> None:
         fields: dict[str, object] = {"token": self._held.pop(shard).token, **(outcome or {})}

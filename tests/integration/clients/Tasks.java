@@ -33,7 +33,8 @@ public class Tasks {
     }
 
     private static Election patient(String name) {
-        return Election.named(name).grace(STEP.plusSeconds(30));
+        boolean isHasty = System.getenv("HASTY") != null;
+        return Election.named(name).grace(isHasty ? Duration.ofSeconds(1) : STEP.plusSeconds(30));
     }
 
     private static void serve(Leadership lead) throws InterruptedException {

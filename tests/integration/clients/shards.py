@@ -113,6 +113,7 @@ class Shards:
         self.assertNotIn(str(newer), driver.output())
         order(driver, "return")
         until(lambda: node.extend(600) or f"leads 2 of 12 with {newer}" in driver.output(), "the newer token works")
+        until(lambda: node.notes == ["/lead/orders-2/ready"], "the daemon learns that the old work has returned")
 
     def test_a_shard_with_forks_is_given_back_only_after_its_last_deadline(self):
         node, driver, far = self.sharing(3, FORKS="1")

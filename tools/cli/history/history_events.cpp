@@ -17,6 +17,14 @@ protocol::Cause cause_named(const std::string& word) {
 }
 
 // As much of it as events need.
+protocol::Overrun overrun_named(std::string_view name) {
+    using protocol::Overrun;
+    for (const Overrun overrun : {Overrun::interrupted, Overrun::ran_on}) {
+        if (to_string(overrun) == name) return overrun;
+    }
+    return Overrun::killed;
+}
+
 protocol::Change change_in(const Json& change) {
     return {.election = protocol::ElectionName::parse(text_of(change, "election")).value_or(protocol::ElectionName{}),
             .leader = text_of(change, "leader"),
@@ -28,7 +36,8 @@ protocol::Change change_in(const Json& change) {
             .sentence = text_of(change, "sentence"),
             .gap = std::chrono::microseconds{number_of(change, "gap_us")},
             .shards = static_cast<std::uint16_t>(number_of(change, "shards")),
-            .killed_after = std::chrono::microseconds{number_of(change, "killed_after_us")}};
+            .killed_after = std::chrono::microseconds{number_of(change, "killed_after_us")},
+            .overrun = overrun_named(text_of(change, "overrun"))};
 }
 
 }  // namespace

@@ -66,7 +66,8 @@ Colour colour_of(const Json& change) {
 
 std::string cause_of(const Json& change) {
     const std::string repetition = text_of(change, "repetition");
-    return in_words(text_of(change, "cause")) + (was_work_killed(change) ? ", work killed" : "") +
+    return in_words(text_of(change, "cause")) +
+           (was_work_killed(change) ? ", work " + in_words(text_of(change, "overrun")) : "") +
            (repetition.empty() ? "" : ", " + repetition);
 }
 

@@ -16,6 +16,11 @@ using namespace std::chrono_literals;
 using protocol::Token;
 namespace session = protocol::session;
 
+std::string overrun_in(const auto& report) {
+    if (report.killed_after == 0s) return "";
+    return fmt::format(" {} after {} s", to_string(report.overrun), report.killed_after / 1s);
+}
+
 // An action in words. Those for the node begin with the place of their seat.
 struct Words {
     std::string operator()(const Seats::Say& say) const {
@@ -40,12 +45,14 @@ struct Words {
     }
     std::string operator()(const session::Alive&) const { return "is alive"; }
     std::string operator()(const session::Revoked& revoked) const {
-        return fmt::format("gives up {}{}", revoked.token.value, revoked.is_unused ? " unused" : "");
+        return fmt::format("gives up {}{}", revoked.token.value, revoked.is_unused ? " unused" : "") +
+               overrun_in(revoked);
     }
     std::string operator()(const session::Resign& resign) const {
         return fmt::format("resigns{}{}{}", resign.exit_status ? fmt::format(" with {}", *resign.exit_status) : "",
                            resign.failure == session::Failure::stuck ? " stuck" : "",
-                           resign.is_unused ? " unused" : "");
+                           resign.is_unused ? " unused" : "") +
+               overrun_in(resign);
     }
 
     std::string operator()(const session::Joined&) const { return "joined"; }
@@ -418,6 +425,27 @@ TEST(AStreamThatLeaves, WithdrawsAlsoASeatThatWasRevokedOrIsBusy) {
     stream.leave();
     EXPECT_EQ(stream.stop(0), "0 resigns with 143");
     EXPECT_EQ(stream.stop(1, {.is_busy = true}), "1 resigns with 143");
+}
+
+TEST(ASeatThatIsGrantedAnewAfterARevoke, GivesUpTheOldTokenWhenThatWorkHasEnded) {
+    Stream stream{1};
+    stream.grant(0, 7);
+    stream.revoke(0);
+    stream.grant(0, 8);
+    EXPECT_EQ(stream.stand_again(0), "0 gives up 7");
+    EXPECT_EQ(stream.stand_again(0), "");
+    EXPECT_EQ(stream.seats.token_at(0), Token{8});
+}
+
+TEST(AStreamThatLeaves, ReportsWorkThatWasCutShortAsAnyOtherStreamDoes) {
+    Stream stream{3};
+    for (Seats::Place place = 0; place < 3; ++place) stream.grant(place);
+    const Seats::Outcome cut{.killed_after = 5s, .overrun = protocol::Overrun::interrupted};
+    stream.revoke(0);
+    EXPECT_EQ(stream.stop(0, cut), "0 gives up 7 interrupted after 5 s");
+    EXPECT_EQ(stream.stop(1, cut), "1 resigns interrupted after 5 s");
+    stream.leave();
+    EXPECT_EQ(stream.stop(2, cut), "2 resigns with 143 interrupted after 5 s");
 }
 
 TEST(AStreamThatLeaves, ReportsWorkThatFailsAndDoesNotStandForItAgain) {

@@ -29,7 +29,9 @@ Account full() {
             .session_end = Cause::session_silent,
             .session_silence = 11s,
             .exit_status = 139,
-            .shards = 256};
+            .shards = 256,
+            .killed_after = 5s,
+            .overrun = Overrun::ran_on};
 }
 
 TEST(AccountBytes, AreReadAsTheyWereWritten) {
@@ -52,7 +54,7 @@ TEST(AccountBytes, OfAnOlderVersionSayNothingOfSessions) {
     const std::vector<Account> accounts{{.cause = Cause::session_ended}};
     AccountBytes bytes = encode(accounts);
     bytes.at(3) = 17;  // The number of fields.
-    bytes.resize(bytes.size() - 7);
+    bytes.resize(bytes.size() - 8);
     EXPECT_EQ(decode_accounts(bytes), accounts);
 }
 

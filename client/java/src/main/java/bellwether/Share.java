@@ -124,9 +124,13 @@ final class Share extends Candidacy {
         term.drop("expired");
         at.lingers = true;
         if (term.hasReturned()) forget(at);
-        // A newer token that is not given back begins with its next deadline.
+        if (at.grant == null) return;
         String outcome = term.outcome();
-        if (at.grant != null && (at.grant.token() == term.token() || !outcome.isEmpty())) giveBack(at, outcome);
+        if (at.grant.token() == term.token() || !outcome.isEmpty()) {
+            giveBack(at, outcome + term.overrun(at.grant.token()));
+        } else {
+            reports.add("-" + term.shard() + "/ready", ""); // The newer token begins with its next deadline.
+        }
     }
 
     private void forget(Seat at) {

@@ -103,7 +103,7 @@ abstract class Single extends Candidacy {
     }
 
     final boolean report(String what, String fields) {
-        return session.report(what, "&token=" + token + fields);
+        return session.report(what, "&token=" + token + fields + (term == null ? "" : term.overrun(token)));
     }
 
     final void throwFailure() {

@@ -47,6 +47,7 @@ final class Term implements Leadership {
     private Thread worker;
     private CompletableFuture<String> endAside;
     private boolean hasWarned;
+    private long overranMs; // The grace after which the work was interrupted; 0 if it was not.
 
     Term(Routine routine, Grant grant, Deadline deadline) {
         this.routine = routine;
@@ -285,6 +286,7 @@ final class Term implements Leadership {
         if (plan == null || isCut || hasReturned) return 0;
         long left = plan.endsAt() - now.monotonic();
         if (left > 0) return left;
+        overranMs = Math.max(1, (plan.endsAt() - plan.beganAt()) / 1_000_000);
         end(plan.reason());
         routine.log(Level.WARNING, "the work of " + this + " has not stopped within its grace of "
                 + Options.roughly(plan.endsAt() - plan.beganAt()) + ", and is interrupted: raise the grace", null);
@@ -313,6 +315,11 @@ final class Term implements Leadership {
     String outcome() {
         if (isStuck) return STUCK;
         return !hasEndedByItself ? "" : failure == null ? "&status=0" : "&status=1";
+    }
+
+    /** What `stopped` says of a grace that was too short. A daemon that has granted a newer token knows already. */
+    String overrun(long stoppedToken) {
+        return overranMs == 0 || stoppedToken != token() ? "" : "&interrupted_after_ms=" + overranMs;
     }
 
     boolean hasReturned() {
