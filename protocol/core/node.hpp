@@ -132,6 +132,8 @@ private:
     [[nodiscard]] const ElectionSettings* declared_settings(std::string_view name) const;  // Null if there are none.
     [[nodiscard]] ElectionSettings settings_of_shard(const ElectionName& name) const;
     [[nodiscard]] bool is_set_of_nodes(const SessionJoin& wish) const;
+    void watch_whole(const ElectionName& name, std::uint16_t shards);
+    void hear_counts(const Heartbeat& heartbeat);
     void join_shard(Election& election);
     void rank_shards_anew();
     [[nodiscard]] SelfReport report() const;

@@ -80,8 +80,7 @@ void Node::hear(const Heartbeat& heartbeat) {
         notice_copy(heartbeat);
         host_.recovery.hear(heartbeat, ack_for(host_.self, heartbeat), host_.last_sent());
     }
-    // A leader works on while the voters change, so its claim counts whatever list it goes by (20.2).
-    is_count_new_ |= !is_foreign && host_.shard_counts.hear(heartbeat, host_.now, host_.params().lease);
+    if (!is_foreign) hear_counts(heartbeat);
     wake_after_heartbeat();
     if (same_voters) {
         create_elections(heartbeat);
@@ -179,6 +178,7 @@ void Node::on_vote_request(const VoteRequest& request, Route route) {
                           host_.liveness.hears({request.sender, request.incarnation}, host_.now);
     Election* election = is_heard ? find_or_create(request.election) : find(request.election);
     if (election != nullptr) {
+        watch_whole(request.election, request.shards);
         election->on_request(request, route);
         return;
     }

@@ -88,12 +88,27 @@ ElectionSettings Node::settings_of_shard(const ElectionName& name) const {
     return settings;
 }
 
-void Node::join_shard(Election& election) {
-    const auto shard = split_shard_name(election.name());
+// Until a node learns that a name has shards, it keeps no note of the election of that name itself.
+void Node::watch_whole(const ElectionName& name, std::uint16_t shards) {
+    const auto shard = split_shard_name(name, shards);
     if (!shard) return;
     const auto whole = elections_.find(ElectionName::parse(shard->set).value_or(ElectionName{}));
-    const bool was_led = whole != elections_.end() && whole->second.has_had_leader();
+    const bool was_led = whole != elections_.end() && (whole->second.has_had_leader() || whole->second.is_bound());
     host_.shard_counts.watch(shard->set, was_led ? whole->second.last_event() + longest_lease(host_) : long_ago);
+}
+
+// A leader works on while the voters change, so its claim counts whatever list it goes by (20.2).
+void Node::hear_counts(const Heartbeat& heartbeat) {
+    if (!host_.shard_counts.hear(heartbeat, host_.now, host_.params().lease)) return;
+    is_count_new_ = true;
+    for (const ElectionView& view : heartbeat.elections) {
+        if (view.stands == Stands::leading) watch_whole(view.name, view.remarks.shards);
+    }
+}
+
+void Node::join_shard(Election& election) {
+    if (!split_shard_name(election.name())) return;
+    watch_whole(election.name(), max_shards);
     if (declared_settings(election.name().view()) == nullptr)
         election.change(settings_of_shard(election.name()), false);
 }

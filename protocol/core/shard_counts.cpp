@@ -7,16 +7,27 @@
 
 namespace bellwether::protocol {
 
+namespace {
+
+// Null for a name without shards, as long as none are known.
+auto* set_of(auto& sets, const ElectionName& election, std::uint16_t count) {
+    const auto shard = split_shard_name(election, count);
+    const auto place = sets.find(shard ? shard->set : election.view());
+    return place == sets.end() ? nullptr : &place->second;
+}
+
+}  // namespace
+
 bool ShardCounts::hear(const Heartbeat& heartbeat, Time now, Duration lease) {
     bool is_news = false;
     for (const ElectionView& view : heartbeat.elections) {
         if (view.stands != Stands::leading) continue;
         const std::uint16_t count = view.remarks.shards;
         const auto shard = split_shard_name(view.name, count);
-        auto set = led_until_.find(shard ? shard->set : view.name.view());
-        if (set == led_until_.end() && shard) set = led_until_.try_emplace(std::string{shard->set}).first;
-        if (set == led_until_.end()) continue;
-        Time& until = set->second.try_emplace(count, long_ago).first->second;
+        auto set = sets_.find(shard ? shard->set : view.name.view());
+        if (set == sets_.end() && shard) set = sets_.try_emplace(std::string{shard->set}).first;
+        if (set == sets_.end()) continue;
+        Time& until = set->second.led_until.try_emplace(count, long_ago).first->second;
         is_news |= until <= now;
         until = std::max(until, now + std::max(lease, heartbeat.lease));
     }
@@ -24,18 +35,40 @@ bool ShardCounts::hear(const Heartbeat& heartbeat, Time now, Duration lease) {
 }
 
 void ShardCounts::watch(std::string_view set, Time led_until) {
-    led_until_[std::string{set}].try_emplace(0, led_until);
+    sets_[std::string{set}].led_until.try_emplace(0, led_until);
+}
+
+bool ShardCounts::may_support(const ElectionName& election, std::uint16_t count, Time now) const {
+    const Set* set = set_of(sets_, election, count);
+    if (set == nullptr) return true;
+    const bool has_voted_for_other = set->voted.count != count && now < set->voted.until;
+    return !has_voted_for_other && !rival(election, count, now);
+}
+
+void ShardCounts::note_vote(const ElectionName& election, std::uint16_t count, Time until) {
+    if (Set* set = set_of(sets_, election, count)) set->voted = {count, std::max(set->voted.until, until)};
+}
+
+bool ShardCounts::may_grant(const ElectionName& election, std::uint16_t count, Time now) const {
+    const Set* set = set_of(sets_, election, count);
+    const bool goes_first = set != nullptr && set->campaigned.count < count && now < set->campaigned.until;
+    return !goes_first && may_support(election, count, now);
+}
+
+void ShardCounts::note_campaign(const ElectionName& election, std::uint16_t count, Time until) {
+    if (Set* set = set_of(sets_, election, count)) set->campaigned = {count, until};
 }
 
 void ShardCounts::keep_only(const std::function<bool(std::string_view set)>& is_in_use) {
-    std::erase_if(led_until_, [&](const auto& set) { return !is_in_use(set.first); });
+    std::erase_if(sets_, [&](const auto& set) { return !is_in_use(set.first); });
 }
 
-std::optional<ShardCounts::Rival> ShardCounts::rival(std::string_view set, std::uint16_t count, Time now) const {
-    const auto known = led_until_.find(set);
-    if (known == led_until_.end()) return std::nullopt;
+std::optional<ShardCounts::Rival> ShardCounts::rival(const ElectionName& election, std::uint16_t count,
+                                                     Time now) const {
+    const Set* set = set_of(sets_, election, count);
+    if (set == nullptr) return std::nullopt;
     std::optional<Rival> found;
-    for (const auto& [other, until] : known->second) {
+    for (const auto& [other, until] : set->led_until) {
         if (other == count || until <= now) continue;
         found = Rival{found ? found->count : other, found ? std::max(found->until, until) : until};
     }
@@ -44,8 +77,8 @@ std::optional<ShardCounts::Rival> ShardCounts::rival(std::string_view set, std::
 
 Time ShardCounts::next_deadline(Time now) const {
     Time next = never;
-    for (const auto& [set, counts] : led_until_) {
-        for (const auto& [count, until] : counts) next = until > now ? std::min(next, until) : next;
+    for (const auto& [name, set] : sets_) {
+        for (const auto& [count, until] : set.led_until) next = until > now ? std::min(next, until) : next;
     }
     return next;
 }

@@ -95,7 +95,8 @@ VoteRequest Election::vote_request(Term term) const {
             .incarnation = host_.self.incarnation,
             .election = name_,
             .term = term,
-            .priority = rank().priority};
+            .priority = rank().priority,
+            .shards = own_count()};
 }
 
 void Election::campaign(bool as_heir, Reason reason, Duration hold) {
@@ -113,7 +114,9 @@ void Election::campaign(bool as_heir, Reason reason, Duration hold) {
                         .deadline = host_.now + host_.params().lease,
                         .is_heir = as_heir,
                         .reason = reason,
-                        .hold = hold};
+                        .hold = hold,
+                        .shards = own_count()};
+    host_.shard_counts.note_campaign(name_, candidate.shards, candidate.deadline);
     VoteRequest request = vote_request(term);
     request.sent = since;
     request.request = candidate.request;
@@ -138,7 +141,10 @@ void Election::on_reply(const VoteReply& reply) {
 void Election::drive_campaign(Candidate& candidate) {
     candidate.count_own_vote(context(), host_.with_round_trip(backoff_.timeout()));
     const bool is_manned = !takes_sessions() || (sessions_.front() != nullptr && !rival_count());
-    const CampaignEnd end = candidate.end(host_, is_manned);
+    CampaignEnd end = candidate.end(host_, is_manned && own_count() == candidate.shards);
+    if (end == CampaignEnd::won && !host_.shard_counts.may_support(name_, candidate.shards, host_.now)) {
+        end = CampaignEnd::unmanned;  // 20.4: its own vote has gone to another count meanwhile.
+    }
     switch (end) {
         case CampaignEnd::none: return;
         case CampaignEnd::won: return win(candidate);
@@ -175,6 +181,7 @@ void Election::win(Candidate& candidate) {
             .have = candidate.tally.grants(),
             .need = host_.quorum.needed()});
     ++wins_;
+    host_.shard_counts.note_vote(name_, candidate.shards, host_.now + host_.params().lease);
     backoff_.reset_timeout(host_.params());
     heir_wait_until_ = long_ago;
     if (candidate.hold > Duration{}) {

@@ -12,7 +12,7 @@ enum class CampaignEnd : std::uint8_t {
     none,  // It goes on.
     won,
     copied,  // This state turned out to be a copy: its own vote may contradict one that it has forgotten.
-    unmanned,  // The last session for which it stood has ended.
+    unmanned,  // The last session for which it stood has ended, or another count of shards goes first.
     leaves,  // Its node is shutting down.
     refused,
     late,
@@ -29,6 +29,7 @@ struct Candidate {
     bool is_heir{};
     Reason reason{};  // What it will say if it wins.
     Duration hold{};  // For which no node shall preempt it.
+    std::uint16_t shards{};  // The count for which it has asked.
 
     // Once it is on disk; from then on the others have `timeout` to answer.
     void count_own_vote(const Context& context, Duration timeout);

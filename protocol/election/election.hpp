@@ -149,6 +149,7 @@ public:
     [[nodiscard]] bool may_be_forgotten() const { return is_idle_for(forget_after); }
     [[nodiscard]] bool is_idle_for(Duration span) const;
     [[nodiscard]] bool has_had_leader() const { return leader_view_.last_leader() != nobody; }
+    [[nodiscard]] bool is_bound() const { return !voter_.is_free(); }
     [[nodiscard]] Time last_event() const;
     [[nodiscard]] Service service() const;
     [[nodiscard]] bool has_session_for_shard() const;
@@ -244,6 +245,7 @@ private:
     [[nodiscard]] Eligible eligible() const { return eligibility().eligible; }
     [[nodiscard]] bool is_drained() const;
     [[nodiscard]] std::optional<ShardCounts::Rival> rival_count() const;
+    [[nodiscard]] std::uint16_t own_count() const;
     [[nodiscard]] bool has_stepped_down() const { return host_.now < stepped_down_until_; }
     [[nodiscard]] bool may_campaign() const;  // Rule 1.
     // It may campaign, but only because no other node leads.

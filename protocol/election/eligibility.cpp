@@ -3,7 +3,6 @@
 
 #include "protocol/core/voter_steps.hpp"
 #include "protocol/election/election.hpp"
-#include "protocol/shards.hpp"
 
 namespace bellwether::protocol {
 
@@ -39,8 +38,12 @@ bool Election::is_drained() const { return host_.draining() && name_ != voters_e
 std::optional<ShardCounts::Rival> Election::rival_count() const {
     const Session* first = sessions_.front();
     if (first == nullptr) return std::nullopt;
-    const auto shard = split_shard_name(name_, first->shards);
-    return host_.shard_counts.rival(shard ? shard->set : name_.view(), first->shards, host_.now);
+    return host_.shard_counts.rival(name_, first->shards, host_.now);
+}
+
+// Of the process that would lead.
+std::uint16_t Election::own_count() const {
+    return sessions_.front() == nullptr ? std::uint16_t{} : sessions_.front()->shards;
 }
 
 // As a last resort, neither a step-down nor a failed check is an obstacle. But a service can move on later, and a

@@ -54,8 +54,18 @@ void Voter::hear_claim(const Context& context, const Heartbeat& news, const Elec
     if (host.recovery.is_new() || (host.recovery.in_quarantine() && view.term < last_life_voted_)) {
         return;
     }
+    if (!host.shard_counts.may_support(context.election, view.remarks.shards, host.now)) {
+        return;  // 20.4
+    }
     context.decide({.rule = Rule::bind_to_claim, .peer = news.sender, .term = view.term});
     binding_ = Binding{.to = {news.sender, news.incarnation}, .message = news.sent, .write = 0};
+}
+
+void Voter::hear_candidacy(const Context& context, const Heartbeat& news) const {
+    Host& host = context.host;
+    if (binding_ && binding_->to == Instance{news.sender, news.incarnation} && binding_->write != 0) {
+        host.shard_counts.note_vote(context.election, binding_->shards, host.now + host.params().lease);
+    }
 }
 
 std::uint64_t Voter::vote_for_self(Host& host, Term term, Sent since) {
@@ -82,7 +92,8 @@ void Voter::catch_up(Host& host, const Others& others) {
 
 // The table of 8.1, in its order. No voter vetoes a worse-ranked candidate: a node that hears all others and reaches
 // none must not be able to block the mesh.
-Verdict Voter::judge(const Host& host, const Others& others, const VoteRequest& request) const {
+Verdict Voter::judge(const Context& context, const Others& others, const VoteRequest& request) const {
+    const Host& host = context.host;
     const Instance candidate{request.sender, request.incarnation};
     const Peer* peer = host.liveness.find(candidate.node);
     if (peer == nullptr || !host.membership.has(candidate.node)) {
@@ -100,6 +111,9 @@ Verdict Voter::judge(const Host& host, const Others& others, const VoteRequest& 
     }
     if (!is_newest || !host.liveness.hears(candidate, host.now)) {
         return Verdict::not_standing;  // An earlier life is heard no more, though the promise to it may run.
+    }
+    if (!host.shard_counts.may_grant(context.election, request.shards, host.now)) {
+        return Verdict::bound;  // To another count of shards.
     }
     if (request.probe) {
         return Verdict::granted;  // As if this voter were free. The term of a probe teaches nothing.
@@ -123,7 +137,7 @@ Verdict Voter::judge(const Host& host, const Others& others, const VoteRequest& 
 void Voter::answer(const Context& context, const VoteRequest& request, Route route, Verdict verdict) {
     Host& host = context.host;
     Duration left{};
-    if (verdict == Verdict::bound && binding_->to != host.self) {
+    if (verdict == Verdict::bound && binding_ && binding_->to != host.self) {
         left = host.liveness.promised_until(binding_->to) - host.now;
     } else if (verdict == Verdict::quarantine) {
         left = host.recovery.quarantine_until() - host.now;
@@ -143,7 +157,7 @@ void Voter::answer(const Context& context, const VoteRequest& request, Route rou
         return;
     }
     if (verdict != Verdict::granted || request.probe) {
-        if (verdict == Verdict::bound) {
+        if (verdict == Verdict::bound && !request.probe) {
             early_ = Question{.request = request, .route = route};
         }
         reply(context, request, verdict, route);
@@ -159,7 +173,8 @@ void Voter::answer(const Context& context, const VoteRequest& request, Route rou
     }
     const bool is_bound_to_it = binding_ && binding_->to == candidate;
     const Sent message = is_bound_to_it ? std::max(binding_->message, request.sent) : request.sent;
-    binding_ = Binding{.to = candidate, .message = message, .write = write_};
+    binding_ = Binding{.to = candidate, .message = message, .write = write_, .shards = request.shards};
+    host.shard_counts.note_vote(context.election, request.shards, host.now + host.params().lease);
     if (host.is_stored(write_)) {
         reply(context, request, Verdict::granted, route);
     } else {
@@ -217,7 +232,7 @@ void Voter::reply(const Context& context, const VoteRequest& request, Verdict ve
     if (verdict == Verdict::granted && peer != nullptr && peer->last.incarnation == request.incarnation) {
         reply.ack = std::max(request.sent, peer->heard);
     }
-    if (verdict == Verdict::bound && binding_->to != host.self) {
+    if (verdict == Verdict::bound && binding_ && binding_->to != host.self) {
         const Duration left = host.liveness.promised_until(binding_->to) - host.now;
         reply.retry_after_ms = static_cast<std::uint32_t>(std::max<std::int64_t>(0, left / 1ms));
     }

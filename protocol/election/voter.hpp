@@ -18,6 +18,7 @@ struct Binding {
     Instance to{};
     Sent message{};  // The newest message that bound: only a newer heartbeat lets go.
     std::uint64_t write{};  // The write of the vote that bound; 0: a claim did, which needs no disk.
+    std::uint16_t shards{};  // The count that the vote for another node was for.
 };
 
 class Voter {
@@ -42,6 +43,8 @@ public:
     void check_promise(const Context& context);
     void hear_letting_go(const Context& context, const Heartbeat& news, const ElectionView& view);
     void hear_claim(const Context& context, const Heartbeat& news, const ElectionView& view);
+    // The promise to a candidate goes on, and with it the vote for its count (20.4).
+    void hear_candidacy(const Context& context, const Heartbeat& news) const;
     void let_go() { binding_.reset(); }
     void drop_grants() { waiting_.clear(); }  // Those that wait for the disk.
 
@@ -52,7 +55,7 @@ public:
     void catch_up(Host& host, const Others& others);
 
     // The first rule that stands in the way of the vote names the verdict.
-    [[nodiscard]] Verdict judge(const Host& host, const Others& others, const VoteRequest& request) const;
+    [[nodiscard]] Verdict judge(const Context& context, const Others& others, const VoteRequest& request) const;
     // Sends the verdict, or, of a vote, the grant once it is on disk.
     void answer(const Context& context, const VoteRequest& request, Route route, Verdict verdict);
     void on_stored(const Context& context);

@@ -217,6 +217,7 @@ void read(MsgpackReader& in, VoteRequest& m) {
     m.term = term(in);
     m.priority = priority(in);
     m.probe = in.boolean();
+    m.shards = in.has_more() ? number16(in, max_shards) : std::uint16_t{};
 }
 
 void read(MsgpackReader& in, VoteReply& m) {

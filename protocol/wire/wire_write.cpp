@@ -144,7 +144,7 @@ void write_after_list(Packer& out, const Heartbeat& m) {
 
 void write(Packer& out, std::uint64_t cluster, const VoteRequest& m) {
     pack_fields(out, wire_version, Type::vote_request, cluster, m.sender, m.incarnation, m.sent, m.request, m.election,
-                m.term, m.priority, m.probe);
+                m.term, m.priority, m.probe, m.shards);
 }
 
 void write(Packer& out, std::uint64_t cluster, const VoteReply& m) {

@@ -35,8 +35,11 @@ void Sets::granted(TrueTime now, SessionId session, const Piece& piece, const se
     if (!begins) return;
     changes_of_count_ += std::exchange(last_count_, piece.count).value_or(piece.count) != piece.count ? 1U : 0U;
     for (const auto& [id, other] : works_) {
-        if (clocks_are_in_bounds && other.piece.count != piece.count && other.known_since(now, piece.host)) {
+        if (!clocks_are_in_bounds || other.piece.count == piece.count) continue;
+        if (other.known_since(now, piece.host)) {
             report_("S15", named(piece) + " begins beside " + named(other.piece) + ", whose claim it has heard");
+        } else if (all_know_counts) {
+            report_("S15", named(piece) + " begins beside " + named(other.piece));
         }
     }
 }

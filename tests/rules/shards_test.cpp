@@ -12,8 +12,8 @@ namespace {
 
 using namespace std::chrono_literals;
 using protocol::SessionId;
+using ::testing::AnyOf;
 using ::testing::ElementsAre;
-using ::testing::Gt;
 using ::testing::HasSubstr;
 
 std::string warnings_of(const Cluster& mesh, Id node) {
@@ -126,16 +126,40 @@ TEST_F(Shards, AnotherCountBeginsALeaseAfterTheLastLeaderOfTheOldOne) {
     }
 }
 
-TEST_F(Shards, OfTwoCountsThatBeginAtOnceTheHigherOneGivesWay) {
+TEST_F(Shards, AVoterSupportsOneCountAtATimeAlsoIfTheirHostsDoNotHearEachOther) {
     mesh.cut(1, 2);
     mesh.elapse(1s);
     run_on(1, 3);
     run_on(2, 6);
-    mesh.elapse(5s);
-    ASSERT_THAT(shares(), ElementsAre(Gt(0), Gt(0), 0));
-    mesh.heal();
-    mesh.elapse(5s);
-    EXPECT_THAT(shares(), ElementsAre(3, 0, 0));
+    for (int look = 0; look < 500; ++look) {
+        mesh.elapse(10ms);
+        ASSERT_FALSE(share(1) > 0 && share(2) > 0) << "UNSAFE: 6 beside 3";
+    }
+    EXPECT_THAT(shares(), AnyOf(ElementsAre(3, 0, 0), ElementsAre(0, 6, 0)));
+}
+
+TEST_F(Shards, DoNotBeginBesideTheWholeIfItsHostFailsDuringTheChange) {
+    run_on(3, 0);
+    mesh.elapse(3s);
+    run_on(1, 0);
+    run_on(2, 3);
+    mesh.elapse(3s);
+    mesh.kill(3);
+    mesh.elapse(400ms);
+    EXPECT_EQ(share(1), 1);
+    EXPECT_EQ(share(2), 0) << "UNSAFE: shards beside the whole";
+}
+
+TEST_F(Shards, OfTwoCountsThatCampaignAtOnceTheLowerOneGoesFirst) {
+    run_on(3, 2);
+    mesh.elapse(3s);
+    run_on(1, 1);
+    run_on(2, 6);
+    mesh.elapse(3s);
+    mesh.kill(3);
+    mesh.elapse(2s);
+    EXPECT_EQ(share(1), 1);
+    EXPECT_EQ(share(2), 0);
 }
 
 TEST_F(Shards, AClaimCountsWhileItsLeaderGoesByAnotherListOfVoters) {

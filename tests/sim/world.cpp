@@ -46,6 +46,8 @@ World::World(const Plan& plan, Teller teller)
         return lists;
     };
     invariants_.clocks_are_in_bounds = sets_.clocks_are_in_bounds = plan.clocks_in_bounds;
+    sets_.all_know_counts =
+        std::ranges::none_of(plan.faults, [](const Fault& fault) { return fault.kind == FaultKind::old_version; });
     if (plan.led_before != Term{}) invariants_.was_led({}, plan.led_before);
     for (const NodePlan& node : plan.nodes) {
         Daemon& daemon = daemons_.emplace_back(node, now_, plan.options.seed);
@@ -247,6 +249,9 @@ void World::hear(Daemon& daemon, NodeId from, FrameId frame, bool is_heartbeat) 
     if (auto* heartbeat = std::get_if<Heartbeat>(&received.message)) {
         if (keeps_backups_) daemon.ceilings[from] = std::max(daemon.ceilings[from], heartbeat->ceiling);
         daemon.is_old ? drop_new_remarks(*heartbeat) : sets_.heard(now_, daemon.instance(), *heartbeat);
+    }
+    if (auto* request = std::get_if<VoteRequest>(&received.message); request != nullptr && daemon.is_old) {
+        request->shards = 0;
     }
     step(daemon, event);
 }

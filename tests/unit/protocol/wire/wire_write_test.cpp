@@ -27,8 +27,8 @@ TEST(WireWrite, AHeartbeatIsTheseBytes) {
 
 TEST(WireWrite, AVoteRequestIsTheseBytes) {
     EXPECT_EQ(frame_of(2),
-              "9b 01 02 cf 43 24 08 a2 e3 31 16 bc "
-              "02 16 cd 03 e9 05 a4 6a 6f 62 73 09 14 c3");
+              "9c 01 02 cf 43 24 08 a2 e3 31 16 bc "
+              "02 16 cd 03 e9 05 a4 6a 6f 62 73 09 14 c3 0c");
 }
 
 TEST(WireWrite, AVoteReplyIsTheseBytes) {
