@@ -214,6 +214,22 @@ TEST(AFirstShard, WaitsOutTheLongerLeaseOfTheLeaderOfTheWholeName) {
     EXPECT_FALSE(stage.status().find(shard)->waits_for_count);
 }
 
+TEST(ACandidate, RefusesAHigherCountOfItsName) {
+    Stage stage{best_of_three()};
+    stage.silence();
+    const auto probe_for_a_shard = [&] {
+        protocol::VoteRequest request = stage.peer(2).vote_request({1}, true);
+        request.election = *protocol::ElectionName::parse("default-0");
+        request.shards = 1;
+        stage.hear(2, request);
+        return stage.sent<protocol::VoteReply>(2).back().verdict;
+    };
+    stage.elapse(100ms);
+    ASSERT_EQ(probe_for_a_shard(), protocol::Verdict::quarantine);  // So it knows that the name has shards.
+    stage.let_it_stand();
+    EXPECT_EQ(probe_for_a_shard(), protocol::Verdict::bound);
+}
+
 TEST(AServiceWithoutAProcess, IsGoneOrStoppedByItsLastLeaderAlsoForANodeThatRestarts) {
     Cluster mesh{{.nodes = 3}};
     const auto start_on = [&](Id node) {
