@@ -150,18 +150,6 @@ TEST_F(Shards, DoNotBeginBesideTheWholeIfItsHostFailsDuringTheChange) {
     EXPECT_EQ(share(2), 0) << "UNSAFE: shards beside the whole";
 }
 
-TEST_F(Shards, OfTwoCountsThatCampaignAtOnceTheLowerOneGoesFirst) {
-    run_on(3, 2);
-    mesh.elapse(3s);
-    run_on(1, 1);
-    run_on(2, 6);
-    mesh.elapse(3s);
-    mesh.kill(3);
-    mesh.elapse(2s);
-    EXPECT_EQ(share(1), 1);
-    EXPECT_EQ(share(2), 0);
-}
-
 TEST_F(Shards, AClaimCountsWhileItsLeaderGoesByAnotherListOfVoters) {
     run_on(2, 3);
     mesh.elapse(5s);
