@@ -106,7 +106,8 @@ TEST(WireRead, WhatIsIgnoredStillKeepsTheLimits) {
 }
 
 TEST(WireRead, AMissingElementIsRefusedAtEveryLevel) {
-    for (const std::size_t code : {2U, 4U, 5U, 6U}) EXPECT_EQ(Tree{code}.with_fewer({}), DecodeError::missing);
+    for (const std::size_t code : {4U, 5U, 6U}) EXPECT_EQ(Tree{code}.with_fewer({}), DecodeError::missing);
+    EXPECT_EQ(Tree{2}.with_fewer({}, 2), DecodeError::missing);
     Tree heartbeat{1};
     EXPECT_EQ(heartbeat.with_fewer({membership}), DecodeError::missing);
     EXPECT_EQ(heartbeat.with_fewer({acks, 0}), DecodeError::missing);
@@ -119,6 +120,7 @@ TEST(WireRead, WhatOlderNodesDoNotSayMayBeMissing) {
     EXPECT_EQ(heartbeat.with_fewer({elections, 0}, 2), none) << "what is left of a lease";
     EXPECT_EQ(heartbeat.with_fewer({}), none) << "the identity of the mesh";
     EXPECT_EQ(heartbeat.with_fewer({}, 4), none) << "the version of the program";
+    EXPECT_EQ(Tree{2}.with_fewer({}), none) << "the count of shards";
     EXPECT_EQ(Tree{3}.with_fewer({}), none) << "the lease of the voter";
 }
 
