@@ -178,6 +178,16 @@ class Limits(_Work):
         self.assertIn("at most 1 h", self.refusal(a, "61m"))
         self.assertIn("grace_ms", a.http("/lead/tasks?grace_ms=-1", "POST").text)
 
+    def test_a_timeout_that_a_reload_sets_below_the_grace_cuts_it_short_and_the_kill_is_reported(self):
+        mesh = a, b, c = self.mesh()
+        run = self.lead(a, b, "tasks", "1m", 1000)
+        mesh.config = '[election]\nhandover_timeout = "3s"'
+        mesh.reload(mesh.file())
+        self.assertRegex(a.cli("drain").out, r"had not stopped within [\d.]+ m?s, and was killed")
+        c.until_finding("grace_too_short")
+        self.assertEqual(run.wait(), 125)
+        self.assertIn("that the daemon allowed in place of --grace (1 min)", run.output())
+
 
 if __name__ == "__main__":
     harness.main()

@@ -182,6 +182,7 @@ void Attempt::on(const client::Revoke& revoke) {
     revoked_ = revoke.reason;
     around_.voice.say(
         plan_.about("asked to stop (" + std::string{protocol::to_string(revoke.reason)} + "), stopping the command"));
+    if (revoke.reason != protocol::Reason::lease_lost) command_.fit_grace_to(revoke.deadline);
     command_.stop(revoke.deadline);
 }
 

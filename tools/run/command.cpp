@@ -17,6 +17,7 @@ using protocol::Time;
 namespace {
 
 constexpr Duration time_to_die = 1s;  // After SIGKILL. A longer wait is worth a message.
+constexpr Duration time_to_answer = 500ms;  // From the kill until the daemon has heard of it.
 
 // Libraries differ: some report only if WATCHDOG_PID is their pid, and none does if it is that of another process.
 std::string advice_on_watchdog_pid(const Program& program) {
@@ -28,7 +29,7 @@ std::string advice_on_watchdog_pid(const Program& program) {
 }  // namespace
 
 Command::Command(Surroundings& around, const Plan& plan, const Program& program, std::unique_ptr<Guardian>& guardian)
-    : around_{around}, plan_{plan}, program_{program}, guardian_{guardian} {
+    : around_{around}, plan_{plan}, program_{program}, guardian_{guardian}, grace_{program.grace} {
     if (guardian_) prepare();
 }
 
@@ -56,8 +57,16 @@ void Command::start(Start start) {
     memory_kills_ = MemoryKills::count();
 }
 
+// A reload may have set handover_timeout below the grace. A kill at its very end would lose both the work and the
+// hand-over.
+void Command::fit_grace_to(Time end_of_handover) {
+    const Duration left = std::max(end_of_handover - client::now(), Duration{});
+    grace_ = std::min<Duration>(
+        grace_, std::chrono::floor<std::chrono::milliseconds>(left - std::min(time_to_answer, left / 2)));
+}
+
 void Command::stop(Time at_the_latest) {
-    const Time by = std::min(client::now() + program_.grace, at_the_latest);
+    const Time by = std::min(client::now() + grace_, at_the_latest);
     if (!std::exchange(is_stopping_, true)) complain_at_ = by + time_to_die;
     guardian_->order(Order::Kind::stop, by.time_since_epoch().count());
 }
@@ -157,7 +166,9 @@ void Command::on_silent(const Report& report) {
 void Command::on_ended(const Report& report) {
     const bool has_expired = report.kind == Report::Kind::expired || has_run_out_of_time(report);
     if (report.kind == Report::Kind::overdue) {
-        say("processes of the command were killed, as they had not ended within --grace (" +
+        const std::string cut =
+            grace_ == program_.grace ? "" : "the " + protocol::text(grace_) + " that the daemon allowed in place of ";
+        say("processes of the command were killed, as they had not ended within " + cut + "--grace (" +
             protocol::text(program_.grace) + ')');
     } else if (report.had_left_others && !has_expired) {
         say("the command has ended, and what it had left in the background was killed; a service must stay in the "
@@ -167,7 +178,7 @@ void Command::on_ended(const Report& report) {
     finish({.kind = kind,
             .time = report.time,
             .wait_status = static_cast<int>(report.value),
-            .killed_after = report.kind == Report::Kind::overdue ? std::max<Duration>(program_.grace, 1ms) : 0ms});
+            .killed_after = report.kind == Report::Kind::overdue ? std::max<Duration>(grace_, 1ms) : 0ms});
 }
 
 // The daemon takes its margin from the whole lease, of which a grant shows only what is left. So with a long lease it

@@ -68,6 +68,7 @@ public:
     [[nodiscard]] const LeaseEnd& lease() const { return lease_; }
 
     void start(Start start);
+    void fit_grace_to(protocol::Time end_of_handover);
     void stop(protocol::Time at_the_latest);  // With its grace.
     void kill();
     void pass_on(int signal);
@@ -101,6 +102,7 @@ private:
     const Plan& plan_;
     const Program& program_;
     std::unique_ptr<Guardian>& guardian_;
+    protocol::Duration grace_;  // That of the program, unless a hand-over allows less.
     std::optional<pid_t> pid_;
     LeaseEnd lease_;
     std::optional<protocol::Time> began_;
