@@ -270,6 +270,7 @@ void NodeRules::check(const SessionOver& over) {
 void NodeRules::check(const Left&) {
     require(!left_, "leaves twice");
     left_ = true;
+    published_at_.reset();  // Its last heartbeat does not wait for the spacing.
 }
 
 }  // namespace bellwether::fuzz
