@@ -100,11 +100,11 @@ private:
         std::vector<Account::Ballot> ballots{};
         Token token{};  // The newest one of this term.
         std::optional<SessionWitness::End> session_end{};  // No other session was granted a token since.
-        std::uint16_t shards{};  // As announced last.
         std::optional<Time> led_since{};  // By `leader`, with `token`.
         Duration killed_after{};  // The work of `leader`, at its stop.
         Overrun overrun{};
         Reason failed_handover{};  // It has failed because that work ran on.
+        std::uint16_t shards{};  // As announced last.
     };
 
     [[nodiscard]] std::optional<Cause> wish(Reason reason, const Track& track) const;

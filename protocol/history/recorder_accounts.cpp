@@ -115,8 +115,8 @@ void Recorder::find(Time now, const Announcement& said, Track& track) {
     track = Track{.leader = account.leader,
                   .term = account.term(),
                   .token = account.token,
-                  .shards = track.shards,
-                  .led_since = now};
+                  .led_since = now,
+                  .shards = track.shards};
     told_.push_back(std::move(account));
 }
 
