@@ -82,7 +82,7 @@ void Recorder::lose(Time now, const Announcement& said, Track& track) {
     }
 }
 
-// More voters may be gone since. What a leader lost its majority by is known already.
+// More voters may be gone since. A leader that has lost its majority keeps the list of the voters that it missed then.
 void Recorder::look_around(Time now, Track& track) {
     std::vector<Account::Absence>& known = track.loss->account.absent;
     if (track.leader == setup_.self && !known.empty()) return;
