@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <atomic>
 #include <csignal>
+#include <filesystem>
 #include <functional>
 #include <iostream>
 #include <memory>
@@ -33,7 +34,6 @@ namespace bellwether::node {
 namespace {
 
 using tests::eventually;
-using tests::open_descriptors;
 using tests::RawPeer;
 using tests::resident_mb;
 using tests::value_of;
@@ -176,15 +176,26 @@ protected:
     ConnectionLimiter limiter{context, refusals};
 };
 
+// Not all descriptors: UBSan opens a pipe for a moment, also in a thread that has just started.
+std::set<std::string> open_sockets() {
+    std::set<std::string> sockets;
+    for (const auto& descriptor : std::filesystem::directory_iterator{"/proc/self/fd"}) {
+        std::error_code is_closed;
+        const std::string target = std::filesystem::read_symlink(descriptor, is_closed);
+        if (target.starts_with("socket:")) sockets.insert(target);
+    }
+    return sockets;
+}
+
 // libzmq names a connection that is gone by its descriptor, in what it has still to tell of it.
 TEST_F(AGuardedListenerInRealTime, HoldsAgainstNobodyWhatWasSaidByWhoIsGone) {
-    const std::size_t before = open_descriptors(::getpid());
+    const std::set<std::string> before = open_sockets();
     RawPeer bad = RawPeer::at_port(endpoint.port);
     ASSERT_TRUE(bad.shake_hands("DEALER"));
     bad.say(std::string{"\0\3bad", 5});
     ASSERT_TRUE(eventually([&] { return (listener.get(zmq::sockopt::events) & ZMQ_POLLIN) != 0; }));
     bad.hang_up();
-    ASSERT_TRUE(eventually([&] { return open_descriptors(::getpid()) == before; }));
+    ASSERT_TRUE(eventually([&] { return std::ranges::includes(before, open_sockets()); }));
     RawPeer next = RawPeer::at_port(endpoint.port);
     ASSERT_TRUE(next.shake_hands("DEALER"));
     zmq::message_t part;
