@@ -10,6 +10,7 @@ import java.util.concurrent.Executors;
 
 public class Troubles {
     private static volatile Object[] hoard;
+    private static volatile boolean isKeptFull;
     private static volatile boolean isFreed;
 
     public static void main(String[] args) throws Exception {
@@ -19,11 +20,19 @@ public class Troubles {
             System.out.println("leads");
             cause(args[1]);
         };
-        switch (args[0]) {
-            case "lead" -> election.lead(work).await();
-            case "shards" -> election.leadShards(1, work).await();
-            case "once" -> election.once(Duration.ofDays(1), work);
-            default -> serve(election, work);
+        try {
+            switch (args[0]) {
+                case "lead" -> election.lead(work).await();
+                case "shards" -> election.leadShards(1, work).await();
+                case "once" -> election.once(Duration.ofDays(1), work);
+                default -> serve(election, work);
+            }
+        } catch (Throwable error) {
+            // If main ends on a full heap, the launcher cannot stop the JVM, and exits under its running threads, which
+            // at times abort. So either the shutdown hooks run on the full heap, or main ends with room on it.
+            if (isKeptFull) System.exit(1);
+            hoard = null;
+            throw error;
         }
     }
 
@@ -64,6 +73,7 @@ public class Troubles {
 
     // Otherwise the library may get by with the garbage that others leave.
     private static void keepHeapFull() {
+        isKeptFull = true;
         while (!isFreed) {
             try {
                 hoard = new Object[] {hoard};
