@@ -28,13 +28,17 @@ void read_fields(MsgpackReader& in, wire::Type type, Message& message) {
         case wire::Type::history_reply: return read_into<HistoryReply>(in, message);
         case wire::Type::jobs_request: return read_into<JobsRequest>(in, message);
         case wire::Type::jobs_reply: return read_into<JobsReply>(in, message);
+        case wire::Type::worker_heartbeat: return read_into<WorkerHeartbeat>(in, message);
+        case wire::Type::worker_answer: return read_into<WorkerAnswer>(in, message);
     }
     in.fail(DecodeError::type);
 }
 
 void read_message(MsgpackReader& in, std::uint64_t cluster_hash, std::size_t frame_size, Message& message) {
     const wire::Type type = wire::read_envelope(in, cluster_hash);
-    if (type != wire::Type::heartbeat && frame_size > max_frame) in.fail(DecodeError::limit);
+    const bool has_heartbeat =
+        type == wire::Type::heartbeat || type == wire::Type::worker_heartbeat || type == wire::Type::worker_answer;
+    if (!has_heartbeat && frame_size > max_frame) in.fail(DecodeError::limit);
     if (in.ok()) read_fields(in, type, message);
 }
 
@@ -65,7 +69,14 @@ DecodeError Codec::decode(std::span<const std::byte> frame, Message& message) co
 }
 
 NodeId sender_of(const Message& message) {
-    return std::visit([](const auto& fields) { return fields.sender; }, message);
+    const auto sender = [](const auto& fields) {
+        if constexpr (requires { fields.heartbeat; }) {
+            return fields.heartbeat.sender;
+        } else {
+            return fields.sender;
+        }
+    };
+    return std::visit(sender, message);
 }
 
 }  // namespace bellwether::protocol

@@ -21,6 +21,7 @@ using Route = Strong<struct RouteTag, std::uint64_t>;
 
 // A message of a peer. `from` is the node that the connection belongs to, where that is known (a heartbeat's pinned
 // subscription, an answer's pinned connection, a request's authenticated key), else the sender it names.
+// All that comes through a voter's port for workers is from `worker_id`, and `route` names its connection.
 struct Received {
     NodeId from{};
     Message message{};
@@ -72,6 +73,7 @@ struct Checked {
 
 // Settings for a running node. Which node it is, the numbers in `params`, and in each election the kind of its
 // candidates are as they were at the start. Other voters are what the list of voters is to become.
+// A worker has its settings from a voter, so there everything but the node itself may change.
 struct Changed {
     Setup setup{};
 };

@@ -39,7 +39,12 @@ struct Setup {
     std::uint64_t config_hash{};  // Shown in status, compared by people.
     std::string version{};  // Of the program, told to the other nodes for their status.
     FirstBoot first_boot = FirstBoot::majority;
+    std::size_t max_workers{};  // So many this voter serves; 0: none.
+    // Not 0: this node is a worker, and `self` is `worker_id`. Its life has no order, so its announcements and its
+    // status carry this incarnation, which rises from start to start.
+    Incarnation worker_start{};
 
+    [[nodiscard]] bool is_worker() const { return worker_start != Incarnation{}; }
     [[nodiscard]] const Member& member(NodeId id) const;  // Must exist.
     [[nodiscard]] const Member* find(NodeId id) const;
     [[nodiscard]] const Member& own() const { return member(self); }

@@ -66,6 +66,9 @@ bool Status::lacks_leader(const ElectionStatus& election) const {
 std::string Status::name_of(NodeId id) const {
     if (id == nobody) return {};
     if (id == self) return name;
+    for (const WorkerStatus& worker : workers.named) {
+        if (worker.id == id) return worker.name;
+    }
     const auto peer = std::find_if(peers.begin(), peers.end(), [&](const PeerStatus& each) { return each.id == id; });
     return peer == peers.end() || peer->name.empty() ? std::to_string(id.value) : peer->name;
 }

@@ -67,6 +67,7 @@ struct ElectionStatus {
     bool keeps_failing{};  // On each host that takes it.
     bool timeout_follows_grace{};  // The file sets no handover_timeout.
     Duration handover_time{};  // So long the work of the leader may take to stop.
+    std::size_t ready_workers{};  // That could take over now. A worker only learns whether there is one.
 };
 
 // A leadership of this node, as cheap to ask for as can be: what a checker looks at after every step.
@@ -117,6 +118,7 @@ struct PeerStatus {
     std::uint64_t unix_s{};  // Its time of day; 0: not known.
     LinkFault link_fault{};
     bool is_unlisted{};  // The file of this node lacks it.
+    bool serves_workers{};
 
     // By its last heartbeat, it hears that node.
     [[nodiscard]] bool acknowledges(NodeId node) const;
@@ -181,6 +183,24 @@ struct ElectionGroup {
     std::vector<ElectionName> elections{};
 };
 
+// A worker that a status has reason to name.
+struct WorkerStatus {
+    NodeId id{};  // Stands for it in this status alone, as in `ElectionStatus::leader`.
+    std::string name{};  // With a suffix, if another worker or a node has the same.
+    std::string version{};  // "": not known.
+    std::vector<ElectionName> leads{};
+    std::vector<NodeId> misses{};  // Voters that are up and serve workers, and that it has not reached for a while.
+    bool is_awaited{};  // Another voter supports it, and this one, which has just started, does not yet (21.12).
+};
+
+struct WorkersStatus {
+    std::size_t limit{};  // So many this node serves; 0: none.
+    std::size_t count{};  // That it hears.
+    std::vector<WorkerStatus> named{};  // Those that lead, miss a voter or are awaited.
+    std::uint64_t turned_away{};  // Heartbeats of workers for which it had no room.
+    std::vector<NodeId> full_voters{};  // On a worker: those that have no room for it.
+};
+
 // One counter of the daemon, "frames_refused" or so, beside the state machine's own numbers.
 struct Counter {
     std::string name;
@@ -234,8 +254,11 @@ struct Status {
     std::uint64_t unix_s{};
     std::size_t job_records{};
     std::vector<ShardSet> shard_sets{};
+    bool is_worker{};  // Then `self` is `worker_id`.
+    WorkersStatus workers{};
 
-    // "" for `nobody`. A node without a name in the configuration is shown by its number.
+    // "" for `nobody`. It knows the workers of `workers.named`, too. A node without a name in the configuration is
+    // shown by its number.
     [[nodiscard]] std::string name_of(NodeId id) const;
     [[nodiscard]] std::vector<std::string> names_of(const std::vector<NodeId>& ids) const;
     [[nodiscard]] const ElectionStatus* find(const ElectionName& election) const;  // Null if it is not known.

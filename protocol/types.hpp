@@ -32,6 +32,9 @@ using Sent = Strong<struct SentTag, std::uint64_t>;
 using SessionId = Strong<struct SessionIdTag, std::uint64_t>;
 
 inline constexpr NodeId nobody{};
+// All workers have this id, and each is told from the others by its life, a random incarnation (21.1). It is an id like
+// any other in a mesh whose file gives it to a node. Such a mesh serves no workers.
+inline constexpr NodeId worker_id{65535};
 inline constexpr Term max_term{std::uint64_t{1} << 43U};  // A token of it still fits a JSON number.
 
 // A leader's host gives the leadership to one holder after another: token = term * 1000 + holder.

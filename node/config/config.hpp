@@ -27,6 +27,8 @@ inline constexpr std::size_t max_group_name = 32;
 // For one node: the old and the new key while keys are changed, and some spare.
 inline constexpr std::size_t max_public_keys = 8;
 inline constexpr std::size_t max_file_bytes = std::size_t{4} << 20U;
+// The workers' secret key is `workers.secret` in the folder of the secret keys.
+inline constexpr std::string_view workers_key_name = "workers";
 
 enum class Role : std::uint8_t { voter, observer };
 [[nodiscard]] std::string_view to_string(Role role);
@@ -57,6 +59,12 @@ struct Local {
     protocol::Duration session_timeout = std::chrono::seconds{10};
 };
 
+// [workers] in the file of a mesh: its voters serve hosts that have no entry there.
+struct Workers {
+    std::vector<std::string> public_keys;  // That all workers share. Z85, 40 characters each.
+    std::size_t max = 256;  // So many each voter serves.
+};
+
 struct NodeConfig {
     std::string name;
     protocol::NodeId id{};
@@ -65,6 +73,7 @@ struct NodeConfig {
     // Where the other nodes connect to it. An observer needs none; it has them if it was a voter until now.
     Endpoint heartbeat;
     Endpoint vote;
+    Endpoint workers;  // Where workers connect to this voter; port 0 if they do not.
     std::optional<Endpoint> bind;  // Port 0 stands for the ports of `heartbeat` and `vote`.
     std::optional<Endpoint> http;  // Instead of that of [http].
     std::map<protocol::ElectionName, protocol::Priority> priorities;  // In elections where it has another one.
@@ -75,7 +84,7 @@ struct NodeConfig {
     [[nodiscard]] bool has_address() const { return heartbeat.port != 0 && vote.port != 0; }
     [[nodiscard]] protocol::Priority priority_in(const protocol::ElectionName& election) const;
 
-    // The address on which the node listens for connections to `endpoint`, which is `heartbeat` or `vote`.
+    // The address on which the node listens for connections to `endpoint`, which is `heartbeat`, `vote` or `workers`.
     [[nodiscard]] Endpoint listener(const Endpoint& endpoint) const;
 };
 
@@ -92,6 +101,10 @@ struct Config {
     std::optional<Endpoint> http;  // Where each node answers over HTTP, besides http.sock.
     std::vector<std::string> http_names;  // More host names that requests may use, in lower case; "*" is any.
     HealthCheck health;
+    std::optional<Workers> workers;
+    // The file that all workers share. Its `nodes` are voters with only a name, an id, `workers` and public keys; the
+    // timing and the elections come from those voters.
+    bool is_for_workers = false;
     std::vector<NodeConfig> nodes;  // In the order of the file. At least one voter has a priority above 0.
     // Nodes that still vote, though the file names them no more: as in the last file that did. Empty in a file.
     std::vector<NodeConfig> departing;

@@ -54,9 +54,10 @@ void begin_incarnation(Peer& peer, Time now) {
 auto self_of(const Heartbeat& heartbeat) {
     const auto& [sender, incarnation, sent, lease, membership, config_hash, votes, quarantine, new_state, leaving,
                  draining, unfit, floor, ceiling, largest_promise, acks, elections, version, voters, wanted, keeps_jobs,
-                 mesh, lacks_records, report] = heartbeat;
+                 mesh, lacks_records, report, serves_workers] = heartbeat;
     return std::tie(incarnation, lease, membership, config_hash, votes, quarantine, new_state, leaving, draining, unfit,
-                    floor, ceiling, largest_promise, version, voters, wanted, keeps_jobs, mesh, lacks_records);
+                    floor, ceiling, largest_promise, version, voters, wanted, keeps_jobs, mesh, lacks_records,
+                    serves_workers);
 }
 
 }  // namespace

@@ -21,7 +21,9 @@ enum class Type : std::uint8_t {
     history_request,
     history_reply,
     jobs_request,
-    jobs_reply  // 11 is taken: the short heartbeat.
+    jobs_reply,  // 11 is taken: the short heartbeat.
+    worker_heartbeat = 12,
+    worker_answer  // 14 and 15 are taken: the question for the roster, and the roster.
 };
 
 // The bits of a heartbeat's flags.
@@ -45,6 +47,8 @@ void write(Packer& out, std::uint64_t cluster, const HistoryRequest& message);
 void write(Packer& out, std::uint64_t cluster, const HistoryReply& message);
 void write(Packer& out, std::uint64_t cluster, const JobsRequest& message);
 void write(Packer& out, std::uint64_t cluster, const JobsReply& message);
+void write(Packer& out, std::uint64_t cluster, const WorkerHeartbeat& message);
+void write(Packer& out, std::uint64_t cluster, const WorkerAnswer& message);
 
 // The fields behind version, type and cluster, sender first. The reader knows what went wrong.
 void read(MsgpackReader& in, Heartbeat& message);
@@ -57,5 +61,7 @@ void read(MsgpackReader& in, HistoryRequest& message);
 void read(MsgpackReader& in, HistoryReply& message);
 void read(MsgpackReader& in, JobsRequest& message);
 void read(MsgpackReader& in, JobsReply& message);
+void read(MsgpackReader& in, WorkerHeartbeat& message);
+void read(MsgpackReader& in, WorkerAnswer& message);
 
 }  // namespace bellwether::protocol::wire

@@ -7,6 +7,7 @@
 #include "protocol/shards.hpp"
 #include "protocol/wire/frame_parts.hpp"
 #include "protocol/wire/wire.hpp"
+#include "protocol/workers/names.hpp"
 
 namespace bellwether::protocol::wire {
 
@@ -90,13 +91,32 @@ void read_ack(MsgpackReader& in, Ack& ack) {
     });
 }
 
+Token token(MsgpackReader& in) { return {in.number(token_of(max_term, max_holder).value)}; }
+
+// It is shown to people and programs as it is.
+std::string_view worker_name_or_none(MsgpackReader& in) {
+    const std::string_view name = in.text(max_worker_name);
+    if (!name.empty() && !is_worker_name(name)) in.fail(DecodeError::out_of_range);
+    return name;
+}
+
+void read_worker_remarks(MsgpackReader& in, WorkerRemarks& said) {
+    said.token = token(in);
+    said.name = worker_name_or_none(in);
+    said.reason = enumerator(in, static_cast<Reason>(reason_count - 1));
+    said.metadata_version = number32(in);
+    said.has_let_go = in.boolean();
+    said.ready = priority(in);
+    said.advised = {in.number(any)};
+}
+
 Remarks remarks(MsgpackReader& in) {
     Remarks said;
     in.array([&] {
         said.hindered = enumerator(in, Hindered::by_check);
         said.waiting = node_or_nobody(in);
         said.wait_s = number32(in);
-        said.fallen_from = {in.number(token_of(max_term, max_holder).value)};
+        said.fallen_from = token(in);
         said.job_stopped = in.boolean();
         if (in.has_more()) said.service = enumerator(in, Service::stopped);
         if (in.has_more()) said.shards = number16(in, max_shards);
@@ -105,6 +125,7 @@ Remarks remarks(MsgpackReader& in) {
         if (in.has_more()) said.handover_s = number32(in);
         if (in.has_more()) said.killed_after_ms = number32(in);
         if (in.has_more()) said.overrun = enumerator(in, Overrun::ran_on);
+        if (in.has_more()) read_worker_remarks(in, said.workers);
     });
     return said;
 }
@@ -162,6 +183,19 @@ void read_metadata(MsgpackReader& in, std::vector<std::uint8_t>& metadata) {
     metadata.assign(first, first + bytes.size());
 }
 
+void read_end(MsgpackReader& in, WorkEnd& end) {
+    in.array([&] {
+        end.election = election(in);
+        end.token = token(in);
+        const bool has_exit_status = in.boolean();
+        const auto exit_status = static_cast<std::uint8_t>(in.number(UINT8_MAX));
+        end.exit_status = has_exit_status ? std::optional{exit_status} : std::nullopt;
+        end.failure = enumerator(in, session::Failure::stuck);
+        end.late = in.boolean();
+        end.died = in.boolean();
+    });
+}
+
 }  // namespace
 
 Type read_envelope(MsgpackReader& in, std::uint64_t cluster) {
@@ -206,6 +240,7 @@ void read_after_list(MsgpackReader& in, Heartbeat& m) {
     m.report = {};
     if (in.has_more()) in.list(m.report.unreached, max_nodes, [&](NodeId& peer) { peer = node(in); });
     if (in.has_more()) in.list(m.report.troubles, max_troubles, [&](Trouble& trouble) { read_trouble(in, trouble); });
+    m.serves_workers = in.has_more() && in.boolean();
 }
 
 void read(MsgpackReader& in, VoteRequest& m) {
@@ -301,6 +336,27 @@ void read(MsgpackReader& in, JobsReply& m) {
     m.has_more = in.boolean();
     read_bytes(in, max_job_records, m.records);
     m.keeps_details = in.has_more() && in.boolean();
+}
+
+void read(MsgpackReader& in, WorkerHeartbeat& m) {
+    in.array([&] {
+        m.list_since = sent(in);
+        m.name = worker_name_or_none(in);
+        m.started = incarnation(in);
+        in.list(m.links, max_nodes, [&](NodeId& voter) { voter = node(in); });
+        in.list(m.metadata, max_elections, [&](std::vector<std::uint8_t>& map) { read_metadata(in, map); });
+        in.list(m.ends, max_work_ends, [&](WorkEnd& end) { read_end(in, end); });
+    });
+    read(in, m.heartbeat);
+    if (m.name.empty() || m.heartbeat.sender != worker_id) in.fail(DecodeError::out_of_range);
+}
+
+void read(MsgpackReader& in, WorkerAnswer& m) {
+    in.array([&] {
+        m.list_since = sent(in);
+        m.admission = enumerator(in, Admission::full);
+    });
+    read(in, m.heartbeat);
 }
 
 }  // namespace bellwether::protocol::wire

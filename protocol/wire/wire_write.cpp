@@ -33,6 +33,8 @@ void put(Packer& out, const Ack& ack);
 void put(Packer& out, const Remarks& remarks);
 void put(Packer& out, const ElectionView& view);
 void put(Packer& out, const Trouble& trouble);
+void put(Packer& out, const WorkEnd& end);
+void put(Packer& out, const std::vector<std::uint8_t>& metadata) { put(out, std::span{metadata}); }
 
 template <class Element>
 void put_list(Packer& out, const std::vector<Element>& elements) {
@@ -43,6 +45,8 @@ void put_list(Packer& out, const std::vector<Element>& elements) {
 void put(Packer& out, const std::vector<Ack>& acks) { put_list(out, acks); }
 void put(Packer& out, const std::vector<Trouble>& troubles) { put_list(out, troubles); }
 void put(Packer& out, const std::vector<NodeId>& nodes) { put_list(out, nodes); }
+void put(Packer& out, const std::vector<WorkEnd>& ends) { put_list(out, ends); }
+void put(Packer& out, const std::vector<std::vector<std::uint8_t>>& maps) { put_list(out, maps); }
 
 template <class... Fields>
 void put_each(Packer& out, const Fields&... fields) {
@@ -72,6 +76,12 @@ void put(Packer& out, const Remarks& remarks) {
         pack_fields(out, remarks.hindered, remarks.waiting, remarks.wait_s, remarks.fallen_from, remarks.job_stopped,
                     remarks.service, remarks.shards, remarks.waits_for_count, more...);
     };
+    // They stand flat, because one more array would be too deep for every released node.
+    if (const WorkerRemarks& workers = remarks.workers; workers != WorkerRemarks{}) {
+        return pack_with(remarks.stands_back, remarks.handover_s, remarks.killed_after_ms, remarks.overrun,
+                         workers.token, std::string_view{workers.name}, workers.reason, workers.metadata_version,
+                         workers.has_let_go, workers.ready, workers.advised);
+    }
     if (remarks.overrun != Overrun{}) {
         return pack_with(remarks.stands_back, remarks.handover_s, remarks.killed_after_ms, remarks.overrun);
     }
@@ -83,6 +93,11 @@ void put(Packer& out, const Remarks& remarks) {
 
 void put(Packer& out, const Trouble& trouble) {
     pack_fields(out, cut(trouble.code, max_trouble_code), cut(trouble.text, max_trouble_text));
+}
+
+void put(Packer& out, const WorkEnd& end) {
+    pack_fields(out, end.election, end.token, end.exit_status.has_value(), end.exit_status.value_or(0), end.failure,
+                end.late, end.died);
 }
 
 void put(Packer& out, const ElectionView& view) {
@@ -106,7 +121,28 @@ std::uint8_t flags_of(const Heartbeat& heartbeat) {
                                      (heartbeat.lacks_records ? lacks_records_bit : 0));
 }
 
-bool has_report(const Heartbeat& heartbeat) { return heartbeat.report != SelfReport{}; }
+// It is left out if it is empty and no field follows it.
+bool has_report(const Heartbeat& heartbeat) { return heartbeat.report != SelfReport{} || heartbeat.serves_workers; }
+
+// So many values a frame has that holds this heartbeat and nothing else.
+std::uint32_t values_of(const Heartbeat& heartbeat) {
+    constexpr std::uint32_t envelope = 3;
+    constexpr std::uint32_t before_list = 11;
+    const std::uint32_t after_list = (has_report(heartbeat) ? 6U : 4U) + (heartbeat.serves_workers ? 1U : 0U);
+    return envelope + before_list + 1 + after_list;
+}
+
+// The other fields come first, in an array of their own, so that both they and the heartbeat can grow.
+template <class... Fields>
+void write_with_heartbeat(Packer& out, Type type, std::uint64_t cluster, const Heartbeat& heartbeat,
+                          const Fields&... fields) {
+    out.pack_array(values_of(heartbeat) + 1);
+    put_each(out, wire_version, type, cluster);
+    pack_fields(out, fields...);
+    write_before_list(out, heartbeat);
+    write_list(out, heartbeat.elections);
+    write_after_list(out, heartbeat);
+}
 
 }  // namespace
 
@@ -118,10 +154,7 @@ void write(Packer& out, std::uint64_t cluster, const Heartbeat& m) {
 }
 
 void write_envelope(Packer& out, Type type, std::uint64_t cluster, const Heartbeat& m) {
-    constexpr std::uint32_t envelope = 3;
-    constexpr std::uint32_t before_list = 11;
-    const std::uint32_t after_list = has_report(m) ? 6 : 4;
-    out.pack_array(envelope + before_list + 1 + after_list);
+    out.pack_array(values_of(m));
     put_each(out, wire_version, type, cluster);
 }
 
@@ -140,6 +173,7 @@ void write_after_list(Packer& out, const Heartbeat& m) {
     assert(m.version.size() <= max_version_bytes);
     put_each(out, std::string_view{m.version}, m.voters, m.wanted, m.mesh);
     if (has_report(m)) put_each(out, m.report.unreached, m.report.troubles);
+    if (m.serves_workers) put(out, true);
 }
 
 void write(Packer& out, std::uint64_t cluster, const VoteRequest& m) {
@@ -187,6 +221,16 @@ void write(Packer& out, std::uint64_t cluster, const JobsReply& m) {
     assert(m.records.size() <= max_job_records);
     pack_fields(out, wire_version, Type::jobs_reply, cluster, m.sender, m.incarnation, m.receiver, m.asked, m.stored,
                 m.unix_s, m.upto, m.has_more, std::span{m.records}, m.keeps_details);
+}
+
+void write(Packer& out, std::uint64_t cluster, const WorkerHeartbeat& m) {
+    assert(m.name.size() <= max_worker_name && m.ends.size() <= max_work_ends);
+    write_with_heartbeat(out, Type::worker_heartbeat, cluster, m.heartbeat, m.list_since, std::string_view{m.name},
+                         m.started, m.links, m.metadata, m.ends);
+}
+
+void write(Packer& out, std::uint64_t cluster, const WorkerAnswer& m) {
+    write_with_heartbeat(out, Type::worker_answer, cluster, m.heartbeat, m.list_since, m.admission);
 }
 
 }  // namespace bellwether::protocol::wire
