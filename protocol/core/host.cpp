@@ -44,7 +44,7 @@ void Host::go_by(const Membership& list) {
 void Host::learn_mesh(MeshId mesh) {
     if (membership.mesh != MeshId{} || mesh == MeshId{}) return;
     membership.mesh = mesh;
-    if (is_voter) write();
+    if (stores()) write();
 }
 
 // Those of the list and of the file, and every node that may be on the list of another voter, as long as this one may
@@ -80,7 +80,7 @@ Duration Host::with_round_trip(Duration timeout) const {
 bool Host::votes() const { return is_voter && !recovery.in_quarantine() && !recovery.is_new(); }
 
 bool Host::is_same_membership(const MembershipMark& other) const {
-    return is_voter ? other == mark : other.voters_hash == mark.voters_hash;
+    return may_lead() ? other == mark : other.voters_hash == mark.voters_hash;
 }
 
 bool Host::has_records() const {
@@ -122,7 +122,7 @@ Sent Host::next_sent() {
 }
 
 std::uint64_t Host::write() {
-    assert(is_voter);  // What an observer stored when it was a voter stays as it is.
+    assert(stores());  // What an observer stored when it was a voter stays as it is.
     write_wanted_ = true;
     return last_write_ + 1;
 }

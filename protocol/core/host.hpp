@@ -58,6 +58,14 @@ public:
     Actions actions;
     Time publish_by = never;  // When something is to be shown that has changed.
 
+    // Three questions that a node answers by what it is in this life. An observer says no to all.
+    [[nodiscard]] bool stores() const { return is_voter; }  // It keeps votes on a disk, and recovers after a start.
+    [[nodiscard]] bool speaks() const { return is_voter; }  // It sends heartbeats, and so has links.
+    [[nodiscard]] bool may_lead() const { return is_voter; }
+    // The nodes of the file to which voters give a vote.
+    [[nodiscard]] const std::vector<NodeId>& possible_leaders() const { return listed_voters(); }
+    [[nodiscard]] bool is_possible_leader(NodeId node) const { return membership.has(node); }
+
     [[nodiscard]] const Params& params() const { return setup.params; }
     // The shortest D of all nodes heard, the own included: a lease that they carry lasts no longer.
     [[nodiscard]] Duration shortest_lease() const {

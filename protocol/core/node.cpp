@@ -42,7 +42,7 @@ Node::Node(const Setup& setup, const Durable& stored, Time now, LastTokens last_
     for (const auto& [name, settings] : host_.setup.elections) {
         elections_.try_emplace(name, host_, name, settings, true);
     }
-    if (!host_.is_voter) {
+    if (!host_.stores()) {
         if (!stored.new_state && !stored.membership.lists.empty()) kept_ = stored;
     } else {
         for (const ElectionRecord& record : stored.elections) {
@@ -145,7 +145,7 @@ void Node::join(SessionId id, const SessionJoin& wish) {
         return;
     }
     const Election* known = find(wish.election);
-    if (!host_.is_voter) {
+    if (!host_.may_lead()) {
         refuse("observer", "this node is an observer: its host can not lead");
     } else if (host_.leaving) {
         refuse("leaving", "this node is shutting down");
@@ -200,7 +200,7 @@ const ElectionSettings& Node::settings_of_undeclared(const ElectionName& name) c
 
 // A quarantine ends by time, a new state by having heard enough; the latter is on disk before anything shows it.
 void Node::recover() {
-    if (!host_.is_voter) {
+    if (!host_.stores()) {
         return;  // It has promised nothing.
     }
     Recovery& recovery = host_.recovery;
@@ -295,7 +295,7 @@ void Node::forget(const std::vector<ElectionName>& names) {
         const auto gone = elections_.extract(name);
         const Election& election = gone.mapped();
         // Floor first: one commit raises it and drops the record. An observer has neither.
-        if (host_.is_voter) {
+        if (host_.may_lead()) {
             host_.floor = std::max(host_.floor, election.record().term);
             floor_write_ = host_.write();
         }

@@ -119,7 +119,7 @@ private:
     void store_if_wanted();
     void publish_if_due();
     // When the next life is about to begin, this one has nothing more to say.
-    [[nodiscard]] bool speaks() const { return host_.is_voter && (last_write_of_life_ == 0 || !left_); }
+    [[nodiscard]] bool speaks() const { return host_.speaks() && (last_write_of_life_ == 0 || !left_); }
     [[nodiscard]] Time next_publish() const;
     [[nodiscard]] Heartbeat heartbeat();
     [[nodiscard]] Term ceiling() const;

@@ -69,7 +69,7 @@ ElectionSettings Node::settings_of_shard(const ElectionName& name) const {
     ElectionSettings settings = table != nullptr ? *table : host_.setup.dynamic;
     std::map<NodeId, Priority> tiers;
     Priority of_unnamed{};
-    for (const NodeId voter : host_.listed_voters()) {
+    for (const NodeId voter : host_.possible_leaders()) {
         const Member* member = host_.setup.find(voter);
         const bool is_named = settings.priorities.contains(voter);
         const Priority priority = is_named            ? settings.priorities.at(voter)
@@ -82,7 +82,7 @@ ElectionSettings Node::settings_of_shard(const ElectionName& name) const {
         if (!settings.priorities.contains(voter)) tier = of_unnamed;
     }
     settings.priorities = shard_priorities(shard, tiers);
-    for (const NodeId voter : host_.listed_voters()) settings.priorities.try_emplace(voter);
+    for (const NodeId voter : host_.possible_leaders()) settings.priorities.try_emplace(voter);
     settings.priority = settings.priorities[host_.self.node];
     settings.candidate = Candidacy::session;
     return settings;

@@ -56,7 +56,7 @@ void Node::wake_before(const Heartbeat& heartbeat, bool is_believed) {
     const Ack* ack = ack_for(host_.self, heartbeat);
     const bool stays_linked = host_.is_linked(heartbeat.sender) && ack != nullptr && ack->heard >= peer.echoed;
     const bool is_as_before = is_believed && host_.liveness.is_as_before(host_.now, heartbeat) &&
-                              (stays_linked || !host_.is_voter);  // An observer has no links.
+                              (stays_linked || !host_.speaks());  // An observer has no links.
     if (!is_as_before) return wake_all();
     agenda_.wake_light_sleepers();
     compare_lists(peer.last.elections, heartbeat.elections, [&](const ElectionName& name) { (void)find(name); });
@@ -75,7 +75,7 @@ void Node::wake_all() {
 // The next moment that matters to all elections.
 Time Node::shared_deadline() const {
     Time next = std::min(host_.liveness.next_deadline(host_.now), host_.shard_counts.next_deadline(host_.now));
-    if (host_.is_voter) next = std::min(next, host_.recovery.next_deadline(host_.now));
+    if (host_.stores()) next = std::min(next, host_.recovery.next_deadline(host_.now));
     if (host_.draining()) next = std::min(next, host_.drained_until);
     return next;
 }

@@ -86,7 +86,7 @@ void Node::resume_voting(const Heartbeat& heartbeat) {
 // The list carries the highest term that may have been won before it. The two are on disk in one commit.
 void Node::begin_list(const Membership& list, Term floor) {
     coming_list_ = list;
-    if (!host_.is_voter) {
+    if (!host_.stores()) {
         return go_by_coming_list();
     }
     host_.floor = std::max(host_.floor, floor);

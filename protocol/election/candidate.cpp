@@ -4,9 +4,10 @@ namespace bellwether::protocol {
 
 void Candidate::count_own_vote(const Context& context, Duration timeout) {
     if (!own_vote_counted && context.host.is_stored(write)) {
-        context.decide({.rule = Rule::own_vote_written, .term = term});
         own_vote_counted = true;
         deadline = context.host.now + timeout;
+        if (!context.host.stores()) return;  // It has no vote.
+        context.decide({.rule = Rule::own_vote_written, .term = term});
         tally.count(context.host.self.node, Verdict::granted);
     }
 }
@@ -41,7 +42,7 @@ void Candidate::count_support(const Heartbeat& news, const ElectionView& view, S
 }
 
 CampaignEnd Candidate::end(const Host& host, bool is_manned) const {
-    const bool is_copy = !host.votes();
+    const bool is_copy = !host.votes() && host.stores();
     const bool is_granted =
         own_vote_counted && host.quorum.reached([&](NodeId voter) { return tally.granted_by(voter); });
     const bool is_leased = host.now < lease.until(host.quorum, host.self.node, host.now);

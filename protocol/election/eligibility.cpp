@@ -49,14 +49,14 @@ std::uint16_t Election::own_count() const {
 // As a last resort, neither a step-down nor a failed check is an obstacle. But a service can move on later, and a
 // scheduled job cannot: it never starts on an unfit host.
 Eligibility Election::eligibility(bool as_last_resort) const {
-    if (!host_.is_voter) return {Eligible::no, Obstacle::observer};
+    if (!host_.may_lead()) return {Eligible::no, Obstacle::observer};
     if (rank().priority.value == 0) return {Eligible::no, Obstacle::witness};
     if (takes_sessions() && sessions_.front() == nullptr) {
         const bool awaits_check = sessions_.first_waiting() != nullptr && condition().health != Health::passes;
         return {Eligible::no, awaits_check ? Obstacle::unfit : Obstacle::no_session};
     }
     if (rival_count()) return {Eligible::no, Obstacle::other_count};
-    if (!host_.membership.has(host_.self.node)) return {Eligible::no, Obstacle::not_listed};
+    if (!host_.is_possible_leader(host_.self.node)) return {Eligible::no, Obstacle::not_listed};
     if (name_ == voters_election() && !host_.is_list_unfinished()) return {Eligible::no, Obstacle::nothing_to_change};
     if (host_.leaving) return {Eligible::no, Obstacle::leaving};
     if (is_drained()) return {Eligible::no, Obstacle::drained};

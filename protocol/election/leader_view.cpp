@@ -115,7 +115,7 @@ Announcement LeaderView::describe(const Context& context, const KnownLeader& lea
         why_no_leader_ = announced_ ? why_leader_left_.value_or(Reason::lease_lost) : Reason::unknown;
     }
     // The links end after the lease does: only then it shows why it was lost.
-    if (why_no_leader_ == Reason::lease_lost && host.is_voter && !host.quorum_linked()) {
+    if (why_no_leader_ == Reason::lease_lost && host.speaks() && !host.quorum_linked()) {
         why_no_leader_ = Reason::no_quorum;
     }
     if (leader.node != nobody) {

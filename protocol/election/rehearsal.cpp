@@ -5,7 +5,7 @@ namespace bellwether::protocol {
 void Rehearsal::begin(const Context& context, VoteRequest probe, Time deadline) {
     Host& host = context.host;
     under_way_ = UnderWay{.request = host.next_request(), .write = host.write(), .deadline = deadline};
-    under_way_->tally.count(host.self.node, Verdict::granted);
+    if (host.stores()) under_way_->tally.count(host.self.node, Verdict::granted);
     probe.probe = true;
     probe.request = under_way_->request;
     probe.sent = host.next_sent();

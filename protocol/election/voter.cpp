@@ -96,7 +96,7 @@ Verdict Voter::judge(const Context& context, const Others& others, const VoteReq
     const Host& host = context.host;
     const Instance candidate{request.sender, request.incarnation};
     const Peer* peer = host.liveness.find(candidate.node);
-    if (peer == nullptr || !host.membership.has(candidate.node)) {
+    if (peer == nullptr || !host.is_possible_leader(candidate.node)) {
         return Verdict::membership;
     }
     const bool is_newest = peer->instance() == candidate;
