@@ -70,6 +70,7 @@ std::string Status::name_of(NodeId id) const {
         if (worker.id == id) return worker.name;
     }
     const auto peer = std::find_if(peers.begin(), peers.end(), [&](const PeerStatus& each) { return each.id == id; });
+    if (peer == peers.end() && id == worker_id) return "a worker";
     return peer == peers.end() || peer->name.empty() ? std::to_string(id.value) : peer->name;
 }
 

@@ -133,7 +133,7 @@ std::vector<ElectionName> Agenda::unknown_of(const std::vector<ElectionView>& li
     std::vector<ElectionName> unknown;
     auto own = shown_.begin();
     for (const ElectionView& view : list) {
-        if (view.stands == Stands::none) continue;
+        if (view.stands == Stands::none && !relays_claim(view)) continue;
         while (own != shown_.end() && own->name < view.name) ++own;
         if (own == shown_.end() || own->name != view.name) unknown.push_back(view.name);
     }

@@ -33,7 +33,7 @@ public:
     void rest(Elections& elections);
 
     [[nodiscard]] Term highest_vote() const;  // On disk.
-    // The elections of a peer's list for which it stands, and which this node does not have.
+    // The elections of a peer's list for which it or a worker stands, and which this node does not have.
     [[nodiscard]] std::vector<ElectionName> unknown_of(const std::vector<ElectionView>& list) const;
 
     // The rest holds between steps.

@@ -7,11 +7,16 @@ namespace bellwether::protocol {
 
 Core::Core(const Setup& setup, Disk disk, Time now)
     : machine_{setup, disk.state, now, std::move(disk.last_tokens)},
-      jobs_{setup, disk.state.incarnation, disk.records, now} {}
+      jobs_{setup, disk.state.incarnation, disk.records, now},
+      is_worker_{setup.is_worker()} {}
 
 // `Jobs` sees each event first. What it concludes from a heartbeat reaches the elections before that heartbeat does.
 const Core::Effects& Core::step(jobs::Moment now, const Event& event) {
     effects_.clear();
+    if (is_worker_) {
+        for (Action& action : machine_.step(now.steady, event)) effects_.emplace_back(std::move(action));
+        return effects_;
+    }
     const bool is_taken = jobs_.take(now, event);
     if (const auto* received = std::get_if<Received>(&event); received != nullptr && !is_taken) {
         const auto* heartbeat = std::get_if<Heartbeat>(&received->message);
@@ -47,7 +52,7 @@ void Core::step_jobs(jobs::Moment now) {
 
 Status Core::status(jobs::Moment now) const {
     Status status = machine_.status(now.steady);
-    jobs_.add_to(status, now);
+    if (!is_worker_) jobs_.add_to(status, now);
     crashes_.add_to(status);
     return status;
 }

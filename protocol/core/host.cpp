@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cassert>
 
+#include "protocol/workers/reception.hpp"
+
 namespace bellwether::protocol {
 
 Host::Host(Setup given, const Durable& stored, Time start)
@@ -22,6 +24,7 @@ Host::Host(Setup given, const Durable& stored, Time start)
       drained_until(stored.drained ? never : long_ago),
       condition{.health = setup.is_checked ? Health::unsure : Health::passes},
       awake_since(start) {
+    if (is_worker()) (void)recovery.end_quarantine(never, {});  // It has never promised anything.
     liveness.listen_to(voters_to_hear());
     note_metadata();
 }
@@ -29,6 +32,7 @@ Host::Host(Setup given, const Durable& stored, Time start)
 void Host::change(const Setup& next) {
     assert(next.self == setup.self);
     setup = next;
+    liveness.change(setup.params);
     wanted_voters = setup.voters();
     liveness.listen_to(voters_to_hear());
     note_metadata();
@@ -77,6 +81,22 @@ Duration Host::with_round_trip(Duration timeout) const {
     return std::min(timeout + slowest, params().lease);
 }
 
+const Peer* Host::peer_of(Instance candidate) const {
+    if (!means_workers(candidate.node)) return liveness.find(candidate.node);
+    const Life* life = reception == nullptr ? nullptr : reception->find(candidate.incarnation);
+    return life == nullptr ? nullptr : &life->peer;
+}
+
+Time Host::promised_until(Instance candidate) const {
+    if (!means_workers(candidate.node)) return liveness.promised_until(candidate);
+    const Peer* worker = peer_of(candidate);
+    return worker == nullptr ? long_ago : worker->heard_until;
+}
+
+std::string Host::name_of(NodeId node) const {
+    return means_workers(node) ? "a worker" : std::string{setup.name_of(node)};
+}
+
 bool Host::votes() const { return is_voter && !recovery.in_quarantine() && !recovery.is_new(); }
 
 bool Host::is_same_membership(const MembershipMark& other) const {
@@ -122,6 +142,7 @@ Sent Host::next_sent() {
 }
 
 std::uint64_t Host::write() {
+    if (is_worker()) return 0;  // Its life ends with its memory, so that is as good as a disk.
     assert(stores());  // What an observer stored when it was a voter stays as it is.
     write_wanted_ = true;
     return last_write_ + 1;
@@ -134,7 +155,8 @@ std::uint64_t Host::begin_write() {
 
 void Host::decide(Decision decision) {
     decision.self = self.node;
-    actions.emplace_back(decision);
+    if (decision.worker.empty() && means_workers(decision.peer)) decision.worker = name_of(decision.peer);
+    actions.emplace_back(std::move(decision));
 }
 
 void Host::send_to_voters(const Message& message) {

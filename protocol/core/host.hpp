@@ -18,6 +18,8 @@
 
 namespace bellwether::protocol {
 
+class Reception;
+
 class Host {
 public:
     Host(Setup given, const Durable& stored, Time start);
@@ -54,17 +56,29 @@ public:
     std::optional<RecordsCopied> copied;
     SelfReport report;
     ShardCounts shard_counts;
+    Reception* reception = nullptr;  // The table of workers, if it has served any in this life. The node owns it.
 
     Actions actions;
     Time publish_by = never;  // When something is to be shown that has changed.
 
     // Three questions that a node answers by what it is in this life. An observer says no to all.
     [[nodiscard]] bool stores() const { return is_voter; }  // It keeps votes on a disk, and recovers after a start.
-    [[nodiscard]] bool speaks() const { return is_voter; }  // It sends heartbeats, and so has links.
-    [[nodiscard]] bool may_lead() const { return is_voter; }
+    [[nodiscard]] bool speaks() const { return is_voter || is_worker(); }  // It sends heartbeats, and so has links.
+    [[nodiscard]] bool may_lead() const { return is_voter || is_worker(); }
     // The nodes of the file to which voters give a vote.
     [[nodiscard]] const std::vector<NodeId>& possible_leaders() const { return listed_voters(); }
-    [[nodiscard]] bool is_possible_leader(NodeId node) const { return membership.has(node); }
+    [[nodiscard]] bool is_possible_leader(NodeId node) const { return membership.has(node) || means_workers(node); }
+
+    [[nodiscard]] bool is_worker() const { return setup.is_worker(); }
+    [[nodiscard]] bool serves_workers() const { return is_voter && setup.max_workers > 0 && means_workers(worker_id); }
+    // The id stands for a worker or for all of them, and for no node of the file.
+    [[nodiscard]] bool means_workers(NodeId node) const {
+        return node == worker_id && (is_worker() || (setup.find(node) == nullptr && liveness.find(node) == nullptr));
+    }
+    // What is known of a node, in its newest life, or of a life of a worker. Null if it is not known.
+    [[nodiscard]] const Peer* peer_of(Instance candidate) const;
+    [[nodiscard]] Time promised_until(Instance candidate) const;  // long_ago if it never promised.
+    [[nodiscard]] std::string name_of(NodeId node) const;  // For a sentence.
 
     [[nodiscard]] const Params& params() const { return setup.params; }
     // The shortest D of all nodes heard, the own included: a lease that they carry lasts no longer.

@@ -49,6 +49,7 @@ struct Peer {
 class Liveness {
 public:
     Liveness(Instance self, bool is_voter, const Params& params);
+    void change(const Params& params) { params_ = params; }  // Only a worker is given others than at its start.
 
     // From now on to these as well, itself left out. No node is left out again: a promise to it may run.
     void listen_to(const std::vector<NodeId>& voters);

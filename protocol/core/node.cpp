@@ -11,6 +11,8 @@
 #include "protocol/metadata.hpp"
 #include "protocol/shards.hpp"
 #include "protocol/wording.hpp"
+#include "protocol/workers/reception.hpp"
+#include "protocol/workers/uplink.hpp"
 
 namespace bellwether::protocol {
 
@@ -39,6 +41,8 @@ Node::Node(const Setup& setup, const Durable& stored, Time now, LastTokens last_
     : host_(setup, in_effect(stored, setup), now) {
     floor_on_disk_ = host_.floor;
     host_.last_tokens = std::move(last_tokens);
+    if (host_.is_worker()) uplink_ = std::make_unique<Uplink>();
+    open_reception();
     for (const auto& [name, settings] : host_.setup.elections) {
         elections_.try_emplace(name, host_, name, settings, true);
     }
@@ -54,16 +58,22 @@ Node::Node(const Setup& setup, const Durable& stored, Time now, LastTokens last_
 }
 
 Node::Node(const Node& other) : NodeState{other}, host_(other.host_) {
+    if (other.reception_) reception_ = std::make_unique<Reception>(*other.reception_);
+    if (other.uplink_) uplink_ = std::make_unique<Uplink>(*other.uplink_);
+    host_.reception = reception_.get();
     for (const auto& [name, election] : other.elections_) {
         elections_.try_emplace(name, host_, election);
     }
     agenda_.review(elections_);
 }
 
+Node::~Node() = default;
+
 Actions& Node::step(Time now, const Event& event) {
     host_.actions.clear();
     if (agenda_.leads_any()) gauge_.lead(host_.now, std::max(host_.now, now), host_.interval());
     wake(now, event);
+    if (reception_) forget_silent_workers(now);
     if (now > host_.now + host_.params().lease) {
         host_.awake_since = now;
     }
@@ -79,6 +89,7 @@ Actions& Node::step(Time now, const Event& event) {
     agenda_.rest(elections_);
     leads_ = agenda_.leads_any();
     publish_if_due();
+    if (reception_) answer_workers();
     return host_.actions;
 }
 
@@ -130,7 +141,9 @@ void Node::on(const SessionEvent& event) {
     }
     const auto place = host_.sessions.find(event.session);
     if (place != host_.sessions.end()) {  // Else it is over, and these words were on their way.
-        find(place->second)->on_session(event);
+        Election& election = *find(place->second);
+        if (uplink_) note_end_of_work(election, event);
+        election.on_session(event);
     }
 }
 
@@ -149,11 +162,11 @@ void Node::join(SessionId id, const SessionJoin& wish) {
         refuse("observer", "this node is an observer: its host can not lead");
     } else if (host_.leaving) {
         refuse("leaving", "this node is shutting down");
+    } else if (host_.is_worker() && (wish.shards != 0 || wish.once)) {
+        refuse("bad_request", "a worker runs only services: run shards and scheduled jobs on the host of a voter");
     } else if (wish.election == voters_election() || (known != nullptr && !known->takes_sessions()) ||
                is_set_of_nodes(wish)) {
-        refuse("node_stands",
-               "this election chooses a host, not a process: choose another one, or declare it with "
-               "candidate = \"session\"");
+        refuse("node_stands", Election::hosts_stand_text);
     } else if (!is_metadata(std::as_bytes(std::span{wish.metadata}))) {
         refuse("bad_request", "metadata must be a msgpack map with text for keys and no floats, of 1024 bytes at most");
     } else if (host_.sessions.size() >= max_sessions) {
@@ -294,7 +307,8 @@ void Node::forget(const std::vector<ElectionName>& names) {
     for (const ElectionName& name : names) {
         const auto gone = elections_.extract(name);
         const Election& election = gone.mapped();
-        // Floor first: one commit raises it and drops the record. An observer has neither.
+        // Floor first: one commit raises it and drops the record. An observer has neither. A worker needs the floor
+        // in its memory, so that this life never stands for a term twice (21.6).
         if (host_.may_lead()) {
             host_.floor = std::max(host_.floor, election.record().term);
             floor_write_ = host_.write();
@@ -347,6 +361,7 @@ Time Node::next_deadline() const {
     if (speaks()) {
         next = std::min(next, next_publish());
     }
+    if (reception_) next = std::min(next, reception_->next_deadline());
     return std::min(next, agenda_.next_deadline_after(host_.now));
 }
 

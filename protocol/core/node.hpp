@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <vector>
 
@@ -14,6 +15,9 @@
 #include "protocol/status.hpp"
 
 namespace bellwether::protocol {
+
+struct Life;
+struct Uplink;
 
 // What a node remembers beside its host and its elections.
 struct NodeState {
@@ -45,6 +49,7 @@ public:
     Node(const Setup& setup, const Durable& stored, Time now, LastTokens last_tokens = {});
     Node(const Node& other);  // Elections refer to their host.
     Node& operator=(const Node&) = delete;
+    ~Node();
 
     Actions& step(Time now, const Event& event);
     [[nodiscard]] Time next_deadline() const;
@@ -75,6 +80,7 @@ private:
     void notice_copy(const Heartbeat& heartbeat);
     void hear_of_later_life(NodeId peer, Incarnation later);
     void on_vote_request(const VoteRequest& request, Route route);
+    void refuse_vote(const VoteRequest& request, Verdict verdict, Route route);
     void on_request(const Request& request, Route route);
     [[nodiscard]] bool is_newest(NodeId sender, Incarnation incarnation) const;
 
@@ -121,7 +127,7 @@ private:
     // When the next life is about to begin, this one has nothing more to say.
     [[nodiscard]] bool speaks() const { return host_.speaks() && (last_write_of_life_ == 0 || !left_); }
     [[nodiscard]] Time next_publish() const;
-    [[nodiscard]] Heartbeat heartbeat();
+    [[nodiscard]] Heartbeat heartbeat_without_list();
     [[nodiscard]] Term ceiling() const;
     [[nodiscard]] Durable durable() const;
 
@@ -139,9 +145,35 @@ private:
     [[nodiscard]] SelfReport report() const;
     void add_shard_sets(Status& status) const;
 
+    // workers/node_reception.cpp
+    void open_reception();
+    void receive_from_worker(const Received& received);
+    [[nodiscard]] bool has_room_for(Instance worker) const;
+    void hear_worker(const WorkerHeartbeat& message, Route route);
+    void tell_elections_of(const Life& life, const std::vector<ElectionName>& names);
+    void hear_count_of_worker(const ElectionView& view);
+    [[nodiscard]] Election* election_for_worker(const ElectionName& name, bool is_wanted);
+    [[nodiscard]] bool is_leap(const Election& election, Term term) const;
+    void on_vote_request_of_worker(const VoteRequest& request, Route route);
+    void forget_silent_workers(Time now);
+    void answer_workers();
+
+    // workers/node_uplink.cpp
+    void hear_answer(const WorkerAnswer& answer);
+    void note_verdict(const VoteReply& reply);
+    void give_up_if_stranded(Time since);
+    void note_end_of_work(const Election& election, const SessionEvent& event);
+    [[nodiscard]] Duration interval_of_worker() const;
+    void note_links_of_worker();
+    void send_worker_heartbeats();
+
+    void add_workers(Status& status) const;  // workers/node_workers_status.cpp
+
     Host host_;
     std::map<ElectionName, Election> elections_;
     Agenda agenda_;
+    std::unique_ptr<Reception> reception_;  // Of a voter that serves workers, or has.
+    std::unique_ptr<Uplink> uplink_;  // Of a worker.
 
     friend struct Inspector;
 };

@@ -55,6 +55,9 @@ void Node::on(const Command& command) {
     Election* election = find(command.election);
     if (election == nullptr) {
         refuse(command, "unknown_election", "this node knows no such election");
+    } else if (host_.is_worker() && (command.kind == CommandKind::transfer || command.target != nobody)) {
+        refuse(command, "not_eligible",
+               "a worker cannot choose the next leader: use `bellwether stepdown` without a name");
     } else if (command.kind == CommandKind::stepdown) {
         election->step_down(command.target, command.hold, {.command = command.id});
     } else if (election->is_leading()) {
@@ -69,6 +72,9 @@ void Node::refuse(const Command& command, const char* reason, const char* text) 
 }
 
 void Node::drain(const Command& command) {
+    if (command.keep && host_.is_worker()) {
+        return refuse(command, "bad_request", "a worker keeps nothing over a restart: use `drain --for`, or stop it");
+    }
     if (command.keep && !host_.is_voter) {
         return refuse(command, "observer", "this node is an observer: it never leads");
     }
@@ -158,6 +164,7 @@ void Node::on(const Checked& checked) { host_.condition = checked.condition; }
 // An election that the file does not declare any more is like one that it never did.
 void Node::on(const Changed& changed) {
     host_.change(changed.setup);
+    open_reception();
     begin_with_voters_of_file();
     const auto& declared = host_.setup.elections;
     for (auto& [name, election] : elections_) {

@@ -5,7 +5,7 @@
 
 namespace bellwether::protocol {
 
-Heartbeat Node::heartbeat() {
+Heartbeat Node::heartbeat_without_list() {
     Heartbeat beat{.sender = host_.self.node,
                    .incarnation = host_.self.incarnation,
                    .sent = host_.next_sent(),
@@ -22,14 +22,14 @@ Heartbeat Node::heartbeat() {
                    .ceiling = ceiling(),
                    .largest_promise = std::max(host_.largest_promise, host_.params().lease),
                    .acks = host_.liveness.acks(host_.now),
-                   .elections = agenda_.shown(),
                    .version = host_.setup.version,
                    .voters = host_.listed_voters(),
                    .wanted = host_.wanted_voters,
                    .keeps_jobs = true,
                    .mesh = host_.membership.mesh,
                    .lacks_records = !host_.has_records(),
-                   .report = report()};
+                   .report = report(),
+                   .serves_workers = host_.serves_workers()};
     for (Ack& ack : beat.acks) {
         ack.first_boot = host_.recovery.booted_with({ack.peer, ack.incarnation});
     }
@@ -41,10 +41,13 @@ void Node::publish_if_due() {
     if (!speaks()) {
         return;
     }
+    if (uplink_) note_links_of_worker();
     if (host_.now >= next_publish()) {
         host_.publish_by = never;
         published_at_ = host_.now;
-        Heartbeat own = heartbeat();
+        if (uplink_) return send_worker_heartbeats();
+        Heartbeat own = heartbeat_without_list();
+        own.elections = agenda_.shown();
         is_count_new_ |= host_.shard_counts.hear(own, host_.now, host_.params().lease);
         host_.actions.emplace_back(Publish{std::move(own)});
     }
@@ -56,8 +59,8 @@ Time Node::next_publish() const {
     }
     const Duration patience =
         agenda_.follows_any() && !agenda_.leads_any() ? host_.params().publish_patience() : Duration{};  // `keep_pace`
-    return std::min(published_at_ + host_.interval() + patience,
-                    std::max(host_.publish_by, published_at_ + publish_spacing));
+    const Duration interval = uplink_ ? interval_of_worker() : host_.interval() + patience;
+    return std::min(published_at_ + interval, std::max(host_.publish_by, published_at_ + publish_spacing));
 }
 
 }  // namespace bellwether::protocol

@@ -13,6 +13,7 @@ bool Node::is_newest(NodeId sender, Incarnation incarnation) const {
 
 void Node::on(const Received& received) {
     const NodeId sender = sender_of(received.message);
+    if (sender == received.from && host_.means_workers(sender) && reception_) return receive_from_worker(received);
     const bool is_known = host_.setup.find(sender) != nullptr || host_.liveness.find(sender) != nullptr;
     if (sender != received.from || sender == host_.self.node || !is_known) {
         ++refused_;
@@ -20,6 +21,8 @@ void Node::on(const Received& received) {
     }
     if (const auto* heartbeat = std::get_if<Heartbeat>(&received.message)) {
         hear(*heartbeat);
+    } else if (const auto* answer = std::get_if<WorkerAnswer>(&received.message)) {
+        hear_answer(*answer);
     } else if (const Peer* peer = host_.liveness.find(sender); peer != nullptr && host_.is_of_other_mesh(peer->last)) {
         return;
     } else if (const auto* request = std::get_if<VoteRequest>(&received.message)) {
@@ -28,6 +31,7 @@ void Node::on(const Received& received) {
         Election* election = find(reply->election);
         if (election != nullptr && reply->incarnation == host_.self.incarnation && host_.membership.has(sender)) {
             election->on_reply(*reply);
+            if (uplink_) note_verdict(*reply);
         }
     } else if (const auto* transfer = std::get_if<Transfer>(&received.message)) {
         Election* election = find(transfer->election);
@@ -85,7 +89,7 @@ void Node::hear(const Heartbeat& heartbeat) {
     if (same_voters) {
         create_elections(heartbeat);
         tell_elections(heartbeat);
-        keep_pace(heartbeat);
+        if (!host_.is_worker()) keep_pace(heartbeat);
         measure_lease();
     }
 }
@@ -182,13 +186,17 @@ void Node::on_vote_request(const VoteRequest& request, Route route) {
         election->on_request(request, route);
         return;
     }
+    refuse_vote(request, is_heard ? Verdict::limit : Verdict::not_standing, route);
+}
+
+void Node::refuse_vote(const VoteRequest& request, Verdict verdict, Route route) {
     host_.send(request.sender,
                VoteReply{.sender = host_.self.node,
                          .request = request.request,
                          .incarnation = request.incarnation,
                          .election = request.election,
                          .term = request.term,
-                         .verdict = is_heard ? Verdict::limit : Verdict::not_standing},
+                         .verdict = verdict},
                route);
 }
 
@@ -206,6 +214,8 @@ void Node::on_request(const Request& request, Route route) {
         const std::vector<std::uint8_t>* metadata =
             election == nullptr ? host_.configured_metadata(host_.self.node, request.metadata_version)
                                 : election->own_metadata(request.metadata_version);
+        if (metadata == nullptr && election != nullptr)
+            metadata = election->metadata_of_worker(request.metadata_version);
         response.done = metadata != nullptr;
         if (response.done) {
             response.reason.clear();

@@ -29,7 +29,8 @@ void add_remarks(PeerStatus& seen, const Host& host, const Peer& peer, Time now)
     if (seen.other_mesh) return;
     seen.rival_list = has_rival_list(host, peer, now);
     for (const Ack& ack : peer.last.acks) {
-        if (ack.peer == host.self.node) seen.knows_later_life = ack.incarnation > host.self.incarnation;
+        if (ack.peer == host.self.node && !host.is_worker())
+            seen.knows_later_life = ack.incarnation > host.self.incarnation;
     }
     for (const ElectionView& view : peer.last.elections) {
         if (view.remarks.hindered == Hindered::by_check) seen.failing_jobs.push_back(view.name);
@@ -69,6 +70,7 @@ PeerStatus status_of_peer(const Host& host, const Peer& peer, Time now) {
     seen.is_unlisted = member == nullptr;
     seen.voter_list = peer.last.voters;
     seen.report = peer.last.report;
+    seen.serves_workers = peer.last.serves_workers;
     if (is_received(host, peer, now)) add_remarks(seen, host, peer, now);
     return seen;
 }
@@ -149,6 +151,7 @@ Status Node::status(Time now) const {
         status.peers.push_back(std::move(seen));
     }
     add_shard_sets(status);
+    add_workers(status);
     return status;
 }
 

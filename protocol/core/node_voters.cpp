@@ -6,6 +6,7 @@
 #include "protocol/core/identity.hpp"
 #include "protocol/core/node.hpp"
 #include "protocol/core/voter_steps.hpp"
+#include "protocol/workers/reception.hpp"
 
 namespace bellwether::protocol {
 
@@ -40,6 +41,7 @@ void Node::take_newer_list(const Heartbeat& heartbeat) {
     if (heartbeat.voters.empty() || (theirs == host_.mark && !is_foreign)) {
         return;
     }
+    if (host_.is_worker() && (is_foreign || heartbeat.new_state)) return;  // 21.7
     const Membership list{.generation = theirs.generation,
                           .phase = theirs.phase,
                           .lists = {heartbeat.voters},
@@ -86,10 +88,10 @@ void Node::resume_voting(const Heartbeat& heartbeat) {
 // The list carries the highest term that may have been won before it. The two are on disk in one commit.
 void Node::begin_list(const Membership& list, Term floor) {
     coming_list_ = list;
+    if (host_.may_lead()) host_.floor = std::max(host_.floor, floor);
     if (!host_.stores()) {
         return go_by_coming_list();
     }
-    host_.floor = std::max(host_.floor, floor);
     list_write_ = floor_write_ = host_.write();
 }
 
@@ -267,14 +269,15 @@ bool Node::majority_has_records() const {
 
 // In each election in which this node is bound to one. And that leader hears the sender: its file may not have it yet.
 bool Node::supports_the_same(const Heartbeat& heartbeat) const {
-    const auto is_heard_by = [&](NodeId leader) {
-        return leader == host_.self.node || leader == heartbeat.sender ||
-               ack_for({heartbeat.sender, heartbeat.incarnation}, host_.liveness.find(leader)->last) != nullptr;
+    const auto is_heard_by = [&](Instance leader) {
+        if (host_.means_workers(leader.node)) return reception_->find(leader.incarnation)->reaches(heartbeat.sender);
+        return leader.node == host_.self.node || leader.node == heartbeat.sender ||
+               ack_for({heartbeat.sender, heartbeat.incarnation}, host_.peer_of(leader)->last) != nullptr;
     };
     return std::all_of(elections_.begin(), elections_.end(), [&](const auto& entry) {
         const Instance leader = entry.second.supported();
         const ElectionView* view = find_view(heartbeat, entry.first);
-        return leader == Instance{} || (view != nullptr && view->supports == leader && is_heard_by(leader.node));
+        return leader == Instance{} || (view != nullptr && view->supports == leader && is_heard_by(leader));
     });
 }
 

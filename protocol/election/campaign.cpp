@@ -8,7 +8,8 @@
 namespace bellwether::protocol {
 
 bool Election::shows_free(NodeId voter) const {
-    return voter == host_.self.node ? voter_.is_free() && voter_.is_on_disk(host_) : others_.shows_free(host_, voter);
+    if (voter == host_.self.node) return voter_.is_free() && voter_.is_on_disk(host_);
+    return others_.shows_free(host_, voter) && (!host_.is_worker() || is_advised_by(voter));  // 21.8
 }
 
 void Election::consider_campaign() {
@@ -35,11 +36,11 @@ void Election::consider_campaign() {
     if (host_.now >= turn() && is_sure_to_win()) {
         const std::vector<NodeId>& voters = host_.listed_voters();
         const auto free = std::count_if(voters.begin(), voters.end(), [&](NodeId voter) { return shows_free(voter); });
-        decide({.rule = Rule::campaign,
+        decide({.rule = host_.is_worker() ? Rule::campaign_advised : Rule::campaign,
                 .term = next_term(),
                 .have = static_cast<std::size_t>(free),
                 .need = host_.quorum.voters()});
-        campaign(false, leader_view_.last_leader() == host_.self.node ? Reason::renewed : Reason::elected, {});
+        campaign(false, leader_view_.has_led_last(host_) ? Reason::renewed : Reason::elected, {});
     }
 }
 
@@ -62,7 +63,8 @@ bool Election::awaits_better_host() const {
 // first. A chosen successor goes before all. Nodes that lead only as a last resort do not hear that another one is
 // eligible, so each has its own moment (11.16).
 Time Election::turn() const {
-    const std::size_t better = is_last_resort() ? host_.setup.better_voters() : others_.better_ranked(host_, rank());
+    std::size_t better = is_last_resort() ? host_.setup.better_voters() : others_.better_ranked(host_, rank());
+    if (host_.is_worker()) better = 0;  // The voters have compared the ranks.
     const Duration patience = is_last_resort() ? 3 * host_.params().lease : Duration{};
     const auto turns = static_cast<std::int64_t>(better);
     return std::max(heir_wait_until_, *may_since_ + patience + turns * host_.campaign_timeout());
@@ -191,7 +193,7 @@ void Election::win(Candidate& candidate) {
     leader_view_.note_claim(leader.token());
     if (const Session* first = sessions_.front()) service_.note(*first);
     if (departure_) {
-        end_departure(host_.self.node);
+        end_departure(host_.self.node, host_.is_worker() ? host_.setup.own().name : "");
     }
     forget_kill();
     role_ = std::move(leader);

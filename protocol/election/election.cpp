@@ -33,7 +33,8 @@ void Election::restore(const ElectionRecord& record) {
 }
 
 void Election::change(const ElectionSettings& settings, bool declared) {
-    assert(settings.candidate == settings_.candidate);
+    assert(settings.candidate == settings_.candidate || host_.is_worker());
+    if (host_.is_worker()) backoff_.reset_timeout(host_.params());
     settings_ = settings;
     declared_ = declared;
     others_.change_delay(settings.preempt_delay);
@@ -64,6 +65,7 @@ ElectionView Election::view() const {
     view.priority = rank().priority;
     view.eligible = eligible();
     view.metadata_version = own_metadata_version();
+    view.remarks.workers = relayed_;
     return view;
 }
 
@@ -92,6 +94,7 @@ bool Election::is_waited_for(const ElectionView& shows) const {
     but_for_votes.supports = shows.supports;
     but_for_votes.pending = shows.pending;
     but_for_votes.voted = shows.voted;
+    but_for_votes.remarks.workers.advised = shows.remarks.workers.advised;
     if (shows.stands == Stands::campaigning) {
         but_for_votes.stands = shows.stands;
         but_for_votes.term = shows.term;
@@ -111,6 +114,7 @@ void Election::hear(const Heartbeat& news, const ElectionView& view) {
     }
     service_ = service_after(news.sender, view);
     hear_departure(news, view, before);
+    hear_relay(view, before);
     if (view.stands != Stands::none) {
         yield_to(news.sender, view.stands, view.term, view.priority);
     }
@@ -124,7 +128,11 @@ void Election::hear(const Heartbeat& news, const ElectionView& view) {
 
 ServiceWatch Election::service_after(NodeId sender, const ElectionView& view) const {
     ServiceWatch service = service_;
-    if (takes_sessions() && !is_leading()) {
+    // A voter that relays the newest claim of a worker speaks for it, unless this one has heard the worker itself.
+    const Token relayed = view.remarks.workers.token;
+    if (relayed > relayed_.token && relayed >= leader_view_.highest_claim() && !is_leading()) {
+        if (known_leader().told_by == sender || known_leader().node == nobody) service.hear(view, false, true);
+    } else if (takes_sessions() && !is_leading()) {
         const bool is_led = view.stands == Stands::leading || known_leader().node != nobody;
         service.hear(view, is_led, sender == leader_view_.last_leader());
     }
@@ -144,7 +152,8 @@ void Election::hear_departure(const Heartbeat& news, const ElectionView& view, c
         }
     }
     voter_.hear_letting_go(context(), news, view);
-    if (has_departed && view.heir != nobody && view.heir != before.heir) {
+    // Workers are not named one by one, and their rank makes the others wait.
+    if (has_departed && view.heir != nobody && view.heir != before.heir && !host_.means_workers(view.heir)) {
         if (view.heir == host_.self.node) {
             successor_.nominate(
                 {.leader = news.sender, .reason = view.reason, .hold = view.hold_ms * 1ms, .passed_on = view.term});
@@ -169,14 +178,19 @@ void Election::hear_claim(const Heartbeat& news, const ElectionView& view, const
     if (claim_of(view) == leader_view_.highest_claim()) {
         hold_until_ = view.hold_ms > 0 ? host_.now + view.hold_ms * 1ms : long_ago;  // The next leader inherits it.
     }
-    backoff_.forgive(context());
-    backoff_.reset_timeout(host_.params());
-    rehearsal_ = {};
-    heir_wait_until_ = long_ago;
+    note_leader();
     if (departure_) {
         end_departure(news.sender);
     }
     voter_.hear_claim(context(), news, view);
+}
+
+// Another host leads, so what this one has tried is over.
+void Election::note_leader() {
+    backoff_.forgive(context());
+    backoff_.reset_timeout(host_.params());
+    rehearsal_ = {};
+    heir_wait_until_ = long_ago;
 }
 
 // 9.2: only acks of heartbeats that themselves show the support count.
@@ -260,6 +274,7 @@ void Election::check_clock() {
 }
 
 void Election::settle() {
+    look_at_workers();
     // An heir that has this node's vote may still win.
     if (departure_ && host_.now >= departure_->until && !is_bound_to(departure_->heir)) {
         end_departure(nobody);
@@ -278,6 +293,7 @@ void Election::settle() {
         drive_leading(*leader);
     }
     consider_campaign();
+    if (host_.reception != nullptr) advise();
     tokens_.note(leader_view_.highest_claim(), host_.last_sent());
 
     const ElectionView shows = view();
@@ -310,7 +326,7 @@ void Election::let_go(Reason reason) {
 bool Election::is_idle_for(Duration span) const {
     return !declared_ && std::holds_alternative<Follower>(role_) && voter_.is_free() && !voter_.has_grants_to_send() &&
            !departure_ && !successor_.is_asked() && sessions_.empty() && voter_.is_on_disk(host_) &&
-           !others_.is_any_standing(host_) && host_.now >= last_event() + span;
+           !others_.is_any_standing(host_) && !has_applicants() && host_.now >= last_event() + span;
 }
 
 bool Election::is_settled() const { return !is_leading() && !departure_ && sessions_.holder() == nullptr; }

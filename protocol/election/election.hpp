@@ -6,7 +6,7 @@
 //
 // eligibility.cpp has whether this node may lead, campaign.cpp when it campaigns, leading.cpp the lease and preemption,
 // handover.cpp letting go in favour of another node, sessions.cpp the processes, status.cpp what people are told,
-// sleep.cpp the time between steps.
+// sleep.cpp the time between steps, and ../workers/election_workers.cpp the workers.
 #pragma once
 
 #include <compare>
@@ -32,6 +32,9 @@
 #include "protocol/status.hpp"
 
 namespace bellwether::protocol {
+
+struct Applicant;
+struct Life;
 
 struct Follower {};
 
@@ -103,6 +106,10 @@ struct ElectionState {
 
     Sessions sessions_{};
 
+    // What this voter says of workers, and the life whose claim that is.
+    WorkerRemarks relayed_{};
+    Incarnation claimant_{};
+
     // What was last said.
     LeaderView leader_view_;
     TokenWatch tokens_{};
@@ -120,13 +127,16 @@ struct ElectionState {
 
 class Election : ElectionState {
 public:
+    static constexpr const char* hosts_stand_text =
+        "this election chooses a host, not a process: choose another one, or declare it with candidate = \"session\"";
+
     Election(Host& host, const ElectionName& name, const ElectionSettings& settings, bool declared);
     // The same election in a copy of its node.
     Election(Host& host, const Election& other) : ElectionState{other}, host_(host) {}
     Election(const Election&) = delete;
     Election& operator=(const Election&) = delete;
     void restore(const ElectionRecord& record);
-    // New settings for a running node. `candidate` is as before.
+    // New settings for a running node. `candidate` is as before, unless the node is a worker.
     void change(const ElectionSettings& settings, bool declared);
 
     [[nodiscard]] const ElectionName& name() const { return name_; }
@@ -203,6 +213,15 @@ public:
     void forget_kill() { sessions_.note_kill({}); }
     [[nodiscard]] bool keeps_service_from_its_name() const;  // It is led as a shard, and a plain service waits here.
 
+    // Workers.
+    void hear_worker(const Life& life, const ElectionView& view);
+    [[nodiscard]] Term highest_term() const { return highest_term_; }
+    [[nodiscard]] const std::vector<std::uint8_t>* metadata_of_worker(std::uint32_t version) const;  // Or null.
+    [[nodiscard]] ElectionView shown_by_worker() const;
+    [[nodiscard]] Token token_of_session(SessionId session) const;  // 0 if it holds none.
+
+    [[nodiscard]] KnownLeader known_leader() const;
+
     // After each event: whatever time or news now makes true.
     void settle();
     void announce();
@@ -224,6 +243,7 @@ private:
     [[nodiscard]] ServiceWatch service_after(NodeId sender, const ElectionView& view) const;
     void hear_departure(const Heartbeat& news, const ElectionView& view, const ElectionView& before);
     void hear_claim(const Heartbeat& news, const ElectionView& view, const ElectionView& before);
+    void note_leader();
     void count_support(const Heartbeat& news, const ElectionView& view, const Ack* ack);
     // Back to following, bound to no node. The caller's line in the log says why.
     void let_go(Reason reason);
@@ -285,7 +305,7 @@ private:
     void handover_failed(Leader& leader, Rule why);
     void lead_on(Leader& leader, const std::string& why);
     void depart(Leader& leader, NodeId heir, Reason reason);
-    void end_departure(NodeId claimant);
+    void end_departure(NodeId claimant, const std::string& worker = {});
     [[nodiscard]] std::string with_kill(std::string outcome) const;
 
     // Sessions.
@@ -312,8 +332,23 @@ private:
     void session_ends(SessionId session, const char* word);
     [[nodiscard]] Time next_session_deadline() const;
 
+    // Workers.
+    void relay_claim(const Life& life, const ElectionView& view);
+    void relay_letting_go(const Life& life, const ElectionView& view);
+    void drop_old_relay();
+    [[nodiscard]] Incarnation worker_to_advise() const;
+    void advise();
+    [[nodiscard]] bool could_take_over(const Applicant& worker) const;
+    [[nodiscard]] bool has_applicants() const;
+    [[nodiscard]] std::size_t ready_workers() const;
+    void look_at_workers();
+    void hear_relay(const ElectionView& view, const ElectionView& before);
+    void note_claim_of_worker(Token token, const std::string& name);
+    [[nodiscard]] KnownLeader leading_worker() const;
+    [[nodiscard]] bool is_advised_by(NodeId voter) const;
+
     // Saying.
-    [[nodiscard]] KnownLeader known_leader() const;
+    [[nodiscard]] std::string name_of(const KnownLeader& leader) const;
     [[nodiscard]] std::uint32_t own_metadata_version() const;
     [[nodiscard]] Remarks remarks() const;
     void add_remarks(ElectionStatus& status, Time now) const;

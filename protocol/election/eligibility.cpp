@@ -50,6 +50,7 @@ std::uint16_t Election::own_count() const {
 // scheduled job cannot: it never starts on an unfit host.
 Eligibility Election::eligibility(bool as_last_resort) const {
     if (!host_.may_lead()) return {Eligible::no, Obstacle::observer};
+    if (host_.is_worker() && !takes_sessions()) return {Eligible::no, Obstacle::observer};
     if (rank().priority.value == 0) return {Eligible::no, Obstacle::witness};
     if (takes_sessions() && sessions_.front() == nullptr) {
         const bool awaits_check = sessions_.first_waiting() != nullptr && condition().health != Health::passes;

@@ -34,7 +34,7 @@ std::string Election::with_kill(std::string outcome) const {
 void Election::step_down(NodeId target, Duration hold, Requester requester) {
     const auto* leader = std::get_if<Leader>(&role_);
     if (leader == nullptr) {
-        const std::string other{host_.setup.name_of(known_leader().node)};
+        const std::string other = name_of(known_leader());
         answer(context(), requester, false, "not_leader",
                "this node does not lead" + (other.empty() ? "" : "; " + other + " does"));
         return;
@@ -106,6 +106,11 @@ void Election::prepare(HandOver& handover, NodeId heir) {
     handover.request = host_.next_request();
     handover.deadline = host_.now + patience_for_heir();
     decide({.rule = Rule::handover_prepare, .peer = heir, .reason = handover.reason});
+    if (host_.is_worker() || host_.means_workers(heir)) {
+        handover.phase = HandOver::Phase::expiring;  // 21.14: the links that the heir reports answer the question.
+        host_.publish_within(host_.params().publish_patience());
+        return;
+    }
     host_.send(heir, Transfer{.sender = host_.self.node,
                               .incarnation = host_.self.incarnation,
                               .request = handover.request,
@@ -171,7 +176,8 @@ void Election::drive_handover(Leader& leader) {
 void Election::handover_failed(Leader& leader, Rule why) {
     HandOver& handover = *leader.handover;
     decide({.rule = why, .peer = handover.heir, .span = patience_for_heir()});
-    if (const Heartbeat& last = host_.liveness.find(handover.heir)->last; !last.leaving && !last.draining) {
+    const Peer* heir = host_.liveness.find(handover.heir);  // Null for workers, of which the last one has just gone.
+    if (heir != nullptr && !heir->last.leaving && !heir->last.draining) {
         others_.pause_longer_for(context(), handover.heir);
     }
     if (const NodeId next = others_.best_heir(host_, handover.tried); handover.any_heir && next != nobody) {
@@ -192,7 +198,9 @@ void Election::depart(Leader& leader, NodeId heir, Reason reason) {
     assert(!voter_.is_free() && voter_.binding()->to == host_.self);
     decide(
         {.rule = Rule::handover_let_go, .peer = heir, .term = leader.term, .have = sessions_.size(), .reason = reason});
-    const Duration patience = host_.campaign_timeout();
+    // Word of a worker passes through the voters, which takes two more round trips.
+    const bool involves_worker = heir != nobody && (host_.is_worker() || host_.means_workers(heir));
+    const Duration patience = involves_worker ? host_.params().lease / 2 : host_.campaign_timeout();
     departure_ = Departure{.heir = heir,
                            .is_after_stepping_down = has_stepped_down(),
                            .reason = reason,
@@ -202,13 +210,13 @@ void Election::depart(Leader& leader, NodeId heir, Reason reason) {
     if (reason == Reason::stepdown) {
         stepped_down_until_ = host_.now + leader.handover->hold;
     }
-    heir_wait_until_ = host_.now + patience;
+    if (!involves_worker) heir_wait_until_ = host_.now + patience;
     leader.handover.reset();
     let_go(reason);
 }
 
 // A claim has been heard, or the heir has had its time.
-void Election::end_departure(NodeId claimant) {
+void Election::end_departure(NodeId claimant, const std::string& worker) {
     const Departure departed = *std::exchange(departure_, std::nullopt);
     if (departed.heir != nobody) {
         const bool is_by_itself = departed.reason == Reason::preempted || departed.is_after_stepping_down;
@@ -227,12 +235,18 @@ void Election::end_departure(NodeId claimant) {
         answer(context(), departed.requester, false, "unable", with_kill("the chosen node did not win"));
     } else {
         answer(context(), departed.requester, as_asked, as_asked ? "" : "unable",
-               with_kill(std::string{host_.setup.name_of(claimant)} + " leads"));
+               with_kill((worker.empty() ? host_.name_of(claimant) : worker) + " leads"));
     }
 }
 
 void Election::forward_transfer(NodeId target, Duration hold, std::uint64_t command) {
     const NodeId leader = known_leader().node;
+    if (host_.means_workers(leader)) {
+        answer(context(), {.command = command}, false, "not_eligible",
+               "the worker " + name_of(known_leader()) +
+                   " leads, and takes no command from here: use `bellwether stepdown` or `drain` on its host");
+        return;
+    }
     if (leader == nobody || leader == host_.self.node) {
         answer(context(), {.command = command}, false, "unknown_leader",
                "this node knows no leader to pass the command to");

@@ -19,7 +19,8 @@ NodeId LeaderView::supported_by_quorum(const Host& host, const Others& others) {
         const bool is_quorum = host.quorum.reached([&, leader = leader, &voters = voters](NodeId voter) {
             return voter == leader.node || std::find(voters.begin(), voters.end(), voter) != voters.end();
         });
-        if (is_quorum && leader.node != host.self.node && !host.liveness.hears(leader, host.now)) {
+        const bool is_other_node = leader.node != host.self.node && !host.means_workers(leader.node);
+        if (is_quorum && is_other_node && !host.liveness.hears(leader, host.now)) {
             return leader.node;
         }
     }
@@ -66,13 +67,13 @@ const std::vector<std::uint8_t>* LeaderView::metadata_of(const Context& context,
     if (leader.metadata_version == 0) {
         return &none;
     }
-    if (leader.node == context.host.self.node) {
+    if (leader.source() == context.host.self.node) {
         return own.metadata;
     }
     if (const auto* configured = context.host.configured_metadata(leader.node, leader.metadata_version)) {
         return configured;
     }
-    if (fetched_.node == leader.node && fetched_.version == leader.metadata_version) {
+    if ((fetched_.node == leader.node || leader.told_by != nobody) && fetched_.version == leader.metadata_version) {
         return &fetched_.bytes;
     }
     fetch_metadata(context, leader);
@@ -81,21 +82,21 @@ const std::vector<std::uint8_t>* LeaderView::metadata_of(const Context& context,
 
 void LeaderView::fetch_metadata(const Context& context, const KnownLeader& leader) {
     Host& host = context.host;
-    const bool is_same = fetched_.asked_node == leader.node && fetched_.asked_version == leader.metadata_version;
+    const bool is_same = fetched_.asked_node == leader.source() && fetched_.asked_version == leader.metadata_version;
     if (is_same && host.now < fetched_.next_request()) {
         return;
     }
     if (!is_same) fetched_.awaited_until = host.now + std::min<Duration>(host.params().lease / 2, 400ms);
     fetched_.asked = host.next_request();
-    fetched_.asked_node = leader.node;
+    fetched_.asked_node = leader.source();
     fetched_.asked_version = leader.metadata_version;
     fetched_.asked_at = host.now;
-    host.send(leader.node, Request{.sender = host.self.node,
-                                   .incarnation = host.self.incarnation,
-                                   .request = fetched_.asked,
-                                   .election = context.election,
-                                   .kind = RequestKind::metadata,
-                                   .metadata_version = leader.metadata_version});
+    host.send(leader.source(), Request{.sender = host.self.node,
+                                       .incarnation = host.self.incarnation,
+                                       .request = fetched_.asked,
+                                       .election = context.election,
+                                       .kind = RequestKind::metadata,
+                                       .metadata_version = leader.metadata_version});
 }
 
 void LeaderView::on_response(const Response& response) {
@@ -121,16 +122,17 @@ Announcement LeaderView::describe(const Context& context, const KnownLeader& lea
     if (leader.node != nobody) {
         why_leader_left_.reset();
         last_leader_ = leader.node;
+        last_life_ = leader.life;
     }
     Announcement said{.cluster = host.setup.cluster,
                       .election = context.election,
                       .node = host.setup.own().name,
-                      .leader = std::string{host.setup.name_of(leader.node)},
+                      .leader = leader.worker.empty() ? std::string{host.setup.name_of(leader.node)} : leader.worker,
                       .leader_id = leader.node,
                       .is_leader = own.role == RoleName::leader,
                       .token = leader.token,
                       .reason = leader.node == nobody ? why_no_leader_ : leader.reason,
-                      .incarnation = host.self.incarnation};
+                      .incarnation = host.is_worker() ? host.setup.worker_start : host.self.incarnation};
     if (leader.node != nobody) {
         if (const auto* metadata = metadata_of(context, leader, own)) {
             said.metadata = *metadata;
@@ -143,7 +145,8 @@ void LeaderView::tell_change(const Context& context, const KnownLeader& leader, 
     if (told_role_ == own.role && told_leader_ == leader.node && told_token_ == leader.token) {
         return;
     }
-    context.host.actions.emplace_back(RoleChange{context.election, own.term, own.role, leader.node, reason});
+    context.host.actions.emplace_back(
+        RoleChange{context.election, own.term, own.role, leader.node, reason, leader.worker});
     // The next holder on the same host is no other leader.
     const bool is_another = leader.node != told_leader_ || term_of(leader.token) != term_of(told_token_);
     leader_changes_ += leader.node != nobody && is_another ? 1U : 0U;
@@ -156,7 +159,7 @@ std::optional<Announcement> LeaderView::next(const Context& context, const Known
                                              Duration interval) {
     Announcement said = describe(context, leader, own);
     tell_change(context, leader, own, said.reason);
-    const bool awaits_metadata = fetched_.asked != 0 && fetched_.asked_node == leader.node &&
+    const bool awaits_metadata = fetched_.asked != 0 && fetched_.asked_node == leader.source() &&
                                  fetched_.asked_version == leader.metadata_version &&
                                  context.host.now < fetched_.awaited_until;
     if (awaits_metadata && announced_ && !announced_->is_leader) return std::nullopt;

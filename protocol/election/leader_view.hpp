@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "protocol/election/context.hpp"
@@ -16,6 +17,12 @@ struct KnownLeader {
     Token token{};
     Reason reason{};
     std::uint32_t metadata_version{};
+    // Of a worker:
+    std::string worker{};  // Its name.
+    Incarnation life{};
+    NodeId told_by{};  // A voter that supports it, and has its metadata.
+
+    [[nodiscard]] NodeId source() const { return told_by == nobody ? node : told_by; }
 };
 
 class LeaderView {
@@ -25,6 +32,9 @@ public:
     [[nodiscard]] std::uint64_t last_seq() const { return seq_; }
     [[nodiscard]] std::uint64_t leader_changes() const { return leader_changes_; }
     [[nodiscard]] NodeId last_leader() const { return last_leader_; }  // The one before the present or absent one.
+    [[nodiscard]] bool has_led_last(const Host& host) const {
+        return last_leader_ == host.self.node && (!host.is_worker() || last_life_ == host.self.incarnation);
+    }
     [[nodiscard]] Reason why_no_leader() const { return why_no_leader_; }
     // `interval`: between two announcements of the same.
     [[nodiscard]] Time next_deadline(Time now, Duration interval) const;
@@ -39,7 +49,7 @@ public:
     struct Own {
         RoleName role{};
         Term term{};
-        const std::vector<std::uint8_t>* metadata{};  // If this node leads.
+        const std::vector<std::uint8_t>* metadata{};  // If this node leads, or supports the worker that does.
     };
     // The next announcement, if one is due: on each change, and after `interval`.
     [[nodiscard]] std::optional<Announcement> next(const Context& context, const KnownLeader& leader, const Own& own,
@@ -74,6 +84,7 @@ private:
 
     Token highest_claim_{};  // Ever heard, or made.
     NodeId last_leader_{};
+    Incarnation last_life_{};  // If that is a worker.
     std::optional<Reason> why_leader_left_;  // If it said so.
     Reason why_no_leader_ = Reason::unknown;
     Metadata fetched_;

@@ -56,7 +56,8 @@ bool Election::leads_without_handover() const {
 NodeId Election::relief() const {
     const NodeId heir = others_.best_heir_without_wait(host_);
     if (heir == nobody) return nobody;
-    const bool has_same_list = host_.is_same_membership(host_.liveness.find(heir)->last.membership);
+    const bool has_same_list =
+        host_.means_workers(heir) || host_.is_same_membership(host_.liveness.find(heir)->last.membership);
     return has_same_list && !others_.is_paused(heir, host_.now) ? heir : nobody;
 }
 

@@ -17,6 +17,9 @@ bool has_made_room(const Heartbeat& news, const ElectionView& view, const Electi
     return is_job_stopped || (view.stands == Stands::none && (was_asked || is_stopped || news.draining));
 }
 
+// Workers count as eligible only while a voter that is heard says so.
+bool is_within_reach(const Host& host, NodeId node) { return host.means_workers(node) || host.is_linked(node); }
+
 }  // namespace
 
 ElectionView Others::hear(const Context& context, const Heartbeat& news, const ElectionView& view) {
@@ -59,6 +62,21 @@ bool Others::hear_again(const Heartbeat& news, const ElectionView& view) {
     return true;
 }
 
+void Others::note_workers(Priority ready, Time now) {
+    const OtherNode* known = find(worker_id);
+    if (ready == (known == nullptr ? Priority{} : known->view.priority)) return;
+    OtherNode& workers = nodes_[worker_id];
+    workers.view.priority = ready;
+    workers.view.eligible = ready > Priority{} ? Eligible::yes : Eligible::no;
+    workers.eligible_since = ready > Priority{} ? now : never;
+}
+
+Time Others::workers_well_from(const Host& host) const {
+    const OtherNode* workers = find(worker_id);
+    const bool is_any = workers != nullptr && workers->eligible_since != never && host.means_workers(worker_id);
+    return is_any ? workers->eligible_since + preempt_delay_ : never;
+}
+
 void Others::begin_delay_anew(Time now) {
     for (auto& [id, node] : nodes_) {
         node.eligible_since = node.eligible_since == never ? never : now;
@@ -79,15 +97,15 @@ bool Others::shows_free(const Host& host, NodeId voter) const {
 
 bool Others::is_any_eligible(const Host& host) const {
     return std::any_of(nodes_.begin(), nodes_.end(), [&](const auto& entry) {
-        return entry.second.view.eligible != Eligible::no && host.is_linked(entry.first);
+        return entry.second.view.eligible != Eligible::no && is_within_reach(host, entry.first);
     });
 }
 
 std::size_t Others::better_ranked(const Host& host, Rank own) const {
     return static_cast<std::size_t>(std::count_if(nodes_.begin(), nodes_.end(), [&](const auto& entry) {
         const ElectionView& view = entry.second.view;
-        return view.eligible != Eligible::no && Rank{view.priority, entry.first} > own && host.is_linked(entry.first) &&
-               host.now >= entry.second.waits_until();
+        return view.eligible != Eligible::no && Rank{view.priority, entry.first} > own &&
+               is_within_reach(host, entry.first) && host.now >= entry.second.waits_until();
     }));
 }
 
@@ -116,6 +134,7 @@ std::vector<std::pair<Eligible, Rank>> Others::candidates(const Host& host, bool
 
 bool Others::is_able(const Host& host, NodeId heir) const {
     const OtherNode* node = find(heir);
+    if (host.means_workers(heir)) return node != nullptr && node->view.eligible == Eligible::yes;
     return node != nullptr && node->view.eligible == Eligible::yes && heir != host.self.node && host.is_linked(heir) &&
            host.liveness.hears({heir, node->incarnation}, host.now);
 }
@@ -142,6 +161,7 @@ NodeId Others::best_heir_without_wait(const Host& host) const {
 
 // Measured to the last two-way proof, not to now: a node that flaps just under the delay gets nothing.
 bool Others::was_well_long(const Host& host, NodeId node) const {
+    if (host.means_workers(node)) return host.now >= workers_well_from(host);
     const OtherNode& other = nodes_.at(node);
     const Peer& peer = *host.liveness.find(node);
     if (peer.link_up_since == never || other.eligible_since == never) {

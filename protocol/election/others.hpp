@@ -1,5 +1,5 @@
 // What the other nodes say of themselves in one election, by the newest heartbeat of each: which voters are free, and
-// which nodes could lead.
+// which nodes could lead. All workers that wait count as one more node, `worker_id`.
 #pragma once
 
 #include <algorithm>
@@ -11,6 +11,11 @@
 #include "protocol/election/context.hpp"
 
 namespace bellwether::protocol {
+
+// Its sender supports a worker that leads.
+[[nodiscard]] inline bool relays_claim(const ElectionView& view) {
+    return view.remarks.workers.token != Token{} && !view.remarks.workers.has_let_go;
+}
 
 // 11.13: it doubles each time, from twice `preempt_delay` on.
 struct Wait {
@@ -44,6 +49,9 @@ public:
     // Whether it says the same again, and no vote has come from it since.
     [[nodiscard]] bool hear_again(const Heartbeat& news, const ElectionView& view);
     void note_vote(NodeId node) { nodes_[node].has_voted_since = true; }
+    // The highest priority of a worker that could take over; 0: none could.
+    void note_workers(Priority ready, Time now);
+    [[nodiscard]] Time workers_well_from(const Host& host) const;  // When they may preempt; never if none waits.
     [[nodiscard]] const OtherNode* find(NodeId node) const;
     [[nodiscard]] const std::map<NodeId, OtherNode>& all() const { return nodes_; }
 

@@ -137,6 +137,12 @@ void Election::drive_sessions() {
         return;
     }
     end_silent_sessions();
+    if (!takes_sessions()) {  // They have joined on a worker before it had the voters' settings.
+        for (const SessionId session : sessions_.leave_silent(never)) {
+            tell(session, session::Refused{.reason = "node_stands", .text = hosts_stand_text});
+            session_ends(session, "may not stand here");
+        }
+    }
     if (Holder* holder = sessions_.holder()) {
         drive_holder(*holder);
     }

@@ -47,7 +47,8 @@ bool Election::hear_again(const Heartbeat& news, const ElectionView& view, const
 Time Election::last_event() const {
     Time last = last_event_;
     for (const auto& [id, node] : others_.all()) {
-        const Peer* peer = node.view.stands == Stands::none ? nullptr : slept_through(id, node);
+        const bool is_idle = node.view.stands == Stands::none && !relays_claim(node.view);
+        const Peer* peer = is_idle ? nullptr : slept_through(id, node);
         if (peer != nullptr) last = std::max(last, peer->received_at);
     }
     return last;
@@ -98,6 +99,7 @@ bool Election::is_steady() const {
     if (voter_.is_free()) {
         return !host_.is_voter || !others_.is_any_standing(host_);
     }
+    if (host_.means_workers(voter_.binding()->to.node)) return true;  // Each heartbeat of that worker wakes it.
     const OtherNode* leader = others_.find(voter_.binding()->to.node);
     return leader != nullptr && leader->incarnation == voter_.binding()->to.incarnation &&
            leader->view.stands == Stands::leading;
@@ -135,7 +137,9 @@ Time Election::deadline() const {
                                                                          : leader->believed_until());
         }
         consider(others_.end_of_waits(host_.now));
+        consider(others_.workers_well_from(host_));
     }
+    if (has_applicants()) consider(others_.end_of_waits(host_.now));  // A node may go first again.
     if (may_since_) {
         consider(turn());
     }

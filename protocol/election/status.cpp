@@ -12,9 +12,20 @@ namespace bellwether::protocol {
 
 KnownLeader Election::known_leader() const {
     if (const auto* leader = std::get_if<Leader>(&role_)) {
-        return {host_.self.node, leader->token(), leader->reason, own_metadata_version()};
+        KnownLeader own{host_.self.node, leader->token(), leader->reason, own_metadata_version()};
+        if (host_.is_worker()) {
+            own.worker = host_.setup.own().name;
+            own.life = host_.self.incarnation;
+        }
+        return own;
     }
-    return leader_view_.heard_of(host_, others_);
+    KnownLeader node = leader_view_.heard_of(host_, others_);
+    KnownLeader worker = leading_worker();
+    return worker.token > node.token ? std::move(worker) : std::move(node);
+}
+
+std::string Election::name_of(const KnownLeader& leader) const {
+    return leader.worker.empty() ? host_.name_of(leader.node) : leader.worker;
 }
 
 std::uint32_t Election::own_metadata_version() const {
@@ -39,8 +50,8 @@ void Election::announce() {
     } else if (known.token != Token{}) {
         own.term = term_of(known.token);
     }
-    if (known.node == host_.self.node) {
-        own.metadata = own_metadata(known.metadata_version);
+    if (known.source() == host_.self.node) {
+        own.metadata = is_leading() ? own_metadata(known.metadata_version) : metadata_of_worker(known.metadata_version);
     }
     std::optional<Announcement> said = leader_view_.next(context(), known, own, announcement_interval());
     if (!said) {
@@ -63,11 +74,11 @@ void Election::announce() {
 // The first thing that keeps this node from leading, as a sentence for people.
 std::string Election::hindrance() const {
     const NodeId leader = known_leader().node;
-    if (leader == host_.self.node) {
+    if (is_leading()) {
         return "";
     }
     switch (eligibility().obstacle) {
-        case Obstacle::observer: return "it is an observer";
+        case Obstacle::observer: return host_.is_worker() ? "only voters lead this election" : "it is an observer";
         case Obstacle::witness: return "its priority is 0: it votes and never leads";
         case Obstacle::no_session: return "no process here is a candidate in this election";
         case Obstacle::leaving: return "it is leaving";
@@ -96,19 +107,20 @@ std::string Election::hindrance() const {
         case Obstacle::none: break;
     }
     if (leader != nobody) {
-        return std::string{host_.setup.name_of(leader)} + " leads";
+        return name_of(known_leader()) + " leads";
     }
     if (departure_ && departure_->heir != nobody) {
-        return "it has handed over to " + std::string{host_.setup.name_of(departure_->heir)};
+        return "it has handed over to " + host_.name_of(departure_->heir);
     }
     if (const auto& binding = voter_.binding()) {
         return binding->to == host_.self ? "its campaign is under way"
-                                         : "it is bound to " + std::string{host_.setup.name_of(binding->to.node)};
+                                         : "it is bound to " + host_.name_of(binding->to.node);
     }
     if (rehearsal_.is_under_way()) {
         return "it has failed to win, and asks whether a majority of the voters would vote for it now";
     }
     const bool is_quorum_free = host_.quorum.reached([&](NodeId voter) { return shows_free(voter); });
+    if (host_.is_worker() && !is_quorum_free) return "no majority of the voters advises it to campaign";
     return is_quorum_free ? "a better-ranked node is waited for" : "no quorum of voters says that there is no leader";
 }
 
@@ -144,7 +156,8 @@ Remarks Election::remarks() const {
                 .shards = service_.shards(),
                 .stands_back = first != nullptr && first->stands_back,
                 .killed_after_ms = static_cast<std::uint32_t>(killed_after() / 1ms),
-                .overrun = overrun()};
+                .overrun = overrun(),
+                .workers = relayed_};
     if (is_leading() && handover_time() > settings_.handover_timeout) {
         own.handover_s = static_cast<std::uint32_t>(std::chrono::ceil<std::chrono::seconds>(handover_time()).count());
     }
@@ -216,7 +229,7 @@ ElectionStatus Election::status(Time now) const {
     }
     if (const auto& binding = voter_.binding()) {
         status.bound_to = binding->to.node;
-        status.bound_left = binding->to == host_.self ? Duration{} : left(host_.liveness.promised_until(binding->to));
+        status.bound_left = binding->to == host_.self ? Duration{} : left(host_.promised_until(binding->to));
     }
     status.hold_left = left(hold_until_);
     status.stays_out = left(stepped_down_until_);
@@ -227,6 +240,7 @@ ElectionStatus Election::status(Time now) const {
     status.handover_time = handover_time();
     status.service = service();
     status.shards = service_.shards();
+    status.ready_workers = ready_workers();
     status.waits_for_count = remarks().waits_for_count;
     if (const Session* failing = sessions_.failing()) status.job_condition = failing->condition;
     add_remarks(status, now);

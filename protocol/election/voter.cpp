@@ -4,8 +4,26 @@
 #include <utility>
 
 #include "protocol/election/passed_on_lease.hpp"
+#include "protocol/workers/reception.hpp"
 
 namespace bellwether::protocol {
+
+namespace {
+
+// The newer one of the newest heartbeat and this request shows whether the candidate still stands.
+bool has_withdrawn(const Host& host, const Others& others, const VoteRequest& request) {
+    const auto is_over = [&](const ElectionView* view) {
+        return view == nullptr || view->stands == Stands::none || view->term != request.term;
+    };
+    if (host.means_workers(request.sender)) {
+        const Heartbeat& last = host.peer_of({request.sender, request.incarnation})->last;
+        return last.sent > request.sent && is_over(find_view(last, request.election));
+    }
+    const OtherNode* heard = others.find(request.sender);
+    return heard != nullptr && heard->sent > request.sent && is_over(&heard->view);
+}
+
+}  // namespace
 
 void Voter::restore(const ElectionRecord& record) {
     term_ = record.term;
@@ -29,7 +47,7 @@ Instance Voter::shown_support(const Host& host) const {
 
 void Voter::check_promise(const Context& context) {
     const Host& host = context.host;
-    if (binding_ && binding_->to != host.self && host.now >= host.liveness.promised_until(binding_->to)) {
+    if (binding_ && binding_->to != host.self && host.now >= host.promised_until(binding_->to)) {
         context.decide({.rule = Rule::free_ran_out, .peer = binding_->to.node});
         binding_.reset();
     }
@@ -80,13 +98,16 @@ std::uint64_t Voter::vote_for_self(Host& host, Term term, Sent since) {
 // one still knows the term.
 void Voter::catch_up(Host& host, const Others& others) {
     for (const auto& [id, node] : others.all()) {
-        const Instance leader{id, node.incarnation};
-        const bool was_missed = node.view.stands == Stands::leading && node.view.term > term_;
-        if (was_missed && host.votes() && (is_free() || binding_->to == leader)) {
-            term_ = node.view.term;
-            vote_ = leader;
-            write_ = host.write();
-        }
+        if (node.view.stands == Stands::leading) catch_up_with(host, {id, node.incarnation}, node.view.term);
+    }
+}
+
+void Voter::catch_up_with(Host& host, Instance leader, Term term) {
+    const bool was_missed = term > term_;
+    if (was_missed && host.votes() && (is_free() || binding_->to == leader)) {
+        term_ = term;
+        vote_ = leader;
+        write_ = host.write();
     }
 }
 
@@ -95,7 +116,7 @@ void Voter::catch_up(Host& host, const Others& others) {
 Verdict Voter::judge(const Context& context, const Others& others, const VoteRequest& request) const {
     const Host& host = context.host;
     const Instance candidate{request.sender, request.incarnation};
-    const Peer* peer = host.liveness.find(candidate.node);
+    const Peer* peer = host.peer_of(candidate);
     if (peer == nullptr || !host.is_possible_leader(candidate.node)) {
         return Verdict::membership;
     }
@@ -109,7 +130,7 @@ Verdict Voter::judge(const Context& context, const Others& others, const VoteReq
     if (host.recovery.is_new()) {
         return Verdict::new_state;  // It may have forgotten a vote.
     }
-    if (!is_newest || !host.liveness.hears(candidate, host.now)) {
+    if (!is_newest || host.now >= host.promised_until(candidate)) {
         return Verdict::not_standing;  // An earlier life is heard no more, though the promise to it may run.
     }
     if (!host.shard_counts.may_grant(context.election, request.shards, host.now)) {
@@ -118,11 +139,11 @@ Verdict Voter::judge(const Context& context, const Others& others, const VoteReq
     if (request.probe) {
         return Verdict::granted;  // As if this voter were free. The term of a probe teaches nothing.
     }
-    // The newer one of the newest heartbeat and this request shows whether the candidate still stands.
-    const OtherNode* heard = others.find(candidate.node);
-    const bool heartbeat_is_newer = heard != nullptr && heard->sent > request.sent;
-    if (heartbeat_is_newer && (heard->view.stands == Stands::none || heard->view.term != request.term)) {
+    if (has_withdrawn(host, others, request)) {
         return Verdict::not_standing;
+    }
+    if (host.means_workers(candidate.node) && request.term <= host.floor) {
+        return Verdict::stale_term;  // 21.6: a worker has no disk that keeps it above the terms of earlier lists.
     }
     if (request.term < term_) {
         return Verdict::stale_term;
@@ -138,7 +159,7 @@ void Voter::answer(const Context& context, const VoteRequest& request, Route rou
     Host& host = context.host;
     Duration left{};
     if (verdict == Verdict::bound && binding_ && binding_->to != host.self) {
-        left = host.liveness.promised_until(binding_->to) - host.now;
+        left = host.promised_until(binding_->to) - host.now;
     } else if (verdict == Verdict::quarantine) {
         left = host.recovery.quarantine_until() - host.now;
     }
@@ -165,7 +186,11 @@ void Voter::answer(const Context& context, const VoteRequest& request, Route rou
     }
     // 4.3: bound in memory at once. The reply waits for the disk, and is sent only if this voter is still bound so.
     const Instance candidate{request.sender, request.incarnation};
-    host.liveness.hear_request(host.now, candidate);
+    if (host.means_workers(candidate.node)) {
+        host.reception->hear_request(candidate.incarnation, context.election, host.now + host.params().lease);
+    } else {
+        host.liveness.hear_request(host.now, candidate);
+    }
     if (term_ != request.term || vote_ != candidate) {
         term_ = request.term;
         vote_ = candidate;
@@ -228,12 +253,12 @@ void Voter::reply(const Context& context, const VoteRequest& request, Verdict ve
                     .verdict = verdict,
                     .voter_term = term_,
                     .lease = host.params().lease};
-    const Peer* peer = host.liveness.find(request.sender);
+    const Peer* peer = host.peer_of({request.sender, request.incarnation});
     if (verdict == Verdict::granted && peer != nullptr && peer->last.incarnation == request.incarnation) {
         reply.ack = std::max(request.sent, peer->heard);
     }
     if (verdict == Verdict::bound && binding_ && binding_->to != host.self) {
-        const Duration left = host.liveness.promised_until(binding_->to) - host.now;
+        const Duration left = host.promised_until(binding_->to) - host.now;
         reply.retry_after_ms = static_cast<std::uint32_t>(std::max<std::int64_t>(0, left / 1ms));
     }
     host.send(request.sender, reply, route);

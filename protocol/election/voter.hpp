@@ -53,6 +53,7 @@ public:
 
     // It has missed the election of a leader that it hears: it stores the vote that it would have given.
     void catch_up(Host& host, const Others& others);
+    void catch_up_with(Host& host, Instance leader, Term term);
 
     // The first rule that stands in the way of the vote names the verdict.
     [[nodiscard]] Verdict judge(const Context& context, const Others& others, const VoteRequest& request) const;

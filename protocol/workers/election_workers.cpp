@@ -1,0 +1,203 @@
+// Workers in one election: how a voter hears them and advises one, and how every node learns which of them leads.
+// docs/internals/rules.md, "Workers". The vote itself is judged as any other, in election/voter.cpp.
+#include <algorithm>
+
+#include "protocol/election/election.hpp"
+#include "protocol/workers/names.hpp"
+#include "protocol/workers/reception.hpp"
+
+namespace bellwether::protocol {
+
+// --- On a voter that serves workers ---
+
+void Election::hear_worker(const Life& life, const ElectionView& view) {
+    const Heartbeat& news = life.peer.last;
+    ElectionView plain = view;
+    plain.remarks.shards = 0;
+    highest_term_ = std::max(highest_term_, view.term);
+    last_event_ = host_.now;
+    voter_.hear_letting_go(context(), news, plain);
+    if (view.stands == Stands::leading) {
+        yield_to(worker_id, view.stands, view.term, view.priority);
+        voter_.hear_claim(context(), news, plain);
+        voter_.catch_up_with(host_, life.peer.instance(), view.term);
+    } else if (view.stands == Stands::campaigning) {
+        voter_.hear_candidacy(context(), news);
+    }
+    if (view.stands == Stands::leading && supported() == life.peer.instance()) {
+        relay_claim(life, plain);
+    } else if (view.stands != Stands::leading && claimant_ == news.incarnation && !relayed_.has_let_go) {
+        relay_letting_go(life, plain);
+    }
+}
+
+// 21.11
+void Election::relay_claim(const Life& life, const ElectionView& view) {
+    if (claim_of(view) != relayed_.token) note_claim_of_worker(claim_of(view), life.name);
+    claimant_ = life.peer.last.incarnation;
+    relayed_.token = claim_of(view);
+    relayed_.name = life.name;
+    relayed_.reason = view.reason;
+    relayed_.metadata_version = view.metadata_version;
+    relayed_.has_let_go = false;
+    service_.hear(view, true, true);
+}
+
+// A service has not failed if the last worker that runs it is shut down.
+void Election::relay_letting_go(const Life& life, const ElectionView& view) {
+    relayed_.has_let_go = true;
+    relayed_.reason = view.reason;
+    if (term_of(relayed_.token) < term_of(leader_view_.highest_claim())) return;
+    leader_view_.note_parting(view.reason);
+    service_.hear(view, false, true);
+    const bool is_stopped = life.peer.last.leaving && view.reason != Reason::health;
+    if (is_stopped && service_.service() == Service::wanted) service_.note_stop();
+    if (const Duration after = view.remarks.killed_after_ms * 1ms; after > Duration{}) {
+        decide({.rule = Rule::work_killed,
+                .peer = worker_id,
+                .term = term_of(relayed_.token),
+                .span = after,
+                .overrun = view.remarks.overrun,
+                .worker = life.name});
+    }
+}
+
+// A claim is relayed while this voter supports it, and a letting go until there is another leader.
+void Election::drop_old_relay() {
+    const bool is_old = relayed_.has_let_go ? term_of(relayed_.token) < term_of(leader_view_.highest_claim())
+                                            : supported() != Instance{worker_id, claimant_};
+    if (!is_old) return;
+    relayed_ = {.ready = relayed_.ready, .advised = relayed_.advised};
+    claimant_ = {};
+}
+
+// 21.8. A node goes first if it outranks the best worker, or if that one leads only as a last resort.
+Incarnation Election::worker_to_advise() const {
+    const Reception::Queue& queue = host_.reception->queue(name_);
+    const bool may_advise = host_.serves_workers() && host_.votes() && takes_sessions() &&
+                            shows_free(host_.self.node) && host_.now >= heir_wait_until_;
+    if (queue.empty() || !may_advise) return {};
+    const Applicant& best = *queue.begin();
+    const Rank of_worker{best.eligible == Eligible::yes ? best.priority : Priority{}, worker_id};
+    const bool goes_first = eligible() != Eligible::no && rank() > of_worker;
+    return goes_first || others_.better_ranked(host_, of_worker) > 0 ? Incarnation{} : best.life;
+}
+
+// The advised worker hears of it at once. The others learn with their next answer that the voter has chosen anew.
+void Election::advise() {
+    const Reception::Queue& queue = host_.reception->queue(name_);
+    const Incarnation advised = worker_to_advise();
+    if (advised != relayed_.advised && advised != Incarnation{}) {
+        const Life& life = *host_.reception->find(advised);
+        decide({.rule = Rule::worker_advised, .peer = worker_id, .have = queue.size(), .worker = life.name});
+        host_.reception->owe_answer({.life = advised, .route = life.route});
+    }
+    relayed_.advised = advised;
+}
+
+bool Election::could_take_over(const Applicant& worker) const {
+    return takes_sessions() && host_.serves_workers() && worker.eligible == Eligible::yes && !worker.stands &&
+           supported() != Instance{worker_id, worker.life};
+}
+
+bool Election::has_applicants() const { return host_.reception != nullptr && !host_.reception->queue(name_).empty(); }
+
+// A worker only learns whether there is one.
+std::size_t Election::ready_workers() const {
+    if (host_.reception == nullptr) return others_.is_able(host_, worker_id) && host_.means_workers(worker_id) ? 1 : 0;
+    const auto is_ready = [&](const Applicant& worker) { return could_take_over(worker); };
+    return static_cast<std::size_t>(std::ranges::count_if(host_.reception->queue(name_), is_ready));
+}
+
+// --- On every node ---
+
+// In each step, before the rules that choose a leader. To those, all workers that wait are one more node (21.14).
+void Election::look_at_workers() {
+    if (host_.reception != nullptr) {
+        const Reception::Queue& queue = host_.reception->queue(name_);
+        const auto best = std::ranges::find_if(queue, [&](const Applicant& one) { return could_take_over(one); });
+        relayed_.ready = best == queue.end() ? Priority{} : best->priority;
+        drop_old_relay();
+    }
+    Priority ready = relayed_.ready;
+    for (const auto& [id, node] : others_.all()) {
+        // A voter that does not support this worker may count it among those that wait.
+        const bool may_mean_self = host_.is_worker() && is_leading() && node.view.supports != host_.self;
+        const Priority theirs = node.view.remarks.workers.ready;
+        if (theirs > ready && !may_mean_self && host_.liveness.hears({id, node.incarnation}, host_.now)) ready = theirs;
+    }
+    const bool has_any = ready > Priority{} || others_.find(worker_id) != nullptr;
+    if (has_any && host_.means_workers(worker_id)) others_.note_workers(ready, host_.now);
+}
+
+void Election::hear_relay(const ElectionView& view, const ElectionView& before) {
+    const WorkerRemarks& said = view.remarks.workers;
+    if (relays_claim(view)) last_event_ = host_.now;
+    const bool is_news =
+        said.token != before.remarks.workers.token || said.has_let_go != before.remarks.workers.has_let_go;
+    if (said.token == Token{} || !is_news || !host_.means_workers(worker_id)) return;
+    if (said.has_let_go) {
+        leader_view_.note_claim(said.token);
+        if (term_of(said.token) == term_of(leader_view_.highest_claim())) leader_view_.note_parting(said.reason);
+    } else if (view.supports != host_.self) {
+        yield_to(worker_id, Stands::leading, term_of(said.token), {});
+        note_claim_of_worker(said.token, said.name);
+    }
+}
+
+void Election::note_claim_of_worker(Token token, const std::string& name) {
+    highest_term_ = std::max(highest_term_, term_of(token));
+    if (token < leader_view_.highest_claim()) return;
+    leader_view_.note_claim(token);
+    note_leader();
+    if (departure_) end_departure(worker_id, name);
+}
+
+// 21.11. One voter that has heard the worker let go outweighs those that have not yet.
+KnownLeader Election::leading_worker() const {
+    KnownLeader best;
+    Term given_up{};
+    const auto consider = [&](NodeId voter, const WorkerRemarks& said, Instance life) {
+        if (said.has_let_go) given_up = std::max(given_up, term_of(said.token));
+        if (said.has_let_go || said.token <= best.token || life == host_.self) return;
+        best = {worker_id, said.token, said.reason, said.metadata_version, said.name, life.incarnation, voter};
+    };
+    consider(host_.self.node, relayed_, {worker_id, claimant_});
+    for (const auto& [id, node] : others_.all()) {
+        const WorkerRemarks& said = node.view.remarks.workers;
+        if (said.token != Token{} && host_.liveness.hears({id, node.incarnation}, host_.now)) {
+            consider(id, said, node.view.supports);
+        }
+    }
+    if (best.node == nobody || best.token < leader_view_.highest_claim() || term_of(best.token) <= given_up) return {};
+    const bool has_namesake = std::ranges::count(host_.setup.members, best.worker, &Member::name) > 0;
+    if (has_namesake) best.worker = with_suffix(best.worker, best.life);
+    return host_.means_workers(worker_id) ? best : KnownLeader{};
+}
+
+const std::vector<std::uint8_t>* Election::metadata_of_worker(std::uint32_t version) const {
+    const Life* life = host_.reception == nullptr ? nullptr : host_.reception->find(claimant_);
+    return life == nullptr ? nullptr : life->metadata_of(version);
+}
+
+// --- On a worker ---
+
+// Voters choose among the workers, so they have to know of one that would lead as a last resort, too.
+ElectionView Election::shown_by_worker() const {
+    ElectionView view = shown();
+    const bool is_last_resort = eligibility(/*as_last_resort=*/true).eligible == Eligible::yes;
+    if (view.eligible == Eligible::no && is_last_resort) view.eligible = Eligible::soon;
+    view.remarks.fallen_from = {};
+    return view;
+}
+
+bool Election::is_advised_by(NodeId voter) const {
+    return others_.find(voter)->view.remarks.workers.advised == host_.self.incarnation;
+}
+
+Token Election::token_of_session(SessionId session) const {
+    const Holder* holder = sessions_.holder();
+    return holder != nullptr && holder->session.id == session ? holder->token : Token{};
+}
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,18 @@
+// The numbers of the rules for workers. docs/internals/rules.md, "Workers".
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+#include "protocol/params.hpp"
+
+namespace bellwether::protocol {
+
+// 21.10. Otherwise one frame with the highest term would end all elections.
+inline constexpr std::uint64_t max_term_leap = 1000;
+// 21.10. The rest is for the voters, which need room for the election that changes them.
+inline constexpr std::size_t max_elections_of_workers = max_elections * 9 / 10;
+inline constexpr Duration workers_are_awaited_for = 60s;  // 21.12
+inline constexpr Duration stranded_after = 60s;  // 21.13
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,39 @@
+// Since when a sender has shown the same list of elections. A receiver that acknowledges a message of that time has the
+// list, and gets short messages (21.2).
+#pragma once
+
+#include <vector>
+
+#include "protocol/core/liveness.hpp"
+#include "protocol/messages.hpp"
+
+namespace bellwether::protocol {
+
+class ListAge {
+public:
+    // The list of the message with this `sent`.
+    void note(const std::vector<ElectionView>& list, Sent sent) {
+        if (since_ != Sent{} && list == list_) return;
+        list_ = list;
+        since_ = sent;
+    }
+
+    // What a message may have in the place of the list, for the receiver that has sent `last`; 0: it needs the list.
+    [[nodiscard]] Sent since_for(Instance self, const Heartbeat& last) const {
+        const Ack* ack = ack_for(self, last);
+        return ack != nullptr && ack->heard >= since_ ? since_ : Sent{};
+    }
+
+private:
+    std::vector<ElectionView> list_;
+    Sent since_{};
+
+    friend struct Inspector;
+};
+
+// Whether the receiver of `message`, which has heard `last` before it, has the list that it leaves out.
+[[nodiscard]] inline bool has_list_of(const Heartbeat& message, Sent list_since, const Heartbeat& last) {
+    return last.incarnation == message.incarnation && list_since <= last.sent;
+}
+
+}  // namespace bellwether::protocol

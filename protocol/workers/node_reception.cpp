@@ -1,0 +1,156 @@
+// A voter's side of workers: which it admits, what its elections hear of them, and its answers.
+// docs/internals/rules.md, "Workers".
+#include <algorithm>
+#include <utility>
+
+#include "protocol/core/node.hpp"
+#include "protocol/core/voter_steps.hpp"
+#include "protocol/workers/limits.hpp"
+#include "protocol/workers/reception.hpp"
+
+namespace bellwether::protocol {
+
+// The table stays when a new file has no workers, because its promises run on (21.4).
+void Node::open_reception() {
+    if (!host_.serves_workers() || reception_) return;
+    reception_ = std::make_unique<Reception>(host_.now);
+    host_.reception = reception_.get();
+}
+
+// 21.9: the workers' key is good for these three messages alone.
+void Node::receive_from_worker(const Received& received) {
+    const auto* heartbeat = std::get_if<WorkerHeartbeat>(&received.message);
+    const auto* request = std::get_if<VoteRequest>(&received.message);
+    const auto* question = std::get_if<Request>(&received.message);
+    if (!host_.serves_workers() || !speaks()) return;
+    if (heartbeat != nullptr) {
+        hear_worker(*heartbeat, received.route);
+    } else if (request != nullptr && request->shards == 0) {
+        on_vote_request_of_worker(*request, received.route);
+    } else if (question != nullptr && question->kind == RequestKind::metadata) {
+        on_request(*question, received.route);
+    } else {
+        ++refused_;
+    }
+}
+
+// 21.5. A worker that leads must reach every voter, also one that has filled up since its restart.
+bool Node::has_room_for(Instance worker) const {
+    const auto supports_it = [&](const auto& entry) {
+        const Peer& peer = entry.second;
+        return host_.now < peer.heard_until &&
+               std::ranges::find(peer.last.elections, worker, &ElectionView::supports) != peer.last.elections.end();
+    };
+    return reception_->lives().size() < host_.setup.max_workers ||
+           std::ranges::any_of(host_.liveness.peers(), supports_it);
+}
+
+// Every heartbeat is answered. An answer without an ack tells the worker to send its list, or to take this voter's.
+void Node::hear_worker(const WorkerHeartbeat& message, Route route) {
+    const Heartbeat& heartbeat = message.heartbeat;
+    const Life* known = reception_->find(heartbeat.incarnation);
+    if (known != nullptr && heartbeat.sent <= known->peer.last.sent) return;
+    const bool is_believed = heartbeat.membership == host_.mark && !host_.is_of_other_mesh(heartbeat);
+    const bool is_full = known == nullptr && !has_room_for({worker_id, heartbeat.incarnation});
+    const bool has_list = message.list_since == Sent{} ||
+                          (known != nullptr && has_list_of(heartbeat, message.list_since, known->peer.last));
+    reception_->owe_answer({heartbeat.incarnation, route, is_full ? Admission::full : Admission::admitted});
+    if (is_full) ++reception_->turned_away;
+    if (is_full || !has_list || (known == nullptr && !is_believed)) return;
+
+    if (known == nullptr) {
+        host_.decide({.rule = Rule::worker_joined,
+                      .peer = worker_id,
+                      .have = reception_->lives().size() + 1,
+                      .need = host_.setup.max_workers,
+                      .worker = message.name});
+    }
+    const std::set<ElectionName> names =
+        reception_->hear(host_.now, message, route, is_believed, host_.now + host_.params().lease);
+    if (!is_believed) {
+        for (const ElectionName& name : names) (void)find(name);
+        return;
+    }
+    tell_elections_of(*reception_->find(heartbeat.incarnation), {names.begin(), names.end()});
+}
+
+void Node::tell_elections_of(const Life& life, const std::vector<ElectionName>& names) {
+    static const ElectionView nothing;
+    const Heartbeat& news = life.peer.last;
+    const auto is_unknown = [&](const ElectionName& name) { return !elections_.contains(name); };
+    if (elections_.size() >= max_elections_of_workers && std::ranges::any_of(names, is_unknown)) make_room();
+    for (const ElectionName& name : names) {
+        const ElectionView* listed = find_view(news, name);
+        const ElectionView& view = listed != nullptr ? *listed : nothing;
+        const bool is_wanted = view.stands != Stands::none || view.eligible != Eligible::no;
+        Election* election = election_for_worker(name, is_wanted);
+        if (election != nullptr && !is_leap(*election, view.term)) election->hear_worker(life, view);
+        const bool awaits_room = is_wanted && is_unknown(name);
+        const bool is_engaged =
+            election != nullptr && (view.stands != Stands::none || election->supported() == life.peer.instance());
+        reception_->note_concern(news.incarnation, name, awaits_room || is_engaged);
+        if (election != nullptr && view.stands == Stands::leading) hear_count_of_worker(view);
+    }
+}
+
+// 20.2: while a worker leads a name, no shards of that name are led.
+void Node::hear_count_of_worker(const ElectionView& view) {
+    const Heartbeat claim{.elections = {{.name = view.name, .stands = Stands::leading}}};
+    if (host_.shard_counts.hear(claim, host_.now, host_.params().lease)) wake_all();
+}
+
+// 21.9: workers stand only where sessions do. Null if they may not, or if there is no room.
+Election* Node::election_for_worker(const ElectionName& name, bool is_wanted) {
+    if (name == voters_election()) return nullptr;
+    Election* election = is_wanted && elections_.size() < max_elections_of_workers ? find_or_create(name) : find(name);
+    return election != nullptr && election->takes_sessions() ? election : nullptr;
+}
+
+// 21.10
+bool Node::is_leap(const Election& election, Term term) const {
+    return term.value > election.highest_term().value + max_term_leap &&
+           term.value > highest_known_term().value + max_term_leap;
+}
+
+// A voter that does not vote yet may not know the terms, and refuses for that reason.
+void Node::on_vote_request_of_worker(const VoteRequest& request, Route route) {
+    const Life* life = reception_->find(request.incarnation);
+    const bool is_heard = life != nullptr && life->peer.is_last_believed();
+    Election* election = is_heard ? election_for_worker(request.election, true) : nullptr;
+    if (election == nullptr) return refuse_vote(request, Verdict::not_standing, route);
+    if (is_leap(*election, request.term)) {
+        return refuse_vote(request, host_.votes() ? Verdict::limit : Verdict::new_state, route);
+    }
+    election->on_request(request, route);
+}
+
+// At the beginning of a step, before the elections compare their promises with the clock.
+void Node::forget_silent_workers(Time now) {
+    for (const Life& life : reception_->expire(now)) {
+        host_.decide({.rule = Rule::worker_gone,
+                      .peer = worker_id,
+                      .word = life.peer.last.leaving ? "has left" : "is silent",
+                      .worker = life.name});
+        for (const ElectionName& name : life.concerns) (void)find(name);
+    }
+}
+
+// 21.3: the voter's heartbeat, with an ack for this one life.
+void Node::answer_workers() {
+    for (const Reception::Owed& owed : reception_->take_owed()) {
+        WorkerAnswer answer{.heartbeat = heartbeat_without_list(), .admission = owed.admission};
+        const std::vector<ElectionView>& list = agenda_.shown();
+        reception_->list_age.note(list, answer.heartbeat.sent);
+        if (const Life* life = reception_->find(owed.life)) {
+            answer.list_since = reception_->list_age.since_for(host_.self, life->peer.last);
+            if (life->peer.is_last_believed()) {
+                answer.heartbeat.acks.push_back(
+                    {.peer = worker_id, .incarnation = owed.life, .heard = life->peer.heard});
+            }
+        }
+        if (answer.list_since == Sent{}) answer.heartbeat.elections = list;
+        host_.send(worker_id, std::move(answer), owed.route);
+    }
+}
+
+}  // namespace bellwether::protocol

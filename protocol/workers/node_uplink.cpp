@@ -1,0 +1,122 @@
+// A worker's side: its heartbeats, and the voters' answers. Behind these it is a node like any other, without a vote.
+// docs/internals/rules.md, "Workers".
+#include <algorithm>
+#include <utility>
+
+#include "protocol/core/node.hpp"
+#include "protocol/workers/limits.hpp"
+#include "protocol/workers/uplink.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+// Voters need not hear of the elections that a worker only watches.
+bool takes_part(const ElectionView& view) {
+    return view.stands != Stands::none || view.eligible != Eligible::no || view.reason != Reason::unknown;
+}
+
+}  // namespace
+
+void Node::hear_answer(const WorkerAnswer& answer) {
+    const NodeId voter = answer.heartbeat.sender;
+    const Peer* peer = host_.liveness.find(voter);
+    if (!uplink_ || peer == nullptr) return;
+    if (answer.admission == Admission::full) {
+        uplink_->full_voters.insert(voter);
+    } else {
+        uplink_->full_voters.erase(voter);
+    }
+    if (answer.list_since == Sent{}) {
+        hear(answer.heartbeat);
+    } else if (has_list_of(answer.heartbeat, answer.list_since, peer->last)) {
+        Heartbeat whole = answer.heartbeat;
+        whole.elections = peer->last.elections;
+        hear(whole);
+    }
+    if (peer->last.votes && !host_.quorum_linked()) give_up_if_stranded(peer->disbelieved_since);
+}
+
+void Node::note_verdict(const VoteReply& reply) {
+    if (reply.verdict == Verdict::granted) uplink_->too_far_since = never;
+    if (reply.verdict != Verdict::limit) return;
+    uplink_->too_far_since = std::min(uplink_->too_far_since, host_.now);
+    give_up_if_stranded(uplink_->too_far_since);
+}
+
+// 21.13. The mesh was founded anew, and has another identity, an older list or far lower terms than this life knows.
+void Node::give_up_if_stranded(Time since) {
+    const auto is_settled = [](const auto& entry) { return entry.second.is_settled(); };
+    if (since > host_.now - stranded_after || left_ || !std::ranges::all_of(elections_, is_settled)) return;
+    host_.decide({.rule = Rule::worker_stranded, .span = stranded_after});
+    left_ = true;
+    host_.actions.emplace_back(Left{.begins_anew = true});
+}
+
+// Before the election hears of it.
+void Node::note_end_of_work(const Election& election, const SessionEvent& event) {
+    WorkEnd end{.election = election.name(), .token = election.token_of_session(event.session)};
+    if (const auto* resign = std::get_if<SessionResign>(&event.news)) {
+        end.exit_status = resign->exit_status;
+        end.failure = resign->failure;
+        end.late = resign->late;
+    }
+    const auto* lost = std::get_if<SessionLost>(&event.news);
+    end.died =
+        std::holds_alternative<SessionGone>(event.news) || (lost != nullptr && lost->why == SessionLost::Why::died);
+    auto& ends = uplink_->ends;
+    const auto is_same = [&](const auto& told) {
+        return told.second.election == end.election && told.second.token == end.token;
+    };
+    const bool is_planned = !end.exit_status && !end.late && !end.died;
+    if (end.token == Token{} || is_planned || std::ranges::any_of(ends, is_same)) return;
+    if (ends.size() == max_work_ends) ends.erase(ends.begin());
+    ends.emplace_back(host_.now + 4 * host_.params().lease, end);
+    host_.publish_within({});
+}
+
+// A waiting worker only has to keep its links, which last for almost D.
+Duration Node::interval_of_worker() const { return uplink_->is_busy ? host_.interval() : host_.shortest_lease() / 2; }
+
+// Voters advise by the links of a worker, so they hear of a change soon.
+void Node::note_links_of_worker() {
+    std::vector<NodeId> links;
+    for (const auto& [id, peer] : host_.liveness.peers()) {
+        if (host_.is_linked(id)) links.push_back(id);
+    }
+    if (links == uplink_->links) return;
+    uplink_->links = std::move(links);
+    host_.publish_within(host_.params().publish_patience());
+}
+
+// 21.2. It goes to the voters of the list and to those that are to join it.
+void Node::send_worker_heartbeats() {
+    std::erase_if(uplink_->ends, [&](const auto& told) { return told.first <= host_.now; });
+    WorkerHeartbeat whole{.heartbeat = heartbeat_without_list(),
+                          .name = host_.setup.own().name,
+                          .started = host_.setup.worker_start,
+                          .links = uplink_->links};
+    whole.heartbeat.voters.clear();
+    whole.heartbeat.wanted.clear();
+    for (const auto& [until, end] : uplink_->ends) whole.ends.push_back(end);
+    WorkerHeartbeat without_list = whole;
+
+    uplink_->is_busy = false;
+    for (const auto& [name, election] : elections_) {
+        const ElectionView view = election.shown_by_worker();
+        uplink_->is_busy |= view.stands != Stands::none || !election.is_settled();
+        if (!takes_part(view)) continue;
+        whole.heartbeat.elections.push_back(view);
+        const auto* metadata = view.stands != Stands::none ? election.own_metadata(view.metadata_version) : nullptr;
+        if (metadata != nullptr && !metadata->empty()) whole.metadata.push_back(*metadata);
+    }
+    uplink_->list_age.note(whole.heartbeat.elections, whole.heartbeat.sent);
+
+    for (const auto& [id, peer] : host_.liveness.peers()) {
+        if (!host_.membership.has(id) && host_.setup.find(id) == nullptr) continue;
+        without_list.list_since = uplink_->list_age.since_for(host_.self, peer.last);
+        host_.send(id, without_list.list_since == Sent{} ? whole : without_list);
+    }
+}
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,100 @@
+// A voter's table of workers: the lives that it hears, what it has promised them, and in which order they wait for each
+// election. It is for workers what `Liveness` is for nodes. docs/internals/rules.md 21.3 to 21.8.
+//
+// A heartbeat that says nothing new only moves a promise, so it costs the same however many workers there are.
+#pragma once
+
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "protocol/core/liveness.hpp"
+#include "protocol/event.hpp"
+#include "protocol/workers/list_age.hpp"
+
+namespace bellwether::protocol {
+
+// One run of a worker's daemon.
+struct Life {
+    Peer peer{};  // Its last heartbeat, with the whole list, and the promise.
+    std::string name{};
+    Incarnation started{};
+    std::vector<NodeId> links{};
+    Time links_since{};
+    std::vector<std::vector<std::uint8_t>> metadata{};
+    Route route{};
+    // The elections that hear each of its heartbeats: it stands in them, or the voter is bound to it there.
+    std::set<ElectionName> concerns{};
+
+    [[nodiscard]] bool reaches(NodeId voter) const;
+    [[nodiscard]] const std::vector<std::uint8_t>* metadata_of(std::uint32_t version) const;  // Null if it has none.
+};
+
+// 21.8: the larger goes first. All of it is the worker's own word, so voters that hear the same choose the same.
+struct Applicant {
+    Eligible eligible{};
+    Priority priority{};
+    std::size_t links{};
+    std::size_t room{};  // The fewer elections it stands in, the more.
+    Incarnation started{};  // In a roll-out the newest worker is the last to be replaced.
+    Incarnation life{};
+    bool stands{};
+    friend auto operator<=>(const Applicant&, const Applicant&) = default;
+};
+
+class Reception {
+public:
+    explicit Reception(Time now) : opened_at_(now) {}
+
+    [[nodiscard]] Time opened_at() const { return opened_at_; }
+    [[nodiscard]] const std::map<Incarnation, Life>& lives() const { return lives_; }
+    [[nodiscard]] const Life* find(Incarnation life) const;
+
+    // Takes a heartbeat that is newer than the last one of its life; a short one only if that life has its list. If it
+    // is believed, the voter supports the life until `promise_until`. Returns the elections that have to hear it.
+    [[nodiscard]] std::set<ElectionName> hear(Time now, const WorkerHeartbeat& message, Route route, bool is_believed,
+                                              Time promise_until);
+    // The voter has granted this life a vote.
+    void hear_request(Incarnation life, const ElectionName& election, Time promise_until);
+    void note_concern(Incarnation life, const ElectionName& election, bool is_concerned);
+
+    // 21.4: nothing else removes a life. Returns those whose promise has ended.
+    [[nodiscard]] std::vector<Life> expire(Time now);
+    [[nodiscard]] Time next_deadline() const { return promises_.empty() ? never : promises_.begin()->first; }
+
+    // Best first; empty if no worker is a candidate there.
+    using Queue = std::set<Applicant, std::greater<>>;
+    [[nodiscard]] const Queue& queue(const ElectionName& election) const;
+
+    // Answers go out at the end of a step, when the elections have come to rest.
+    struct Owed {
+        Incarnation life{};
+        Route route{};
+        Admission admission{};
+    };
+    void owe_answer(const Owed& answer);
+    [[nodiscard]] std::vector<Owed> take_owed() { return std::exchange(owed_, {}); }
+
+    ListAge list_age;  // Of the voter's own list.
+    std::uint64_t turned_away = 0;
+
+private:
+    void promise(Life& life, Time until);
+    void enqueue(const Life& life);
+    void dequeue(const Life& life);
+
+    Time opened_at_;
+    std::map<Incarnation, Life> lives_;
+    std::set<std::pair<Time, Incarnation>> promises_;  // One for each life.
+    std::map<ElectionName, Queue> queues_;
+    std::vector<Owed> owed_;
+
+    friend struct Inspector;
+};
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,22 @@
+// What a worker remembers of its connections to the voters, beside what every node knows of its peers.
+#pragma once
+
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "protocol/messages.hpp"
+#include "protocol/workers/list_age.hpp"
+
+namespace bellwether::protocol {
+
+struct Uplink {
+    ListAge list_age{};
+    std::vector<NodeId> links{};  // As last reported.
+    bool is_busy{};  // It stood or handed over at its last heartbeat, so the next one is due after h.
+    std::vector<std::pair<Time, WorkEnd>> ends{};  // Each is repeated until its time.
+    std::set<NodeId> full_voters{};
+    Time too_far_since = never;  // Since then voters refuse its terms as too high (21.10).
+};
+
+}  // namespace bellwether::protocol
