@@ -175,7 +175,7 @@ bellwether_sources(sources node/config/*.cpp node/health/*.cpp node/os/*.cpp)
 bellwether_library(
     bellwether_config SOURCES ${sources} LINK bellwether_protocol cppzmq tomlplusplus::tomlplusplus Threads::Threads)
 
-set(folders guard history http jobs local log mesh reload sessions state)
+set(folders guard history http jobs local log mesh reload sessions state workers)
 list(TRANSFORM folders REPLACE ".+" "node/\\0/*.cpp")
 bellwether_sources(sources node/*.cpp ${folders} EXCEPT "/main\\.cpp$")
 bellwether_library(
