@@ -4,7 +4,7 @@
 
 #include "protocol/core/node.hpp"
 #include "protocol/core/voter_steps.hpp"
-#include "protocol/history/sentence.hpp"
+#include "protocol/election/kill_text.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "protocol/election/election.hpp"
-#include "protocol/history/sentence.hpp"
+#include "protocol/election/kill_text.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "protocol/election/kill_text.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
@@ -153,16 +154,6 @@ std::string failure_text(const std::string& host, session::Failure failure, std:
     if (failure == Failure::stuck) return job + " was stuck: it gave no sign of life for too long";
     std::string end = job + " ended with status " + std::to_string(exit_status);
     return failure == Failure::early ? end + ended_early + "; a service must stay in the foreground" : end;
-}
-
-std::string kill_text(const std::string& work, Duration killed_after, Overrun overrun) {
-    const std::string late = work + " had not stopped within " + text(killed_after);
-    switch (overrun) {
-        case Overrun::interrupted: return late + ", and was interrupted";
-        case Overrun::ran_on: return late + ", and lost its lease while it still ran";
-        case Overrun::killed: break;
-    }
-    return late + ", and was killed";
 }
 
 bool is_planned(Cause cause) {

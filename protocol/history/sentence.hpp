@@ -46,11 +46,6 @@ inline constexpr const char* ended_early = " soon after its start, again and aga
 // "the job on a ended with status 1"
 [[nodiscard]] std::string failure_text(const std::string& host, session::Failure failure, std::uint8_t exit_status);
 
-// "the work of tasks had not stopped within 5 s, and was killed"
-[[nodiscard]] std::string kill_text(const std::string& work, Duration killed_after, Overrun overrun);
-inline constexpr const char* remedy_for_kill =
-    "raise --grace of `run`, or the grace of the package, above its longest task";
-
 // Whether people or the configuration wanted the change: nothing is wrong then.
 [[nodiscard]] bool is_planned(Cause cause);
 // The same, and the work has stopped in time.

@@ -2,6 +2,7 @@
 #include <string>
 #include <vector>
 
+#include "protocol/election/kill_text.hpp"
 #include "protocol/history/sentence.hpp"
 #include "protocol/status/looks.hpp"
 #include "protocol/status/losses.hpp"

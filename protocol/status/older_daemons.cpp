@@ -2,7 +2,6 @@
 
 #include <string>
 
-#include "protocol/history/sentence.hpp"
 #include "protocol/status/sets.hpp"
 
 namespace bellwether::protocol {
@@ -20,8 +19,9 @@ LinkFault link_fault_in(const std::string& hindrance) {
 }
 
 session::Failure failure_in(const std::string& sentence) {
-    if (sentence.find(memory_ran_out) != std::string::npos) return session::Failure::out_of_memory;
-    return sentence.find(ended_early) != std::string::npos ? session::Failure::early : session::Failure::none;
+    if (sentence.find(", as memory had run out") != std::string::npos) return session::Failure::out_of_memory;
+    const bool is_early = sentence.find(" soon after its start, again and again") != std::string::npos;
+    return is_early ? session::Failure::early : session::Failure::none;
 }
 
 }  // namespace

@@ -1,0 +1,26 @@
+// The words for work that has outlasted its grace, which a reply, the history and a finding share.
+#pragma once
+
+#include <string>
+
+#include "protocol/time.hpp"
+#include "protocol/types.hpp"
+#include "protocol/wording.hpp"
+
+namespace bellwether::protocol {
+
+// "the work of tasks had not stopped within 5 s, and was killed"
+[[nodiscard]] inline std::string kill_text(const std::string& work, Duration killed_after, Overrun overrun) {
+    const std::string late = work + " had not stopped within " + text(killed_after);
+    switch (overrun) {
+        case Overrun::interrupted: return late + ", and was interrupted";
+        case Overrun::ran_on: return late + ", and lost its lease while it still ran";
+        case Overrun::killed: break;
+    }
+    return late + ", and was killed";
+}
+
+inline constexpr const char* remedy_for_kill =
+    "raise --grace of `run`, or the grace of the package, above its longest task";
+
+}  // namespace bellwether::protocol
