@@ -6,7 +6,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <ctime>
 #include <exception>
@@ -36,11 +35,6 @@ constexpr Duration join_timeout = 2s;
 constexpr Duration resign_timeout = 2s;
 constexpr Duration shortest_back_off = 50ms;
 constexpr Duration longest_back_off = 2s;
-
-// Refusals with these reasons are final, because another attempt would not help.
-constexpr std::array<std::string_view, 14> final_reasons{
-    "node_stands", "observer",    "forbidden",     "exists", "bad_request", "done",   "overlap",
-    "clock",       "interrupted", "other_command", "unable", "running",     "no_run", "old_voters"};
 
 int made(int fd, const char* what) {
     if (fd < 0) throw std::system_error(errno, std::generic_category(), what);
@@ -145,6 +139,7 @@ std::optional<SessionEvent> Session::receive() {
         // A connection belongs to one incarnation of the daemon.
         if (!heard || heard->incarnation != incarnation_.value_or(heard->incarnation)) continue;
         incarnation_ = heard->incarnation;
+        if (heard->is_final) return end_for_good(std::get<Refused>(heard->message));
         if (auto event = std::visit([&](const auto& message) { return on(message); }, heard->message)) return event;
     }
     return std::nullopt;
@@ -274,12 +269,12 @@ std::optional<SessionEvent> Session::on(const Revoke& revoke) {
 }
 
 std::optional<SessionEvent> Session::on(const Refused& refused) {
-    const bool is_final = std::find(final_reasons.begin(), final_reasons.end(), refused.reason) != final_reasons.end();
-    if (!is_final) {
-        // This daemon does not wait for an answer, so a token that is held expires with the next step.
-        if (holding_) holding_->valid_until = now();
-        return come_apart(now(), refused.text, refused.reason);
-    }
+    // This daemon does not wait for an answer, so a token that is held expires with the next step.
+    if (holding_) holding_->valid_until = now();
+    return come_apart(now(), refused.text, refused.reason);
+}
+
+SessionEvent Session::end_for_good(const Refused& refused) {
     mandate_.withdraw();
     holding_.reset();
     drop_connection();

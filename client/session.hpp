@@ -157,10 +157,11 @@ private:
     std::optional<SessionEvent> on(const Granted& granted);
     std::optional<SessionEvent> on(const Extended& extended);
     std::optional<SessionEvent> on(const Revoke& revoke);
-    std::optional<SessionEvent> on(const Refused& refused);
+    std::optional<SessionEvent> on(const Refused& refused);  // One that is not final.
     std::optional<SessionEvent> on(const protocol::Announcement& announcement) { return announcement; }
     std::optional<SessionEvent> on(const protocol::session::Pending& pending) { return Waiting{pending.text}; }
     std::optional<SessionEvent> on_late(const Granted& granted);
+    SessionEvent end_for_good(const Refused& refused);
     std::optional<SessionEvent> refuse_the_clock();
 
     // Nothing unless it has joined a daemon that knows bundles.

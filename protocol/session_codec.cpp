@@ -12,6 +12,7 @@
 #include "protocol/local_fields.hpp"
 #include "protocol/metadata.hpp"
 #include "protocol/params.hpp"
+#include "protocol/refusals.hpp"
 #include "protocol/shards.hpp"
 #include "protocol/wire/map_writer.hpp"
 #include "protocol/wire/received_map.hpp"
@@ -302,6 +303,7 @@ constexpr std::string_view word_of(const Refused& /*message*/) { return "refused
 void write(MapWriter& map, const Refused& refused) {
     map.field("reason", refused.reason);
     map.field("text", refused.text);
+    map.field("final", is_final_refusal(refused.reason));
 }
 bool read_all(const ReceivedMap& map, Refused& refused) {
     return map.read("reason", refused.reason) && map.read("text", refused.text);
@@ -413,7 +415,13 @@ std::optional<Heard> decode_from_node(std::span<const std::byte> frame) {
         return std::nullopt;
     }
     auto message = decode_node(type, *map, static_cast<const FromNode*>(nullptr));
-    return message ? std::optional{Heard{*std::move(message), incarnation}} : std::nullopt;
+    if (!message) return std::nullopt;
+    Heard heard{*std::move(message), incarnation};
+    if (const auto* refused = std::get_if<Refused>(&heard.message)) {
+        heard.is_final = is_final_refusal(refused->reason);
+        if (!map->read("final", heard.is_final)) return std::nullopt;
+    }
+    return heard;
 }
 
 }  // namespace bellwether::protocol::session

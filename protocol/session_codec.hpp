@@ -26,6 +26,7 @@ namespace bellwether::protocol::session {
 struct Heard {
     FromNode message;
     Incarnation incarnation{};  // The life of the node that says it.
+    bool is_final{};  // It is a refusal, and another attempt would not help.
 };
 // Nothing if it is none of them, or a newer version's.
 [[nodiscard]] std::optional<Heard> decode_from_node(std::span<const std::byte> frame);

@@ -165,6 +165,37 @@ def layers():
                     yield f"{path}:{number}: protocol/ includes the standard library and msgpack only, not <{target}>"
 
 
+def parts_of_protocol():
+    """A source of protocol/ includes only its own part and lower ones."""
+    lines = [line.split() for line in read("protocol/parts.txt").splitlines() if line and not line.startswith("#")]
+    order = list(dict.fromkeys(part for part, *_ in lines))
+    listed = {f"protocol/{name}": part for part, *names in lines for name in names}
+
+    def entry_of(path):
+        stem = os.path.splitext(path)[0]
+        return stem if stem in listed else os.path.dirname(path) + "/"
+
+    sources = list(files(".hpp", ".cpp", folders=("protocol",)))
+    for entry in sorted(listed.keys() - set(map(entry_of, sources))):
+        yield f"protocol/parts.txt lists {entry}, which stands for no source"
+    for path in sources:
+        own = listed.get(entry_of(path))
+        if not own:
+            yield f"{path} belongs to no part: put it into a folder, or list it in protocol/parts.txt"
+            continue
+        for target in re.findall(r'#\s*include\s*"([^"]+)"', code_of(read(path))):
+            other = listed.get(entry_of(target), own)
+            if order.index(other) > order.index(own):
+                yield f"{path} ({own}) must not include {target} ({other}), see protocol/parts.txt"
+
+
+def refusals():
+    """docs/sessions.md explains each reason of the table."""
+    for reason in re.findall(r'\{"(\w+)", RefusalKind::', read("protocol/refusals.hpp")):
+        if f"`{reason}`" not in read("docs/sessions.md"):
+            yield f"docs/sessions.md does not explain the refusal {reason}"
+
+
 def banned_calls():
     for path in files(".hpp", ".cpp"):
         code = code_of(read(path))
@@ -386,6 +417,8 @@ def main():
     rules = {"headers compile alone": headers_compile_alone(build)} if sys.argv[2:] else {
         "the rules see": the_rules_see(),
         "layers": layers(),
+        "parts of protocol/": parts_of_protocol(),
+        "refusals": refusals(),
         "banned calls": banned_calls(),
         "one test per source": one_test_per_source(),
         "README": readme(build),

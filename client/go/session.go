@@ -14,7 +14,7 @@ import (
 	"bellwether/internal/platform"
 )
 
-// After these reasons of "lost", another session would be refused as well.
+// A daemon up to 0.4.0 does not send "final" with "lost". These of its reasons are final.
 var final = map[string]bool{
 	"node_stands": true, "observer": true, "forbidden": true, "exists": true, "bad_request": true,
 	"clock": true, "done": true, "overlap": true, "other_command": true,
@@ -32,6 +32,7 @@ var (
 type event struct {
 	Event, Secret, Reason, Code, Text string
 	Nominal                           bool // From a fake node: no test is to wait for the deadline.
+	Final                             *bool
 	Token                             uint64
 	Slot                              int64
 	Shard                             int
@@ -52,13 +53,17 @@ func (l *shardList) UnmarshalJSON(text []byte) error {
 
 // refusal is the error of the line "lost".
 func (e event) refusal() error {
-	if final[e.Reason] && e.Code != "" {
+	isFinal := final[e.Reason]
+	if e.Final != nil {
+		isFinal = *e.Final
+	}
+	switch {
+	case !isFinal:
+		return errors.New(e.Text)
+	case e.Code != "":
 		return &RefusedError{e.Code, e.Text}
 	}
-	if final[e.Reason] {
-		return &RefusedError{e.Reason, e.Text}
-	}
-	return errors.New(e.Text)
+	return &RefusedError{e.Reason, e.Text}
 }
 
 // stopAt is a tenth of the lease before the deadline, so that the work has time to notice.

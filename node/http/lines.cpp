@@ -13,6 +13,7 @@
 #include "protocol/jobs/slot.hpp"
 #include "protocol/metadata.hpp"
 #include "protocol/params.hpp"
+#include "protocol/refusals.hpp"
 #include "protocol/shards.hpp"
 #include "protocol/status/codec.hpp"
 #include "protocol/status/findings.hpp"
@@ -73,7 +74,10 @@ struct Line {
                 {"monotonic_deadline_ns", ns_of(revoke.deadline - slept())}};
     }
     ordered_json operator()(const session::Refused& refused) const {
-        return {{"event", "lost"}, {"reason", refused.reason}, {"text", refused.text}};
+        return {{"event", "lost"},
+                {"reason", refused.reason},
+                {"text", refused.text},
+                {"final", session::is_final_refusal(refused.reason)}};
     }
     ordered_json operator()(const auto& /*other*/) const { return {}; }
 };
@@ -167,7 +171,8 @@ std::optional<std::string> line_of(const session::FromNode& message, std::string
 std::string no_room_line(const session::Campaign& set, std::string_view why) {
     const std::string text = fmt::format("the {} shards of {} do not fit: {}; use fewer shards, or end other work",
                                          set.shards, set.election.view(), why);
-    return text_of({{"event", "lost"}, {"reason", "bad_request"}, {"code", "limit"}, {"text", text}});
+    // A package up to 0.4.0 would try again after the reason "limit".
+    return text_of({{"event", "lost"}, {"reason", "bad_request"}, {"code", "limit"}, {"text", text}, {"final", true}});
 }
 
 std::string extension_line(const std::vector<std::uint16_t>& shards, Time valid_until, Time clock) {

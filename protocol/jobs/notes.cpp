@@ -1,29 +1,20 @@
 // What is recorded for people: calls that started nothing, and jobs that must succeed. docs/internals/rules.md 19.10.
 #include <algorithm>
-#include <array>
 
 #include "protocol/core/quorum.hpp"
 #include "protocol/jobs/jobs.hpp"
 #include "protocol/jobs/summary.hpp"
+#include "protocol/refusals.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol::jobs {
-namespace {
-
-// Such a call was wrong, so no run was due.
-bool is_wrong_call(std::string_view reason) {
-    constexpr std::array<std::string_view, 4> reasons{"node_stands", "observer", "bad_request", "exists"};
-    return std::ranges::find(reasons, reason) != reasons.end();
-}
-
-}  // namespace
 
 // One note for each host, slot and reason. A call with priority 0 has asked not to run, unless its check is the cause.
 void Jobs::leave_note(const Call& call) {
     const std::string& reason = call.why.reason;
     const bool has_stood_aside =
         call.priority == Priority{} && call.condition.health == Health::passes && !call.why.is_final;
-    if (has_stood_aside || is_wrong_call(reason)) return;
+    if (has_stood_aside || session::refusal_kind(reason) == session::RefusalKind::wrong_call) return;
     if (reason != "done") remark(call, "was not started here: " + call.why.text, true);
     const Records records = ledger_.of(call.election);
     const std::uint32_t round = last_round(records, call.slot);

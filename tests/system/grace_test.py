@@ -169,7 +169,7 @@ class Limits(_Work):
         mesh = a, = self.mesh("a", '[election]\nhandover_timeout = "10s"')
         self.assertIn("below handover_timeout, which is 10000 ms", self.refusal(a, "9s"))
         lost = a.stream("/lead/tasks?grace_ms=9000").until("lost")
-        self.assertEqual((lost["event"], lost["reason"]), ("lost", "bad_request"))
+        self.assertEqual((lost["event"], lost["reason"], lost["final"]), ("lost", "bad_request", True))
         self.assertIn("handover_timeout", lost["text"])
 
         mesh.config = ""

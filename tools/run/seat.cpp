@@ -1,10 +1,9 @@
 #include "tools/run/seat.hpp"
 
-#include <algorithm>
-#include <array>
 #include <csignal>
-#include <string_view>
 #include <utility>
+
+#include "protocol/refusals.hpp"
 
 namespace bellwether::run {
 
@@ -24,13 +23,6 @@ std::string nodes_stand(const protocol::session::Campaign& campaign) {
            "[elections." +
            election.str() + "]" + of_shard +
            " in the configuration of every node, and restart the daemons one after the other";
-}
-
-// The other refusals are for a call that is wrong.
-bool leaves_job_undone(std::string_view reason) {
-    constexpr std::array<std::string_view, 7> reasons{"overlap", "clock",  "interrupted", "other_command",
-                                                      "running", "no_run", "old_voters"};
-    return std::ranges::find(reasons, reason) != reasons.end();
 }
 
 }  // namespace
@@ -77,7 +69,7 @@ void Seat::wait_only_if_last(bool was_told) {
 
 Outcome Seat::outcome_of(const client::Refused& refused) const {
     if (refused.reason == "done") return {.kind = Outcome::Kind::skipped, .text = plan_.is_quiet ? "" : refused.text};
-    if (is_call_ && leaves_job_undone(refused.reason)) {
+    if (is_call_ && protocol::session::refusal_kind(refused.reason) == protocol::session::RefusalKind::job_undone) {
         return {.kind = Outcome::Kind::not_led, .text = "the command was not started: " + refused.text};
     }
     return {.kind = Outcome::Kind::refused,

@@ -7,7 +7,7 @@ const { ask, askForLine, later, onAbort, pathOf } = require('./http');
 const { Lease, STUCK, spanOf, timeLeftOf, uptimeDeadlineOf } = require('./lease');
 const { clockError, monotonicNs } = require('./platform');
 
-// After these reasons of `lost`, another session would be refused as well.
+// A daemon up to 0.4.0 does not send `final` with `lost`. These of its reasons are final.
 const FINAL = new Set(['node_stands', 'observer', 'forbidden', 'exists', 'bad_request', 'clock', 'done', 'overlap',
   'other_command']);
 const NO_JOBS = 'this daemon cannot run a job once per slot: upgrade bellwetherd';
@@ -16,8 +16,8 @@ const NO_GRACE = 'this daemon is too old for a grace: upgrade bellwetherd';
 const LATE = 'each deadline has passed when it arrives, so this process gives up the lead: its clock is ahead of the ' +
   'daemon\'s (run both on one kernel and in one time namespace), or this host is too slow for the lease';
 
-const refusalOf = ({ reason, code = reason, text }) =>
-  (FINAL.has(reason) ? new BellwetherError(code, text) : new Error(text));
+const refusalOf = ({ reason, code = reason, text, final = FINAL.has(reason) }) =>
+  (final ? new BellwetherError(code, text) : new Error(text));
 const tooOld = (text) => Object.assign(new BellwetherError('bad_request', text), { isOfOldDaemon: true });
 
 const requestOf = (election, query, metadata) =>

@@ -111,6 +111,8 @@ class Job(Lead):
             self._obstacle = heard["text"]
         elif event == "lost" and heard["reason"] == "done":
             raise _Taken
+        elif event == "lost" and heard["reason"] == "interrupted":
+            raise Interrupted(f"this process has claimed the slot, but could not begin: {heard['text']}")
         else:
             super()._hear_as_candidate(session, heard)
 

@@ -18,7 +18,7 @@ REPORT_TIMEOUT = 2.0  # Seconds.
 RETRY_AFTER = 0.2
 RETRY_LATER = 5.0
 LONGEST_PARTING = 5.0  # A program that ends waits so long at most for a deadline, in order to say `stopped`.
-# After these reasons of `lost`, another attempt would not help.
+# A daemon up to 0.4.0 does not send `final` with `lost`. These of its reasons are final.
 FINAL = {"node_stands", "observer", "forbidden", "exists", "bad_request", "clock", "overlap", "other_command"}
 
 
@@ -41,7 +41,7 @@ class Later(ConnectionError):
 
 
 def refusal(lost: Mapping[str, Any]) -> Exception:
-    return Error(lost["text"]) if lost["reason"] in FINAL else ConnectionError(lost["text"])
+    return Error(lost["text"]) if lost.get("final", lost["reason"] in FINAL) else ConnectionError(lost["text"])
 
 
 def pause_after(error: OSError) -> float:

@@ -9,6 +9,7 @@ from unittest import mock
 
 import bellwether
 from bellwether import _platform
+from bellwether._session import refusal as refusal_of
 from bellwether.testing import FakeNode
 from tests import PATIENCE
 
@@ -194,6 +195,10 @@ class LeadTest(unittest.TestCase):
         with self.assertRaisesRegex(bellwether.Error, "has no vote"):
             with bellwether.lead("jobs", run_dir=self.node.run_dir):
                 self.fail("it does not lead")
+
+    def test_the_daemon_says_which_refusal_is_final(self):
+        self.assertIsInstance(refusal_of({"reason": "of_a_later_version", "text": "", "final": True}), bellwether.Error)
+        self.assertIsInstance(refusal_of({"reason": "observer", "text": "", "final": False}), ConnectionError)
 
     def test_an_exception_ends_the_leadership_without_a_word_that_the_work_has_stopped(self):
         threading.Thread(target=self.node.grant).start()

@@ -8,6 +8,7 @@
 
 #include "protocol/params.hpp"
 #include "protocol/wire/map_writer.hpp"
+#include "protocol/wire/received_map.hpp"
 #include "tests/support/wire_messages.hpp"
 
 namespace bellwether::protocol::session {
@@ -284,6 +285,30 @@ TEST(NodeMessages, AnythingElseIsNone) {
     EXPECT_FALSE(decode_from_node(bare("new")));
     EXPECT_FALSE(decode_from_node(tests::bytes_of("81 a4 74 79 70 65 a7 72 65 66 75 73 65 64")));  // No version.
     EXPECT_FALSE(decode_from_node(frame_of("refused", [](MapWriter& map) { map.field("incarnation", true); })));
+}
+
+TEST(SessionFrames, ARefusalIsFinalIfTheDaemonSaysSoAndTheTableDecidesForAnOlderDaemon) {
+    const auto is_final = [](std::string_view reason, std::optional<bool> said) {
+        const Frame frame = frame_of("refused", [&](MapWriter& map) {
+            map.field("incarnation", life);
+            map.field("reason", reason);
+            if (said) map.field("final", *said);
+        });
+        return decode_from_node(frame).value().is_final;
+    };
+    EXPECT_TRUE(is_final("of_a_later_version", true));
+    EXPECT_FALSE(is_final("observer", false));
+    EXPECT_TRUE(is_final("observer", std::nullopt));
+    EXPECT_FALSE(is_final("limit", std::nullopt));
+    EXPECT_FALSE(is_final("of_a_later_version", std::nullopt));
+}
+
+TEST(SessionFrames, EachRefusalSaysWhetherItIsFinal) {
+    for (const auto& [reason, expected] : {std::pair{"observer", true}, std::pair{"limit", false}}) {
+        bool said = !expected;
+        EXPECT_TRUE(ReceivedMap::parse(encode(Refused{.reason = reason}, life)).value().read("final", said));
+        EXPECT_EQ(said, expected) << reason;
+    }
 }
 
 TEST(SessionFrames, EveryDamagedOneIsDecodedOrRefused) {

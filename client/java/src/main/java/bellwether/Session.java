@@ -6,7 +6,7 @@ import java.util.Set;
 
 /** One stream of POST /lead, and the requests that belong to it: docs/http.md, "Lead". */
 final class Session implements AutoCloseable {
-    // After these reasons of `lost`, another session would be refused as well.
+    // A daemon up to 0.4.0 does not send `final` with `lost`. These of its reasons are final.
     private static final Set<String> FINAL = Set.of("node_stands", "observer", "forbidden", "exists", "bad_request",
             "clock", "done", "overlap", "other_command");
 
@@ -54,7 +54,9 @@ final class Session implements AutoCloseable {
     /** Throws the error of the line `lost`. */
     static void refuse(Line lost) throws IOException {
         String reason = lost.text("reason");
-        if (!FINAL.contains(reason)) throw new IOException(lost.text("text"));
+        boolean isFinal = lost.fields().get("final") instanceof Boolean said ? said : FINAL.contains(reason);
+        // A job reports its interruption itself, after its work has ended.
+        if (!isFinal || reason.equals("interrupted")) throw new IOException(lost.text("text"));
         throw new BellwetherException(lost.text("code").isEmpty() ? reason : lost.text("code"), lost.text("text"));
     }
 
