@@ -16,6 +16,9 @@ std::string text(const Instance& instance) {
     return text(instance.node) + " in incarnation " + std::to_string(instance.incarnation.value);
 }
 
+// All incarnations of a node share a host. Nothing tells that two lives of workers do.
+Instance host_of(const Instance& instance) { return instance.node == worker_id ? instance : Instance{instance.node}; }
+
 // An election without a record has term = floor, vote spent.
 ElectionRecord record_of(const Durable& disk, const ElectionName& name) {
     const auto place = std::find_if(disk.elections.begin(), disk.elections.end(),
@@ -141,7 +144,7 @@ std::size_t Invariants::durable_votes(const ElectionName& election, Term term, c
 
 void Invariants::won_by_durable_votes(const Leadership& won) {
     const std::size_t votes = durable_votes(won.election, won.term, won.leader);
-    const std::size_t voters = lists_for(won.leader.node).front().size();
+    const std::size_t voters = lists_for(won.leader).front().size();
     if (votes < majority_of(voters)) {
         breach("S5", text(won.leader) + " leads term " + text(won.term) + " by " + std::to_string(votes) +
                          " durable votes of " + std::to_string(voters));
@@ -153,7 +156,7 @@ void Invariants::votes_stand(TrueTime now, const StandsBehind& stands_behind) {
     for (const Present& present : present_) {
         // One that stands still may not have noticed that its lease is over.
         if (belief(elections_[present.election], present.leader).until <= now) continue;
-        const auto lists = lists_for(present.leader.node);
+        const auto lists = lists_for(present.leader);
         const bool do_stand = std::any_of(lists.begin(), lists.end(), [&](const std::vector<NodeId>& voters) {
             const auto behind = std::count_if(voters.begin(), voters.end(), [&](NodeId voter) {
                 return stands_behind(voter, present.election, present.leader);
@@ -178,10 +181,16 @@ void Invariants::nobody_else_is_believed(TrueTime now, const Watched& watched, c
     }
 }
 
-void Invariants::clock_changed(NodeId node, const LocalClock& clock) {
+void Invariants::clock_changed(NodeId node, const LocalClock& clock) { time_beliefs_of({node}, clock); }
+
+void Invariants::clock_of_worker_changed(Incarnation life, const LocalClock& clock) {
+    time_beliefs_of({worker_id, life}, clock);
+}
+
+void Invariants::time_beliefs_of(const Instance& host, const LocalClock& clock) {
     for (auto& [name, watched] : elections_) {
         for (Belief& belief : watched.beliefs) {
-            if (belief.node.node == node) {
+            if (host_of(belief.node) == host) {
                 belief.until = clock.when(latest(belief));
             }
         }
@@ -212,7 +221,8 @@ void Invariants::announced(TrueTime now, const Instance& speaker, const Announce
                            Time horizon, const LocalClock& clock) {
     Watched& watched = elections_[announcement.election];
     std::uint64_t& seq = watched.last_seq[speaker];
-    if (announcement.seq <= seq || announcement.incarnation != speaker.incarnation) {
+    // A worker announces the number of its start, and not its life.
+    if (announcement.seq <= seq || (announcement.incarnation != speaker.incarnation && speaker.node != worker_id)) {
         breach("S9", "announcements of " + text(speaker.node) + " do not rise in seq");
     }
     seq = announcement.seq;
@@ -244,7 +254,7 @@ void Invariants::announced(TrueTime now, const Instance& speaker, const Announce
 void Invariants::is_news(Watched& watched, const Instance& speaker, const Announcement& announcement) {
     if (announcement.leader_id == nobody) return;
     const Word word{speaker.incarnation, announcement.leader_id, announcement.token, announcement.reason};
-    const Word last = std::exchange(watched.last_word[speaker.node], word);
+    const Word last = std::exchange(watched.last_word[host_of(speaker)], word);
     const bool is_same = last.by == word.by && last.leader == word.leader;
     if (!is_same || word.token > last.token || (word.token == last.token && word.reason == last.reason)) return;
     const std::pair last_term{announcement.election, Term{last.token.value / 1000}};
@@ -266,7 +276,7 @@ void Invariants::exists(const Watched& watched, const Instance& speaker, const A
         breach("S9", text(speaker.node) + " announces " + text(announcement.leader_id) + " with token " +
                          text(announcement.token) + ", which was never so");
     }
-    Said& last = elections_[announcement.election].last_said[speaker.node];
+    Said& last = elections_[announcement.election].last_said[host_of(speaker)];
     const bool is_remembered = (restarts_hear_no_past && clocks_are_in_bounds) || last.by == speaker.incarnation;
     if (announcement.token < last.token && is_remembered) {
         breach("S3", text(speaker.node) + " announces an older token after a newer one");

@@ -1,6 +1,7 @@
 // What must hold at every moment, whatever was done to a mesh: the safety invariants of docs/internals/protocol.md,
 // "What must hold". One checker for the tests in virtual time, the simulator, and whoever else sees all nodes at once.
 // It looks from outside, at what nodes say, write and lead, with the true time in hand; it shares no state with them.
+// A worker is the instance {worker_id, its life}, and each life counts as a host of its own.
 //
 //   S8   An announced leader was alive in that incarnation: S9 finds its leadership, which S1 saw begin in a process
 //        that ran.
@@ -50,7 +51,7 @@ public:
     bool restarts_hear_no_past = true;
 
     // Where lists change: the one that a leader goes by, and those by which its lease may still last.
-    std::function<std::vector<std::vector<NodeId>>(NodeId leader)> lists_of{};
+    std::function<std::vector<std::vector<NodeId>>(const Instance& leader)> lists_of{};
 
     // After each step of a node and before its actions are performed: what it leads now.
     void stepped(TrueTime now, const Instance& self, const std::vector<Held>& held, const LocalClock& clock);
@@ -81,6 +82,7 @@ public:
     void disk_replaced(NodeId node);
     // Its clock runs at another rate from now on, or has jumped.
     void clock_changed(NodeId node, const LocalClock& clock);
+    void clock_of_worker_changed(Incarnation life, const LocalClock& clock);
     // Its memory is that of a moment ago: it may say again what it has said since.
     void went_back(const Instance& self);
     // Voters who are gone now have led up to this term.
@@ -119,8 +121,8 @@ private:
         std::map<Token, std::size_t> by_token;  // Indices of leaderships.
         std::map<Token, std::pair<Instance, SessionId>> granted;  // To which session.
         std::map<Instance, std::uint64_t> last_seq;
-        std::map<NodeId, Said> last_said;  // On its host: a subscriber outlives the daemon.
-        std::map<NodeId, Word> last_word;  // That named somebody.
+        std::map<Instance, Said> last_said;  // By host_of(): a subscriber outlives the daemon.
+        std::map<Instance, Word> last_word;  // Likewise, the last one that named a leader.
         Token highest_written{};
         Instance highest_writer;
     };
@@ -135,9 +137,10 @@ private:
     };
     using Voted = std::map<std::pair<ElectionName, Term>, Vote>;
 
-    [[nodiscard]] std::vector<std::vector<NodeId>> lists_for(NodeId leader) const {
+    [[nodiscard]] std::vector<std::vector<NodeId>> lists_for(const Instance& leader) const {
         return lists_of ? lists_of(leader) : std::vector<std::vector<NodeId>>{voters_};
     }
+    void time_beliefs_of(const Instance& host, const LocalClock& clock);
     [[nodiscard]] bool has_led(const ElectionName& election, const Instance& node) const;
     [[nodiscard]] static Time latest(const Belief& belief);
     [[nodiscard]] Belief& belief(Watched& watched, const Instance& node);

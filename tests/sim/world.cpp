@@ -38,8 +38,8 @@ World::World(const Plan& plan, Teller teller)
         return !at.machine ||
                Inspector::stands_behind(Inspector::elections_of(*at.machine), at.clock.at(now_), election, leader);
     };
-    invariants_.lists_of = [this](NodeId leader) {
-        const Daemon& at = daemon(leader);
+    invariants_.lists_of = [this](const Instance& leader) {
+        const Daemon& at = daemon(leader.node);
         std::vector<std::vector<NodeId>> lists{at.machine ? Inspector::voters(Inspector::elections_of(*at.machine))
                                                           : plan_.voters()};
         for (const auto& past : at.past_lists) lists.push_back(past.voters);
