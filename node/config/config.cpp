@@ -57,7 +57,8 @@ Endpoint NodeConfig::listener(const Endpoint& endpoint) const {
     // ZeroMQ cannot listen on a host name. Every name other than localhost comes with a `bind`.
     if (!bind) return {endpoint.host == "localhost" ? "127.0.0.1" : endpoint.host, endpoint.port};
     if (bind->port == 0) return {bind->host, endpoint.port};
-    return {bind->host, static_cast<std::uint16_t>(endpoint == vote ? bind->port + 1 : bind->port)};
+    const int offset = endpoint == heartbeat ? 0 : endpoint == vote ? 1 : 2;
+    return {bind->host, static_cast<std::uint16_t>(bind->port + offset)};
 }
 
 protocol::Priority NodeConfig::priority_in(const protocol::ElectionName& election) const {
@@ -161,13 +162,14 @@ std::variant<Config, ConfigErrors> parse(std::string_view text, const std::files
         sort_by_place(errors);
         return errors;
     }
-    ConfigErrors warnings = warnings_about(draft, ephemeral);
-    draft.config.advice = advice_about(draft);
     Collisions collisions = collisions_in(draft);
+    if (!draft.config.is_for_workers) {
+        draft.config.warnings = warnings_about(draft, ephemeral);
+        draft.config.advice = advice_about(draft);
+    }
     Config config = std::move(draft.config);
     config.collisions = std::move(collisions.certain);
     config.advice.insert(config.advice.end(), collisions.possible.begin(), collisions.possible.end());
-    config.warnings = std::move(warnings);
     config.file = file;
     config.security.secret_key_dir = directory_meant(file.parent_path(), config.security.secret_key_dir.string());
     return config;

@@ -50,6 +50,7 @@ void compare_node(KeyNames& found, const NodeConfig& a, NodeConfig b) {
     if (!b.is_voter()) {
         b.heartbeat = a.heartbeat;
         b.vote = a.vote;
+        b.workers = a.workers;
     }
     compare_keys(found, node_keys(), a, b, "node.", " of " + a.name);
     for (const protocol::ElectionName& election : elections_in(a.priorities, b.priorities)) {
@@ -78,6 +79,7 @@ void keep_addresses(NodeConfig& next, const NodeConfig& running) {
     if (!next.has_address()) {
         next.heartbeat = running.heartbeat;
         next.vote = running.vote;
+        next.workers = running.workers;
     }
 }
 
@@ -85,6 +87,7 @@ void keep_addresses(NodeConfig& next, const NodeConfig& running) {
 NodeConfig own_after_reload(const NodeConfig& running, const NodeConfig& read, bool can_vote) {
     NodeConfig next = read.is_voter() && !can_vote ? running : read;
     next.public_keys = read.public_keys;
+    if (!next.has_address()) next.workers = running.workers;
     next.heartbeat = running.heartbeat;
     next.vote = running.vote;
     keep_addresses(next, running);
@@ -133,6 +136,8 @@ Config after_reload(Config running, const Config& read, const StartedNode& self)
     running.nodes = std::move(nodes);
     apply_to_elections(running, read);
     for (const MeshTable& table : mesh_tables()) copy_keys(table.keys, AppliedBy::reload, read, running);
+    // Workers wait for the restart that changes the mode. So a node of `--dev` never serves any.
+    if (running.security.mode != SecurityMode::enforce) running.workers.reset();
     return running;
 }
 

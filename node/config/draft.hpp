@@ -15,8 +15,9 @@ using ValuePlace = std::optional<Place>;
 
 struct NodePlaces {
     Place table;
-    ValuePlace name, id, role, priority, heartbeat, vote, bind, http, public_key, metadata;
+    ValuePlace name, id, role, priority, heartbeat, vote, workers, bind, http, public_key, metadata;
     bool has_public_key = false;  // Also true if the key is invalid.
+    bool has_workers = false;  // The same.
 };
 
 struct ElectionPlaces {
@@ -48,6 +49,7 @@ struct Places {
     ValuePlace local_group, local_tcp;
     ValuePlace http;
     ValuePlace first_boot;
+    ValuePlace workers, workers_key;  // The table [workers], and its public_key.
     Place node_list{1, 1};
     bool node_list_is_good = true;
     std::vector<NodePlaces> nodes;  // One for each of Config::nodes, in the same order.

@@ -33,6 +33,22 @@ KeyValue<protocol::ElectionSettings> handover_timeout_value() {
     return value;
 }
 
+// A key of [workers]. A file without that table differs from every file with it, which has a public key.
+KeyValue<Config> of_workers(const KeyValue<Workers>& value) {
+    const auto opened = [](Config& config) -> Workers& {
+        return config.workers ? *config.workers : config.workers.emplace();
+    };
+    return {.read = [=](TableReader& reader, std::string_view key,
+                        Config& into) { return value.read(reader, key, opened(into)); },
+            .is_same =
+                [=](const Config& a, const Config& b) {
+                    return value.is_same(a.workers.value_or(Workers{}), b.workers.value_or(Workers{}));
+                },
+            .copy = [=](const Config& from,
+                        Config& to) { from.workers ? value.copy(*from.workers, opened(to)) : to.workers.reset(); },
+            .text = {}};
+}
+
 }  // namespace
 
 // A row: the key; what applies a change; whether nodes compare it; its type and its member; where its line is noted.
@@ -98,6 +114,13 @@ const std::vector<MeshTable>& mesh_tables() {
             {"rise", reload, compared, stored(integer<std::uint16_t>(1, 1000), &Config::health, &HealthCheck::rise)},
             {"fall", reload, compared, stored(integer<std::uint16_t>(1, 1000), &Config::health, &HealthCheck::fall)},
         }},
+        {"workers", {
+            {"public_key", reload, may_differ,
+             of_workers(stored(read_by(&TableReader::texts, 1, max_public_keys), &Workers::public_keys)),
+             &Places::workers_key},
+            {"max", reload, may_differ,
+             of_workers(stored(integer<std::size_t>(1, protocol::most_workers), &Workers::max))},
+        }},
     };
     return tables;
 }
@@ -139,6 +162,8 @@ const NodeKeys& node_keys() {
         {"heartbeat", reload, may_differ,
          stored(read_by(&TableReader::endpoint), &NodeConfig::heartbeat), &NodePlaces::heartbeat},
         {"vote", reload, may_differ, stored(read_by(&TableReader::endpoint), &NodeConfig::vote), &NodePlaces::vote},
+        {"workers", reload, may_differ,
+         stored(read_by(&TableReader::endpoint), &NodeConfig::workers), &NodePlaces::workers},
         {"bind", restart, may_differ, stored(read_by(&TableReader::bind), &NodeConfig::bind), &NodePlaces::bind},
         {"http", restart, may_differ, stored(read_by(&TableReader::http), &NodeConfig::http), &NodePlaces::http},
         {"public_key", reload, may_differ,
@@ -158,7 +183,7 @@ const MeshKeys& mesh_keys(std::string_view table) {
 }
 
 std::string home_of(std::string_view key) {
-    constexpr std::array vague{"mode", "listen", "names", "file", "interval", "timeout"};
+    constexpr std::array vague{"mode", "listen", "names", "file", "interval", "timeout", "public_key", "max"};
     if (std::find(vague.begin(), vague.end(), key) != vague.end()) return "";
     const auto is_that_key = [&](const auto& row) { return row.name == key; };
     if (std::ranges::any_of(election_keys(), is_that_key)) return "it belongs below a line [election]";

@@ -26,12 +26,15 @@ std::vector<NodeListener> listeners_of(const Draft& draft, const NodeConfig& nod
         if (address.host == "localhost") address.host = "127.0.0.1";
         all.push_back({&node, std::move(address), purpose, key, *place});
     };
+    const bool serves_workers = draft.config.workers.has_value();
     if (node.is_voter() && node.bind) {
         add(node.listener(node.heartbeat), "heartbeats", "node.bind", places.bind);
         add(node.listener(node.vote), "votes", "node.bind", places.bind);
+        if (serves_workers) add(node.listener(node.workers), "workers", "node.bind", places.bind);
     } else if (node.is_voter()) {
         add(node.heartbeat, "heartbeats", "node.heartbeat", places.heartbeat);
         add(node.vote, "votes", "node.vote", places.vote);
+        if (serves_workers) add(node.workers, "workers", "node.workers", places.workers);
     }
     if (node.http) {
         add(*node.http, "HTTP", "node.http", places.http);
@@ -77,8 +80,13 @@ Collisions collisions_in(const Draft& draft) {
     Collisions found;
     std::map<std::pair<std::string, std::uint16_t>, std::vector<NodeListener>> ports;
     std::set<Place> reported;
-    for (std::size_t i = 0; i < draft.config.nodes.size(); ++i) {
-        const NodeConfig& node = draft.config.nodes[i];
+    // A worker listens only as [http] and [local] say, as an observer does.
+    const bool is_worker = draft.config.is_for_workers;
+    NodeConfig worker;
+    worker.name = "worker";
+    worker.role = Role::observer;
+    for (std::size_t i = 0; i < (is_worker ? 1 : draft.config.nodes.size()); ++i) {
+        const NodeConfig& node = is_worker ? worker : draft.config.nodes[i];
         for (const NodeListener& next : listeners_of(draft, node, draft.places.nodes[i])) {
             std::vector<NodeListener>& others = ports[{host_of(node), next.address.port}];
             // From the back, to find those of the same node first.

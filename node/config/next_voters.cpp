@@ -57,6 +57,13 @@ std::optional<std::string> new_majority(const Config& read, const PresentMesh& p
            "one of the mesh";
 }
 
+// Votes for that node and votes for a worker would look the same.
+std::optional<std::string> voter_with_id_of_workers(const Config& read, const PresentMesh& present) {
+    if (!read.workers || std::ranges::count(present.voters, protocol::worker_id) == 0) return std::nullopt;
+    return "the node with the id 65535 still votes, and workers need this id: add [workers] when `bellwether status` "
+           "shows that it votes no more";
+}
+
 bool has_moved(const NodeConfig& known, const NodeConfig& node) {
     return known.heartbeat != node.heartbeat || known.vote != node.vote;
 }
@@ -99,8 +106,11 @@ std::optional<std::string> reused_id(const Config& read, const std::vector<NodeC
 }
 
 std::vector<std::string> dangers_of(const Config& read, const PresentMesh& present) {
+    if (read.is_for_workers)
+        return {"is the file of the workers: a node needs the file of the mesh, with [[node]] tables"};
     std::vector<std::string> dangers;
-    for (auto& danger : {lost_majority(read, present), reused_id(read, present.nodes), new_majority(read, present)}) {
+    for (auto& danger : {lost_majority(read, present), reused_id(read, present.nodes), new_majority(read, present),
+                         voter_with_id_of_workers(read, present)}) {
         if (danger) dangers.push_back(*danger);
     }
     return dangers;

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "node/config/values.hpp"
+#include "node/config/worker_rules.hpp"
 
 namespace bellwether::node {
 
@@ -84,11 +85,14 @@ void report_duplicates(std::vector<Claim> claims, ConfigErrors& errors) {
     }
 }
 
-void claim(std::vector<Claim>& claims, ValuePlace place, const char* key, std::string text) {
+void claim(std::vector<Claim>& claims, ValuePlace place, std::string key, std::string text) {
     if (place) {
-        claims.push_back({*place, key, std::move(text)});
+        claims.push_back({*place, std::move(key), std::move(text)});
     }
 }
+
+// The name of the tables that hold the nodes, as errors begin with it.
+std::string node_table(const Draft& draft) { return draft.config.is_for_workers ? "voter." : "node."; }
 
 void check_duplicate_names(const Draft& draft, ConfigErrors& errors) {
     std::vector<Claim> names;
@@ -97,11 +101,15 @@ void check_duplicate_names(const Draft& draft, ConfigErrors& errors) {
     for (std::size_t i = 0; i < draft.config.nodes.size(); ++i) {
         const NodeConfig& node = draft.config.nodes[i];
         const NodePlaces& places = draft.places.nodes[i];
-        claim(names, places.name, "node.name", quote(node.name));
-        claim(ids, places.id, "node.id", std::to_string(node.id.value));
+        claim(names, places.name, node_table(draft) + "name", quote(node.name));
+        claim(ids, places.id, node_table(draft) + "id", std::to_string(node.id.value));
         for (const std::string& key : node.public_keys) {
-            claim(keys, places.public_key, "node.public_key", quote(key));
+            claim(keys, places.public_key, node_table(draft) + "public_key", quote(key));
         }
+    }
+    for (const Workers workers = draft.config.workers.value_or(Workers{});
+         const std::string& key : workers.public_keys) {
+        claim(keys, draft.places.workers_key, "workers.public_key", quote(key));
     }
     report_duplicates(std::move(names), errors);
     report_duplicates(std::move(ids), errors);
@@ -124,6 +132,7 @@ void check_duplicate_endpoints(const Draft& draft, ConfigErrors& errors) {
         if (node.is_voter()) {
             claim(endpoints, places.heartbeat, "node.heartbeat", canonical(node.heartbeat));
             claim(endpoints, places.vote, "node.vote", canonical(node.vote));
+            claim(endpoints, places.workers, node_table(draft) + "workers", canonical(node.workers));
         }
     }
     report_duplicates(std::move(endpoints), errors);
@@ -134,7 +143,7 @@ void check_http(const Draft& draft, ConfigErrors& errors) {
     const auto check = [&](ValuePlace place, const char* key, const std::optional<Endpoint>& http) {
         for (const NodeConfig& node : draft.config.nodes) {
             if (!http || !node.is_voter()) continue;
-            for (const Endpoint& taken : {node.heartbeat, node.vote}) {
+            for (const Endpoint& taken : {node.heartbeat, node.vote, node.workers}) {
                 if (canonical(taken) != canonical(*http)) continue;
                 report(errors, *place,
                        std::string{key} + ": the node " + quote(node.name) +
@@ -231,13 +240,18 @@ bool is_key(const std::string& text) {
     return text.size() == 40 && text.find('\0') == std::string::npos && zmq_z85_decode(key.data(), text.c_str());
 }
 
-void check_keys(const NodeConfig& node, const NodePlaces& places, ConfigErrors& errors) {
-    for (const std::string& key : node.public_keys) {
-        if (!is_key(key)) {
-            report(errors, places.public_key.value_or(places.table),
-                   "node.public_key: " + quote(key) + " is not a key: 40 characters of Z85");
+void check_keys(const Draft& draft, ConfigErrors& errors) {
+    const auto check = [&](ValuePlace place, const std::string& table, const std::vector<std::string>& keys) {
+        for (const std::string& key : keys) {
+            if (is_key(key)) continue;
+            report(errors, place.value_or(Place{}),
+                   table + "public_key: " + quote(key) + " is not a key: 40 characters of Z85");
         }
+    };
+    for (std::size_t i = 0; i < draft.config.nodes.size(); ++i) {
+        check(draft.places.nodes[i].public_key, node_table(draft), draft.config.nodes[i].public_keys);
     }
+    if (draft.config.workers) check(draft.places.workers_key, "workers.", draft.config.workers->public_keys);
 }
 
 // Observers need a public key too: an encrypted listener only accepts keys that are in the file.
@@ -307,10 +321,10 @@ void check_nodes(const Draft& draft, ConfigErrors& errors) {
     for (std::size_t i = 0; i < draft.config.nodes.size(); ++i) {
         const NodeConfig& node = draft.config.nodes[i];
         const NodePlaces& places = draft.places.nodes[i];
-        check_keys(node, places, errors);
         if (node.is_voter() && !node.bind) {
             check_listener(places.heartbeat, "node.heartbeat", node.heartbeat.host, errors);
             check_listener(places.vote, "node.vote", node.vote.host, errors);
+            check_listener(places.workers, "node.workers", node.workers.host, errors);
         }
     }
 }
@@ -318,14 +332,17 @@ void check_nodes(const Draft& draft, ConfigErrors& errors) {
 }  // namespace
 
 void check_rules(Draft& draft, Keys keys, ConfigErrors& errors) {
-    check_timing(draft, errors);
-    check_voters(draft, errors);
     check_duplicate_names(draft, errors);
     check_duplicate_endpoints(draft, errors);
     check_http(draft, errors);
+    check_keys(draft, errors);
+    check_health(draft, errors);
+    check_worker_rules(draft, keys, errors);
+    if (draft.config.is_for_workers) return;
+    check_timing(draft, errors);
+    check_voters(draft, errors);
     check_nodes(draft, errors);
     check_priorities(draft, errors);
-    check_health(draft, errors);
     if (keys == Keys::needed) {
         check_keys_are_there(draft, errors);
         check_plaintext(draft, errors);

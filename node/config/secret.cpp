@@ -128,6 +128,10 @@ std::filesystem::path secret_file(const Config& config, const NodeConfig& self) 
     return config.security.secret_key_dir / (self.name + ".secret");
 }
 
+std::filesystem::path workers_secret_file(const Config& config) {
+    return config.security.secret_key_dir / (std::string{workers_key_name} + ".secret");
+}
+
 std::variant<KeyPair, std::string> read_key_pair(const std::filesystem::path& file, uid_t owner) {
     const std::string name = file.string() + ": ";
     Content content;

@@ -41,6 +41,8 @@ struct KeyPair {
 };
 
 [[nodiscard]] std::filesystem::path secret_file(const Config& config, const NodeConfig& self);
+// The secret key that all workers share. Both the file of the mesh and that of the workers say where it is.
+[[nodiscard]] std::filesystem::path workers_secret_file(const Config& config);
 
 // Returns the key pair, or one sentence that begins with the path and says what is wrong and what would be right. The
 // file must belong to `owner`.

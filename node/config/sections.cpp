@@ -5,6 +5,7 @@
 
 #include "node/config/key_table.hpp"
 #include "node/config/reader.hpp"
+#include "node/config/workers_file.hpp"
 #include "protocol/core/voter_steps.hpp"
 #include "protocol/params.hpp"
 
@@ -21,22 +22,6 @@ void read_keys(TableReader& reader, const std::vector<ConfigKey<Settings, ItsPla
         const ValuePlace place = key.value.read(reader, key.name, settings);
         if (key.place != nullptr) places.*key.place = place;
     }
-}
-
-void read_mesh_table(const Entry& entry, const MeshTable& table, Draft& draft, ConfigErrors& errors) {
-    Places& places = draft.places;
-    TableReader reader{table_in(entry), entry.value.place, std::string{table.name}, errors};
-    read_keys(reader, table.keys, draft.config, places);
-    const auto is_good = [&](std::string_view key, ValuePlace place) { return place || !reader.has(key); };
-    if (table.name == "timing") {
-        places.timing_is_good = is_good("heartbeat", places.heartbeat) && is_good("lease", places.lease);
-    }
-    if (table.name == "health" && !draft.config.health.is_set() && is_good("command", places.health_command) &&
-        is_good("file", places.health_file)) {
-        report(errors, entry.place,
-               "health: nothing to check: write command = \"mountpoint -q /srv\" or file = \"/srv/data\"");
-    }
-    reader.refuse_unknown_keys(home_of);
 }
 
 // Returns the place of the key `candidate`.
@@ -132,6 +117,7 @@ void read_node(const Table& table, Place place, Draft& draft, ConfigErrors& erro
     TableReader reader{table, place, "node", errors};
     read_keys(reader, node_keys(), node, places);
     places.has_public_key = reader.has("public_key");
+    places.has_workers = reader.has("workers");
     reader.require("name", "\"alpha\"");
     reader.require("id", "1");
     require_endpoints(reader, node, places);
@@ -154,7 +140,32 @@ void read_nodes(TableReader& file, Draft& draft, ConfigErrors& errors) {
 
 }  // namespace
 
+void read_mesh_table(const Entry& entry, const MeshTable& table, Draft& draft, ConfigErrors& errors) {
+    Places& places = draft.places;
+    TableReader reader{table_in(entry), entry.value.place, std::string{table.name}, errors};
+    read_keys(reader, table.keys, draft.config, places);
+    const auto is_good = [&](std::string_view key, ValuePlace place) { return place || !reader.has(key); };
+    if (table.name == "timing") {
+        places.timing_is_good = is_good("heartbeat", places.heartbeat) && is_good("lease", places.lease);
+    }
+    if (table.name == "health" && !draft.config.health.is_set() && is_good("command", places.health_command) &&
+        is_good("file", places.health_file)) {
+        report(errors, entry.place,
+               "health: nothing to check: write command = \"mountpoint -q /srv\" or file = \"/srv/data\"");
+    }
+    if (table.name == "workers") {
+        places.workers = entry.place;
+        if (!reader.has("public_key")) {
+            report(errors, entry.place,
+                   "workers.public_key: missing: `bellwether keygen --mesh FILE --workers` makes a key; to serve no "
+                   "workers, remove the table [workers]");
+        }
+    }
+    reader.refuse_unknown_keys(home_of);
+}
+
 Draft read_sections(const Table& table, ConfigErrors& errors) {
+    if (is_workers_file(table)) return read_workers_file(table, errors);
     Draft draft;
     TableReader file{table, {1, 1}, "", errors};
     file.require("cluster", "\"demo\"");

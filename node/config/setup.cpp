@@ -101,14 +101,47 @@ std::vector<Member> members_of(const Config& config) {
     return members;
 }
 
+bool votes(const Config& config, const NodeConfig& self) {
+    return self.is_voter() || std::ranges::count(config.present_voters, self.id) > 0;
+}
+
 }  // namespace
 
-HealthCheck check_of(const Config& config, const NodeConfig& self) {
-    const bool votes = self.is_voter() || std::ranges::count(config.present_voters, self.id) > 0;
-    if (!votes || !config.health.is_set()) return {};
+HealthCheck check_of_worker(const Config& config) {
+    if (!config.health.is_set()) return {};
     HealthCheck check = config.health;
     check.directory = config.file.parent_path();
     return check;
+}
+
+HealthCheck check_of(const Config& config, const NodeConfig& self) {
+    return votes(config, self) ? check_of_worker(config) : HealthCheck{};
+}
+
+bool serves_workers(const Config& config, const NodeConfig& self) {
+    // A node that has left the file may still vote with the id of the workers.
+    const bool is_id_taken = std::ranges::count(config.present_voters, protocol::worker_id) > 0 ||
+                             std::ranges::count(config.departing, protocol::worker_id, &NodeConfig::id) > 0;
+    return config.workers && self.workers.port != 0 && votes(config, self) && !is_id_taken;
+}
+
+Setup setup_of_worker(const Config& config, std::string_view name, protocol::Incarnation start,
+                      std::string_view version) {
+    Setup setup{.cluster = config.cluster,
+                .self = protocol::worker_id,
+                .elections = {{protocol::ElectionName{}, config.unnamed_election()}},
+                .dynamic = config.unnamed_election(),
+                .session_timeout = config.local.session_timeout,
+                .is_checked = config.health.is_set(),
+                .version = std::string{version},
+                .worker_start = start};
+    for (const NodeConfig* voter : config.voters()) setup.members.push_back({.id = voter->id, .name = voter->name});
+    setup.members.push_back({.id = protocol::worker_id,
+                             .name = std::string{name},
+                             .voter = false,
+                             .speaks = false,
+                             .priority = {protocol::max_priority}});
+    return setup;
 }
 
 Setup setup_of(const Config& config, const NodeConfig& self, std::string_view version) {
@@ -123,7 +156,8 @@ Setup setup_of(const Config& config, const NodeConfig& self, std::string_view ve
                 .is_checked = check_of(config, self).is_set(),
                 .config_hash = config.safety_hash(),
                 .version = std::string{version},
-                .first_boot = config.first_boot};
+                .first_boot = config.first_boot,
+                .max_workers = config.workers && serves_workers(config, self) ? config.workers->max : 0};
     setup.elections.emplace_back(protocol::ElectionName{}, config.election);
     for (const auto& [name, settings] : config.elections) {
         protocol::ElectionSettings& own = setup.elections.emplace_back(name, settings).second;

@@ -102,6 +102,7 @@ std::vector<Listening> listening_ports(const Draft& draft) {
         if (node.is_voter()) {
             ports.push_back({places.heartbeat, "node.heartbeat", node.heartbeat.port});
             ports.push_back({places.vote, "node.vote", node.vote.port});
+            if (draft.config.workers) ports.push_back({places.workers, "node.workers", node.workers.port});
         }
     }
     return ports;
@@ -154,6 +155,13 @@ ConfigErrors advice_about(const Draft& draft) {
         report(advice, {1, 1},
                "first_boot: write first_boot = \"all\" at the top of the file, so that hosts with empty disks cannot "
                "start a second mesh; upgrade all nodes first, as older versions refuse this key");
+    }
+    const auto with_port =
+        std::ranges::find_if(draft.places.nodes, [](const NodePlaces& places) { return places.workers.has_value(); });
+    if (!config.workers && with_port != draft.places.nodes.end()) {
+        report(advice, with_port->workers.value_or(Place{}),
+               "node.workers: has no effect without the table [workers]: `bellwether keygen --mesh FILE --workers` "
+               "writes it");
     }
     return advice;
 }

@@ -120,7 +120,7 @@ const Wrong wrong_things[] = {
     {"UnknownKeyAtTheTop", "clutser = 1\n" + std::string{three_nodes},
      R"(1:1: no such key "clutser"; did you mean "cluster"?)"},
     {"UnknownTable", with("[hooks]\non_leader = \"x\"\n"),
-     R"(18:2: no such key "hooks"; known: cluster, established, first_boot, timing, security, local, http, health, election, elections, node)"},
+     R"(18:2: no such key "hooks"; known: cluster, established, first_boot, timing, security, local, http, health, workers, election, elections, node)"},
     {"UnknownKeyWithAControlCharacter", with("[local]\n\"a\\u001b\" = 1\n"),
      R"(19:1: local: no such key "a\x1b"; known: group, watch, tcp, session_timeout)"},
     {"KeyOfAnotherTableAtTheEndOfTheFile", with("lease = \"500ms\"\n"),

@@ -116,8 +116,8 @@ TEST(ShippedConfigs, OfTheReferenceNameEveryKey) {
 TEST(ShippedConfigs, OfTheReferenceAreRightInTheirCommentsAsWell) {
     std::string text = content_of(configs / "reference.toml");
     for (const std::string line :
-         {"bind = ", "public_key = ", "metadata = ", "[elections.scheduler]", "candidate = \"session\"",
-          "overdue_after = ", "preempt = false", "priority = {", "[health]",
+         {"bind = ", "public_key = \"rq", "workers = ", "metadata = ", "[elections.scheduler]",
+          "candidate = \"session\"", "overdue_after = ", "preempt = false", "priority = {", "[health]",
           "command = ", "file = ", "interval = ", "timeout = ", "rise = ", "fall = "}) {
         const std::string comment = "\n# " + line;
         const std::string setting = "\n" + line;

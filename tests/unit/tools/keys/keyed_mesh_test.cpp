@@ -51,7 +51,7 @@ TEST_F(KeyedMeshes, WithOtherErrorsAreRefusedWithAllOfThem) {
     EXPECT_EQ(refusal_of([&] { static_cast<void>(KeyedMesh{file}); }),
               file.string() +
                   ":1:1: no such key \"colour\"; known: cluster, established, first_boot, timing, security, local, " +
-                  "http, health, election, elections, node\n" + file.string() +
+                  "http, health, workers, election, elections, node\n" + file.string() +
                   ":11:6: node.id: must be from 1 to 65535, not 0\n");
 }
 

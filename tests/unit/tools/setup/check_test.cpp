@@ -56,7 +56,7 @@ TEST_F(Check, OfABadFileIsEachErrorOnALineOfItsOwn) {
     EXPECT_EQ(outcome.err,
               file + ":1:1: no node: write a [[node]] table for each node of the mesh\n" + file +
                   ":2:1: no such key \"colour\"; known: cluster, established, first_boot, timing, security, "
-                  "local, http, health, election, elections, node\n");
+                  "local, http, health, workers, election, elections, node\n");
 }
 
 TEST_F(Check, OfAMissingFileNamesIt) {
