@@ -16,6 +16,7 @@
 #include "node/local_api.hpp"
 #include "node/loop.hpp"
 #include "node/mesh/transport.hpp"
+#include "node/node_station.hpp"
 #include "node/os/service_manager.hpp"
 #include "node/reload/reload.hpp"
 #include "node/service.hpp"
@@ -72,6 +73,7 @@ private:
     LocalApi local_api_;
     History history_;
     protocol::Core core_;
+    NodeStation station_;
     Loop loop_;
 };
 

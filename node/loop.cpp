@@ -7,13 +7,10 @@
 #include <utility>
 #include <variant>
 
-#include <fmt/ranges.h>
 #include <spdlog/spdlog.h>
 
-#include "node/config/setup.hpp"
-#include "node/reload/restart_order.hpp"
+#include "node/state/database.hpp"
 #include "protocol/status/findings.hpp"
-#include "protocol/status/losses.hpp"
 
 namespace bellwether::node {
 
@@ -46,13 +43,12 @@ Duration longest_handover(const protocol::Status& status) {
 
 }  // namespace
 
-Loop::Loop(const Parts& parts) : parts_(parts), decisions_(parts.setup.self), now_(clock_now()) {
-    decisions_.name_nodes(parts_.setup);
+Loop::Loop(protocol::Setup setup, const Parts& parts)
+    : parts_(parts), setup_(std::move(setup)), decisions_(setup_.self), now_(clock_now()) {
+    decisions_.name_nodes(setup_);
     if (parts_.supervisor.watchdog()) next_watchdog_ = now_;
-    parts_.transport.watch_with(poller_);
-    for (const int fd :
-         {alarm_.fd(), parts_.signals.fd(), parts_.store.event_fd(), parts_.reload.event_fd(), parts_.health.event_fd(),
-          parts_.local_api.event_fd(), parts_.history.event_fd(), parts_.records.event_fd()}) {
+    parts_.station.watch_with(poller_);
+    for (const int fd : {alarm_.fd(), parts_.signals.fd(), parts_.health.event_fd(), parts_.local_api.event_fd()}) {
         poller_.watch(fd);
     }
 }
@@ -89,21 +85,18 @@ void Loop::turn() {
     now_ = clock_now();
     time_of_day_ = time_of_day();
     const Duration pause = times_.begin_turn(due_, now_, time_worked());
-    if (3 * pause > parts_.setup.params.lease) ++long_pauses_;
-    if (pause > Duration{}) parts_.history.see_pause(now_, pause);
-    more_to_read_ = false;
+    if (3 * pause > setup_.params.lease) ++long_pauses_;
+    if (pause > Duration{}) parts_.station.see_pause(now_, pause);
     take_local();
-    take_stored();
+    parts_.station.take_news(*this);
     take_signals();
-    take_reload();
     take_health();
     inspect();
-    take_history();
-    take_messages();
+    more_to_read_ = parts_.station.deliver(*this);
     keep_deadlines();
     parts_.local_api.end_turn();
-    parts_.history.end_turn(now_);
-    parts_.local_api.vouch_until(now_ + 3 * parts_.setup.params.heartbeat);
+    parts_.station.end_turn(now_);
+    parts_.local_api.vouch_until(now_ + 3 * setup_.params.heartbeat);
     times_.end_turn(clock_now(), time_worked());
 }
 
@@ -115,22 +108,14 @@ void Loop::wait() {
 void Loop::receive() {
     alarm_.silence();
     poller_.look();  // Polls again, because the process may have been paused since.
-    parts_.transport.receive();
-}
-
-void Loop::take_stored() {
-    if (const auto write = parts_.store.take_stored()) {
-        if (parts_.store.last_write() >= parts_.setup.params.lease) parts_.disk.suspect();
-        step(protocol::Stored{*write});
-    }
-    if (parts_.records.take_stored()) perform_all(parts_.core.records_stored(moment()));
+    parts_.station.receive();
 }
 
 void Loop::take_signals() {
     while (const auto signal = parts_.signals.take()) {
         if (*signal == SIGCONT) continue;  // Only the history wants to know.
         if (*signal == SIGHUP) {
-            (void)parts_.reload.ask({});
+            (void)parts_.station.reload({});
         } else if (is_leaving()) {
             hurry();
         } else {
@@ -140,36 +125,12 @@ void Loop::take_signals() {
     }
 }
 
-void Loop::take_reload() {
-    parts_.reload.take(
-        {.apply = [this](const NewSettings& settings) { apply(settings); },
-         .restart_order = [this] { return restart_order(parts_.core.status(moment())); },
-         .answer = [this](std::uint64_t caller,
-                          const protocol::ControlReply& reply) { parts_.local_api.reply(caller, reply); }});
-}
-
-void Loop::apply(const NewSettings& settings) {
-    parts_.transport.change_nodes(settings.config, settings.self, settings.own);
-    if (settings.after_restart != nullptr) parts_.transport.listen_also(*settings.after_restart);
-    parts_.transport.notes().set_settings(settings.config.safety_settings());
-    protocol::Setup setup = setup_of(settings.config, settings.self, parts_.setup.version);
-    parts_.health.change(check_of(settings.config, settings.self));
+void Loop::change(protocol::Setup setup, const HealthCheck& check) {
+    setup_ = setup;
+    parts_.health.change(check);
     parts_.local_api.change(setup);
     decisions_.name_nodes(setup);
     step(protocol::Changed{std::move(setup)});
-}
-
-// Not in the step that brought them, as connections may be closed.
-void Loop::take_voters() {
-    if (!new_voters_) return;
-    const std::vector<protocol::NodeId> voters = *std::exchange(new_voters_, std::nullopt);
-    std::vector<std::string> names;
-    names.reserve(voters.size());
-    for (const protocol::NodeId voter : voters) names.push_back(parts_.reload.name_of(voter));
-    spdlog::info("the voters are now {}", fmt::join(names, ", "));
-    if (!parts_.reload.note_voters(voters)) return;
-    const Config config = parts_.reload.config();
-    apply({.config = config, .self = *config.find(parts_.setup.own().name), .own = nullptr});
 }
 
 void Loop::take_health() {
@@ -186,38 +147,17 @@ void Loop::take_health() {
 void Loop::inspect() {
     if (now_ < next_inspection_) return;
     next_inspection_ = now_ + inspect_every;
-    protocol::SelfReport report{parts_.transport.unreached(now_), troubles()};
+    protocol::SelfReport report = parts_.station.report(now_);
+    if (!failed_vote_.empty() && std::ranges::count(report.troubles, "disk_fails", &protocol::Trouble::code) == 0) {
+        report.troubles.push_back({"disk_fails", failed_vote_});
+    }
     if (report == report_) return;
     for (const protocol::Trouble& trouble : report.troubles) {
         if (std::ranges::count(report_.troubles, trouble.code, &protocol::Trouble::code) > 0) continue;
-        spdlog::warn("{}", protocol::finding_of(parts_.setup.own().name, trouble).sentence);
+        spdlog::warn("{}", protocol::finding_of(setup_.own().name, trouble).sentence);
     }
     report_ = std::move(report);
     step(protocol::Inspected{report_});
-}
-
-// Of two sources for one code, the first knows more.
-std::vector<protocol::Trouble> Loop::troubles() const {
-    std::vector<protocol::Trouble> all = parts_.self_check.troubles();
-    const auto add = [&](const char* code, const std::string& text) {
-        if (!text.empty() && std::ranges::count(all, code, &protocol::Trouble::code) == 0) all.push_back({code, text});
-    };
-    add("reload_refused", parts_.reload.unseen_refusal());
-    if (const auto disk = parts_.disk.trouble(now_)) {
-        all.push_back(*disk);
-    } else {
-        add("disk_full", parts_.records.failure());
-    }
-    add("disk_fails", failed_vote_);
-    return all;
-}
-
-void Loop::take_history() {
-    for (const protocol::Send& send : parts_.history.take()) perform(send);
-}
-
-void Loop::take_messages() {
-    more_to_read_ |= parts_.transport.deliver([this](const Event& event) { step(event); });
 }
 
 void Loop::take_local() {
@@ -228,7 +168,7 @@ void Loop::take_local() {
 
 void Loop::keep_deadlines() {
     if (parts_.core.next_deadline() <= now_) step(protocol::Deadline{});
-    take_voters();
+    parts_.station.settle(*this);
     if (leaves_at_ <= now_) {
         end_ = restarts_ ? End::outlived : is_hurried_ ? End::forced : End::left;
     } else if (shutdown_due_ <= now_) {
@@ -268,25 +208,21 @@ void Loop::hurry() {
 }
 
 void Loop::step(const Event& event) {
-    if (!parts_.history.see(now_, event)) perform_all(parts_.core.step(moment(), event));
+    if (!parts_.station.see(now_, event)) perform_all(parts_.core.step(moment(), event));
 }
 
 void Loop::perform_all(const protocol::Core::Effects& effects) {
-    for (const protocol::Core::Effect& effect : effects)
-        std::visit([this](const auto& each) { perform(each); }, effect);
+    for (const protocol::Core::Effect& effect : effects) {
+        parts_.station.perform(now_, effect);
+        if (const auto* action = std::get_if<protocol::Action>(&effect)) perform(*action);
+        if (const auto* remark = std::get_if<protocol::jobs::Remark>(&effect)) perform(*remark);
+    }
 }
 
 void Loop::perform(const protocol::Action& action) {
-    parts_.history.see(now_, action);
     if (const auto* announce = std::get_if<protocol::Announce>(&action)) decisions_.note_set(*announce);
     std::visit([this](const auto& each) { perform(each); }, action);
 }
-
-void Loop::perform(const protocol::Store& store) { parts_.store.begin_write(store.write, store.record); }
-
-void Loop::perform(const protocol::Send& send) { parts_.transport.send(send.to, send.message, send.route); }
-
-void Loop::perform(const protocol::Publish& publish) { parts_.transport.publish(publish.heartbeat); }
 
 void Loop::perform(const protocol::Decision& decision) { decisions_.add(now_, decision); }
 
@@ -297,8 +233,6 @@ void Loop::perform(const protocol::Left& left) {
     restarts_ = left.begins_anew;
 }
 
-void Loop::perform(const protocol::VotersChanged& changed) { new_voters_ = changed.voters; }
-
 void Loop::perform(const protocol::jobs::Remark& remark) {
     spdlog::log(remark.is_warning ? spdlog::level::warn : spdlog::level::info, "{}", remark.text);
 }
@@ -306,7 +240,7 @@ void Loop::perform(const protocol::jobs::Remark& remark) {
 void Loop::serve(const StatusAsked& asked) { parts_.local_api.reply(asked, status(), counters()); }
 
 void Loop::serve(const Asking& asking) {
-    if (parts_.reload.ask(asking)) return;
+    if (parts_.station.reload(asking)) return;
     const protocol::ControlReply refusal{.id = asking.request,
                                          .done = false,
                                          .reason = "limit",
@@ -316,35 +250,15 @@ void Loop::serve(const Asking& asking) {
 
 protocol::Status Loop::status() const {
     protocol::Status status = parts_.core.status(moment());
-    const PeerNotes& notes = parts_.transport.notes();
-    status.namesakes = notes.namesakes(status.self, now_);
-    status.waiting_for_restart = parts_.reload.waiting_for_restart();
-    status.refused_reload = parts_.reload.unseen_refusal();
-    parts_.history.add_to(status, now_);
-    add_losses(status, *parts_.local_api.changes().losses(), time_of_day_ms());
-    // Observers with endpoints are only listened to in case they know of newer voters.
-    std::erase_if(status.peers, [&](const protocol::PeerStatus& peer) {
-        const auto& wanted = status.wanted_voters;
-        return !peer.voter && std::find(wanted.begin(), wanted.end(), peer.id) == wanted.end();
-    });
-    for (protocol::PeerStatus& peer : status.peers) {
-        peer.namesakes = notes.namesakes(peer.id, now_);
-        peer.differences = notes.differences(status.name, peer.id, peer.name);
-        if (const auto safety = parts_.transport.safety_of(peer.id)) {
-            peer.security = safety->security;
-            peer.hindrance = safety->hindrance;
-            peer.link_fault = safety->fault;
-        }
-    }
+    parts_.station.add_to(status, now_);
     return status;
 }
 
 std::vector<protocol::Counter> Loop::counters() const {
     std::vector<protocol::Counter> all = times_.counters();
     all.push_back({"loop_long_pauses", long_pauses_});
-    for (const auto& some : {parts_.store.counters(), parts_.transport.counters()}) {
-        all.insert(all.end(), some.begin(), some.end());
-    }
+    const std::vector<protocol::Counter> of_station = parts_.station.counters();
+    all.insert(all.end(), of_station.begin(), of_station.end());
     return all;
 }
 

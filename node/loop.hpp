@@ -7,46 +7,33 @@
 #include <optional>
 #include <vector>
 
-#include "node/health/disk_probe.hpp"
 #include "node/health/health_watch.hpp"
-#include "node/history/history.hpp"
-#include "node/jobs/record_store.hpp"
 #include "node/local_api.hpp"
 #include "node/log/log.hpp"
 #include "node/loop_times.hpp"
-#include "node/mesh/transport.hpp"
 #include "node/os/clock.hpp"
 #include "node/os/heap.hpp"
 #include "node/os/poller.hpp"
 #include "node/os/service_manager.hpp"
-#include "node/reload/reload.hpp"
-#include "node/self_check.hpp"
 #include "node/service.hpp"
-#include "node/state/store.hpp"
+#include "node/station.hpp"
 #include "protocol/core/core.hpp"
 
 namespace bellwether::node {
 
-class Loop {
+class Loop final : private Stepper {
 public:
     // The parts that the loop uses. They must outlive the loop.
     struct Parts {
-        const protocol::Setup& setup;
         protocol::Core& core;
-        RecordStore& records;
-        Transport& transport;
+        Station& station;
         LocalApi& local_api;
-        Store& store;
-        Reload& reload;
         HealthWatch& health;
-        DiskProbe& disk;
-        const SelfCheck& self_check;
-        History& history;
         Signals& signals;
         const ServiceManager& supervisor;
     };
 
-    explicit Loop(const Parts& parts);
+    Loop(protocol::Setup setup, const Parts& parts);
 
     enum class End : std::uint8_t {
         left,  // Stopped by a signal, after handing over all leadership and keeping all promises.
@@ -65,47 +52,38 @@ private:
     void wait();
     void receive();
     void take_signals();
-    void take_stored();
-    void take_messages();
     void take_local();
-    void take_reload();
     void take_health();
     void inspect();
-    [[nodiscard]] std::vector<protocol::Trouble> troubles() const;
-    void take_history();
-    void take_voters();
     void keep_deadlines();
 
-    void step(const protocol::Event& event);
-    void perform_all(const protocol::Core::Effects& effects);
-    [[nodiscard]] protocol::jobs::Moment moment() const { return {now_, time_of_day_}; }
+    void step(const protocol::Event& event) override;
+    void perform_all(const protocol::Core::Effects& effects) override;
+    void change(protocol::Setup setup, const HealthCheck& check) override;
+    [[nodiscard]] protocol::jobs::Moment moment() const override { return {now_, time_of_day_}; }
     void begin_shutdown(bool is_broken);
     void hurry();
     [[nodiscard]] bool is_leaving() const { return shutdown_due_ != protocol::never; }
-    void apply(const NewSettings& settings);
 
-    void perform(const protocol::Store& store);
-    void perform(const protocol::Send& send);
-    void perform(const protocol::Publish& publish);
     void perform(const protocol::Decision& decision);
     void perform(const protocol::RoleChange& change);
     void perform(const protocol::Left& left);
-    void perform(const protocol::VotersChanged& changed);
     void perform(const protocol::Action& action);
-    void perform(const protocol::SessionEvent& event) { (void)parts_.history.see(now_, event); }
-    void perform(const protocol::jobs::Write& write) { parts_.records.begin_write(write); }
     void perform(const protocol::jobs::Remark& remark);
-    // All others are for local processes.
-    void perform(const auto& action) { parts_.local_api.perform(action); }
+    // All others are for local processes, or the station has performed them.
+    void perform(const auto& action) {
+        if constexpr (requires(LocalApi& api) { api.perform(action); }) parts_.local_api.perform(action);
+    }
 
     void serve(const protocol::Event& event) { step(event); }
     void serve(const StatusAsked& asked);
     void serve(const Asking& asking);
-    void serve(const HistoryAsked& asked) { parts_.history.ask(now_, asked); }
+    void serve(const HistoryAsked& asked) { parts_.station.answer(now_, asked); }
     [[nodiscard]] protocol::Status status() const;
     [[nodiscard]] std::vector<protocol::Counter> counters() const;
 
     Parts parts_;
+    protocol::Setup setup_;  // As the core was told last.
     Alarm alarm_;
     DecisionLog decisions_;
     LoopTimes times_;
@@ -126,7 +104,6 @@ private:
     protocol::Time next_inspection_ = protocol::long_ago;  // Needs no wake-up either.
     protocol::SelfReport report_;  // As the core was told last.
     std::string failed_vote_;  // Why a vote could not be written.
-    std::optional<std::vector<protocol::NodeId>> new_voters_;
     bool more_to_read_ = false;
     std::exception_ptr failure_;  // The reason to end.
     bool is_hurried_ = false;

@@ -93,6 +93,8 @@ TESTED_BY = {
     "node/mesh/older_subscribers.cpp": "tests/unit/node/mesh/heartbeat_publisher_test.cpp",
     "node/http/http_sessions.cpp": "tests/unit/node/http/http_api_test.cpp",
     "node/http/stream.cpp": "tests/unit/node/http/server_test.cpp",
+    # A station is nothing without the loop that moves it.
+    "node/node_station.cpp": "tests/unit/node/loop_test.cpp",
     # A program's arguments need the program.
     "node/main.cpp": "tests/system/command_line_test.cpp",
 }

@@ -1,0 +1,133 @@
+#include "node/node_station.hpp"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <variant>
+
+#include <fmt/ranges.h>
+#include <spdlog/spdlog.h>
+
+#include "node/config/setup.hpp"
+#include "node/os/clock.hpp"
+#include "node/reload/restart_order.hpp"
+#include "protocol/status/losses.hpp"
+
+namespace bellwether::node {
+
+using protocol::Time;
+
+void NodeStation::watch_with(Poller& poller) {
+    parts_.transport.watch_with(poller);
+    for (const int fd :
+         {parts_.store.event_fd(), parts_.reload.event_fd(), parts_.history.event_fd(), parts_.records.event_fd()}) {
+        poller.watch(fd);
+    }
+}
+
+void NodeStation::take_news(Stepper& loop) {
+    take_stored(loop);
+    take_reload(loop);
+    for (const protocol::Send& send : parts_.history.take()) act(send);
+}
+
+void NodeStation::take_stored(Stepper& loop) {
+    if (const auto write = parts_.store.take_stored()) {
+        if (parts_.store.last_write() >= parts_.setup.params.lease) parts_.disk.suspect();
+        loop.step(protocol::Stored{*write});
+    }
+    if (parts_.records.take_stored()) loop.perform_all(parts_.core.records_stored(loop.moment()));
+}
+
+void NodeStation::take_reload(Stepper& loop) {
+    parts_.reload.take(
+        {.apply = [&](const NewSettings& settings) { apply(settings, loop); },
+         .restart_order = [&] { return restart_order(parts_.core.status(loop.moment())); },
+         .answer = [this](std::uint64_t caller,
+                          const protocol::ControlReply& reply) { parts_.local_api.reply(caller, reply); }});
+}
+
+void NodeStation::apply(const NewSettings& settings, Stepper& loop) {
+    parts_.transport.change_nodes(settings.config, settings.self, settings.own);
+    if (settings.after_restart != nullptr) parts_.transport.listen_also(*settings.after_restart);
+    parts_.transport.notes().set_settings(settings.config.safety_settings());
+    protocol::Setup setup = setup_of(settings.config, settings.self, parts_.setup.version);
+    loop.change(std::move(setup), check_of(settings.config, settings.self));
+}
+
+bool NodeStation::deliver(Stepper& loop) {
+    return parts_.transport.deliver([&](const protocol::Event& event) { loop.step(event); });
+}
+
+// New voters are not taken in the step that brought them, as connections may be closed.
+void NodeStation::settle(Stepper& loop) {
+    if (!new_voters_) return;
+    const std::vector<protocol::NodeId> voters = *std::exchange(new_voters_, std::nullopt);
+    std::vector<std::string> names;
+    names.reserve(voters.size());
+    for (const protocol::NodeId voter : voters) names.push_back(parts_.reload.name_of(voter));
+    spdlog::info("the voters are now {}", fmt::join(names, ", "));
+    if (!parts_.reload.note_voters(voters)) return;
+    const Config config = parts_.reload.config();
+    apply({.config = config, .self = *config.find(parts_.setup.own().name), .own = nullptr}, loop);
+}
+
+void NodeStation::perform(Time now, const protocol::Core::Effect& effect) {
+    if (const auto* action = std::get_if<protocol::Action>(&effect)) {
+        parts_.history.see(now, *action);
+        std::visit([this](const auto& each) { this->act(each); }, *action);
+    } else if (const auto* write = std::get_if<protocol::jobs::Write>(&effect)) {
+        parts_.records.begin_write(*write);
+    } else if (const auto* event = std::get_if<protocol::SessionEvent>(&effect)) {
+        (void)parts_.history.see(now, *event);
+    }
+}
+
+protocol::SelfReport NodeStation::report(Time now) const { return {parts_.transport.unreached(now), troubles(now)}; }
+
+// Of two sources for one code, the first knows more.
+std::vector<protocol::Trouble> NodeStation::troubles(Time now) const {
+    std::vector<protocol::Trouble> all = parts_.self_check.troubles();
+    const auto add = [&](const char* code, const std::string& text) {
+        if (!text.empty() && std::ranges::count(all, code, &protocol::Trouble::code) == 0) all.push_back({code, text});
+    };
+    add("reload_refused", parts_.reload.unseen_refusal());
+    if (const auto disk = parts_.disk.trouble(now)) {
+        all.push_back(*disk);
+    } else {
+        add("disk_full", parts_.records.failure());
+    }
+    return all;
+}
+
+void NodeStation::add_to(protocol::Status& status, Time now) const {
+    const PeerNotes& notes = parts_.transport.notes();
+    status.namesakes = notes.namesakes(status.self, now);
+    status.waiting_for_restart = parts_.reload.waiting_for_restart();
+    status.refused_reload = parts_.reload.unseen_refusal();
+    parts_.history.add_to(status, now);
+    add_losses(status, *parts_.local_api.changes().losses(), time_of_day_ms());
+    // Observers with endpoints are only listened to in case they know of newer voters.
+    std::erase_if(status.peers, [&](const protocol::PeerStatus& peer) {
+        const auto& wanted = status.wanted_voters;
+        return !peer.voter && std::find(wanted.begin(), wanted.end(), peer.id) == wanted.end();
+    });
+    for (protocol::PeerStatus& peer : status.peers) {
+        peer.namesakes = notes.namesakes(peer.id, now);
+        peer.differences = notes.differences(status.name, peer.id, peer.name);
+        if (const auto safety = parts_.transport.safety_of(peer.id)) {
+            peer.security = safety->security;
+            peer.hindrance = safety->hindrance;
+            peer.link_fault = safety->fault;
+        }
+    }
+}
+
+std::vector<protocol::Counter> NodeStation::counters() const {
+    std::vector<protocol::Counter> all = parts_.store.counters();
+    const std::vector<protocol::Counter> of_sockets = parts_.transport.counters();
+    all.insert(all.end(), of_sockets.begin(), of_sockets.end());
+    return all;
+}
+
+}  // namespace bellwether::node
