@@ -30,7 +30,7 @@ from typing import Any, NamedTuple
 from chaos.side_by_side import etcd_command
 from lab.mesh import daemon_command
 from lab.network import Namespace, require_namespaces
-from lab.process import Command, Failure, Process, cleaning_up, run, temporary_folder, wait_for
+from lab.process import Command, Failure, Process, cleaning_up, cpu_seconds, run, temporary_folder, wait_for
 
 ROOT = Path(__file__).resolve().parent.parent
 OWNERS = ROOT / "tools/lab/shard_owners"
@@ -128,13 +128,6 @@ def await_owners(hosts: list[Host], count: int) -> float:
                 else:
                     host.shards.discard(word[1:])
     raise Failure(f"{count} shards do not come to rest")
-
-
-def cpu_seconds(processes: list[Process]) -> float:
-    """Of these and of all that they have started."""
-    pids = [each.pid for process in processes for each in process.session()]
-    return sum(int((task / "schedstat").read_text().split()[0])
-               for pid in pids for task in Path(f"/proc/{pid}/task").iterdir()) / 1e9
 
 
 def memory_mb(process: Process) -> float:

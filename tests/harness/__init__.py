@@ -30,7 +30,8 @@ from .process import Process, Result, run
 from .systemd import Systemd
 from .waiting import PATIENCE, holds, now, until
 from .web import Response, Stream, request
+from .worker_host import WorkerHost
 
 __all__ = ["Act", "BIN", "Job", "Leader", "Mesh", "Node", "PATIENCE", "PYTHON", "Process", "ROOT",
-           "Response", "Result", "Stream", "Systemd", "TestCase", "assert_never_two", "free_port", "holds", "main",
-           "need", "need_root", "now", "release", "request", "run", "until"]
+           "Response", "Result", "Stream", "Systemd", "TestCase", "WorkerHost", "assert_never_two", "free_port",
+           "holds", "main", "need", "need_root", "now", "release", "request", "run", "until"]

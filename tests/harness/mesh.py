@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 from unittest import SkipTest
 
+import zmq
 from lab.mesh import mesh_file
 from lab.network import Lan, require_namespaces
 from lab.process import Failure
@@ -16,8 +17,10 @@ from .job import Job
 from .judge import assert_never_two
 from .listener import Listener
 from .node import CLUSTER, Node
+from .ports import free_port
 from .process import Word
 from .waiting import until
+from .worker_host import WorkerHost
 
 Nodes = str | Iterable[Node]  # "a b c", or the nodes themselves.
 open_meshes: list["Mesh"] = []
@@ -34,13 +37,14 @@ class Mesh:
     config:  lines for each file: top-level keys, then tables other than [timing] and [security]
     lease:   in seconds; the default outlasts the pauses of a busy host
     keys:    the mesh is encrypted
+    workers: the voters serve so many workers; implies `keys`
     http:    each node also listens on its `http_port`
     lan:     each host is a network namespace; skips the test without root
     judged:  False for a test that makes two leaders on purpose, or that needs daemons without a subscriber
     """
 
     def __init__(self, nodes: str = "a b c", config: str = "", *, lease: float = 3, keys: bool = False,
-                 http: bool = False, lan: bool = False, judged: bool = True) -> None:
+                 http: bool = False, lan: bool = False, judged: bool = True, workers: int = 0) -> None:
         try:
             if lan:
                 require_namespaces()
@@ -51,12 +55,16 @@ class Mesh:
         self.config, self.lease = config, lease
         self.timing = {"lease": f"{1000 * lease:.0f}ms", "heartbeat": f"{min(1000 * lease / 6, 200):.0f}ms",
                        "campaign_timeout": f"{1000 * lease / 3:.0f}ms"}
+        keys = keys or workers > 0
         self._keys, self._http = keys, http
+        public, self.workers_secret = zmq.curve_keypair()
+        self.workers_table = {"public_key": public.decode(), "max": workers} if workers else {}
         self._security: dict[str, Any] = {"mode": "enforce"} if keys else {"allow_plaintext": True} if lan else {}
         self._cleanup = ExitStack()
         self._lan = Lan(self._cleanup) if lan else None
         self._listener = Listener(self.folder / "run") if judged else None
         self._hosts: dict[str, Node] = {}
+        self._workers: list[WorkerHost] = []
         self._jobs: dict[str, Job] = {}
         self._founders = self.nodes(nodes)
         self.give(self.file())
@@ -71,6 +79,8 @@ class Mesh:
                 node.new_key()
             if self._http:
                 node.settings["http"] = f"{node.address}:{node.http_port}"
+            if self.workers_table:
+                node.settings["workers"] = f"tcp://{node.address}:{free_port()}"
         return self._hosts[name]
 
     def __iter__(self) -> Iterator[Node]:
@@ -85,6 +95,15 @@ class Mesh:
     def running(self) -> list[Node]:
         return [node for node in self._hosts.values() if node.daemon and not node.paused]
 
+    def worker(self, name: str, label: str = "", nat: bool = False) -> WorkerHost:
+        """A new host with the two files of a worker. It is not among `running()`."""
+        worker = WorkerHost(name, label or name, self.folder, self._lan, nat)
+        self._cleanup.callback(worker.close)
+        self._workers.append(worker)
+        if self.workers_table:
+            worker.give(self.workers_file(), self.workers_secret)
+        return worker
+
     def job(self, election: str = "jobs") -> Job:
         return self._jobs.setdefault(election, Job(election, self.folder / f"{election}.journal"))
 
@@ -95,7 +114,12 @@ class Mesh:
         nodes = [node.settings for node in self.nodes(voters, self)]
         nodes += [node.settings | {"role": "observer"} for node in self.nodes(observers)]
         return mesh_file({"cluster": CLUSTER}, (node | changes.get(node["name"], {}) for node in nodes),
-                         top, self.config, timing=self.timing, security=self._security)
+                         top, self.config, timing=self.timing, security=self._security, workers=self.workers_table)
+
+    def workers_file(self, voters: Nodes = "") -> str:
+        keys = ("name", "id", "workers", "public_key")
+        tables = [{key: node.settings[key] for key in keys} for node in self.nodes(voters, self)]
+        return mesh_file({"cluster": CLUSTER, "voter": tables}, ())
 
     def give(self, file: str, nodes: Nodes = "") -> None:
         for node in self.nodes(nodes, self):
@@ -198,7 +222,7 @@ class Mesh:
     def logs(self) -> str:
         """The last lines of the newest processes of each host."""
         return "\n".join(f"--- {node}: {process.log.name}\n" + "\n".join(lines[-25:])
-                         for node in self._hosts.values() for process in node.processes[-6:]
+                         for node in (*self._hosts.values(), *self._workers) for process in node.processes[-6:]
                          if (lines := process.output().splitlines()))
 
     def close(self) -> None:
@@ -219,7 +243,7 @@ class Mesh:
                 assert_never_two(acts, f"the announcements of {election}")
             for job in self._jobs.values():
                 job.judge()
-        for node in self._hosts.values():
+        for node in (*self._hosts.values(), *self._workers):
             if node.daemon:
                 node.living_daemon()
             for process in node.processes:

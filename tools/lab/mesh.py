@@ -37,3 +37,8 @@ def daemon_command(programs: Path, file: Path, node: str, folder: Path) -> Comma
     """The daemon uses folder/state/CLUSTER/NODE and folder/run/CLUSTER/NODE."""
     return [programs / "bellwetherd", file, "--node", node, "--state-dir", folder / "state",
             "--run-dir", folder / "run"]
+
+
+def worker_command(programs: Path, file: Path, name: str, folder: Path) -> Command:
+    """The daemon uses folder/run/CLUSTER/NAME, and keeps no state."""
+    return [programs / "bellwetherd", file, "--node", name, "--run-dir", folder / "run"]

@@ -14,6 +14,7 @@ from .process import Command, Failure, Process, run
 NETWORKS = {"eth0": "198.51.100", "eth1": "192.0.2"}
 MOST_HOSTS = 250
 _ROUTER = f"{NETWORKS['eth0']}.254"
+_PRIVATE = "203.0.113"  # Behind a NAT. No host of the Lan has a route to it.
 _PATH = f"{os.environ.get('PATH', os.defpath)}:/usr/sbin:/sbin"
 _PACKAGES = {"ip": "iproute2", "nft": "nftables"}
 # The switch drops the packets: TCP would notice a drop on its own host.
@@ -82,6 +83,16 @@ class Lan:
             self._switch.ip(f"link add {interface}-{host.pid} up master {interface} "
                             f"type veth peer {interface} netns {host.pid}")
             host.ip(f"address add {network}.{number}/24 dev {interface}", f"link set {interface} up")
+        return host
+
+    def add_behind_nat(self, name: str) -> Namespace:
+        """A new host that reaches eth0 only through this one, and with its address. It needs nftables."""
+        router, host = self.hosts[name], Namespace(self._stack)
+        router.ip(f"link add inside up type veth peer eth0 netns {host.pid}", f"address add {_PRIVATE}.1/24 dev inside")
+        host.ip(f"address add {_PRIVATE}.2/24 dev eth0", "link set eth0 up", f"route add default via {_PRIVATE}.1")
+        router.feed("sh -e", "echo 1 >/proc/sys/net/ipv4/ip_forward")
+        router.feed("nft -f -", "table ip nat {", "chain leaving {",
+                    "type nat hook postrouting priority srcnat; oifname eth0 masquerade random", "}", "}")
         return host
 
     def set_cable(self, name: str, interface: str, plugged: bool) -> None:

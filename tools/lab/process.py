@@ -8,7 +8,7 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import ExitStack, closing, contextmanager, suppress
 from pathlib import Path
 from typing import Any, NamedTuple, TypeVar
@@ -115,6 +115,14 @@ def run(*command: Word, status: int | None = 0, input: str = "", timeout: float 
         failure.add_note(f"{shlex.join(map(str, command))} ended with status {result.status}:\n{result.out}")
         raise failure
     return result
+
+
+def cpu_seconds(processes: Iterable[Process]) -> float:
+    """Of these and of all that they have started."""
+    sessions = {process.pid for process in processes}
+    pids = [each.pid for each in living_processes() if each.session in sessions]
+    return sum(int((task / "schedstat").read_text().split()[0])
+               for pid in pids for task in Path(f"/proc/{pid}/task").iterdir()) / 1e9
 
 
 def temporary_folder(stack: ExitStack) -> Path:

@@ -1,0 +1,42 @@
+"""A host that runs the daemon as a worker: it has the shared file and key, and no state."""
+
+from pathlib import Path
+
+from lab.mesh import worker_command
+from lab.network import Lan
+from lab.process import Command
+
+from .node import CLUSTER, Node
+from .places import need
+from .waiting import until
+
+
+class WorkerHost(Node):
+    """`name` is unique in the test. The daemon gets `label` as its name, which other hosts may have, too."""
+
+    def __init__(self, name: str, label: str, folder: Path, lan: Lan | None, nat: bool) -> None:
+        super().__init__(name, 0, folder, lan)
+        self.label = label
+        self.file = self.home / "workers.toml"
+        self._base = folder if label == name else self.home
+        self.run_dir = self._base / "run" / CLUSTER / label
+        if nat:
+            assert lan
+            need("nft")
+            self._enter = lan.add_behind_nat(name).enter
+
+    def give(self, file: str, secret: bytes) -> None:
+        self.file.write_text(file)
+        key = self.home / "keys/workers.secret"
+        key.parent.mkdir(mode=0o700, exist_ok=True)
+        key.touch(mode=0o600)
+        key.write_bytes(secret.strip() + b"\n")
+
+    def until_ready(self) -> None:
+        self.status()
+        until(lambda: self.http("/ready").status == 200, f"{self} is linked to a majority")
+
+    def _daemon_command(self, file: str | None) -> Command:
+        if file is not None:
+            self.file.write_text(file)
+        return worker_command(self.bin, self.file, self.label, self._base)
