@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::size_t depth = 4;  // The accounts, one of them, its ballots, one of them.
 constexpr std::size_t most_accounts = 4096;
+constexpr std::size_t longest_name = max_worker_name + 5;  // With its suffix.
 constexpr std::uint64_t max_span = std::uint64_t{1} << 62U;
 
 // Missing is 0, and a duration one more than it has nanoseconds.
@@ -38,7 +39,8 @@ Cause read_cause(MsgpackReader& in) { return read_word(in, cause_count, Cause::u
 void put(Packer& out, const Account& account) {
     using protocol::put;
     const auto code = [&](auto word) { put(out, static_cast<std::uint8_t>(word)); };
-    out.pack_array(25);
+    const bool has_worker = !account.previous_worker.empty() || !account.leader_worker.empty();
+    out.pack_array(has_worker ? 27 : 25);
     put(out, account.election);
     put(out, account.previous);
     put(out, account.previous_term);
@@ -59,12 +61,13 @@ void put(Packer& out, const Account& account) {
     for (const auto& span : {account.gap, account.detection, account.vote}) put(out, number_of(span));
     out.pack_array(static_cast<std::uint32_t>(account.ballots.size()));
     for (const Account::Ballot& ballot : account.ballots) {
-        out.pack_array(5);
+        out.pack_array(ballot.worker.empty() ? 5 : 6);
         put(out, ballot.voter);
         put(out, ballot.candidate);
         put(out, ballot.term);
         code(ballot.verdict);
         put(out, number_of(ballot.after));
+        if (!ballot.worker.empty()) put(out, ballot.worker);
     }
     put(out, account.lost_ms);
     code(account.session_end);
@@ -75,6 +78,9 @@ void put(Packer& out, const Account& account) {
     put(out, account.shards);
     put(out, number_of(account.killed_after));
     code(account.overrun);
+    if (!has_worker) return;
+    put(out, account.previous_worker);
+    put(out, account.leader_worker);
 }
 
 void read(MsgpackReader& in, Account& account) {
@@ -108,6 +114,7 @@ void read(MsgpackReader& in, Account& account) {
                 ballot.term = {in.number(max_term.value)};
                 ballot.verdict = read_word(in, verdict_count, Verdict::limit);
                 ballot.after = read_span(in);
+                if (in.has_more()) ballot.worker = in.text(longest_name);
             });
         });
         if (in.has_more()) account.lost_ms = in.number(max_span);
@@ -119,6 +126,8 @@ void read(MsgpackReader& in, Account& account) {
         if (in.has_more()) account.shards = static_cast<std::uint16_t>(in.number(UINT16_MAX));
         if (in.has_more()) account.killed_after = read_span(in).value_or(Duration{});
         if (in.has_more()) account.overrun = read_word(in, 3, Overrun::killed);
+        if (in.has_more()) account.previous_worker = in.text(longest_name);
+        if (in.has_more()) account.leader_worker = in.text(longest_name);
     });
 }
 

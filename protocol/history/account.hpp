@@ -51,6 +51,7 @@ struct Account {
         Term term{};
         Verdict verdict{};
         std::optional<Duration> after{};  // Since the candidate, this node, began to campaign.
+        std::string worker{};  // The name of the candidate, if that is a worker.
         friend bool operator==(const Ballot&, const Ballot&) = default;
     };
     std::vector<Ballot> ballots{};
@@ -70,6 +71,11 @@ struct Account {
     std::uint16_t shards{};  // The election was one of so many; 0: it was no shard.
     Duration killed_after{};  // The work had not stopped so long after it was told to; 0: it had.
     Overrun overrun{};  // With killed_after.
+
+    // The names of `previous` and `leader`, if they are workers. A worker gives no account, so what it has said of its
+    // process is in the account of each voter.
+    std::string previous_worker{};
+    std::string leader_worker{};
 
     [[nodiscard]] Term term() const { return term_of(token); }
     // The leadership went on; this node did not hear of it for a while.

@@ -29,9 +29,11 @@ Recorder::Recorder(const Setup& setup, Past past) : past_{std::move(past)}, sess
         if (account.leader != nobody) {
             track.leader = account.leader;
             track.term = account.term();
+            track.worker = account.leader_worker;
         } else {
             track.leader = account.previous;
             track.term = account.previous_term;
+            track.worker = account.previous_worker;
             account.lost_ms = account.unix_ms;
             track.loss = Loss{.is_told = true, .account = std::move(account)};
         }
@@ -40,6 +42,9 @@ Recorder::Recorder(const Setup& setup, Past past) : past_{std::move(past)}, sess
 
 void Recorder::see(Time now, const Event& event) {
     if (const auto* received = std::get_if<Received>(&event)) {
+        if (const auto* of_worker = std::get_if<WorkerHeartbeat>(&received->message)) {
+            for (const WorkEnd& end : of_worker->ends) hear_end_of_work(now, end);
+        }
         const auto* heartbeat = std::get_if<Heartbeat>(&received->message);
         const auto voter = voters_.find(received->from);
         if (heartbeat == nullptr || voter == voters_.end()) return;
@@ -76,7 +81,7 @@ void Recorder::see(Time now, const Decision& d) {
             return note_ballot(now, tracks_[d.election], {d.peer, setup_.self, d.term, d.verdict});
         case Rule::vote_judged:
             note_campaign(tracks_[d.election], {d.peer, d.term, now});
-            return note_ballot(now, tracks_[d.election], {setup_.self, d.peer, d.term, d.verdict});
+            return note_ballot(now, tracks_[d.election], {setup_.self, d.peer, d.term, d.verdict, {}, d.worker});
         case Rule::campaign_late:
             if (!d.word.empty()) tracks_[d.election].slow_disk = d.span;
             return;
@@ -118,8 +123,10 @@ void Recorder::see(Time now, const Announce& announce) {
         if (track.loss && track.loss->is_told) {
             track.loss->account.leader = said.leader_id;
             track.loss->account.token = said.token;
+            track.loss->account.leader_worker = track.worker;
             tell_absence(*track.loss);
         }
+        if (!track.loss && said.token != track.token) note_next_process_of_worker(now, said, track);
         if (std::exchange(track.token, said.token) != said.token) {
             has_returned_ = true;
             track.led_since = now;

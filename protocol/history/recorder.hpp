@@ -105,6 +105,8 @@ private:
         Overrun overrun{};
         Reason failed_handover{};  // It has failed because that work ran on.
         std::uint16_t shards{};  // As announced last.
+        std::string worker{};  // The name of `leader`, if that is a worker.
+        std::optional<std::pair<Token, SessionWitness::End>> work_end{};  // The last one that a worker has reported.
     };
 
     [[nodiscard]] std::optional<Cause> wish(Reason reason, const Track& track) const;
@@ -119,6 +121,11 @@ private:
     void add_own_part(Time now, const Track& track, Account& account) const;
     void note_campaign(Track& track, const Campaign& campaign) const;
     void note_ballot(Time now, Track& track, Account::Ballot ballot);
+
+    [[nodiscard]] bool means_worker(NodeId node) const { return node == worker_id && setup_.find(node) == nullptr; }
+    void hear_end_of_work(Time now, const WorkEnd& end);
+    void lose_worker(Time now, const Announcement& said, Track& track) const;
+    void note_next_process_of_worker(Time now, const Announcement& said, const Track& track);
 
     [[nodiscard]] bool has_just_paused(Time now) const { return now < pause_.end + setup_.params.lease; }
     [[nodiscard]] bool is_silence_its_own(Time now, NodeId voter) const;

@@ -31,7 +31,8 @@ std::optional<Cause> wish_of(Reason reason) {
 std::optional<Cause> Recorder::wish(Reason reason, const Track& track) const {
     const Member* leader = setup_.find(track.leader);
     const bool is_voter = leader != nullptr && leader->voter;
-    return reason == Reason::drain && track.leader != nobody && !is_voter ? Cause::removed : wish_of(reason);
+    const bool is_node = track.leader != nobody && track.worker.empty();
+    return reason == Reason::drain && is_node && !is_voter ? Cause::removed : wish_of(reason);
 }
 
 void Recorder::lose(Time now, const Announcement& said, Track& track) {
@@ -41,11 +42,13 @@ void Recorder::lose(Time now, const Announcement& said, Track& track) {
     account.election = said.election;
     account.previous = track.leader;
     account.previous_term = track.term;
+    account.previous_worker = track.worker;
     account.shards = track.shards;
     account.reason = said.reason;
     account.killed_after = track.killed_after;
     account.overrun = track.overrun;
     add_own_part(now, track, account);
+    if (!track.worker.empty()) return lose_worker(now, said, track);
     const auto wish = this->wish(said.reason, track);
     if (wish == Cause::session_ended && track.leader == setup_.self && track.session_end) {
         account.session_end = track.session_end->cause;
@@ -99,7 +102,10 @@ void Recorder::find(Time now, const Announcement& said, Track& track) {
     account.token = said.token;
     account.shards = track.shards;
     account.reason = said.reason;
-    account.cause = wish(said.reason, track).value_or(account.cause);
+    if (means_worker(said.leader_id)) account.leader_worker = said.leader;
+    // A node names the reason that the last leader gave it. Workers hear each other only through the voters.
+    if (track.worker.empty() && account.leader_worker.empty())
+        account.cause = wish(said.reason, track).value_or(account.cause);
     add_own_part(now, track, account);
     const auto campaign = std::find_if(track.campaigns.begin(), track.campaigns.end(), [&](const Campaign& each) {
         return each.candidate == account.leader && each.term == account.term();
@@ -116,7 +122,9 @@ void Recorder::find(Time now, const Announcement& said, Track& track) {
                   .term = account.term(),
                   .token = account.token,
                   .led_since = now,
-                  .shards = track.shards};
+                  .shards = track.shards,
+                  .worker = account.leader_worker,
+                  .work_end = track.work_end};
     told_.push_back(std::move(account));
 }
 
@@ -207,10 +215,11 @@ void Recorder::note_ballot(Time now, Track& track, Account::Ballot ballot) {
         ballot.after = now - track.campaigns.back().begun;
     }
     std::erase_if(track.ballots, [&](const Account::Ballot& each) {
-        return each.voter == ballot.voter && each.candidate == ballot.candidate && each.term == ballot.term;
+        return each.voter == ballot.voter && each.candidate == ballot.candidate && each.term == ballot.term &&
+               each.worker == ballot.worker;
     });
     if (track.ballots.size() == max_ballots) track.ballots.erase(track.ballots.begin());
-    track.ballots.push_back(ballot);
+    track.ballots.push_back(std::move(ballot));
 }
 
 }  // namespace bellwether::protocol

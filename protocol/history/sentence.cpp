@@ -97,6 +97,8 @@ std::string cause(const Change& change, const Circumstances& circumstances) {
         case Cause::clock: return "a clock is out of bounds: " + node + " still believed in its lease";
         case Cause::ended:
         case Cause::silent:
+            if (circumstances.was_worker && !change.is_doubtful)
+                return "the worker " + node + " fell silent: it crashed, stood still, or was cut off from the voters";
             return change.is_doubtful ? node + " is not heard here, and may lead on"
                                       : fate(circumstances.previous) + later;
         default: return fate(circumstances.previous);

@@ -32,6 +32,7 @@ struct Circumstances {
     Fate daemon{};  // What held up its daemon meanwhile.
     session::Failure failure{};
     std::uint8_t exit_status{};  // Of its job, if that has failed.
+    bool was_worker{};  // The leader before, which will never say more.
 };
 
 // Words by which a sentence tells how a job has failed. The command line of 0.3.0 chooses its remedy by them.

@@ -4,6 +4,24 @@
 
 namespace bellwether::protocol {
 
+namespace {
+
+bool has_failed(const SessionResign& report) {
+    return (report.exit_status.value_or(0) != 0 && !report.was_stopped()) || report.failure != session::Failure::none;
+}
+
+}  // namespace
+
+SessionWitness::End SessionWitness::end_on_worker(Time now, const WorkEnd& report) {
+    if (report.late) return {.cause = Cause::lease_late, .last_sign = now};
+    if (!has_failed({.exit_status = report.exit_status, .failure = report.failure}))
+        return {.cause = Cause::session_ended, .last_sign = now, .has_died = report.died};
+    return {.cause = Cause::job_failed,
+            .last_sign = now,
+            .exit_status = report.exit_status.value_or(0),
+            .failure = report.failure};
+}
+
 void SessionWitness::see(Time now, const SessionEvent& event) {
     const auto found = sessions_.find(event.session);
     if (found == sessions_.end()) return;
@@ -28,7 +46,7 @@ void SessionWitness::note_end(Time now, Seen& seen, const SessionResign& report)
     const std::uint8_t status = report.exit_status.value_or(0);
     if (report.late || now < seen.killed_at + lease_) {
         seen.cause = Cause::lease_late;
-    } else if ((status != 0 && !report.was_stopped()) || report.failure != session::Failure::none) {
+    } else if (has_failed(report)) {
         seen = {.cause = Cause::job_failed, .last_sign = now, .exit_status = status, .failure = report.failure};
     } else {
         seen = {.cause = Cause::session_ended, .last_sign = now};

@@ -25,6 +25,9 @@ public:
 
     explicit SessionWitness(Duration lease) : lease_{lease} {}
 
+    // The same judgement of a session on a worker, by its report.
+    [[nodiscard]] static End end_on_worker(Time now, const WorkEnd& report);
+
     void see(Time now, const SessionEvent& event);
     // Returns the end of a session, if that is the decision and the session was the last one to lead its election.
     [[nodiscard]] std::optional<End> see(Time now, const Decision& decision);

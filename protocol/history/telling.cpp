@@ -50,10 +50,10 @@ public:
 
     [[nodiscard]] Change tell() const {
         Change change{.election = best_.election,
-                      .leader = name_of(best_.leader),
+                      .leader = name_of(best_.leader, best_.leader_worker),
                       .term = best_.term(),
                       .token = best_.token,
-                      .previous = name_of(best_.previous),
+                      .previous = name_of(best_.previous, best_.previous_worker),
                       .previous_term = best_.previous_term,
                       .reason = best_.reason};
         const Account* winner = of_node(begins_, best_.leader);
@@ -66,6 +66,7 @@ public:
             change.vote = winner->vote;
             change.announce = announce(*winner);
         }
+        if (!best_.leader_worker.empty()) change.vote = best_.vote;
         change.votes = votes();
         change.shards = best_.shards;
         // An older version does not know.
@@ -75,6 +76,8 @@ public:
         const bool have_others_ended =
             std::any_of(all.lost.begin(), all.lost.end(), [](const Fate& f) { return f.cause != Cause::unknown; });
         change.cause = witness.cause == Cause::cut_off && have_others_ended ? Cause::no_majority : witness.cause;
+        if (change.cause == Cause::silent && all.was_worker && are_too_many_down(all.lost))
+            change.cause = Cause::no_majority;
         change.by_stops = change.cause == Cause::no_majority && is_lost_by_stops(all.lost);
         if (change.cause == Cause::session_ended && all.is_process_known) change.cause = witness.session_end;
         change.process_died = change.cause == Cause::session_ended && witness.process_died;
@@ -92,10 +95,19 @@ public:
     }
 
 private:
-    [[nodiscard]] std::string name_of(NodeId node) const {
-        if (node == nobody) return {};
+    [[nodiscard]] std::string name_of(NodeId node, const std::string& worker = {}) const {
+        if (node == nobody || !worker.empty()) return worker;
         const std::string_view name = setup_.name_of(node);
+        if (name.empty() && node == worker_id) return "a worker";
         return name.empty() ? "node " + std::to_string(node.value) : std::string{name};
+    }
+
+    // Voters that are only silent may still serve a worker.
+    [[nodiscard]] bool are_too_many_down(const std::vector<Fate>& lost) const {
+        const auto down =
+            std::ranges::count_if(lost, [](const Fate& f) { return is_down(f) && f.cause != Cause::silent; });
+        const std::size_t voters = setup_.voters().size();
+        return std::cmp_greater_equal(down, voters - voters / 2);
     }
 
     // Who knows best why the leadership ended: its leader, else a node that saw most.
@@ -110,7 +122,8 @@ private:
             const auto worth = [](Cause cause) {
                 return cause == Cause::unknown ? 0 : cause == Cause::silent ? 1 : cause == Cause::ended ? 2 : 3;
             };
-            return worth(a.cause) > worth(b.cause);
+            return std::pair{worth(a.cause), a.session_end != Cause::unknown} >
+                   std::pair{worth(b.cause), b.session_end != Cause::unknown};
         };
         for (const Account* account : ends_) {
             if (account->cause != Cause::first && knows_more(*account, *best)) best = account;
@@ -145,13 +158,16 @@ private:
 
     [[nodiscard]] Circumstances circumstances(const Account& witness) const {
         Circumstances all{.self = name_of(setup_.self),
-                          .previous = {.node = name_of(best_.previous), .cause = witness.cause}};
-        if (witness.node == best_.previous) {
-            all.previous.span = witness.own_span;
-            all.previous.text = witness.own_text;
+                          .previous = {.node = name_of(best_.previous, best_.previous_worker), .cause = witness.cause},
+                          .was_worker = !best_.previous_worker.empty()};
+        if (witness.node == best_.previous || all.was_worker) {
             all.is_process_known = witness.session_end != Cause::unknown;
             all.exit_status = witness.exit_status;
             all.failure = witness.failure;
+        }
+        if (witness.node == best_.previous) {
+            all.previous.span = witness.own_span;
+            all.previous.text = witness.own_text;
             all.daemon = fate_of(witness, all.previous.node);
         }
         for (const Account::Absence& absence : witness.absent) {
@@ -225,7 +241,7 @@ private:
         votes.reserve(all.size());
         for (const auto& [key, ballot] : all) {
             votes.push_back({.voter = name_of(ballot->voter),
-                             .candidate = name_of(ballot->candidate),
+                             .candidate = name_of(ballot->candidate, ballot->worker),
                              .term = ballot->term,
                              .verdict = ballot->verdict,
                              .after = ballot->after});
@@ -246,7 +262,10 @@ std::vector<Change> tell_election(const Setup& setup, const Accounts& accounts) 
     const Account* absence = nullptr;
     std::vector<Change> changes;
     for (const Account* account : accounts) {
-        if (account->is_replacement()) changes.push_back(Teller{setup, *account, {account}, {}}.tell());
+        // On a worker, each voter tells of it.
+        const bool is_told =
+            account->is_replacement() && std::ranges::count(changes, account->token, &Change::token) > 0;
+        if (account->is_replacement() && !is_told) changes.push_back(Teller{setup, *account, {account}, {}}.tell());
         if (account->is_interruption()) continue;
         if (account->leader != nobody) by_term[account->term()].push_back(account);
         if (account->previous != nobody) by_previous_term[account->previous_term].push_back(account);
