@@ -133,6 +133,7 @@ std::string fields_of(const Decision& decision) {
     fields.text("election", decision.election.view());
     fields.text("rule", to_string(decision.rule));
     fields.number("peer", decision.peer.value);
+    fields.text("worker", decision.worker);
     fields.number("term", decision.term.value);
     fields.number("other_term", decision.other_term.value);
     fields.number("have", decision.have);
@@ -151,9 +152,15 @@ std::string fields_of(const RoleChange& change) {
     fields.text("election", change.election.view());
     fields.text("role", to_string(change.role));
     fields.number("leader", change.leader.value);
+    fields.text("worker", change.worker);
     fields.number("term", change.term.value);
     fields.text("reason", to_string(change.reason));
     return fields.str();
+}
+
+bool tells_of_crowd(const Decision& decision) {
+    return decision.rule == Rule::worker_joined || decision.rule == Rule::worker_gone ||
+           decision.rule == Rule::worker_advised;
 }
 
 std::string likeness_of(const Decision& decision) {
@@ -191,6 +198,7 @@ DecisionLog::~DecisionLog() {
 
 void DecisionLog::name_nodes(const protocol::Setup& setup) {
     for (const protocol::Member& member : setup.members) names_[member.id] = member.name;
+    has_node_with_id_of_workers_ = !setup.is_worker() && setup.find(protocol::worker_id) != nullptr;
 }
 
 void DecisionLog::note_set(const protocol::Announce& announce) {
@@ -234,11 +242,18 @@ void DecisionLog::write() {
     entries_.clear();
 }
 
-bool DecisionLog::is_counted(const Entry& entry) {
+// "" if the line is about one of a kind.
+std::string DecisionLog::group_of(const Entry& entry) const {
     const protocol::ElectionName election = std::visit([](const auto& said) { return said.election; }, entry.word);
+    if (const auto* decision = std::get_if<Decision>(&entry.word); decision != nullptr && tells_of_crowd(*decision))
+        return decision->rule == Rule::worker_advised ? "the workers of " + election.str() : "the workers";
     const auto shard = split_shard_name(election);
-    if (!shard || !sets_.contains(shard->set)) return false;
-    const std::string set{shard->set};
+    return shard && sets_.contains(shard->set) ? std::string{shard->set} : "";
+}
+
+bool DecisionLog::is_counted(const Entry& entry) {
+    const std::string set = group_of(entry);
+    if (set.empty()) return false;
     const std::string likeness = std::visit([](const auto& said) { return likeness_of(said); }, entry.word);
     const auto [place, is_first] =
         like_lines_.try_emplace(set + ' ' + likeness, LikeLines{entry.time + counted_for, 0, entry, set});
@@ -287,12 +302,15 @@ std::string DecisionLog::name_of(protocol::NodeId node) const {
 std::string DecisionLog::text_of(const Decision& decision) const {
     static const protocol::ElectionName usual;
     const std::string election = decision.election == usual ? "" : decision.election.str() + ": ";
-    return name_of(self_) + " > " + election +
-           words_with_names(decision, name_of(decision.peer), name_of(decision.other));
+    const auto other = [&](protocol::NodeId node) {
+        return node == protocol::worker_id && !has_node_with_id_of_workers_ ? "a worker" : name_of(node);
+    };
+    return name_of(self_) + " > " + election + words_with_names(decision, other(decision.peer), other(decision.other));
 }
 
 // Scripts read the beginning of this line.
 std::string DecisionLog::text_of(const RoleChange& change) const {
+    if (!change.worker.empty()) return words(change) + " leader_name=" + change.worker;
     return words(change) + (names_.contains(change.leader) ? " leader_name=" + name_of(change.leader) : "");
 }
 

@@ -46,7 +46,7 @@ private:
 // Writes decisions and role changes as log lines. Used from the loop's thread only.
 //
 // What one shard does, the others of its set do as well. In text below debug level, the first such line is written at
-// once, and one more line counts those of the next seconds.
+// once, and one more line counts those of the next seconds. The same holds for workers that come and go.
 class DecisionLog {
 public:
     explicit DecisionLog(protocol::NodeId self) : self_(self) {}
@@ -78,6 +78,7 @@ private:
         std::string set;
     };
     [[nodiscard]] bool is_repetition(protocol::Time now, const protocol::Decision& decision);
+    [[nodiscard]] std::string group_of(const Entry& entry) const;
     [[nodiscard]] bool is_counted(const Entry& entry);
     void write_counts(protocol::Time until);
     [[nodiscard]] std::string name_of(protocol::NodeId node) const;
@@ -93,6 +94,7 @@ private:
     using Judgement = std::tuple<protocol::NodeId, protocol::Verdict, protocol::ElectionName>;
     std::map<Judgement, protocol::Time> judged_;
     protocol::NodeId self_;
+    bool has_node_with_id_of_workers_ = false;
 };
 
 }  // namespace bellwether::node

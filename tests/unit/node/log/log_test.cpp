@@ -72,6 +72,22 @@ protected:
     tests::TemporaryDirectory directory_;
 };
 
+TEST_F(ALog, HasTwoLinesForACrowdOfWorkersAndNamesTheOneThatLeads) {
+    const auto written = lines(LogLevel::info, LogFormat::text, [] {
+        DecisionLog log{{1}};
+        for (std::size_t i = 1; i <= 200; ++i) {
+            log.add(clock_now(), Decision{.rule = Rule::worker_joined,
+                                          .peer = protocol::worker_id,
+                                          .have = i,
+                                          .need = 256,
+                                          .worker = "web-" + std::to_string(i)});
+        }
+        log.add(clock_now(), protocol::RoleChange{.leader = protocol::worker_id, .worker = "web-7"});
+    });
+    EXPECT_THAT(written, ElementsAre(HasSubstr("web-1 is heard"), EndsWith(" leader_name=web-7"),
+                                     EndsWith("(the last of 199 like it for the workers in 5 s)")));
+}
+
 TEST_F(ALog, OfTextHasTimeLevelAndWords) {
     const auto all = lines(LogLevel::info, LogFormat::text, [] { spdlog::warn("{} lines", 3); });
     ASSERT_EQ(all.size(), 1U);
