@@ -113,7 +113,8 @@ groups:
       - alert: BellwetherHostAtRisk
         expr: |
           group by (job, code) (bellwether_finding{code=~"disk_full|disk_fails|slow_disk|new_disk|connection_fails"}
-            or bellwether_finding{code=~"time_differs|node_crashes|limit_near|state_deleted|revoke_ignored|host_trouble"})
+            or bellwether_finding{code=~"time_differs|node_crashes|limit_near|state_deleted|revoke_ignored|host_trouble"}
+            or bellwether_finding{code=~"workers_miss_voter|workers_full"})
         for: 2m
         labels: {severity: warning}
         annotations:
@@ -124,7 +125,7 @@ groups:
         expr: |
           group by (job, code) (bellwether_finding{code=~"voters_differ|settings_differ|job_schedules_differ|shard_counts_differ"}
             or bellwether_finding{code=~"clone|old_state|file_lacks_voters|restart_needed|reload_refused|slow_network"}
-            or bellwether_finding{code="name_misspelt"})
+            or bellwether_finding{code=~"name_misspelt|voter_lacks_workers|worker_key_refused"})
         for: 15m
         labels: {severity: warning}
         annotations:

@@ -34,10 +34,37 @@ function hostsOf({ status, forecast, unix_ms: now }, shards) {
       isWell: state.isWell,
       state: state.text,
       hears: !isHeard(host) ? '' : missed.length === 0 ? 'all others' : `all but ${missed.join(', ')}`,
-      failure: failureOf(successions, status.elections.length, shards),
+      failure: status.worker ? '' : failureOf(successions, status.elections.length, shards),
       isRisk: successions.some(({ next }) => next === null),
     };
   });
+}
+
+// One row for all workers, however many there are.
+function workersOf({ status, forecast }) {
+  if (!status.workers || status.worker) return [];
+  const { count, limit, named } = status.workers;
+  const leading = named.filter(({ leads }) => leads.length > 0);
+  const missing = [...new Set(named.flatMap(({ misses }) => misses))].map((voter) => {
+    const names = named.filter(({ misses }) => misses.includes(voter)).map(({ name }) => name);
+    return `${joined(names)} ${names.length === 1 ? 'misses' : 'miss'} ${voter}`;
+  });
+  const work = leading.length > 3 ? [`${joined(leading.map(({ name }) => name))} lead`] :
+    leading.map(({ name, leads }) => `${name} leads ${joined(leads)}`);
+  const successions = leading.flatMap(({ name }) => forecast.if_it_fails[name] ?? []);
+  return [{
+    name: 'workers',
+    isWell: missing.length === 0,
+    state: [limit === 0 ? 'not served here' : `${count} of at most ${limit}`, ...work].join('; '),
+    hears: missing.join('; ') || (count === 0 ? '' : 'the voters that serve them'),
+    failure: failureOf(successions, status.elections.length, new Map()),
+    isRisk: successions.some(({ next }) => next === null),
+  }];
+}
+
+// Only a voter that serves them knows how many there are.
+function waitingWorkers({ workers }, { ready_workers: count = 0 }) {
+  return count === 0 ? [] : [workers.limit === 0 ? 'workers' : amount(count, 'worker')];
 }
 
 function stateOf(host, status, isHeard, now, shards) {
@@ -47,14 +74,14 @@ function stateOf(host, status, isHeard, now, shards) {
   if (!isHeard) return bad(`silent since ${moment((now - host.heard_ago_ms) * millisecond).slice(0, 16)}`);
   if (host.other_mesh) return bad('is of another mesh');
   if (host.rival_list) return bad('has a rival list of voters');
-  if (status.voter && !host.link_up) return bad('does not hear this node');  // No node hears an observer.
+  if ((status.voter || status.worker) && !host.link_up) return bad('does not hear this node');  // No node hears an observer.
   const well = (text) => ({ text, isWell: true });
   if (led.length > 0) return well(status.elections.length === 1 ? 'leads' : `leads ${joined(labelsOf(led, shards))}`);
   if (host.leaving) return bad('shuts down');
   if (host.draining) return bad('drained');
   if (host.unfit) return bad('fails its check');
   if (host.voter && !host.votes) return bad('does not vote yet');
-  return well(host.voter ? 'follows' : 'observes');
+  return well(host.voter ? 'follows' : host.worker ? 'waits' : 'observes');
 }
 
 // "b leads default; shares of orders: b 6, c 6"

@@ -4,6 +4,7 @@ const laneHeight = 28;
 const roomAbove = 22; // For the lengths of gaps.
 const roomBelow = 24; // For the axis.
 const narrowestSign = 9; // Where signs have less room, they are drawn as strokes.
+const workersLane = 'all workers'; // They share one. No name of a node has a blank.
 
 const ticks = [
   ...[1, 2, 5, 10, 20, 50, 100, 200, 500].map((count) => count * millisecond),
@@ -32,7 +33,8 @@ function drawLanes(plot, drawing, election, view) {
   const width = plot.clientWidth;
   const bottom = roomAbove + drawing.nodes.length * laneHeight;
   const x = (time) => Math.min(Math.max((time - view.from) / (view.until - view.from), 0), 1) * width;
-  const y = (node) => roomAbove + (drawing.nodes.indexOf(node) + 0.5) * laneHeight;
+  const laneOf = (node) => drawing.nodes.indexOf(drawing.nodes.includes(node) ? node : workersLane);
+  const y = (node) => roomAbove + (laneOf(node) + 0.5) * laneHeight;
   const inView = ({ from, until }) => from < view.until && until > view.from;
   const bar = (kind, height, { node, from, until }, title) => svg('rect', {
     class: kind, x: x(from), y: y(node) - height / 2, width: Math.max(x(until) - x(from), 1), height,
@@ -41,7 +43,7 @@ function drawLanes(plot, drawing, election, view) {
   const away = drawing.away.filter(inView);
   const led = election.led.filter(inView);
   const gaps = election.gaps.filter(inView);
-  const marks = drawing.marks.filter((mark) => drawing.nodes.includes(mark.node) &&
+  const marks = drawing.marks.filter((mark) => laneOf(mark.node) >= 0 &&
     (mark.election ?? election.name) === election.name && mark.at >= view.from && mark.at <= view.until);
   plot.replaceChildren(
     ...axis(x, view, width, bottom),
@@ -69,6 +71,7 @@ function drawLanes(plot, drawing, election, view) {
   })));
   for (const { node, from, until, shards } of led) {
     if (shards) writeBetween(plot, 'inside', x(from), x(until), y(node), String(shards));
+    else if (!view.told && !drawing.nodes.includes(node)) writeBetween(plot, 'inside', x(from), x(until), y(node), node);
   }
   if (view.told) explain(plot, x, y, led.filter(({ shards }) => !shards), away, view);
 }

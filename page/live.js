@@ -8,7 +8,9 @@ function drawingOf(mesh) {
   const shards = shardsOf(status);
   const all = hostsOf(mesh, shards);
   const isCut = status.voter && !status.quorum_linked;
-  const without = mesh.forecast.without_leader;
+  // A worker makes no forecast.
+  const without = !status.worker ? mesh.forecast.without_leader :
+    mesh.findings.filter(({ alert }) => alert === 'BellwetherNoLeader').flatMap(({ elections }) => elections);
   const isWanted = ({ name, leader, retried }) => leader !== null || retried || without.includes(name);
   const metadataFor = (isMeant) => mesh.metadata.filter(({ elections }) => elections.some(isMeant));
   // A name that is led without shards is an election, whatever it was before.
@@ -36,13 +38,14 @@ function drawingOf(mesh) {
     isLive: true,
     verdict: { critical: 'bad', warning: 'risk' }[worst?.severity] ?? 'good',
     title: worst ? headlineOf(worst.sentence) : leaders,
-    text: `${opening}The mesh ${status.cluster} ${forecast}.`,
+    text: opening + (!status.worker ? `The mesh ${status.cluster} ${forecast}.` :
+      `This host is a worker of the mesh ${status.cluster}. The page of a voter has the history and the forecast.`),
     findings: mesh.findings,
     leaders: singles.filter((election) => isWanted(election) || !isScheduled(election)).map((election) => ({
       name: election.name,
       leader: election.leader,
       token: election.token,
-      waiting: election.candidates.filter((name) => name !== election.leader),
+      waiting: [...waitingWorkers(status, election), ...election.candidates.filter((name) => name !== election.leader)],
       ofProcesses: election.candidate === 'session',
       isIdle: !isWanted(election),
       isLacking: without.includes(election.name),
@@ -51,8 +54,9 @@ function drawingOf(mesh) {
     sets,
     jobs: jobsOf(mesh),
     until,
-    nodes: all.map(({ name }) => name),
-    hosts: all,
+    nodes: [...all.map(({ name }) => name), ...(status.workers ? [workersLane] : [])],
+    hosts: [...all, ...workersOf(mesh)],
+    hasHistory: !status.worker,
     away: all.filter(({ isHeard }) => !isHeard).map(({ name, since }) => ({
       node: name, from: since === null ? 0 : until - since * millisecond, until,
     })),

@@ -34,6 +34,7 @@ function move(drawing) {
   const [before, now] = [document.querySelector('main > header'), verdict(drawing)];
   now.querySelector('details')?.toggleAttribute('open', before.querySelector('details')?.open ?? false);
   if (!before.isEqualNode(now)) before.replaceWith(now);
+  if (!drawing.hasHistory) return;
   const election = electionIn(drawing);
   const view = viewOf(drawing, election);
   if (view.until - view.from === shownRange) overview.move({ drawing, election, view });
@@ -51,7 +52,7 @@ function show(drawing) {
   const parts = [verdict(drawing)];
   if (drawing.isLive) parts.push(...leaderTable(drawing.leaders), ...setTable(drawing.sets), ...jobTable(drawing.jobs));
   if (drawing.hosts) parts.push(hosts(drawing.hosts));
-  if (election) {
+  if (election && drawing.hasHistory !== false) {
     const view = viewOf(drawing, election);
     shownRange = view.until - view.from;
     if (drawing.isLive) choices.push(choice('The last', ranges, shownRange, again('range')));

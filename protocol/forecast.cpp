@@ -4,6 +4,8 @@
 #include <functional>
 #include <optional>
 
+#include "protocol/status/workers.hpp"
+
 namespace bellwether::protocol {
 
 namespace {
@@ -42,7 +44,11 @@ public:
     enum class Need : std::uint8_t { hearing, votes };
 
     Mesh(const Status& status, Need need)
-        : status_(status), need_(need), voters_(voters_of(status)), quorum_(status.quorum) {
+        : status_(status),
+          need_(need),
+          voters_(voters_of(status)),
+          quorum_(status.quorum),
+          serving_(serving_voters(status)) {
         for (const KnownVoter& voter : voters_) {
             linked_.push_back(1 + static_cast<std::size_t>(
                                       std::count_if(voters_.begin(), voters_.end(),
@@ -55,18 +61,33 @@ public:
     // How many of the voters that are linked to this one may die before it lacks a majority; nothing if it lacks one
     // now.
     [[nodiscard]] std::optional<std::size_t> spare(NodeId node) const {
+        if (is_worker(status_, node)) {
+            const std::size_t reached = reached_by_worker(node, nobody);
+            return reached < quorum_ ? std::nullopt : std::optional{reached - quorum_};
+        }
         const KnownVoter* voter = find(node);
         if (voter == nullptr || !voter->votes || linked(*voter) < quorum_) return std::nullopt;
         return linked(*voter) - quorum_;
     }
 
     [[nodiscard]] bool can_lead_without(NodeId node, const KnownVoter& dead) const {
+        if (is_worker(status_, node)) return node != dead.id && reached_by_worker(node, dead.id) >= quorum_;
         const KnownVoter* voter = find(node);
         return voter != nullptr && voter->votes && voter->id != dead.id &&
                linked(*voter) >= quorum_ + (counts_on(*voter, dead) ? 1 : 0);
     }
 
 private:
+    // A worker has no vote of its own. Those that wait are taken to reach each voter that serves workers.
+    [[nodiscard]] std::size_t reached_by_worker(NodeId id, NodeId dead) const {
+        const WorkerStatus* worker = named_worker(status_, id);
+        return static_cast<std::size_t>(std::ranges::count_if(serving_, [&](NodeId voter) {
+            const bool is_missed = worker != nullptr && (std::ranges::count(worker->misses, voter) > 0 ||
+                                                         (worker->is_awaited && voter == status_.self));
+            return voter != dead && !is_missed && find(voter)->votes && can_vote_for(*find(voter), {.id = id});
+        }));
+    }
+
     [[nodiscard]] const KnownVoter* find(NodeId node) const {
         const auto place = std::lower_bound(voters_.begin(), voters_.end(), node,
                                             [](const KnownVoter& voter, NodeId id) { return voter.id < id; });
@@ -92,14 +113,23 @@ private:
     Need need_;
     std::vector<KnownVoter> voters_;
     std::size_t quorum_;
+    std::vector<NodeId> serving_;
     std::vector<std::size_t> linked_;  // Of each voter: how many voters it is linked to, itself included.
 };
 
-NodeId leader_without(const KnownVoter& dead, const ElectionStatus& election, const Mesh& links, const Mesh& mesh) {
+// The best is first, and `worker_id` is there once for each worker that waits. Workers usually outrank the voters.
+std::vector<NodeId> successors_in(const Status& status, const ElectionStatus& election) {
+    std::vector<NodeId> all = election.candidates;
+    all.insert(all.begin(), std::min(election.ready_workers, status.voters), worker_id);
+    return all;
+}
+
+NodeId leader_without(const KnownVoter& dead, const Status& status, const ElectionStatus& election, const Mesh& links,
+                      const Mesh& mesh) {
     if (links.can_lead_without(election.leader, dead)) return election.leader;
-    const auto next = std::find_if(election.candidates.begin(), election.candidates.end(),
-                                   [&](NodeId candidate) { return mesh.can_lead_without(candidate, dead); });
-    return next == election.candidates.end() ? nobody : *next;
+    const std::vector<NodeId> all = successors_in(status, election);
+    const auto next = std::ranges::find_if(all, [&](NodeId each) { return mesh.can_lead_without(each, dead); });
+    return next == all.end() ? nobody : *next;
 }
 
 // Any k deaths leave a leader if more than k of these nodes keep a majority without k of the voters that they count on.
@@ -126,7 +156,7 @@ std::size_t survivable_failures(const Status& status, const Mesh& mesh, const st
     for (std::size_t i = 0; i < status.elections.size(); ++i) {
         // The candidates of work that fails come and go.
         if (status.is_scheduled(status.elections[i]) || status.elections[i].is_retried) continue;
-        std::vector<NodeId> able = status.elections[i].candidates;
+        std::vector<NodeId> able = successors_in(status, status.elections[i]);
         const NodeId leader = status.elections[i].leader;
         if (leader != nobody && std::find(able.begin(), able.end(), leader) == able.end()) able.push_back(leader);
         if (!able.empty()) consider(able, [i](const Death& death) { return death.leaders[i] != nobody; });
@@ -140,12 +170,16 @@ Forecast forecast(const Status& status) {
     const Mesh links{status, Mesh::Need::hearing};
     const Mesh mesh{status, Mesh::Need::votes};
     Forecast forecast;
-    for (const KnownVoter& dead : mesh.voters()) {
+    std::vector<KnownVoter> hosts = mesh.voters();
+    for (const WorkerStatus& worker : status.workers.named) {
+        if (!worker.leads.empty()) hosts.push_back({.id = worker.id});
+    }
+    for (const KnownVoter& dead : hosts) {
         Death death{.voter = dead.id};
         death.has_quorum = std::any_of(mesh.voters().begin(), mesh.voters().end(),
                                        [&](const KnownVoter& voter) { return mesh.can_lead_without(voter.id, dead); });
         for (const ElectionStatus& election : status.elections) {
-            death.leaders.push_back(leader_without(dead, election, links, mesh));
+            death.leaders.push_back(leader_without(dead, status, election, links, mesh));
             death.has_quorum |= death.leaders.back() != nobody;
         }
         forecast.deaths.push_back(std::move(death));

@@ -9,7 +9,7 @@
 
 namespace bellwether::protocol {
 
-// The host of one voter dies.
+// The host of one voter dies, or that of a worker that leads.
 struct Death {
     NodeId voter{};
     bool has_quorum{};              // A node is left that is linked to a majority of all voters.
@@ -17,7 +17,9 @@ struct Death {
 };
 
 struct Forecast {
-    std::vector<Death> deaths{};  // One for each voter, sorted by id. That of a voter that is down changes nothing.
+    // One for each voter, sorted by id, and then for each worker that leads. That of a voter that is down changes
+    // nothing. Among the leaders, `worker_id` stands for one of the workers that wait.
+    std::vector<Death> deaths{};
     // So many more hosts may die, whichever they are, and all elections that have a leader or a candidate go on.
     std::size_t survivable_failures{};
 };

@@ -47,7 +47,7 @@ bool Status::can_vote_for(NodeId voter_id, NodeId candidate) const {
 }
 
 bool Status::has_applicant(const ElectionStatus& election) const {
-    return election.candidate == Candidacy::node || !election.candidates.empty() ||
+    return election.candidate == Candidacy::node || !election.candidates.empty() || election.ready_workers > 0 ||
            (election.sessions > 0 && !election.waits_for_count) ||
            std::any_of(peers.begin(), peers.end(),
                        [&](const PeerStatus& peer) { return hears(peer) && peer.holds_back(election.name); });

@@ -3,6 +3,8 @@
 #include <cstddef>
 #include <utility>
 
+#include "protocol/status/workers.hpp"
+
 namespace bellwether::node {
 
 void LeaderMetadata::hear(const protocol::Announcement& announcement) {
@@ -20,8 +22,9 @@ std::vector<LeaderMetadata::Shared> LeaderMetadata::of(const protocol::Status& s
     std::map<std::pair<protocol::NodeId, std::string>, std::size_t> places;
     for (const protocol::ElectionStatus& election : status.elections) {
         const auto found = elections_.find(election.name);
-        if (found == elections_.end() || found->second.leader != election.leader) continue;
-        const auto& [leader, value] = found->second;
+        if (found == elections_.end() || found->second.leader != public_id(status, election.leader)) continue;
+        const protocol::NodeId leader = election.leader;
+        const auto& value = found->second.value;
         const auto [place, is_new] = places.try_emplace({leader, std::string{value.begin(), value.end()}}, all.size());
         if (is_new) all.push_back({status.name_of(leader), value, {}});
         all[place->second].elections.push_back(election.name);

@@ -1,5 +1,6 @@
 #include "node/http/metrics.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <map>
 #include <optional>
@@ -33,8 +34,11 @@ void add_node(Exposition& to, const Measured& measured) {
     };
     to.begin("node_info", "gauge", "The node, its mesh and the version of its daemon.");
     to.add({{"mesh", status.cluster}, {"node", status.name}, {"version", status.version}}, 1);
-    gauge("survivable_failures", "So many more hosts may fail, whichever they are, and each election keeps a leader.",
-          static_cast<double>(forecast(status).survivable_failures));
+    if (!status.is_worker) {
+        gauge("survivable_failures",
+              "So many more hosts may fail, whichever they are, and each election keeps a leader.",
+              static_cast<double>(forecast(status).survivable_failures));
+    }
     gauge("voters", "Voters in the mesh.", static_cast<double>(status.voters));
     gauge("linked_voters", "Voters that vote and that this node is linked to, itself included.",
           static_cast<double>(status.linked));
@@ -48,6 +52,27 @@ void add_node(Exposition& to, const Measured& measured) {
           seconds(status.lease_use.used.value_or(Duration{})));
     to.begin("clock_alarms_total", "counter", "Proofs that a clock is out of bounds.");
     to.add({}, static_cast<double>(status.clock_alarms));
+}
+
+// Workers come and go under new names, so none has a label of its own.
+void add_workers(Exposition& to, const protocol::Status& status) {
+    const auto add = [&](std::string_view name, std::string_view type, std::string_view help, std::uint64_t value) {
+        to.begin(name, type, help);
+        to.add({}, static_cast<double>(value));
+    };
+    if (status.is_worker) add("is_worker", "gauge", "1 on a worker.", 1);
+    const protocol::WorkersStatus& workers = status.workers;
+    if (workers.limit == 0) return;
+    add("workers", "gauge", "Workers that this voter hears.", workers.count);
+    add("workers_limit", "gauge", "So many workers this voter serves.", workers.limit);
+    const auto missing = std::ranges::count_if(workers.named, [](const auto& each) { return !each.misses.empty(); });
+    add("workers_missing_a_voter", "gauge", "Workers that do not reach a voter that is up and serves workers.",
+        static_cast<std::uint64_t>(missing));
+    add("workers_turned_away_total", "counter", "Heartbeats of workers for which this voter had no room.",
+        workers.turned_away);
+    to.begin("ready_workers", "gauge", "Workers that could take over the election now.");
+    for (const ElectionStatus& election : status.elections)
+        to.add({{"election", election.name.view()}}, static_cast<double>(election.ready_workers));
 }
 
 void add_findings(Exposition& to, const protocol::Status& status) {
@@ -159,7 +184,7 @@ void add_peers(Exposition& to, const protocol::Status& status) {
         }
     };
     using Value = std::optional<double>;
-    each("peer_linked", "1 if this node and the other one hear each other. Not on observers, which no node hears.",
+    each("peer_linked", "1 if this node and the other one hear each other. Only on voters.",
          [&](const PeerStatus& peer) { return status.voter ? Value{peer.link_up ? 1 : 0} : Value{}; });
     each("peer_silence_seconds", "Time since the last heartbeat of the other node.",
          [](const PeerStatus& peer) { return peer.heard_ago ? Value{seconds(*peer.heard_ago)} : Value{}; });
@@ -212,6 +237,7 @@ void Exposition::add(const Labels& labels, double value, std::string_view suffix
 std::string metrics_of(const Measured& measured) {
     Exposition exposition;
     add_node(exposition, measured);
+    add_workers(exposition, measured.status);
     add_findings(exposition, measured.status);
     add_elections(exposition, measured);
     add_gaps(exposition, measured);

@@ -63,6 +63,8 @@ inline constexpr auto finding_kinds = std::to_array<FindingKind>({
     {"limit_near",           Severity::warning,  "HostAtRisk"},
     {"revoke_ignored",       Severity::warning,  "HostAtRisk"},
     {"host_trouble",         Severity::warning,  "HostAtRisk"},
+    {"workers_miss_voter",   Severity::warning,  "HostAtRisk"},
+    {"workers_full",         Severity::warning,  "HostAtRisk"},
     {"clone",                Severity::warning,  "Misconfigured"},
     {"old_state",            Severity::warning,  "Misconfigured"},
     {"voters_differ",        Severity::warning,  "Misconfigured"},
@@ -74,6 +76,8 @@ inline constexpr auto finding_kinds = std::to_array<FindingKind>({
     {"restart_needed",       Severity::warning,  "Misconfigured"},
     {"reload_refused",       Severity::warning,  "Misconfigured"},
     {"slow_network",         Severity::warning,  "Misconfigured"},
+    {"voter_lacks_workers",  Severity::warning,  "Misconfigured"},
+    {"worker_key_refused",   Severity::warning,  "Misconfigured"},
 
     {"lease_tight",          Severity::info,     ""},
     {"preemption_waits",     Severity::info,     ""},

@@ -32,6 +32,7 @@ concept MaybeConst = std::same_as<std::remove_const_t<Given>, Type>;
 //   node(key, member)         a node by name, and by id under key_id; likewise nodes() and key_ids
 //   part(key, member)         a struct that has a list here; likewise parts()
 //   derived(key, value)       written for the convenience of scripts, and never read
+//   has_workers()             whether to go through the keys of workers, which a mesh without them lacks
 
 void status_fields(auto& map, MaybeConst<Condition> auto& condition) {
     map.word("health", condition.health, Health::fails);
@@ -103,6 +104,7 @@ void status_fields(auto& map, MaybeConst<ElectionStatus> auto& election) {
     map.field("keeps_failing", election.keeps_failing);
     map.field("timeout_follows_grace", election.timeout_follows_grace);
     map.time("handover_time_ms", election.handover_time, 1ms);
+    if (map.has_workers()) map.field("ready_workers", election.ready_workers);
 }
 
 void status_fields(auto& map, MaybeConst<PeerStatus> auto& peer) {
@@ -140,6 +142,7 @@ void status_fields(auto& map, MaybeConst<PeerStatus> auto& peer) {
     map.field("unix_s", peer.unix_s);
     map.word("link_fault", peer.link_fault, LinkFault::other_mode);
     map.field("unlisted", peer.is_unlisted);
+    if (map.has_workers()) map.field("serves_workers", peer.serves_workers);
 }
 
 void status_fields(auto& map, MaybeConst<ShardSet::Waiting> auto& waiting) {
@@ -192,6 +195,22 @@ void status_fields(auto& map, MaybeConst<JobStatus> auto& job) {
     map.field("stuck", job.was_stuck);
 }
 
+void status_fields(auto& map, MaybeConst<WorkerStatus> auto& worker) {
+    map.field("name", worker.name);
+    map.field("version", worker.version);
+    map.field("leads", worker.leads);
+    map.nodes("misses", worker.misses);
+    map.field("awaited", worker.is_awaited);
+}
+
+void status_fields(auto& map, MaybeConst<WorkersStatus> auto& workers) {
+    map.field("limit", workers.limit);
+    map.field("count", workers.count);
+    map.parts("named", workers.named);
+    map.field("turned_away", workers.turned_away);
+    map.nodes("full_voters", workers.full_voters);
+}
+
 void status_fields(auto& map, MaybeConst<Status> auto& status) {
     map.field("version", status.version);
     map.field("cluster", status.cluster);
@@ -239,6 +258,9 @@ void status_fields(auto& map, MaybeConst<Status> auto& status) {
     map.parts("peers", status.peers);
     map.parts("jobs", status.jobs);
     map.field("counters", status.counters);
+    if (!map.has_workers()) return;
+    map.field("worker", status.is_worker);
+    map.part("workers", status.workers);
 }
 
 }  // namespace bellwether::protocol

@@ -5,16 +5,24 @@
 #include <utility>
 
 #include "protocol/status/looks.hpp"
+#include "protocol/status/workers.hpp"
 
 namespace bellwether::protocol {
 
 namespace {
 
+// A worker has another id in each status.
+bool have_same_leader(const Status& status, const ElectionStatus& here, const Status& other,
+                      const ElectionStatus& there) {
+    return public_id(status, here.leader) == public_id(other, there.leader) &&
+           (!is_worker(status, here.leader) || term_of(here.token) == term_of(there.token));
+}
+
 // Nodes that follow different leaders for more than a moment do not hear each other.
 void compare_leaders(Findings& found, const Status& status, const Status& other) {
     for (const ElectionStatus& election : status.elections) {
         const ElectionStatus* same = other.find(election.name);
-        if (same == nullptr || same->leader == nobody || same->leader == election.leader) continue;
+        if (same == nullptr || same->leader == nobody || have_same_leader(status, election, other, *same)) continue;
         add_to(found, {"leaders_differ",
                        other.name + " says that " + other.name_of(same->leader) + " leads " + election.name.str(),
                        "if this lasts, `bellwether status --verbose` shows which nodes do not hear each other"});
@@ -37,6 +45,24 @@ Findings without_repetitions(Findings found) {
         }
     }
     return kept;
+}
+
+Findings worst_first(Findings found) {
+    found = without_repetitions(std::move(found));
+    std::stable_sort(found.begin(), found.end(),
+                     [](const Finding& a, const Finding& b) { return a.severity > b.severity; });
+    return found;
+}
+
+// A worker sees too little to judge the mesh, and hundreds of them should not repeat what the voters report.
+void look_at_worker(Findings& found, const Status& status) {
+    look_at_safety(found, status);
+    look_at_leaders(found, status);
+    look_at_links_of_worker(found, status);
+    look_at_self(found, status);
+    look_at_own_host(found, status);
+    look_at_job_checks(found, status);
+    look_at_timing(found, status);
 }
 
 }  // namespace
@@ -85,6 +111,11 @@ Findings findings(const Status& status) { return findings(status, {}); }
 // Within a severity, causes come before their consequences.
 Findings findings(const Status& status, const std::vector<const Status*>& others) {
     Findings found;
+    if (status.is_worker) {
+        look_at_worker(found, status);
+        for (const Status* other : others) look_at_worker(found, *other);
+        return worst_first(std::move(found));
+    }
     look_at_safety(found, status);
     look_at_own_name(found, status);
     look_at_shard_names(found, status);
@@ -94,6 +125,7 @@ Findings findings(const Status& status, const std::vector<const Status*>& others
     look_at_self(found, status);
     look_at_own_host(found, status);
     look_at_other_hosts(found, status);
+    look_at_workers(found, status);
     look_at_job_checks(found, status);
     look_at_timing(found, status);
     for (const Status* other : others) {
@@ -114,10 +146,7 @@ Findings findings(const Status& status, const std::vector<const Status*>& others
     look_at_successors(found, status);
     look_at_waits(found, status);
     look_at_heartbeat(found, status);
-    found = without_repetitions(std::move(found));
-    std::stable_sort(found.begin(), found.end(),
-                     [](const Finding& a, const Finding& b) { return a.severity > b.severity; });
-    return found;
+    return worst_first(std::move(found));
 }
 
 }  // namespace bellwether::protocol

@@ -7,6 +7,7 @@
 #include "protocol/status/looks.hpp"
 #include "protocol/status/mesh_forecast.hpp"
 #include "protocol/status/sets.hpp"
+#include "protocol/status/workers.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
@@ -41,7 +42,7 @@ std::string own_excuse(const Status& status, const ElectionStatus& election) {
 // "a is down; b and c are drained", in the same order on every node.
 std::string excuses(const Status& status, const ElectionStatus& election) {
     std::map<std::string, std::set<std::string>> voters;
-    if (status.voter) voters[own_excuse(status, election)].insert(status.name);
+    if (may_lead(status)) voters[own_excuse(status, election)].insert(status.name);
     for (const PeerStatus& peer : status.peers) {
         if (peer.voter) voters[excuse_of(status, election, peer)].insert(peer.name);
     }
@@ -50,7 +51,9 @@ std::string excuses(const Status& status, const ElectionStatus& election) {
         all += (all.empty() ? "" : "; ") + joined({names.begin(), names.end()}) +
                (names.size() == 1 ? " is " : " are ") + excuse;
     }
-    return all;
+    return all + (!involves_workers(status) ? ""
+                  : status.is_worker        ? "; no other worker is ready"
+                                            : "; no worker is ready");
 }
 
 // This node learns of an election only when a node campaigns in it.
@@ -67,6 +70,7 @@ std::set<ElectionName> never_begun(const Status& status) {
 
 // A change of the voters needs a majority of the present list. Those that it removes may be needed for that.
 std::string remedy_for_no_majority(const Status& status) {
+    if (status.is_worker) return "see what keeps this worker from each voter; it goes on trying";
     std::vector<std::string> lost;
     std::size_t able = status.voter && !status.new_state ? 1 : 0;
     for (const PeerStatus& peer : status.peers) {
@@ -92,11 +96,11 @@ Finding without_leader(const Status& status, const ElectionGroup& group) {
         return {"no_process", lack + ": it is required, and no process is a candidate",
                 remedy_for_gone(status, group, "start the service")};
     }
-    if (election.candidates.empty() && !status.is_of_first_release) {
+    if (!has_candidate(election) && !status.is_of_first_release) {
         return {"no_candidate", lack + ", as no node may lead: " + excuses(status, election),
                 "remove the obstacle on one of these hosts; `bellwether undrain` ends a drain"};
     }
-    const bool knows_why = status.voter && !election.hindrance.empty();
+    const bool knows_why = may_lead(status) && !election.hindrance.empty();
     return {"no_leader", lack + (knows_why ? ": " + status.name + " says that " + election.hindrance : ""),
             "if this lasts, `bellwether status` on the other hosts says what keeps them from leading"};
 }
@@ -143,7 +147,12 @@ void look_at_leaders(Findings& found, const Status& status) {
                 "without them, and add them later with `bellwether member add`"});
         return;
     }
-    const std::size_t linked = status.voter ? status.linked : status.voters_up();
+    const std::size_t linked = may_lead(status) ? status.linked : status.voters_up();
+    if (status.is_worker && status.voters == 0) {
+        add_to(found, {"no_majority", status.name + " is linked to no majority: no voter has accepted it yet",
+                       remedy_for_no_majority(status)});
+        return;
+    }
     if (linked < status.quorum) {
         const bool is_only_starting =
             status.voter && status.quarantine_left > Duration{} && status.voters_up() + 1 >= status.quorum;
@@ -151,17 +160,18 @@ void look_at_leaders(Findings& found, const Status& status) {
                        status.name + " is linked to no majority: " + amount(linked, "voter") + " of " +
                            text(status.voters) + ", and " + text(status.quorum) + " are needed",
                        is_only_starting ? "wait until this node votes" : remedy_for_no_majority(status)});
-        if (follows_all_leaders(status)) found.back().severity = Severity::warning;
+        if (!status.is_worker && follows_all_leaders(status)) found.back().severity = Severity::warning;
         return;
     }
     std::vector<ElectionName> leaderless;
     std::vector<ElectionName> let_go;
     for (const ElectionStatus& election : status.elections) {
         if (!status.lacks_leader(election) || election.is_retried) continue;  // Its failures are the finding.
+        if (status.is_worker && election.sessions == 0) continue;
         if (hangs_somewhere(election) && election.candidates.empty()) continue;
         (has_just_been_let_go(election) ? let_go : leaderless).push_back(election.name);
     }
-    std::ranges::copy(never_begun(status), std::back_inserter(leaderless));
+    if (!status.is_worker) std::ranges::copy(never_begun(status), std::back_inserter(leaderless));
     for (const ElectionGroup& group : status.grouped(leaderless))
         found.push_back(without_leader(status, group).of(group.elections));
     if (let_go.empty()) return;
@@ -186,12 +196,18 @@ void look_at_successors(Findings& found, const Status& status) {
         std::vector<ElectionName> elections;
         for (const Succession& change : death.changes) {
             if (exempt.contains(change.election)) continue;
-            if (death.has_quorum && change.next.empty())
-                elections.push_back(ElectionName::parse(change.election).value_or(ElectionName{}));
+            const ElectionName name = ElectionName::parse(change.election).value_or(ElectionName{});
+            const ElectionStatus& election = *status.find(name);
+            const bool lacks_votes =
+                is_worker(status, election.leader) && (change.leader != death.host || election.ready_workers > 0);
+            if (death.has_quorum && change.next.empty() && !lacks_votes) elections.push_back(name);
         }
         if (elections.empty()) continue;
+        const bool is_on_worker = is_worker(status, status.find(elections.front())->leader);
         add_to(found, {"no_successor", "only " + death.host + " may lead " + status.label_of(elections),
-                       "let another host lead: start the job there, undrain it, or give it a priority above 0"});
+                       is_on_worker
+                           ? "start the service on a second worker"
+                           : "let another host lead: start the job there, undrain it, or give it a priority above 0"});
     }
 }
 

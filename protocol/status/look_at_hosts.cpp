@@ -37,6 +37,8 @@ constexpr auto known_troubles = std::to_array<TroubleWords>({
      "end that process on %, and another one takes over; if it only needs more time, raise its grace"},
     {"shard_name_taken", "a service on % does not start, because a shard has its name",
      "give that service another election on all hosts"},
+    {"worker_key_refused", "% refuses the key of a worker",
+     "give that host the present workers.toml and its key; if the key is new, put it into the file of % and reload"},
     {"no_pidfd", "% cannot watch processes, so the next leader waits for the lease of one that dies",
      "use Linux 5.3 or later on %, and let its container call pidfd_open"},
 });

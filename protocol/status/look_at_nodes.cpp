@@ -221,7 +221,8 @@ void look_at_self(Findings& found, const Status& status) {
     }
     if (status.voter && status.quarantine_left > Duration{}) {
         add_to(found, {"starting", name + " has just started, and votes in " + text(status.quarantine_left)});
-    } else if (status.new_state && status.first_boot_waits_for.empty() && ignoring(status).empty()) {
+    } else if (!status.is_worker && status.new_state && status.first_boot_waits_for.empty() &&
+               ignoring(status).empty()) {
         found.push_back(new_disk(name, status));
     }
 }

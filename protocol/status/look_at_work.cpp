@@ -7,6 +7,7 @@
 #include "protocol/status/looks.hpp"
 #include "protocol/status/losses.hpp"
 #include "protocol/status/sets.hpp"
+#include "protocol/status/workers.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
@@ -142,7 +143,7 @@ bool is_told_by_hung_work(const Status& status, const Loss& loss) {
 // Without a candidate, only a service can be expected to come back.
 bool has_just_been_let_go(const ElectionStatus& election) {
     return election.was_let_go && election.unchanged_for.value_or(brief_gap) < brief_gap &&
-           (!election.candidates.empty() || (election.service == Service::wanted && election.sessions == 0));
+           (has_candidate(election) || (election.service == Service::wanted && election.sessions == 0));
 }
 
 bool has_failed_lately(const Status& status, const ElectionName& election) {

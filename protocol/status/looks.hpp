@@ -48,6 +48,10 @@ void look_at_own_host(Findings& found, const Status& status);
 void look_at_other_hosts(Findings& found, const Status& status);
 [[nodiscard]] bool is_clock_ahead(const Status& status);  // The time of day of this node, against that of most hosts.
 
+// look_at_workers.cpp: whether workers reach the voters.
+void look_at_workers(Findings& found, const Status& status);
+void look_at_links_of_worker(Findings& found, const Status& status);  // On that worker.
+
 // look_at_timing.cpp: whether clocks, network and disk are good enough for the lease.
 void look_at_heartbeat(Findings& found, const Status& status);
 void look_at_timing(Findings& found, const Status& status);

@@ -26,13 +26,14 @@ struct HostDeath {
 struct MeshForecast {
     std::size_t survivable_failures{};
     std::vector<std::string> without_leader;  // The elections that lack one now.
-    std::vector<HostDeath> deaths;  // One for each voter.
+    std::vector<HostDeath> deaths;  // One for each voter, and for each worker that leads.
 
     // Which node leads the election if its present leader dies; "" if none does.
     [[nodiscard]] std::string heir_of(const std::string& leader, const std::string& election) const;
 };
 
-// Nothing if the daemon is of the first release, which does not say which nodes may lead.
+// Nothing if the daemon is of the first release, which does not say which nodes may lead, or a worker, which does not
+// know.
 [[nodiscard]] std::optional<MeshForecast> forecast_of(const Status& status);
 
 // As `bellwether forecast --json` and /mesh have it.

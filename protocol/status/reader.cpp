@@ -8,6 +8,7 @@
 #include "protocol/status/codec.hpp"
 #include "protocol/status/fields.hpp"
 #include "protocol/status/older_daemons.hpp"
+#include "protocol/status/workers.hpp"
 #include "protocol/wire/msgpack_reader.hpp"
 
 namespace bellwether::protocol {
@@ -68,6 +69,7 @@ public:
         return found == entries_.end() ? PackedValue{} : found->second;
     }
 
+    [[nodiscard]] static bool has_workers() { return true; }
     void field(std::string_view key, auto& value) const { take(at(key), value); }
     void derived(std::string_view /*key*/, const auto& /*value*/) const {}
     void node(const std::string& key, NodeId& id) const { field(key + "_id", id); }
@@ -147,6 +149,7 @@ std::optional<Status> decode_status(std::span<const std::byte> frame) {
     const StatusReader map{packed};
     Status status;
     status_fields(map, status);
+    give_workers_ids(status);
     status.is_of_first_release = map.at("health").as_text().empty();
     complete_older_status(status);
     return status;

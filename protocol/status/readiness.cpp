@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "protocol/status/workers.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
@@ -19,11 +20,20 @@ std::vector<std::string> voters_that_miss_it(const Status& status) {
     return names;
 }
 
+std::string why_worker_is_not_ready(const Status& status) {
+    if (status.quorum_linked) return "";
+    const std::vector<NodeId>& full = status.workers.full_voters;
+    if (!full.empty()) return "there is no room for it on " + joined(status.names_of(full));
+    if (status.voters == 0) return "no voter has accepted it yet";
+    return "it is linked to no majority: " + amount(status.linked, "voter") + " of " + text(status.voters);
+}
+
 }  // namespace
 
 std::string why_not_ready(const Status& status) {
     const auto& wanted = status.wanted_voters;
     if (status.leaving) return "it is shutting down";
+    if (status.is_worker) return why_worker_is_not_ready(status);
     if (!status.voter && std::find(wanted.begin(), wanted.end(), status.self) != wanted.end()) {
         return "it is not among the voters of the mesh yet";
     }
@@ -42,7 +52,9 @@ std::string why_not_ready(const Status& status) {
     for (const PeerStatus& peer : status.peers) {
         if (peer.voter && !status.can_vote_for(status.self, peer.id)) cut_off.push_back(peer.name);
     }
-    return cut_off.empty() ? "" : "its vote port is not reached by " + joined(cut_off);
+    if (!cut_off.empty()) return "its vote port is not reached by " + joined(cut_off);
+    const std::vector<std::string> awaited = awaited_workers(status);
+    return awaited.empty() ? "" : "it waits for workers that lead and have not reached it yet: " + joined(awaited);
 }
 
 }  // namespace bellwether::protocol

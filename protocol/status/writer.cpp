@@ -6,6 +6,7 @@
 #include "protocol/local_codec.hpp"
 #include "protocol/status/codec.hpp"
 #include "protocol/status/fields.hpp"
+#include "protocol/status/workers.hpp"
 
 namespace bellwether::protocol {
 
@@ -15,6 +16,8 @@ class StatusWriter {
 public:
     // `status` has the names of the nodes.
     StatusWriter(MapWriter& map, const Status& status) : map_{map}, status_{status} {}
+
+    [[nodiscard]] bool has_workers() const { return involves_workers(status_); }
 
     void field(std::string_view key, const auto& value) { map_.field(key, value); }
     void derived(std::string_view key, const auto& value) { field(key, value); }
@@ -50,7 +53,7 @@ public:
 
     void node(const std::string& key, NodeId id) {
         map_.name_or_nil(key, status_.name_of(id));
-        field(key + "_id", id);
+        field(key + "_id", public_id(status_, id));
     }
 
     void nodes(const std::string& key, const std::vector<NodeId>& ids) {

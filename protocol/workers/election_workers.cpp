@@ -102,9 +102,10 @@ bool Election::could_take_over(const Applicant& worker) const {
 
 bool Election::has_applicants() const { return host_.reception != nullptr && !host_.reception->queue(name_).empty(); }
 
-// A worker only learns whether there is one.
+// A node that hears none of them itself only learns whether there is one.
 std::size_t Election::ready_workers() const {
-    if (host_.reception == nullptr) return others_.is_able(host_, worker_id) && host_.means_workers(worker_id) ? 1 : 0;
+    if (relayed_.ready == Priority{})
+        return others_.is_able(host_, worker_id) && host_.means_workers(worker_id) ? 1 : 0;
     const auto is_ready = [&](const Applicant& worker) { return could_take_over(worker); };
     return static_cast<std::size_t>(std::ranges::count_if(host_.reception->queue(name_), is_ready));
 }

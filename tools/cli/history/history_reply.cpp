@@ -10,6 +10,8 @@
 #include "protocol/wording.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/history/history_events.hpp"
+#include "tools/cli/status/status_reply.hpp"
+#include "tools/cli/status/worker_line.hpp"
 
 namespace bellwether::cli {
 
@@ -18,11 +20,19 @@ namespace {
 // The daemon waits up to a second for the other nodes.
 constexpr std::chrono::milliseconds patience{5000};
 
+void refuse_on_worker(const std::filesystem::path& run_dir) {
+    const auto answer = read_status(run_dir, answer_timeout);
+    const auto* reply = std::get_if<StatusReply>(&answer);
+    if (reply != nullptr && reply->status.is_worker)
+        throw Failure{exit_no, ask_a_voter(reply->status, "keeps no history")};
+}
+
 Json reply_of(const std::filesystem::path& run_dir, const protocol::ControlRequest& request) {
     const auto answer = client::ask(run_dir, request, patience);
     if (const auto* none = std::get_if<client::NoReply>(&answer)) throw Failure{exit_no_daemon, none->text};
     const auto text = protocol::to_json(std::get<protocol::Frame>(answer));
     Json reply = Json::parse(text.value_or(""), nullptr, /*allow_exceptions=*/false);
+    if (!reply.is_object() || list_of(reply, "changes").empty()) refuse_on_worker(run_dir);
     if (reply.is_object() && reply.contains("changes")) return reply;
     const std::string said = reply.is_object() ? text_of(reply, "text") : "";
     throw Failure{exit_no, "the daemon at " + run_dir.string() + " tells no history; is it an older version?" +

@@ -6,6 +6,7 @@
 #include <string>
 #include <variant>
 
+#include "protocol/status/workers.hpp"
 #include "protocol/types.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/history/history_events.hpp"
@@ -55,7 +56,7 @@ std::string why_none_follows(const std::filesystem::path& run_dir, const protoco
         return name.str() + " is a scheduled job, and needs no leader between its runs: `bellwether status` shows " +
                "how the last one ended";
     }
-    if (!election->candidates.empty()) return "";
+    if (has_candidate(*election)) return "";
     return reply->status.name + " hears no node that may lead now, and may not lead itself: " + election->hindrance;
 }
 

@@ -1,5 +1,6 @@
 #include "tools/cli/leader/leader_check.hpp"
 
+#include "protocol/status/workers.hpp"
 #include "tools/cli/status/status_reply.hpp"
 
 namespace bellwether::cli {
@@ -34,7 +35,7 @@ std::string expected_preemption(const Status& status, const ElectionStatus& elec
 std::string why_not_for(const Status& status, const ElectionStatus& election, Duration span) {
     if (status.leaving) return "it is shutting down";
     // A drained node leads on until another one can.
-    if (status.draining && !election.candidates.empty()) return "it is being drained";
+    if (status.draining && has_candidate(election)) return "it is being drained";
     if (election.heir != protocol::nobody) return "it hands over to " + status.name_of(election.heir);
     if (election.revoking) return "its session is asked to stop";
     if (!status.quorum_linked) return "it has lost its quorum";

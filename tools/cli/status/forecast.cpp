@@ -17,6 +17,7 @@
 #include "tools/cli/status/shard_table.hpp"
 #include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/status/summary.hpp"
+#include "tools/cli/status/worker_line.hpp"
 #include "tools/cli/subcommands.hpp"
 #include "tools/cli/text/screen.hpp"
 #include "tools/cli/text/terminal.hpp"
@@ -62,6 +63,7 @@ int run_forecast(const ForecastOptions& options) {
     const auto answer = read_status(locate_any_daemon(options.daemon), options.timeout);
     if (const auto* none = std::get_if<client::NoReply>(&answer)) throw Failure{exit_no_daemon, none->text};
     Status status = std::get<StatusReply>(answer).status;
+    if (status.is_worker) throw Failure{exit_unknown, ask_a_voter(status, "does not know which other hosts may lead")};
     protocol::Findings faults = findings(status);
     std::erase_if(faults, [](const auto& finding) {
         return finding.severity == protocol::Severity::info && finding.code != "job_on_one_host";

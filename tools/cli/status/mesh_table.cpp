@@ -4,8 +4,11 @@
 #include <cstdint>
 #include <map>
 #include <set>
+#include <utility>
 
 #include "protocol/shards.hpp"
+#include "protocol/status/workers.hpp"
+#include "protocol/wording.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/text/table.hpp"
 
@@ -107,7 +110,8 @@ Lines lines_of(const std::vector<Account>& accounts) {
     if (const Status* best = best_status(accounts)) add_what_is_seen(lines, *best);
     for (const Account& account : accounts) {
         if (const Status* status = account.status()) {
-            lines[status->name] = line_of(as_peer(*status), leaders_in(*status));
+            Line& line = lines[status->name] = line_of(as_peer(*status), leaders_in(*status));
+            if (status->is_worker && line.is_usual) line.state = {"waits"};
         } else if (!lines.contains(account.node)) {
             lines[account.node].id = UINT64_MAX;
             lines[account.node].state = {why_not_asked(std::get<client::NoReply>(account.answer)), Colour::doubtful};
@@ -121,7 +125,10 @@ bool name_one_leader(const std::vector<const Status*>& statuses, const protocol:
     std::set<std::string> leaders;
     for (const Status* status : statuses) {
         const ElectionStatus* known = status->find(election);
-        if (known != nullptr && known->leader != protocol::nobody) leaders.insert(status->name_of(known->leader));
+        if (known == nullptr || known->leader == protocol::nobody) continue;
+        // Hosts may give the name of one worker different suffixes.
+        const bool is_by_worker = is_worker(*status, known->leader);
+        leaders.insert(is_by_worker ? "term " + protocol::text(term_of(known->token)) : status->name_of(known->leader));
     }
     return leaders.size() == 1;
 }
@@ -138,8 +145,9 @@ std::vector<const Status*> statuses_of(const std::vector<Account>& accounts) {
 
 const Status* best_status(const std::vector<Account>& accounts) {
     const Status* best = nullptr;
+    const auto insight = [](const Status& status) { return std::pair{!status.is_worker, status.quorum_linked}; };
     for (const Status* status : statuses_of(accounts)) {
-        if (best == nullptr || (!best->quorum_linked && status->quorum_linked)) best = status;
+        if (best == nullptr || insight(*best) < insight(*status)) best = status;
     }
     return best;
 }

@@ -20,6 +20,7 @@
 #include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/status/status_tables.hpp"
 #include "tools/cli/status/summary.hpp"
+#include "tools/cli/status/worker_line.hpp"
 #include "tools/cli/subcommands.hpp"
 #include "tools/cli/text/json_line.hpp"
 #include "tools/cli/text/terminal.hpp"
@@ -94,6 +95,8 @@ std::string report(const std::vector<Account>& accounts, const StatusOptions& op
     const protocol::MeshForecast* next = forecast ? &*forecast : nullptr;
     std::string text = headline(best->cluster, summary_of(accounts, next), screen, verbose) + "\n" +
                        mesh_table(accounts, screen, verbose);
+    if (const std::string workers = worker_line(*best); !workers.empty())
+        text += screen.show(wrapped(workers, screen.width < 2 ? 0 : screen.width - 2, 2)) + "\n";
     const auto chosen = options.has_election ? std::optional{options.election} : std::nullopt;
     for (const std::string& part : {election_table(*best, next, screen, verbose, chosen), shard_table(*best, screen)}) {
         if (!part.empty()) text += "\n" + part;
@@ -214,7 +217,8 @@ void add_status(CLI::App& app, int& exit_status) {
         ->excludes(json);
     status
         ->add_flag("--ready", options->ready,
-                   "Tell whether this node votes, hears a majority and is heard by the voters")
+                   "Tell whether this node votes, hears a majority and is heard by the voters; on a worker, whether it "
+                   "is linked to a majority")
         ->excludes(json, "--check");
     status->footer(
         "Asks the node of this host, or all nodes of one mesh that run here, below --run-dir or as --config names "

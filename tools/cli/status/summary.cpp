@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "node/config/config_error.hpp"
+#include "protocol/status/workers.hpp"
 #include "protocol/wording.hpp"
 #include "tools/cli/status/shard_table.hpp"
 
@@ -76,7 +77,8 @@ std::string leaders_of_elections(const Status& status, bool is_named) {
                                                  : " all " + all + " elections";
         return *leaders.begin() + " leads" + led;
     }
-    return std::to_string(leaders.size()) + " nodes lead " + all + " elections";
+    return std::to_string(leaders.size()) + (involves_workers(status) ? " hosts lead " : " nodes lead ") + all +
+           " elections";
 }
 
 // "" if none has a candidate.
@@ -102,6 +104,11 @@ std::string leadership(const Status& status) {
 }
 
 std::string facts_of(const Status& status, const MeshForecast* forecast) {
+    if (status.is_worker && status.voters == 0) return "no voter has accepted this worker yet";
+    if (status.is_worker) {
+        return leadership(status) + ", this worker is linked to " + std::to_string(status.linked) + " of " +
+               protocol::amount(status.voters, "voter");
+    }
     const std::size_t up = status.voters_up();
     std::string facts = leadership(status) + ", " + std::to_string(up) + " of " + std::to_string(status.voters) +
                         " voters " + (up == 1 ? "is" : "are") + " up";
@@ -119,6 +126,7 @@ std::string facts_of(const Status& status, const MeshForecast* forecast) {
 
 std::vector<std::string> voters_without_vote(const Status& status) {
     std::vector<std::string> names;
+    if (status.is_worker) return names;
     if (status.voter && !status.votes) names.push_back(status.name);
     for (const protocol::PeerStatus& peer : status.peers) {
         if (peer.voter && status.hears(peer) && !peer.votes) names.push_back(peer.name);
@@ -128,7 +136,8 @@ std::vector<std::string> voters_without_vote(const Status& status) {
 
 std::string numbers_of(const Status& status, const MeshForecast* forecast) {
     return "voters_up=" + std::to_string(status.voters_up()) + " voters=" + std::to_string(status.voters) +
-           (forecast == nullptr ? "" : " survivable_failures=" + std::to_string(forecast->survivable_failures));
+           (forecast == nullptr ? "" : " survivable_failures=" + std::to_string(forecast->survivable_failures)) +
+           (status.workers.limit == 0 ? "" : " workers=" + std::to_string(status.workers.count));
 }
 
 // Without the indent of all lines but the first.

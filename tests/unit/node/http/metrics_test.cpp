@@ -5,6 +5,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "tests/unit/protocol/status/seen_mesh.hpp"
+
 namespace bellwether::node {
 namespace {
 
@@ -31,6 +33,24 @@ TEST(Metrics, SayWhoLeadsAndHowLongThereWasNoLeader) {
     EXPECT_THAT(text, HasSubstr("bellwether_term{election=\"default\"} 7\n"));
     EXPECT_THAT(text, HasSubstr("bellwether_last_gap_seconds{election=\"default\"} 0.281\n"));
     EXPECT_THAT(text, ::testing::Not(HasSubstr("bellwether_last_gap_seconds{election=\"default\"} 5\n")));
+}
+
+TEST(Metrics, CountWorkersAndAWorkerHasNoSampleThatWouldFireAnAlertOfTheMesh) {
+    EXPECT_THAT(metrics_of_a_leader(), ::testing::Not(HasSubstr("worker")));
+    protocol::Status status = protocol::seen_with_workers();
+    status.workers.named.push_back({.id = {65533}, .name = "web-7", .misses = {{2}}});
+    const std::string of_voter = metrics_of({.status = status, .leader_changes = {}, .changes = {}});
+    EXPECT_THAT(of_voter, HasSubstr("\nbellwether_workers 200\n"));
+    EXPECT_THAT(of_voter, HasSubstr("\nbellwether_workers_missing_a_voter 1\n"));
+    EXPECT_THAT(of_voter, HasSubstr("bellwether_ready_workers{election=\"indexer\"} 199\n"));
+    EXPECT_THAT(of_voter, HasSubstr("bellwether_leader_info{election=\"indexer\",leader=\"web-1\"} 1\n"));
+    EXPECT_THAT(of_voter, ::testing::Not(HasSubstr("web-7")));
+
+    const std::string of_worker =
+        metrics_of({.status = protocol::seen_by_worker(), .leader_changes = {}, .changes = {}});
+    EXPECT_THAT(of_worker, HasSubstr("\nbellwether_ready 1\n"));
+    EXPECT_THAT(of_worker, ::testing::Not(HasSubstr("survivable_failures")));
+    EXPECT_THAT(of_worker, ::testing::Not(HasSubstr("peer_linked{")));
 }
 
 TEST(Metrics, HaveNoSampleForWhatIsNotKnown) {

@@ -74,6 +74,37 @@ inline void add_seen_set(Status& status, const std::string& name, std::uint16_t 
     complete_sets(status);
 }
 
+// All three voters serve 200 workers, of which web-1 leads the service indexer.
+inline Status seen_with_workers() {
+    Status status = seen_mesh();
+    for (PeerStatus& peer : status.peers) peer.serves_workers = true;
+    status.elections.push_back({.name = *ElectionName::parse("indexer"),
+                                .leader = {65534},
+                                .token = {7001},
+                                .candidate = Candidacy::session,
+                                .service = Service::wanted,
+                                .ready_workers = 199});
+    status.workers = {.limit = 256, .count = 200};
+    status.workers.named.push_back({.id = {65534}, .name = "web-1", .leads = {status.elections.back().name}});
+    return status;
+}
+
+// The same mesh, as web-2 sees it.
+inline Status seen_by_worker() {
+    Status status = seen_with_workers();
+    status.peers.push_back(seen_peer(1, "alpha", {{2}, {3}}));
+    status.peers.back().serves_workers = true;
+    status.self = worker_id;
+    status.name = "web-2";
+    status.is_worker = true;
+    status.voter = status.votes = false;
+    status.workers.limit = status.workers.count = 0;
+    status.elections.front().role = RoleName::follower;
+    status.elections.back().sessions = 1;
+    status.elections.back().candidates = {worker_id};
+    return status;
+}
+
 // "critical no_leader, warning drained"
 inline std::string codes_found(const Status& status) {
     std::string all;

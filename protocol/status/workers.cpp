@@ -1,0 +1,74 @@
+#include "protocol/status/workers.hpp"
+
+#include <algorithm>
+#include <map>
+
+namespace bellwether::protocol {
+
+namespace {
+
+bool is_node(const Status& status, NodeId id) {
+    return (id == status.self && !status.is_worker) || std::ranges::count(status.peers, id, &PeerStatus::id) > 0;
+}
+
+}  // namespace
+
+bool involves_workers(const Status& status) {
+    const WorkersStatus& workers = status.workers;
+    return status.is_worker || workers.limit > 0 || !workers.named.empty() ||
+           std::ranges::any_of(status.peers, &PeerStatus::serves_workers);
+}
+
+const WorkerStatus* named_worker(const Status& status, NodeId id) {
+    const auto found = std::ranges::find(status.workers.named, id, &WorkerStatus::id);
+    return found == status.workers.named.end() ? nullptr : &*found;
+}
+
+bool is_worker(const Status& status, NodeId id) {
+    return id == worker_id ? !is_node(status, id) : named_worker(status, id) != nullptr;
+}
+
+NodeId public_id(const Status& status, NodeId id) { return named_worker(status, id) != nullptr ? worker_id : id; }
+
+void give_workers_ids(Status& status) {
+    NodeId id = worker_id;
+    for (WorkerStatus& worker : status.workers.named) {
+        --id.value;
+        while (is_node(status, id)) --id.value;
+        worker.id = id;
+        for (ElectionStatus& election : status.elections) {
+            if (election.leader != worker_id || std::ranges::count(worker.leads, election.name) == 0) continue;
+            election.leader = id;
+            if (election.bound_to == worker_id) election.bound_to = id;
+        }
+    }
+}
+
+std::vector<NodeId> serving_voters(const Status& status) {
+    std::vector<NodeId> voters;
+    if (status.voter && status.workers.limit > 0) voters.push_back(status.self);
+    for (const PeerStatus& peer : status.peers) {
+        if (peer.voter && peer.serves_workers && status.hears(peer) && !peer.other_mesh) voters.push_back(peer.id);
+    }
+    return voters;
+}
+
+std::vector<std::pair<NodeId, std::vector<std::string>>> missed_voters(const Status& status) {
+    std::map<NodeId, std::vector<std::string>> missed;
+    for (const WorkerStatus& worker : status.workers.named) {
+        for (const NodeId voter : worker.misses) missed[voter].push_back(worker.name);
+    }
+    for (auto& [voter, names] : missed) std::ranges::sort(names);
+    return {missed.begin(), missed.end()};
+}
+
+std::vector<std::string> awaited_workers(const Status& status) {
+    std::vector<std::string> names;
+    for (const WorkerStatus& worker : status.workers.named) {
+        if (worker.is_awaited) names.push_back(worker.name);
+    }
+    std::ranges::sort(names);
+    return names;
+}
+
+}  // namespace bellwether::protocol

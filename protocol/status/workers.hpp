@@ -1,0 +1,39 @@
+// How to read a status in which workers take part. `voter` says only that a node counts for the majority. Whether it
+// may lead is another question: a worker may, and does not count.
+#pragma once
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "protocol/status.hpp"
+
+namespace bellwether::protocol {
+
+// Then it also speaks, so that the voters hear it. An observer does neither.
+[[nodiscard]] inline bool may_lead(const Status& status) { return status.voter || status.is_worker; }
+
+// This node is a worker or knows one, or a voter serves them.
+[[nodiscard]] bool involves_workers(const Status& status);
+
+// Null unless the id stands for a worker of `workers.named`.
+[[nodiscard]] const WorkerStatus* named_worker(const Status& status, NodeId id);
+// A named one, this node if it is one, or any of those that wait.
+[[nodiscard]] bool is_worker(const Status& status, NodeId id);
+// As announcements and programs have it: `worker_id` for each worker.
+[[nodiscard]] NodeId public_id(const Status& status, NodeId id);
+// The reverse, for a status that was read: gives each named worker an id, and makes it the leader of its elections.
+void give_workers_ids(Status& status);
+
+// A node or a worker may lead it.
+[[nodiscard]] inline bool has_candidate(const ElectionStatus& election) {
+    return !election.candidates.empty() || election.ready_workers > 0;
+}
+
+// The voters that are up and serve workers, this node included.
+[[nodiscard]] std::vector<NodeId> serving_voters(const Status& status);
+// Each voter that workers do not reach, with their names. Both are sorted.
+[[nodiscard]] std::vector<std::pair<NodeId, std::vector<std::string>>> missed_voters(const Status& status);
+[[nodiscard]] std::vector<std::string> awaited_workers(const Status& status);
+
+}  // namespace bellwether::protocol
