@@ -52,6 +52,7 @@ void NodeStation::apply(const NewSettings& settings, Stepper& loop) {
     if (settings.after_restart != nullptr) parts_.transport.listen_also(*settings.after_restart);
     parts_.transport.notes().set_settings(settings.config.safety_settings());
     protocol::Setup setup = setup_of(settings.config, settings.self, parts_.setup.version);
+    if (!parts_.transport.listens_for_workers()) setup.max_workers = 0;
     loop.change(std::move(setup), check_of(settings.config, settings.self));
 }
 
@@ -92,6 +93,7 @@ std::vector<protocol::Trouble> NodeStation::troubles(Time now) const {
         if (!text.empty() && std::ranges::count(all, code, &protocol::Trouble::code) == 0) all.push_back({code, text});
     };
     add("reload_refused", parts_.reload.unseen_refusal());
+    for (const protocol::Trouble& trouble : parts_.transport.troubles()) add(trouble.code.c_str(), trouble.text);
     if (const auto disk = parts_.disk.trouble(now)) {
         all.push_back(*disk);
     } else {

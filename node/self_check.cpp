@@ -30,6 +30,7 @@ constexpr std::chrono::seconds look_again_after{15};
 std::string why_no_ports(const Config& config, const NodeConfig& self) {
     std::vector<std::pair<Endpoint, std::string>> ports;
     if (self.is_voter()) ports = {{self.listener(self.heartbeat), "heartbeats"}, {self.listener(self.vote), "votes"}};
+    if (serves_workers(config, self)) ports.emplace_back(self.listener(self.workers), "workers");
     if (config.local.tcp) ports.emplace_back(*config.local.tcp, "the leader topic");
     for (const auto& [endpoint, what] : ports) {
         if (std::string why = why_not_listen(endpoint, what); !why.empty()) return why;

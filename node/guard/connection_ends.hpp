@@ -10,6 +10,9 @@ namespace bellwether::node {
 // The descriptor of the message's connection.
 [[nodiscard]] int source_of(const zmq::message_t& message);
 
+// For the log. Must not be asked of the first part: libzmq forgets its address when the socket was polled.
+[[nodiscard]] std::string address_of_sender(const zmq::message_t& payload);
+
 // The addresses of both ends, as bytes; empty if the connection has ended.
 [[nodiscard]] std::string ends_of(int fd);
 

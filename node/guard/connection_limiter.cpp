@@ -108,6 +108,11 @@ void ConnectionLimiter::start() {
     thread_ = std::thread{[this] { run(); }};
 }
 
+void ConnectionLimiter::allow_connections(std::size_t connections) {
+    const std::lock_guard lock{mutex_};
+    for (Listener& listener : listeners_) listener.allowance.connections = connections;
+}
+
 void ConnectionLimiter::credit(const zmq::message_t& message, std::size_t bytes) {
     const int fd = source_of(message);
     account_for_reads(fd, static_cast<std::int64_t>(bytes));
@@ -132,7 +137,32 @@ void ConnectionLimiter::shut(const zmq::message_t& message) {
     if (Early* told = early(fd)) told->shut = true;
 }
 
+bool ConnectionLimiter::shut(int fd, const std::string& ends) {
+    const std::lock_guard lock{mutex_};
+    return !ends.empty() && ends_of(fd) == ends && end(fd);
+}
+
+void ConnectionLimiter::keep(int fd, const std::string& ends, bool is_kept) {
+    const std::lock_guard lock{mutex_};
+    for (Listener& listener : listeners_) {
+        const auto found = listener.connections.find(fd);
+        if (found == listener.connections.end() || found->second.ends != ends) continue;
+        const bool was_kept = std::exchange(found->second.known, is_kept);
+        if (!was_kept || is_kept) continue;
+        std::erase(listener.newcomers, std::pair{fd, found->second.number});
+        listener.newcomers.emplace_front(fd, found->second.number);
+    }
+}
+
 bool ConnectionLimiter::admits(const zmq::message_t& message, const Proof& proof) {
+    return note_key(message, proof, true);
+}
+
+bool ConnectionLimiter::has_good_key(const zmq::message_t& message, const Proof& proof) {
+    return note_key(message, proof, false);
+}
+
+bool ConnectionLimiter::note_key(const zmq::message_t& message, const Proof& proof, bool is_known) {
     if (!is_good_(proof)) {
         shut(message);
         return false;
@@ -144,10 +174,13 @@ bool ConnectionLimiter::admits(const zmq::message_t& message, const Proof& proof
         const auto found = listener.connections.find(fd);
         if (found == listener.connections.end()) continue;
         found->second.maker = maker;
-        found->second.known = true;
+        if (is_known) found->second.known = true;
         return true;
     }
-    if (Early* told = early(fd)) told->maker = maker;
+    if (Early* told = early(fd)) {
+        told->maker = maker;
+        told->known = is_known;
+    }
     return true;
 }
 
@@ -244,7 +277,7 @@ void ConnectionLimiter::catch_up(Listener& listener, int fd) {
         listener.connections.erase(found);
     } else {
         found->second.maker = told.mapped().maker;
-        found->second.known = true;
+        found->second.known = told.mapped().known;
     }
 }
 

@@ -64,14 +64,24 @@ public:
 
     void start();
 
+    // In place of the number in the allowance of each listener. It closes no connection.
+    void allow_connections(std::size_t connections);
+
     // Accounts for a valid message of this size from the message's connection.
     void credit(const zmq::message_t& message, std::size_t bytes);
 
     // Closes the connection of the message; ZeroMQ then frees its queue.
     void shut(const zmq::message_t& message);
+    // Closes a connection without counting it. `ends` is from ends_of(). Returns whether it was still open.
+    [[nodiscard]] bool shut(int fd, const std::string& ends);
+
+    // Sets whether a connection is safe from being replaced by a new one, as it is after credit() or admits().
+    void keep(int fd, const std::string& ends, bool is_kept);
 
     // Whether the key of the message's connection is valid. If it is not, or no longer, the connection is closed.
     [[nodiscard]] bool admits(const zmq::message_t& message, const Proof& proof);
+    // The same, but a new connection may still replace this one.
+    [[nodiscard]] bool has_good_key(const zmq::message_t& message, const Proof& proof);
     // Closes connections whose key was revoked. Connections whose key is not known yet are checked at their first
     // message.
     void shut_revoked();
@@ -106,9 +116,11 @@ private:
     struct Early {
         std::string ends;
         Maker maker;
+        bool known{};
         bool shut{};
     };
 
+    [[nodiscard]] bool note_key(const zmq::message_t& message, const Proof& proof, bool is_known);
     void run();
     void drain(Listener& listener);
     void admit(Listener& listener, int fd);

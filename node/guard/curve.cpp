@@ -2,8 +2,6 @@
 
 #include <charconv>
 
-#include "node/guard/zap_handler.hpp"
-
 namespace bellwether::node {
 namespace {
 
@@ -38,10 +36,10 @@ std::vector<Way> ways_to(const NodeConfig& peer, SecurityMode mode) {
     return ways;
 }
 
-void listen_encrypted(zmq::socket_t& listener, const KeyPair& own) {
+void listen_encrypted(zmq::socket_t& listener, const KeyPair& own, const char* domain) {
     listener.set(zmq::sockopt::curve_server, true);
     set_secret(listener, own.secret);
-    listener.set(zmq::sockopt::zap_domain, mesh_domain);
+    listener.set(zmq::sockopt::zap_domain, domain);
     const int yes = 1;
     if (zmq_setsockopt(listener.handle(), zap_enforce_domain, &yes, sizeof(yes)) != 0) throw zmq::error_t{};
 }

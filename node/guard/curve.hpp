@@ -1,6 +1,7 @@
 // Sets up CURVE, the encryption of ZeroMQ, on the sockets between nodes.
 #pragma once
 
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,6 +15,14 @@
 
 namespace bellwether::node {
 
+// A listener must set one of these domains so that libzmq asks the ZAP handler.
+inline constexpr const char* mesh_domain = "mesh";
+inline constexpr const char* workers_domain = "workers";
+
+// The bytes that a frame takes on a connection besides its content: at most so many, and so many more if encrypted.
+inline constexpr std::size_t zmtp_overhead = 9;
+inline constexpr std::size_t encryption_overhead = 33;
+
 // A way to connect to a peer: encrypted if `server_key` is set, which the peer must prove to own, or in plain text.
 struct Way {
     std::string server_key;
@@ -26,7 +35,7 @@ struct Way {
 [[nodiscard]] constexpr bool listens_encrypted(SecurityMode mode) { return mode >= SecurityMode::serve; }
 
 // Endpoints that are bound from now on accept only clients that the ZAP handler admits.
-void listen_encrypted(zmq::socket_t& listener, const KeyPair& own);
+void listen_encrypted(zmq::socket_t& listener, const KeyPair& own, const char* domain = mesh_domain);
 
 // The key of this node for encrypted connections that the socket opens from now on.
 void show_own_key(zmq::socket_t& connecting, const KeyPair& own);

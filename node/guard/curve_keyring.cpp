@@ -14,6 +14,12 @@ void KeyRing::take(const Config& config, const NodeConfig& self) {
     holders_ = std::move(holders);
 }
 
+void KeyRing::take(const std::vector<std::string>& keys, protocol::NodeId holder) {
+    const std::lock_guard lock{mutex_};
+    holders_.clear();
+    for (const std::string& key : keys) holders_.emplace(key, holder);
+}
+
 protocol::NodeId KeyRing::holder_of(std::string_view key) const {
     const std::lock_guard lock{mutex_};
     const auto found = holders_.find(key);

@@ -71,6 +71,8 @@ bool leaves_room(std::size_t open, bool local, std::size_t all) {
     return open < (local ? all / 2 : all - std::min(all, kept_descriptors));
 }
 
+std::size_t descriptors_for_workers() { return (known_limit == 0 ? wanted_limit : known_limit.load()) / 3; }
+
 // The limit may have been lowered since the start.
 std::string lack_of_descriptors() {
     rlimit allowed{};

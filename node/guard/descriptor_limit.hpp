@@ -21,6 +21,9 @@ void limit_descriptors();
 // A sentence if local connections are refused, or nearly so; else "".
 [[nodiscard]] std::string lack_of_descriptors();
 
+// So many connections of workers leave room for the local processes and the other nodes.
+[[nodiscard]] std::size_t descriptors_for_workers();
+
 // Whether another connection may be accepted while `open` of `all` descriptors are in use.
 [[nodiscard]] bool leaves_room(std::size_t open, bool local, std::size_t all);
 

@@ -20,10 +20,11 @@ namespace bellwether::node {
 // Safe to use from several threads.
 class Refusals {
 public:
-    // `kinds` are listed as counters from the start, with 0. Others appear when they first happen.
-    explicit Refusals(std::initializer_list<std::string_view> kinds = {});
+    // `kinds` are listed as counters from the start, with 0. Others appear when they first happen. The name of
+    // a counter is `prefix` and its kind.
+    explicit Refusals(std::initializer_list<std::string_view> kinds = {}, std::string prefix = "");
 
-    void count(std::string_view kind);
+    void count(std::string_view kind, std::uint64_t times = 1);
 
     // Counts the refusal and logs "who: sentence", unless the same kind was logged for `who` in this minute or for too
     // many others. The line includes the number of refusals that were not logged before it.
@@ -41,8 +42,9 @@ private:
         std::set<std::string, std::less<>> told;
         std::uint64_t untold{};  // Refusals since the last line.
     };
-    Kind& counted(std::string_view kind);
+    Kind& counted(std::string_view kind, std::uint64_t times);
 
+    const std::string prefix_;
     mutable std::mutex mutex_;
     std::map<std::string, Kind, std::less<>> kinds_;
 };

@@ -7,8 +7,6 @@
 #include <string_view>
 #include <system_error>
 
-#include "node/guard/curve.hpp"
-
 namespace bellwether::node {
 namespace {
 
@@ -68,8 +66,8 @@ bool is_readable(zmq::socket_t& socket, std::chrono::milliseconds patience) {
 
 }  // namespace
 
-ZapHandler::ZapHandler(zmq::context_t& context, const KeyRing& keys, Refusals& refusals)
-    : keys_{keys}, refusals_{refusals}, socket_{context, zmq::socket_type::rep} {
+ZapHandler::ZapHandler(zmq::context_t& context, const KeyRing& keys, Refusals& refusals, std::string_view domain)
+    : keys_{keys}, refusals_{refusals}, domain_{domain}, socket_{context, zmq::socket_type::rep} {
     socket_.set(zmq::sockopt::linger, 0);
     socket_.set(zmq::sockopt::rcvhwm, 0);  // With a limit, handshakes could be lost.
     socket_.bind(zap_endpoint);
@@ -101,15 +99,16 @@ void ZapHandler::answer(const std::vector<zmq::message_t>& request) {
     const std::string key = is_whole ? key_in(request[zap_credentials]) : "";
     const protocol::NodeId holder = keys_.holder_of(key);
     const std::string request_id = request.size() > zap_id ? request[zap_id].to_string() : "";
-    if (holder != protocol::nobody && request[zap_domain].to_string_view() == mesh_domain) {
+    if (holder != protocol::nobody && request[zap_domain].to_string_view() == domain_) {
         send(socket_,
              {"1.0", request_id, std::string{zap_admitted}, "OK", std::to_string(holder.value), key_property(key)});
         return;
     }
     send(socket_, {"1.0", request_id, std::string{zap_refused}, "unknown key", "", ""});
     if (is_whole && !request[zap_address].empty()) {
+        const char* list = domain_ == workers_domain ? "[workers]" : "the configuration";
         refusals_.report("keys_refused", request[zap_address].to_string_view(),
-                         "shows the key \"" + key + "\", which is no public_key in the configuration: refused");
+                         "shows the key \"" + key + "\", which is no public_key in " + list + ": refused");
     }
 }
 
@@ -119,7 +118,7 @@ void ZapHandler::test_itself(zmq::context_t& context) const {
     asker.set(zmq::sockopt::linger, 0);
     asker.connect(zap_endpoint);
     const std::string nobodys_key(key_characters, '0');
-    send(asker, {"1.0", "self-test", mesh_domain, "", "", "CURVE", bytes_of(nobodys_key)});
+    send(asker, {"1.0", "self-test", domain_, "", "", "CURVE", bytes_of(nobodys_key)});
     const bool answers = is_readable(asker, 5s);
     const auto reply = answers ? receive(asker) : std::vector<zmq::message_t>{};
     if (reply.size() != 6 || reply[2].to_string_view() != zap_refused) {

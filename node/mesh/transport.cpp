@@ -4,11 +4,13 @@
 #include <cassert>
 #include <exception>
 #include <map>
+#include <stdexcept>
 #include <utility>
 #include <variant>
 
 #include <spdlog/spdlog.h>
 
+#include "node/config/setup.hpp"
 #include "node/guard/connection_limiter.hpp"
 #include "node/guard/curve_keyring.hpp"
 #include "node/guard/refusals.hpp"
@@ -18,6 +20,7 @@
 #include "node/mesh/tcp_port.hpp"
 #include "node/mesh/vote_listener.hpp"
 #include "node/os/clock.hpp"
+#include "node/workers/port.hpp"
 
 namespace bellwether::node {
 
@@ -39,12 +42,14 @@ public:
           keys_{config, self},
           own_key_{own == nullptr ? "" : own->public_key},
           codec_{config.cluster},
+          workers_{config},
           notes_{self.id, life, config.safety_settings()},
           next_questions_{life == protocol::Incarnation{} ? protocol::never : protocol::Time{}} {
         const SecurityMode mode = config.security.mode;
         assert(mode == SecurityMode::off || own != nullptr);
         if (self.is_voter() || (votes && self.has_address())) {
             listen(config, self, listens_encrypted(mode) ? own : nullptr);
+            listen_for_workers(config, self, own);
         }
         change_links(config, self, own, false);
         set_alarm();
@@ -57,6 +62,7 @@ public:
         if (publisher_) poller.watch(publisher_->readiness());
         if (listener_) poller.watch(listener_->readiness());
         for (auto& [id, link] : links_) link.watch_with(poller);
+        workers_.watch_with(poller);
     }
 
     void receive() {
@@ -68,6 +74,7 @@ public:
         for (auto& [id, link] : links_) {
             if (link.receive(inbox_)) more_ = true;
         }
+        if (workers_.receive(clock_now())) more_ = true;
         keep_deadlines();
         ask_peers(clock_now());
     }
@@ -78,14 +85,17 @@ public:
             if (received == nullptr || !notes_.take_answer(received->message, clock_now())) sink(event);
         });
         for (auto& [id, link] : links_) link.deliver_heartbeat(sink);
+        workers_.deliver(sink);
         return std::exchange(more_, false);
     }
 
     void publish(const protocol::Heartbeat& heartbeat) {
         if (publisher_) publisher_->publish(heartbeat);
+        workers_.set_mesh(heartbeat.mesh);
     }
 
     void send(NodeId to, const protocol::Message& message, protocol::Route route) {
+        if (WorkerPort::has(route)) return workers_.send(message, route);
         codec_.encode(message, frame_);
         if (!send_frame(to, is_answer(message), route)) refusals_.count("sends_dropped");
     }
@@ -101,6 +111,11 @@ public:
         if (listener_) listener_->set_peers(config, self);
         if (zap_handler_) limiter_->shut_revoked();
         change_links(config, self, own, has_new_key);
+        try {
+            workers_.apply(config, self, own);
+        } catch (const std::runtime_error& error) {
+            spdlog::error("{}", error.what());
+        }
         set_alarm();
     }
 
@@ -117,6 +132,7 @@ public:
     [[nodiscard]] std::vector<protocol::Counter> counters() const {
         std::vector<protocol::Counter> counters;
         refusals_.append_counters(counters);
+        workers_.append_counters(counters);
         counters.push_back({"heartbeat_bytes", publisher_ ? publisher_->whole_size() : 0});
         counters.push_back({"short_heartbeats", publisher_ ? publisher_->short_heartbeats() : 0});
         return counters;
@@ -136,6 +152,7 @@ public:
     }
 
     [[nodiscard]] PeerNotes& notes() { return notes_; }
+    [[nodiscard]] const WorkerPort& workers() const { return workers_; }
 
 private:
     void change_links(const Config& config, const NodeConfig& self, const KeyPair* own, bool has_new_key) {
@@ -200,6 +217,14 @@ private:
         limiter_->start();
     }
 
+    // This node votes, which the file does not say if it has become an observer there.
+    void listen_for_workers(Config config, const NodeConfig& self, const KeyPair* own) {
+        config.present_voters.push_back(self.id);
+        if (!serves_workers(config, self)) return;
+        await_port(self.listener(self.workers), "workers", longest_wait_for_port);
+        workers_.apply(config, self, own);
+    }
+
     // A key only counts for the node that has it now, not for a node that had it before.
     [[nodiscard]] bool is_listed(const Proof& proof) const {
         return proof.sender != protocol::nobody && keys_.holder_of(proof.key) == proof.sender;
@@ -213,7 +238,7 @@ private:
     }
 
     void set_alarm() {
-        protocol::Time next = protocol::never;
+        protocol::Time next = workers_.deadline();
         for (const auto& [id, link] : links_) next = std::min(next, link.deadline());
         alarm_.set(next);
     }
@@ -239,8 +264,9 @@ private:
     std::optional<VoteListener> listener_;         // Voters only.
     std::optional<ConnectionLimiter> limiter_;  // Must end before the listeners that it watches.
     std::map<NodeId, PeerLink> links_;
+    WorkerPort workers_;
     Poller* poller_ = nullptr;
-    Alarm alarm_;  // For the next attempt to connect.
+    Alarm alarm_;  // For the next attempt to connect, and the end of a rest of the port for workers.
     Inbox inbox_;
     std::vector<std::byte> frame_;
     bool more_ = false;
@@ -267,6 +293,8 @@ void Transport::listen_also(const NodeConfig& self) { impl_->listen_also(self); 
 std::vector<protocol::Counter> Transport::counters() const { return impl_->counters(); }
 std::optional<Safety> Transport::safety_of(NodeId peer) const { return impl_->safety_of(peer); }
 std::vector<NodeId> Transport::unreached(protocol::Time now) const { return impl_->unreached(now); }
+bool Transport::listens_for_workers() const { return impl_->workers().is_open(); }
+std::vector<protocol::Trouble> Transport::troubles() const { return impl_->workers().troubles(); }
 PeerNotes& Transport::notes() { return impl_->notes(); }
 
 }  // namespace bellwether::node

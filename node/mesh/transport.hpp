@@ -1,5 +1,6 @@
 // The sockets of a node for other nodes: PUB and one conflating SUB per peer for heartbeats, ROUTER and one DEALER per
-// peer for votes. Turns bytes into events and decides nothing. Used from the loop's thread only.
+// peer for votes, and the port for workers. Turns bytes into events and decides nothing. Used from the loop's thread
+// only.
 #pragma once
 
 #include <cstddef>
@@ -39,15 +40,15 @@ public:
     // Reads every socket into the inbox, up to a limit per socket and turn. The loop reads its clock after this.
     void receive();
 
-    // Passes the messages of the inbox to the sink, heartbeats last, and empties it. Returns whether a socket reached
-    // its limit and has more to read.
+    // Passes the messages of the inbox to the sink, then heartbeats, then those of workers, and empties it. Returns
+    // whether a socket reached its limit and has more to read.
     bool deliver(const EventSink& sink);
 
     // Sends the heartbeat to every subscriber; never blocks.
     void publish(const protocol::Heartbeat& heartbeat);
 
-    // Sends a VoteReply or Response back along its route, and anything else over the connection to `to`. What cannot be
-    // sent now is dropped and counted: the protocol repeats what matters.
+    // Sends a VoteReply, a Response and all that is for a worker back along its route, and anything else over the
+    // connection to `to`. What cannot be sent now is dropped and counted: the protocol repeats what matters.
     void send(protocol::NodeId to, const protocol::Message& message, protocol::Route route);
 
     // Applies the nodes of a configuration that was read again, their endpoints and keys: opens and closes connections,
@@ -68,6 +69,10 @@ public:
 
     // The peers that can be heard, and cannot be asked for a vote.
     [[nodiscard]] std::vector<protocol::NodeId> unreached(protocol::Time now) const;
+
+    // Whether the port for workers is open, and what is wrong with it. A reload may fail to open it.
+    [[nodiscard]] bool listens_for_workers() const;
+    [[nodiscard]] std::vector<protocol::Trouble> troubles() const;
 
     // What the peers say of settings and of second daemons.
     [[nodiscard]] PeerNotes& notes();

@@ -1,5 +1,6 @@
 #include "node/mesh/vote_listener.hpp"
 
+#include "node/guard/connection_ends.hpp"
 #include "node/guard/routing_id.hpp"
 #include "node/mesh/peer_link.hpp"
 
@@ -8,8 +9,6 @@ namespace {
 
 // When a host dies, all its elections ask at once. Each turn also costs a write and a heartbeat, whatever it has read.
 constexpr int votes_per_turn = protocol::max_elections;
-constexpr std::size_t vote_frame_overhead = 9;
-constexpr std::size_t encryption_overhead = 33;
 // The unread bytes of a connection, in the kernel and in a partial message. As empty message parts they take 32 times
 // as much memory.
 constexpr std::int64_t unaccounted_vote_bytes = std::int64_t{1} << 20U;
@@ -19,12 +18,6 @@ bool is_question(const protocol::Message& message) {
            std::holds_alternative<protocol::Transfer>(message) || std::holds_alternative<protocol::Request>(message) ||
            std::holds_alternative<protocol::HistoryRequest>(message) ||
            std::holds_alternative<protocol::JobsRequest>(message);
-}
-
-std::string address_of_sender(const zmq::message_t& payload) {
-    // Must not ask the first part: libzmq forgets its address when the socket was polled.
-    const char* address = zmq_msg_gets(payload.handle(), "Peer-Address");
-    return address == nullptr ? "an unknown address" : address;
 }
 
 }  // namespace
@@ -86,7 +79,7 @@ bool VoteListener::receive(Inbox& inbox) {
 
 void VoteListener::take(std::size_t count, Inbox& inbox) {
     const zmq::message_t& payload = parts_[count - 1];
-    limiter_->credit(payload, payload.size() + vote_frame_overhead + (encrypted_ ? encryption_overhead : 0));
+    limiter_->credit(payload, payload.size() + zmtp_overhead + (encrypted_ ? encryption_overhead : 0));
     if (payload.empty()) return;  // Some clients send an empty message when they connect.
     const std::string address = address_of_sender(payload);
     if (encrypted_ && !may_speak(payload, address)) return;

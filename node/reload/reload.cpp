@@ -13,6 +13,7 @@
 #include <spdlog/spdlog.h>
 
 #include "node/config/setup.hpp"
+#include "node/mesh/tcp_port.hpp"
 #include "node/reload/restart_order.hpp"
 
 namespace bellwether::node {
@@ -147,6 +148,11 @@ Reload::Result Reload::read(const PresentMesh& mesh) const {
     if (std::vector<std::string> dangers = dangers_of(reading.file, mesh); !dangers.empty()) {
         for (std::string& danger : dangers) danger.insert(0, running_.file.string() + ": ");
         return dangers;
+    }
+    if (const NodeConfig& next = *reading.next.find(self_.name); serves_workers(reading.next, next)) {
+        const std::string why = why_not_listen(next.listener(next.workers), "workers");
+        if (!why.empty())
+            return std::vector{fmt::format("{}: {} cannot serve workers: {}", running_.file.string(), self_.name, why)};
     }
     if (ids_ != nullptr) ids_->remember(reading.file, *self);
     describe_changes(reading);

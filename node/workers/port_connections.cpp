@@ -1,0 +1,54 @@
+#include "node/workers/port_connections.hpp"
+
+#include "node/guard/connection_ends.hpp"
+
+namespace bellwether::node {
+
+PortConnection& PortConnections::hear(std::uint32_t id, const zmq::message_t& payload) {
+    const auto [found, is_new] = connections_.try_emplace(id);
+    PortConnection& connection = found->second;
+    if (is_new) {
+        connection.fd = source_of(payload);
+        connection.ends = ends_of(connection.fd);
+        connection.address = address_of_sender(payload);
+    }
+    connection.silent_looks = 0;
+    return connection;
+}
+
+PortConnection* PortConnections::find(std::uint32_t id) {
+    const auto found = connections_.find(id);
+    return found == connections_.end() ? nullptr : &found->second;
+}
+
+// The limiter may learn of a connection only after its first message, so it is told after each answer.
+void PortConnections::note_admission(std::uint32_t id, bool is_admitted) {
+    const PortConnection& connection = connections_.at(id);
+    if (!connection.life) return;
+    if (const auto kept = kept_.find(*connection.life); kept != kept_.end() && (kept->second != id || !is_admitted)) {
+        const PortConnection& former = connections_.at(kept->second);
+        limiter_.keep(former.fd, former.ends, false);
+        kept_.erase(kept);
+    }
+    if (!is_admitted) return;
+    kept_.try_emplace(*connection.life, id);
+    limiter_.keep(connection.fd, connection.ends, true);
+}
+
+std::size_t PortConnections::drop_silent(std::size_t looks) {
+    std::size_t closed = 0;
+    for (auto each = connections_.begin(); each != connections_.end();) {
+        auto& [id, connection] = *each;
+        if (++connection.silent_looks <= looks) {
+            ++each;
+            continue;
+        }
+        if (limiter_.shut(connection.fd, connection.ends)) ++closed;
+        const auto kept = connection.life ? kept_.find(*connection.life) : kept_.end();
+        if (kept != kept_.end() && kept->second == id) kept_.erase(kept);
+        each = connections_.erase(each);
+    }
+    return closed;
+}
+
+}  // namespace bellwether::node

@@ -1,0 +1,56 @@
+// What the port for workers knows of each connection that has sent a message, and which ones it keeps. Only the latest
+// connection of a life that the core has admitted is safe from being replaced by a new one when the port is full.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <unordered_map>
+
+#include <zmq.hpp>
+
+#include "node/guard/connection_limiter.hpp"
+#include "node/workers/port_budget.hpp"
+#include "node/workers/port_socket.hpp"
+#include "protocol/types.hpp"
+
+namespace bellwether::node {
+
+struct PortConnection {
+    int fd = -1;
+    std::string ends;  // They show whether the descriptor still belongs to this connection.
+    std::string address;  // For the log.
+    std::optional<protocol::Incarnation> life;  // The first that it has spoken for.
+    PortBudget budget;
+    Unsent unsent = std::make_shared<Unsent::element_type>(0);
+    bool awaits_answer = false;  // To a heartbeat.
+    std::size_t silent_looks = 0;
+};
+
+// A connection is known by its routing id.
+class PortConnections {
+public:
+    explicit PortConnections(ConnectionLimiter& limiter) : limiter_{limiter} {}
+
+    // The connection by which `payload` has come.
+    [[nodiscard]] PortConnection& hear(std::uint32_t id, const zmq::message_t& payload);
+    [[nodiscard]] PortConnection* find(std::uint32_t id);  // Null if it is not known.
+    [[nodiscard]] std::size_t size() const { return connections_.size(); }
+
+    // The core has answered a heartbeat of this known connection.
+    void note_admission(std::uint32_t id, bool is_admitted);
+
+    // Closes and forgets those that have sent nothing during so many calls, and returns how many were still open. It
+    // counts calls and not time, so that a pause of this daemon closes none.
+    [[nodiscard]] std::size_t drop_silent(std::size_t looks);
+
+private:
+    ConnectionLimiter& limiter_;
+    std::unordered_map<std::uint32_t, PortConnection> connections_;
+    std::map<protocol::Incarnation, std::uint32_t> kept_;  // Each is in `connections_`.
+};
+
+}  // namespace bellwether::node
