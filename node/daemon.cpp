@@ -13,7 +13,6 @@
 #include "node/config/config_error.hpp"
 #include "node/config/setup.hpp"
 #include "node/history/account_file.hpp"
-#include "node/local/run_directory.hpp"
 #include "node/os/clock.hpp"
 #include "node/state/life.hpp"
 #include "node/state/state_directory.hpp"
@@ -90,10 +89,8 @@ DirectoryLock lock_state(const std::filesystem::path& directory) {
     return {directory, "state directory"};
 }
 
-// Binding replaces an existing socket file, so the lock must rule out that another daemon uses it.
 DirectoryLock lock_run(const std::filesystem::path& directory, const Local& local) {
-    claim_fallback_base(directory, Surroundings::of_this_process());
-    const RunDirectory made{directory, local};
+    make_run_directory(directory, local);
     return {directory, "run directory"};
 }
 
@@ -146,15 +143,7 @@ Daemon::Daemon(const Config& config, const NodeConfig& self, const Directories& 
     log_start(directories);
 }
 
-std::optional<ExitStatus> Daemon::run() {
-    if (const auto warning = supervisor_.warning()) spdlog::warn("{}", printable(*warning));
-    supervisor_.tell("READY=1");
-    const Loop::End end = run_loop();
-    if (end == Loop::End::forced) return ExitStatus::failure;
-    if (end == Loop::End::outlived) return std::nullopt;
-    spdlog::info("{} of {} has stopped", self_.name, config_.cluster);
-    return end == Loop::End::left ? ExitStatus::clean : ExitStatus::failure;
-}
+std::optional<ExitStatus> Daemon::run() { return exit_status_of(run_loop(), setup_); }
 
 Loop::End Daemon::run_loop() {
     try {

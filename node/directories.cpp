@@ -62,11 +62,20 @@ Surroundings Surroundings::of_this_process() {
 Directories directories_of(std::string_view cluster, std::string_view node, const Bases& named,
                            const Surroundings& surroundings) {
     const fs::path state_base = named.state.empty() ? default_state_base(surroundings) : spelled_out(named.state);
+    return {.state = state_base / cluster / node, .run = run_directory_of(cluster, node, named, surroundings)};
+}
+
+fs::path run_directory_of(std::string_view cluster, std::string_view node, const Bases& named,
+                          const Surroundings& surroundings) {
     const fs::path run_base = named.run.empty() ? default_run_base(surroundings) : spelled_out(named.run);
-    Directories directories{.state = state_base / cluster / node,
-                            .run = protocol::run_directory(run_base.string(), cluster, node)};
-    refuse_long_paths(directories.run);
-    return directories;
+    fs::path directory = protocol::run_directory(run_base.string(), cluster, node);
+    refuse_long_paths(directory);
+    return directory;
+}
+
+void make_run_directory(const fs::path& directory, const Local& local) {
+    claim_fallback_base(directory, Surroundings::of_this_process());
+    const RunDirectory made{directory, local};
 }
 
 void claim_fallback_base(const fs::path& directory, const Surroundings& surroundings) {

@@ -7,6 +7,8 @@
 
 namespace bellwether::node {
 
+struct Local;
+
 // The properties of the process on which the default directories depend.
 struct Surroundings {
     unsigned uid{};
@@ -31,6 +33,14 @@ struct Directories {
 // Throws WrongCall if there is no home directory for the state, or if the path of a socket would be too long.
 [[nodiscard]] Directories directories_of(std::string_view cluster, std::string_view node, const Bases& named,
                                          const Surroundings& surroundings);
+
+// The second of these alone, for a worker, which has no state.
+[[nodiscard]] std::filesystem::path run_directory_of(std::string_view cluster, std::string_view node,
+                                                     const Bases& named, const Surroundings& surroundings);
+
+// Creates it for this process. Throws std::runtime_error with a sentence. Lock it before a socket is bound: binding
+// replaces an existing socket file.
+void make_run_directory(const std::filesystem::path& directory, const Local& local);
 
 // Any user can create /tmp/bellwether-<uid>. If `directory` is inside it, this creates it for our user only, or throws
 // std::runtime_error with a sentence if it belongs to another user.

@@ -9,6 +9,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "node/config/config_error.hpp"
 #include "node/state/database.hpp"
 #include "protocol/status/findings.hpp"
 
@@ -57,6 +58,8 @@ Loop::Loop(protocol::Setup setup, const Parts& parts)
 // so the node can still hand over. Any other exception may have left the state machine in the middle of a step: then
 // nothing is said, and the other nodes wait for the leases to expire.
 Loop::End Loop::run() {
+    if (const auto warning = parts_.supervisor.warning()) spdlog::warn("{}", printable(*warning));
+    parts_.supervisor.tell("READY=1");
     keep_deadlines();
     parts_.local_api.end_turn();
     while (!end_) {
@@ -260,6 +263,13 @@ std::vector<protocol::Counter> Loop::counters() const {
     const std::vector<protocol::Counter> of_station = parts_.station.counters();
     all.insert(all.end(), of_station.begin(), of_station.end());
     return all;
+}
+
+std::optional<ExitStatus> exit_status_of(Loop::End end, const protocol::Setup& setup) {
+    if (end == Loop::End::forced) return ExitStatus::failure;
+    if (end == Loop::End::outlived) return std::nullopt;
+    spdlog::info("{} of {} has stopped", setup.own().name, setup.cluster);
+    return end == Loop::End::left ? ExitStatus::clean : ExitStatus::failure;
 }
 
 }  // namespace bellwether::node

@@ -7,6 +7,7 @@
 #include <optional>
 #include <vector>
 
+#include "node/exit_status.hpp"
 #include "node/health/health_watch.hpp"
 #include "node/local_api.hpp"
 #include "node/log/log.hpp"
@@ -39,7 +40,7 @@ public:
         left,  // Stopped by a signal, after handing over all leadership and keeping all promises.
         overdue,  // Stopped by a signal, but the hand-over took too long.
         forced,  // Stopped by a second signal, which leaves processes no time to stop.
-        outlived,  // Peers know a later incarnation of this node, so it must start again with a new one.
+        outlived,  // Peers know a later incarnation of this node, or a worker is stranded: a new one must start.
     };
 
     // Runs until a stop signal. If the host fails, for example its disk, it hands over as well, and then throws the
@@ -109,5 +110,8 @@ private:
     bool is_hurried_ = false;
     std::optional<End> end_;
 };
+
+// Logs that the daemon has stopped. Nothing means that only this incarnation has ended.
+[[nodiscard]] std::optional<ExitStatus> exit_status_of(Loop::End end, const protocol::Setup& setup);
 
 }  // namespace bellwether::node

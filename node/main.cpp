@@ -1,4 +1,4 @@
-// bellwetherd: the daemon of one node.
+// bellwetherd: the daemon of one node or worker.
 #include <sys/resource.h>
 #include <sys/utsname.h>
 #include <unistd.h>
@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <exception>
 #include <filesystem>
+#include <functional>
 #include <iostream>
 #include <map>
 #include <optional>
@@ -38,6 +39,8 @@
 #include "node/service.hpp"
 #include "node/state/database.hpp"
 #include "node/state/state_file.hpp"
+#include "node/workers/worker_daemon.hpp"
+#include "node/workers/worker_identity.hpp"
 #include "protocol/messages.hpp"
 
 namespace {
@@ -74,16 +77,19 @@ constexpr const char* example = R"(Exit status: 0 stopped by a signal, 1 a failu
 Examples:
   bellwetherd --dev
   bellwetherd /etc/bellwether/mesh.toml --node alpha
-  bellwetherd mesh.toml --node alpha --state-dir /tmp/state --run-dir /tmp/run)";
+  bellwetherd mesh.toml --node alpha --state-dir /tmp/state --run-dir /tmp/run
+  bellwetherd workers.toml)";
 
 // An empty value usually comes from a script with an unset variable.
 std::string refuse_empty(const std::string& text) { return text.empty() ? "must not be empty" : ""; }
 
 void add_options(CLI::App& app, Options& options) {
-    app.add_option("CONFIG", options.config, "the file that describes the mesh")->envname("BELLWETHERD_CONFIG");
+    app.add_option("CONFIG", options.config, "the file that describes the mesh, or the file of its workers")
+        ->envname("BELLWETHERD_CONFIG");
     app.add_flag("--dev", options.dev, "run one node on loopback, without CONFIG, to develop and test programs");
     app.add_option("--node", options.node,
-                   "the node to run; default: the only one, or the one with the name of this host")
+                   "the node to run; default: the only one, or the one with the name of this host. For a worker: "
+                   "its name; default: that of this host")
         ->envname("BELLWETHERD_NODE")
         ->check(refuse_empty)
         ->type_name("NAME");
@@ -180,9 +186,18 @@ void warn_of_missing_time_zone() {
     if (missing) spdlog::warn("{}; until then, callers over HTTP that send no utc_offset get slots in UTC", *missing);
 }
 
+// Call this while the daemon exists.
+std::optional<ExitStatus> unless_stuck(std::optional<ExitStatus> status) {
+    if (status.value_or(ExitStatus::clean) != ExitStatus::clean) end_at_once(*status);
+    return status;
+}
+
+// Runs one incarnation. Nothing means that the next one is to follow.
+using Life = std::function<std::optional<ExitStatus>(Signals&)>;
+
 // All threads start and end within this function.
-ExitStatus run_daemon(const Options& options, const Config& config, const NodeConfig& self,
-                      const Directories& directories) {
+ExitStatus run_daemon(const Options& options, const Config& config, const std::filesystem::path& secret,
+                      const Life& life) {
     prepare_process();
     adopt_orphans_of_checks();
     Signals signals;
@@ -193,16 +208,10 @@ ExitStatus run_daemon(const Options& options, const Config& config, const NodeCo
         for (const ConfigError& warning : config.warnings) spdlog::warn("{}", to_line(config.file, warning));
         std::optional<FileWatch> watch;
         if (options.auto_reload) {
-            watch.emplace(std::vector{config.file, secret_file(config, self)}, [] { ::kill(::getpid(), SIGHUP); });
+            watch.emplace(std::vector{config.file, secret}, [] { ::kill(::getpid(), SIGHUP); });
         }
         std::optional<ExitStatus> status;
-        for (Config next = config; !status;) {
-            const Config current = next;
-            Daemon daemon{current, *current.find(self.name), directories, options.orders, signals};
-            status = daemon.run();
-            if (status.value_or(ExitStatus::clean) != ExitStatus::clean) end_at_once(*status);
-            next = daemon.config();
-        }
+        while (!status) status = life(signals);
         return *status;
     } catch (const WrongCall& error) {
         spdlog::error("{}", error.what());
@@ -216,13 +225,40 @@ ExitStatus run_daemon(const Options& options, const Config& config, const NodeCo
     }
 }
 
+ExitStatus run_node(const Options& options, const Config& config) {
+    const NodeConfig& self = choose_node(config, options.node);
+    const auto directories = directories_of(config.cluster, self.name, options.bases, Surroundings::of_this_process());
+    Config next = config;
+    return run_daemon(options, config, secret_file(config, self), [&](Signals& signals) {
+        const Config current = next;
+        Daemon daemon{current, *current.find(self.name), directories, options.orders, signals};
+        const auto status = unless_stuck(daemon.run());
+        next = daemon.config();
+        return status;
+    });
+}
+
+// --state-dir is ignored, so that one unit serves nodes and workers.
+ExitStatus run_worker(const Options& options, const Config& file) {
+    if (options.orders.adopt_voters || options.orders.tokens_above != protocol::Token{}) {
+        throw WrongCall("--adopt-voters and --tokens-above are for voters: a worker takes both from them");
+    }
+    const std::string name = worker_name(options.node, host_name());
+    const auto directory = run_directory_of(file.cluster, name, options.bases, Surroundings::of_this_process());
+    Bequest before{file};
+    return run_daemon(options, file, workers_secret_file(file), [&](Signals& signals) {
+        WorkerDaemon daemon{before, name, directory, signals};
+        const auto status = unless_stuck(daemon.run());
+        before = daemon.bequest();
+        return status;
+    });
+}
+
 ExitStatus run(const Options& options) {
     if (options.config.empty()) throw WrongCall("CONFIG is required: name the file of the mesh, or try --dev");
     const auto config = read_config(options.config);
     if (!config) return ExitStatus::wrong_call;
-    const NodeConfig& self = choose_node(*config, options.node);
-    const auto directories = directories_of(config->cluster, self.name, options.bases, Surroundings::of_this_process());
-    return run_daemon(options, *config, self, directories);
+    return config->is_for_workers ? run_worker(options, *config) : run_node(options, *config);
 }
 
 ExitStatus run_dev(Options options) {

@@ -17,12 +17,12 @@
 
 namespace bellwether::node {
 
-namespace {
-
 bool can_watch_processes() {
     ProcessWatch watch;
     return watch.watch(static_cast<std::uint32_t>(::getpid())) || !is_without_pidfd(errno);
 }
+
+namespace {
 
 constexpr std::chrono::seconds look_again_after{15};
 

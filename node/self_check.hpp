@@ -16,6 +16,9 @@
 
 namespace bellwether::node {
 
+// Whether the kernel has pidfd.
+[[nodiscard]] bool can_watch_processes();
+
 class SelfCheck {
 public:
     SelfCheck(const Config& config, const NodeConfig& self, std::filesystem::path state_directory);

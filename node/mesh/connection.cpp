@@ -16,8 +16,6 @@
 namespace bellwether::node {
 namespace {
 
-// The delay before another attempt, once every way and every address has failed.
-constexpr std::chrono::milliseconds pace{100};
 // How long a new connection may take before status and log report it.
 constexpr std::chrono::seconds time_to_connect{2};
 
@@ -46,10 +44,19 @@ Connection::Connection(zmq::context_t& context, zmq::socket_type type, const End
       down_since_{clock_now()},
       ways_{std::move(ways)} {}
 
-void Connection::connect(std::chrono::milliseconds retransmit) {
+void Connection::set_timing(std::chrono::milliseconds retransmit) {
     retransmit_ = retransmit;
+    if (fd_ >= 0 && up_) retransmit_early(fd_, retransmit);
     attempts_ = Attempts{std::chrono::milliseconds{socket_.get(zmq::sockopt::connect_timeout)}};
+}
+
+void Connection::connect(std::chrono::milliseconds retransmit) {
+    set_timing(retransmit);
     look_up();
+}
+
+void Connection::report(std::string_view kind, const std::string& sentence) {
+    is_for_worker_ ? refusals_.count(kind) : refusals_.report(kind, peer_, sentence);
 }
 
 void Connection::move_to(const Endpoint& endpoint) {
@@ -79,8 +86,7 @@ void Connection::resolved(const Resolved& answer) {
     if (up_) return;
     unresolved_ = answer.addresses.empty();
     if (unresolved_) {
-        refusals_.report("names_unresolved", peer_,
-                         "the host name " + endpoint_.host + " cannot be resolved; trying again");
+        report("names_unresolved", "the host name " + endpoint_.host + " cannot be resolved; trying again");
         return;
     }
     use(answer.addresses);
@@ -101,6 +107,15 @@ void Connection::close() {
     fd_ = -1;
 }
 
+// After an orderly close, the kernel would go on trying to deliver what was sent.
+void Connection::begin_anew(protocol::Time at) {
+    constexpr linger not_at_all{.l_onoff = 1, .l_linger = 0};
+    if (fd_ >= 0 && up_) (void)::setsockopt(fd_, SOL_SOCKET, SO_LINGER, &not_at_all, sizeof not_at_all);
+    close();
+    went_down();
+    retry_at_ = at;
+}
+
 void Connection::credit(const zmq::message_t& message) const {
     constexpr std::size_t sealed = 33;  // Bytes that encryption adds.
     const std::size_t size = message.size() + (is_plain() ? 0 : sealed);
@@ -113,7 +128,7 @@ void Connection::shut_if_full() {
     refusals_.report("connections_shut", peer_, "sends more than it was asked for: connection shut");
     close();
     went_down();
-    retry_at_ = clock_now() + pace;
+    retry_at_ = clock_now() + pace_;
 }
 
 bool Connection::observe() {
@@ -160,7 +175,7 @@ bool Connection::note_failure(const MonitorEvent& failure) {
     if (failures_ + 1 < ways_.size()) {
         refusals_.count("handshakes_failed");
     } else {
-        refusals_.report("handshakes_failed", peer_, hindrance_.text + ", at " + place_in_use().str());
+        report("handshakes_failed", hindrance_.text + ", at " + place_in_use().str());
         refused_ |= has_another_key(failure);
     }
     const bool tries_again = failure.what == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL;
@@ -177,6 +192,7 @@ bool Connection::has_another_key(const MonitorEvent& failure) const {
 const Endpoint& Connection::place_in_use() const { return addresses_.is_former() ? addresses_.present() : endpoint_; }
 
 std::string Connection::place() const {
+    if (is_for_worker_) return endpoint_.str();
     const bool is_subscriber = socket_.get(zmq::sockopt::type) == ZMQ_SUB;
     return (up_ ? place_in_use() : endpoint_).str() + (is_subscriber ? " (heartbeats)" : " (votes)");
 }
@@ -225,14 +241,14 @@ void Connection::try_next_way() {
     if (++failures_ < ways_.size()) {
         open();
     } else {
-        retry_at_ = clock_now() + pace;
+        retry_at_ = clock_now() + pace_;
     }
 }
 
 void Connection::try_next_address() {
     close();
     if (addresses_.miss()) {
-        retry_at_ = clock_now() + pace;
+        retry_at_ = clock_now() + pace_;
     } else {
         open();
     }

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -44,6 +45,14 @@ public:
     // Call this for each message that was read.
     void credit(const zmq::message_t& message) const;
 
+    // Its port is the one for workers, and its owner logs hindrance(). Call this before connect().
+    void dial_for_worker() { is_for_worker_ = true; }
+
+    // Call this after the options of the socket have changed. They hold for the next connection.
+    void set_timing(std::chrono::milliseconds retransmit);
+    // The delay before another attempt, once every way and every address has failed.
+    void set_pace(protocol::Duration pace) { pace_ = pace; }
+
     // Connects. A host name is resolved first, and again every few seconds while the connection is down.
     void connect(std::chrono::milliseconds retransmit = usual_retransmit);
     void resolved(const Resolved& answer);
@@ -55,6 +64,9 @@ public:
     [[nodiscard]] bool observe();
     // Whether the peer has refused our key, or has answered with another one, since the last call.
     [[nodiscard]] bool take_refusal() { return std::exchange(refused_, false); }
+
+    // Closes the connection, drops what it has not delivered, and connects again at that time.
+    void begin_anew(protocol::Time at);
 
     // The time for the next attempt.
     [[nodiscard]] protocol::Time deadline() const { return retry_at_; }
@@ -78,6 +90,7 @@ public:
     [[nodiscard]] std::string misdirection() const;
 
 private:
+    void report(std::string_view kind, const std::string& sentence);
     void look_up();
     void use(const std::vector<std::string>& hosts);
     void open();
@@ -110,6 +123,7 @@ private:
     protocol::Time retry_at_ = protocol::never;
     Attempts attempts_{std::chrono::seconds{1}};
     std::chrono::milliseconds retransmit_ = usual_retransmit;
+    protocol::Duration pace_ = std::chrono::milliseconds{100};
     Hindrance hindrance_;
     std::int64_t max_unread_ = 0;  // 0 means no limit.
     int fd_ = -1;  // The descriptor of a connection with a limit.
@@ -117,6 +131,7 @@ private:
     bool up_ = false;
     bool was_up_ = false;
     bool refused_ = false;
+    bool is_for_worker_ = false;
 };
 
 }  // namespace bellwether::node

@@ -165,6 +165,7 @@ void Node::on(const Checked& checked) { host_.condition = checked.condition; }
 void Node::on(const Changed& changed) {
     host_.change(changed.setup);
     open_reception();
+    if (uplink_) host_.publish_within({});  // Its timing may be new, or a voter that waits to hear of it.
     begin_with_voters_of_file();
     const auto& declared = host_.setup.elections;
     for (auto& [name, election] : elections_) {

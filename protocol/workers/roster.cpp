@@ -67,11 +67,9 @@ std::vector<std::byte> content_of(const Roster& roster) {
     return content;
 }
 
-std::string_view as_text(std::span<const std::byte> bytes) {
-    return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
+RosterDigest digest_of(std::span<const std::byte> content) {
+    return {fingerprint({reinterpret_cast<const char*>(content.data()), content.size()}) | 1U};
 }
-
-RosterDigest digest_of(std::span<const std::byte> content) { return {fingerprint(as_text(content)) | 1U}; }
 
 void require(MsgpackReader& in, bool holds) {
     if (!holds) in.fail(DecodeError::out_of_range);

@@ -1,0 +1,278 @@
+#include "node/workers/voter_link.hpp"
+
+#include <algorithm>
+#include <variant>
+
+#include <fmt/format.h>
+
+#include "node/mesh/socket_options.hpp"
+
+namespace bellwether::node {
+
+using namespace std::chrono_literals;
+using protocol::Duration;
+using protocol::LinkFault;
+using protocol::Time;
+
+namespace {
+
+constexpr int frames_of_a_voter_per_turn = protocol::max_elections;
+// A heartbeat shows no change of addresses, keys or metadata.
+constexpr Duration ask_every = 10s;
+constexpr Duration least_between_questions = 250ms;
+// A handshake costs a voter a millisecond, and all workers may have the wrong key.
+constexpr Duration first_pause = 100ms;
+constexpr Duration longest_pause = 4s;
+constexpr Duration longest_spread = 2s;
+constexpr int time_for_last_messages_ms = 500;
+
+constexpr const char* get_newest_files =
+    "give this worker the workers.toml and the workers.secret that `bellwether keygen --workers` wrote last, and "
+    "reload it";
+
+std::vector<Way> ways_to_place(const protocol::RosterVoter& place) {
+    std::vector<Way> ways;
+    ways.reserve(place.public_keys.size());
+    for (const std::string& key : place.public_keys) ways.push_back({key});
+    return ways;
+}
+
+Obstacle obstacle_of(const Connection::Hindrance& hindrance) {
+    switch (hindrance.fault) {
+        case LinkFault::none: return {};
+        case LinkFault::refuses_key:
+            return {
+                hindrance.fault, "refuses the key of this worker",
+                fmt::format("{}; or list its key in [workers] of the mesh, and reload the voters", get_newest_files)};
+        case LinkFault::wrong_key:
+            return {hindrance.fault, "does not have the public_key that this worker knows of it",
+                    fmt::format("{}. A voter with too many connections ends the handshake in the same way",
+                                get_newest_files)};
+        case LinkFault::other_mode:
+            return {hindrance.fault, hindrance.text, "write the address that `workers` of this voter has in the mesh"};
+        case LinkFault::unresolved: return {hindrance.fault, hindrance.text, "make it resolve, in DNS or /etc/hosts"};
+        case LinkFault::hangs: return {hindrance.fault, hindrance.text, "let its daemon go on, or restart it"};
+        case LinkFault::no_answer:
+            return {hindrance.fault, hindrance.text, "see that its host is up, and that no firewall closes this port"};
+        case LinkFault::other: break;
+    }
+    return {hindrance.fault, hindrance.text,
+            "start its daemon. If that runs, it serves no workers: upgrade it if it is 0.4.0 or older, and reload it "
+            "with a file that has [workers]"};
+}
+
+}  // namespace
+
+VoterLink::VoterLink(Shared& shared, const protocol::RosterVoter& place, const KeyPair& own,
+                     const protocol::Params& params)
+    : shared_{shared},
+      id_{place.id},
+      endpoint_{place.host, place.port},
+      connection_{
+          shared.context,  zmq::socket_type::dealer,    endpoint_,      "voter " + place.name, ways_to_place(place),
+          shared.resolver, shared.resolver.new_asker(), shared.refusals},
+      reader_{connection_.socket()},
+      pause_{first_pause} {
+    connection_.dial_for_worker();
+    connection_.limit_unread(2 * protocol::max_roster_frame);
+    show_own_key(connection_.socket(), own);
+    set_timing(params);
+    connection_.connect(link_waits(params).retransmit);
+}
+
+VoterLink::~VoterLink() {
+    const int linger = is_open() ? time_for_last_messages_ms : 0;
+    (void)zmq_setsockopt(connection_.socket().handle(), ZMQ_LINGER, &linger, sizeof linger);
+}
+
+void VoterLink::watch_with(Poller& poller) {
+    poller.watch(reader_.readiness());
+    poller.watch(connection_.monitor().readiness());
+}
+
+void VoterLink::leave(Poller& poller) {
+    poller.forget(reader_.readiness());
+    poller.forget(connection_.monitor().readiness());
+}
+
+// The voter answers each heartbeat, so silence shows a dead connection, and ZeroMQ need not ping.
+void VoterLink::set_timing(const protocol::Params& params) {
+    LinkWaits waits = link_waits(params);
+    waits.ping = {};
+    patience_ = waits.pong;
+    spread_ = std::min(params.lease / 4, longest_spread);
+    zmq::socket_t& socket = connection_.socket();
+    set_dealer_options(socket, waits);
+    socket.set(zmq::sockopt::maxmsgsize, std::int64_t{protocol::max_roster_frame});
+    // ZeroMQ adds up to the same time again, at random.
+    socket.set(zmq::sockopt::reconnect_ivl, static_cast<int>(std::max<Duration>(spread_ / 2, 10ms) / 1ms));
+    socket.set(zmq::sockopt::reconnect_ivl_max, 0);
+    connection_.set_timing(waits.retransmit);
+}
+
+void VoterLink::change_keys(const protocol::RosterVoter& place, const KeyPair* own) {
+    const bool was_up = connection_.is_up();
+    if (own != nullptr) show_own_key(connection_.socket(), *own);
+    connection_.change_ways(ways_to_place(place), own != nullptr);
+    if (connection_.is_up()) return;
+    pause_ = first_pause;
+    if (was_up) shared_.inbox.add({.peer = id_});
+}
+
+Duration VoterLink::up_to(Duration most) {
+    return Duration{std::uniform_int_distribution<Duration::rep>{0, most.count()}(shared_.dice)};
+}
+
+VoterLink::News VoterLink::receive(Time now) {
+    News news;
+    observe(now, news);
+    news.has_more = read(news);
+    if (connection_.is_up() && unanswered_since_ <= now - patience_) {
+        shared_.refusals.count("connections_silent");
+        begin_anew(now, news);
+    }
+    connection_.keep_deadline(now);
+    if (connection_.is_up() && ask_at_ <= now) ask(now);
+    return news;
+}
+
+void VoterLink::observe(Time now, News& news) {
+    const bool was_up = connection_.is_up();
+    connection_.set_pace(pause_ / 2 + up_to(pause_ / 2));
+    if (connection_.observe()) return begin_anew(now, news);
+    if (connection_.take_refusal()) {
+        news.has_failed = true;
+        pause_ = std::min(2 * pause_, longest_pause);
+    }
+    if (was_up || !connection_.is_up()) return;
+    pause_ = first_pause;
+    unanswered_since_ = protocol::never;
+    ask_at_ = now;
+    signs_.reset();
+    is_full_ = false;
+    news.has_opened = is_open();
+}
+
+// All workers lose a voter at the same moment, so each waits another time.
+void VoterLink::begin_anew(Time now, News& news) {
+    connection_.begin_anew(now + up_to(spread_));
+    if (supplied_.roster) shared_.inbox.add({.peer = id_});
+    news.has_failed = true;
+}
+
+bool VoterLink::read(News& news) {
+    std::size_t count = 0;
+    for (int i = 0; i < frames_of_a_voter_per_turn; ++i) {
+        const Read read = reader_.read({&frame_, 1}, count);
+        if (read == Read::nothing) return false;
+        if (read == Read::too_many) {
+            shared_.refusals.report("parts_refused", connection_.peer(), "sent a message of several parts");
+        }
+        if (read != Read::message) continue;
+        connection_.credit(frame_);
+        unanswered_since_ = protocol::never;
+        protocol::RosterAnswer answer;
+        const protocol::DecodeError error = read_answer({frame_.data<std::byte>(), frame_.size()}, answer);
+        if (error == protocol::DecodeError::none) {
+            take_roster(answer, news);
+        } else if (error != protocol::DecodeError::type) {
+            Decoder{shared_.codec, shared_.refusals}.refuse(error, connection_.peer());
+        } else if (is_open()) {
+            take_message();
+        }
+    }
+    return true;
+}
+
+void VoterLink::take_roster(const protocol::RosterAnswer& answer, News& news) {
+    if (!answer.roster && answer.digest != supplied_.digest) return;
+    const bool was_open = is_open();
+    mismatch_ = {};
+    if (answer.roster && answer.roster->cluster != shared_.cluster) {
+        mismatch_ = {
+            LinkFault::other,
+            fmt::format(R"(is of the cluster "{}", and this worker of "{}")", answer.roster->cluster, shared_.cluster),
+            "correct `cluster` in the file of this worker, and restart it"};
+    } else if (answer.sender != id_) {
+        mismatch_ = {LinkFault::other,
+                     fmt::format("has the id {}, and this worker knows it as {}", answer.sender.value, id_.value),
+                     get_newest_files};
+    }
+    if (mismatch_.fault != LinkFault::none) {
+        supplied_ = {};
+        return;
+    }
+    if (answer.roster) supplied_.roster = std::make_shared<const protocol::Roster>(*answer.roster);
+    supplied_.sender = id_;
+    supplied_.mesh = answer.mesh;
+    supplied_.digest = answer.digest;
+    news.has_roster = supplied_.roster != nullptr;
+    news.has_opened |= is_open() && !was_open;
+}
+
+void VoterLink::take_message() {
+    protocol::Message& message = shared_.inbox.draft();
+    if (!Decoder{shared_.codec, shared_.refusals}.decode(frame_, message, connection_.peer())) return;
+    if (const protocol::NodeId sender = sender_of(message); sender != id_) {
+        return shared_.refusals.report("sender_forged", connection_.peer(),
+                                       fmt::format("sent a message in the name of node {}", sender.value));
+    }
+    if (const auto* answer = std::get_if<protocol::WorkerAnswer>(&message)) {
+        note(*answer);
+    } else if (!std::holds_alternative<protocol::VoteReply>(message) &&
+               !std::holds_alternative<protocol::Response>(message)) {
+        return shared_.refusals.report("messages_misplaced", connection_.peer(), "sent a message that is no answer");
+    }
+    shared_.inbox.keep(id_, {});
+}
+
+void VoterLink::note(const protocol::WorkerAnswer& answer) {
+    const protocol::Heartbeat& said = answer.heartbeat;
+    is_full_ = answer.admission == protocol::Admission::full;
+    if (signs_ && signs_->config_hash == said.config_hash && signs_->membership == said.membership &&
+        signs_->wanted == said.wanted && signs_->mesh == said.mesh) {
+        return;
+    }
+    if (signs_ || said.mesh != supplied_.mesh) ask_soon();
+    signs_ = {said.config_hash, said.membership, said.wanted, said.mesh};
+}
+
+void VoterLink::ask_soon() { ask_at_ = std::min(ask_at_, asked_at_ + least_between_questions); }
+
+// A voter drops a connection that says nothing, so one that carries no heartbeats asks more often.
+void VoterLink::ask(Time now) {
+    std::vector<std::byte> question;
+    protocol::write_question(shared_.cluster, {supplied_.digest}, question);
+    asked_at_ = now;
+    const bool is_sent = send(question, now);
+    ask_at_ = now + (!is_sent ? least_between_questions : is_open() ? ask_every : longest_pause);
+}
+
+bool VoterLink::send(std::span<const std::byte> frame, Time now) {
+    unanswered_since_ = std::min(unanswered_since_, now);
+    reader_.touch();
+    return connection_.socket().send(zmq::buffer(frame.data(), frame.size()), zmq::send_flags::dontwait).has_value();
+}
+
+void VoterLink::resolved(const Resolved& answer) {
+    if (connection_.asker() == answer.asker) connection_.resolved(answer);
+}
+
+bool VoterLink::is_at(const protocol::RosterVoter& place) const {
+    return place.id == id_ && place.host == endpoint_.host && place.port == endpoint_.port;
+}
+
+Obstacle VoterLink::obstacle(protocol::MeshId mesh) const {
+    if (!connection_.is_up()) return obstacle_of(connection_.hindrance());
+    if (!is_open()) return mismatch_;
+    if (!serves(mesh)) {
+        return {
+            LinkFault::other, "is of another mesh with the same name than the voters that this worker has met",
+            "stop the voters of the mesh that is not wanted. A worker that has no majority for a minute begins anew"};
+    }
+    if (!is_full_) return {};
+    return {LinkFault::other, "serves as many workers as it may, and has no room for this one",
+            "stop other workers; or raise workers.max in the file of the mesh, and reload the voters"};
+}
+
+}  // namespace bellwether::node
