@@ -50,6 +50,7 @@ struct Places {
     ValuePlace http;
     ValuePlace first_boot;
     ValuePlace workers, workers_key;  // The table [workers], and its public_key.
+    bool has_workers_key = false;  // Also true if the key is invalid.
     Place node_list{1, 1};
     bool node_list_is_good = true;
     std::vector<NodePlaces> nodes;  // One for each of Config::nodes, in the same order.

@@ -26,7 +26,8 @@ std::vector<NodeListener> listeners_of(const Draft& draft, const NodeConfig& nod
         if (address.host == "localhost") address.host = "127.0.0.1";
         all.push_back({&node, std::move(address), purpose, key, *place});
     };
-    const bool serves_workers = draft.config.workers.has_value();
+    const bool serves_workers =
+        draft.config.workers && places.workers;  // While keys are made, the port may be missing.
     if (node.is_voter() && node.bind) {
         add(node.listener(node.heartbeat), "heartbeats", "node.bind", places.bind);
         add(node.listener(node.vote), "votes", "node.bind", places.bind);

@@ -155,11 +155,7 @@ void read_mesh_table(const Entry& entry, const MeshTable& table, Draft& draft, C
     }
     if (table.name == "workers") {
         places.workers = entry.place;
-        if (!reader.has("public_key")) {
-            report(errors, entry.place,
-                   "workers.public_key: missing: `bellwether keygen --mesh FILE --workers` makes a key; to serve no "
-                   "workers, remove the table [workers]");
-        }
+        places.has_workers_key = reader.has("public_key");
     }
     reader.refuse_unknown_keys(home_of);
 }

@@ -18,6 +18,13 @@ void check_mode(const Draft& draft, ConfigErrors& errors) {
                ", or a worker could pose as a voter: docs/security.md says how a mesh gets there");
 }
 
+void check_key(const Places& places, ConfigErrors& errors) {
+    if (places.has_workers_key) return;
+    report(errors, places.workers.value_or(Place{}),
+           "workers.public_key: missing: `bellwether keygen --mesh FILE --workers` makes a key; to serve no workers, "
+           "remove the table [workers]");
+}
+
 void check_port(const NodeConfig& node, const NodePlaces& places, Keys keys, ConfigErrors& errors) {
     if (!places.has_workers && keys == Keys::needed) {
         report(errors, places.table,
@@ -35,7 +42,10 @@ void check_port(const NodeConfig& node, const NodePlaces& places, Keys keys, Con
 void check_worker_rules(const Draft& draft, Keys keys, ConfigErrors& errors) {
     const Config& config = draft.config;
     if (!config.workers && !config.is_for_workers) return;
-    if (keys == Keys::needed) check_mode(draft, errors);
+    if (config.workers && keys == Keys::needed) {
+        check_mode(draft, errors);
+        check_key(draft.places, errors);
+    }
     for (std::size_t i = 0; i < config.nodes.size(); ++i) {
         const NodeConfig& node = config.nodes[i];
         const NodePlaces& places = draft.places.nodes[i];

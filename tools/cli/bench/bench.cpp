@@ -81,6 +81,7 @@ Plan plan_of(const BenchOptions& options) {
     }
     if (!plan.config.empty()) {
         const node::Config config = load_config(plan.config.string());
+        require_mesh(config);
         require_loopback(config);
         plan.config = std::filesystem::absolute(plan.config);
         plan.heartbeat = config.params.heartbeat;

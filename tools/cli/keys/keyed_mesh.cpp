@@ -23,10 +23,19 @@ node::Config parse(const std::string& text, const std::filesystem::path& file, n
     return std::get<node::Config>(std::move(parsed));
 }
 
-// Checks that the edited configuration has the wanted mode and keys.
+node::NodeConfig workers_of(const node::Config& config) {
+    return {.name = std::string{node::workers_key_name},
+            .public_keys = config.workers.value_or(node::Workers{}).public_keys};
+}
+
+// Checks that the edited configuration has the wanted mode, keys and endpoints.
 bool says(const node::Config& config, const ConfigEdit& edit) {
     bool is_said = !edit.mode || config.security.mode == *edit.mode;
-    for (const auto& [name, keys] : edit.public_keys) is_said = is_said && config.find(name)->public_keys == keys;
+    for (const auto& [name, keys] : edit.public_keys) {
+        const node::NodeConfig* node = config.find(name);
+        is_said = is_said && (node != nullptr ? *node : workers_of(config)).public_keys == keys;
+    }
+    for (const auto& [name, endpoint] : edit.workers) is_said = is_said && config.find(name)->workers == endpoint;
     return is_said;
 }
 
@@ -37,6 +46,7 @@ KeyedMesh::KeyedMesh(const std::filesystem::path& file) {
     if (const auto* unreadable = std::get_if<node::ConfigError>(&text)) refuse(file, {*unreadable});
     text_ = std::get<std::string>(std::move(text));
     config_ = parse(text_, file, node::Keys::to_come);
+    require_mesh(config_);
 }
 
 const node::NodeConfig& KeyedMesh::find(const std::string& name) const {
@@ -45,12 +55,21 @@ const node::NodeConfig& KeyedMesh::find(const std::string& name) const {
     return *found;
 }
 
-bool KeyedMesh::write(const ConfigEdit& edit) {
-    const std::string text = edited(text_, edit);
-    node::Config config = parse(text, file(), node::Keys::needed);
+node::NodeConfig KeyedMesh::key_holder(const std::string& name) const {
+    return config_.workers && name == node::workers_key_name ? workers_of(config_) : find(name);
+}
+
+node::Config KeyedMesh::after(const ConfigEdit& edit) const {
+    node::Config config = parse(edited(text_, edit), file(), node::Keys::needed);
     if (!says(config, edit)) {
         throw Failure{exit_no, file().string() + " cannot be edited automatically: write mode and public_key by hand"};
     }
+    return config;
+}
+
+bool KeyedMesh::write(const ConfigEdit& edit) {
+    node::Config config = after(edit);
+    const std::string text = edited(text_, edit);
     const bool is_different = text != text_;
     if (is_different) replace_file(file(), text);
     text_ = text;

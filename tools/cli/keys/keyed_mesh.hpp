@@ -19,7 +19,11 @@ public:
     [[nodiscard]] const std::string& text() const { return text_; }
     // Throws Failure if there is no node of this name.
     [[nodiscard]] const node::NodeConfig& find(const std::string& name) const;
+    // The same, but "workers" may stand for the workers of the mesh, which have keys as a node has.
+    [[nodiscard]] node::NodeConfig key_holder(const std::string& name) const;
 
+    // What write() would make of the configuration. Throws as that does.
+    [[nodiscard]] node::Config after(const ConfigEdit& edit) const;
     // Returns whether the file has changed. Throws Failure, and writes nothing, if the result would not be valid.
     bool write(const ConfigEdit& edit);
 

@@ -1,4 +1,5 @@
 // bellwether keygen: creates the keys of one node or of a whole mesh, and replaces them step by step.
+#include <cstddef>
 #include <map>
 #include <memory>
 #include <optional>
@@ -13,6 +14,7 @@
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/keys/keyed_mesh.hpp"
 #include "tools/cli/keys/keygen_steps.hpp"
+#include "tools/cli/keys/keygen_workers.hpp"
 #include "tools/cli/keys/new_secrets.hpp"
 #include "tools/cli/subcommands.hpp"
 #include "tools/cli/text/json_line.hpp"
@@ -32,6 +34,7 @@ struct KeygenOptions {
     std::vector<std::string> new_key;
     std::vector<std::string> use_new_key;
     std::vector<std::string> drop_old_key;
+    bool workers = false;
     bool json = false;
 };
 
@@ -55,7 +58,7 @@ ordered_json to_json(const KeyedMesh& mesh, const KeygenReport& report) {
     for (const NodeReport& node : report.nodes) {
         nodes.push_back({{"name", node.name},
                          {"changed", node.is_changed},
-                         {"public_keys", mesh.find(node.name).public_keys},
+                         {"public_keys", mesh.key_holder(node.name).public_keys},
                          {"text", node.what}});
     }
     return {{"config", mesh.file().string()},
@@ -73,6 +76,20 @@ void print_report(const KeyedMesh& mesh, const KeygenReport& report, bool json) 
     const std::string mode = node::quote(to_string(mesh.config().security.mode));
     put_line(mesh.file().string() + ": security.mode is " + mode + (report.is_changed ? "" : "; nothing was changed"));
     if (report.is_changed) put_line("next: " + report.next);
+}
+
+void print_report(const KeyedMesh& mesh, const WorkersReport& report, bool json) {
+    if (json) {
+        ordered_json object = to_json(mesh, report.keys);
+        object["workers_file"] = report.file.string();
+        object["next"] = report.next;
+        put_line(json_line(object), /*is_json=*/true);
+        return;
+    }
+    for (const NodeReport& node : report.keys.nodes) put_line(node.name + ": " + node.what);
+    put_line(report.file.string() + ": " + report.what);
+    put_line(report.keys.is_changed ? "next:" : "nothing was changed");
+    for (std::size_t i = 0; i < report.next.size(); ++i) put_line("  " + std::to_string(i + 1) + ". " + report.next[i]);
 }
 
 KeygenReport take_step(KeyedMesh& mesh, const KeygenOptions& options) {
@@ -95,18 +112,25 @@ int run_keygen(const KeygenOptions& options) {
         throw Failure{exit_bad_call, "use --mesh CONFIG for the keys of a mesh, or --out FILE for one key pair"};
     }
     if (options.mesh.empty()) return make_pair(options);
+    if (options.workers && !options.mode.empty() && options.mode != "enforce") {
+        throw Failure{exit_bad_call,
+                      "--workers needs the mode enforce: take the step --mode " + options.mode + " without it"};
+    }
     KeyedMesh mesh{options.mesh};
-    const KeygenReport report = take_step(mesh, options);
-    print_report(mesh, report, options.json);
+    if (options.workers) {
+        print_report(mesh, prepare_workers(mesh, /*may_enforce=*/!options.mode.empty()), options.json);
+    } else {
+        print_report(mesh, take_step(mesh, options), options.json);
+    }
     return exit_done;
 }
 
 // Adds the three steps of a key rotation, of which one can be used at a time.
-void add_steps(CLI::App& keygen, CLI::Option& mesh, CLI::Option& mode, KeygenOptions& options) {
+void add_steps(CLI::App& keygen, CLI::Option& mesh, CLI::Option& mode, CLI::Option& workers, KeygenOptions& options) {
     CLI::App* steps = keygen.add_option_group("Rotation");
     const auto add = [&](const char* flag, std::vector<std::string>& names, const char* what) {
         CLI::Option* step = steps->add_option(flag, names, what);
-        step->delimiter(',')->type_name("NAME,...")->needs(&mesh)->excludes(&mode);
+        step->delimiter(',')->type_name("NAME,...")->needs(&mesh)->excludes(&mode, &workers);
     };
     add("--new-key", options.new_key, "Step 1: add a second public key of these nodes to the configuration");
     add("--use-new-key", options.use_new_key,
@@ -128,7 +152,12 @@ void add_options(CLI::App& keygen, KeygenOptions& options) {
                                           "Set security.mode to accept, serve or enforce (default: enforce if it was "
                                           "off). A mesh that runs without keys needs all three, in this order");
     mode->check(CLI::IsMember(modes).description(""))->type_name("MODE")->needs(mesh);
-    add_steps(keygen, *mesh, *mode, options);
+    CLI::Option* workers = keygen.add_flag(
+        "--workers", options.workers,
+        "Also let the mesh serve workers: make their key, choose a port for each voter, and write workers.toml "
+        "beside CONFIG, or bring it up to date");
+    workers->needs(mesh);
+    add_steps(keygen, *mesh, *mode, *workers, options);
     keygen.add_flag("--json", options.json, "Print one JSON object instead of text");
 }
 
@@ -141,11 +170,12 @@ void add_keygen(CLI::App& app, int& exit_status) {
     keygen->footer(
         "Secrets are written to secret_key_dir of the configuration as NAME.secret, with mode 0600. No secret is "
         "overwritten, and existing keys stay, so a repeated call changes nothing. docs/security.md has the steps for "
-        "replacing a key.\n"
+        "replacing a key; the key of the workers has the name `workers` there.\n"
         "Exit status: 0 done, 1 failed and nothing was changed, 2 wrong arguments or an error in the configuration.\n"
         "\n"
         "Examples:\n"
         "  bellwether keygen --mesh mesh.toml                   # keys for a whole mesh\n"
+        "  bellwether keygen --mesh mesh.toml --workers         # and for its workers\n"
         "  bellwether keygen --mesh mesh.toml --new-key alpha   # begin to replace one\n"
         "  bellwether keygen --out alpha.secret                 # a single key pair");
     keygen->callback([options, &exit_status] { exit_status = run_keygen(*options); });

@@ -10,6 +10,7 @@
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/keys/new_secrets.hpp"
 #include "tools/cli/setup/whole_file.hpp"
+#include "tools/cli/setup/workers_file.hpp"
 
 namespace bellwether::cli {
 
@@ -154,17 +155,22 @@ std::string with_commas(const std::vector<std::string>& names) {
     return all;
 }
 
+bool is_for_workers(const KeyedMesh& mesh, const std::vector<std::string>& names) {
+    return mesh.config().workers && names == std::vector{std::string{node::workers_key_name}};
+}
+
 }  // namespace
+
+NodeReport provide_key(const KeyedMesh& mesh, const NodeConfig& node, NewSecrets& secrets, ConfigEdit& edit) {
+    return node.public_keys.empty() ? give_key(mesh, node, secrets, edit) : report_of_listed(mesh, node);
+}
 
 KeygenReport make_missing_keys(KeyedMesh& mesh, std::optional<node::SecurityMode> mode) {
     KeygenReport report;
     ConfigEdit edit;
     NewSecrets secrets;
     secrets.make_directory(mesh.config().security.secret_key_dir);
-    for (const NodeConfig& node : mesh.config().nodes) {
-        report.nodes.push_back(node.public_keys.empty() ? give_key(mesh, node, secrets, edit)
-                                                        : report_of_listed(mesh, node));
-    }
+    for (const NodeConfig& node : mesh.config().nodes) report.nodes.push_back(provide_key(mesh, node, secrets, edit));
     edit.mode = mode_to_write(mesh, mode);
     report.is_changed = mesh.write(edit);
     secrets.keep();
@@ -183,7 +189,7 @@ KeygenReport add_new_keys(KeyedMesh& mesh, const std::vector<std::string>& names
     NewSecrets secrets;
     secrets.make_directory(mesh.config().security.secret_key_dir);
     for (const std::string& name : names) {
-        report.nodes.push_back(add_new_key(mesh, mesh.find(name), secrets, edit));
+        report.nodes.push_back(add_new_key(mesh, mesh.key_holder(name), secrets, edit));
     }
     report.is_changed = mesh.write(edit);
     secrets.keep();
@@ -191,21 +197,31 @@ KeygenReport add_new_keys(KeyedMesh& mesh, const std::vector<std::string>& names
         bring +
         "then, on the host that has the old secret (move the new one there if it is another host), run --use-new-key " +
         with_commas(names);
+    if (is_for_workers(mesh, names)) {
+        report.next = bring + "then run --use-new-key workers here";
+    } else if (mesh.config().workers) {
+        report.next += "; before that, " + step_to_update_workers(mesh.config());
+    }
     return report;
 }
 
 KeygenReport use_new_keys(const KeyedMesh& mesh, const std::vector<std::string>& names) {
     KeygenReport report;
     // Check the secret keys of all nodes before the first one is replaced, because an old key cannot be restored.
-    for (const std::string& name : names) require_new_key(mesh, mesh.find(name));
-    for (const std::string& name : names) keep_owner(mesh, mesh.find(name));
+    for (const std::string& name : names) require_new_key(mesh, mesh.key_holder(name));
+    for (const std::string& name : names) keep_owner(mesh, mesh.key_holder(name));
     for (const std::string& name : names) {
-        report.nodes.push_back(use_new_key(mesh, mesh.find(name)));
+        report.nodes.push_back(use_new_key(mesh, mesh.key_holder(name)));
         report.is_changed = report.is_changed || report.nodes.back().is_changed;
     }
     report.next =
         "run `bellwether reload` on that host; when `bellwether status` shows all links up again, run --drop-old-key " +
         with_commas(names);
+    if (is_for_workers(mesh, names)) {
+        report.next =
+            "give " + node::workers_secret_file(mesh.config()).string() +
+            " to all workers, and restart or replace them; when none has the old key, run --drop-old-key workers";
+    }
     return report;
 }
 
@@ -213,10 +229,12 @@ KeygenReport drop_old_keys(KeyedMesh& mesh, const std::vector<std::string>& name
     KeygenReport report;
     ConfigEdit edit;
     for (const std::string& name : names) {
-        report.nodes.push_back(drop_old_key(mesh, mesh.find(name), edit));
+        report.nodes.push_back(drop_old_key(mesh, mesh.key_holder(name), edit));
     }
     report.is_changed = mesh.write(edit);
     report.next = bring + "after that the old key is refused";
+    if (mesh.config().workers && !is_for_workers(mesh, names))
+        report.next += "; " + step_to_update_workers(mesh.config());
     return report;
 }
 

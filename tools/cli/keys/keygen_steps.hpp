@@ -8,6 +8,7 @@
 
 #include "node/config/config.hpp"
 #include "tools/cli/keys/keyed_mesh.hpp"
+#include "tools/cli/keys/new_secrets.hpp"
 
 namespace bellwether::cli {
 
@@ -22,6 +23,10 @@ struct KeygenReport {
     bool is_changed = false;
     std::string next;  // What the user has to do next; only set if something was changed.
 };
+
+// Adds a key to `edit` if the node has none, and otherwise checks its secret key if that is on this host.
+[[nodiscard]] NodeReport provide_key(const KeyedMesh& mesh, const node::NodeConfig& node, NewSecrets& secrets,
+                                     ConfigEdit& edit);
 
 // Creates a key pair for each node that has no public key, either for all of them or for none. Sets the mode to `mode`
 // or, if that is not given and security is off, to "enforce". All of these functions throw Failure if they fail, and

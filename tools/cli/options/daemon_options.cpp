@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "client/locate.hpp"
+#include "protocol/workers/names.hpp"
 #include "tools/cli/exit_status.hpp"
 
 namespace bellwether::cli {
@@ -17,10 +18,10 @@ void add_daemon_options(CLI::App& app, DaemonOptions& options) {
         ->envname("BELLWETHER_RUN_DIR")
         ->type_name("DIR")
         ->group(group);
-    app.add_option("--config", options.config, "Configuration file of the mesh; use it with --node")
+    app.add_option("--config", options.config, "Configuration file of the mesh, with --node; or that of the workers")
         ->type_name("FILE")
         ->group(group);
-    app.add_option("--node", options.node, "Name of the node")->type_name("NAME")->group(group);
+    app.add_option("--node", options.node, "Name of the node or worker")->type_name("NAME")->group(group);
 }
 
 void add_election_option(CLI::App& app, protocol::ElectionName& election) {
@@ -54,7 +55,21 @@ node::Config load_config(const std::string& file) {
     return std::get<node::Config>(std::move(loaded));
 }
 
+void require_mesh(const node::Config& config) {
+    if (!config.is_for_workers) return;
+    throw Failure{
+        exit_bad_call,
+        config.file.string() + " is the file of the workers: name the file of the mesh, which has [[node]] tables"};
+}
+
+bool may_run(const node::Config& config, const std::string& name) {
+    return config.is_for_workers ? protocol::is_worker_name(name) : config.find(name) != nullptr;
+}
+
 std::string has_no_node(const node::Config& config, const std::string& name) {
+    if (config.is_for_workers) {
+        return "is for workers, and " + node::quote(name) + " is no name of one: use 1 to 63 of [a-zA-Z0-9._-]";
+    }
     std::string names;
     for (const node::NodeConfig& each : config.nodes) names += (names.empty() ? "" : ", ") + each.name;
     return "has no node " + node::quote(name) + "; it has " + names;
@@ -63,9 +78,9 @@ std::string has_no_node(const node::Config& config, const std::string& name) {
 namespace {
 
 void check_node(const node::Config& config, const std::string& name, bool any) {
-    if (name.empty() && any) return;
+    if (name.empty() && (any || config.is_for_workers)) return;
     if (name.empty()) throw Failure{exit_bad_call, "--config needs --node here: name the node whose daemon you mean"};
-    if (config.find(name) == nullptr) {
+    if (!may_run(config, name)) {
         throw Failure{exit_bad_call, config.file.string() + " " + has_no_node(config, name)};
     }
 }

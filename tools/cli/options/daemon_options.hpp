@@ -42,6 +42,10 @@ void add_election_options(CLI::App& app, ElectionOptions& options);
 
 // Prints the errors of the file, if there are any, and throws Failure.
 [[nodiscard]] node::Config load_config(const std::string& file);
+// Throws Failure for the file of the workers.
+void require_mesh(const node::Config& config);
+// Whether a daemon with this file can have this name. A worker may have any.
+[[nodiscard]] bool may_run(const node::Config& config, const std::string& name);
 
 // Worded to follow the name of the file: `has no node "zulu"; it has alpha, bravo`.
 [[nodiscard]] std::string has_no_node(const node::Config& config, const std::string& name);

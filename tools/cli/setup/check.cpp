@@ -30,6 +30,7 @@
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/setup/heartbeat_size.hpp"
 #include "tools/cli/setup/running_mesh.hpp"
+#include "tools/cli/setup/workers_file.hpp"
 #include "tools/cli/setup/write_time.hpp"
 #include "tools/cli/subcommands.hpp"
 #include "tools/cli/text/json_line.hpp"
@@ -78,12 +79,13 @@ ordered_json to_json(const node::ConfigErrors& errors) {
 ordered_json to_json(const node::NodeConfig& node) {
     ordered_json object{{"name", node.name},   {"id", node.id.value},  {"role", to_string(node.role)},
                         {"priority", nullptr}, {"heartbeat", nullptr}, {"vote", nullptr}};
-    // Observers have no priority and no endpoints.
-    if (node.is_voter()) {
+    // Observers have no priority and no endpoints, and the file of the workers names only the third.
+    if (node.is_voter() && node.has_address()) {
         object["priority"] = node.priority.value;
         object["heartbeat"] = node.heartbeat.str();
         object["vote"] = node.vote.str();
     }
+    if (node.is_voter() && node.workers.port != 0) object["workers"] = node.workers.str();
     return object;
 }
 
@@ -92,14 +94,17 @@ ordered_json to_json(const node::Config& config, const Secrets& secrets) {
     for (const node::NodeConfig& node : config.nodes) {
         nodes.push_back(to_json(node));
     }
-    return {{"cluster", config.cluster},
-            {"voters", config.voters().size()},
-            {"quorum", config.quorum()},
-            {"nodes", std::move(nodes)},
-            {"security", to_string(config.security.mode)},
-            {"secrets", secrets.good},
-            {"user", secrets.user ? ordered_json(*secrets.user) : ordered_json(nullptr)},
-            {"warnings", to_json(config.warnings)}};
+    ordered_json object{{"cluster", config.cluster},
+                        {"voters", config.voters().size()},
+                        {"quorum", config.quorum()},
+                        {"nodes", std::move(nodes)},
+                        {"security", to_string(config.security.mode)},
+                        {"secrets", secrets.good},
+                        {"user", secrets.user ? ordered_json(*secrets.user) : ordered_json(nullptr)},
+                        {"warnings", to_json(config.warnings)}};
+    if (config.workers) object["max_workers"] = config.workers->max;
+    if (config.is_for_workers) object["for_workers"] = true;
+    return object;
 }
 
 std::string summary_of_security(const node::Config& config, const Secrets& secrets) {
@@ -113,6 +118,10 @@ std::string summary_of_security(const node::Config& config, const Secrets& secre
 
 std::string summary(const node::Config& config, const Secrets& secrets) {
     const auto voters = config.voters();
+    if (config.is_for_workers) {
+        return config.cluster + ": the file of its workers, with " + counted(voters.size(), "voter") +
+               summary_of_security(config, secrets);
+    }
     const auto witnesses =
         std::count_if(voters.begin(), voters.end(), [](const auto* v) { return v->priority.value == 0; });
     std::string text = config.cluster + ": " + counted(voters.size(), "voter");
@@ -122,6 +131,7 @@ std::string summary(const node::Config& config, const Secrets& secrets) {
     if (const std::size_t observers = config.nodes.size() - voters.size(); observers > 0) {
         text += ", " + counted(observers, "observer");
     }
+    if (config.workers) text += ", up to " + counted(config.workers->max, "worker");
     return text + ", quorum " + std::to_string(config.quorum()) + ", survives " +
            counted(config.survivable_failures(), "failure") + summary_of_security(config, secrets);
 }
@@ -145,6 +155,20 @@ Secrets look_at_secrets(const node::Config& config, const std::string& node) {
         if (each.name == node) secrets.user = owner;
     }
     return secrets;
+}
+
+// The same for the key of the workers. Their own file does not have its public key.
+void look_at_secret_of_workers(const node::Config& config, bool is_needed, Secrets& secrets) {
+    const std::filesystem::path file = node::workers_secret_file(config);
+    if (!is_needed && !is_here(file)) return;
+    const uid_t owner = expected_owner(file);
+    const std::string name{node::workers_key_name};
+    const auto pair = config.workers ? node::read_key_pair_of(
+                                           config, {.name = name, .public_keys = config.workers->public_keys}, owner)
+                                     : node::read_key_pair(file, owner);
+    const auto* wrong = std::get_if<std::string>(&pair);
+    wrong == nullptr ? secrets.good.push_back(name) : node::report(secrets.errors, {}, *wrong);
+    if (is_needed) secrets.user = owner;
 }
 
 // A user with write access to the directory could remove a secret key, though not replace it by one with the right
@@ -186,6 +210,13 @@ void warn_of_large_heartbeats(node::Config& config) {
     if (const std::string sentence = protocol::about_packets(heartbeat_size(config)); !sentence.empty()) {
         node::report(config.warnings, {}, sentence);
     }
+}
+
+void warn_of_workers_file(node::Config& config) {
+    if (!config.workers || !is_workers_file_outdated(config)) return;
+    node::report(
+        config.warnings, {},
+        workers_file_of(config).string() + " does not have the voters of this file: " + step_to_update_workers(config));
 }
 
 void print_each(const std::string& file, const node::ConfigErrors& errors, const char* kind) {
@@ -261,6 +292,13 @@ bool is_user_of_node(const node::Config& config, const CheckOptions& options) {
     return !options.node.empty() && ::stat(state.c_str(), &found) == 0 && found.st_uid == ::geteuid();
 }
 
+// A worker has no state, and takes the voters and the timing from the mesh.
+int check_for_workers(const CheckOptions& options, const node::Config& config) {
+    Secrets secrets;
+    look_at_secret_of_workers(config, !options.node.empty(), secrets);
+    return secrets.errors.empty() ? accept(options, config, secrets) : refuse(options, secrets);
+}
+
 int run_check(const CheckOptions& options) {
     auto loaded = node::load(options.file);
     if (const auto* errors = std::get_if<node::ConfigErrors>(&loaded)) return refuse(options, *errors);
@@ -273,16 +311,19 @@ int run_check(const CheckOptions& options) {
     config.warnings.insert(config.warnings.end(), here.begin(), here.end());
     config.warnings.insert(config.warnings.end(), config.advice.begin(), config.advice.end());
     warn_of_open_directory(config);
-    warn_of_disk(config, options.state_dir);
-    warn_of_large_heartbeats(config);
-    node::sort_by_place(config.warnings);
-    if (!options.node.empty() && config.find(options.node) == nullptr) {
+    if (!options.node.empty() && !may_run(config, options.node)) {
         return refuse(options, node::ConfigErrors{{0, 0, has_no_node(config, options.node)}});
     }
+    if (config.is_for_workers) return check_for_workers(options, config);
+    warn_of_disk(config, options.state_dir);
+    warn_of_large_heartbeats(config);
+    warn_of_workers_file(config);
+    node::sort_by_place(config.warnings);
     if (const node::ConfigErrors dangers = dangers_here(config, options); !dangers.empty()) {
         return refuse(options, dangers);
     }
-    const Secrets secrets = look_at_secrets(config, options.node);
+    Secrets secrets = look_at_secrets(config, options.node);
+    if (config.workers && options.node.empty()) look_at_secret_of_workers(config, /*is_needed=*/false, secrets);
     return secrets.errors.empty() ? accept(options, config, secrets) : refuse(options, secrets);
 }
 
@@ -291,8 +332,8 @@ int run_check(const CheckOptions& options) {
 void add_check(CLI::App& app, int& exit_status) {
     const auto options = std::make_shared<CheckOptions>();
     CLI::App* check = app.add_subcommand("check", "Check a configuration file and list its errors");
-    check->add_option("CONFIG", options->file, "Configuration file of the mesh")->required();
-    check->add_option("--node", options->node, "Node that will run on this host: its secret key must be here")
+    check->add_option("CONFIG", options->file, "Configuration file of the mesh, or of its workers")->required();
+    check->add_option("--node", options->node, "Node or worker that will run on this host: its secret key must be here")
         ->type_name("NAME");
     check
         ->add_option("--state-dir", options->state_dir,

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <ranges>
 #include <set>
 #include <utility>
 #include <variant>
 
 #include "node/config/document.hpp"
+#include "tools/cli/setup/editor.hpp"
 
 namespace bellwether::cli {
 
@@ -18,99 +18,6 @@ using node::Entry;
 using node::Place;
 using node::Table;
 using node::Value;
-
-constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
-
-bool is_blank(std::string_view text) { return text.find_first_not_of(" \t\r") == std::string_view::npos; }
-
-// Collects changes to a text and applies them all at once.
-class Editor {
-public:
-    explicit Editor(std::string_view text)
-        : text_(text), line_break_(text.find("\r\n") == std::string_view::npos ? "\n" : "\r\n") {}
-
-    [[nodiscard]] std::size_t offset(Place place) const {
-        std::size_t at = 0;
-        for (int line = 1; line < place.line; ++line) at = std::min(text_.find('\n', at), text_.size() - 1) + 1;
-        if (place.line == 1 && text_.starts_with(byte_order_mark)) at += byte_order_mark.size();
-        // Columns count characters, so skip the remaining bytes of each UTF-8 character.
-        for (int column = 1; column < place.column && at < text_.size(); ++column) {
-            ++at;
-            while (at < text_.size() && (static_cast<unsigned char>(text_[at]) & 0xC0U) == 0x80U) ++at;
-        }
-        return at;
-    }
-
-    [[nodiscard]] std::string_view between(std::size_t begin, std::size_t end) const {
-        return text_.substr(begin, end - begin);
-    }
-    [[nodiscard]] bool is_inline(const Value& value) const { return text_.substr(offset(value.place), 1) == "{"; }
-
-    [[nodiscard]] std::size_t line_begin(std::size_t at) const {
-        const std::size_t before = at == 0 ? std::string_view::npos : text_.rfind('\n', at - 1);
-        return before == std::string_view::npos ? 0 : before + 1;
-    }
-    // Returns the position before the line break.
-    [[nodiscard]] std::size_t line_end(std::size_t at) const {
-        const std::size_t end = std::min(text_.find('\n', at), text_.size());
-        return end > at && text_[end - 1] == '\r' ? end - 1 : end;
-    }
-
-    void insert(std::size_t at, std::string words) { changes_.push_back({at, at, std::move(words)}); }
-    void replace(std::size_t begin, std::size_t end, std::string words) {
-        changes_.push_back({begin, end, std::move(words)});
-    }
-    void add_line_after(std::size_t at, const std::string& line) { insert(line_end(at), line_break_ + line); }
-    void add_lines(std::size_t at, const std::vector<std::string>& lines) {
-        std::string all;
-        for (const std::string& line : lines) all += line + line_break_;
-        insert(at, std::move(all));
-    }
-    void append_lines(std::vector<std::string> lines) {
-        if (!text_.ends_with('\n')) lines.insert(lines.begin(), "");
-        add_lines(text_.size(), lines);
-    }
-    void remove_line(std::size_t begin) { replace(begin, std::min(text_.find('\n', begin), text_.size() - 1) + 1, ""); }
-
-    // Returns where the comments directly above this position begin. If other text stands before it on its line, it has
-    // no comments of its own.
-    [[nodiscard]] std::size_t begin_with_comments(std::size_t at) const {
-        std::size_t begin = line_begin(at);
-        if (!is_blank(between(begin, at))) return at;
-        while (begin > 0) {
-            const std::size_t above = line_begin(begin - 1);
-            const std::string_view line = between(above, begin);
-            const std::size_t first = line.find_first_not_of(" \t");
-            if (first == std::string_view::npos || line[first] != '#') break;
-            begin = above;
-        }
-        return begin;
-    }
-
-    [[nodiscard]] std::string_view text() const { return text_; }
-
-    // Applies the changes from the last to the first, so that none of them moves another one.
-    [[nodiscard]] std::string result() {
-        std::stable_sort(changes_.begin(), changes_.end(),
-                         [](const Change& a, const Change& b) { return a.begin < b.begin; });
-        std::string result{text_};
-        for (const Change& change : std::views::reverse(changes_)) {
-            result.replace(change.begin, change.end - change.begin, change.words);
-        }
-        return result;
-    }
-
-private:
-    struct Change {
-        std::size_t begin{};
-        std::size_t end{};
-        std::string words;
-    };
-
-    std::string_view text_;
-    std::string line_break_;
-    std::vector<Change> changes_;
-};
 
 // Returns the last entry that is written inside the table itself, and not in a separate [table] elsewhere in the file.
 const Entry* last_entry(const Editor& editor, const Table& table) {
@@ -147,26 +54,26 @@ void set_entry(Editor& editor, const Value& table, const std::string& key, const
 
 // Adds the table before the first node and the comments above it, or at the end of the file if there are no [[node]]
 // tables.
-void add_security(Editor& editor, const Value* nodes, const std::string& words) {
-    const auto* list = nodes == nullptr ? nullptr : std::get_if<Array>(&nodes->data);
+void add_table(Editor& editor, const Table& file, const std::string& header, const std::string& words) {
+    const Entry* nodes = file.find("node");
+    const auto* list = nodes == nullptr ? nullptr : std::get_if<Array>(&nodes->value.data);
     if (list == nullptr || list->empty() || editor.is_inline(list->front())) {
-        editor.append_lines({"", "[security]", words});
+        editor.append_lines({"", header, words});
         return;
     }
     const std::size_t at = editor.begin_with_comments(editor.offset(list->front().place));
-    editor.add_lines(at, {"[security]", words, ""});
+    editor.add_lines(at, {header, words, ""});
 }
 
 void set_mode(Editor& editor, const Table& file, node::SecurityMode mode) {
     const std::string word = node::quote(to_string(mode));
     const Entry* security = file.find("security");
-    if (security == nullptr) {
-        const Entry* nodes = file.find("node");
-        add_security(editor, nodes == nullptr ? nullptr : &nodes->value, "mode = " + word);
-        return;
-    }
-    set_entry(editor, security->value, "mode", word);
+    security == nullptr ? add_table(editor, file, "[security]", "mode = " + word)
+                        : set_entry(editor, security->value, "mode", word);
 }
+
+// Unlike node::quote(), this does not cut a long host name.
+std::string endpoint_value(const node::Endpoint& endpoint) { return '"' + endpoint.str() + '"'; }
 
 std::string quoted_list(const std::vector<std::string>& keys) {
     std::string list;
@@ -229,18 +136,30 @@ void set_keys(Editor& editor, const Value& old, const std::vector<std::string>& 
     }
 }
 
-const Value& list_of_nodes(const Table& file) { return file.find("node")->value; }
+std::string name_of_list(const Table& file) { return file.find("node") != nullptr ? "node" : "voter"; }
 
-const Value& node_named(const Table& file, const std::string& name) {
-    return *std::ranges::find_if(std::get<Array>(list_of_nodes(file).data), [&](const Value& each) {
+const Array& list_of_nodes(const Table& file) { return std::get<Array>(file.find(name_of_list(file))->value.data); }
+
+const Value* find_node(const Table& file, const std::string& name) {
+    const Array& nodes = list_of_nodes(file);
+    const auto found = std::ranges::find_if(nodes, [&](const Value& each) {
         return std::get<std::string>(std::get<Table>(each.data).find("name")->value.data) == name;
     });
+    return found == nodes.end() ? nullptr : &*found;
 }
 
+const Value& node_named(const Table& file, const std::string& name) { return *find_node(file, name); }
+
 void set_keys(Editor& editor, const Table& file, const std::string& name, const std::vector<std::string>& keys) {
-    const Value& table = node_named(file, name);
-    const Entry* old = std::get<Table>(table.data).find("public_key");
-    old == nullptr ? add_entry(editor, table, "public_key = " + quoted_list(keys)) : set_keys(editor, old->value, keys);
+    const std::string line = "public_key = " + quoted_list(keys);
+    const Value* table = find_node(file, name);
+    if (table == nullptr) {
+        const Entry* workers = file.find("workers");
+        if (workers == nullptr) return add_table(editor, file, "[workers]", line);
+        table = &workers->value;
+    }
+    const Entry* old = std::get<Table>(table->data).find("public_key");
+    old == nullptr ? add_entry(editor, *table, line) : set_keys(editor, old->value, keys);
 }
 
 // Removes an item of an array or of an inline table, with the comma behind it or else the one before it.
@@ -295,21 +214,24 @@ std::string edited(std::string_view text, const ConfigEdit& edit) {
     const auto document = node::parse_document(text);
     const auto& file = std::get<Table>(document);
     Editor editor{text};
-    for (const auto& [name, keys] : edit.public_keys) set_keys(editor, file, name, keys);
     if (edit.mode) set_mode(editor, file, *edit.mode);
+    for (const auto& [name, endpoint] : edit.workers)
+        set_entry(editor, node_named(file, name), "workers", endpoint_value(endpoint));
+    for (const auto& [name, keys] : edit.public_keys) set_keys(editor, file, name, keys);
     return editor.result();
 }
 
 std::string with_node(std::string_view text, const std::vector<std::string>& lines) {
     const auto document = node::parse_document(text);
-    const Value& last = std::get<Array>(list_of_nodes(std::get<Table>(document)).data).back();
+    const auto& file = std::get<Table>(document);
+    const Value& last = list_of_nodes(file).back();
     Editor editor{text};
     if (editor.is_inline(last)) {
         std::string keys;
         for (const std::string& line : lines) keys += (keys.empty() ? "" : ", ") + line.substr(0, line.find("  #"));
         append_item(editor, last, "{ " + keys + " }");
     } else {
-        std::vector<std::string> table{"", "[[node]]"};
+        std::vector<std::string> table{"", "[[" + name_of_list(file) + "]]"};
         table.insert(table.end(), lines.begin(), lines.end());
         editor.append_lines(std::move(table));
     }
@@ -331,6 +253,30 @@ std::string without_node(std::string_view text, const std::string& name, const s
     editor.add_lines(editor.offset({table.place.line, 1}), {comment});
     remove_value(editor, table.place, table, editor.is_inline(table));
     remove_priorities(editor, file, name);
+    return editor.result();
+}
+
+std::vector<std::string> voter_lines(const node::NodeConfig& voter) {
+    return {"name = " + node::quote(voter.name), "id = " + std::to_string(voter.id.value),
+            "workers = " + endpoint_value(voter.workers), "public_key = " + quoted_list(voter.public_keys)};
+}
+
+std::string with_voter(std::string_view text, const node::NodeConfig& old, const node::NodeConfig& voter) {
+    const auto document = node::parse_document(text);
+    const auto& file = std::get<Table>(document);
+    const Value& table = node_named(file, old.name);
+    Editor editor{text};
+    if (old.id != voter.id) set_entry(editor, table, "id", std::to_string(voter.id.value));
+    if (old.workers != voter.workers) set_entry(editor, table, "workers", endpoint_value(voter.workers));
+    if (old.public_keys != voter.public_keys) set_keys(editor, file, old.name, voter.public_keys);
+    return editor.result();
+}
+
+std::string without_voter(std::string_view text, const std::string& name) {
+    const auto document = node::parse_document(text);
+    const Value& table = node_named(std::get<Table>(document), name);
+    Editor editor{text};
+    remove_value(editor, table.place, table, editor.is_inline(table));
     return editor.result();
 }
 

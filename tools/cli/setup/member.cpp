@@ -12,6 +12,7 @@
 #include "node/config/secret.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/setup/member_edit.hpp"
+#include "tools/cli/setup/workers_file.hpp"
 #include "tools/cli/subcommands.hpp"
 #include "tools/cli/text/json_line.hpp"
 #include "tools/cli/text/terminal.hpp"
@@ -65,6 +66,7 @@ NextSteps steps_after_adding(const MemberEdit& edit, const std::vector<std::stri
     }
     steps.push_back(step_to_reload(config));
     for (const std::string& name : names) steps.push_back(step_to_start(edit, name));
+    if (config.workers) steps.push_back(step_to_update_workers(config));
     steps.emplace_back("watch the result with `bellwether status`");
     return steps;
 }
@@ -103,6 +105,7 @@ NextSteps steps_after_removing(const MemberEdit& edit, const std::vector<std::st
                      "if this mesh has run before, write established = true at the top of the file, so that new hosts "
                      "cannot start a second mesh");
     }
+    if (edit.after().workers) steps.push_back(step_to_update_workers(edit.after()));
     return steps;
 }
 
@@ -114,7 +117,7 @@ std::string what_became_of(const MemberEdit& edit, const std::string& name) {
     }
     return "added as " + std::string{to_string(now->role)} + " with id " + std::to_string(now->id.value) +
            " and priority " + std::to_string(now->priority.value) + ", at " + now->heartbeat.str() +
-           " and the next port";
+           " and the next port" + (now->workers.port == 0 ? "" : ", and for workers at " + now->workers.str());
 }
 
 void print_member_report(const MemberEdit& edit, const std::vector<std::string>& names, const NextSteps& steps,

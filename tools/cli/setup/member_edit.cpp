@@ -17,6 +17,7 @@
 #include "tools/cli/setup/config_edit.hpp"
 #include "tools/cli/setup/new_host.hpp"
 #include "tools/cli/setup/whole_file.hpp"
+#include "tools/cli/setup/worker_ports.hpp"
 
 namespace bellwether::cli {
 
@@ -63,8 +64,8 @@ std::uint32_t usual_port(const node::Config& config, const std::string& address)
     std::uint32_t port = config.voters().front()->heartbeat.port;
     for (const node::NodeConfig& each : config.nodes) {
         if (each.vote.host == address || (node::is_loopback(each.vote.host) && node::is_loopback(address))) {
-            port =
-                std::max({port, each.heartbeat.port + 1U, each.vote.port + 1U, each.http ? each.http->port + 1U : 0U});
+            port = std::max({port, each.heartbeat.port + 1U, each.vote.port + 1U, each.workers.port + 1U,
+                             each.http ? each.http->port + 1U : 0U});
         }
     }
     return port;
@@ -99,6 +100,7 @@ std::string MemberEdit::add(const std::string& host, node::Role role, std::optio
     if (const node::NodeConfig* old = config_.find(host);
         old != nullptr && !old->is_voter() && role == node::Role::voter && !priority) {
         take(with_role(text_, host, role));
+        give_ports_for_workers();
         return host;
     }
     const std::size_t id = unused_id(config_, text_);
@@ -107,12 +109,21 @@ std::string MemberEdit::add(const std::string& host, node::Role role, std::optio
         throw Failure{exit_no, config_.file.string() + " has a node " + added.name +
                                    " already: edit its settings in the file, or choose another name with NAME=HOST"};
     }
+    if (config_.workers && added.name == node::workers_key_name) {
+        throw Failure{exit_no, "workers.secret is the key of the workers: choose another name with NAME=HOST"};
+    }
     std::vector<std::string> lines = node_lines(added, id, priority.value_or(lowest_priority(config_)));
     if (role == node::Role::observer) lines.emplace_back("role = \"observer\"");
     if (config_.security.mode != node::SecurityMode::off)
         lines.push_back("public_key = " + node::quote(make_key(added.name)));
     take(with_node(text_, lines));
+    give_ports_for_workers();
     return added.name;
+}
+
+void MemberEdit::give_ports_for_workers() {
+    if (!config_.workers) return;
+    take(edited(text_, {.mode = {}, .public_keys = {}, .workers = missing_ports(config_, node::ephemeral_ports())}));
 }
 
 std::string MemberEdit::make_key(const std::string& name) {

@@ -31,6 +31,7 @@ public:
 private:
     void take(std::string text);
     [[nodiscard]] std::string make_key(const std::string& name);
+    void give_ports_for_workers();
 
     node::Descriptor lock_;  // Two calls at once would give out the same id.
     KeyedMesh original_;

@@ -133,18 +133,19 @@ Verdict check(const std::vector<Account>& accounts) {
     return verdict(best->cluster, summary_of(accounts, forecast ? &*forecast : nullptr));
 }
 
+std::vector<Account> account_of_one(const StatusOptions& options) {
+    return {{.node = {}, .answer = read_status(locate_any_daemon(options.daemon), options.timeout)}};
+}
+
 std::vector<Account> accounts_of_file(const StatusOptions& options) {
     const node::Config config = load_config(options.daemon.config);
+    if (config.is_for_workers) return account_of_one(options);
     std::vector<Account> accounts;
     accounts.reserve(config.nodes.size());
     for (const node::NodeConfig& node : config.nodes) {
         accounts.push_back(account_of(config.cluster, node.name, options));
     }
     return accounts;
-}
-
-std::vector<Account> account_of_one(const StatusOptions& options) {
-    return {{.node = {}, .answer = read_status(locate_any_daemon(options.daemon), options.timeout)}};
 }
 
 // If no node is chosen: the node of this host or below --run-dir or, if several nodes of one mesh run there, all of
