@@ -137,7 +137,7 @@ void Election::drive_sessions() {
         return;
     }
     end_silent_sessions();
-    if (!takes_sessions()) {  // They have joined on a worker before it had the voters' settings.
+    if (host_.is_worker() && !takes_sessions()) {  // They have joined before it had the voters' settings.
         for (const SessionId session : sessions_.leave_silent(never)) {
             tell(session, session::Refused{.reason = "node_stands", .text = hosts_stand_text});
             session_ends(session, "may not stand here");
