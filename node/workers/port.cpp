@@ -227,9 +227,9 @@ void WorkerPort::wake() {
 void WorkerPort::look_for_silence(Time now) {
     if (now < next_look_) return;
     next_look_ = now + silence_is_checked_every;
-    const Duration silence = std::max(shortest_silence, leases_of_silence * params_.lease);
+    const Duration longest = std::max(shortest_silence, leases_of_silence * params_.lease);
     refusals_.count("connections_silent",
-                    connections_->drop_silent(static_cast<std::size_t>(silence / silence_is_checked_every)));
+                    connections_->drop_silent(static_cast<std::size_t>(longest / silence_is_checked_every)));
 }
 
 void WorkerPort::append_counters(std::vector<protocol::Counter>& counters) const {
