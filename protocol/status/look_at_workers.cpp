@@ -59,8 +59,8 @@ void look_at_room(Findings& found, const Status& status) {
 Finding unreached_voter(const Status& status, const PeerStatus& voter) {
     const std::string detail = voter.hindrance.empty() ? "" : ": " + voter.hindrance;
     return {"workers_miss_voter", status.name + " does not reach " + voter.name + detail,
-            "`bellwether status` on a voter says whether all voters are up and serve workers; if so, check the "
-            "address and the firewall of the port for workers"};
+            "the log of this worker says what to do for each voter. One that refuses the connection is down, lacks "
+            "[workers] in its file, or is 0.4.0 or older"};
 }
 
 }  // namespace
