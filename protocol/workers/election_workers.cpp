@@ -24,7 +24,7 @@ void Election::hear_worker(const Life& life, const ElectionView& view) {
     } else if (view.stands == Stands::campaigning) {
         voter_.hear_candidacy(context(), news);
     }
-    if (view.stands == Stands::leading && supported() == life.peer.instance()) {
+    if (view.stands == Stands::leading && voter_.shown_support(host_) == life.peer.instance()) {
         relay_claim(life, plain);
     } else if (view.stands != Stands::leading && claimant_ == news.incarnation && !relayed_.has_let_go) {
         relay_letting_go(life, plain);
@@ -62,10 +62,11 @@ void Election::relay_letting_go(const Life& life, const ElectionView& view) {
     }
 }
 
-// A claim is relayed while this voter supports it, and a letting go until there is another leader.
+// A claim is relayed while this voter shows its support, which alone tells the life. A letting go is relayed until
+// there is another leader.
 void Election::drop_old_relay() {
     const bool is_old = relayed_.has_let_go ? term_of(relayed_.token) < term_of(leader_view_.highest_claim())
-                                            : supported() != Instance{worker_id, claimant_};
+                                            : voter_.shown_support(host_) != Instance{worker_id, claimant_};
     if (!is_old) return;
     relayed_ = {.ready = relayed_.ready, .advised = relayed_.advised};
     claimant_ = {};
