@@ -31,6 +31,7 @@ struct Inspector {
 
     // The list that it goes by.
     [[nodiscard]] static std::vector<NodeId> voters(const StateMachine& machine);
+    [[nodiscard]] static Instance self(const StateMachine& machine) { return machine.node_->host_.self; }
 
     [[nodiscard]] static StateMachine& elections_of(Core& core) { return core.machine_; }
     [[nodiscard]] static const StateMachine& elections_of(const Core& core) { return core.machine_; }

@@ -20,6 +20,7 @@ struct Entry {
         written,       // The disk of `at` has written.
         boot,          // The process of `at` has its lock and its incarnation.
         link_down,     // `at` notices that the connection to `from` broke.
+        subscribed,    // A node has subscribed to the heartbeats of `at`.
         fault_begins,  // `number` of the plan.
         fault_ticks,
         fault_ends,
@@ -27,6 +28,7 @@ struct Entry {
         errand,        // `number` of a local process.
         call,          // `number` of an errand of a call of the scheduled job.
         recorded,      // The disk of `at` has written records of that job.
+        roll,          // The rolling restart may go on.
         quiet,         // From now on something is expected.
         look,          // Whether it has come to pass.
     };

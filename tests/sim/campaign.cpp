@@ -22,6 +22,11 @@ void add(Totals& totals, const Options& options, const Outcome& outcome) {
     totals.slots_run += outcome.slots_run;
     totals.changes_of_count += outcome.changes_of_count;
     totals.shares_judged += outcome.has_judged_shares ? 1U : 0U;
+    totals.tokens_of_workers += outcome.tokens_of_workers;
+    totals.services_judged += outcome.has_judged_service ? 1U : 0U;
+    totals.rolled += outcome.rolled;
+    totals.short_heartbeats += outcome.short_heartbeats;
+    totals.lists_asked_for += outcome.lists_asked_for;
     totals.busiest_second = std::max(totals.busiest_second, outcome.busiest_second);
     totals.refused_writes += outcome.refused_writes;
     totals.leader_changes += outcome.leader_changes;

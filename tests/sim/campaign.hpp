@@ -32,6 +32,11 @@ struct Totals {
     std::uint64_t slots_run = 0;
     std::uint64_t changes_of_count = 0;
     std::uint64_t shares_judged = 0;  // Runs.
+    std::uint64_t tokens_of_workers = 0;
+    std::uint64_t services_judged = 0;  // Runs.
+    std::uint64_t rolled = 0;  // Restarts in turn.
+    std::uint64_t short_heartbeats = 0;
+    std::uint64_t lists_asked_for = 0;  // By a node that could not read a short heartbeat.
     std::uint64_t busiest_second = 0;  // Messages of one node in it.
     std::uint64_t refused_writes = 0;
     std::uint64_t leader_changes = 0;  // Since the faults stopped, like the next two.

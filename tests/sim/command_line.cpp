@@ -126,6 +126,7 @@ void add_options(CLI::App& app, Call& call, Words& words) {
                        ->check(CLI::Range(1, 9));
     app.add_flag("--calls", call.options.has_calls, "Every host calls a scheduled job, again and again");
     app.add_flag("--shards", call.options.has_shards, "Every host runs a set of shards, whose count changes");
+    app.add_flag("--workers", call.options.has_workers, "Workers come and go, and run a service beside the voters");
     app.add_flag("--no-rest", call.options.lets_none_rest, "No election sleeps; the run must have the same hash");
     app.add_flag("--ask-early", call.options.asks_early, "Check that no node acts before the deadline that it gave");
     auto* only =
@@ -218,9 +219,12 @@ std::string summary(const Totals& totals) {
     const auto if_any = [](std::uint64_t number, const char* what) {
         return number == 0 ? "" : ", " + std::to_string(number) + what;
     };
-    const std::string work = if_any(totals.slots_run, " slots run") +
-                             if_any(totals.changes_of_count, " changes of the count of shards") +
-                             if_any(totals.shares_judged, " runs with their shares judged");
+    const std::string work =
+        if_any(totals.slots_run, " slots run") + if_any(totals.changes_of_count, " changes of the count of shards") +
+        if_any(totals.shares_judged, " runs with their shares judged") +
+        if_any(totals.tokens_of_workers, " tokens of workers") +
+        if_any(totals.services_judged, " runs with their service judged") + if_any(totals.rolled, " restarts in turn") +
+        if_any(totals.short_heartbeats, " short heartbeats");
     const auto& waits = totals.waits;
     return std::to_string(totals.seeds) + " seeds, " + shown(totals.simulated_s, 0) + " s simulated in " +
            shown(totals.wall_s, 1) + " s (" + shown(totals.simulated_s / std::max(totals.cpu_s, 1e-9), 0) +

@@ -7,10 +7,13 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "protocol/core/core.hpp"
+#include "protocol/wire/heartbeat_series.hpp"
 #include "tests/sim/calendar.hpp"
 #include "tests/sim/plan.hpp"
 #include "tests/sim/random.hpp"
@@ -44,6 +47,19 @@ struct Queued {
 
 inline constexpr Duration time_of_day_then = std::chrono::hours{10'000};  // As the simulation begins.
 
+inline constexpr std::string_view cluster_name = "simulated";
+
+// The two ends of a node's heartbeats.
+struct Publisher {
+    protocol::HeartbeatWriter writer{cluster_name};
+    bool was_short = false;  // The last one has gone out in that form only.
+};
+struct Subscription {
+    explicit Subscription(NodeId to) : reader{cluster_name, to} {}
+    protocol::HeartbeatReader reader;
+    TrueTime next_ask{};  // For the list.
+};
+
 // A virtual machine as it was.
 struct Snapshot {
     TrueTime taken{};
@@ -53,18 +69,26 @@ struct Snapshot {
 };
 
 struct Daemon {
-    Daemon(const NodePlan& plan, TrueTime now, std::uint64_t seed)
-        : setup{plan.setup},
+    Daemon(NodeId number, const NodePlan& plan, TrueTime now, std::uint64_t seed)
+        : host{number},
+          setup{plan.setup},
           clock{now, plan.clock_shows, plan.clock_ppm},
-          dice{Random::stream(seed, 10 + plan.setup.self.value)},
+          dice{Random::stream(seed, 10 + number.value)},
           tardiness{plan.tardiness},
           keeps_all_heartbeats{plan.keeps_all_heartbeats},
           has_subscriber{plan.has_subscriber} {
         disk.latency = plan.write_latency;
     }
 
-    [[nodiscard]] NodeId id() const { return setup.self; }
-    [[nodiscard]] protocol::Instance instance() const { return {id(), incarnation}; }
+    [[nodiscard]] NodeId id() const { return host; }
+    [[nodiscard]] protocol::Instance instance() const { return {setup.self, incarnation}; }
+    [[nodiscard]] bool is_worker() const { return setup.self == protocol::worker_id; }
+    // Of a worker: each of its processes has other connections.
+    [[nodiscard]] protocol::Route route() const { return {std::uint64_t{life} << 16U | host.value}; }
+    [[nodiscard]] static NodeId host_of(protocol::Route route) { return {static_cast<std::uint16_t>(route.value)}; }
+    [[nodiscard]] bool dials(NodeId voter) const {
+        return setup.find(voter) != nullptr || std::ranges::count(file, voter) > 0;
+    }
     [[nodiscard]] bool stands_still() const { return pauses > 0; }
     [[nodiscard]] protocol::jobs::Moment moment(TrueTime now) const {
         const Duration since_1970 = time_of_day_then + now.time_since_epoch() + time_of_day_off;
@@ -73,6 +97,7 @@ struct Daemon {
     [[nodiscard]] bool may_run() const { return downs == 0; }
     [[nodiscard]] bool is_listed() const { return is_voter && std::ranges::count(voters, id()) > 0; }
 
+    NodeId host;  // Its number in the plan. That of a node is its id.
     protocol::Setup setup;
     tests::NodeClock clock;
     SimulatedDisk disk;
@@ -108,6 +133,14 @@ struct Daemon {
     Duration time_of_day_off{};
     std::optional<Duration> new_lease;  // In its file, for its next life.
     std::optional<Snapshot> snapshot;
+    Publisher publisher;
+    std::map<NodeId, Subscription> subscriptions;
+    std::multiset<std::size_t> worker_limits;  // By faults; the lowest holds.
+
+    // Of a worker.
+    std::vector<NodeId> file;
+    NodeId roster_from{};  // In the present life; `nobody`: it has none yet.
+    std::vector<protocol::Incarnation> lives;  // All so far.
 };
 
 }  // namespace bellwether::sim

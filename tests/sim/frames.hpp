@@ -21,9 +21,12 @@ public:
         }
         const FrameId id = free_.back();
         free_.pop_back();
+        frames_[id].whole_form.clear();
         return id;
     }
     [[nodiscard]] std::vector<std::byte>& bytes(FrameId id) { return frames_[id].bytes; }
+    // Of a short heartbeat, to compare with what is read. Else it is empty.
+    [[nodiscard]] std::vector<std::byte>& whole_form(FrameId id) { return frames_[id].whole_form; }
 
     void hold(FrameId id) { ++frames_[id].holders; }
     // The last one makes room.
@@ -36,6 +39,7 @@ public:
 private:
     struct Frame {
         std::vector<std::byte> bytes;
+        std::vector<std::byte> whole_form;
         std::uint32_t holders = 0;
     };
     std::deque<Frame> frames_;

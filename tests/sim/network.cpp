@@ -12,11 +12,7 @@ constexpr std::size_t most_waiting = 200;                 // In a cut link; a so
 }  // namespace
 
 Network::Network(const Plan& plan, Calendar& calendar, Frames& frames)
-    : wires_{plan.wires},
-      calendar_{calendar},
-      frames_{frames},
-      size_{plan.nodes.size() + 1},
-      links_(size_ * size_ * 2) {
+    : wires_{plan.wires}, calendar_{calendar}, frames_{frames}, size_{plan.hosts() + 1}, links_(size_ * size_ * 2) {
     for (std::size_t i = 0; i < links_.size(); ++i) {
         links_[i].dice = Random::stream(plan.options.seed, 1000 + i);
     }

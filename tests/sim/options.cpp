@@ -31,6 +31,7 @@ const std::vector<NamedMix>& all_mixes() {
         {Mix::strangers, "strangers", "new hosts with empty disks, which the files of the old ones do not have yet"},
         {Mix::stories, "stories", "the histories of tests/sim/stories with other moments, nodes and numbers"},
         {Mix::links, "links", "many links that break and heal, each for about a lease, and short restarts"},
+        {Mix::rolling, "rolling", "voters restart in turn on a sound network, and the worker that leads must stay"},
     };
     return mixes;
 }
@@ -61,6 +62,7 @@ std::string arguments(const Options& options) {
     }
     if (options.has_calls) text += " --calls";
     if (options.has_shards) text += " --shards";
+    if (options.has_workers) text += " --workers";
     if (options.asks_early) text += " --ask-early";
     if (options.nodes != 0) {
         text += " --nodes " + std::to_string(options.nodes);

@@ -41,6 +41,7 @@ enum class Mix : std::uint8_t {
     members,   // Files that name other voters, read at different times.
     stories,   // What somebody wrote down, with other moments, nodes and numbers.
     strangers,  // New hosts with empty disks, which the files of the old ones do not have yet.
+    rolling,  // Voters restart in turn on a sound network: no worker may notice. It always has workers.
 };
 
 struct NamedMix {
@@ -66,6 +67,7 @@ struct Options {
     std::optional<std::vector<std::size_t>> only_faults{};
     bool has_calls = false;  // Every host calls a scheduled job, again and again.
     bool has_shards = false;  // Every host runs a set of shards: plan_shards.hpp.
+    bool has_workers = false;  // Beside the nodes, and a service on both: plan_workers.hpp.
     bool asks_early = false;  // Before each event a node is asked whether it has anything to do before its deadline.
     bool lets_none_rest = false;  // Each step looks at every election, as if a word or a deadline was for all.
 

@@ -30,6 +30,11 @@ struct Outcome {
     std::uint64_t slots_run = 0;
     std::uint64_t changes_of_count = 0;  // Under which the set of shards was worked.
     bool has_judged_shares = false;      // The set came to rest where even shares are promised.
+    std::uint64_t tokens_of_workers = 0;
+    bool has_judged_service = false;  // A worker reached a majority when the faults had stopped.
+    std::uint64_t rolled = 0;  // Restarts in turn.
+    std::uint64_t short_heartbeats = 0;
+    std::uint64_t lists_asked_for = 0;  // By a node that could not read a short heartbeat.
     std::uint64_t busiest_second = 0;  // Messages of one node in it.
     std::uint64_t refused_writes = 0;  // Of processes that acted for a leader of the past.
     // Since the faults stopped:

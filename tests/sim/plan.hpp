@@ -55,6 +55,9 @@ enum class FaultKind : std::uint8_t {
     new_voters,   // The file of a names the voters in `mask` from now on, and a reloads it, or starts as one.
     shut_down,    // And starts again at the end.
     replay,       // a hears `rate` frames again that it or others once heard.
+    worker_limit,  // The file of a admits only `rate` workers, and a reloads it. 0: their key is revoked.
+    // When the voter of the last such fault is ready, a shuts down or loses `power`, and starts after `amount`.
+    roll,
     // The line of a stops, and at the end one with `rate` shards starts; 0: for the whole. `power`: it is killed.
     // `holds`: the new line starts first, and the old one stops at the end.
     shards,
@@ -99,6 +102,14 @@ struct NodePlan {
     std::optional<protocol::Membership> list{};  // On its disk, if it is not that of its file.
 };
 
+// Workers are hosts with the numbers after those of the nodes. Faults and processes name them so.
+struct WorkerPlan {
+    NodePlan host{};  // Its setup has no voters yet.
+    std::vector<NodeId> file{};  // The voters that it dials first.
+    bool gets_new_files = false;  // Each start has the voters of some node's file.
+    bool is_twin = false;  // The number of its start has no random part.
+};
+
 // A local process that stands for an election.
 struct ProcessPlan {
     NodeId node{};
@@ -108,6 +119,7 @@ struct ProcessPlan {
     bool dies = false;                // At that end; else it resigns.
     Duration fate_within = 4s;        // So often its dice are thrown; 0: nothing happens to it by itself.
     std::optional<std::uint16_t> shards{};  // It works for the set, under this count.
+    bool may_have_priority = true;  // Of its own, if it goes by its dice.
 };
 
 // A call of the scheduled job that a story names.
@@ -126,12 +138,14 @@ struct Wires {
     std::uint64_t heartbeats_lost{};
     Duration retransmission = 200ms;  // At least; that of TCP, on Linux.
     Duration reconnection = 100ms;    // At most.
+    std::optional<Duration> reconnection_of_workers{};  // If it is another.
 };
 
 struct Plan {
     Options options;
     std::string about{};  // What a seed does not tell.
     std::vector<NodePlan> nodes;
+    std::vector<WorkerPlan> workers;
     std::vector<ProcessPlan> processes;
     std::vector<CallPlan> calls;
     Duration fate_of_lines_within{};  // Of each process of the set of shards.
@@ -142,6 +156,9 @@ struct Plan {
     bool replaces_disks_at_will = false;  // Also while another voter's is new, which is not promised to be safe.
     bool expects_at_once = false;  // The mesh has settled by then: nothing may change from the first moment on.
     bool clocks_in_bounds = true;
+    bool has_random_advice = false;  // In the answers to workers. Then only safety is judged.
+    bool service_has_priorities = false;  // Else a worker that leads it has no better.
+    std::optional<TrueTime> keeps_lease_from{};  // A worker leads the service from then to the end.
     std::vector<Fault> faults;  // Sorted by time.
     // From then on the wires are good, and what must come to pass is asked.
     protocol::Expectation expectation;
@@ -161,6 +178,11 @@ struct Plan {
     [[nodiscard]] bool has_calls() const { return options.has_calls || !calls.empty(); }
     [[nodiscard]] std::size_t elections_of_set() const;  // 0: no host runs it.
     [[nodiscard]] std::vector<NodeId> voters() const { return nodes.front().setup.voters(); }
+    [[nodiscard]] std::size_t hosts() const { return nodes.size() + workers.size(); }
+    [[nodiscard]] bool is_worker(NodeId host) const { return host.value > nodes.size(); }
+    [[nodiscard]] const WorkerPlan& worker(NodeId host) const { return workers[host.value - nodes.size() - 1]; }
+    // It touches neither a node nor a link between nodes.
+    [[nodiscard]] bool is_about_workers(const Fault& fault) const { return is_worker(fault.a) || is_worker(fault.b); }
 
     void sort_faults();  // And numbers them.
 };

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "tests/sim/plan_shards.hpp"
+#include "tests/sim/plan_workers.hpp"
 #include "tests/sim/planner.hpp"
 #include "tests/sim/scenarios.hpp"
 #include "tests/sim/story_files.hpp"
@@ -40,6 +41,7 @@ void Plan::sort_faults() {
 Plan make_plan(const Options& options) {
     Plan plan = plan_for(options);
     if (options.has_shards) add_shards(plan);
+    if (options.has_workers || options.mix == Mix::rolling) add_workers(plan);
     for (NodePlan& node : plan.nodes) node.setup.dynamic.candidate = Candidacy::session;  // As in every real node.
     return plan;
 }
@@ -56,6 +58,8 @@ Planner::Planner(const Options& options)
         draw_minority();
     } else if (options.mix == Mix::partial) {
         draw_partial();
+    } else if (options.mix == Mix::rolling) {
+        draw_rolling();
     } else {
         draw_rest();
         draw_faults();
@@ -91,6 +95,7 @@ void Planner::draw_sizes() {
     if (options.mix == Mix::minority) voters = static_cast<unsigned>(dice_.between(3, 7));
     if (options.mix == Mix::members) voters = static_cast<unsigned>(dice_.between(1, 5));
     if (options.mix == Mix::strangers) voters = static_cast<unsigned>(dice_.between(1, 3));
+    if (options.mix == Mix::rolling) voters = static_cast<unsigned>(dice_.between(3, 5));
     if (options.voters != 0) voters = options.voters;
     unsigned observers = dice_.once_in(3) ? static_cast<unsigned>(dice_.between(1, 2)) : 0;
     if (options.changes_voters()) observers = static_cast<unsigned>(dice_.between(1, 4));
@@ -197,7 +202,7 @@ void Planner::draw_wires() {
     Wires& wires = plan_.wires;
     wires.delay = dice_.once_in(4) ? dice_.between(1ms, 8ms) : dice_.between(50us, 500us);
     wires.jitter = dice_.once_in(3) ? dice_.between(1ms, 6ms) : dice_.between(0us, 300us);
-    if (plan_.options.mix == Mix::minority) {
+    if (plan_.options.mix == Mix::minority || plan_.options.mix == Mix::rolling) {
         wires.delay = dice_.between(50us, 2ms);
         wires.jitter = dice_.between(0us, 2ms);
         return;

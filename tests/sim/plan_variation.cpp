@@ -88,12 +88,14 @@ private:
 };
 
 // Another story in the folder takes some seeds from each, and leaves the others where they are.
-const Story& story_for(std::uint64_t seed) {
+const Story& story_for(const Options& options) {
+    const std::uint64_t seed = options.seed;
     const auto rank = [&](const Story& story) { return Random::stream(seed, fingerprint(name_of(story))).next(); };
     const Story* best = nullptr;
     for (const auto& story : all_stories()) {
         const bool is_long = story->plan.end > TrueTime{} + 100s;
         if (is_long || !story->plan.breaks.empty()) continue;  // A limit that is shown is broken again.
+        if (!story->plan.workers.empty() && !options.has_workers) continue;
         if (best == nullptr || rank(*story) > rank(*best)) best = story.get();
     }
     if (best == nullptr) throw BadStory{"there are no stories to vary"};
@@ -103,13 +105,14 @@ const Story& story_for(std::uint64_t seed) {
 }  // namespace
 
 Plan plan_variation(const Options& options) {
-    const Story& story = story_for(options.seed);
+    const Story& story = story_for(options);
     Random dice = Random::stream(options.seed, static_cast<std::uint64_t>(options.mix));
     Plan plan = story.plan;
     plan.options = options;
     plan.about = "a variation of " + std::string{name_of(story)};
     plan.replaces_disks_at_will = false;
     plan.sayings.clear();
+    plan.keeps_lease_from.reset();
     plan.expects_at_once = false;
     plan.expectation = {.since = plan.end + 1s};
     Variation{plan, dice}.vary();

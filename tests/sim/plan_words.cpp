@@ -76,6 +76,8 @@ std::string deed(const Fault& fault) {
         case FaultKind::reprioritise: return "priority " + std::to_string(fault.rate) + " for " + of(fault.a);
         case FaultKind::shut_down: return "shut down " + of(fault.a);
         case FaultKind::replay: return "replay " + std::to_string(fault.rate) + " frames at " + of(fault.a);
+        case FaultKind::worker_limit: return "at most " + std::to_string(fault.rate) + " workers on " + of(fault.a);
+        case FaultKind::roll: return "restart " + of(fault.a) + " in its turn, after " + ms(fault.amount);
         case FaultKind::shards: return new_line(fault);
         case FaultKind::fail_shard: return "shard " + std::to_string(fault.rate) + " fails on " + of(fault.a);
         case FaultKind::old_version: return of(fault.a) + " starts as 0.2.0";

@@ -40,6 +40,9 @@ private:
     // plan_partial.cpp
     void draw_partial();
 
+    // plan_rolling.cpp
+    void draw_rolling();
+
     // plan_faults.cpp
     void draw_rest();
     void draw_staying_faults();

@@ -3,6 +3,8 @@
 #include <string>
 #include <utility>
 
+#include "tests/sim/plan_workers.hpp"
+
 namespace bellwether::sim {
 
 using namespace protocol;
@@ -113,7 +115,7 @@ void Processes::campaign(Process& process) {
     SessionJoin join{.election = process.plan.election, .metadata = {}, .priority = {}, .forks = process.forks};
     if (process.plan.shards) {
         add_words_of_line(process, join);
-    } else if (process.goes_by_dice() && process.dice.once_in(5)) {
+    } else if (process.goes_by_dice() && process.plan.may_have_priority && process.dice.once_in(5)) {
         join.priority = Priority{static_cast<std::uint16_t>(process.dice.between(1, 30))};
     }
     if (process.dice.once_in(5)) join.metadata = {0x81, 0xa1, 's', static_cast<std::uint8_t>(last_session_ % 128)};
@@ -345,7 +347,8 @@ void Processes::calm() {
     is_calm_ = true;
     for (Process& process : processes_) {
         // A shard that is slow to stop would hold up even shares, and a voter that is to go.
-        process.stops_after = process.plan.shards ? 1ms : process.stops_after.value_or(1ms);
+        const bool must_be_quick = process.plan.shards || process.plan.election == service_election();
+        process.stops_after = must_be_quick ? 1ms : process.stops_after.value_or(1ms);
         if (process.hangs) plan(process, 1ms, Kind::wake);
     }
 }

@@ -24,9 +24,9 @@ constexpr unsigned pieces = 2;
 constexpr std::uint64_t seeds_a_piece = BELLWETHER_SLOW != 0 ? 8 : 80;
 constexpr std::uint64_t seeds_a_scenario = BELLWETHER_SLOW != 0 ? 4 : 40;
 
-// A run of an hour takes as long as ten others.
+// A run of an hour takes as long as ten others, and rolling restarts differ little.
 std::uint64_t share_of(const NamedMix& mix, std::uint64_t seeds) {
-    return mix.mix == Mix::hours ? std::max<std::uint64_t>(1, seeds / 10) : seeds;
+    return mix.mix == Mix::hours || mix.mix == Mix::rolling ? std::max<std::uint64_t>(1, seeds / 10) : seeds;
 }
 
 // What fails tells how to see it again.
@@ -126,6 +126,12 @@ TEST(ASetOfShards, ChangesItsCountAndComesToRest) {
     EXPECT_TRUE(totals.failures.empty()) << told(totals);
     EXPECT_GT(totals.changes_of_count, 0U);
     EXPECT_GT(totals.shares_judged, 0U);
+}
+
+TEST(AHeartbeat, IsShortWhereItsListIsLongAndAskedForWhereThatIsMissed) {
+    const Totals totals = campaign({.mix = Mix::drift, .nodes = 3, .has_shards = true}, 1, 4, 1);
+    EXPECT_GT(totals.short_heartbeats, 0U);
+    EXPECT_GT(totals.lists_asked_for, 0U);
 }
 
 TEST(ANode, HasNothingToDoBeforeTheDeadlineThatItGave) {

@@ -9,7 +9,9 @@
 #include <utility>
 #include <vector>
 
+#include "tests/sim/plan_workers.hpp"
 #include "tests/sim/story_faults.hpp"
+#include "tests/sim/story_workers.hpp"
 
 namespace bellwether::sim {
 
@@ -77,8 +79,8 @@ void StoryReader::read(StoryLine& line) {
         {"session_timeout", &session_timeout_},
     };
     if (line.next().find_first_of("0123456789.") == 0) {
-        plan_.faults.push_back(read_fault(line, members_.size()));
-        return;
+        plan_.faults.push_back(read_fault(line, plan_.hosts()));
+        return check_fault_of_worker(line, plan_, plan_.faults.back());
     }
     const std::string name = line.word("a word");
     if (const auto span = spans.find(name); span != spans.end()) {
@@ -100,6 +102,10 @@ void StoryReader::read(StoryLine& line) {
         plan_.led_before = {static_cast<std::uint64_t>(line.number("the term", 1, max_term.value))};
     } else if (name == "terms_above") {
         plan_.terms_above = {static_cast<std::uint64_t>(line.number("the term", 1, max_term.value - 1))};
+    } else if (name == "worker") {
+        read_worker(line, plan_);
+    } else if (name == "random_advice") {
+        plan_.has_random_advice = true;
     } else if (name == "sessions") {
         election_.candidate = Candidacy::session;
     } else if (name == "many") {
@@ -109,7 +115,8 @@ void StoryReader::read(StoryLine& line) {
         (this->*command->second)(line);
     } else {
         std::string known =
-            "duration loss first_boot boots_with_all wipes_any led_before terms_above no_preempt sessions many";
+            "duration loss first_boot boots_with_all wipes_any led_before terms_above no_preempt sessions many worker "
+            "random_advice";
         for (const auto& [word, span_of] : spans) known += " " + std::string{word};
         for (const auto& [word, of] : commands()) known += " " + std::string{word};
         line.refuse("no line begins with \"" + name + "\"; it may be a fault, as in \"2s 500ms kill 3\", or: " + known);
@@ -118,6 +125,7 @@ void StoryReader::read(StoryLine& line) {
 }
 
 void StoryReader::node(StoryLine& line) {
+    if (!plan_.workers.empty()) line.refuse("all nodes come before the first worker");
     const auto id = static_cast<std::uint16_t>(members_.size() + 1);
     if (line.number("the node", 1, most_nodes) != id) {
         line.refuse("nodes are numbered 1, 2, 3 and so on; the next one is node " + std::to_string(id));
@@ -194,7 +202,7 @@ void StoryReader::add(StoryLine& line, const ProcessPlan& process) {
 
 void StoryReader::stands(StoryLine& line) {
     ProcessPlan process;
-    process.node = line.node(members_.size());
+    process.node = line.node(plan_.hosts());
     process.starts_after = line.span("when it stands");
     const Duration lives = line.span("how long it stands");
     process.lives = std::chrono::abs(lives);
@@ -204,7 +212,7 @@ void StoryReader::stands(StoryLine& line) {
 
 void StoryReader::process(StoryLine& line) {
     ProcessPlan process;
-    process.node = line.node(members_.size());
+    process.node = line.node(plan_.hosts());
     process.starts_after = line.span("when it stands");
     add(line, process);
 }
@@ -258,6 +266,8 @@ void StoryReader::expect(StoryLine& line) {
     const TrueTime since = TrueTime{} + line.span("since when");
     if (line.takes("told")) {
         plan_.sayings.push_back({since, line.rest("what is told")});
+    } else if (line.takes("worker_stays")) {
+        plan_.keeps_lease_from = since;
     } else {
         expect_leader(line, since);
     }
@@ -272,7 +282,7 @@ void StoryReader::expect_leader(StoryLine& line, TrueTime since) {
     while (!line.is_over()) {
         const std::string word = line.word("a word");
         if (word == "knowing") {
-            while (line.has_number()) expectation.knowing.push_back(line.node(members_.size()));
+            while (line.has_number()) expectation.knowing.push_back(line.node(plan_.hosts()));
         } else if (word == "within") {
             expectation.leader_within = line.span(word);
         } else if (word == "steady") {
@@ -284,7 +294,8 @@ void StoryReader::expect_leader(StoryLine& line, TrueTime since) {
             expectation.favourite_within = line.span(word);
         } else {
             line.refuse("nobody can expect \"" + word +
-                        "\", but: knowing 1 2 3, within 1s, steady 2s, terms 12, favourite 3s, told WORDS, breaks S2");
+                        "\", but: knowing 1 2 3, within 1s, steady 2s, terms 12, favourite 3s, told WORDS, "
+                        "worker_stays, breaks S2");
         }
     }
 }
@@ -313,11 +324,15 @@ Plan StoryReader::made(const StoryLine& last) && {
     for (NodePlan& node : plan_.nodes) {
         if (node.setup.members.empty()) node.setup.members = members_;
         node.setup.first_boot = first_boot_;
+        if (!plan_.workers.empty()) node.setup.max_workers = usual_worker_limit;
         node.setup.session_timeout = session_timeout_;
         node.setup.dynamic = election_;
         node.setup.dynamic.candidate = Candidacy::session;
         for (const ElectionName& name : names_) node.setup.elections.emplace_back(name, election_);
         if (std::abs(node.clock_ppm) > allowed_ppm) plan_.clocks_in_bounds = false;
+    }
+    for (WorkerPlan& worker : plan_.workers) {
+        if (worker.file.empty()) worker.file = plan_.voters();
     }
     plan_.sort_faults();
     for (const Fault& fault : plan_.faults) {

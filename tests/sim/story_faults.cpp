@@ -56,6 +56,8 @@ constexpr Word fault_words[] = {
     {"voters", FaultKind::new_voters, Whom::one_and_several, "", ""},
     {"shut_down", FaultKind::shut_down, Whom::one, "", ""},
     {"replay", FaultKind::replay, Whom::one, "rate", ""},
+    {"worker_limit", FaultKind::worker_limit, Whom::one, "count", ""},
+    {"roll", FaultKind::roll, Whom::one, "amount", "power"},
     {"shards", FaultKind::shards, Whom::one, "count", "power holds"},
     {"fail_shard", FaultKind::fail_shard, Whom::one, "shard", ""},
     {"old_version", FaultKind::old_version, Whom::one, "", ""},

@@ -122,7 +122,10 @@ INSTANTIATE_TEST_SUITE_P(
                     Wrong{"expect 4s within 1s", "is never asked"},
                     Wrong{"expect 1s soon", "nobody can expect \"soon\""},
                     Wrong{"expect 1s within 1s\nexpect 2s within 1s", "here:6: one line says"},
-                    Wrong{"duration 0s", "longer than 0s"}));
+                    Wrong{"duration 0s", "longer than 0s"}, Wrong{"worker 5", "the next one is worker 4"},
+                    Wrong{"worker 4\nnode 4", "before the first worker"}, Wrong{"worker 4 name a/b", "1 to 63"},
+                    Wrong{"worker 4 prio 1", "a worker has no \"prio\""},
+                    Wrong{"worker 4\n1s 1s wipe 4", "is for nodes"}));
 
 TEST(AStoryFile, NeedsANodeThatMayLead) {
     EXPECT_THROW((void)plan_of(""), BadStory);

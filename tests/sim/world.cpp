@@ -5,6 +5,7 @@
 
 #include "tests/explore/inspector.hpp"
 #include "tests/sim/old_version.hpp"
+#include "tests/sim/plan_workers.hpp"
 
 namespace bellwether::sim {
 
@@ -12,7 +13,6 @@ using namespace protocol;
 
 namespace {
 
-constexpr std::string_view cluster_name = "simulated";
 constexpr unsigned most_steps_at_one_moment = 20'000;
 constexpr std::size_t most_remembered = 512;
 
@@ -25,21 +25,29 @@ World::World(const Plan& plan, Teller teller)
       codec_{cluster_name},
       invariants_{plan.voters(), [this](std::string_view number, const std::string& what) { violate(number, what); }},
       progress_{[this](std::string_view number, const std::string& what) { violate(number, what); }},
+      service_{[this](std::string_view number, const std::string& what) {
+          number == "L6" ? violate(number, what) : violate("L11", what + " (" + std::string{number} + ")");
+      }},
       dice_{Random::stream(plan.options.seed, 1)},
       sets_{[this](std::string_view number, const std::string& what) { violate(number, what); }},
       processes_{plan, for_processes()},
       slots_{[this](std::string_view number, const std::string& what) { violate(number, what); }},
       callers_{plan, for_processes(), slots_} {
-    progress_.is_unwatched = [](const ElectionName& election) {
-        return election == Callers::election() || Processes::is_of_set(election);
+    // A story says by itself what it expects of its service.
+    const auto is_service = [&plan](const ElectionName& election) {
+        return election == service_election() && !plan.options.story;
     };
+    progress_.is_unwatched = [is_service](const ElectionName& election) {
+        return election == Callers::election() || Processes::is_of_set(election) || is_service(election);
+    };
+    service_.is_unwatched = [is_service](const ElectionName& election) { return !is_service(election); };
     stands_behind_ = [this](NodeId voter, const ElectionName& election, const Instance& leader) {
         const Daemon& at = daemon(voter);
         return !at.machine ||
                Inspector::stands_behind(Inspector::elections_of(*at.machine), at.clock.at(now_), election, leader);
     };
     invariants_.lists_of = [this](const Instance& leader) {
-        const Daemon& at = daemon(leader.node);
+        const Daemon& at = daemon_of(leader);
         std::vector<std::vector<NodeId>> lists{at.machine ? Inspector::voters(Inspector::elections_of(*at.machine))
                                                           : plan_.voters()};
         for (const auto& past : at.past_lists) lists.push_back(past.voters);
@@ -50,16 +58,20 @@ World::World(const Plan& plan, Teller teller)
         std::ranges::none_of(plan.faults, [](const Fault& fault) { return fault.kind == FaultKind::old_version; });
     if (plan.led_before != Term{}) invariants_.was_led({}, plan.led_before);
     for (const NodePlan& node : plan.nodes) {
-        Daemon& daemon = daemons_.emplace_back(node, now_, plan.options.seed);
+        Daemon& daemon = daemons_.emplace_back(node.setup.self, node, now_, plan.options.seed);
         if (node.setup.own().voter)
             daemon.disk.content.membership = node.list.value_or(single_list(node.setup.voters()));
         daemon.disk.content.largest_promise = node.setup.params.lease;
         daemon.disk.content.new_state = node.setup.own().voter && (plan.first_boot || node.has_new_disk);
         if (node.term != Term{}) daemon.disk.content.elections = {{.name = {}, .term = node.term, .vote = {}}};
         daemon.disk.content.raise_terms(plan.terms_above);
-        daemon.downs = 1;
-        calendar_.plan(now_ + node.starts_after, {.what = Entry::What::boot, .at = daemon.id(), .number = 1});
         outcome_.lease = std::max(outcome_.lease, node.setup.params.lease);
+        switch_on_later(daemon, node.starts_after);
+    }
+    for (const WorkerPlan& worker : plan.workers) {
+        const NodeId host{static_cast<std::uint16_t>(daemons_.size() + 1)};
+        daemons_.emplace_back(host, worker.host, now_, plan.options.seed).file = worker.file;
+        switch_on_later(daemons_.back(), worker.host.starts_after);
     }
     is_on_.resize(plan.faults.size());
     for (const Fault& fault : plan.faults) {
@@ -74,6 +86,17 @@ World::World(const Plan& plan, Teller teller)
     invariants_.restarts_hear_no_past = !remembers_;
     limit_messages();
     calendar_.plan(plan.expectation.since, {.what = Entry::What::quiet});
+    if (plan.keeps_lease_from) calendar_.plan(*plan.keeps_lease_from, {.what = Entry::What::look});
+}
+
+void World::switch_on_later(Daemon& daemon, Duration after) {
+    daemon.downs = 1;
+    calendar_.plan(now_ + after, {.what = Entry::What::boot, .at = daemon.id(), .number = 1});
+}
+
+// A worker that leads is running.
+const Daemon& World::daemon_of(const Instance& leader) {
+    return leader.node == worker_id ? *std::ranges::find(workers(), leader, &Daemon::instance) : daemon(leader.node);
 }
 
 Processes::World World::for_processes() {
@@ -85,7 +108,7 @@ Processes::World World::for_processes() {
             .deliver = [this](Daemon& daemon, const Event& event) { take_in(daemon, event); },
             .tell = [this](NodeId node, const std::string& line) { tell(node, line); },
             .violate = [this](std::string_view number, const std::string& what) { violate(number, what); },
-            .shard_failed = [this] { progress_.allow(4 * (daemons_.size() - 1)); }};
+            .shard_failed = [this] { progress_.allow(4 * (plan_.nodes.size() - 1)); }};
 }
 
 bool World::is_inflicted(const Fault& fault) const {
@@ -103,12 +126,14 @@ void World::limit_messages() {
     for (const Fault& fault : plan_.faults) {
         if (fault.kind == FaultKind::new_lease) heartbeat = std::min(heartbeat, fault.amount / 4);
     }
-    progress_.span = std::max<Duration>(1s, 10 * heartbeat);
+    progress_.span = service_.span = std::max<Duration>(1s, 10 * heartbeat);
     const auto rounds = static_cast<std::uint64_t>(progress_.span / heartbeat) + 1;
     const std::uint64_t clocks = plan_.clocks_in_bounds ? 1 : 2;
-    const std::size_t elections =
-        plan_.nodes.front().setup.elections.size() + (plan_.has_calls() ? 1 : 0) + plan_.elections_of_set();
+    const std::size_t elections = plan_.nodes.front().setup.elections.size() + (plan_.has_calls() ? 1 : 0) +
+                                  plan_.elections_of_set() + (plan_.workers.empty() ? 0 : 1);
+    if (plan_.has_random_advice) return;
     progress_.most_messages = (3 + elections) * plan_.nodes.size() * rounds * clocks;
+    service_.most_messages = 2 * progress_.most_messages;  // Of a worker, and to it.
 }
 
 // --- The loop ---
@@ -181,6 +206,8 @@ void World::handle(const Entry& entry) {
         case Entry::What::link_down:
             if (entry.life == daemon(entry.at).life) take_in(daemon(entry.at), LinkDown{entry.from});
             return;
+        case Entry::What::subscribed: return welcome_subscriber(daemon(entry.at));
+        case Entry::What::roll: return roll_on();
         case Entry::What::fault_begins: return begin(plan_.faults[entry.number]);
         case Entry::What::fault_ticks: return tick(plan_.faults[entry.number]);
         case Entry::What::fault_ends: return end(plan_.faults[entry.number]);
@@ -219,32 +246,19 @@ void World::arrive(const Entry& entry) {
 // --- What comes in ---
 
 void World::hear(Daemon& daemon, NodeId from, FrameId frame, bool is_heartbeat) {
-    if (!daemon.machine || daemon.setup.find(from) == nullptr) return;  // It connects to the nodes of its file.
-    if (daemon.stands_still()) {
-        if (is_heartbeat && !daemon.keeps_all_heartbeats) {
-            // Of each peer's heartbeats the newest is kept, in the place of the older one.
-            for (Queued& queued : daemon.queue) {
-                if (queued.heartbeat && queued.from == from) {
-                    frames_.hold(frame);
-                    frames_.drop(std::exchange(*queued.heartbeat, frame));
-                    return;
-                }
-            }
-        }
-        if (daemon.queue.size() > 5'000) return;  // Full: the kernel refuses more.
-        frames_.hold(frame);
-        Queued& queued = daemon.queue.emplace_back();
-        queued.from = from;
-        (is_heartbeat ? queued.heartbeat : queued.letter) = frame;
-        return;
-    }
+    const bool is_on_uplink = daemon.is_worker() || plan_.is_worker(from);
+    // A node connects to the nodes of its file.
+    if (!daemon.machine || (!is_on_uplink && daemon.setup.find(from) == nullptr)) return;
+    if (daemon.stands_still()) return hold_back(daemon, from, frame, is_heartbeat && !is_on_uplink);
+    if (is_on_uplink) return hear_on_uplink(daemon, from, frame);
     Event& event = is_heartbeat ? heartbeat_event_ : letter_event_;
     auto& received = std::get<Received>(event);
     received.from = from;
     received.route = {from.value};
-    if (const DecodeError error = codec_.decode(frames_.bytes(frame), received.message); error != DecodeError::none) {
-        return violate("codec",
-                       "a frame of " + std::to_string(from.value) + " is refused: " + std::string{to_string(error)});
+    if (is_heartbeat) {
+        if (!read_heartbeat(daemon, from, frame, received.message)) return;
+    } else if (const auto error = codec_.decode(frames_.bytes(frame), received.message); error != DecodeError::none) {
+        return refuse_frame(from, error);
     }
     if (auto* heartbeat = std::get_if<Heartbeat>(&received.message)) {
         if (keeps_backups_) daemon.ceilings[from] = std::max(daemon.ceilings[from], heartbeat->ceiling);
@@ -254,6 +268,28 @@ void World::hear(Daemon& daemon, NodeId from, FrameId frame, bool is_heartbeat) 
         request->shards = 0;
     }
     step(daemon, event);
+}
+
+void World::hold_back(Daemon& daemon, NodeId from, FrameId frame, bool is_heartbeat) {
+    if (is_heartbeat && !daemon.keeps_all_heartbeats) {
+        // Of each peer's heartbeats the newest is kept, in the place of the older one.
+        for (Queued& queued : daemon.queue) {
+            if (queued.heartbeat && queued.from == from) {
+                frames_.hold(frame);
+                frames_.drop(std::exchange(*queued.heartbeat, frame));
+                return;
+            }
+        }
+    }
+    if (daemon.queue.size() > 5'000) return;  // Full: the kernel refuses more.
+    frames_.hold(frame);
+    Queued& queued = daemon.queue.emplace_back();
+    queued.from = from;
+    (is_heartbeat ? queued.heartbeat : queued.letter) = frame;
+}
+
+void World::refuse_frame(NodeId from, DecodeError error) {
+    violate("codec", "a frame of " + std::to_string(from.value) + " is refused: " + std::string{to_string(error)});
 }
 
 void World::take_in(Daemon& daemon, const Event& event) {
@@ -280,8 +316,9 @@ void World::violate(std::string_view number, const std::string& what) {
         const Membership& list = daemon.disk.content.membership;
         return daemon.disk.content.new_state && list.phase == just_made && list.lists.front().size() == 2;
     });
-    const bool needs_leader = number == "L1" || number == "L9" || number == "L10";
+    const bool needs_leader = number == "L1" || number == "L9" || number == "L10" || number == "L11";
     if (needs_leader && waits_for_operator && !plan_.expects_at_once) return;
+    if (plan_.has_random_advice && number.starts_with('L') && number != "L6") return;
     if (outcome_.violation) return;
     outcome_.violation = Violation{std::string{number}, what, now_.time_since_epoch()};
     tell(nobody, "VIOLATION of " + std::string{number} + ": " + what);

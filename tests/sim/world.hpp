@@ -3,8 +3,11 @@
 #pragma once
 
 #include <algorithm>
+#include <deque>
 #include <functional>
+#include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <string>
 #include <utility>
@@ -41,10 +44,13 @@ public:
 private:
     // world.cpp: the loop.
     [[nodiscard]] Processes::World for_processes();
+    void switch_on_later(Daemon& daemon, Duration after);
     void limit_messages();
     void handle(const Entry& entry);
     void arrive(const Entry& entry);
     void hear(Daemon& daemon, NodeId from, FrameId frame, bool is_heartbeat);
+    void hold_back(Daemon& daemon, NodeId from, FrameId frame, bool is_heartbeat);
+    void refuse_frame(NodeId from, protocol::DecodeError error);
     void take_in(Daemon& daemon, const protocol::Event& event);  // Now, or when it goes on.
     void tell(NodeId node, const std::string& line, bool notable = true);
     void violate(std::string_view number, const std::string& what);
@@ -55,14 +61,23 @@ private:
     void perform(Daemon& daemon, const protocol::Core::Effects& effects);
     void note_list(Daemon& daemon) const;
     void perform(Daemon& daemon, const protocol::Action& action);
-    void publish(Daemon& daemon, protocol::Heartbeat heartbeat);
+    void send(Daemon& daemon, const protocol::Send& send);
     void announce(Daemon& daemon, const protocol::Announcement& announcement);
     void store(Daemon& daemon, const protocol::Store& store);
     [[nodiscard]] bool is_refused(NodeId from, const protocol::Send& send) const;
 
+    // world_heartbeats.cpp: between nodes.
+    void publish(Daemon& daemon, protocol::Heartbeat heartbeat);
+    void check_shown(const Daemon& daemon, const protocol::Heartbeat& heartbeat);
+    void send_last_heartbeat(Daemon& daemon);
+    void welcome_subscriber(Daemon& daemon);
+    [[nodiscard]] bool read_heartbeat(Daemon& daemon, NodeId from, FrameId frame, protocol::Message& message);
+
     // world_processes.cpp: processes and their disks.
     void boot(Daemon& daemon);
     void booted(Daemon& daemon);
+    void start_node(Daemon& daemon);
+    void reconnect(const Daemon& one, const Daemon& other, Random& dice);
     void end_process(Daemon& daemon, bool is_noticed);
     void begin_write(Daemon& daemon);
     void written(Daemon& daemon);
@@ -108,6 +123,32 @@ private:
     void look_at_shards();
     [[nodiscard]] bool can_take_over_shards(const std::vector<NodeId>& voters) const;
 
+    // world_workers.cpp: the daemon of a worker, and the voters' port for it.
+    void start_worker(Daemon& worker);
+    void name_voters(Daemon& worker, const std::vector<NodeId>& voters);
+    void take_roster(Daemon& worker, const Daemon& voter);
+    void send_on_uplink(Daemon& daemon, const protocol::Send& send);
+    [[nodiscard]] protocol::WorkerAnswer with_random_advice(protocol::WorkerAnswer answer, const Daemon& worker);
+    void hear_on_uplink(Daemon& daemon, NodeId from, FrameId frame);
+    void touch_limit(const Fault& fault, bool begins);
+    void read_limit(Daemon& node) const;
+    void note_work_of(const Daemon& worker, const std::vector<protocol::Held>& held);
+    void check_name(const Daemon& speaker, const protocol::Announcement& said);
+    void clock_changed(const Daemon& daemon);
+
+    // world_service.cpp: what is expected of workers.
+    [[nodiscard]] bool reaches(const Daemon& worker, const Daemon& voter) const;
+    void renew_files_of_workers();
+    void expect_service(Duration campaign, bool is_slow);
+    void queue_restart(const Fault& fault);
+    void roll_on();
+    [[nodiscard]] bool is_ready(const Daemon& voter) const;
+    void look_at_lease_of_worker();
+
+    using Hosts = std::ranges::subrange<std::deque<Daemon>::iterator>;
+    [[nodiscard]] Hosts nodes() { return {daemons_.begin(), workers().begin()}; }
+    [[nodiscard]] Hosts workers() { return {daemons_.begin() + std::ssize(plan_.nodes), daemons_.end()}; }
+    [[nodiscard]] const Daemon& daemon_of(const protocol::Instance& leader);
     [[nodiscard]] Daemon& daemon(NodeId id) { return daemons_[id.value - 1U]; }
     [[nodiscard]] bool is_inflicted(const Fault& fault) const;
 
@@ -123,6 +164,10 @@ private:
         FrameId frame{};
         bool is_heartbeat{};
     };
+    struct Work {
+        NodeId host{};
+        protocol::Incarnation life{};
+    };
 
     const Plan& plan_;
     Teller teller_;
@@ -133,10 +178,11 @@ private:
     Frames frames_;
     Network network_;
     protocol::Codec codec_;
-    std::deque<Daemon> daemons_;
+    std::deque<Daemon> daemons_;  // The nodes, and then the workers.
     protocol::Invariants invariants_;
     protocol::Invariants::StandsBehind stands_behind_;
     protocol::Progress progress_;
+    protocol::Progress service_;  // The same for the service of the workers, which has bounds of its own.
     Random dice_;
     protocol::Sets sets_;
     Processes processes_;
@@ -145,6 +191,7 @@ private:
 
     protocol::Event heartbeat_event_{protocol::Received{}};
     protocol::Event letter_event_{protocol::Received{}};
+    std::vector<std::byte> scratch_;
     std::vector<ResourceWrite> resource_writes_;
     std::vector<Remembered> remembered_;  // The newest, if the plan replays any.
     std::size_t next_remembered_ = 0;
@@ -158,6 +205,10 @@ private:
     Duration owners_within_{};
     std::optional<Duration> even_within_;
     TrueTime lines_rest_from_{};
+    std::map<std::pair<protocol::ElectionName, protocol::Token>, Work> work_of_workers_;
+    std::deque<const Fault*> restarts_;  // That wait for their turn.
+    bool is_rolled_down_ = false;  // The voter of the first one.
+    NodeId last_restarted_{};
     std::uint64_t last_command_ = 0;
     unsigned steps_without_progress_ = 0;
 };

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "tests/sim/plan_workers.hpp"
 #include "tests/sim/world.hpp"
 
 namespace bellwether::sim {
@@ -89,6 +90,8 @@ void World::inflict(const Fault& fault) {
         case FaultKind::new_lease: daemon(fault.a).new_lease = fault.amount; return;
         case FaultKind::new_voters: return touch_voters(fault);
         case FaultKind::time_of_day: daemon(fault.a).time_of_day_off += fault.amount; return;
+        case FaultKind::worker_limit: return touch_limit(fault, true);
+        case FaultKind::roll: return queue_restart(fault);
         case FaultKind::shards:
         case FaultKind::fail_shard: return touch_line(fault, true);
         case FaultKind::old_version: ++daemon(fault.a).old_versions; return;
@@ -108,7 +111,7 @@ void World::lift(const Fault& fault) {
         case FaultKind::flap: return go_on(daemon);
         case FaultKind::clock_stop:
             daemon.clock.run_fast(now_, 0);
-            invariants_.clock_changed(daemon.id(), daemon.clock);
+            clock_changed(daemon);
             return go_on(daemon);
         case FaultKind::suspend:
             for (const Daemon& other : daemons_) {
@@ -136,6 +139,7 @@ void World::lift(const Fault& fault) {
         case FaultKind::fail_check:
         case FaultKind::reprioritise: return touch_settings(fault, false);
         case FaultKind::time_of_day: daemon.time_of_day_off -= fault.amount; return;
+        case FaultKind::worker_limit: return touch_limit(fault, false);
         case FaultKind::shards:
         case FaultKind::fail_shard: return touch_line(fault, false);
         case FaultKind::old_version: --daemon.old_versions; return;
@@ -151,6 +155,7 @@ void World::lift(const Fault& fault) {
         case FaultKind::drain:
         case FaultKind::undrain:
         case FaultKind::new_lease:
+        case FaultKind::roll:
         case FaultKind::replay: return;
     }
 }
@@ -188,9 +193,9 @@ void World::touch_wires(const Fault& fault, bool is_cut) {
 }
 
 void World::break_connections(NodeId one, NodeId other) {
-    network_.break_connections(now_, one, other,
-                               is_quiet_ ? Duration{2ms} : dice_.between(Duration{}, plan_.wires.reconnection));
+    reconnect(daemon(one), daemon(other), dice_);
     for (const auto& [from, at] : {std::pair{one, other}, std::pair{other, one}}) {
+        if (plan_.is_worker(from)) continue;  // A voter's core is not told of a worker's connection.
         calendar_.plan(now_ + 200us, {.what = Entry::What::link_down, .from = from, .at = at, .life = daemon(at).life});
     }
 }
@@ -200,7 +205,7 @@ void World::replay(const Fault& fault) {
     if (remembered_.empty()) return;
     for (std::int64_t i = 0; i < fault.rate; ++i) {
         const Remembered& past = dice_.one_of(remembered_);
-        if (past.from == fault.a) continue;
+        if (past.from == fault.a || plan_.is_worker(past.to) != plan_.is_worker(fault.a)) continue;
         frames_.hold(past.frame);
         calendar_.plan(now_ + dice_.between(Duration{}, fault.lasts), {.what = Entry::What::replay,
                                                                        .from = past.from,
@@ -219,7 +224,7 @@ void World::touch_process(const Fault& fault) {
         stand_still(daemon);
         if (fault.kind == FaultKind::clock_stop) {
             daemon.clock.run_fast(now_, -1'000'000);
-            invariants_.clock_changed(daemon.id(), daemon.clock);
+            clock_changed(daemon);
         }
         return;
     }
@@ -271,7 +276,7 @@ void World::touch_clock(const Fault& fault) {
     } else {
         daemon.clock.jump(now_, fault.amount);
     }
-    invariants_.clock_changed(daemon.id(), daemon.clock);
+    clock_changed(daemon);
     take_in(daemon, Deadline{});
 }
 
@@ -282,6 +287,7 @@ void World::command(const Fault& fault) {
     command.id = ++last_command_;
     command.target = fault.b;
     command.hold = fault.amount;
+    if (plan_.is_worker(fault.a) && !plan_.options.story) command.election = service_election();
     switch (fault.kind) {
         case FaultKind::step_down: command.kind = CommandKind::stepdown; break;
         case FaultKind::transfer: command.kind = CommandKind::transfer; break;

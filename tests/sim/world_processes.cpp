@@ -39,9 +39,9 @@ void World::boot(Daemon& daemon) {
     calendar_.plan(now_ + latency, {.what = Entry::What::boot, .at = daemon.id(), .life = daemon.life});
 }
 
-void World::booted(Daemon& daemon) {
-    daemon.booting = false;
+void World::start_node(Daemon& daemon) {
     daemon.is_old = daemon.old_versions > 0;
+    read_limit(daemon);
     Durable& disk = daemon.disk.content;
     const bool was_no_voter = disk.membership.lists.empty();
     if (daemon.setup.own().voter && (was_no_voter || !is_agreed(disk.membership, disk.new_state, disk.floor))) {
@@ -53,14 +53,28 @@ void World::booted(Daemon& daemon) {
     daemon.disk.content.largest_promise = std::max(daemon.disk.content.largest_promise, daemon.setup.params.lease);
     invariants_.is_on_disk(daemon.id(), daemon.disk.content);
     daemon.machine.emplace(daemon.setup, Core::Disk{daemon.disk.content, daemon.records.read()}, daemon.started);
+}
+
+// What was under way between them is lost. Nodes subscribe to each other as soon as they are connected again.
+void World::reconnect(const Daemon& one, const Daemon& other, Random& dice) {
+    const Duration usual = plan_.wires.reconnection;
+    const bool are_nodes = !one.is_worker() && !other.is_worker();
+    const Duration most = are_nodes ? usual : plan_.wires.reconnection_of_workers.value_or(usual);
+    const Duration after = is_quiet_ ? Duration{2ms} : dice.between(Duration{}, most);
+    network_.break_connections(now_, one.id(), other.id(), after);
+    if (!are_nodes) return;
+    for (const NodeId id : {one.id(), other.id()}) {
+        calendar_.plan(now_ + after, {.what = Entry::What::subscribed, .at = id});
+    }
+}
+
+void World::booted(Daemon& daemon) {
+    daemon.booting = false;
+    daemon.is_worker() ? start_worker(daemon) : start_node(daemon);
     daemon.voters = Inspector::voters(Inspector::elections_of(*daemon.machine));
     daemon.past_lists.clear();
     for (const Daemon& other : daemons_) {
-        if (other.id() != daemon.id()) {
-            network_.break_connections(
-                now_, daemon.id(), other.id(),
-                is_quiet_ ? Duration{2ms} : daemon.dice.between(Duration{}, plan_.wires.reconnection));
-        }
+        if (other.id() != daemon.id()) reconnect(daemon, other, daemon.dice);
     }
     if (daemon.stands_still()) {
         daemon.deadline = end_of_time;
@@ -80,6 +94,7 @@ void World::end_process(Daemon& daemon, bool is_noticed) {
         disk.content = std::move(disk.writing->record);
         invariants_.is_on_disk(daemon.id(), disk.content);
         progress_.is_on_disk(now_, disk.content);
+        service_.is_on_disk(now_, disk.content);
     }
     if (daemon.records.writing && daemon.dice.once_in(2)) slots_.is_on_disk(daemon.id(), daemon.records.finish());
     daemon.records.writing.reset();
@@ -97,12 +112,15 @@ void World::end_process(Daemon& daemon, bool is_noticed) {
         if (queued.letter) frames_.drop(*queued.letter);
     }
     daemon.ceilings.clear();
+    daemon.publisher = {};
+    daemon.subscriptions.clear();
     invariants_.died(now_, daemon.instance());
     progress_.died(now_, daemon.instance());
+    service_.died(now_, daemon.instance());
     for (const Daemon& other : daemons_) {
         if (other.id() == daemon.id()) continue;
         network_.break_connections(now_, daemon.id(), other.id(), Duration{});
-        if (is_noticed) {
+        if (is_noticed && !daemon.is_worker()) {
             calendar_.plan(now_ + 200us,
                            {.what = Entry::What::link_down, .from = daemon.id(), .at = other.id(), .life = other.life});
         }
@@ -131,6 +149,7 @@ void World::written(Daemon& daemon) {
     disk.writing = std::exchange(disk.waiting, std::nullopt);
     invariants_.is_on_disk(daemon.id(), disk.content);
     progress_.is_on_disk(now_, disk.content);
+    service_.is_on_disk(now_, disk.content);
     back_up(daemon);
     if (disk.writing) {
         begin_write(daemon);
@@ -211,11 +230,12 @@ void World::revert(Daemon& daemon) {
     daemon.machine.emplace(snapshot.memory);
     daemon.disk.content = snapshot.disk;
     daemon.records = snapshot.records;
+    daemon.publisher = {};
     if (snapshot.records.writing) write_records(daemon, *snapshot.records.writing);
     daemon.disk.writing.reset();
     daemon.disk.waiting.reset();
     daemon.clock.jump(now_, snapshot.taken - now_);
-    invariants_.clock_changed(daemon.id(), daemon.clock);
+    clock_changed(daemon);
     const Instance last = daemon.instance();
     daemon.incarnation = snapshot.disk.incarnation;
     if (daemon.instance() != last) {  // It has restarted since.

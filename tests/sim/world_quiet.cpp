@@ -15,11 +15,12 @@ void World::begin_quiet() {
     for (Daemon& daemon : daemons_) {
         if (!plan_.clocks_in_bounds) {
             daemon.clock.run_fast(now_, 0);
-            invariants_.clock_changed(daemon.id(), daemon.clock);
+            clock_changed(daemon);
         }
         boot(daemon);
         take_in(daemon, Deadline{});
     }
+    renew_files_of_workers();
     processes_.calm();
     find_intact();
     expect();
@@ -29,13 +30,13 @@ void World::begin_quiet() {
 // A plan whose faults stay says which nodes they leave alone.
 void World::find_intact() {
     const bool does_any_stay = std::ranges::any_of(plan_.faults, [&](const Fault& fault) {
-        return fault.end() > now_ && is_inflicted(fault) && !fault.is_about_shards();
+        return fault.end() > now_ && is_inflicted(fault) && !fault.is_about_shards() && !plan_.is_about_workers(fault);
     });
     if (does_any_stay) {
         intact_ = plan_.expectation.knowing;
         return;
     }
-    for (const Daemon& daemon : daemons_) intact_.push_back(daemon.id());
+    for (const Daemon& daemon : nodes()) intact_.push_back(daemon.id());
 }
 
 // By docs/internals/rules.md, "Liveness goals": what may come on top of a lease and its campaign is added up, worst
@@ -48,7 +49,7 @@ void World::expect() {
     Duration preempt_delay{};
     bool preempts = true;
     Priority best{};
-    for (Daemon& daemon : daemons_) {
+    for (Daemon& daemon : nodes()) {
         const Setup& setup = daemon.setup;
         lease = std::max({lease, setup.params.lease, daemon.disk.content.largest_promise});
         timeout = std::max(timeout, setup.params.campaign_timeout);
@@ -95,10 +96,13 @@ void World::expect() {
     if (!plan_.clocks_in_bounds) expectation.knowing.clear();
     expectation.known_within = 60ms + 4 * plan_.wires.delay + 2 * plan_.wires.jitter;
     progress_.expect(expectation);
+    expect_service(campaign, is_slow);
 }
 
 void World::look() {
     progress_.look(now_);
+    service_.look(now_);
+    look_at_lease_of_worker();
     if (is_quiet_) look_at_shards();
 }
 
@@ -112,12 +116,12 @@ void World::look_at_missed_slots() {
 
 // L9: the list of the voters is that of the files, if all of them name the same ones.
 void World::look_at_voters() {
-    const bool is_still_broken = std::ranges::any_of(
-        plan_.faults, [&](const Fault& fault) { return is_on_[fault.index] && !fault.is_about_shards(); });
+    const bool is_still_broken = std::ranges::any_of(plan_.faults, [&](const Fault& fault) {
+        return is_on_[fault.index] && !fault.is_about_shards() && !plan_.is_about_workers(fault);
+    });
     if (!is_quiet_ && is_still_broken) return;  // Liveness is promised once the faults have stopped.
     const std::vector<NodeId> wanted = daemons_.front().setup.voters();
-    const bool do_agree =
-        std::all_of(daemons_.begin(), daemons_.end(), [&](const Daemon& at) { return at.setup.voters() == wanted; });
+    const bool do_agree = std::ranges::all_of(nodes(), [&](const Daemon& at) { return at.setup.voters() == wanted; });
     if (!can_take_over_shards(wanted)) return;
     for (const NodeId voter : do_agree ? wanted : std::vector<NodeId>{}) {
         const Daemon& at = daemon(voter);

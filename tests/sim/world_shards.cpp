@@ -33,7 +33,7 @@ void World::look_at_shards() {
             ++absent;
         }
     }
-    const bool are_all_intact = intact_.size() == daemons_.size();
+    const bool are_all_intact = intact_.size() == plan_.nodes.size();
     if (goal.sharing.empty() || (counts.size() > 1 && !are_all_intact)) {
         lines_rest_from_ = std::max(lines_rest_from_, now_);
         return;

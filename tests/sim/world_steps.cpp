@@ -6,7 +6,6 @@
 
 #include "tests/checker/overloaded.hpp"
 #include "tests/explore/inspector.hpp"
-#include "tests/sim/old_version.hpp"
 
 namespace bellwether::sim {
 
@@ -45,8 +44,10 @@ void World::step(Daemon& daemon, const Event& event) {
 void World::perform(Daemon& daemon, const Core::Effects& effects) {
     const std::vector<Held> held = daemon.machine->held();
     note_list(daemon);
+    if (daemon.is_worker()) note_work_of(daemon, held);
     invariants_.stepped(now_, daemon.instance(), held, daemon.clock);
     progress_.stepped(now_, daemon.instance(), held);
+    service_.stepped(now_, daemon.instance(), held);
     invariants_.votes_stand(now_, stands_behind_);
     for (const Core::Effect& effect : effects) {
         if (daemon.dying || outcome_.violation) break;
@@ -61,9 +62,10 @@ void World::perform(Daemon& daemon, const Core::Effects& effects) {
     // Sometimes the answer comes later than other events.
     if (!daemon.hidden.empty() && !daemon.dice.once_in(4)) {
         for (const Hidden& hidden : std::exchange(daemon.hidden, {})) {
-            step(daemon, hidden);
+            if (daemon.machine) step(daemon, hidden);
         }
     }
+    if (!daemon.machine) return;
     daemon.deadline = daemon.clock.when(daemon.machine->next_deadline());
     if (daemon.tardiness > Duration{} && daemon.deadline != end_of_time) {
         daemon.deadline += daemon.dice.between(Duration{}, daemon.tardiness);
@@ -80,17 +82,7 @@ void World::note_list(Daemon& daemon) const {
 void World::perform(Daemon& daemon, const Action& action) {
     const auto handlers = Overloaded{
         [&](const Store& store) { this->store(daemon, store); },
-        [&](const Send& send) {
-            invariants_.sent(send, daemon.disk.content);
-            if (is_refused(daemon.id(), send)) return;
-            const FrameId frame = frames_.make();
-            frames_.hold(frame);
-            codec_.encode(send.message, frames_.bytes(frame));
-            digest_.add_frame(frames_.bytes(frame));
-            network_.send(now_, daemon.id(), send.to, Channel::votes, frame);
-            if (!is_of_jobs(send.message)) progress_.spoke(now_, daemon.id(), 1);
-            frames_.drop(frame);
-        },
+        [&](const Send& send) { this->send(daemon, send); },
         [&](const Publish& publish) { this->publish(daemon, publish.heartbeat); },
         [&](const Announce& announce) { this->announce(daemon, announce.announcement); },
         [&](const HideDeadline& hide) {
@@ -103,13 +95,16 @@ void World::perform(Daemon& daemon, const Action& action) {
             }
         },
         [&](const Decision& decision) {
-            if (decision.rule == Rule::has_to_wait) progress_.has_to_wait(now_ + decision.span);
+            if (decision.rule == Rule::has_to_wait) {
+                (service_.is_unwatched(decision.election) ? progress_ : service_).has_to_wait(now_ + decision.span);
+            }
             if (teller_) {
                 tell(daemon.id(), words(decision), is_notable(decision.rule));
             }
         },
         [&](const RoleChange& change) {
             progress_.knows(now_, daemon.id(), change.election, change.leader);
+            service_.knows(now_, daemon.id(), change.election, change.leader);
             if (teller_) {
                 tell(daemon.id(), words(change), false);
             }
@@ -129,6 +124,19 @@ void World::perform(Daemon& daemon, const Action& action) {
     std::visit(handlers, action);
 }
 
+void World::send(Daemon& daemon, const Send& send) {
+    invariants_.sent(send, daemon.disk.content);
+    if (daemon.is_worker() || send.to == worker_id) return send_on_uplink(daemon, send);
+    if (is_refused(daemon.id(), send)) return;
+    const FrameId frame = frames_.make();
+    frames_.hold(frame);
+    codec_.encode(send.message, frames_.bytes(frame));
+    digest_.add_frame(frames_.bytes(frame));
+    network_.send(now_, daemon.id(), send.to, Channel::votes, frame);
+    if (!is_of_jobs(send.message)) progress_.spoke(now_, daemon.id(), 1);
+    frames_.drop(frame);
+}
+
 // An answer goes back on the connection of the request.
 bool World::is_refused(NodeId from, const Send& send) const {
     if (refused_.empty()) return false;
@@ -138,38 +146,17 @@ bool World::is_refused(NodeId from, const Send& send) const {
     return refused_.contains(answers ? std::pair{send.to, from} : std::pair{from, send.to});
 }
 
-void World::publish(Daemon& daemon, Heartbeat heartbeat) {
-    if (!plan_.has_calls()) heartbeat = tests::without_jobs(std::move(heartbeat));
-    daemon.is_old ? drop_new_remarks(heartbeat) : sets_.heard(now_, daemon.instance(), heartbeat);
-    const auto& newest = daemon.disk.waiting ? daemon.disk.waiting : daemon.disk.writing;
-    invariants_.published(heartbeat, daemon.disk.content, newest ? &newest->record : nullptr);
-    for (const ElectionView& view : heartbeat.elections) {
-        if (view.remarks.fallen_from != Token{} && plan_.clocks_in_bounds) {
-            violate("S3", std::to_string(daemon.id().value) + " says that a token has fallen");
-        }
-    }
-    const FrameId frame = frames_.make();
-    frames_.hold(frame);
-    codec_.encode(heartbeat, frames_.bytes(frame));
-    digest_.add_frame(frames_.bytes(frame));
-    for (const Daemon& other : daemons_) {
-        if (other.id() != daemon.id()) {
-            network_.send(now_, daemon.id(), other.id(), Channel::heartbeats, frame);
-        }
-    }
-    frames_.drop(frame);
-    progress_.spoke(now_, daemon.id(), daemons_.size() - 1);
-}
-
 void World::announce(Daemon& daemon, const Announcement& announcement) {
     if (teller_) {
-        const std::string leader =
-            announcement.leader_id == nobody ? "nobody" : std::to_string(announcement.leader_id.value);
+        const std::string leader = announcement.leader_id == nobody      ? "nobody"
+                                   : announcement.leader_id == worker_id ? announcement.leader
+                                                                         : std::to_string(announcement.leader_id.value);
         tell(daemon.id(),
              "announces " + leader + ", token " + std::to_string(announcement.token.value) + ", " +
                  std::string{to_string(announcement.reason)},
              false);
     }
+    check_name(daemon, announcement);
     const Time horizon = daemon.clock.at(now_) + 3 * daemon.setup.params.heartbeat;
     invariants_.announced(now_, daemon.instance(), announcement, daemon.has_subscriber, horizon, daemon.clock);
     if (!daemon.has_subscriber || !announcement.valid_until) return;

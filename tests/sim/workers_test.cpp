@@ -1,0 +1,86 @@
+// A few seeds of each mix with workers, and what the plans and stories of workers have.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <set>
+#include <sstream>
+#include <string>
+
+#include "tests/sim/campaign.hpp"
+#include "tests/sim/run.hpp"
+#include "tests/sim/story.hpp"
+
+namespace bellwether::sim {
+namespace {
+
+class WorkersIn : public ::testing::TestWithParam<NamedMix> {};
+
+TEST_P(WorkersIn, KeepTheInvariants) {
+    const std::uint64_t seeds = GetParam().mix == Mix::hours ? 1 : 3;
+    for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+        const Options options{
+            .seed = seed, .mix = GetParam().mix, .has_calls = seed == 2, .has_workers = true, .asks_early = seed == 3};
+        const Outcome outcome = run(options);
+        EXPECT_FALSE(outcome.violation) << outcome.violation->number << ": " << outcome.violation->what
+                                        << "\n  simulate " << arguments(options) << " --trace";
+    }
+}
+
+TEST_P(WorkersIn, GoTheSameWayWithoutRest) {
+    const Options options{.seed = 101, .mix = GetParam().mix, .duration = 8s, .has_workers = true};
+    Options naive = options;
+    naive.lets_none_rest = true;
+    EXPECT_EQ(run(options).hash, run(naive).hash) << "simulate " << arguments(options) << " --no-rest";
+}
+
+INSTANTIATE_TEST_SUITE_P(Mixes, WorkersIn, testing::ValuesIn(all_mixes()),
+                         [](const auto& test) { return std::string{test.param.name}; });
+
+TEST(Workers, LeadAndAreJudged) {
+    const Totals totals = campaign({.mix = Mix::drift, .nodes = 3, .has_workers = true}, 1, 4, 1);
+    EXPECT_GT(totals.tokens_of_workers, totals.seeds);
+    EXPECT_GT(totals.services_judged, 0U);
+    EXPECT_GE(run({.mix = Mix::rolling, .nodes = 3}).rolled, 3U);
+}
+
+TEST(APlanWithWorkers, KeepsTheFaultsOfItsNodes) {
+    const Plan without = make_plan({.seed = 3});
+    const Plan with = make_plan({.seed = 3, .has_workers = true});
+    const auto is_kept = [&](const Fault& fault) {
+        return !with.is_about_workers(fault) && fault.kind != FaultKind::worker_limit;
+    };
+    EXPECT_TRUE(without.workers.empty());
+    EXPECT_EQ(std::ranges::count_if(with.faults, is_kept), std::ssize(without.faults));
+    EXPECT_GT(with.faults.size(), without.faults.size());
+}
+
+TEST(PlansWithWorkers, HaveNamesakesRandomAdviceRevokedKeysAndFullTables) {
+    std::set<std::string> seen;
+    for (std::uint64_t seed = 1; seed <= 50; ++seed) {
+        const Plan plan = make_plan({.seed = seed, .has_workers = true});
+        std::set<std::string> names;
+        for (const WorkerPlan& worker : plan.workers) names.insert(worker.host.setup.own().name);
+        if (names.size() < plan.workers.size()) seen.insert("namesakes");
+        if (plan.has_random_advice) seen.insert("random advice");
+        for (const Fault& fault : plan.faults) {
+            if (fault.kind == FaultKind::worker_limit) seen.insert(fault.rate == 0 ? "revoked" : "full");
+        }
+    }
+    EXPECT_THAT(seen, testing::ElementsAre("full", "namesakes", "random advice", "revoked"));
+}
+
+TEST(AWorkerThatStays, IsMissedIfTwoVotersAreDown) {
+    const auto play = [](const std::string& faults) {
+        std::istringstream text{"duration 3s\nnode 1\nnode 2\nnode 3\nworker 4\nstands 4 0s 9s service\n" + faults +
+                                "expect 1s worker_stays\n"};
+        return run({.story = std::make_shared<const Story>(Story{"here", plan_of_story(text, "here")})}).violation;
+    };
+    EXPECT_FALSE(play("1.5s 1s kill 3\n"));
+    const auto violation = play("1.5s 1s kill 3\n1.5s 1s kill 2\n");
+    ASSERT_TRUE(violation);
+    EXPECT_EQ(violation->number, "L12");
+}
+
+}  // namespace
+}  // namespace bellwether::sim
