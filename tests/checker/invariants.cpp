@@ -277,7 +277,9 @@ void Invariants::exists(const Watched& watched, const Instance& speaker, const A
                          text(announcement.token) + ", which was never so");
     }
     Said& last = elections_[announcement.election].last_said[host_of(speaker)];
-    const bool is_remembered = (restarts_hear_no_past && clocks_are_in_bounds) || last.by == speaker.incarnation;
+    // The claim of a worker is relayed, so one from before the start of this daemon may still reach it.
+    const bool is_fresh = restarts_hear_no_past && announcement.leader_id != worker_id;
+    const bool is_remembered = (is_fresh && clocks_are_in_bounds) || last.by == speaker.incarnation;
     if (announcement.token < last.token && is_remembered) {
         breach("S3", text(speaker.node) + " announces an older token after a newer one");
     }

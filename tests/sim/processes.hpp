@@ -52,6 +52,7 @@ public:
     [[nodiscard]] std::uint64_t sessions() const { return last_session_; }
 
     // processes_lines.cpp: the set of shards.
+    [[nodiscard]] static const protocol::ElectionName& set();
     [[nodiscard]] static bool is_of_set(const protocol::ElectionName& election);
     void start_line(NodeId node, std::uint16_t count);
     void stop_lines(NodeId node, std::size_t kept, bool kills);  // All but the newest ones.
@@ -118,7 +119,6 @@ private:
     void see_child(Process& process, const Errand& errand);
     void restart(Process& process);
 
-    [[nodiscard]] static const protocol::ElectionName& set();
     [[nodiscard]] bool is_poisoned(const Process& process) const;
     void fail_soon_if_poisoned(Process& process);
     void fail(Process& process);

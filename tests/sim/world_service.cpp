@@ -56,8 +56,8 @@ void World::expect_service(Duration campaign, bool is_slow) {
     if (do_all_know) expectation.knowing = plan_.expectation.knowing;
     bool can_any_lead = false;
     for (const Daemon& worker : workers()) {
-        const auto reached = std::ranges::count_if(voters, [&](NodeId id) { return reaches(worker, daemon(id)); });
         const auto is_reached = [&](NodeId id) { return reaches(worker, daemon(id)); };
+        const auto reached = std::ranges::count_if(voters, is_reached);
         const bool has_majority = static_cast<std::size_t>(reached) >= majority_of(voters.size()) &&
                                   std::ranges::any_of(worker.file, is_reached);
         can_any_lead = can_any_lead || has_majority;

@@ -76,7 +76,9 @@ void World::note_list(Daemon& daemon) const {
     std::vector<NodeId> voters = Inspector::voters(Inspector::elections_of(*daemon.machine));
     if (voters == daemon.voters) return;
     std::erase_if(daemon.past_lists, [&](const auto& past) { return past.until + 2 * outcome_.lease < now_; });
-    daemon.past_lists.push_back({std::exchange(daemon.voters, std::move(voters)), now_});
+    const bool has_no_lease = daemon.is_worker() && daemon.machine->held().empty();
+    if (!has_no_lease) daemon.past_lists.push_back({daemon.voters, now_});
+    daemon.voters = std::move(voters);
 }
 
 void World::perform(Daemon& daemon, const Action& action) {

@@ -45,7 +45,7 @@ void World::name_voters(Daemon& worker, const std::vector<NodeId>& voters) {
 }
 
 // From the first voter that answers, and from each that names a voter which the worker cannot dial. It goes on to dial
-// those of its file.
+// those that it knows.
 void World::take_roster(Daemon& worker, const Daemon& voter) {
     std::vector<NodeId> named = voter.setup.voters();
     named.insert(named.end(), voter.voters.begin(), voter.voters.end());
@@ -54,6 +54,7 @@ void World::take_roster(Daemon& worker, const Daemon& voter) {
     const bool is_known = worker.roster_from != nobody && std::ranges::all_of(named, is_dialled);
     if (!worker.machine || !voter.machine || is_known) return;
     worker.roster_from = voter.id();
+    for (const Member& known : worker.setup.members) named.push_back(known.id);
     name_voters(worker, named);
     worker.setup.params = voter.setup.params;
     worker.setup.elections = voter.setup.elections;
