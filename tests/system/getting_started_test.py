@@ -4,6 +4,7 @@ import re
 import signal
 import subprocess
 from datetime import datetime, timedelta
+from pathlib import Path
 
 import harness
 from harness import ROOT, until
@@ -102,6 +103,16 @@ class DevNode(harness.TestCase):
         user = NewUser(self)
         self.assertLess(milliseconds_until_it_led(), 3000)  # The quarantine of new state would be 4 s.
         self.assertGreater(milliseconds_until_it_led(), 500)
+
+    def test_it_opens_no_port_for_workers_whatever_its_file_says(self):
+        """It may have skipped the quarantine that protects the lease of a worker."""
+        user = NewUser(self)
+        user.start_dev_node()
+        file = user.dev_base / "mesh.toml"
+        user.run("bellwether", "keygen", "--mesh", file, "--workers")
+        self.assertIn("after a restart", user.run("bellwether", "reload", "--run-dir", user.dev_base).text)
+        port = int(re.search(r'(?m)^workers = "tcp://127.0.0.1:(\d+)"', file.read_text())[1])
+        self.assertNotIn(f":{port:04X} 00000000:0000 0A", Path("/proc/net/tcp").read_text())
 
     def test_the_nodes_of_several_users_can_start_at_once(self):
         users = [NewUser(self) for _ in range(4)]
