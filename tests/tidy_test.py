@@ -91,11 +91,13 @@ TESTED_BY = {
     # Only a Config as a whole shows what its tables were read as.
     "node/config/reader.cpp": "tests/unit/node/config/config_test.cpp",
     # What a connection needs.
+    "node/workers/voter_link.cpp": "tests/unit/node/workers/dialer_test.cpp",
     "node/mesh/older_subscribers.cpp": "tests/unit/node/mesh/heartbeat_publisher_test.cpp",
     "node/http/http_sessions.cpp": "tests/unit/node/http/http_api_test.cpp",
     "node/http/stream.cpp": "tests/unit/node/http/server_test.cpp",
     # A station is nothing without the loop that moves it.
     "node/node_station.cpp": "tests/unit/node/loop_test.cpp",
+    "node/workers/worker_station.cpp": "tests/unit/node/workers/worker_daemon_test.cpp",
     # A program's arguments need the program.
     "node/main.cpp": "tests/system/command_line_test.cpp",
 }

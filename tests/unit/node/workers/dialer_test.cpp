@@ -1,0 +1,163 @@
+// In real time, against a voter's real port on loopback.
+#include "node/workers/dialer.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/support/served_port.hpp"
+
+namespace bellwether::node {
+namespace {
+
+using namespace std::chrono_literals;
+using protocol::LinkFault;
+
+class DialerInRealTime : public tests::ServedPort {
+protected:
+    [[nodiscard]] protocol::RosterVoter place() {
+        return {first, "n1", {}, "127.0.0.1", self().workers.port, self().public_keys};
+    }
+
+    void dial_at(const protocol::RosterVoter& entry) { dial_at(entry, workers_key, config.cluster); }
+    void dial_at(const protocol::RosterVoter& entry, const tests::Keys& key, const std::string& cluster) {
+        rosters.emplace(std::vector{entry}, std::vector<protocol::RosterVoter>{});
+        dialer.emplace(workers_context, cluster, tests::pair_of(key), *rosters);
+    }
+
+    // Turns of both loops.
+    [[nodiscard]] bool until(const auto& condition) {
+        const auto turn = [&] {
+            dialer->receive();
+            (void)dialer->deliver([&](const protocol::Event& event) { events.push_back(event); });
+            return condition();
+        };
+        return voter ? turn_until(turn) : tests::eventually(turn);
+    }
+    [[nodiscard]] bool opens() {
+        return until([&] { return dialer->take_opened(); });
+    }
+    [[nodiscard]] bool has_obstacle(const std::string& words) {
+        return until([&] { return dialer->obstacle(first).text.find(words) != std::string::npos; });
+    }
+    [[nodiscard]] bool link_goes_down() {
+        events.clear();
+        return until([&] { return !events.empty() && std::holds_alternative<protocol::LinkDown>(events.back()); });
+    }
+
+    // A heartbeat, and this answer to it.
+    void exchange(const protocol::WorkerAnswer& answer) {
+        delivered.clear();
+        events.clear();
+        dialer->send(first, tests::worker_heartbeat_of(9), clock_now());
+        ASSERT_TRUE(until([&] { return !delivered.empty(); }));
+        voter->send(protocol::worker_id, answer, delivered.front().route);
+        ASSERT_TRUE(until([&] { return !events.empty(); }));
+        EXPECT_EQ(std::get<protocol::Received>(events.front()).from, first);
+        EXPECT_EQ(std::get<protocol::Received>(events.front()).message, protocol::Message{answer});
+    }
+
+    const protocol::NodeId first{1};
+    std::optional<Rosters> rosters;
+    std::optional<Dialer> dialer;
+    std::vector<protocol::Event> events;
+};
+
+TEST_F(DialerInRealTime, WaitsForAVoterAndLearnsTheOthersFromIt) {
+    dial_at(place());
+    dialer->send(first, tests::worker_heartbeat_of(8), clock_now());
+    start();
+    ASSERT_TRUE(opens());
+    EXPECT_EQ(dialer->places().size(), 2U);
+    exchange({.heartbeat = tests::heartbeat_of(first)});
+    EXPECT_EQ(delivered.size(), 1U);  // Not what was sent before the voter was up.
+}
+
+TEST_F(DialerInRealTime, ComesBackAfterARestartOfTheVoter) {
+    start();
+    dial_at(place());
+    ASSERT_TRUE(opens());
+    voter.reset();
+    ASSERT_TRUE(link_goes_down());
+    start();
+    ASSERT_TRUE(opens());
+    exchange({.heartbeat = tests::heartbeat_of(first)});
+}
+
+TEST_F(DialerInRealTime, ReplacesAConnectionOnWhichNoAnswerComes) {
+    start();
+    dial_at(place());
+    ASSERT_TRUE(opens());
+    dialer->send(first, tests::worker_heartbeat_of(9), clock_now());
+    ASSERT_TRUE(link_goes_down());
+    EXPECT_EQ(tests::value_of(dialer->counters(), "connections_silent"), 1U);
+    EXPECT_TRUE(opens());
+}
+
+TEST_F(DialerInRealTime, AsksAgainWhenAHeartbeatShowsAnotherFile) {
+    start();
+    dial_at(place());
+    ASSERT_TRUE(opens());
+    protocol::WorkerAnswer answer{.heartbeat = tests::heartbeat_of(first)};
+    exchange(answer);
+    config.election.preempt_delay = 7s;
+    reload();
+    ++answer.heartbeat.config_hash;
+    const protocol::Time changed = clock_now();
+    exchange(answer);
+    ASSERT_TRUE(until([&] { return rosters->followed().roster->elections.front().second.preempt_delay == 7s; }));
+    EXPECT_LT(clock_now() - changed, 8s);  // It asks anyway after 10 s.
+}
+
+TEST_F(DialerInRealTime, NamesAKeyThatIsRefusedAndTakesAnother) {
+    start();
+    dial_at(place(), tests::new_keys(), config.cluster);
+    ASSERT_TRUE(has_obstacle("refuses the key of this worker"));
+    EXPECT_EQ(dialer->obstacle(first).fault, LinkFault::refuses_key);
+    dialer->change_key(tests::pair_of(workers_key));
+    ASSERT_TRUE(opens());
+    EXPECT_EQ(dialer->obstacle(first).fault, LinkFault::none);
+}
+
+TEST_F(DialerInRealTime, NamesAVoterWithAnotherKey) {
+    start();
+    protocol::RosterVoter entry = place();
+    entry.public_keys = {tests::new_keys().public_key};
+    dial_at(entry);
+    ASSERT_TRUE(has_obstacle("has another key"));
+    EXPECT_EQ(dialer->obstacle(first).fault, LinkFault::wrong_key);
+}
+
+TEST_F(DialerInRealTime, NamesTheClusterOfAVoterAndTakesNothingFromIt) {
+    start();
+    dial_at(place(), workers_key, "other");
+    EXPECT_TRUE(has_obstacle(R"(is of the cluster "test", and this worker of "other")"));
+    EXPECT_FALSE(dialer->is_open(first));
+    EXPECT_EQ(rosters->followed().roster, nullptr);
+}
+
+TEST_F(DialerInRealTime, NamesAVoterThatHasAnotherId) {
+    start();
+    protocol::RosterVoter entry = place();
+    entry.id = {5};
+    dial_at(entry);
+    EXPECT_TRUE(until([&] { return dialer->obstacle({5}).text == "has the id 1, and this worker knows it as 5"; }));
+    EXPECT_FALSE(dialer->is_open({5}));
+}
+
+TEST_F(DialerInRealTime, NamesAVoterThatIsFullOrOfAnotherMesh) {
+    start();
+    dial_at(place());
+    ASSERT_TRUE(opens());
+    protocol::WorkerAnswer answer{.heartbeat = tests::heartbeat_of(first), .admission = protocol::Admission::full};
+    exchange(answer);
+    EXPECT_THAT(dialer->obstacle(first).remedy, ::testing::HasSubstr("workers.max"));
+
+    rosters->set_mesh({3});
+    answer.heartbeat.mesh = {4};
+    voter->publish(answer.heartbeat);
+    exchange(answer);
+    EXPECT_TRUE(has_obstacle("is of another mesh"));
+}
+
+}  // namespace
+}  // namespace bellwether::node
