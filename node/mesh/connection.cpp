@@ -48,6 +48,7 @@ void Connection::set_timing(std::chrono::milliseconds retransmit) {
     retransmit_ = retransmit;
     if (fd_ >= 0 && up_) retransmit_early(fd_, retransmit);
     attempts_ = Attempts{std::chrono::milliseconds{socket_.get(zmq::sockopt::connect_timeout)}};
+    attempts_.begin(clock_now());
 }
 
 void Connection::connect(std::chrono::milliseconds retransmit) {

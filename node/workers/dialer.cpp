@@ -19,6 +19,8 @@ constexpr protocol::Duration look_at_obstacles_every = 500ms;
 constexpr protocol::Duration obstacle_counts_after = 1s;
 // The network may be slow, for all that a worker knows before its first roster.
 constexpr protocol::Params timing_before_roster{.lease = 2s};
+// Such a voter is dialed only every second or two.
+constexpr protocol::Params timing_for_retired{.lease = protocol::max_lease};
 
 }  // namespace
 
@@ -66,16 +68,16 @@ void Dialer::send(NodeId to, const protocol::Message& message, Time now) {
     if (link == links_.end() || !link->send(frame_, now)) shared_.refusals.count("sends_dropped");
 }
 
-protocol::Params Dialer::timing() const {
+protocol::Params Dialer::timing_for(NodeId voter) const {
+    if (rosters_.is_retired(voter)) return timing_for_retired;
     const SuppliedRoster& followed = rosters_.followed();
     return followed.roster ? followed.roster->params : timing_before_roster;
 }
 
 void Dialer::follow_rosters() {
     const std::vector<RosterVoter> before = std::exchange(places_, rosters_.places());
-    const bool has_new_timing = std::exchange(timed_by_, rosters_.followed().digest) != rosters_.followed().digest;
     for (VoterLink& link : links_) {
-        if (has_new_timing) link.set_timing(timing());
+        link.set_timing(timing_for(link.id()));
         const auto place = std::ranges::find(places_, link.id(), &RosterVoter::id);
         const auto former = std::ranges::find(before, link.id(), &RosterVoter::id);
         if (place != places_.end() && place->public_keys != former->public_keys) link.change_keys(*place, nullptr);
@@ -106,7 +108,7 @@ void Dialer::choose_links() {
     for (const RosterVoter& place : places_) {
         const auto is_there = [&](const VoterLink& link) { return link.is_at(place); };
         if (place.port == 0 || serving.contains(place.id) || std::ranges::any_of(links_, is_there)) continue;
-        VoterLink& link = links_.emplace_back(shared_, place, own_, timing());
+        VoterLink& link = links_.emplace_back(shared_, place, own_, timing_for(place.id));
         if (poller_ != nullptr) link.watch_with(*poller_);
     }
 }

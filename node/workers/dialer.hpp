@@ -49,7 +49,7 @@ private:
         protocol::Time pending_since{};
     };
 
-    [[nodiscard]] protocol::Params timing() const;
+    [[nodiscard]] protocol::Params timing_for(protocol::NodeId voter) const;
     void choose_links();
     void log_obstacles(protocol::Time now);
     void log_obstacle(const protocol::RosterVoter& voter, protocol::Time now);
@@ -59,7 +59,6 @@ private:
     KeyPair own_;
     Rosters& rosters_;
     std::vector<protocol::RosterVoter> places_;
-    protocol::RosterDigest timed_by_{};
     std::list<VoterLink> links_;
     std::map<protocol::NodeId, Told> told_;
     Poller* poller_ = nullptr;

@@ -26,9 +26,13 @@ Rosters::Rosters(std::vector<RosterVoter> of_file, std::vector<RosterVoter> reme
 }
 
 void Rosters::take(const SuppliedRoster& supplied) {
-    if (are_different_meshes(supplied.mesh, mesh_)) return;
-    supplied_[supplied.sender] = supplied;
-    remembered_.clear();
+    if (!are_different_meshes(supplied.mesh, mesh_)) {
+        supplied_[supplied.sender] = supplied;
+        remembered_.clear();
+    } else if (const auto before = supplied_.find(supplied.sender);
+               before != supplied_.end() && before->second.mesh == protocol::MeshId{}) {
+        supplied_.erase(before);  // It did not know its mesh then.
+    }
     choose();
 }
 

@@ -35,6 +35,7 @@ public:
     void set_list(std::vector<protocol::NodeId> list);
     void set_mesh(protocol::MeshId mesh);
 
+    [[nodiscard]] const std::vector<protocol::NodeId>& list() const { return list_; }
     [[nodiscard]] protocol::MeshId mesh() const { return mesh_; }
     [[nodiscard]] const SuppliedRoster& followed() const { return followed_; }  // Empty before the first one.
 

@@ -1,11 +1,13 @@
 #include "node/workers/voter_link.hpp"
 
 #include <algorithm>
+#include <utility>
 #include <variant>
 
 #include <fmt/format.h>
 
 #include "node/mesh/socket_options.hpp"
+#include "node/os/clock.hpp"
 
 namespace bellwether::node {
 
@@ -45,8 +47,8 @@ Obstacle obstacle_of(const Connection::Hindrance& hindrance) {
                 hindrance.fault, "refuses the key of this worker",
                 fmt::format("{}; or list its key in [workers] of the mesh, and reload the voters", get_newest_files)};
         case LinkFault::wrong_key:
-            return {hindrance.fault, "does not have the public_key that this worker knows of it",
-                    fmt::format("{}. A voter with too many connections ends the handshake in the same way",
+            return {hindrance.fault, "ends the handshake, probably because it has another key than this worker knows",
+                    fmt::format("{}. The same happens if a voter has too many connections, or is down behind a proxy",
                                 get_newest_files)};
         case LinkFault::other_mode:
             return {hindrance.fault, hindrance.text, "write the address that `workers` of this voter has in the mesh"};
@@ -97,6 +99,8 @@ void VoterLink::leave(Poller& poller) {
 
 // The voter answers each heartbeat, so silence shows a dead connection, and ZeroMQ need not ping.
 void VoterLink::set_timing(const protocol::Params& params) {
+    const Duration before = std::exchange(lease_, params.lease);
+    if (before == lease_) return;
     LinkWaits waits = link_waits(params);
     waits.ping = {};
     patience_ = waits.pong;
@@ -108,6 +112,10 @@ void VoterLink::set_timing(const protocol::Params& params) {
     socket.set(zmq::sockopt::reconnect_ivl, static_cast<int>(std::max<Duration>(spread_ / 2, 10ms) / 1ms));
     socket.set(zmq::sockopt::reconnect_ivl_max, 0);
     connection_.set_timing(waits.retransmit);
+    // ZeroMQ goes on with the options of its first attempt, which are too hasty now.
+    if (before != Duration{} && before < lease_ && !connection_.is_up()) {
+        connection_.begin_anew(clock_now() + up_to(spread_));
+    }
 }
 
 void VoterLink::change_keys(const protocol::RosterVoter& place, const KeyPair* own) {
@@ -267,7 +275,7 @@ Obstacle VoterLink::obstacle(protocol::MeshId mesh) const {
     if (!is_open()) return mismatch_;
     if (!serves(mesh)) {
         return {
-            LinkFault::other, "is of another mesh with the same name than the voters that this worker has met",
+            LinkFault::other, "is of another mesh of the same name, not of the one that this worker has joined",
             "stop the voters of the mesh that is not wanted. A worker that has no majority for a minute begins anew"};
     }
     if (!is_full_) return {};

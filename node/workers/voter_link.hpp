@@ -104,6 +104,7 @@ private:
     Connection connection_;
     PartReader reader_;
     zmq::message_t frame_;
+    protocol::Duration lease_{};  // From which the next two follow.
     protocol::Duration spread_{};  // Of the next attempt, after a connection has broken.
     protocol::Duration patience_{};  // For any answer.
     protocol::Duration pause_{};  // After the next refused handshake.

@@ -71,7 +71,7 @@ void WorkerStation::settle(Stepper& loop) {
     if (!new_voters_ && mesh_ == rosters_.mesh()) return;
     rosters_.set_mesh(mesh_);
     if (new_voters_) {
-        log_voters(*new_voters_);
+        if (*new_voters_ != rosters_.list()) log_voters(*new_voters_);
         rosters_.set_list(*std::exchange(new_voters_, std::nullopt));
     }
     dialer_.follow_rosters();
