@@ -9,6 +9,13 @@ namespace bellwether::protocol {
 namespace {
 
 Finding of_other_mesh(const Status& status, const PeerStatus& peer) {
+    if (status.is_worker) {
+        return {
+            "other_mesh",
+            peer.name + " is of another mesh than the one that " + status.name + " has joined: both are named " +
+                status.cluster,
+            "stop the voters of the mesh that is not wanted; a worker that has no majority for a minute begins anew"};
+    }
     return {"other_mesh",
             peer.name + " has the state of another mesh than " + status.name + ": both are named " + status.cluster +
                 ", and they ignore each other, so each may have a leader",

@@ -58,6 +58,10 @@ void look_at_room(Findings& found, const Status& status) {
 
 Finding unreached_voter(const Status& status, const PeerStatus& voter) {
     const std::string detail = voter.hindrance.empty() ? "" : ": " + voter.hindrance;
+    if (voter.link_fault == LinkFault::wrong_key) {
+        return {"workers_miss_voter", status.name + " does not reach " + voter.name + detail,
+                "give this host the present workers.toml, and run `bellwether reload`"};
+    }
     return {"workers_miss_voter", status.name + " does not reach " + voter.name + detail,
             "the log of this worker says what to do for each voter. One that refuses the connection is down, lacks "
             "[workers] in its file, or is 0.4.0 or older"};

@@ -77,6 +77,7 @@ TEST_F(DialerInRealTime, ComesBackAfterARestartOfTheVoter) {
     dial_at(place());
     ASSERT_TRUE(opens());
     voter.reset();
+    voters_context = zmq::context_t{};
     ASSERT_TRUE(link_goes_down());
     start();
     ASSERT_TRUE(opens());
