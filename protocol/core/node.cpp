@@ -11,6 +11,7 @@
 #include "protocol/metadata.hpp"
 #include "protocol/shards.hpp"
 #include "protocol/wording.hpp"
+#include "protocol/workers/limits.hpp"
 #include "protocol/workers/reception.hpp"
 #include "protocol/workers/uplink.hpp"
 
@@ -41,7 +42,7 @@ Node::Node(const Setup& setup, const Durable& stored, Time now, LastTokens last_
     : host_(setup, in_effect(stored, setup), now) {
     floor_on_disk_ = host_.floor;
     host_.last_tokens = std::move(last_tokens);
-    if (host_.is_worker()) uplink_ = std::make_unique<Uplink>();
+    if (host_.is_worker()) uplink_ = std::make_unique<Uplink>(Uplink{.began_at = now});
     open_reception();
     for (const auto& [name, settings] : host_.setup.elections) {
         elections_.try_emplace(name, host_, name, settings, true);
@@ -169,6 +170,9 @@ void Node::join(SessionId id, const SessionJoin& wish) {
         refuse("node_stands", Election::hosts_stand_text);
     } else if (!is_metadata(std::as_bytes(std::span{wish.metadata}))) {
         refuse("bad_request", "metadata must be a msgpack map with text for keys and no floats, of 1024 bytes at most");
+    } else if (host_.is_worker() && host_.sessions.size() >= max_sessions_of_worker) {
+        refuse("limit",
+               "this worker has " + text(max_sessions_of_worker) + " sessions, as many as it may: start a second one");
     } else if (host_.sessions.size() >= max_sessions) {
         refuse("limit", "this node has " + text(max_sessions) + " sessions, as many as it may");
     } else if (!has_room_for_set(elections_, wish, host_.params().lease)) {

@@ -150,10 +150,10 @@ private:
     void receive_from_worker(const Received& received);
     [[nodiscard]] bool has_room_for(Instance worker) const;
     void hear_worker(const WorkerHeartbeat& message, Route route);
-    void tell_elections_of(const Life& life, const std::vector<ElectionName>& names);
+    void tell_elections_of(const Life& life, const std::vector<ElectionName>& names, bool is_repeated);
     void hear_count_of_worker(const ElectionView& view);
     [[nodiscard]] Election* election_for_worker(const ElectionName& name, bool is_wanted);
-    [[nodiscard]] bool is_leap(const Election& election, Term term) const;
+    [[nodiscard]] bool is_leap(Term term);
     void on_vote_request_of_worker(const VoteRequest& request, Route route);
     void forget_silent_workers(Time now);
     void answer_workers();

@@ -215,6 +215,8 @@ public:
 
     // Workers.
     void hear_worker(const Life& life, const ElectionView& view);
+    // For the same word as before, while it sleeps. If it has to wake for that, it does nothing and returns false.
+    [[nodiscard]] bool hear_worker_again(const Life& life, const ElectionView& view) const;
     [[nodiscard]] Term highest_term() const { return highest_term_; }
     [[nodiscard]] const std::vector<std::uint8_t>* metadata_of_worker(std::uint32_t version) const;  // Or null.
     [[nodiscard]] ElectionView shown_by_worker() const;

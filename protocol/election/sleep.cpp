@@ -45,6 +45,7 @@ bool Election::hear_again(const Heartbeat& news, const ElectionView& view, const
 }
 
 Time Election::last_event() const {
+    if (is_bound_to(worker_id) && host_.means_workers(worker_id)) return host_.now;  // Its heartbeats do not wake it.
     Time last = last_event_;
     for (const auto& [id, node] : others_.all()) {
         const bool is_idle = node.view.stands == Stands::none && !relays_claim(node.view);
@@ -99,7 +100,7 @@ bool Election::is_steady() const {
     if (voter_.is_free()) {
         return !host_.is_voter || !others_.is_any_standing(host_);
     }
-    if (host_.means_workers(voter_.binding()->to.node)) return true;  // Each heartbeat of that worker wakes it.
+    if (host_.means_workers(voter_.binding()->to.node)) return true;  // News of that worker wakes it.
     const OtherNode* leader = others_.find(voter_.binding()->to.node);
     return leader != nullptr && leader->incarnation == voter_.binding()->to.incarnation &&
            leader->view.stands == Stands::leading;

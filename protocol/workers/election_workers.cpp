@@ -31,6 +31,17 @@ void Election::hear_worker(const Life& life, const ElectionView& view) {
     }
 }
 
+bool Election::hear_worker_again(const Life& life, const ElectionView& view) const {
+    const bool is_bound_to_it = supported() == life.peer.instance();
+    switch (view.stands) {
+        case Stands::none: return false;
+        case Stands::campaigning: voter_.hear_candidacy(context(), life.peer.last); return true;
+        case Stands::leading: break;
+    }
+    if (!is_bound_to_it) return !voter_.is_free();
+    return relayed_.token == claim_of(view) && (view.term <= voter_.term() || !host_.votes());
+}
+
 // 21.11
 void Election::relay_claim(const Life& life, const ElectionView& view) {
     if (claim_of(view) != relayed_.token) note_claim_of_worker(claim_of(view), life.name);

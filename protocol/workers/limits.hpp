@@ -10,9 +10,14 @@ namespace bellwether::protocol {
 
 // 21.10. Otherwise one frame with the highest term would end all elections.
 inline constexpr std::uint64_t max_term_leap = 1000;
+inline constexpr Duration time_for_a_leap = 1s;
 // 21.10. The rest is for the voters, which need room for the election that changes them.
 inline constexpr std::size_t max_elections_of_workers = max_elections * 9 / 10;
 inline constexpr Duration workers_are_awaited_for = 60s;  // 21.12
 inline constexpr Duration stranded_after = 60s;  // 21.13
+// Each may bring 1 KiB of metadata, and all must fit into one heartbeat.
+inline constexpr std::size_t max_sessions_of_worker = 100;
+// 21.8. A worker that crashes while it leads may be back before its lease has ended.
+inline constexpr int leases_of_youth = 3;
 
 }  // namespace bellwether::protocol

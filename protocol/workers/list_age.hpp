@@ -18,6 +18,8 @@ public:
         since_ = sent;
     }
 
+    void renew() { since_ = {}; }  // The next message counts as one with another list.
+
     // What a message may have in the place of the list, for the receiver that has sent `last`; 0: it needs the list.
     [[nodiscard]] Sent since_for(Instance self, const Heartbeat& last) const {
         const Ack* ack = ack_for(self, last);

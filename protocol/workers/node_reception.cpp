@@ -52,8 +52,8 @@ void Node::hear_worker(const WorkerHeartbeat& message, Route route) {
     if (known != nullptr && heartbeat.sent <= known->peer.last.sent) return;
     const bool is_believed = heartbeat.membership == host_.mark && !host_.is_of_other_mesh(heartbeat);
     const bool is_full = known == nullptr && !has_room_for({worker_id, heartbeat.incarnation});
-    const bool has_list = message.list_since == Sent{} ||
-                          (known != nullptr && has_list_of(heartbeat, message.list_since, known->peer.last));
+    const bool is_short = message.list_since != Sent{};
+    const bool has_list = !is_short || (is_believed && reception_->is_repetition(message));
     reception_->owe_answer({heartbeat.incarnation, route, is_full ? Admission::full : Admission::admitted});
     if (is_full) ++reception_->turned_away;
     if (is_full || !has_list || (known == nullptr && !is_believed)) return;
@@ -71,10 +71,11 @@ void Node::hear_worker(const WorkerHeartbeat& message, Route route) {
         for (const ElectionName& name : names) (void)find(name);
         return;
     }
-    tell_elections_of(*reception_->find(heartbeat.incarnation), {names.begin(), names.end()});
+    tell_elections_of(*reception_->find(heartbeat.incarnation), {names.begin(), names.end()}, is_short);
 }
 
-void Node::tell_elections_of(const Life& life, const std::vector<ElectionName>& names) {
+// A repetition is small, so it must not cost much: it wakes only the elections in which it can change something.
+void Node::tell_elections_of(const Life& life, const std::vector<ElectionName>& names, bool is_repeated) {
     static const ElectionView nothing;
     const Heartbeat& news = life.peer.last;
     const auto is_unknown = [&](const ElectionName& name) { return !elections_.contains(name); };
@@ -82,14 +83,19 @@ void Node::tell_elections_of(const Life& life, const std::vector<ElectionName>& 
     for (const ElectionName& name : names) {
         const ElectionView* listed = find_view(news, name);
         const ElectionView& view = listed != nullptr ? *listed : nothing;
+        const bool is_refused = is_leap(view.term);
+        const auto known = elections_.find(name);
+        if (!is_refused && known != elections_.end() && view.stands == Stands::leading) hear_count_of_worker(view);
+        if (is_repeated && (is_refused || (known != elections_.end() && known->second.hear_worker_again(life, view)))) {
+            continue;
+        }
         const bool is_wanted = view.stands != Stands::none || view.eligible != Eligible::no;
-        Election* election = election_for_worker(name, is_wanted);
-        if (election != nullptr && !is_leap(*election, view.term)) election->hear_worker(life, view);
+        Election* election = election_for_worker(name, is_wanted && !is_refused);
+        if (election != nullptr && !is_refused) election->hear_worker(life, view);
         const bool awaits_room = is_wanted && is_unknown(name);
         const bool is_engaged =
             election != nullptr && (view.stands != Stands::none || election->supported() == life.peer.instance());
         reception_->note_concern(news.incarnation, name, awaits_room || is_engaged);
-        if (election != nullptr && view.stands == Stands::leading) hear_count_of_worker(view);
     }
 }
 
@@ -106,10 +112,15 @@ Election* Node::election_for_worker(const ElectionName& name, bool is_wanted) {
     return election != nullptr && election->takes_sessions() ? election : nullptr;
 }
 
-// 21.10
-bool Node::is_leap(const Election& election, Term term) const {
-    return term.value > election.highest_term().value + max_term_leap &&
-           term.value > highest_known_term().value + max_term_leap;
+// 21.10. The terms of workers are among those that this voter knows, so the bound follows them only slowly.
+bool Node::is_leap(Term term) {
+    if (term > reception_->term_bound && host_.now >= reception_->term_bound_since + time_for_a_leap) {
+        Term known = highest_known_term();
+        for (const auto& [name, election] : elections_) known = std::max(known, election.highest_term());
+        reception_->term_bound = {known.value + max_term_leap};
+        reception_->term_bound_since = host_.now;
+    }
+    return term > reception_->term_bound;
 }
 
 // A voter that does not vote yet may not know the terms, and refuses for that reason.
@@ -118,7 +129,7 @@ void Node::on_vote_request_of_worker(const VoteRequest& request, Route route) {
     const bool is_heard = life != nullptr && life->peer.is_last_believed();
     Election* election = is_heard ? election_for_worker(request.election, true) : nullptr;
     if (election == nullptr) return refuse_vote(request, Verdict::not_standing, route);
-    if (is_leap(*election, request.term)) {
+    if (is_leap(request.term)) {
         return refuse_vote(request, host_.votes() ? Verdict::limit : Verdict::new_state, route);
     }
     election->on_request(request, route);

@@ -86,6 +86,7 @@ void Node::note_links_of_worker() {
     }
     if (links == uplink_->links) return;
     uplink_->links = std::move(links);
+    uplink_->list_age.renew();
     host_.publish_within(host_.params().publish_patience());
 }
 
@@ -98,6 +99,10 @@ void Node::send_worker_heartbeats() {
                           .links = uplink_->links};
     whole.heartbeat.voters.clear();
     whole.heartbeat.wanted.clear();
+    whole.heartbeat.quarantine = host_.now < uplink_->began_at + leases_of_youth * host_.params().lease;
+    if (std::exchange(uplink_->is_young, whole.heartbeat.quarantine) != whole.heartbeat.quarantine) {
+        uplink_->list_age.renew();
+    }
     for (const auto& [until, end] : uplink_->ends) whole.ends.push_back(end);
     WorkerHeartbeat without_list = whole;
 

@@ -17,6 +17,7 @@ void for_each_application(const Life& life, const auto& visit) {
         if (view.eligible == Eligible::no || !life.peer.is_last_believed()) continue;
         visit(view.name, Applicant{.eligible = view.eligible,
                                    .priority = view.priority,
+                                   .has_lasted = !last.quarantine,
                                    .links = life.links.size(),
                                    .room = max_elections - taken + (stands(view) ? 1U : 0U),
                                    .started = life.started,
@@ -43,14 +44,20 @@ const Life* Reception::find(Incarnation life) const {
     return place == lives_.end() ? nullptr : &place->second;
 }
 
+bool Reception::is_repetition(const WorkerHeartbeat& message) const {
+    const Life* life = find(message.heartbeat.incarnation);
+    return life != nullptr && life->peer.is_last_believed() && message.links == life->links &&
+           message.heartbeat.quarantine == life->peer.last.quarantine &&
+           has_list_of(message.heartbeat, message.list_since, life->peer.last);
+}
+
 std::set<ElectionName> Reception::hear(Time now, const WorkerHeartbeat& message, Route route, bool is_believed,
                                        Time promise_until) {
     Life& life = lives_[message.heartbeat.incarnation];
     Peer& peer = life.peer;
     const bool is_short = message.list_since != Sent{};
-    const bool is_as_before = is_short && is_believed && peer.is_last_believed() && message.links == life.links;
     std::set<ElectionName> names = life.concerns;
-    if (!is_as_before) {
+    if (!is_short) {
         add_names_of(life, names);
         dequeue(life);
     }
@@ -71,7 +78,7 @@ std::set<ElectionName> Reception::hear(Time now, const WorkerHeartbeat& message,
         promise(life, promise_until);
     }
 
-    if (!is_as_before) {
+    if (!is_short) {
         add_names_of(life, names);
         enqueue(life);
     }

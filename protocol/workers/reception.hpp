@@ -39,6 +39,7 @@ struct Life {
 struct Applicant {
     Eligible eligible{};
     Priority priority{};
+    bool has_lasted{};  // It has not just started, as one in a crash loop has.
     std::size_t links{};
     std::size_t room{};  // The fewer elections it stands in, the more.
     Incarnation started{};  // In a roll-out the newest worker is the last to be replaced.
@@ -55,8 +56,10 @@ public:
     [[nodiscard]] const std::map<Incarnation, Life>& lives() const { return lives_; }
     [[nodiscard]] const Life* find(Incarnation life) const;
 
-    // Takes a heartbeat that is newer than the last one of its life; a short one only if that life has its list. If it
-    // is believed, the voter supports the life until `promise_until`. Returns the elections that have to hear it.
+    // Whether this short heartbeat can stand for the last one of its life, and so changes no queue.
+    [[nodiscard]] bool is_repetition(const WorkerHeartbeat& message) const;
+    // Takes a heartbeat that is newer than the last one of its life; a short one only if it is a believed repetition.
+    // If it is believed, the voter supports the life until `promise_until`. Returns the elections that have to hear it.
     [[nodiscard]] std::set<ElectionName> hear(Time now, const WorkerHeartbeat& message, Route route, bool is_believed,
                                               Time promise_until);
     // The voter has granted this life a vote.
@@ -79,6 +82,10 @@ public:
     };
     void owe_answer(const Owed& answer);
     [[nodiscard]] std::vector<Owed> take_owed() { return std::exchange(owed_, {}); }
+
+    // 21.10: no worker may use a term above this one. It moves at most once in `time_for_a_leap`.
+    Term term_bound{};
+    Time term_bound_since = long_ago;
 
     ListAge list_age;  // Of the voter's own list.
     std::uint64_t turned_away = 0;
