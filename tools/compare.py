@@ -3,7 +3,8 @@
 leader after kill -9 of the one there was, and how much processor time and memory an idle node takes.
 
 With --fault it runs each timing of bellwether and `etcdctl lock` side by side in faulty networks instead, three nodes
-each, and counts how often a job loses its leadership though its host has not failed.
+each, and counts how often a job loses its leadership though its host has not failed. In one more mesh, three
+workers run the job.
 
 Needs root, for network namespaces, and Debian's packages etcd-server, etcd-client and keepalived. One that is not
 installed is left out.

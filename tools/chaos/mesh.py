@@ -1,9 +1,10 @@
 """The mesh of a configuration as a Cluster."""
 
+from collections.abc import Collection
 from contextlib import ExitStack
 from pathlib import Path
 
-from lab.mesh import Table, daemon_command, endpoints, mesh_file
+from lab.mesh import Table, daemon_command, endpoints, mesh_file, worker_command
 from lab.network import Lan
 from lab.process import Command, run
 
@@ -13,7 +14,7 @@ from .faults import seconds
 ELECTION = "chaos-job"
 JOB = "trap 'echo stopped; exit' TERM; echo started; while :; do sleep 3600 & wait; done"
 # These need the real hosts.
-LEFT_OUT = dict.fromkeys(["established", "health", "http", "local", "security", "bind", "public_key"])
+LEFT_OUT = dict.fromkeys(["established", "health", "http", "local", "security", "bind", "public_key", "workers"])
 
 
 def moved_to(lan: Lan, config: Table) -> str:
@@ -24,7 +25,9 @@ def moved_to(lan: Lan, config: Table) -> str:
 
 
 class Mesh(Cluster):
-    def __init__(self, stack: ExitStack, lan: Lan, folder: Path, config: Table, programs: Path) -> None:
+    def __init__(self, stack: ExitStack, lan: Lan, folder: Path, config: Table, programs: Path,
+                 workers: Collection[str] = ()) -> None:
+        """`workers` are further hosts of the Lan. If there are any, only they run the job."""
         super().__init__(stack, lan, folder, seconds(config.get("timing", {}).get("lease", "300ms")))
         self.run_dir = folder / "run"
         self._tool, self._name = programs / "bellwether", config["cluster"]
@@ -32,9 +35,12 @@ class Mesh(Cluster):
         file.write_text(moved_to(lan, config), encoding="utf-8")
         if config.get("security", {}).get("mode", "off") != "off":
             run(self._tool, "keygen", "--mesh", file)
+        if workers:
+            run(self._tool, "keygen", "--mesh", file, "--workers")
         for host in lan.hosts:
-            self.start_daemon(host, daemon_command(programs, file, host, folder))
-        for host in (node["name"] for node in config["node"] if node.get("role") != "observer"):
+            self.start_daemon(host, worker_command(programs, folder / "workers.toml", host, folder) if host in workers
+                              else daemon_command(programs, file, host, folder))
+        for host in workers or [node["name"] for node in config["node"] if node.get("role") != "observer"]:
             self.start_candidate(host, [*self.tool("run", host), "--election", ELECTION, "--", "sh", "-c", JOB])
 
     def tool(self, subcommand: str, host: str) -> Command:

@@ -2,8 +2,8 @@
 network. At the end it reports whether there were ever two leaders, how often the job was killed though its host had
 not failed, and which lease would have done. Needs root, iproute2 and nftables.
 
-The nodes run a copy of CONFIG with other addresses and new keys, and without [health], [http] and [local]. No packet
-leaves the namespaces, so the file of a mesh that is in use is safe here.
+The nodes run a copy of CONFIG with other addresses and new keys, and without [health], [http], [local] and
+[workers]. No packet leaves the namespaces, so the file of a mesh that is in use is safe here.
 """
 
 import argparse

@@ -15,6 +15,7 @@ from .faults import Faults, Trial
 from .mesh import Mesh
 
 HOSTS = ["a", "b", "c"]
+WORKERS = ["w1", "w2", "w3"]  # Beside the three voters of one mesh.
 # A route overrides the socket option, so TCP waits as long as on a kernel that lacks the option.
 KERNELS = {"": "", ", as before Linux 6.15": "rto_min 200ms"}
 # Heartbeat and election timeout in milliseconds, and the shortest time to live that etcd grants with them, in seconds.
@@ -41,8 +42,8 @@ class Etcd(Cluster):
 
 
 def start_all(stack: ExitStack, tool: Path, delay: float) -> dict[str, Cluster]:
-    def site(route: str = "") -> tuple[Lan, Path]:
-        lan = Lan(stack, HOSTS)
+    def site(route: str = "", hosts: list[str] = HOSTS) -> tuple[Lan, Path]:
+        lan = Lan(stack, hosts)
         lan.add_router(delay, route)
         return lan, temporary_folder(stack)
 
@@ -52,6 +53,9 @@ def start_all(stack: ExitStack, tool: Path, delay: float) -> dict[str, Cluster]:
         config["security"] = {"mode": "enforce"}
         for kernel, route in KERNELS.items():
             clusters[f"bellwether {network}{kernel}"] = Mesh(stack, *site(route), config, tool.parent)
+            if network == "cloud":
+                clusters[f"cloud workers{kernel}"] = Mesh(stack, *site(route, HOSTS + WORKERS), config, tool.parent,
+                                                          WORKERS)
     if not shutil.which("etcd") or not shutil.which("etcdctl"):
         print("etcd is left out: apt install etcd-server etcd-client")
         return clusters
