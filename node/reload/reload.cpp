@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <filesystem>
 #include <system_error>
+#include <tuple>
 #include <utility>
 
 #include <unistd.h>
@@ -221,7 +222,8 @@ protocol::ControlReply Reload::finish(Result& result, const Hands& hands) {
 bool Reload::note_voters(std::vector<protocol::NodeId> voters) {
     const auto kept = [this] {
         const Config now = config();
-        return std::pair{now.departing.size(), check_of(now, *now.find(self_.name))};
+        const NodeConfig& own = *now.find(self_.name);
+        return std::tuple{now.departing.size(), check_of(now, own), serves_workers(now, own)};
     };
     const auto before = kept();
     voters_ = std::move(voters);

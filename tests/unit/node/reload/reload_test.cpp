@@ -17,6 +17,7 @@
 #include "tests/support/mesh_keys.hpp"
 #include "tests/support/no_new_threads.hpp"
 #include "tests/support/temporary_directory.hpp"
+#include "tests/support/workers_files.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -223,6 +224,14 @@ TEST_F(AReload, OfAVoterThatIsGoneKeepsItWhileItVotes) {
     EXPECT_TRUE(reload.note_voters({{1}, {2}}));
     EXPECT_TRUE(reload.config().departing.empty());
     EXPECT_EQ(reload.name_of({3}), "charlie");
+}
+
+TEST_F(AReload, ClosesThePortForWorkersOfAnObserverWhenItVotesNoMore) {
+    write(mesh_file::replaced(mesh_file::with_workers(), "id = 1", "id = 1\nrole = 'observer'"));
+    Reload reload = started();
+    (void)reload.note_voters({{1}, {2}, {3}});
+    EXPECT_TRUE(reload.note_voters({{2}, {3}}));
+    EXPECT_FALSE(reload.note_voters({{2}}));
 }
 
 TEST_F(AReload, RefusesAFileThatWouldCutTheMeshFromItself) {
