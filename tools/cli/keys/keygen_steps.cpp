@@ -220,7 +220,7 @@ KeygenReport use_new_keys(const KeyedMesh& mesh, const std::vector<std::string>&
     if (is_for_workers(mesh, names)) {
         report.next =
             "give " + node::workers_secret_file(mesh.config()).string() +
-            " to all workers, and restart or replace them; when none has the old key, run --drop-old-key workers";
+            " to all workers, and reload or replace them; when none has the old key, run --drop-old-key workers";
     }
     return report;
 }

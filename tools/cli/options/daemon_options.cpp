@@ -63,12 +63,14 @@ void require_mesh(const node::Config& config) {
 }
 
 bool may_run(const node::Config& config, const std::string& name) {
-    return config.is_for_workers ? protocol::is_worker_name(name) : config.find(name) != nullptr;
+    return config.is_for_workers ? protocol::is_worker_name(name) && !name.starts_with('.')
+                                 : config.find(name) != nullptr;
 }
 
 std::string has_no_node(const node::Config& config, const std::string& name) {
     if (config.is_for_workers) {
-        return "is for workers, and " + node::quote(name) + " is no name of one: use 1 to 63 of [a-zA-Z0-9._-]";
+        return "is for workers, and " + node::quote(name) +
+               " is no name of one: use 1 to 63 of [a-zA-Z0-9._-], with no dot at the start";
     }
     std::string names;
     for (const node::NodeConfig& each : config.nodes) names += (names.empty() ? "" : ", ") + each.name;

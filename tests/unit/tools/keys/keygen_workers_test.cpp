@@ -210,6 +210,7 @@ TEST_F(KeygenForWorkers, WritesAFileThatIsCheckedForAWorkerOfAnyName) {
     prepare();
     EXPECT_EQ(nlohmann::json::parse(checked(workers + " --node web-1.example --json").out).at("for_workers"), true);
     EXPECT_THAT(checked(workers + " --node a/b").err, HasSubstr("is no name of one"));
+    EXPECT_THAT(checked(workers + " --node ..").err, HasSubstr("is no name of one"));
     std::filesystem::remove(secret);
     EXPECT_THAT(checked(workers).out, HasSubstr("no secret key here"));
     EXPECT_THAT(checked(workers + " --node web").err, HasSubstr("workers.secret: cannot be opened"));
