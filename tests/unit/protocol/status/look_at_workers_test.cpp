@@ -79,5 +79,17 @@ TEST(FindingsOfWorkers, OnAWorkerSayWhatKeepsItFromEachVoterAndNothingOfTheirHos
               "critical no_majority, warning workers_full, warning workers_miss_voter, warning worker_key_refused");
 }
 
+TEST(FindingsOfWorkers, OnAWorkerHaveRemediesForAHostWithoutState) {
+    Status status = seen_by_worker();
+    status.peers[0].link_up = false;
+    status.peers[0].link_fault = LinkFault::wrong_key;
+    status.peers[1].other_mesh = true;
+    std::string remedies;
+    for (const Finding& finding : findings(status)) remedies += finding.remedy + "\n";
+    EXPECT_NE(remedies.find("the present workers.toml"), std::string::npos) << remedies;
+    EXPECT_NE(remedies.find("begins anew"), std::string::npos) << remedies;
+    EXPECT_EQ(remedies.find("state directory"), std::string::npos) << remedies;
+}
+
 }  // namespace
 }  // namespace bellwether::protocol
