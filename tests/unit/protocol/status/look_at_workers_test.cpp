@@ -91,5 +91,11 @@ TEST(FindingsOfWorkers, OnAWorkerHaveRemediesForAHostWithoutState) {
     EXPECT_EQ(remedies.find("state directory"), std::string::npos) << remedies;
 }
 
+TEST(FindingsOfWorkers, OnAWorkerLeaveOutANodeThatVotesNoMore) {
+    Status status = seen_by_worker();
+    status.peers.push_back({.id = {9}, .name = "retired"});
+    EXPECT_EQ(codes_found(status), "");
+}
+
 }  // namespace
 }  // namespace bellwether::protocol
