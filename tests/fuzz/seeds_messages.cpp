@@ -95,8 +95,9 @@ void append_frame(Input& input, const Frame& bytes) {
 }  // namespace
 
 Seeds wire_seeds() {
-    constexpr std::array names{"heartbeat", "vote_request",    "vote_reply",    "transfer",     "request",
-                               "response",  "history_request", "history_reply", "jobs_request", "jobs_reply"};
+    constexpr std::array names{"heartbeat",    "vote_request", "vote_reply",       "transfer",
+                               "request",      "response",     "history_request",  "history_reply",
+                               "jobs_request", "jobs_reply",   "worker_heartbeat", "worker_answer"};
     const auto messages = tests::one_of_each();
     Seeds seeds;
     for (std::size_t i = 0; i < names.size(); ++i) seeds[names[i]] = wire_frame(messages[i]);

@@ -23,8 +23,10 @@ inline const protocol::Codec codec{"mesh"};
 [[nodiscard]] Bytes bytes_of(std::string_view hex);
 [[nodiscard]] std::string hex_of(std::span<const std::byte> bytes);
 
-// One of each type, with a value in every field; the same ones each time.
+// One of each type, in the order of their codes and with a value in every field; the same ones each time.
 [[nodiscard]] std::vector<protocol::Message> one_of_each();
+[[nodiscard]] protocol::WorkerHeartbeat a_worker_heartbeat();
+[[nodiscard]] protocol::WorkerAnswer a_worker_answer();  // Its heartbeat has the fields of a voter with workers.
 
 // Any values that may be sent, the extremes among them more often than chance would have it.
 class RandomMessages {
@@ -43,7 +45,10 @@ private:
     [[nodiscard]] protocol::Duration lease();
     [[nodiscard]] protocol::ElectionName election();
     [[nodiscard]] std::string letters(std::size_t size);
+    [[nodiscard]] protocol::Token token();
+    [[nodiscard]] protocol::WorkerRemarks worker_remarks();
     [[nodiscard]] protocol::ElectionView view();
+    [[nodiscard]] protocol::WorkerHeartbeat worker_heartbeat();
     [[nodiscard]] protocol::VoteRequest vote_request();
     [[nodiscard]] protocol::VoteReply vote_reply();
     [[nodiscard]] protocol::Request request();

@@ -62,6 +62,31 @@ TEST(Codec, TheLargestHeartbeatFitsItsLimit) {
     EXPECT_EQ(verdict_on(frame), DecodeError::none);
 }
 
+TEST(Codec, TheMessagesOfWorkersHaveTheLimitOfAHeartbeat) {
+    const auto longest = *ElectionName::parse(std::string(ElectionName::max_size, 'x'));
+    const WorkerRemarks said{token_of(max_term, max_holder),
+                             std::string(max_worker_name, 'w'),
+                             Reason::no_quorum,
+                             UINT32_MAX,
+                             true,
+                             {max_priority},
+                             {UINT64_MAX}};
+    WorkerAnswer answer = tests::a_worker_answer();
+    answer.heartbeat.elections.assign(
+        max_elections,
+        {.name = longest, .supports{worker_id, {UINT64_MAX}}, .voted = max_term, .remarks{.workers = said}});
+    EXPECT_GT(encoded(answer).size(), max_frame);
+    EXPECT_EQ(verdict_on(encoded(answer)), DecodeError::none);
+
+    WorkerHeartbeat beat = tests::a_worker_heartbeat();
+    beat.heartbeat.elections = answer.heartbeat.elections;
+    EXPECT_EQ(verdict_on(encoded(beat)), DecodeError::none);
+    std::vector<std::uint8_t> metadata{0x81, 0xa1, 'a', 0xd9, 200};
+    metadata.resize(metadata.size() + 200, 'x');
+    beat.metadata.assign(max_elections, metadata);
+    EXPECT_EQ(verdict_on(encoded(beat)), DecodeError::limit);
+}
+
 TEST(Codec, EveryTruncationIsRefused) {
     RandomMessages messages{4};
     for (int i = 0; i < 300; ++i) {
@@ -113,8 +138,8 @@ TEST(Codec, AnotherVersionIsRefusedWhateverFollows) {
 }
 
 TEST(Codec, AnUnknownTypeIsRefused) {
-    Bytes frame = encoded(tests::one_of_each().back());
-    for (const unsigned type : {0U, 11U, 127U}) {
+    Bytes frame = encoded(tests::one_of_each().at(1));
+    for (const unsigned type : {0U, 11U, 14U, 15U, 127U}) {
         frame[2] = static_cast<std::byte>(type);
         EXPECT_EQ(verdict_on(frame), DecodeError::type);
     }
@@ -122,7 +147,9 @@ TEST(Codec, AnUnknownTypeIsRefused) {
 
 TEST(Codec, AFrameAboveItsLimitIsRefusedWhateverIsInIt) {
     auto messages = tests::one_of_each();
-    messages.erase(messages.begin());  // Heartbeats have a limit of their own.
+    // Heartbeats, and the two messages that hold one, have a limit of their own.
+    messages.erase(messages.begin());
+    messages.resize(messages.size() - 2);
     for (const Message& message : messages) {
         Bytes frame = encoded(message);
         frame[0] = static_cast<std::byte>(std::to_integer<unsigned>(frame[0]) + 1);
@@ -147,7 +174,7 @@ TEST(Codec, TheTextOfAResponseIsCutToFitWithoutHalfACharacter) {
 TEST(Codec, EveryMessageNamesItsSender) {
     std::vector<NodeId> senders;
     for (const Message& message : tests::one_of_each()) senders.push_back(sender_of(message));
-    EXPECT_EQ(senders, (std::vector<NodeId>{{1}, {2}, {3}, {1}, {2}, {1}, {2}, {1}, {2}, {1}}));
+    EXPECT_EQ(senders, (std::vector<NodeId>{{1}, {2}, {3}, {1}, {2}, {1}, {2}, {1}, {2}, {1}, worker_id, {1}}));
 }
 
 }  // namespace

@@ -17,7 +17,8 @@ using tests::codec;
 // A frame as a tree of values that a test may change before it is sent.
 class Tree {
 public:
-    explicit Tree(std::size_t type_code) : handle_{unpacked(tests::one_of_each().at(type_code - 1))} {}
+    explicit Tree(std::size_t type_code) : Tree{tests::one_of_each().at(type_code - 1)} {}
+    explicit Tree(const Message& original) : handle_{unpacked(original)} {}
 
     // The element at this path, {15, 0, 3} being the fourth of the first of the sixteenth.
     msgpack::object& at(std::initializer_list<std::size_t> path) {
@@ -88,8 +89,10 @@ constexpr std::size_t elections = 14;
 
 TEST(WireRead, ElementsThatNobodyKnowsYetAreIgnoredAtEveryLevel) {
     for (std::size_t code = 1; code <= 6; ++code) {
-        EXPECT_EQ(Tree{code}.with_more({}, std::string{"new"}), none);
-        EXPECT_EQ(Tree{code}.with_more({}, std::vector<std::vector<std::vector<int>>>{{{-1}, {}}}), none);
+        Message whole = tests::one_of_each().at(code - 1);
+        if (code == 1) std::get<Heartbeat>(whole).serves_workers = true;  // Else its last field is left out.
+        EXPECT_EQ(Tree{whole}.with_more({}, std::string{"new"}), none);
+        EXPECT_EQ(Tree{whole}.with_more({}, std::vector<std::vector<std::vector<int>>>{{{-1}, {}}}), none);
     }
     Tree heartbeat{1};
     EXPECT_EQ(heartbeat.with_more({membership}, 7), none);
@@ -260,6 +263,73 @@ TEST(WireRead, MoreAcksOrElectionsThanAMeshMayHaveAreRefused) {
         EXPECT_EQ(heartbeat.with({list}, std::vector(most, one)), none);
         EXPECT_EQ(heartbeat.with({list}, std::vector(most + 1, one)), DecodeError::limit);
     }
+}
+
+// Where things stand in the messages of workers: their own fields come first, and the heartbeat moves by one.
+constexpr std::size_t own_fields = 3;
+constexpr std::size_t remarks_at = 14;
+
+TEST(WireRead, TheMessagesOfWorkersMayGrowButNotShrink) {
+    for (const Message& original : {Message{tests::a_worker_heartbeat()}, Message{tests::a_worker_answer()}}) {
+        Tree tree{original};
+        EXPECT_EQ(tree.with_more({own_fields}, std::string{"new"}), none);
+        EXPECT_EQ(tree.message, original);
+        EXPECT_EQ(tree.with_fewer({own_fields}), DecodeError::missing);
+        for (std::size_t field = 0; field < tree.at({own_fields}).via.array.size; ++field) {
+            EXPECT_NE(tree.with({own_fields, field}, -1), none) << field;
+        }
+        EXPECT_EQ(tree.with({own_fields, 0}, max_sent.value + 1), out_of_range);
+    }
+    Tree answer{tests::a_worker_answer()};
+    EXPECT_EQ(answer.with_more({}, 7), none);
+    EXPECT_EQ(answer.with_more({elections + 1, 0, remarks_at}, 7), none);
+    for (std::uint32_t by = 1; by < 7; ++by) {
+        EXPECT_EQ(answer.with_fewer({elections + 1, 0, remarks_at}, by), DecodeError::missing);
+    }
+    EXPECT_EQ(answer.with_fewer({elections + 1, 0, remarks_at}, 7), none) << "all remarks on workers";
+}
+
+TEST(WireRead, AWorkerHasANameThatMayBeShownAsItIs) {
+    Tree beat{tests::a_worker_heartbeat()};
+    Tree answer{tests::a_worker_answer()};
+    const auto both_say = [&](const std::string& name, DecodeError error) {
+        EXPECT_EQ(beat.with({own_fields, 1}, name), error) << name;
+        EXPECT_EQ(answer.with({elections + 1, 0, remarks_at, 13}, name), error) << name;
+    };
+    both_say("Pod_7.eu-west", none);
+    both_say(std::string(63, 'x'), none);
+    both_say(std::string(64, 'x'), DecodeError::limit);
+    for (const char* name : {"a b", "a\n", "\x1b[2J", "<b>", "a/b", "web~3f9a", "\xc3\xa9"})
+        both_say(name, out_of_range);
+    both_say(std::string{"a\0b", 3}, out_of_range);
+    EXPECT_EQ(beat.with({own_fields, 1}, std::string{}), out_of_range);
+    EXPECT_EQ(answer.with({elections + 1, 0, remarks_at, 13}, std::string{}), none) << "no worker leads";
+}
+
+TEST(WireRead, AWorkerCannotSpeakAsANode) { EXPECT_EQ(Tree{tests::a_worker_heartbeat()}.with({4}, 1), out_of_range); }
+
+TEST(WireRead, AWorkerHeartbeatHasItsLimits) {
+    Tree beat{tests::a_worker_heartbeat()};
+    EXPECT_EQ(beat.with({own_fields, 2}, 0), out_of_range) << "its start";
+    EXPECT_EQ(beat.with({own_fields, 3, 0}, 0), out_of_range) << "a link";
+    EXPECT_EQ(beat.with({own_fields, 4, 0}, std::vector<char>{1}), out_of_range) << "metadata is a map";
+    EXPECT_EQ(beat.with({own_fields, 4, 0}, std::vector<char>(max_metadata + 1)), DecodeError::limit);
+    EXPECT_EQ(beat.with({own_fields, 5, 0, 3}, 256), out_of_range) << "an exit status";
+    EXPECT_EQ(beat.with({own_fields, 5, 0, 4}, static_cast<int>(session::Failure::stuck) + 1), out_of_range);
+    using Limit = std::pair<std::size_t, std::size_t>;
+    for (const auto& [list, most] : {Limit{3, max_nodes}, Limit{4, max_elections}, Limit{5, max_work_ends}}) {
+        const msgpack::object one = beat.at({own_fields, list, 0});
+        EXPECT_EQ(beat.with({own_fields, list}, std::vector(most, one)), none);
+        EXPECT_EQ(beat.with({own_fields, list}, std::vector(most + 1, one)), DecodeError::limit);
+    }
+}
+
+TEST(WireRead, AWorkerAnswerHasItsLimits) {
+    Tree answer{tests::a_worker_answer()};
+    EXPECT_EQ(answer.with({own_fields, 1}, 2), out_of_range) << "the admission";
+    EXPECT_EQ(answer.with({elections + 1, 0, remarks_at, 12}, token_of(max_term, max_holder).value + 1), out_of_range);
+    EXPECT_EQ(answer.with({elections + 1, 0, remarks_at, 14}, int{reason_count}), out_of_range);
+    EXPECT_EQ(answer.with({elections + 1, 0, remarks_at, 17}, max_priority + 1), out_of_range);
 }
 
 }  // namespace
