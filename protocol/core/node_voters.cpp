@@ -28,6 +28,17 @@ bool has(const std::vector<NodeId>& nodes, NodeId node) {
     return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
 }
 
+// 21.7. This node may miss the worker that leads, and know of it only from other voters.
+bool backs_worker(const Host& host, NodeId voter, const Election& election) {
+    const Instance worker{worker_id, election.known_leader().life};
+    if (worker.incarnation == Incarnation{}) return true;
+    const Life* life = host.reception == nullptr ? nullptr : host.reception->find(worker.incarnation);
+    if (life != nullptr && !life->reaches(voter)) return false;
+    if (voter == host.self.node) return election.supported() == worker;
+    const ElectionView* view = find_view(host.liveness.find(voter)->last, election.name());
+    return view != nullptr && view->supports == worker;
+}
+
 }  // namespace
 
 // --- Taking a list ---
@@ -206,7 +217,11 @@ void Node::take_step() {
     const auto may_go = [&](NodeId node) { return node != host_.self.node && !leads_still(node); };
     // Each leadership has a majority of the next list behind it, too.
     const auto stands_behind_leaders = [&](NodeId node) {
-        return node == host_.self.node || (is_voter_here(node) && supports_the_same(host_.liveness.find(node)->last));
+        const bool backs_nodes =
+            node == host_.self.node || (is_voter_here(node) && supports_the_same(host_.liveness.find(node)->last));
+        return backs_nodes && std::ranges::all_of(elections_, [&](const auto& entry) {
+                   return backs_worker(host_, node, entry.second);
+               });
     };
     const auto is_backed = [&](const std::vector<NodeId>& list) {
         return Quorum{single_list(list)}.reached(stands_behind_leaders);
