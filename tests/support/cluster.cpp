@@ -18,6 +18,7 @@ Setup setup_of(Id self, const ClusterOptions& options) {
     setup.version = "0.2.0";
     setup.self = {self};
     setup.params = options.params;
+    setup.max_workers = options.max_workers;
     setup.dynamic = options.unnamed;
     setup.session_timeout = options.session_timeout;
     setup.elections.emplace_back(ElectionName{}, options.election);
@@ -49,10 +50,9 @@ Durable empty_state(const Setup& setup, bool new_state) {
 Cluster::Cluster(ClusterOptions options)
     : network_{agenda_, options.link_delay,
                [this](const Link& link, const Received& letter) {
-                   Host& receiver = host(link.to.value);
-                   if (receiver.machine) {
-                       step(receiver, letter);
-                   }
+                   // A test may speak as a worker that has no host.
+                   if (const auto place = hosts_.find(link.to.value); place != hosts_.end())
+                       step(place->second, letter);
                }},
       invariants_{
           setup_of(1, options).voters(),
@@ -71,6 +71,21 @@ Cluster::Cluster(ClusterOptions options)
             start(id);
         }
     }
+}
+
+Id Cluster::add_worker(const std::string& name, const std::function<void(Setup&)>& edit) {
+    const Id id = std::max<Id>(100, hosts_.rbegin()->first) + 1;
+    Setup setup = hosts_.begin()->second.setup;
+    std::erase_if(setup.members, [](const Member& member) { return !member.voter; });
+    setup.members.push_back({.id = worker_id, .name = name, .voter = false, .speaks = false, .priority{max_priority}});
+    setup.self = worker_id;
+    setup.max_workers = 0;
+    setup.worker_start = {1};
+    if (edit) edit(setup);
+    hosts_.try_emplace(id, std::move(setup), NodeClock{now_, Time{1h} + id * 13min, 0}, Durable{});
+    host(id).worker_address = {id};
+    start(id);
+    return id;
 }
 
 // --- The world's loop ---
@@ -140,6 +155,7 @@ void Cluster::perform(Host& host, const Event& event, Time due, const Core::Effe
 void Cluster::perform(Host& host, const Action& action) {
     const auto handlers = Overloaded{
         [&](const Store& store) {
+            if (host.setup.is_worker()) return fail("a worker writes to a disk");
             invariants_.asked_to_store(host.id(), store.record);
             if (host.disk.begin(store)) {
                 begin_write(host);
@@ -150,11 +166,11 @@ void Cluster::perform(Host& host, const Action& action) {
             this->send(host, send);
         },
         [&](const Publish& publish) {
+            if (host.setup.is_worker()) return fail("a worker publishes");
             invariants_.published(publish.heartbeat, host.disk.content());
-            if (!host.setup.own().voter) return;  // Nobody subscribes to an observer.
             const Heartbeat heartbeat = host.keeps_jobs ? publish.heartbeat : without_jobs(publish.heartbeat);
             for (const auto& [id, other] : hosts_) {
-                if (id != host.id().value) {
+                if (id != host.id().value && !other.setup.is_worker()) {
                     network_.send(now_, {host.id(), {id}, Channel::heartbeats}, {host.id(), heartbeat, {}});
                 }
             }
@@ -173,11 +189,11 @@ void Cluster::perform(Host& host, const Action& action) {
         },
         [&](const Answer& answer) { answers_.push_back(answer); },
         [&](const Decision& decision) {
-            ++decisions_[decision.rule][host.id().value];
-            if (keeps_story_) story_.tell(now_, host.id(), words(decision), is_notable(decision.rule));
+            ++decisions_[decision.rule][host.address().value];
+            if (keeps_story_) story_.tell(now_, host.address(), words(decision), is_notable(decision.rule));
         },
         [&](const RoleChange& change) {
-            if (keeps_story_) story_.tell(now_, host.id(), words(change), false);
+            if (keeps_story_) story_.tell(now_, host.address(), words(change), false);
         },
         [&](const TellSession& tell) { perform(host, tell); },
         [&](const KillHeld& kill) { perform(host, kill); },
@@ -185,7 +201,7 @@ void Cluster::perform(Host& host, const Action& action) {
         [&](const VotersChanged& /*changed*/) {},
         [&](const Left& left) {
             end_process(host);
-            if (left.begins_anew) agenda_.plan(now_, [this, &host] { start(host.id().value); });
+            if (left.begins_anew) agenda_.plan(now_, [this, &host] { start(host.address().value); });
         },
     };
     std::visit(handlers, action);
@@ -208,6 +224,7 @@ void Cluster::finish_write(Host& host, std::uint64_t life) {
 void Cluster::end_process(Host& host) {
     invariants_.died(now_, host.instance());
     host.die();
+    if (host.setup.is_worker()) return;  // A voter is not told that the connection of a worker broke.
     for (auto& [id, other] : hosts_) {
         if (other.machine && !network_.is_cut({host.id(), {id}, Channel::heartbeats})) {
             plan(other, now_ + 200us, LinkDown{host.id()});

@@ -48,6 +48,7 @@ struct ClusterOptions {
     Duration write_latency = 1ms;
     bool keeps_jobs = false;  // Else no records travel, as between versions without scheduled jobs.
     bool keeps_story = true;
+    std::size_t max_workers = 0;  // That each voter serves.
 };
 
 class Cluster;
@@ -78,6 +79,9 @@ public:
     void elapse_without(const Condition& condition, Duration span);
 
     // Processes and disks.
+    // A worker starts with the settings of the first node. The number that this returns stands for it wherever a
+    // function asks for a node. Each `start` of it is a new life.
+    Id add_worker(const std::string& name, const std::function<void(protocol::Setup&)>& edit = {});
     void kill(Id node);
     void kill_after_its_write(Id node);  // The write under way reaches the disk, its answer nobody.
     void start(Id node);
@@ -150,7 +154,8 @@ public:
     [[nodiscard]] std::size_t carried(Id from, Id to, Channel channel) const {
         return network_.carried(link(from, to, channel));
     }
-    [[nodiscard]] std::vector<Id> nodes() const;
+    [[nodiscard]] std::vector<Id> nodes() const;  // With the workers.
+    [[nodiscard]] protocol::Instance instance(Id node) const { return host(node).instance(); }
     [[nodiscard]] protocol::Invariants& invariants() { return invariants_; }
 
     // Called after each step of a node, which was due at `due`.

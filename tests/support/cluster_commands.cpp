@@ -36,7 +36,7 @@ void Cluster::kill_after_its_write(Id node) {
 void Cluster::start(Id node) {
     tell("start " + of(node));
     host(node).start(now_);
-    invariants_.is_on_disk({node}, host(node).disk.content());
+    if (!host(node).setup.is_worker()) invariants_.is_on_disk({node}, host(node).disk.content());
 }
 
 void Cluster::wipe(Id node) {

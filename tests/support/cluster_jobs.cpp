@@ -110,8 +110,11 @@ void Cluster::send(const Host& host, Send send) {
         drop_details(reply->records);
         reply->keeps_details = false;
     }
-    const auto go = [this, from = host.id(), send] {
-        network_.send(now_, {from, send.to, Channel::votes}, {from, send.message, send.route});
+    // The route of a worker's connection is its address.
+    if (host.setup.is_worker()) send.route = {host.address().value};
+    const NodeId to = send.to == worker_id ? NodeId{static_cast<Id>(send.route.value)} : send.to;
+    const auto go = [this, way = Link{host.address(), to, Channel::votes}, from = host.id(), send] {
+        network_.send(now_, way, {from, send.message, send.route});
     };
     const bool is_late = (request != nullptr || reply != nullptr) && host.records_late > Duration{};
     is_late ? agenda_.plan(now_ + host.records_late, go) : go();

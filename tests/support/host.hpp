@@ -7,6 +7,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <random>
 #include <utility>
 #include <vector>
 
@@ -22,6 +23,8 @@ struct Host {
         : setup{std::move(setup_)}, clock{std::move(clock_)}, disk{std::move(content)} {}
 
     [[nodiscard]] protocol::NodeId id() const { return setup.self; }
+    // Where the wires reach it. All workers have one id, so a test gives each a number of its own.
+    [[nodiscard]] protocol::NodeId address() const { return setup.is_worker() ? worker_address : id(); }
     [[nodiscard]] protocol::Instance instance() const { return {id(), disk.content().incarnation}; }
     [[nodiscard]] bool runs() const { return machine.has_value() && !paused; }
 
@@ -39,6 +42,12 @@ struct Host {
         protocol::Durable durable = disk.content();
         last_incarnation = std::max(last_incarnation, durable.incarnation.value) + 1;
         durable.incarnation = {last_incarnation};
+        if (setup.is_worker()) {
+            // Lives have no order, so a later one is as often the lower.
+            const auto micros = static_cast<std::uint64_t>(now.time_since_epoch() / 1us);
+            setup.worker_start = {std::max(setup.worker_start.value + 1, micros)};
+            durable = {.incarnation{std::mt19937_64{life << 16U | worker_address.value}() | 1U}};
+        }
         disk.replace(durable);
         machine.emplace(setup, protocol::Core::Disk{durable, records.read()}, clock.at(now));
     }
@@ -75,6 +84,7 @@ struct Host {
     }
 
     protocol::Setup setup;
+    protocol::NodeId worker_address{};
     NodeClock clock;
     Disk disk;
     RecordDisk records;
