@@ -43,7 +43,7 @@ using Counts = std::array<std::uint8_t, fault_count>;
 }
 
 enum class Start : std::uint8_t {
-    led,        // The best-ranked node has led for so long that its time in office plays no part.
+    led,        // The best-ranked host has led for so long that its time in office plays no part.
     cold,       // All processes start at once; the disks are of an earlier life in which nobody voted.
     first_boot, // The same with disks that were just created.
     adds,       // A leader is about to add the last node to the list of voters,
@@ -55,17 +55,23 @@ enum class Flaw : std::uint8_t {
     none,
     forgetful_disk,  // It says that a write is done; a crash shows that it was not.
     twins,           // Two processes with the id, the incarnation and a copy of the disk of node 2.
-    slow_clock,      // The clock of the best-ranked node runs at half the rate.
+    slow_clock,      // The clock of the workers, or else of the best-ranked node, runs at half the rate.
     no_quarantine,   // A process that starts believes that its quarantine is over.
+    shared_life,     // All workers draw the same life.
 };
 
 struct Bounds {
     std::size_t nodes = 3;
+    // With workers the election is one of sessions. A process stands on each, and stops at once when it is told to.
+    std::size_t workers = 0;
+    std::size_t late_workers = 0;  // So many of them start at any moment, or never.
+    bool voter_stands = false;  // A process stands on the last node, too.
     std::vector<std::uint16_t> priorities{};  // By id from 1 on; of those not named 10 * id.
     Counts most = none_but_any_order();  // Of each fault.
-    unsigned faults = any_number;        // Of all together, reorders apart.
-    unsigned terms = 3;     // The highest term that is followed, counted from the start.
-    unsigned grains = 0;    // Of time, after which no history is followed; 0: time has no bound.
+    unsigned faults = any_number;  // Of all together, reorders apart.
+    unsigned terms = 3;  // The highest term that is followed, counted from the start.
+    unsigned grains = 0;  // Of time, after which no history is followed; 0: time has no bound.
+    unsigned down = 0;  // A process that is down starts within so many grains, or never; 0: at any moment.
     Start start = Start::led;
     Flaw flaw = Flaw::none;
 
@@ -76,7 +82,8 @@ struct Bounds {
     unsigned campaign_timeout = 3;
     unsigned preempt_delay = 4;
     std::uint32_t clock_drift_ppm = 10'000;
-    std::vector<std::int64_t> fast_ppm{};  // By node from 1 on: its clock runs faster by this; 0 where not named.
+    // By node from 1 on, and then for all workers: the clock runs faster by this; 0 where not named.
+    std::vector<std::int64_t> fast_ppm{};
 };
 
 }  // namespace bellwether::explore

@@ -33,6 +33,9 @@ public:
         add(instance.incarnation);
     }
     void add(const protocol::ElectionView& view);
+    void add(const protocol::WorkerRemarks& said);
+    void add(const std::vector<protocol::ElectionView>& list);
+    void add(const std::vector<NodeId>& nodes);
     void add(const protocol::VoteRequest& request);
     void add(const protocol::Durable& durable);
 
@@ -61,7 +64,7 @@ public:
     [[nodiscard]] std::uint64_t value() const { return digest_.value(); }
 
 private:
-    void add(const protocol::Heartbeat& heartbeat);
+    void add(const protocol::Heartbeat& heartbeat, NodeId to);
     void add(const protocol::VoteReply& reply, NodeId to);
     void add(const protocol::Transfer& transfer);
 

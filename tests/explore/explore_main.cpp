@@ -24,6 +24,10 @@ struct Options {
 
 void add_bounds(CLI::App& app, Bounds& bounds) {
     app.add_option("--nodes", bounds.nodes, "How many")->check(CLI::Range(1, 7))->capture_default_str();
+    app.add_option("--workers", bounds.workers, "How many; a process stands on each, and the nodes only vote")
+        ->check(CLI::Range(0, 7));
+    app.add_option("--late-workers", bounds.late_workers, "Of these, so many start at any moment, or never");
+    app.add_flag("--voter-stands", bounds.voter_stands, "Beside the workers, a process stands on the last node");
     app.add_option("--priorities", bounds.priorities, "Of node 1, 2, ...; 10 times the id where none is named")
         ->delimiter(',');
     const std::map<std::string, Start> starts{{"led", Start::led},
@@ -58,6 +62,9 @@ void add_bounds(CLI::App& app, Bounds& bounds) {
     app.add_option("--faults", bounds.faults, "Of all these together, reorders apart")->check(CLI::Range(0, 255));
     app.add_option("--terms", bounds.terms, "New terms that are followed")->capture_default_str();
     app.add_option("--grains", bounds.grains, "Of time that are followed; 0: for ever")->capture_default_str();
+    app.add_option("--down", bounds.down,
+                   "A process that dies starts within so many grains, or never; 0: at any moment")
+        ->capture_default_str();
 }
 
 void add_timing(CLI::App& app, Bounds& bounds) {
@@ -70,12 +77,14 @@ void add_timing(CLI::App& app, Bounds& bounds) {
     app.add_option("--clock-drift-ppm", bounds.clock_drift_ppm, "The bound that the protocol reckons with")
         ->check(CLI::Range(0, 100'000))
         ->capture_default_str();
-    app.add_option("--fast-ppm", bounds.fast_ppm, "By how much the clock of node 1, 2, ... is fast; 0 if not named")
+    app.add_option("--fast-ppm", bounds.fast_ppm,
+                   "By how much the clock of node 1, 2, ..., and then of all workers, is fast; 0 if not named")
         ->delimiter(',');
     const std::map<std::string, Flaw> flaws{{"forgetful-disk", Flaw::forgetful_disk},
                                             {"twins", Flaw::twins},
                                             {"slow-clock", Flaw::slow_clock},
-                                            {"no-quarantine", Flaw::no_quarantine}};
+                                            {"no-quarantine", Flaw::no_quarantine},
+                                            {"shared-life", Flaw::shared_life}};
     app.add_option("--flaw", bounds.flaw, "Break something around the protocol: a violation must then be found")
         ->transform(CLI::CheckedTransformer(flaws, CLI::ignore_case));
 }

@@ -69,6 +69,39 @@ TEST(Exploring, ThreeNodesOfWhichOneComesBackWithAnEmptyDisk) {
 
 TEST(Exploring, FourNodesWithACrash) { finishes(within(4, {Fault::crash}), 40'000); }
 
+Bounds with_workers(std::size_t workers, std::initializer_list<Fault> faults) {
+    Bounds bounds = within(3, faults);
+    bounds.workers = workers;
+    return bounds;
+}
+
+TEST(Exploring, TwoWorkersWithAMessageLostOrAPauseOrAStepdown) {
+    Bounds bounds = with_workers(2, {Fault::drop, Fault::nap, Fault::stepdown});
+    bounds.faults = 1;
+    finishes(bounds, 10'000);
+}
+
+TEST(Exploring, TwoWorkersOfWhichOneJoinsAtAnyMoment) {
+    Bounds bounds = with_workers(2, {});
+    bounds.late_workers = 1;
+    finishes(bounds, 500);
+}
+
+TEST(Exploring, TwoWorkersWhileAnyProcessDiesAndAVoterMayLoseItsDisk) {
+    Bounds bounds = with_workers(2, {Fault::crash, Fault::wipe});
+    bounds.down = 1;
+    finishes(bounds, 20'000);
+}
+
+TEST(Exploring, AServiceThatMovesFromAVoterToAWorker) {
+    Bounds bounds = with_workers(1, {});
+    bounds.late_workers = 1;
+    bounds.voter_stands = true;
+    const Report report = explore(bounds, most_states);
+    EXPECT_EQ(report.outcome, Outcome::finished) << story(bounds, report);
+    EXPECT_GT(report.decided[static_cast<std::size_t>(protocol::Rule::campaign_advised)], 0U);
+}
+
 TEST(Exploring, HonoursABoundOfTime) {
     Bounds bounds = within(3, {Fault::crash});
     bounds.grains = 6;
@@ -130,6 +163,23 @@ TEST(Planted, AVoterThatSkipsItsQuarantineIsFound) {
     bounds.flaw = Flaw::no_quarantine;
     const std::string told = found(bounds);
     EXPECT_NE(told.find("quarantine of 14 s over"), std::string::npos) << told;
+    EXPECT_NE(told.find("S5: "), std::string::npos) << told;
+}
+
+TEST(Planted, TwoWorkersWithOneLifeAreFound) {
+    Bounds bounds = with_workers(2, {});
+    bounds.start = Start::cold;
+    bounds.flaw = Flaw::shared_life;
+    EXPECT_NE(found(bounds).find("S9: "), std::string::npos);
+}
+
+TEST(Planted, AWorkerWhoseClockIsBeyondItsBoundIsFound) {
+    Bounds bounds = with_workers(1, {Fault::cut});
+    bounds.lease = 10;
+    bounds.grains = 14;
+    bounds.flaw = Flaw::slow_clock;
+    const std::string told = found(bounds);
+    EXPECT_NE(told.find("* w1 is cut off\n"), std::string::npos) << told;
     EXPECT_NE(told.find("S5: "), std::string::npos) << told;
 }
 

@@ -144,9 +144,7 @@ std::string story(const Bounds& bounds, const Report& violation) {
     const Setting setting{bounds};
     const auto tell = [&](std::uint32_t at, std::size_t seat, const std::string& what, bool notable) {
         if (!notable || at < since) return;
-        const std::string who = seat == setting.seats()       ? "*"
-                                : seat < setting.bounds.nodes ? std::to_string(seat + 1) + " >"
-                                                              : "2' >";
+        const std::string who = seat == setting.seats() ? "*" : setting.name(seat) + " >";
         std::string when = std::to_string(at - since);
         when.insert(0, 3 - std::min<std::size_t>(3, when.size()), ' ');
         text += "[" + when + "] " + who + " " + what + "\n";

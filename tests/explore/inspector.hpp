@@ -14,6 +14,8 @@
 
 namespace bellwether::protocol {
 
+class ListAge;
+
 struct Inspector {
     // At the grain of its last step.
     [[nodiscard]] static std::uint64_t fingerprint(const StateMachine& machine, const explore::Setting& setting,
@@ -51,7 +53,7 @@ private:
     static void describe(explore::Canon& out, const Candidate& candidate, const Host& host);
     static void describe(explore::Canon& out, const Leader& leader, const Host& host);
     static void describe(explore::Canon& out, const HandOver& handover);
-    static void describe(explore::Canon& out, const Sessions& sessions, const Setup& setup);
+    static void describe(explore::Canon& out, const Sessions& sessions, const Params& params);
     static void describe(explore::Canon& out, const Requester& requester);
     static void describe(explore::Canon& out, const Lease& lease, NodeId self);
     static void describe(explore::Canon& out, const Tally& tally);
@@ -63,6 +65,10 @@ private:
     static void describe(explore::Canon& out, const Peer& peer, NodeId self, bool is_new);
     static void describe(explore::Canon& out, const Invariants::Watched& watched,
                          const std::vector<Leadership>& leaderships, std::uint32_t at);
+    static void describe(explore::Canon& out, const Reception& reception, const Host& host);
+    static void describe(explore::Canon& out, const Uplink& uplink, const Host& host);
+    static void describe(explore::Canon& out, const ListAge& age, NodeId self);
+    static void describe_lists(explore::Canon& out, const Peer& peer, const ListAge& own, Instance self);
     static void describe_write(explore::Canon& out, std::uint64_t write, const Host& host);
 };
 

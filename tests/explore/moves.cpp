@@ -129,11 +129,11 @@ void offer_turn(Choice& choice, const World& world, const Setting& setting) {
     }
 }
 
-void offer_the_worlds(Choice& choice, const World& world) {
+void offer_the_worlds(Choice& choice, const World& world, const Setting& setting) {
     for (std::size_t seat = 0; seat < world.seats.size(); ++seat) {
-        if (!world.seats[seat]->machine) {
+        if (world.may_start(seat, setting)) {
             choice.offer(Kind::start, seat);
-            choice.offer(Kind::start_wiped, seat);
+            if (!setting.is_worker(seat)) choice.offer(Kind::start_wiped, seat);
         }
         choice.offer(world.is_cut_off(seat) ? Kind::mend : Kind::cut, seat);
     }
@@ -144,7 +144,10 @@ std::string kind_of(const Event& event) {
     constexpr std::array<std::string_view, 6> words{"heartbeat", "vote request", "vote reply",
                                                     "transfer",  "request",      "response"};
     const auto* received = std::get_if<Received>(&event);
-    return received == nullptr ? "broken connection" : std::string{words.at(received->message.index())};
+    if (received == nullptr) return "broken connection";
+    if (std::holds_alternative<WorkerHeartbeat>(received->message)) return "heartbeat";
+    if (std::holds_alternative<WorkerAnswer>(received->message)) return "answer";
+    return std::string{words.at(received->message.index())};
 }
 
 }  // namespace
@@ -154,7 +157,7 @@ std::vector<Move> moves(const World& world, const Setting& setting) {
     if (world.turn < setting.seats()) {
         offer_turn(choice, world, setting);
     } else {
-        offer_the_worlds(choice, world);
+        offer_the_worlds(choice, world, setting);
     }
     return choice.take();
 }
@@ -175,10 +178,7 @@ Move fair_move(const World& world, const Setting& setting) {
 }
 
 std::optional<std::string> words(const World& world, const Setting& setting, const Move& move) {
-    const auto name = [&](std::size_t seat) {
-        const std::string id = std::to_string(setting.setups[seat].self.value);
-        return seat < setting.bounds.nodes ? id : "the twin of " + id;
-    };
+    const auto name = [&](std::size_t seat) { return setting.name(seat); };
     const auto letter = [&] {
         const Letter& one = world.letters[move.letter];
         return "the " + kind_of(*one.event) + " of " + name(one.from) + " to " + name(one.to);

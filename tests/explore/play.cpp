@@ -44,6 +44,10 @@ World Play::at_rest() {
     };
     world.checks = std::make_shared<Invariants>(nodes_of(setting_), report);
     for (std::size_t i = 0; i < setting_.seats(); ++i) {
+        if (setting_.is_worker(i)) {
+            world.seats.push_back(std::make_shared<Seat>());
+            continue;
+        }
         world.seats.push_back(
             std::make_shared<Seat>(Seat{.disk = empty_disk(setting_.bounds.start == Start::first_boot),
             // Apart for each node, and the same for twins.
@@ -52,16 +56,22 @@ World Play::at_rest() {
     return world;
 }
 
+// Only the late workers are down, and they stay so.
+void Play::go_on_fairly(World& world) {
+    const Move move = fair_move(world, setting_);
+    make(world, move.kind == Kind::start ? Move{.kind = Kind::advance} : move);
+}
+
 World Play::first() {
     World world = at_rest();
-    for (std::size_t seat = 0; seat < setting_.seats(); ++seat) {
+    for (std::size_t seat = 0; seat + setting_.bounds.late_workers < setting_.seats(); ++seat) {
         start(world, seat, false);
     }
     if (setting_.bounds.start == Start::led) {
         // Longer than a leadership counts as new, and than anything that was sent before it matters.
         const std::uint32_t enough = world.at + 12 * setting_.bounds.lease + 20;
         while (world.at < enough || world.turn != 0) {
-            make(world, fair_move(world, setting_));
+            go_on_fairly(world);
         }
         if (!std::any_of(world.seats.begin(), world.seats.end(), [](const auto& seat) { return seat->leads; })) {
             throw std::invalid_argument{"with these numbers nobody ever leads, though nothing goes wrong"};
@@ -69,12 +79,12 @@ World Play::first() {
     }
     if (setting_.bounds.start == Start::adds || setting_.bounds.start == Start::removes) {
         const auto changes_voters = [](const auto& seat) {
-            const std::vector<Held> held = seat->machine->held();
+            const std::vector<Held> held = seat->machine ? seat->machine->held() : std::vector<Held>{};
             return std::any_of(held.begin(), held.end(),
                                [](const Held& one) { return one.election == voters_election(); });
         };
         while (std::none_of(world.seats.begin(), world.seats.end(), changes_voters) || world.turn != 0) {
-            make(world, fair_move(world, setting_));
+            go_on_fairly(world);
         }
     }
     world.since = world.at;
@@ -156,11 +166,11 @@ void Play::step(Change& change, const Event& event) {
     change.checks.votes_stand(now, [&](NodeId voter, const ElectionName& election, const Instance& leader) {
         return stands_behind(change, voter, election, leader);
     });
-    std::vector<Hidden> hidden;
+    std::vector<Event> replies;
     for (const Action& action : actions) {
-        perform(change, action, hidden);
+        perform(change, action, replies);
     }
-    for (const Hidden& one : hidden) {
+    for (const Event& one : replies) {
         step(change, one);
     }
 }
@@ -176,13 +186,13 @@ bool Play::stands_behind(const Change& change, NodeId voter, const ElectionName&
     return true;
 }
 
-void Play::perform(Change& change, const Action& action, std::vector<Hidden>& hidden) {
+void Play::perform(Change& change, const Action& action, std::vector<Event>& replies) {
     const NodeId self = setting_.setups[change.at].self;
     const auto handlers = Overloaded{
         [&](const Store& write) { store(change, write); },
         [&](const Send& send) {
             change.checks.sent(send, change.seat.disk);
-            post_to_node(change, send.to, Received{self, send.message, {}}, false);
+            this->send(change, send);
         },
         [&](const Publish& publish) {
             change.checks.published(publish.heartbeat, change.seat.disk);
@@ -198,7 +208,7 @@ void Play::perform(Change& change, const Action& action, std::vector<Hidden>& hi
         },
         // Each deadline was shown to a subscriber.
         [&](const HideDeadline& hide) {
-            hidden.push_back({hide.election, hide.valid_until, hide.valid_until});
+            replies.emplace_back(Hidden{hide.election, hide.valid_until, hide.valid_until});
         },
         [&](const Decision& decision) {
             ++decided_[static_cast<std::size_t>(decision.rule)];
@@ -208,7 +218,7 @@ void Play::perform(Change& change, const Action& action, std::vector<Hidden>& hi
             if (tell_) tell_(change.world.at, change.at, words(role), false);
         },
         [&](const Answer&) {},
-        [&](const TellSession&) {},
+        [&](const TellSession& tell) { tell_process(change, tell, replies); },
         [&](const KillHeld&) {},
         [&](const SessionOver&) {},
         [&](const VotersChanged&) {},
@@ -217,7 +227,31 @@ void Play::perform(Change& change, const Action& action, std::vector<Hidden>& hi
     std::visit(handlers, action);
 }
 
+void Play::tell_process(Change& change, const TellSession& tell, std::vector<Event>& replies) {
+    const Instance self{setting_.setups[change.at].self, change.seat.disk.incarnation};
+    const auto acts = [&](const session::Granted& told, bool is_grant) {
+        change.checks.session_told(Setting::moment(change.world.at), self, {}, tell.session, told, is_grant,
+                                   setting_.clock(self.node));
+    };
+    if (const auto* granted = std::get_if<session::Granted>(&tell.message)) {
+        acts(*granted, true);
+    } else if (const auto* extended = std::get_if<session::Extended>(&tell.message)) {
+        acts({extended->token, extended->valid_until, extended->clock}, false);
+    } else if (const auto* revoke = std::get_if<session::Revoke>(&tell.message)) {
+        change.checks.session_stopped(self, {}, tell.session, setting_.clock(self.node));
+        replies.emplace_back(SessionEvent{tell.session, SessionRevoked{.token = revoke->token}});
+    }
+}
+
 // --- Wires ---
+
+// The route of a worker's connection is its seat.
+void Play::send(const Change& change, const Send& send) {
+    const NodeId self = setting_.setups[change.at].self;
+    if (send.to == worker_id)
+        return post(change.world, change.at, send.route.value, Received{self, send.message}, false);
+    post_to_node(change, send.to, Received{self, send.message, {self == worker_id ? change.at : 0}}, false);
+}
 
 void Play::post_to_node(const Change& change, NodeId to, const Event& event, bool is_heartbeat) {
     for (std::size_t seat = 0; seat < setting_.seats(); ++seat) {
@@ -274,12 +308,19 @@ void Play::start(World& world, std::size_t at, bool wiped) {
             c.checks.disk_replaced(self);
         }
         c.seat.disk.incarnation = {++c.seat.life};
+        Setup setup = setting_.setups[at];
+        if (setup.is_worker()) {
+            setup.worker_start.value += c.seat.life * setting_.seats();
+            const bool is_shared = setting_.bounds.flaw == Flaw::shared_life;
+            c.seat.disk.incarnation = {Digest::mixed(is_shared ? 1 : setup.worker_start.value)};
+        }
         c.seat.survives = c.seat.disk;
         c.seat.last_write = 0;
         const bool is_hasty = setting_.bounds.flaw == Flaw::no_quarantine;
         c.seat.machine.emplace(
-            setting_.setups[at], c.seat.disk,
+            std::move(setup), c.seat.disk,
             setting_.local(self, world.at) - (is_hasty ? setting_.bounds.lease * grain : Duration{}));
+        if (setting_.has_process(at)) step(c, SessionEvent{{at + 1}, SessionJoin{}});
     });
 }
 
@@ -297,7 +338,7 @@ void Play::crash(World& world, std::size_t at, bool after_write) {
     });
     std::erase_if(world.letters, [&](const Letter& letter) { return world.has_arrived(letter, at); });
     for (std::size_t other = 0; other < setting_.seats(); ++other) {
-        if (other != at) {
+        if (other != at && !setting_.is_worker(at)) {
             post(world, at, other, LinkDown{setting_.setups[at].self}, false);
         }
     }

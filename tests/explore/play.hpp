@@ -42,7 +42,9 @@ private:
 
     void change(World& world, std::size_t seat, const std::function<void(Change&)>& how);
     void step(Change& change, const protocol::Event& event);
-    void perform(Change& change, const protocol::Action& action, std::vector<protocol::Hidden>& hidden);
+    void perform(Change& change, const protocol::Action& action, std::vector<protocol::Event>& replies);
+    void tell_process(Change& change, const protocol::TellSession& tell, std::vector<protocol::Event>& replies);
+    void send(const Change& change, const protocol::Send& send);
     [[nodiscard]] bool stands_behind(const Change& change, protocol::NodeId voter,
                                      const protocol::ElectionName& election, const protocol::Instance& leader) const;
     void post(World& world, std::size_t from, std::size_t to, protocol::Event event, bool is_heartbeat);
@@ -57,6 +59,7 @@ private:
 
     [[nodiscard]] protocol::Durable empty_disk(bool new_state) const;
     [[nodiscard]] World at_rest();
+    void go_on_fairly(World& world);
 
     const Setting& setting_;
     Tell tell_;

@@ -37,7 +37,8 @@ std::uint64_t World::fingerprint(const Setting& setting) const {
     digest.add(highest_term.value);
     for (const auto& seat : seats) {
         digest.add(seat->fingerprint);
-        digest.add(seat->machine ? at - seat->stepped_at : 0U);
+        const std::uint32_t age = at - seat->stepped_at;
+        digest.add(seat->machine ? age : std::min(age, setting.bounds.down));
     }
     digest.add(checks_fingerprint);
     // No belief in a leadership lasts longer.

@@ -61,6 +61,12 @@ struct World {
     [[nodiscard]] bool is_due(std::size_t seat, const Setting& setting) const {
         return seats[seat]->machine && seats[seat]->deadline <= setting.local(setting.setups[seat].self, at);
     }
+    // A late worker has not run yet, and may start at any moment.
+    [[nodiscard]] bool may_start(std::size_t seat, const Setting& setting) const {
+        const Seat& here = *seats[seat];
+        return !here.machine &&
+               (setting.bounds.down == 0 || here.life == 0 || at - here.stepped_at < setting.bounds.down);
+    }
     [[nodiscard]] std::uint64_t fingerprint(const Setting& setting) const;
 };
 
