@@ -16,6 +16,8 @@ set_tests_properties(fuzz_seeds PROPERTIES LABELS long)
 set(mutations 5000)
 set(mutations_of_state_file_fuzz 400)
 set(mutations_of_http_fuzz 1000)
+set(mutations_of_worker_fuzz 1000)
+set(mutations_of_worker_port_fuzz 1000)
 
 bellwether_sources(fuzzers tests/fuzz/*_fuzz.cpp)
 foreach(source IN LISTS fuzzers)

@@ -126,9 +126,12 @@ std::map<std::string, Seeds> all_seeds() {
             {"greeting_fuzz", greeting_seeds()},
             {"http_fuzz", http_seeds()},
             {"local_codec_fuzz", local_seeds()},
+            {"roster_fuzz", roster_seeds()},
             {"state_file_fuzz", state_seeds()},
             {"step_fuzz", step_seeds()},
             {"wire_codec_fuzz", wire_seeds()},
+            {"worker_fuzz", worker_seeds()},
+            {"worker_port_fuzz", worker_port_seeds()},
             {"zap_fuzz", zap_seeds()}};
 }
 

@@ -20,6 +20,9 @@ using Seeds = std::map<std::string, Input>;
 [[nodiscard]] Seeds http_seeds();     // http_fuzz: who asks, then requests.
 [[nodiscard]] Seeds greeting_seeds();  // greeting_fuzz: how it is read, then the beginning of a connection.
 [[nodiscard]] Seeds zap_seeds();       // zap_fuzz: parts, each after its length.
+[[nodiscard]] Seeds roster_seeds();    // roster_fuzz: a frame, or the content of one.
+[[nodiscard]] Seeds worker_seeds();    // worker_fuzz: what happens to a worker.
+[[nodiscard]] Seeds worker_port_seeds();  // worker_port_fuzz: the mesh, then what happens to a voter.
 
 // By fuzzer.
 [[nodiscard]] std::map<std::string, Seeds> all_seeds();

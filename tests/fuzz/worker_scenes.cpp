@@ -1,0 +1,80 @@
+#include "tests/fuzz/worker_scenes.hpp"
+
+#include <algorithm>
+#include <array>
+#include <string>
+
+#include "protocol/core/voter_steps.hpp"
+#include "tests/fuzz/target.hpp"
+#include "tests/support/wire_messages.hpp"
+
+namespace bellwether::fuzz {
+
+using namespace protocol;
+
+namespace {
+
+std::optional<Message> decoded(std::span<const std::byte> frame) {
+    Message message;
+    return tests::codec.decode(frame, message) == DecodeError::none ? std::optional{message} : std::nullopt;
+}
+
+}  // namespace
+
+Setup mesh_with_workers(std::uint16_t voters) {
+    Setup setup{.cluster = "mesh", .self{1}, .dynamic{.candidate = Candidacy::session}};
+    for (std::uint16_t id = 1; id <= voters; ++id) setup.members.push_back({.id{id}, .name = "n" + std::to_string(id)});
+    setup.elections = {{ElectionName{}, setup.dynamic}, {*ElectionName::parse("hosts"), ElectionSettings{}}};
+    return setup;
+}
+
+ElectionName any_election(std::uint8_t choice) {
+    constexpr std::array names{"default", "default", "default", "hosts", "jobs", "jobs-0", "other"};
+    return choice % 8 == 7 ? voters_election() : *ElectionName::parse(names.at(choice % 8U));
+}
+
+bool is_closed_to_workers(const ElectionName& election) {
+    return election == voters_election() || election.view() == "hosts";
+}
+
+Term term_near(Term known, std::uint8_t choice) {
+    const std::array terms{known.value + 1,    known.value,        known.value + 2,  known.value + 1000,
+                           known.value + 1001, known.value + 2000, std::uint64_t{0}, max_term.value};
+    return {std::min(terms.at(choice % 8U), max_term.value)};
+}
+
+Duration any_span(std::uint8_t choice) {
+    constexpr std::array<Duration, 8> spans{1ms, 10ms, 50ms, 150ms, 300ms, 2500ms, 61s, 2h};
+    return spans.at(choice % 8U);
+}
+
+SessionEvent any_session_event(Steering& choices, Token granted) {
+    const std::uint8_t of = choices.byte();
+    const SessionId session{1 + of / 8U % 4U};
+    switch (of % 8) {
+        case 0: return {session, SessionJoin{.election = any_election(choices.byte())}};
+        case 1: return {session, SessionJoin{.metadata{0x81, 0xa1, 's', 1}, .priority = Priority{choices.byte()}}};
+        case 2: return {session, SessionAlive{}};
+        case 3:
+        case 4: return {session, SessionRevoked{granted}};
+        case 5: return {session, SessionResign{.exit_status = of}};
+        case 6: return {session, SessionLost{}};
+        default: return {session, SessionGone{}};
+    }
+}
+
+std::optional<Message> over_the_wire(const Message& message, Steering& choices) {
+    tests::Bytes frame = tests::encoded(message);
+    if (const std::uint8_t place = choices.byte(); place >= 128) {
+        frame.at((place - 128U) % frame.size()) = std::byte{choices.byte()};
+    }
+    return decoded(frame);
+}
+
+std::optional<Message> any_frame(Steering& choices) { return decoded(choices.bytes(choices.byte())); }
+
+void require_that_it_travels(const Message& message) {
+    require(decoded(tests::encoded(message)) == message, "it sends what its peer refuses, or reads as something else");
+}
+
+}  // namespace bellwether::fuzz
