@@ -29,6 +29,7 @@ constexpr std::uint64_t route_of_a_worker = std::uint64_t{1} << 32U;
 
 // A worker sends a heartbeat at least every half lease.
 constexpr Duration silence_is_checked_every = 1s;
+constexpr Duration refused_key_is_told_for = std::chrono::minutes{1};  // A worker tries again sooner.
 constexpr Duration shortest_silence = 5s;
 constexpr int leases_of_silence = 3;
 
@@ -230,6 +231,8 @@ void WorkerPort::look_for_silence(Time now) {
     const Duration longest = std::max(shortest_silence, leases_of_silence * params_.lease);
     refusals_.count("connections_silent",
                     connections_->drop_silent(static_cast<std::size_t>(longest / silence_is_checked_every)));
+    const std::uint64_t refused = refusals_.of("keys_refused");
+    if (std::exchange(keys_refused_, refused) != refused) key_refused_at_ = now;
 }
 
 void WorkerPort::append_counters(std::vector<protocol::Counter>& counters) const {
@@ -240,6 +243,8 @@ std::vector<protocol::Trouble> WorkerPort::troubles() const {
     std::vector<protocol::Trouble> all;
     if (!why_not_listening_.empty()) all.push_back({"reload_refused", why_not_listening_});
     if (!lack_of_descriptors_.empty()) all.push_back({"limit_near", lack_of_descriptors_});
+    if (keys_refused_ > 0 && next_look_ < key_refused_at_ + refused_key_is_told_for)
+        all.push_back({"worker_key_refused", "its log has the address"});
     return all;
 }
 

@@ -94,6 +94,8 @@ private:
     protocol::Time rests_until_ = protocol::never;  // If set, the poller does not watch the socket.
     protocol::Time alert_until_ = protocol::long_ago;  // No rest until then.
     protocol::Time next_look_ = protocol::long_ago;
+    std::uint64_t keys_refused_ = 0;  // At the last look.
+    protocol::Time key_refused_at_ = protocol::long_ago;
 };
 
 }  // namespace bellwether::node
