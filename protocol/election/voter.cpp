@@ -163,13 +163,16 @@ void Voter::answer(const Context& context, const VoteRequest& request, Route rou
     } else if (verdict == Verdict::quarantine) {
         left = host.recovery.quarantine_until() - host.now;
     }
+    const bool is_of_worker = host.reception != nullptr && host.means_workers(request.sender);
+    const Life* worker = is_of_worker ? host.reception->find(request.incarnation) : nullptr;
     context.decide({.rule = request.probe ? Rule::probe_judged : Rule::vote_judged,
                     .peer = request.sender,
                     .term = request.term,
                     .other_term = term_,
                     .span = left,
                     .verdict = verdict,
-                    .other = binding_ ? binding_->to.node : nobody});
+                    .other = binding_ ? binding_->to.node : nobody,
+                    .worker = worker == nullptr ? "" : worker->name});
     if (verdict == Verdict::granted && request.probe && !is_on_disk(host)) {
         // 8.4: a voter whose disk hangs cannot vote. Of each candidate only the newest probe is answered.
         std::erase_if(waiting_,

@@ -40,6 +40,7 @@ void Recorder::lose_worker(Time now, const Announcement& said, Track& track) con
         loss.last_sign = now;
         const bool is_reported = track.work_end && track.work_end->first == track.token;
         if (wish == Cause::session_ended && is_reported) add_end(loss.account, track.work_end->second);
+        if (wish == Cause::session_ended) loss.account.absent = absent(now);  // Its lease may have lacked them.
     } else if (!has_just_paused(now)) {
         loss.account.cause = Cause::silent;
         loss.account.absent = absent(now);

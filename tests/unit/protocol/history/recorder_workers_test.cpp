@@ -82,6 +82,14 @@ TEST_F(HistoryOfWorkers, BlamesTheVotersIfTheirMajorityHasEnded) {
     EXPECT_THAT(changes().front().sentence, ::testing::HasSubstr("web-1 lost its majority: the daemon of a ended"));
 }
 
+TEST_F(HistoryOfWorkers, BlamesThemAlsoIfTheWorkerHasKilledItsWork) {
+    close_connections_of({1});
+    close_connections_of({2});
+    report({.token = {1001}, .late = true}, 2);
+    announce_none(Reason::session_ended);
+    EXPECT_EQ(changes().front().cause, Cause::no_majority);
+}
+
 TEST_F(HistoryOfWorkers, HasTheFailureOfAServiceEvenIfOneVoterHearsOfItAndLate) {
     announce_none(Reason::session_ended);
     report({.token = {1001}, .exit_status = 3}, 1);
