@@ -74,7 +74,8 @@ function stateOf(host, status, isHeard, now, shards) {
   if (!isHeard) return bad(`silent since ${moment((now - host.heard_ago_ms) * millisecond).slice(0, 16)}`);
   if (host.other_mesh) return bad('is of another mesh');
   if (host.rival_list) return bad('has a rival list of voters');
-  if ((status.voter || status.worker) && !host.link_up) return bad('does not hear this node');  // No node hears an observer.
+  // No node hears an observer.
+  if ((status.voter || status.worker) && !host.link_up) return bad('does not hear this node');
   const well = (text) => ({ text, isWell: true });
   if (led.length > 0) return well(status.elections.length === 1 ? 'leads' : `leads ${joined(labelsOf(led, shards))}`);
   if (host.leaving) return bad('shuts down');

@@ -71,7 +71,8 @@ function drawLanes(plot, drawing, election, view) {
   })));
   for (const { node, from, until, shards } of led) {
     if (shards) writeBetween(plot, 'inside', x(from), x(until), y(node), String(shards));
-    else if (!view.told && !drawing.nodes.includes(node)) writeBetween(plot, 'inside', x(from), x(until), y(node), node);
+    const isNamed = !shards && !view.told && drawing.nodes[laneOf(node)] === workersLane;
+    if (isNamed) writeBetween(plot, 'inside', x(from), x(until), y(node), node);
   }
   if (view.told) explain(plot, x, y, led.filter(({ shards }) => !shards), away, view);
 }

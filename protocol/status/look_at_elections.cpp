@@ -70,7 +70,7 @@ std::set<ElectionName> never_begun(const Status& status) {
 
 // A change of the voters needs a majority of the present list. Those that it removes may be needed for that.
 std::string remedy_for_no_majority(const Status& status) {
-    if (status.is_worker) return "see what keeps this worker from each voter; it goes on trying";
+    if (status.is_worker) return "remove what keeps it from the voters; it goes on trying";
     std::vector<std::string> lost;
     std::size_t able = status.voter && !status.new_state ? 1 : 0;
     for (const PeerStatus& peer : status.peers) {

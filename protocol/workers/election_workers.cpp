@@ -114,12 +114,13 @@ bool Election::could_take_over(const Applicant& worker) const {
 
 bool Election::has_applicants() const { return host_.reception != nullptr && !host_.reception->queue(name_).empty(); }
 
-// A node that hears none of them itself only learns whether there is one.
+// Also those that lead only as a last resort. A node that hears none of them itself only learns whether there is one.
 std::size_t Election::ready_workers() const {
-    if (relayed_.ready == Priority{})
-        return others_.is_able(host_, worker_id) && host_.means_workers(worker_id) ? 1 : 0;
-    const auto is_ready = [&](const Applicant& worker) { return could_take_over(worker); };
-    return static_cast<std::size_t>(std::ranges::count_if(host_.reception->queue(name_), is_ready));
+    const std::size_t told = others_.is_able(host_, worker_id) && host_.means_workers(worker_id) ? 1 : 0;
+    if (host_.reception == nullptr || !host_.serves_workers() || !takes_sessions()) return told;
+    const bool has_leader = known_leader().node != nobody;
+    const auto waits = [&](const Applicant& worker) { return !worker.stands || !has_leader; };
+    return std::max(told, static_cast<std::size_t>(std::ranges::count_if(host_.reception->queue(name_), waits)));
 }
 
 // --- On every node ---

@@ -25,16 +25,21 @@ class Metrics(harness.TestCase):
         harness.run("promtool", "test", "rules", rules)
 
     def test_all_that_a_mesh_says_is_good_style(self):
-        mesh = self.mesh("a b c")
+        mesh = self.mesh("a b c", workers=8)
         a, b, c = mesh
         until_sample(a, 'bellwether_is_leader{election="default"} 1')
         until_sample(b, "bellwether_survivable_failures 1")
+        worker = mesh.worker("w")
+        worker.start()
+        of_worker = until_sample(worker, "bellwether_ready 1")
+        until_sample(c, "bellwether_workers 1")
         a.kill()
         until_sample(c, 'bellwether_leader_changes_total{election="default",reason="elected"} 1')
         text = until_sample(c, 'bellwether_leader_info{election="default",leader="b"} 1')
-        self.assertEqual(harness.run("promtool", "check", "metrics", input=text).text, "")
+        for each in (text, of_worker):
+            self.assertEqual(harness.run("promtool", "check", "metrics", input=each).text, "")
 
-        said = set(re.findall(r"^# TYPE (\w+)", text, re.MULTILINE))
+        said = set(re.findall(r"^# TYPE (\w+)", text + of_worker, re.MULTILINE))
         watched = set(re.findall(r"bellwether_\w+", ALERTS.read_text()))
         self.assertLessEqual({re.sub("_(sum|count)$", "", name) for name in watched}, said)
         explained = set(re.findall(r"`(bellwether_\w+)", (ROOT / "docs/http.md").read_text()))

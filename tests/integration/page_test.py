@@ -134,6 +134,9 @@ class Report(_Page):
 
 
 class Live(_Page):
+    def setUp(self):
+        self.browser.open("about:blank")  # The page of the last test would go on asking.
+
     def test_the_page_follows_the_mesh(self):
         alpha, bravo, charlie = self.mesh("alpha bravo charlie", http=True)
         origin = f"http://127.0.0.1:{bravo.http_port}/"
@@ -163,6 +166,22 @@ class Live(_Page):
         self.assertEqual(self.browser.run("document.title"), "This node does not answer")
         bravo.start()
         self.browser.wait_for("document.querySelector('h1').innerText === 'bravo is linked to no majority'")
+
+    def test_workers_have_one_row_and_one_lane(self):
+        mesh = self.mesh("alpha", http=True, workers=8, judged=False)
+        for name in ("web-1", "web-2"):
+            worker = mesh.worker(name)
+            worker.start()
+            worker.spawn(worker.bin / "bellwether", "run", "--election", "indexer", "--", "sleep", "600")
+            until(lambda: mesh["alpha"].election("indexer").get("leader") == "web-1", "web-1 leads")
+        origin = f"http://127.0.0.1:{mesh['alpha'].http_port}/"
+        self.browser.open(origin)
+        row = "workers\t2 of at most 8; web-1 leads indexer\tthe voters that serve them\ta worker leads indexer"
+        self.browser.wait_for(f"document.querySelector('.hosts tbody')?.lastChild.innerText === {json.dumps(row)}")
+        self.assertRegex(self.browser.run("document.querySelector('.leaders').innerText"),
+                         r"indexer\ta process on web-1\t\d+\t1 worker")
+        self.assertEqual(self.browser.run("document.querySelector('.names').innerText"), "alpha\nall workers")
+        self.expect_quiet(origin)
 
     def test_what_a_check_prints_is_text(self):
         mesh = self.mesh("alpha", http=True)

@@ -32,8 +32,10 @@ constexpr std::array<SeverityLook, 3> severity_looks{SeverityLook{" is well", Co
                                                      SeverityLook{" is degraded", Colour::doubtful},
                                                      SeverityLook{" lacks a leader", Colour::bad}};
 
-std::string_view verdict_by(const Finding& worst) {
+std::string_view verdict_by(const Summary& summary) {
+    const Finding& worst = summary.findings.front();
     if (worst.is_unsafe()) return " is in danger";
+    if (summary.is_of_worker && worst.code == "no_majority") return " does not serve this worker";
     const bool is_of_work =
         worst.severity == Severity::critical && worst.alert != "NoLeader" && worst.alert != "NoMajority";
     return is_of_work ? " has work that is not done"
@@ -155,6 +157,7 @@ Summary summary_of(const std::vector<Account>& accounts, const MeshForecast* for
         .facts = facts_of(best, forecast), .findings = findings(best, others), .numbers = numbers_of(best, forecast)};
     if (!summary.findings.empty()) summary.severity = summary.findings.front().severity;
     summary.not_voting = voters_without_vote(best);
+    summary.is_of_worker = best.is_worker;
     std::vector<protocol::ElectionName> idle;
     for (const ElectionStatus& election : best.elections) {
         if (!is_unwanted(best, election) || best.is_scheduled(election)) continue;
@@ -168,8 +171,7 @@ Summary summary_of(const std::vector<Account>& accounts, const MeshForecast* for
 
 std::string headline(const std::string& cluster, const Summary& summary, const Screen& screen, bool all) {
     const SeverityLook& look = severity_looks.at(static_cast<std::size_t>(summary.severity));
-    const std::string verdict =
-        cluster + std::string{summary.findings.empty() ? look.verdict : verdict_by(summary.findings.front())};
+    const std::string verdict = cluster + std::string{summary.findings.empty() ? look.verdict : verdict_by(summary)};
     const std::string line = wrapped(verdict + ": " + summary.facts, text_width(screen, 2), 2);
     // Colours count for no column, so they come after the line was broken.
     const bool is_whole = line.starts_with(verdict);

@@ -17,6 +17,7 @@ struct Summary {
     std::string numbers;  // "voters_up=3 voters=3 survivable_failures=1", as monitoring plugins append them.
     std::vector<std::string> idle{};  // The elections that have no process, and need none.
     std::vector<std::string> not_voting{};  // The voters that are up, and cannot vote yet.
+    bool is_of_worker{};  // No voter was asked.
 };
 
 // At least one node answered.
