@@ -128,12 +128,6 @@ TEST(ASetOfShards, ChangesItsCountAndComesToRest) {
     EXPECT_GT(totals.shares_judged, 0U);
 }
 
-TEST(AHeartbeat, IsShortWhereItsListIsLongAndAskedForWhereThatIsMissed) {
-    const Totals totals = campaign({.mix = Mix::drift, .nodes = 3, .has_shards = true}, 1, 4, 1);
-    EXPECT_GT(totals.short_heartbeats, 0U);
-    EXPECT_GT(totals.lists_asked_for, 0U);
-}
-
 TEST(ANode, HasNothingToDoBeforeTheDeadlineThatItGave) {
     for (const NamedMix& mix : all_mixes()) {
         for (std::uint64_t seed = 201; seed <= 200 + share_of(mix, seeds_a_piece / 8); ++seed) {

@@ -86,6 +86,17 @@ TEST(AStoryFile, MayExpectThatAStatedLimitShows) {
     EXPECT_THAT(outcome.violation->what, HasSubstr("it held"));
 }
 
+// The list of each node changes when 3 loses its leaderships, and 3 hears none of the whole heartbeats that follow.
+TEST(AShortHeartbeat, MakesANodeThatLacksTheListAskForIt) {
+    const std::string many = std::string{three} + "many 8\n";
+    const Outcome at_rest = play(many);
+    EXPECT_GT(at_rest.short_heartbeats, 0U);
+    EXPECT_EQ(at_rest.lists_asked_for, 0U);
+    const Outcome cut_off = play(many + "1s 1500ms isolate 3\nexpect 2500ms knowing 1 2 3 within 300ms\n");
+    EXPECT_FALSE(cut_off.violation);
+    EXPECT_GT(cut_off.lists_asked_for, 0U);
+}
+
 struct Wrong {
     std::string line;
     std::string said;
