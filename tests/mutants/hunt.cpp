@@ -40,6 +40,10 @@ std::optional<sim::Options> hunting_ground(std::string_view name) {
     constexpr std::string_view with_shards = "shards-";
     if (const auto mix = name.starts_with(with_shards) ? sim::mix_named(name.substr(with_shards.size())) : std::nullopt)
         return sim::Options{.mix = *mix, .has_shards = true};
+    constexpr std::string_view with_workers = "workers-";
+    if (const auto mix =
+            name.starts_with(with_workers) ? sim::mix_named(name.substr(with_workers.size())) : std::nullopt)
+        return sim::Options{.mix = *mix, .has_workers = true};
     if (sim::scenario_named(name) != nullptr) return sim::Options{.scenario = std::string{name}};
     if (const auto story = sim::story_named(name)) return sim::Options{.story = story};
     return std::nullopt;
@@ -56,7 +60,8 @@ std::vector<std::string_view> all_hunting_grounds() {
     for (const sim::NamedMix& mix : sim::all_mixes()) {
         names.push_back(mix.name);
     }
-    names.insert(names.end(), {"calls", "shards-restarts", "shards-links", "shards-members"});
+    names.insert(names.end(),
+                 {"calls", "shards-restarts", "shards-links", "shards-members", "workers-links", "workers-members"});
     return names;
 }
 
