@@ -156,10 +156,11 @@ void look_at_leaders(Findings& found, const Status& status) {
     if (linked < status.quorum) {
         const bool is_only_starting =
             status.voter && status.quarantine_left > Duration{} && status.voters_up() + 1 >= status.quorum;
-        add_to(found, {"no_majority",
-                       status.name + " is linked to no majority: " + amount(linked, "voter") + " of " +
-                           text(status.voters) + ", and " + text(status.quorum) + " are needed",
-                       is_only_starting ? "wait until this node votes" : remedy_for_no_majority(status)});
+        add_to(found,
+               {"no_majority",
+                status.name + " is linked to no majority: " + amount(linked, "voter") + " of " + text(status.voters) +
+                    ", and " + text(status.quorum) + (status.quorum == 1 ? " is needed" : " are needed"),
+                is_only_starting ? "wait until this node votes" : remedy_for_no_majority(status)});
         if (!status.is_worker && follows_all_leaders(status)) found.back().severity = Severity::warning;
         return;
     }

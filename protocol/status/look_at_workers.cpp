@@ -28,7 +28,7 @@ Finding closed_voter(const Status& status, const std::string& name, const std::s
     const std::string file = "give " + name + " the file that has [workers], and ";
     return {"voter_lacks_workers", name + " keeps workers out: " + cause,
             is_old ? "install this version on " + name + ", give it the file that has [workers], and restart its daemon"
-                   : file + "run `bellwether reload` there"};
+                   : file + "run `bellwether reload` there; if its daemon does not know [workers], upgrade it first"};
 }
 
 void look_at_closed_voters(Findings& found, const Status& status) {
