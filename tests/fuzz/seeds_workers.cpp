@@ -60,8 +60,8 @@ Seeds worker_seeds() {
     using enum WorkerAct;
     const auto answers = [](std::uint8_t view) { return choose(all_answer, {0, 0, 0, view, 0, 0, 0}); };
     const Input wait = choose(time_passes, {2});
-    const Input wins = in_a_row(
-        {choose(session_speaks, {0, 0}), answers(0), wait, choose(votes_come, {0, 0, 0, 0, 0}), wait, answers(1)});
+    const Input wins =
+        in_a_row({choose(session_speaks, {0, 0}), answers(0), choose(votes_come, {0, 0, 0, 0, 0}), wait, answers(1)});
     return {{"wins", in_a_row({wins, wait, answers(1), choose(session_speaks, {5}), answers(0), wait})},
             {"steps_down",
              in_a_row({wins, answers(4), choose(command_comes, {0}), choose(session_speaks, {3}), answers(2), wait})},
