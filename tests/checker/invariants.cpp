@@ -286,18 +286,6 @@ void Invariants::exists(const Watched& watched, const Instance& speaker, const A
     last = {speaker.incarnation, announcement.token};
 }
 
-bool Invariants::written(const ElectionName& election, const Instance& leader, Token token) {
-    Watched& watched = elections_[election];
-    if (token < watched.highest_written) return false;
-    if (token == watched.highest_written && leader != watched.highest_writer) {
-        breach("S4",
-               text(watched.highest_writer) + " and " + text(leader) + " write with the same token " + text(token));
-    }
-    watched.highest_written = token;
-    watched.highest_writer = leader;
-    return true;
-}
-
 bool Invariants::has_led(const ElectionName& election, const Instance& node) const {
     return std::any_of(leaderships_.begin(), leaderships_.end(),
                        [&](const Leadership& past) { return past.leader == node && past.election == election; });

@@ -1,4 +1,5 @@
-// What must hold of the processes that act for a leader: S2, S3 and S10 count each of them as one who believes.
+// What must hold of the processes that act for a leader: S2, S3 and S10 count each of them as one that believes,
+// and S4 is about their writes.
 #include <algorithm>
 
 #include "protocol/wording.hpp"
@@ -38,6 +39,18 @@ void Invariants::session_stopped(const Instance& self, const ElectionName& elect
     Belief& own = belief(elections_[election], self);
     own.sessions.erase(session);
     own.until = clock.when(latest(own));
+}
+
+bool Invariants::written(const ElectionName& election, const Instance& leader, Token token) {
+    Watched& watched = elections_[election];
+    if (token < watched.highest_written) return false;
+    if (token == watched.highest_written && leader != watched.highest_writer) {
+        breach("S4", text(watched.highest_writer.node) + " and " + text(leader.node) + " write with the same token " +
+                         text(token));
+    }
+    watched.highest_written = token;
+    watched.highest_writer = leader;
+    return true;
 }
 
 }  // namespace bellwether::protocol

@@ -133,7 +133,7 @@ void World::limit_messages() {
                                   plan_.elections_of_set() + (plan_.workers.empty() ? 0 : 1);
     if (plan_.has_random_advice) return;
     progress_.most_messages = (3 + elections) * plan_.nodes.size() * rounds * clocks;
-    service_.most_messages = 2 * progress_.most_messages;  // Of a worker, and to it.
+    service_.most_messages = 2 * progress_.most_messages;  // Of a worker, which may have another interval.
 }
 
 // --- The loop ---

@@ -55,6 +55,7 @@ void World::expect_service(Duration campaign, bool is_slow) {
     const bool do_all_know = plan_.clocks_in_bounds && !plan_.expectation.knowing.empty() && sets_.all_know_counts;
     if (do_all_know) expectation.knowing = plan_.expectation.knowing;
     bool can_any_lead = false;
+    bool may_lose_majority = false;  // A worker may lead by a voter that comes and goes.
     for (const Daemon& worker : workers()) {
         const auto is_reached = [&](NodeId id) { return reaches(worker, daemon(id)); };
         const auto reached = std::ranges::count_if(voters, is_reached);
@@ -63,6 +64,7 @@ void World::expect_service(Duration campaign, bool is_slow) {
         can_any_lead = can_any_lead || has_majority;
         const bool hears_all =
             std::ranges::all_of(intact_, [&](NodeId id) { return is_reached(id) || !daemon(id).setup.own().voter; });
+        may_lose_majority = may_lose_majority || (!has_majority && reached > 0 && intact_.size() < plan_.nodes.size());
         if (do_all_know && has_majority && hears_all) expectation.knowing.push_back(worker.id());
     }
     if (!can_any_lead) return;
@@ -73,7 +75,7 @@ void World::expect_service(Duration campaign, bool is_slow) {
         plan_.expectation.leader_within + 2300ms + setup.dynamic.handover_timeout + 6 * lease + campaign;
     expectation.favourite_within = 24h;
     expectation.known_within = 60ms + lease / 2 + 8 * plan_.wires.delay + 4 * plan_.wires.jitter;
-    if (!plan_.service_has_priorities && !is_slow) {
+    if (!plan_.service_has_priorities && !is_slow && !may_lose_majority) {
         expectation.favourites = {worker_id};
         expectation.steady_after = expectation.leader_within + lease;
         if (setup.dynamic.preempt) {

@@ -83,8 +83,7 @@ void World::send_on_uplink(Daemon& daemon, const Send& send) {
     const bool is_heartbeat = answer != nullptr || std::holds_alternative<WorkerHeartbeat>(send.message);
     network_.send(now_, daemon.id(), to, is_heartbeat ? Channel::heartbeats : Channel::votes, frame);
     frames_.drop(frame);
-    const Daemon& worker = daemon.is_worker() ? daemon : this->daemon(to);
-    if (worker.roster_from != nobody) service_.spoke(now_, worker.id(), 1);
+    if (daemon.roster_from != nobody) service_.spoke(now_, daemon.id(), 1);
 }
 
 // Mostly each worker hears that it is the one.
