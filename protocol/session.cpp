@@ -9,7 +9,7 @@ namespace bellwether::protocol {
 namespace {
 
 // A session of priority 0 waits and never leads, as a witness does.
-bool may_lead(const Session& session) { return session.priority.value > 0; }
+bool has_priority(const Session& session) { return session.priority.value > 0; }
 
 }  // namespace
 
@@ -63,9 +63,9 @@ const Session* Sessions::front() const {
 
 std::deque<Session>::const_iterator Sessions::next() const {
     const auto fit = std::find_if(queue_.begin(), queue_.end(), [](const Session& session) {
-        return may_lead(session) && session.condition.health == Health::passes;
+        return has_priority(session) && session.condition.health == Health::passes;
     });
-    return fit == queue_.end() ? std::find_if(queue_.begin(), queue_.end(), may_lead) : fit;
+    return fit == queue_.end() ? std::find_if(queue_.begin(), queue_.end(), has_priority) : fit;
 }
 
 Holder& Sessions::grant(Token token, Time valid_until, Time now) {

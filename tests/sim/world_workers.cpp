@@ -12,7 +12,7 @@ using namespace protocol;
 
 namespace {
 
-bool has(const std::vector<NodeId>& nodes, NodeId node) { return std::ranges::count(nodes, node) > 0; }
+bool is_among(const std::vector<NodeId>& nodes, NodeId node) { return std::ranges::count(nodes, node) > 0; }
 
 }  // namespace
 
@@ -36,7 +36,7 @@ void World::start_worker(Daemon& worker) {
 void World::name_voters(Daemon& worker, const std::vector<NodeId>& voters) {
     std::vector<Member> members;
     for (const NodePlan& node : plan_.nodes) {
-        if (!has(voters, node.setup.self)) continue;
+        if (!is_among(voters, node.setup.self)) continue;
         members.push_back(node.setup.own());
         members.back().voter = true;
     }
