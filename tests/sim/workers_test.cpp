@@ -28,7 +28,7 @@ TEST_P(WorkersIn, KeepTheInvariants) {
 }
 
 TEST_P(WorkersIn, GoTheSameWayWithoutRest) {
-    const Options options{.seed = 101, .mix = GetParam().mix, .duration = 8s, .has_workers = true};
+    const Options options{.seed = 102, .mix = GetParam().mix, .duration = 8s, .has_workers = true};
     Options naive = options;
     naive.lets_none_rest = true;
     EXPECT_EQ(run(options).hash, run(naive).hash) << "simulate " << arguments(options) << " --no-rest";
