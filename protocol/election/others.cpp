@@ -32,7 +32,7 @@ ElectionView Others::hear(const Context& context, const Heartbeat& news, const E
         }
         node = OtherNode{.incarnation = news.incarnation, .damping = node.damping, .pause = node.pause};
     }
-    const ElectionView before = node.view;
+    ElectionView before = node.view;
     if (has_made_room(news, view, before)) {
         end_wait_for(news.sender);
     }

@@ -72,14 +72,14 @@ Seeds worker_seeds() {
 }
 
 Seeds roster_seeds() {
-    const Setup mesh = mesh_with_workers(1);
-    Roster roster{.cluster = mesh.cluster, .dynamic = mesh.dynamic, .elections = mesh.elections};
+    const Setup served = mesh_with_workers(1);
+    Roster roster{.cluster = served.cluster, .dynamic = served.dynamic, .elections = served.elections};
     roster.elections.back().second.priorities = {{NodeId{2}, Priority{5}}};
     roster.voters = {{{1}, "alpha", {10}, "alpha.example.org", 7103, {std::string(40, 'a')}, {0x81, 0xa1, 'a', 0x01}},
                      {.id{2}, .name = "bravo"}};
     RosterWriter writer{roster, {1}};
     std::vector<std::byte> question;
-    write_question(mesh.cluster, {writer.digest()}, question);
+    write_question(served.cluster, {writer.digest()}, question);
     const Input whole = copy_of(writer.answer({}, {7}));
     const Input unchanged = copy_of(writer.answer({writer.digest()}, {7}));
     // The content is so short that its head has the size of an empty one.

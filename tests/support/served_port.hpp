@@ -59,7 +59,7 @@ protected:
         delivered.clear();
         worker.send(message);
         EXPECT_TRUE(turn_until([&] { return !delivered.empty(); }));
-        const protocol::Received received = delivered.empty() ? protocol::Received{} : delivered.front();
+        protocol::Received received = delivered.empty() ? protocol::Received{} : delivered.front();
         delivered.clear();
         return received;
     }
