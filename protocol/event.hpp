@@ -64,6 +64,8 @@ struct Command {
     Duration hold{};        // stepdown, transfer, drain: how long it is to last.
     bool keep{};            // drain: until an undrain instead, also over restarts.
     bool is_broken{};       // shutdown: something on this host failed, and no person asked for it.
+    std::string
+        worker{};   // In the place of `target`, a name that no node has. drain, undrain: the worker that is meant.
 };
 
 // The operator's check of this host has another result.

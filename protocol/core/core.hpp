@@ -39,6 +39,7 @@ public:
     }
     [[nodiscard]] Status status(jobs::Moment now) const;
     [[nodiscard]] std::vector<Held> held() const { return machine_.held(); }
+    [[nodiscard]] std::vector<ListedWorker> workers(Time now) const;
 
 private:
     void step_elections(Time now, const Event& event);

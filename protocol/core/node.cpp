@@ -12,6 +12,7 @@
 #include "protocol/shards.hpp"
 #include "protocol/wording.hpp"
 #include "protocol/workers/limits.hpp"
+#include "protocol/workers/orders.hpp"
 #include "protocol/workers/reception.hpp"
 #include "protocol/workers/uplink.hpp"
 
@@ -61,6 +62,7 @@ Node::Node(const Setup& setup, const Durable& stored, Time now, LastTokens last_
 Node::Node(const Node& other) : NodeState{other}, host_(other.host_) {
     if (other.reception_) reception_ = std::make_unique<Reception>(*other.reception_);
     if (other.uplink_) uplink_ = std::make_unique<Uplink>(*other.uplink_);
+    if (other.orders_) orders_ = std::make_unique<Orders>(*other.orders_);
     host_.reception = reception_.get();
     for (const auto& [name, election] : other.elections_) {
         elections_.try_emplace(name, host_, election);

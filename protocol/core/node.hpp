@@ -17,6 +17,8 @@
 namespace bellwether::protocol {
 
 struct Life;
+struct ListedWorker;
+struct Orders;
 struct Uplink;
 
 // What a node remembers beside its host and its elections.
@@ -55,6 +57,7 @@ public:
     [[nodiscard]] Time next_deadline() const;
     [[nodiscard]] Status status(Time now) const;
     [[nodiscard]] std::vector<Held> held() const;
+    [[nodiscard]] std::vector<ListedWorker> workers(Time now) const;  // workers/listing.cpp
 
 private:
     void on(const Received& received);
@@ -167,6 +170,16 @@ private:
     void note_links_of_worker();
     void send_worker_heartbeats();
 
+    // workers/node_orders.cpp
+    [[nodiscard]] bool involves_worker(const Command& command) const;
+    void give_order(const Command& command);
+    void move_by_order(const Command& command, const Life* heir);
+    void send_order(const Command& command, const Life& life, Request request);
+    void hear_outcome(const Response& response, Route route);
+    void follow_given_orders();
+    void take_order(const Request& request);
+    void report_outcomes();
+
     void add_workers(Status& status) const;  // workers/node_workers_status.cpp
 
     Host host_;
@@ -174,6 +187,7 @@ private:
     Agenda agenda_;
     std::unique_ptr<Reception> reception_;  // Of a voter that serves workers, or has.
     std::unique_ptr<Uplink> uplink_;  // Of a worker.
+    std::unique_ptr<Orders> orders_;  // From the first one on that this voter gives, or that this worker takes.
 
     friend struct Inspector;
 };

@@ -14,6 +14,7 @@
 namespace bellwether::protocol {
 
 class Node;
+struct ListedWorker;
 
 class StateMachine {
 public:
@@ -38,6 +39,8 @@ public:
     [[nodiscard]] Status status(Time now) const;
     // What it leads since the last step.
     [[nodiscard]] std::vector<Held> held() const;
+    // All that this voter hears, by name: protocol/workers/listing.hpp.
+    [[nodiscard]] std::vector<ListedWorker> workers(Time now) const;
 
 private:
     std::unique_ptr<Node> node_;

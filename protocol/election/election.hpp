@@ -109,6 +109,7 @@ struct ElectionState {
     // What this voter says of workers, and the life whose claim that is.
     WorkerRemarks relayed_{};
     Incarnation claimant_{};
+    NamedWorker named_{};
 
     // What was last said.
     LeaderView leader_view_;
@@ -195,7 +196,7 @@ public:
     // What operators ask for. Each is answered through its requester, sooner or later.
     void step_down(NodeId target, Duration hold, Requester requester);
     void transfer(NodeId target, Duration hold, Requester requester);
-    void forward_transfer(NodeId target, Duration hold, std::uint64_t command);
+    void forward_transfer(NodeId target, Duration hold, std::uint64_t command, Incarnation target_life = {});
     void on_response(const Response& response);
     [[nodiscard]] bool is_settled() const;  // Nothing is led, no heir is waited for, no session acts.
     [[nodiscard]] bool leads_without_handover() const;
@@ -307,7 +308,7 @@ private:
     void handover_failed(Leader& leader, Rule why);
     void lead_on(Leader& leader, const std::string& why);
     void depart(Leader& leader, NodeId heir, Reason reason);
-    void end_departure(NodeId claimant, const std::string& worker = {});
+    void end_departure(NodeId claimant, const std::string& worker = {}, Incarnation life = {});
     [[nodiscard]] std::string with_kill(std::string outcome) const;
 
     // Sessions.
@@ -348,6 +349,15 @@ private:
     void note_claim_of_worker(Token token, const std::string& name);
     [[nodiscard]] KnownLeader leading_worker() const;
     [[nodiscard]] bool is_advised_by(NodeId voter) const;
+
+    // Orders that involve workers: ../workers/election_orders.cpp.
+    void expect_worker(Incarnation life, Duration hold);
+    void hear_heir_of_worker(const ElectionView& view);
+    void hear_hold_of_worker(const ElectionView& view);
+    [[nodiscard]] Incarnation named_worker() const;  // 0 if there is none, or none any more.
+    [[nodiscard]] std::uint32_t hold_ms_for_workers() const;
+    void campaign_as_advised(Reason reason);
+    [[nodiscard]] Duration handover_time_of_worker() const;
 
     // Saying.
     [[nodiscard]] std::string name_of(const KnownLeader& leader) const;

@@ -7,7 +7,7 @@
 namespace bellwether::protocol {
 
 void ForwardedTransfers::forward(const Context& context, NodeId leader, NodeId target, Duration hold,
-                                 std::uint64_t command, Duration patience) {
+                                 std::uint64_t command, Duration patience, Incarnation target_life) {
     Host& host = context.host;
     const std::uint64_t request = host.next_request();
     pending_.push_back({command, request, leader, host.now + patience});
@@ -17,7 +17,8 @@ void ForwardedTransfers::forward(const Context& context, NodeId leader, NodeId t
                               .election = context.election,
                               .kind = RequestKind::transfer,
                               .target = target,
-                              .hold_ms = static_cast<std::uint32_t>(hold / 1ms)});
+                              .hold_ms = static_cast<std::uint32_t>(hold / 1ms),
+                              .target_life = target_life});
 }
 
 void ForwardedTransfers::on_response(const Context& context, const Response& response) {

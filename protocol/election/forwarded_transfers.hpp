@@ -12,7 +12,7 @@ class ForwardedTransfers {
 public:
     // Its answer, or the lack of one within `patience`, is passed on to the operator.
     void forward(const Context& context, NodeId leader, NodeId target, Duration hold, std::uint64_t command,
-                 Duration patience);
+                 Duration patience, Incarnation target_life = {});
     void on_response(const Context& context, const Response& response);
     void give_up_the_late(const Context& context);
     [[nodiscard]] Time next_deadline(Time now) const;

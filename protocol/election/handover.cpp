@@ -216,7 +216,7 @@ void Election::depart(Leader& leader, NodeId heir, Reason reason) {
 }
 
 // A claim has been heard, or the heir has had its time.
-void Election::end_departure(NodeId claimant, const std::string& worker) {
+void Election::end_departure(NodeId claimant, const std::string& worker, Incarnation /*life*/) {
     const Departure departed = *std::exchange(departure_, std::nullopt);
     if (departed.heir != nobody) {
         const bool is_by_itself = departed.reason == Reason::preempted || departed.is_after_stepping_down;
@@ -239,7 +239,7 @@ void Election::end_departure(NodeId claimant, const std::string& worker) {
     }
 }
 
-void Election::forward_transfer(NodeId target, Duration hold, std::uint64_t command) {
+void Election::forward_transfer(NodeId target, Duration hold, std::uint64_t command, Incarnation target_life) {
     const NodeId leader = known_leader().node;
     if (host_.means_workers(leader)) {
         answer(context(), {.command = command}, false, "not_eligible",
@@ -253,7 +253,8 @@ void Election::forward_transfer(NodeId target, Duration hold, std::uint64_t comm
         return;
     }
     // The leader asks its heir and waits for its last deadline before it gives its process that time.
-    forwarded_.forward(context(), leader, target, hold, command, handover_time() + 2 * host_.params().lease);
+    forwarded_.forward(context(), leader, target, hold, command, handover_time() + 2 * host_.params().lease,
+                       target_life);
 }
 
 void Election::on_response(const Response& response) {

@@ -50,4 +50,12 @@ struct Departure {
     Requester requester{};
 };
 
+// A leader has let go in favour of a worker that an operator has named (21.16).
+struct NamedWorker {
+    Incarnation life{};
+    Token after{};  // A higher claim ends it,
+    Time until = long_ago;  // and so does this time.
+    Time hold_until = long_ago;
+};
+
 }  // namespace bellwether::protocol

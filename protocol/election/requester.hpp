@@ -14,6 +14,7 @@ struct Requester {
     Incarnation incarnation{};
     std::uint64_t request{};
     Route route{};
+    Incarnation named_life{};  // The worker that it wants to lead; 0: it has named none.
 };
 
 // Does nothing if there is no requester.
