@@ -68,6 +68,10 @@ struct ElectionStatus {
     bool timeout_follows_grace{};  // The file sets no handover_timeout.
     Duration handover_time{};  // So long the work of the leader may take to stop.
     std::size_t ready_workers{};  // That could take over now. A worker only learns whether there is one.
+    // If this voter hears workers that wait: the best few of them and the candidates, in the order in which they would
+    // lead.
+    std::vector<NodeId> successors{};
+    bool was_on_worker{};  // Its last leader was a worker.
 };
 
 // A leadership of this node, as cheap to ask for as can be: what a checker looks at after every step.
@@ -152,6 +156,7 @@ struct Loss {
     session::Failure failure{};  // With job_failed, of the last time.
     std::uint8_t exit_status{};  // Likewise.
     bool by_stops{};  // With lease_lost, of the last time: clean stops of other voters took the majority away.
+    bool by_silent_workers{};  // With lease_lost: all of `hosts` are workers that fell silent.
 };
 
 // The longest wait of this node, as a leader in the last hour, until a majority renewed its lease.
@@ -175,6 +180,8 @@ struct ShardSet {
     std::vector<Waiting> waiting{};
     std::vector<NodeId> hosts{};  // That are up, and may have a share.
     std::vector<ElectionName> taken{};  // Shards whose election is led by something else.
+    std::vector<NodeId> standing_by{};  // Voters that have a process for it, while workers take it.
+    Duration demanded_age{};  // Workers have failed early, so only those of this age get shards; 0: all do.
 };
 
 // Elections as people read them: all shards of one set together.
@@ -191,14 +198,20 @@ struct WorkerStatus {
     std::vector<ElectionName> leads{};
     std::vector<NodeId> misses{};  // Voters that are up and serve workers, and that it has not reached for a while.
     bool is_awaited{};  // Another voter supports it, and this one, which has just started, does not yet (21.12).
+    std::vector<NodeId> unreached{};  // The voters to which it has no link at this moment, if this node hears it.
 };
 
 struct WorkersStatus {
     std::size_t limit{};  // So many this node serves; 0: none.
     std::size_t count{};  // That it hears.
-    std::vector<WorkerStatus> named{};  // Those that lead, miss a voter or are awaited.
+    std::vector<WorkerStatus> named{};  // Those that another member refers to, miss a voter or are awaited.
     std::uint64_t turned_away{};  // Heartbeats of workers for which it had no room.
     std::vector<NodeId> full_voters{};  // On a worker: those that have no room for it.
+    // Since the start of this voter:
+    std::uint64_t joined{};
+    std::uint64_t left{};  // After a clean stop.
+    std::uint64_t lost{};  // They fell silent.
+    std::uint64_t shard_moves{};  // A worker took a shard over from another host.
 };
 
 // One counter of the daemon, "frames_refused" or so, beside the state machine's own numbers.

@@ -222,6 +222,7 @@ public:
     [[nodiscard]] const std::vector<std::uint8_t>* metadata_of_worker(std::uint32_t version) const;  // Or null.
     [[nodiscard]] ElectionView shown_by_worker() const;
     [[nodiscard]] Token token_of_session(SessionId session) const;  // 0 if it holds none.
+    [[nodiscard]] Token token_of_frozen_session() const;  // 0 unless the holder has fallen silent.
 
     [[nodiscard]] KnownLeader known_leader() const;
 

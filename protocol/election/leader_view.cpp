@@ -187,7 +187,7 @@ void LeaderView::announce(const Context& context, Announcement said, std::uint16
     said.seq = ++seq_;
     announced_at_ = context.host.now;
     announced_ = said;
-    context.host.actions.emplace_back(Announce{std::move(said), shards});
+    context.host.actions.emplace_back(Announce{std::move(said), shards, last_life_});
 }
 
 }  // namespace bellwether::protocol

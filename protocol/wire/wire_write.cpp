@@ -97,7 +97,7 @@ void put(Packer& out, const Trouble& trouble) {
 
 void put(Packer& out, const WorkEnd& end) {
     pack_fields(out, end.election, end.token, end.exit_status.has_value(), end.exit_status.value_or(0), end.failure,
-                end.late, end.died);
+                end.late, end.died, end.froze);
 }
 
 void put(Packer& out, const ElectionView& view) {

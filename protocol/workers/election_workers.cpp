@@ -209,6 +209,11 @@ bool Election::is_advised_by(NodeId voter) const {
     return others_.find(voter)->view.remarks.workers.advised == host_.self.incarnation;
 }
 
+Token Election::token_of_frozen_session() const {
+    const Holder* holder = sessions_.holder();
+    return holder != nullptr && holder->end == SessionEnd::silent ? holder->token : Token{};
+}
+
 Token Election::token_of_session(SessionId session) const {
     const Holder* holder = sessions_.holder();
     return holder != nullptr && holder->session.id == session ? holder->token : Token{};
