@@ -87,7 +87,7 @@ void read_ack(MsgpackReader& in, Ack& ack) {
         ack.incarnation = incarnation(in);
         ack.heard = sent(in);
         ack.ceiling = term(in);
-        ack.first_boot = in.boolean();
+        ack.first_boot = in.has_more() && in.boolean();
     });
 }
 
@@ -120,8 +120,8 @@ Remarks remarks(MsgpackReader& in) {
         said.job_stopped = in.boolean();
         if (in.has_more()) said.service = enumerator(in, Service::stopped);
         if (in.has_more()) said.shards = number16(in, max_shards);
-        said.waits_for_count = in.boolean();
-        said.stands_back = in.boolean();
+        said.waits_for_count = in.has_more() && in.boolean();
+        said.stands_back = in.has_more() && in.boolean();
         if (in.has_more()) said.handover_s = number32(in);
         if (in.has_more()) said.killed_after_ms = number32(in);
         if (in.has_more()) said.overrun = enumerator(in, Overrun::ran_on);
@@ -241,7 +241,7 @@ void read_after_list(MsgpackReader& in, Heartbeat& m) {
     m.report = {};
     if (in.has_more()) in.list(m.report.unreached, max_nodes, [&](NodeId& peer) { peer = node(in); });
     if (in.has_more()) in.list(m.report.troubles, max_troubles, [&](Trouble& trouble) { read_trouble(in, trouble); });
-    m.serves_workers = in.boolean();
+    m.serves_workers = in.has_more() && in.boolean();
 }
 
 void read(MsgpackReader& in, VoteRequest& m) {
@@ -336,7 +336,7 @@ void read(MsgpackReader& in, JobsReply& m) {
     m.upto = in.number(any);
     m.has_more = in.boolean();
     read_bytes(in, max_job_records, m.records);
-    m.keeps_details = in.boolean();
+    m.keeps_details = in.has_more() && in.boolean();
 }
 
 void read(MsgpackReader& in, WorkerHeartbeat& m) {
