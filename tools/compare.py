@@ -24,6 +24,7 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from chaos import faults, side_by_side
+from lab.etcd import etcd_command
 from lab.network import NETWORKS, Lan, Namespace, require_namespaces
 from lab.process import Command, Failure, Process, cleaning_up, run, temporary_folder, wait_for
 
@@ -121,7 +122,7 @@ def measure_etcd(stack: ExitStack, folder: Path, options: argparse.Namespace) ->
     nodes = []
     for i, name in enumerate(peers):
         client = f"http://127.0.0.1:{12379 + 2 * i}"
-        nodes.append(Node(stack, [*host.enter, *side_by_side.etcd_command(name, peers, folder, *timing),
+        nodes.append(Node(stack, [*host.enter, *etcd_command(name, peers, folder, *timing),
                                   f"--listen-client-urls={client}", f"--advertise-client-urls={client}"]))
     return measure(nodes, options)
 

@@ -15,7 +15,6 @@ import argparse
 import os
 import re
 import select
-import shutil
 import signal
 import statistics
 import subprocess
@@ -27,14 +26,14 @@ from functools import partial
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from chaos.side_by_side import etcd_command
+from lab import etcd
+from lab.etcd import etcd_command
 from lab.mesh import daemon_command
 from lab.network import Namespace, require_namespaces
 from lab.process import Command, Failure, Process, cleaning_up, cpu_seconds, run, temporary_folder, wait_for
 
 ROOT = Path(__file__).resolve().parent.parent
 OWNERS = ROOT / "tools/lab/shard_owners"
-GO_PATH = Path("/usr/share/gocode")
 NODES = ["alpha", "bravo", "charlie"]
 CALM_S = 4
 PATIENCE_S = 60
@@ -120,7 +119,7 @@ def await_owners(hosts: list[Host], count: int) -> float:
             if not said:
                 last_words = host.client.output().strip().rpartition("\n")[2]
                 raise Failure(f"a client has ended: {last_words}")
-            for word in said.split():
+            for word, *_ in map(bytes.split, said.splitlines()):
                 if word.startswith(b"+"):
                     for other in hosts:
                         other.shards.discard(word[1:])
@@ -193,12 +192,11 @@ def contenders(stack: ExitStack, options: argparse.Namespace) -> list[Contender]
              for client, owner in (("python", python_owner), ("run", run_owner)) for suffix, tool in builds.items()]
     if not any("etcd" in clients for clients, _ in options.shards):
         return found
-    if shutil.which("etcd") and shutil.which("go") and (GO_PATH / "src/go.etcd.io/etcd").exists():
-        program = temporary_folder(stack) / "owner"
-        run("env", "GO111MODULE=off", f"GOPATH={GO_PATH}", "go", "build", "-o", program, OWNERS / "etcd.go")
+    if etcd.is_installed():
+        program = etcd.build_client(OWNERS / "etcd.go", temporary_folder(stack))
         found.append(Contender("etcd", "etcd", partial(start_etcd, program)))
     else:
-        print("etcd is left out: apt install etcd-server golang-go golang-etcd-server-dev")
+        print(etcd.LEFT_OUT)
     return found
 
 

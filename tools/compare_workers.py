@@ -10,26 +10,23 @@ without Debian's packages etcd-server, golang-go and golang-etcd-server-dev.
 """
 
 import argparse
-import shutil
 import signal
 import statistics
 import sys
 import time
 from collections.abc import Callable
-from contextlib import ExitStack, closing
+from contextlib import ExitStack
 from pathlib import Path
 from typing import NamedTuple
 
-from chaos.side_by_side import etcd_command
-from lab.mesh import daemon_command, worker_command
-from lab.network import Namespace, require_namespaces
-from lab.process import Command, Failure, Process, T, cleaning_up, cpu_seconds, run, temporary_folder, wait_for
+from lab import etcd
+from lab.benchmark import VOTERS, Report, Site, percent_of_a_core, until
+from lab.fleet import Fleet
+from lab.network import require_namespaces
+from lab.process import Failure, Process, cleaning_up, run
 
 ROOT = Path(__file__).resolve().parent.parent
-GO_PATH = Path("/usr/share/gocode")
-VOTERS = ["alpha", "bravo", "charlie"]
 FEW = 3
-PATIENCE_S = 60
 CALM_S = 2
 MOST_WORKERS = 250  # The voters serve 256, and keep a worker that was killed for a while.
 LIMITS_MS = {signal.SIGKILL: 1300, signal.SIGTERM: 50}  # The first is the lease and 0.3 s.
@@ -44,43 +41,11 @@ class Note(NamedTuple):
     worker: str
 
 
-def until(condition: Callable[[], T | None], what: str, pause: float = 0.2) -> T:
-    if value := wait_for(condition, PATIENCE_S, pause):
-        return value
-    raise Failure(f"waited {PATIENCE_S} s in vain until {what}")
-
-
-def percent_of_a_core(groups: list[list[Process]], seconds: float) -> list[float]:
-    """For each group, the mean of its processes."""
-    before, begin = [cpu_seconds(group) for group in groups], time.monotonic()
-    time.sleep(seconds)
-    after, span = [cpu_seconds(group) for group in groups], time.monotonic() - begin
-    return [100 * (last - first) / span / len(group) for first, last, group in zip(before, after, groups)]
-
-
-class Site:
-    """A network namespace and a folder, which end with the stack."""
-
-    def __init__(self, stack: ExitStack) -> None:
-        self._stack, self._network = stack, Namespace(stack)
-        self.folder = temporary_folder(stack)
-
-    def start(self, name: str, command: Command) -> Process:
-        process = Process([*self._network.enter, *command], self.folder / f"{name}.log", cwd=self.folder)
-        return self._stack.enter_context(closing(process))
-
-
-class Mesh(Site):
+class Mesh(Fleet):
     def __init__(self, stack: ExitStack, tool: Path) -> None:
-        super().__init__(stack)
-        self._tool, self._file = tool, self.folder / "mesh.toml"
-        self._file.write_text(run(tool, "init", "--hosts", "localhost,localhost,localhost", "--network", "cloud").out)
-        run(tool, "keygen", "--mesh", self._file)
-        run(tool, "keygen", "--mesh", self._file, "--workers")
+        super().__init__(stack, tool)
         (self.folder / "journal").touch()
-        self.voters = {name: self._start_voter(name) for name in VOTERS}
         self.workers: dict[str, tuple[Process, Process]] = {}  # The daemon and `run`.
-        self._started = 0
 
     def notes(self, word: str) -> list[Note]:
         lines = map(str.split, (self.folder / "journal").read_text().split("\n")[:-1])
@@ -89,25 +54,16 @@ class Mesh(Site):
     def fill(self, count: int) -> None:
         """Starts workers at once until there are so many, and waits until one leads and the others could."""
         while len(self.workers) < count:
-            self._started += 1
-            name = f"w{self._started}"
-            daemon = worker_command(self._tool.parent, self.folder / "workers.toml", name, self.folder)
-            service = ["env", "LC_ALL=C", *self._cli("run", name), "--election", "service", "--restart", "--",
+            name, daemon = self.start_worker()
+            service = ["env", "LC_ALL=C", *self.cli("run", name), "--election", "service", "--restart", "--",
                        "bash", "-c", SERVICE]
-            self.workers[name] = self.start(name, daemon), self.start(f"{name}.run", service)
+            self.workers[name] = daemon, self.start(f"{name}.run", service)
         until(lambda: self.notes("start") and self._ready_workers() == count - 1, f"{count - 1} workers wait")
-
-    def restart_each_voter(self) -> None:
-        for name, voter in self.voters.items():
-            voter.terminate()
-            voter.wait()
-            self.voters[name] = self._start_voter(name)
-            until(lambda: run(*self._cli("status", name), "--ready", status=None).status == 0, f"{name} is ready")
 
     def fail_over(self, how: signal.Signals) -> float:
         """Returns the milliseconds from the kill, or from the end of the work, until the next start."""
         count = len(self.workers)
-        time.sleep(CALM_S / 2 + self._started * 0.037 % 0.5)  # Out of step with the heartbeats.
+        time.sleep(CALM_S / 2 + self.started * 0.037 % 0.5)  # Out of step with the heartbeats.
         starts = self.notes("start")
         daemon, service = self.workers.pop(starts[-1].worker)
         begin = time.time()
@@ -123,25 +79,10 @@ class Mesh(Site):
         self.fill(count)
         return 1000 * (following.at - begin)
 
-    def _start_voter(self, name: str) -> Process:
-        return self.start(name, daemon_command(self._tool.parent, self._file, name, self.folder))
-
-    def _cli(self, subcommand: str, host: str) -> Command:
-        return [self._tool, subcommand, "--run-dir", self.folder / "run/demo" / host]
-
     def _ready_workers(self) -> int:
-        answer = run(*self._cli("status", VOTERS[0]), "--json", status=None)
+        answer = run(*self.cli("status", VOTERS[0]), "--json", status=None)
         elections = answer.json.get("elections", []) if answer.out else []
         return sum(each["ready_workers"] for each in elections if each["name"] == "service")
-
-
-class Report:
-    def __init__(self) -> None:
-        self.misses = 0
-
-    def line(self, what: str, figure: str, holds: bool = True, limit: str = "") -> None:
-        self.misses += not holds
-        print(f"{what:64}{figure}{'' if holds else f'  MISSES {limit}'}", flush=True)
 
 
 def measure_failovers(mesh: Mesh, rounds: int, report: Report) -> None:
@@ -181,16 +122,9 @@ def measure_bellwether(stack: ExitStack, options: argparse.Namespace, report: Re
 
 def measure_etcd(stack: ExitStack, options: argparse.Namespace) -> float:
     site = Site(stack)
-    program = site.folder / "waiters"
-    run("env", "GO111MODULE=off", f"GOPATH={GO_PATH}", "go", "build", "-o", program, ROOT / "tools/lab/etcd_waiters.go")
-    peers = {name: f"http://127.0.0.1:{12380 + 2 * i}" for i, name in enumerate(VOTERS)}
-    urls = [f"http://127.0.0.1:{12379 + 2 * i}" for i in range(len(VOTERS))]
-    direct = ["env", "NO_PROXY=*"]
-    servers = [site.start(name, [*direct, *etcd_command(name, peers, site.folder, 100, 1000),
-                                 f"--listen-client-urls={url}", f"--advertise-client-urls={url}"])
-               for name, url in zip(VOTERS, urls)]
-    until(lambda: all("ready to serve" in server.output() for server in servers), "etcd serves")
-    clients = site.start("clients", [*direct, program, options.workers + 1, *urls])
+    program = etcd.build_client(ROOT / "tools/lab/etcd_waiters.go", site.folder)
+    servers = etcd.start_servers(site)
+    clients = site.start("clients", [*etcd.DIRECT, program, options.workers + 1, *etcd.URLS])
     until(lambda: "all wait" in clients.output(), "the clients of etcd wait")
     time.sleep(CALM_S)
     percent, = percent_of_a_core([servers], options.seconds)
@@ -212,14 +146,14 @@ def main() -> int:
     with cleaning_up("compare_workers", status=2) as stack:
         require_namespaces()
         voter = measure_bellwether(stack, options, report)
-    if shutil.which("etcd") and shutil.which("go") and (GO_PATH / "src/go.etcd.io/etcd").exists():
+    if etcd.is_installed():
         with cleaning_up("compare_workers", status=2) as stack:
             server = measure_etcd(stack, options)
         report.line(f"an etcd server with {options.workers} waiting clients", f"{server:.2f} % of a core")
         report.line("the voter beside it", f"{voter / server:.2f} times as much", voter <= LIMIT_BESIDE_ETCD * server,
                     f"{LIMIT_BESIDE_ETCD} times")
     else:
-        print("etcd is left out: apt install etcd-server golang-go golang-etcd-server-dev")
+        print(etcd.LEFT_OUT)
     return 1 if report.misses else 0
 
 

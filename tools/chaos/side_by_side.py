@@ -7,8 +7,9 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from pathlib import Path
 
+from lab.etcd import etcd_command
 from lab.network import Lan, require_namespaces
-from lab.process import Command, run, temporary_folder
+from lab.process import run, temporary_folder
 
 from .cluster import Cluster
 from .faults import Faults, Trial
@@ -20,12 +21,6 @@ WORKERS = ["w1", "w2", "w3"]  # Beside the three voters of one mesh.
 KERNELS = {"": "", ", as before Linux 6.15": "rto_min 200ms"}
 # Heartbeat and election timeout in milliseconds, and the shortest time to live that etcd grants with them, in seconds.
 ETCD_TIMINGS = [(100, 1000, 2), (50, 300, 1)]
-
-
-def etcd_command(name: str, peers: dict[str, str], folder: Path, heartbeat: int, timeout: int) -> Command:
-    return ["etcd", f"--name={name}", f"--data-dir={folder / name}", f"--listen-peer-urls={peers[name]}",
-            f"--initial-advertise-peer-urls={peers[name]}", f"--heartbeat-interval={heartbeat}",
-            f"--election-timeout={timeout}", f"--initial-cluster={','.join(map('='.join, peers.items()))}"]
 
 
 class Etcd(Cluster):

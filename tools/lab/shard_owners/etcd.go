@@ -1,8 +1,8 @@
-// Owns shards through etcd's election package, with one session for all, for tools/compare_shards.py.
+// Owns shards through etcd's election package, with one session for all, for the scripts that compare shards.
 //
 //	etcd ENDPOINT COUNT
 //
-// Prints "+SHARD" when it gets a shard, and ends when its session is lost.
+// Prints "+SHARD" when it gets a shard, logs when it campaigns for all, and ends when its session is lost.
 package main
 
 import (
@@ -11,6 +11,7 @@ import (
 	"log"
 	"os"
 	"strconv"
+	"time"
 
 	"go.etcd.io/etcd/clientv3"
 	"go.etcd.io/etcd/clientv3/concurrency"
@@ -39,6 +40,12 @@ func main() {
 			fmt.Printf("+%d\n", shard)
 		}(shard)
 	}
+	for keys := 0; keys < count; time.Sleep(100 * time.Millisecond) {
+		lease, err := client.TimeToLive(context.Background(), session.Lease(), clientv3.WithAttachedKeys())
+		check(err)
+		keys = len(lease.Keys)
+	}
+	log.Print("campaigns for all")
 	<-session.Done()
 	log.Fatal("the session is lost")
 }

@@ -1,0 +1,50 @@
+"""Three voters with the timing `cloud`, and workers that come and go."""
+
+from contextlib import ExitStack
+from pathlib import Path
+
+from .benchmark import VOTERS, Site, until
+from .mesh import daemon_command, worker_command
+from .process import Command, Process, run
+
+LEASE_MS = 1000
+
+
+class Fleet(Site):
+    """Without `for_workers`, the file of the mesh has no [workers]."""
+
+    def __init__(self, stack: ExitStack, tool: Path, for_workers: bool = True) -> None:
+        super().__init__(stack)
+        self._tool, self._file = tool, self.folder / "mesh.toml"
+        self._file.write_text(run(tool, "init", "--hosts", "localhost,localhost,localhost", "--network", "cloud").out)
+        run(tool, "keygen", "--mesh", self._file)
+        if for_workers:
+            run(tool, "keygen", "--mesh", self._file, "--workers")
+        self.voters = {name: self._start_voter(name) for name in VOTERS}
+        self.started = 0  # Workers.
+
+    def start_worker(self) -> tuple[str, Process]:
+        """It has a new name."""
+        self.started += 1
+        name = f"w{self.started}"
+        return name, self.start(name, worker_command(self._tool.parent, self.folder / "workers.toml", name,
+                                                     self.folder))
+
+    def until_ready(self, host: str) -> None:
+        until(lambda: run(*self.cli("status", host), "--ready", status=None).status == 0, f"{host} is ready")
+
+    def restart_each_voter(self) -> None:
+        for name, voter in self.voters.items():
+            voter.terminate()
+            voter.wait()
+            self.voters[name] = self._start_voter(name)
+            self.until_ready(name)
+
+    def run_dir(self, host: str) -> Path:
+        return self.folder / "run/demo" / host
+
+    def cli(self, subcommand: str, host: str) -> Command:
+        return [self._tool, subcommand, "--run-dir", self.run_dir(host)]
+
+    def _start_voter(self, name: str) -> Process:
+        return self.start(name, daemon_command(self._tool.parent, self._file, name, self.folder))
