@@ -61,6 +61,8 @@ TESTED_BY = {
     "protocol/workers/node_uplink.cpp": "tests/rules/workers_test.cpp",
     "protocol/workers/node_workers_status.cpp": "tests/rules/workers_operation_test.cpp",
     "protocol/workers/reception.cpp": "tests/rules/workers_test.cpp",
+    "protocol/workers/spread.cpp": "tests/rules/worker_shards_test.cpp",
+    "protocol/workers/spreads.cpp": "tests/rules/worker_shards_test.cpp",
     "node/workers/port_socket.cpp": "tests/unit/node/workers/port_test.cpp",
     "protocol/election/campaign.cpp": "tests/rules/campaign_test.cpp",
     "protocol/election/election.cpp": "tests/rules/candidate_test.cpp",

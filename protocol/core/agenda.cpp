@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cassert>
 #include <iterator>
+#include <utility>
 
 namespace bellwether::protocol {
 
@@ -25,7 +26,9 @@ Agenda::List merged(const Agenda::List& some, const Agenda::List& others) {
 }  // namespace
 
 void Agenda::review(Elections& elections) {
+    const std::uint64_t edition = edition_;
     *this = {};
+    edition_ = edition + 1;
     for (auto& [name, election] : elections) add(election);
 }
 
@@ -112,9 +115,12 @@ void Agenda::remove_sleeper(Election& election) {
 
 void Agenda::note_shown(const Election& election) {
     auto place = std::ranges::lower_bound(shown_, election.name(), {}, &ElectionView::name);
-    if (place == shown_.end() || place->name != election.name()) place = shown_.emplace(place);
-    *place = election.shown();
-    place->name = election.name();  // A new election has shown nothing yet.
+    const bool is_new = place == shown_.end() || place->name != election.name();
+    if (is_new) place = shown_.emplace(place);
+    ElectionView view = election.shown();
+    view.name = election.name();  // A new election has shown nothing yet.
+    if (is_new || view != *place) ++edition_;
+    *place = std::move(view);
 }
 
 const std::vector<ElectionView>& Agenda::shown() {

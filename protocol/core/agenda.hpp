@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <set>
 #include <utility>
@@ -38,6 +39,7 @@ public:
 
     // The rest holds between steps.
     [[nodiscard]] const std::vector<ElectionView>& shown();
+    [[nodiscard]] std::uint64_t edition() const { return edition_; }  // Rises when that list changes.
     [[nodiscard]] const List& shown_anew() const { return shown_anew_; }
     [[nodiscard]] Time next_deadline() const { return next_deadline_after(long_ago); }  // Kept from 0.3.0.
     [[nodiscard]] bool leads_any() const { return leading_ > 0; }
@@ -53,6 +55,7 @@ private:
 
     List awake_;
     std::vector<ElectionView> shown_;  // Of all elections, sorted by name, as each last went to sleep.
+    std::uint64_t edition_ = 0;
 
     // Of the elections that sleep:
     std::set<std::pair<Time, Election*>> deadlines_;

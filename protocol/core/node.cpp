@@ -26,15 +26,15 @@ Durable in_effect(const Durable& stored, const Setup& setup) {
 }
 
 // 13.3. A part of a set would start work that its process ends again, as soon as it hears of the refusal.
-bool has_room_for_set(const auto& elections, const SessionJoin& wish, Duration lease) {
+bool has_room_for_set(const auto& elections, const SessionJoin& wish, Duration lease, std::size_t limit) {
     const auto wanted = split_shard_name(wish.election, wish.shards);
-    if (!wanted || elections.size() + wish.shards <= max_elections || elections.contains(wish.election)) return true;
+    if (!wanted || elections.size() + wish.shards <= limit || elections.contains(wish.election)) return true;
     std::size_t needed = wish.shards;
     for (const auto& [name, election] : elections) {
         const auto shard = split_shard_name(name, wish.shards);
         if (!election.is_idle_for(lease) && (!shard || shard->set != wanted->set)) ++needed;
     }
-    return needed <= max_elections;
+    return needed <= limit;
 }
 
 }  // namespace
@@ -83,6 +83,7 @@ Actions& Node::step(Time now, const Event& event) {
     host_.now = std::max(host_.now, now);
     for (Election* election : agenda_.awake()) election->check_clock();
     std::visit([&](const auto& e) { on(e); }, event);
+    if (reception_) spread_shards();
     settle();
     for (Election* election : agenda_.awake()) {
         if (election->name() != voters_election()) election->announce();
@@ -161,25 +162,26 @@ void Node::join(SessionId id, const SessionJoin& wish) {
         return;
     }
     const Election* known = find(wish.election);
+    const std::size_t limit = host_.is_worker() ? max_elections_of_workers : max_elections;
     if (!host_.may_lead()) {
         refuse("observer", "this node is an observer: its host can not lead");
     } else if (host_.leaving) {
         refuse("leaving", "this node is shutting down");
-    } else if (host_.is_worker() && (wish.shards != 0 || wish.once)) {
+    } else if (host_.is_worker() && wish.once) {
         refuse("bad_request", "a worker runs only services: run shards and scheduled jobs on the host of a voter");
     } else if (wish.election == voters_election() || (known != nullptr && !known->takes_sessions()) ||
                is_set_of_nodes(wish)) {
         refuse("node_stands", Election::hosts_stand_text);
     } else if (!is_metadata(std::as_bytes(std::span{wish.metadata}))) {
         refuse("bad_request", "metadata must be a msgpack map with text for keys and no floats, of 1024 bytes at most");
-    } else if (host_.is_worker() && host_.sessions.size() >= max_sessions_of_worker) {
+    } else if (host_.is_worker() && wish.shards == 0 && sessions_without_shards() >= max_sessions_of_worker) {
         refuse("limit",
                "this worker has " + text(max_sessions_of_worker) + " sessions, as many as it may: start a second one");
     } else if (host_.sessions.size() >= max_sessions) {
         refuse("limit", "this node has " + text(max_sessions) + " sessions, as many as it may");
-    } else if (!has_room_for_set(elections_, wish, host_.params().lease)) {
+    } else if (!has_room_for_set(elections_, wish, host_.params().lease, limit)) {
         refuse("limit", "with " + amount(wish.shards, "more shard") + " this node would have more than its " +
-                            text(max_elections) + " elections in use: use fewer names or shards, or a second mesh");
+                            text(limit) + " elections in use: use fewer names or shards, or a second mesh");
     } else if (Election* election = find_or_create(wish.election); election == nullptr) {
         refuse("limit", "this node has " + text(max_elections) + " elections in use, as many as it may");
     } else {

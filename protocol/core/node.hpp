@@ -155,6 +155,7 @@ private:
     void hear_worker(const WorkerHeartbeat& message, Route route);
     void tell_elections_of(const Life& life, const std::vector<ElectionName>& names, bool is_repeated);
     void hear_count_of_worker(const ElectionView& view);
+    void spread_shards();
     [[nodiscard]] Election* election_for_worker(const ElectionName& name, bool is_wanted);
     [[nodiscard]] bool is_leap(Term term);
     void on_vote_request_of_worker(const VoteRequest& request, Route route);
@@ -169,6 +170,7 @@ private:
     [[nodiscard]] Duration interval_of_worker() const;
     void note_links_of_worker();
     void send_worker_heartbeats();
+    [[nodiscard]] std::size_t sessions_without_shards() const;
 
     // workers/node_orders.cpp
     [[nodiscard]] bool involves_worker(const Command& command) const;

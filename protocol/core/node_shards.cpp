@@ -67,6 +67,8 @@ ElectionSettings Node::settings_of_shard(const ElectionName& name) const {
     const ShardName shard = split_shard_name(name).value_or(ShardName{name.view()});
     const ElectionSettings* table = declared_settings(shard.set);
     ElectionSettings settings = table != nullptr ? *table : host_.setup.dynamic;
+    settings.candidate = Candidacy::session;
+    if (host_.is_worker()) return settings;  // The voters spread the shards of workers (22.1).
     std::map<NodeId, Priority> tiers;
     Priority of_unnamed{};
     for (const NodeId voter : host_.possible_leaders()) {
@@ -84,7 +86,6 @@ ElectionSettings Node::settings_of_shard(const ElectionName& name) const {
     settings.priorities = shard_priorities(shard, tiers);
     for (const NodeId voter : host_.possible_leaders()) settings.priorities.try_emplace(voter);
     settings.priority = settings.priorities[host_.self.node];
-    settings.candidate = Candidacy::session;
     return settings;
 }
 
@@ -102,7 +103,7 @@ void Node::hear_counts(const Heartbeat& heartbeat) {
     if (!host_.shard_counts.hear(heartbeat, host_.now, host_.params().lease)) return;
     is_count_new_ = true;
     for (const ElectionView& view : heartbeat.elections) {
-        if (view.stands == Stands::leading) watch_whole(view.name, view.remarks.shards);
+        if (const auto count = count_led_by(view)) watch_whole(view.name, *count);
     }
 }
 

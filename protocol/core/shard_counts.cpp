@@ -21,17 +21,20 @@ auto* set_of(auto& sets, const ElectionName& election, std::uint16_t count) {
 bool ShardCounts::hear(const Heartbeat& heartbeat, Time now, Duration lease) {
     bool is_news = false;
     for (const ElectionView& view : heartbeat.elections) {
-        if (view.stands != Stands::leading) continue;
-        const std::uint16_t count = view.remarks.shards;
-        const auto shard = split_shard_name(view.name, count);
-        auto set = sets_.find(shard ? shard->set : view.name.view());
-        if (set == sets_.end() && shard) set = sets_.try_emplace(std::string{shard->set}).first;
-        if (set == sets_.end()) continue;
-        Time& until = set->second.led_until.try_emplace(count, long_ago).first->second;
-        is_news |= until <= now;
-        until = std::max(until, now + std::max(lease, heartbeat.lease));
+        if (const auto count = count_led_by(view)) {
+            is_news |= hear_claim(view.name, *count, now, std::max(lease, heartbeat.lease));
+        }
     }
     return is_news;
+}
+
+bool ShardCounts::hear_claim(const ElectionName& election, std::uint16_t count, Time now, Duration lease) {
+    const auto shard = split_shard_name(election, count);
+    auto set = sets_.find(shard ? shard->set : election.view());
+    if (set == sets_.end() && shard) set = sets_.try_emplace(std::string{shard->set}).first;
+    if (set == sets_.end()) return false;
+    Time& until = set->second.led_until.try_emplace(count, long_ago).first->second;
+    return std::exchange(until, std::max(until, now + lease)) <= now;
 }
 
 void ShardCounts::watch(std::string_view set, Time led_until) {

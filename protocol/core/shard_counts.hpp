@@ -15,6 +15,13 @@
 
 namespace bellwether::protocol {
 
+// The count of the claim that this view makes, or relays for a worker; nothing if it has no claim.
+[[nodiscard]] inline std::optional<std::uint16_t> count_led_by(const ElectionView& view) {
+    if (view.stands == Stands::leading) return view.remarks.shards;
+    const WorkerRemarks& relayed = view.remarks.workers;
+    return relayed.token != Token{} && !relayed.has_let_go ? std::optional{relayed.shards} : std::nullopt;
+}
+
 class ShardCounts {
 public:
     struct Rival {
@@ -24,6 +31,7 @@ public:
 
     // Also for the own heartbeats. Returns whether a count is led that was not until now.
     bool hear(const Heartbeat& heartbeat, Time now, Duration lease);
+    bool hear_claim(const ElectionName& election, std::uint16_t count, Time now, Duration lease);
 
     // From now on the election without shards is noted, too. Until this time it may have been led.
     void watch(std::string_view set, Time led_until);

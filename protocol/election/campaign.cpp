@@ -9,7 +9,7 @@ namespace bellwether::protocol {
 
 bool Election::shows_free(NodeId voter) const {
     if (voter == host_.self.node) return voter_.is_free() && voter_.is_on_disk(host_);
-    return others_.shows_free(host_, voter) && (!host_.is_worker() || is_advised_by(voter));  // 21.8
+    return others_.shows_free(host_, voter);
 }
 
 void Election::consider_campaign() {
@@ -27,7 +27,8 @@ void Election::consider_campaign() {
     }
     // Rule 2 is a pre-vote that costs no round trip.
     const bool is_quorum_free = host_.quorum.reached([&](NodeId voter) { return shows_free(voter); });
-    if (!may || !voter_.is_free() || !is_quorum_free || awaits_better_host()) {
+    const bool has_to_wait = host_.is_worker() ? !is_advised() : awaits_better_host();  // 21.8
+    if (!may || !voter_.is_free() || !is_quorum_free || has_to_wait) {
         may_since_.reset();
         rehearsal_.end();
         return;

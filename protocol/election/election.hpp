@@ -221,6 +221,7 @@ public:
     [[nodiscard]] Term highest_term() const { return highest_term_; }
     [[nodiscard]] const std::vector<std::uint8_t>* metadata_of_worker(std::uint32_t version) const;  // Or null.
     [[nodiscard]] ElectionView shown_by_worker() const;
+    [[nodiscard]] bool is_advised() const;  // This worker should lead next.
     [[nodiscard]] Token token_of_session(SessionId session) const;  // 0 if it holds none.
     [[nodiscard]] Token token_of_frozen_session() const;  // 0 unless the holder has fallen silent.
 
@@ -349,7 +350,8 @@ private:
     void hear_relay(const ElectionView& view, const ElectionView& before);
     void note_claim_of_worker(Token token, const std::string& name);
     [[nodiscard]] KnownLeader leading_worker() const;
-    [[nodiscard]] bool is_advised_by(NodeId voter) const;
+    [[nodiscard]] bool is_advised_to_let_go() const;
+    [[nodiscard]] bool keeps_workers_from_shard() const;
 
     // Orders that involve workers: ../workers/election_orders.cpp.
     void expect_worker(Incarnation life, Duration hold);

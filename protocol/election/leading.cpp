@@ -85,6 +85,8 @@ void Election::drive_leading(Leader& leader) {
         if (const NodeId heir = relief(); heir != nobody) {
             begin_handover(heir, *reason, std::max(Duration{}, stepped_down_until_ - host_.now), true, {});
         }
+    } else if (is_advised_to_let_go()) {
+        begin_handover(worker_id, Reason::preempted, {}, false, {});
     } else {
         consider_preemption();
     }
@@ -97,7 +99,9 @@ NodeId Election::challenger() const {
     if (!settings_.preempt || best == nobody) {
         return nobody;
     }
-    return others_.find(best)->view.priority > rank().priority ? best : nobody;
+    const Priority theirs = others_.find(best)->view.priority;
+    const bool workers_take_set = host_.means_workers(best) && !host_.is_worker() && own_count() != 0;  // 22.7
+    return theirs > rank().priority || (workers_take_set && theirs == rank().priority) ? best : nobody;
 }
 
 // The challenger, once it only has to be well for long enough.

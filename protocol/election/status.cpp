@@ -120,7 +120,7 @@ std::string Election::hindrance() const {
         return "it has failed to win, and asks whether a majority of the voters would vote for it now";
     }
     const bool is_quorum_free = host_.quorum.reached([&](NodeId voter) { return shows_free(voter); });
-    if (host_.is_worker() && !is_quorum_free) return "no majority of the voters advises it to campaign";
+    if (host_.is_worker() && is_quorum_free) return "the voters do not advise it to campaign";
     return is_quorum_free ? "a better-ranked node is waited for" : "no quorum of voters says that there is no leader";
 }
 

@@ -108,6 +108,7 @@ void read_worker_remarks(MsgpackReader& in, WorkerRemarks& said) {
     said.has_let_go = in.boolean();
     said.ready = priority(in);
     said.advised = {in.number(any)};
+    said.shards = in.has_more() ? number16(in, max_shards) : std::uint16_t{};
 }
 
 Remarks remarks(MsgpackReader& in) {

@@ -80,7 +80,7 @@ void put(Packer& out, const Remarks& remarks) {
     if (const WorkerRemarks& workers = remarks.workers; workers != WorkerRemarks{}) {
         return pack_with(remarks.stands_back, remarks.handover_s, remarks.killed_after_ms, remarks.overrun,
                          workers.token, std::string_view{workers.name}, workers.reason, workers.metadata_version,
-                         workers.has_let_go, workers.ready, workers.advised);
+                         workers.has_let_go, workers.ready, workers.advised, workers.shards);
     }
     if (remarks.overrun != Overrun{}) {
         return pack_with(remarks.stands_back, remarks.handover_s, remarks.killed_after_ms, remarks.overrun);

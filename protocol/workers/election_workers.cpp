@@ -12,22 +12,22 @@ namespace bellwether::protocol {
 
 void Election::hear_worker(const Life& life, const ElectionView& view) {
     const Heartbeat& news = life.peer.last;
-    ElectionView plain = view;
-    plain.remarks.shards = 0;
     highest_term_ = std::max(highest_term_, view.term);
     last_event_ = host_.now;
-    voter_.hear_letting_go(context(), news, plain);
+    voter_.hear_letting_go(context(), news, view);
     if (view.stands == Stands::leading) {
         yield_to(worker_id, view.stands, view.term, view.priority);
-        voter_.hear_claim(context(), news, plain);
+        voter_.hear_claim(context(), news, view);
         voter_.catch_up_with(host_, life.peer.instance(), view.term);
     } else if (view.stands == Stands::campaigning) {
         voter_.hear_candidacy(context(), news);
     }
     if (view.stands == Stands::leading && voter_.shown_support(host_) == life.peer.instance()) {
-        relay_claim(life, plain);
+        relay_claim(life, view);
     } else if (view.stands != Stands::leading && claimant_ == news.incarnation && !relayed_.has_let_go) {
-        relay_letting_go(life, plain);
+        relay_letting_go(life, view);
+    } else if (view.remarks.shards != 0 && known_leader().node == nobody) {
+        service_.hear(view, false, false);  // A new set is one row of the status from the start.
     }
 }
 
@@ -50,6 +50,7 @@ void Election::relay_claim(const Life& life, const ElectionView& view) {
     relayed_.name = life.name;
     relayed_.reason = view.reason;
     relayed_.metadata_version = view.metadata_version;
+    relayed_.shards = view.remarks.shards;
     relayed_.has_let_go = false;
     service_.hear(view, true, true);
 }
@@ -83,26 +84,46 @@ void Election::drop_old_relay() {
     claimant_ = {};
 }
 
-// 21.8. A node goes first if it outranks the best worker, or if that one leads only as a last resort.
+// 22.1 and 22.5. Workers in a crash loop get the shard only if no node can take it.
+bool Election::keeps_workers_from_shard() const {
+    const ShardAdvice planned = host_.reception->spreads.advice(name_);
+    if (planned.is_gathering || !planned.is_suspect) return planned.is_gathering;
+    const auto is_able_node = [&](const auto& node) {
+        return !host_.means_workers(node.first) && others_.is_able(host_, node.first);
+    };
+    const bool is_led_by_worker = relayed_.token != Token{} && !relayed_.has_let_go;
+    return !is_led_by_worker && (eligible() == Eligible::yes || std::ranges::any_of(others_.all(), is_able_node));
+}
+
+// 21.8 and 22.4. A node goes first if it outranks that worker, or if the worker leads only as a last resort.
 Incarnation Election::worker_to_advise() const {
     const Reception::Queue& queue = host_.reception->queue(name_);
-    const bool may_advise = host_.serves_workers() && host_.votes() && takes_sessions() &&
-                            shows_free(host_.self.node) && host_.now >= heir_wait_until_;
-    if (queue.empty() || !may_advise) return {};
-    const Applicant& best = *queue.begin();
-    const Rank of_worker{best.eligible == Eligible::yes ? best.priority : Priority{}, worker_id};
+    if (queue.empty() || !host_.serves_workers() || !host_.votes() || !takes_sessions()) return {};
+    ShardAdvice best = host_.reception->spreads.advice(name_);
+    if (best.owner != Incarnation{} && supported() == Instance{worker_id, best.owner}) return best.life;
+    if (!shows_free(host_.self.node) || host_.now < heir_wait_until_ || keeps_workers_from_shard()) return {};
+    if (best.life == Incarnation{}) {
+        const auto first = std::ranges::find(queue, false, &Applicant::is_for_shard);
+        if (first == queue.end()) return {};
+        best = {.life = first->life, .priority = first->eligible == Eligible::yes ? first->priority : Priority{}};
+    }
+    const Rank of_worker{best.priority, worker_id};
     const bool goes_first = eligible() != Eligible::no && rank() > of_worker;
     return goes_first || others_.better_ranked(host_, of_worker) > 0 ? Incarnation{} : best.life;
 }
 
-// The advised worker hears of it at once. The others learn with their next answer that the voter has chosen anew.
+// The advised worker hears of it as soon as this voter is free. All others learn it with their next answer.
 void Election::advise() {
-    const Reception::Queue& queue = host_.reception->queue(name_);
     const Incarnation advised = worker_to_advise();
-    if (advised != relayed_.advised && advised != Incarnation{}) {
+    const bool is_free = shows_free(host_.self.node);
+    const bool was_free = shown_.supports == Instance{} && !shown_.pending;
+    if (advised != Incarnation{} && (advised != relayed_.advised || (is_free && !was_free))) {
         const Life& life = *host_.reception->find(advised);
-        decide({.rule = Rule::worker_advised, .peer = worker_id, .have = queue.size(), .worker = life.name});
-        host_.reception->owe_answer({.life = advised, .route = life.route});
+        decide({.rule = is_free ? Rule::worker_advised : Rule::shard_to_move,
+                .peer = worker_id,
+                .have = host_.reception->queue(name_).size(),
+                .worker = life.name});
+        if (is_free) host_.reception->owe_answer({.life = advised, .route = life.route});
     }
     relayed_.advised = advised;
 }
@@ -128,10 +149,10 @@ std::size_t Election::ready_workers() const {
 // In each step, before the rules that choose a leader. To those, all workers that wait are one more node (21.14).
 void Election::look_at_workers() {
     if (host_.reception != nullptr) {
+        drop_old_relay();
         const Reception::Queue& queue = host_.reception->queue(name_);
         const auto best = std::ranges::find_if(queue, [&](const Applicant& one) { return could_take_over(one); });
-        relayed_.ready = best == queue.end() ? Priority{} : best->priority;
-        drop_old_relay();
+        relayed_.ready = best == queue.end() || keeps_workers_from_shard() ? Priority{} : best->priority;
     }
     Priority ready = relayed_.ready;
     for (const auto& [id, node] : others_.all()) {
@@ -147,6 +168,8 @@ void Election::look_at_workers() {
 void Election::hear_relay(const ElectionView& view, const ElectionView& before) {
     const WorkerRemarks& said = view.remarks.workers;
     if (relays_claim(view)) last_event_ = host_.now;
+    const bool is_called = host_.is_worker() && said.advised == host_.self.incarnation && view != before;
+    if (is_called) host_.publish_within(host_.params().publish_patience());  // The answers tell which voters are free.
     const bool is_news =
         said.token != before.remarks.workers.token || said.has_let_go != before.remarks.workers.has_let_go;
     if (said.token == Token{} || !is_news || !host_.means_workers(worker_id)) return;
@@ -202,11 +225,31 @@ ElectionView Election::shown_by_worker() const {
     const bool is_last_resort = eligibility(/*as_last_resort=*/true).eligible == Eligible::yes;
     if (view.eligible == Eligible::no && is_last_resort) view.eligible = Eligible::soon;
     view.remarks.fallen_from = {};
+    if (!is_leading() && sessions_.front() != nullptr) view.remarks.shards = own_count();
     return view;
 }
 
-bool Election::is_advised_by(NodeId voter) const {
-    return others_.find(voter)->view.remarks.workers.advised == host_.self.incarnation;
+// 21.8. The voters may hear different workers, and so differ. Then the first one that gives advice decides.
+bool Election::is_advised() const {
+    for (const NodeId voter : host_.listed_voters()) {
+        const Incarnation advised =
+            others_.shows_free(host_, voter) ? others_.find(voter)->view.remarks.workers.advised : Incarnation{};
+        if (advised != Incarnation{}) return advised == host_.self.incarnation;
+    }
+    return false;
+}
+
+// 22.4. Two plans may move different shards, so only one counts: that of the first voter that supports this leader.
+bool Election::is_advised_to_let_go() const {
+    if (!host_.is_worker() || own_count() == 0 || host_.now < hold_until_) return false;
+    if (!others_.is_able(host_, worker_id) || others_.is_paused(worker_id, host_.now)) return false;
+    for (const NodeId voter : host_.listed_voters()) {
+        const OtherNode* node = host_.is_linked(voter) ? others_.find(voter) : nullptr;
+        if (node == nullptr || node->view.supports != host_.self || !host_.liveness.find(voter)->last.votes) continue;
+        const Incarnation advised = node->view.remarks.workers.advised;
+        return advised != Incarnation{} && advised != host_.self.incarnation;
+    }
+    return false;
 }
 
 Token Election::token_of_frozen_session() const {

@@ -15,9 +15,14 @@ inline constexpr Duration time_for_a_leap = 1s;
 inline constexpr std::size_t max_elections_of_workers = max_elections * 9 / 10;
 inline constexpr Duration workers_are_awaited_for = 60s;  // 21.12
 inline constexpr Duration stranded_after = 60s;  // 21.13
-// Each may bring 1 KiB of metadata, and all must fit into one heartbeat.
+// Each may bring 1 KiB of metadata, and all must fit into one heartbeat. Shards do not count: a set shares its
+// metadata.
 inline constexpr std::size_t max_sessions_of_worker = 100;
 // 21.8. A worker that crashes while it leads may be back before its lease has ended.
 inline constexpr int leases_of_youth = 3;
+// 22.5
+inline constexpr Duration early_failure = 1min;  // After its start, or its first shard.
+inline constexpr Duration oldest_demanded_age = 10min;
+inline constexpr Duration loop_memory = 6min;  // Kubernetes waits up to five before it restarts a container.
 
 }  // namespace bellwether::protocol

@@ -2,6 +2,8 @@
 // list, and gets short messages (21.2).
 #pragma once
 
+#include <cstdint>
+#include <utility>
 #include <vector>
 
 #include "protocol/core/liveness.hpp"
@@ -18,6 +20,11 @@ public:
         since_ = sent;
     }
 
+    // The same, for a list whose edition rises with each change. That saves the comparison.
+    void note(const std::vector<ElectionView>& list, std::uint64_t edition, Sent sent) {
+        if (std::exchange(edition_, edition) != edition || since_ == Sent{}) note(list, sent);
+    }
+
     void renew() { since_ = {}; }  // The next message counts as one with another list.
 
     // What a message may have in the place of the list, for the receiver that has sent `last`; 0: it needs the list.
@@ -29,6 +36,7 @@ public:
 private:
     std::vector<ElectionView> list_;
     Sent since_{};
+    std::uint64_t edition_ = 0;
 
     friend struct Inspector;
 };

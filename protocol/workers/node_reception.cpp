@@ -1,6 +1,7 @@
 // A voter's side of workers: which it admits, what its elections hear of them, and its answers.
 // docs/internals/rules.md, "Workers".
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "protocol/core/node.hpp"
@@ -25,7 +26,7 @@ void Node::receive_from_worker(const Received& received) {
     if (!host_.serves_workers() || !speaks()) return;
     if (heartbeat != nullptr) {
         hear_worker(*heartbeat, received.route);
-    } else if (request != nullptr && request->shards == 0) {
+    } else if (request != nullptr) {
         on_vote_request_of_worker(*request, received.route);
     } else if (question != nullptr && question->kind == RequestKind::metadata) {
         on_request(*question, received.route);
@@ -65,13 +66,18 @@ void Node::hear_worker(const WorkerHeartbeat& message, Route route) {
                       .need = host_.setup.max_workers,
                       .worker = message.name});
     }
-    const std::set<ElectionName> names =
+    const std::set<ElectionName> news =
         reception_->hear(host_.now, message, route, is_believed, host_.now + host_.params().lease);
+    const Life& life = *reception_->find(heartbeat.incarnation);
+    std::vector<ElectionName> repeated;
+    std::ranges::set_difference(life.concerns, news, std::back_inserter(repeated));
     if (!is_believed) {
-        for (const ElectionName& name : names) (void)find(name);
+        for (const ElectionName& name : news) (void)find(name);
+        for (const ElectionName& name : repeated) (void)find(name);
         return;
     }
-    tell_elections_of(*reception_->find(heartbeat.incarnation), {names.begin(), names.end()}, is_short);
+    tell_elections_of(life, {news.begin(), news.end()}, false);
+    tell_elections_of(life, repeated, true);
 }
 
 // A repetition is small, so it must not cost much: it wakes only the elections in which it can change something.
@@ -85,13 +91,17 @@ void Node::tell_elections_of(const Life& life, const std::vector<ElectionName>& 
         const ElectionView& view = listed != nullptr ? *listed : nothing;
         const bool is_refused = is_leap(view.term);
         const auto known = elections_.find(name);
-        if (!is_refused && known != elections_.end() && view.stands == Stands::leading) hear_count_of_worker(view);
-        if (is_repeated && (is_refused || (known != elections_.end() && known->second.hear_worker_again(life, view)))) {
+        if (is_repeated && is_refused) continue;
+        if (is_repeated && known != elections_.end() && known->second.hear_worker_again(life, view)) {
+            hear_count_of_worker(view);
             continue;
         }
         const bool is_wanted = view.stands != Stands::none || view.eligible != Eligible::no;
         Election* election = election_for_worker(name, is_wanted && !is_refused);
-        if (election != nullptr && !is_refused) election->hear_worker(life, view);
+        if (election != nullptr && !is_refused) {
+            hear_count_of_worker(view);
+            election->hear_worker(life, view);
+        }
         const bool awaits_room = is_wanted && is_unknown(name);
         const bool is_engaged =
             election != nullptr && (view.stands != Stands::none || election->supported() == life.peer.instance());
@@ -99,10 +109,26 @@ void Node::tell_elections_of(const Life& life, const std::vector<ElectionName>& 
     }
 }
 
-// 20.2: while a worker leads a name, no shards of that name are led.
+// 20.2 and 20.4: while a worker leads a name with one count, no other count of that name is led.
 void Node::hear_count_of_worker(const ElectionView& view) {
-    const Heartbeat claim{.elections = {{.name = view.name, .stands = Stands::leading}}};
-    if (host_.shard_counts.hear(claim, host_.now, host_.params().lease)) wake_all();
+    if (view.stands != Stands::leading) return;
+    const std::uint16_t count = view.remarks.shards;
+    if (!host_.shard_counts.hear_claim(view.name, count, host_.now, host_.params().lease)) return;
+    watch_whole(view.name, count);
+    wake_all();
+}
+
+// After the event of a step, and before the elections advise.
+void Node::spread_shards() {
+    if (reception_->spreads.due() > host_.now) return;
+    const Spreads::News news = reception_->spreads.plan(host_.now, [&](std::string_view set) {
+        const ElectionSettings* table = declared_settings(set);
+        return (table != nullptr ? *table : host_.setup.dynamic).preempt_delay;
+    });
+    for (const ElectionName& shard : news.shards) (void)find(shard);
+    for (const auto& [set, age] : news.demanded_ages) {
+        host_.decide({.election = set, .rule = Rule::workers_keep_failing, .span = age});
+    }
 }
 
 // 21.9: workers stand only where sessions do. Null if they may not, or if there is no room.
@@ -132,6 +158,7 @@ void Node::on_vote_request_of_worker(const VoteRequest& request, Route route) {
     if (is_leap(request.term)) {
         return refuse_vote(request, host_.votes() ? Verdict::limit : Verdict::new_state, route);
     }
+    watch_whole(request.election, request.shards);
     election->on_request(request, route);
 }
 
@@ -151,7 +178,7 @@ void Node::answer_workers() {
     for (const Reception::Owed& owed : reception_->take_owed()) {
         WorkerAnswer answer{.heartbeat = heartbeat_without_list(), .admission = owed.admission};
         const std::vector<ElectionView>& list = agenda_.shown();
-        reception_->list_age.note(list, answer.heartbeat.sent);
+        reception_->list_age.note(list, agenda_.edition(), answer.heartbeat.sent);
         if (const Life* life = reception_->find(owed.life)) {
             answer.list_since = reception_->list_age.since_for(host_.self, life->peer.last);
             if (life->peer.is_last_believed()) {

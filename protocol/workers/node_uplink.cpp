@@ -13,7 +13,15 @@ namespace {
 
 // Voters need not hear of the elections that a worker only watches.
 bool takes_part(const ElectionView& view) {
-    return view.stands != Stands::none || view.eligible != Eligible::no || view.reason != Reason::unknown;
+    return view.stands != Stands::none || view.eligible != Eligible::no || view.reason != Reason::unknown ||
+           view.remarks.waits_for_count;
+}
+
+// The shards of a set mostly have the same.
+void add_metadata(const std::vector<std::uint8_t>& metadata, WorkerHeartbeat& message) {
+    auto& all = message.metadata;
+    const bool has_room = all.size() < max_sessions_of_worker;
+    if (!metadata.empty() && has_room && std::ranges::find(all, metadata) == all.end()) all.push_back(metadata);
 }
 
 }  // namespace
@@ -75,6 +83,11 @@ void Node::note_end_of_work(const Election& election, const SessionEvent& event)
     host_.publish_within({});
 }
 
+std::size_t Node::sessions_without_shards() const {
+    const auto is_plain = [&](const auto& session) { return !elections_.at(session.second).has_session_for_shard(); };
+    return static_cast<std::size_t>(std::ranges::count_if(host_.sessions, is_plain));
+}
+
 // A waiting worker only has to keep its links, which last for almost D.
 Duration Node::interval_of_worker() const { return uplink_->is_busy ? host_.interval() : host_.shortest_lease() / 2; }
 
@@ -109,12 +122,13 @@ void Node::send_worker_heartbeats() {
     uplink_->is_busy = false;
     for (const auto& [name, election] : elections_) {
         const ElectionView view = election.shown_by_worker();
-        uplink_->is_busy |= view.stands != Stands::none || !election.is_settled();
+        uplink_->is_busy |= view.stands != Stands::none || !election.is_settled() || election.is_advised();
         if (!takes_part(view)) continue;
         whole.heartbeat.elections.push_back(view);
         const auto* metadata = view.stands != Stands::none ? election.own_metadata(view.metadata_version) : nullptr;
-        if (metadata != nullptr && !metadata->empty()) whole.metadata.push_back(*metadata);
+        if (metadata != nullptr) add_metadata(*metadata, whole);
     }
+    is_count_new_ |= host_.shard_counts.hear(whole.heartbeat, host_.now, host_.params().lease);
     uplink_->list_age.note(whole.heartbeat.elections, whole.heartbeat.sent);
 
     for (const auto& [id, peer] : host_.liveness.peers()) {

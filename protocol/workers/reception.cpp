@@ -8,26 +8,11 @@ namespace bellwether::protocol {
 
 namespace {
 
-// Calls `visit` with each election for which this life is a candidate, and with its place there.
-void for_each_application(const Life& life, const auto& visit) {
-    const Heartbeat& last = life.peer.last;
-    const auto stands = [](const ElectionView& view) { return view.stands != Stands::none; };
-    const auto taken = static_cast<std::size_t>(std::ranges::count_if(last.elections, stands));
-    for (const ElectionView& view : last.elections) {
-        if (view.eligible == Eligible::no || !life.peer.is_last_believed()) continue;
-        visit(view.name, Applicant{.eligible = view.eligible,
-                                   .priority = view.priority,
-                                   .has_lasted = !last.quarantine,
-                                   .links = life.links.size(),
-                                   .room = max_elections - taken + (stands(view) ? 1U : 0U),
-                                   .started = life.started,
-                                   .life = last.incarnation,
-                                   .stands = stands(view)});
+// Calls `differs` with each entry of `these` that `others` lacks at the same place. Lists mostly keep their order.
+void for_each_difference(const auto& these, const auto& others, const auto& differs) {
+    for (std::size_t i = 0; i < these.size(); ++i) {
+        if (i >= others.size() || these[i] != others[i]) differs(these[i]);
     }
-}
-
-void add_names_of(const Life& life, std::set<ElectionName>& names) {
-    for (const ElectionView& view : life.peer.last.elections) names.insert(view.name);
 }
 
 }  // namespace
@@ -56,15 +41,13 @@ std::set<ElectionName> Reception::hear(Time now, const WorkerHeartbeat& message,
     Life& life = lives_[message.heartbeat.incarnation];
     Peer& peer = life.peer;
     const bool is_short = message.list_since != Sent{};
-    std::set<ElectionName> names = life.concerns;
-    if (!is_short) {
-        add_names_of(life, names);
-        dequeue(life);
-    }
+    const bool was_believed = peer.is_last_believed();
+    const Applications applied = is_short ? Applications{} : applications_of(life);
 
     std::vector<ElectionView> list = std::move(peer.last.elections);
     peer.last = message.heartbeat;
-    if (is_short) peer.last.elections = std::move(list);
+    peer.received_at = now;
+    if (is_short) std::swap(peer.last.elections, list);
     if (!is_short) life.metadata = message.metadata;
     if (life.name.empty() || life.links != message.links) life.links_since = now;
     life.links = message.links;
@@ -78,11 +61,19 @@ std::set<ElectionName> Reception::hear(Time now, const WorkerHeartbeat& message,
         promise(life, promise_until);
     }
 
-    if (!is_short) {
-        add_names_of(life, names);
-        enqueue(life);
+    std::set<ElectionName> news;
+    if (is_short) return news;
+    const auto note = [&](const ElectionView& view) { news.insert(view.name); };
+    const std::vector<ElectionView> nothing;
+    for_each_difference(peer.last.elections, was_believed ? list : nothing, note);
+    for_each_difference(list, peer.last.elections, note);
+    requeue(applied, applications_of(life), news);
+    if (is_believed) {
+        spreads.hear(now, message);
+    } else {
+        spreads.forget(message.heartbeat.incarnation, never);
     }
-    return names;
+    return news;
 }
 
 void Reception::hear_request(Incarnation life, const ElectionName& election, Time promise_until) {
@@ -108,25 +99,50 @@ void Reception::promise(Life& life, Time until) {
 
 std::vector<Life> Reception::expire(Time now) {
     std::vector<Life> gone;
-    while (next_deadline() <= now) {
+    while (first_promise_ends() <= now) {
         Life life = std::move(lives_.extract(promises_.begin()->second).mapped());
         promises_.erase(promises_.begin());
-        dequeue(life);
-        add_names_of(life, life.concerns);
+        requeue(applications_of(life), {}, life.concerns);
+        spreads.forget(life.peer.last.incarnation, life.peer.last.leaving ? never : life.peer.received_at);
         gone.push_back(std::move(life));
     }
     return gone;
 }
 
-void Reception::enqueue(const Life& life) {
-    for_each_application(life, [&](const ElectionName& name, const Applicant& place) { queues_[name].insert(place); });
+// One for each election for which this life is a candidate, with its place there.
+Reception::Applications Reception::applications_of(const Life& life) {
+    const Heartbeat& last = life.peer.last;
+    const auto stands = [](const ElectionView& view) { return view.stands != Stands::none; };
+    const auto taken = static_cast<std::size_t>(std::ranges::count_if(last.elections, stands));
+    Applications all;
+    for (const ElectionView& view : last.elections) {
+        if (view.eligible == Eligible::no || !life.peer.is_last_believed()) continue;
+        Applicant place{.eligible = view.eligible,
+                        .priority = view.priority,
+                        .started = life.started,
+                        .life = last.incarnation,
+                        .stands = stands(view),
+                        .is_for_shard = view.remarks.shards != 0};
+        if (!place.is_for_shard) {
+            place.has_lasted = !last.quarantine;
+            place.links = life.links.size();
+            place.room = max_elections - taken + (stands(view) ? 1U : 0U);
+        }
+        all.emplace_back(view.name, place);
+    }
+    return all;
 }
 
-void Reception::dequeue(const Life& life) {
-    for_each_application(life, [&](const ElectionName& name, const Applicant& place) {
-        Queue& waiting = queues_[name];
-        waiting.erase(place);
-        if (waiting.empty()) queues_.erase(name);
+void Reception::requeue(const Applications& before, const Applications& now, std::set<ElectionName>& changed) {
+    for_each_difference(before, now, [&](const auto& application) {
+        Queue& waiting = queues_[application.first];
+        waiting.erase(application.second);
+        if (waiting.empty()) queues_.erase(application.first);
+        changed.insert(application.first);
+    });
+    for_each_difference(now, before, [&](const auto& application) {
+        queues_[application.first].insert(application.second);
+        changed.insert(application.first);
     });
 }
 

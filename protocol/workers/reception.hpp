@@ -4,18 +4,21 @@
 // A heartbeat that says nothing new only moves a promise, so it costs the same however many workers there are.
 #pragma once
 
+#include <algorithm>
 #include <compare>
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "protocol/core/liveness.hpp"
 #include "protocol/event.hpp"
 #include "protocol/workers/list_age.hpp"
+#include "protocol/workers/spreads.hpp"
 
 namespace bellwether::protocol {
 
@@ -45,6 +48,7 @@ struct Applicant {
     Incarnation started{};  // In a roll-out the newest worker is the last to be replaced.
     Incarnation life{};
     bool stands{};
+    bool is_for_shard{};  // Then the plan of its set says which worker goes first.
     friend auto operator<=>(const Applicant&, const Applicant&) = default;
 };
 
@@ -59,7 +63,8 @@ public:
     // Whether this short heartbeat can stand for the last one of its life, and so changes no queue.
     [[nodiscard]] bool is_repetition(const WorkerHeartbeat& message) const;
     // Takes a heartbeat that is newer than the last one of its life; a short one only if it is a believed repetition.
-    // If it is believed, the voter supports the life until `promise_until`. Returns the elections that have to hear it.
+    // If it is believed, the voter supports the life until `promise_until`. Returns the elections for which it has
+    // news.
     [[nodiscard]] std::set<ElectionName> hear(Time now, const WorkerHeartbeat& message, Route route, bool is_believed,
                                               Time promise_until);
     // The voter has granted this life a vote.
@@ -68,7 +73,7 @@ public:
 
     // 21.4: nothing else removes a life. Returns those whose promise has ended.
     [[nodiscard]] std::vector<Life> expire(Time now);
-    [[nodiscard]] Time next_deadline() const { return promises_.empty() ? never : promises_.begin()->first; }
+    [[nodiscard]] Time next_deadline() const { return std::min(first_promise_ends(), spreads.due()); }
 
     // Best first; empty if no worker is a candidate there.
     using Queue = std::set<Applicant, std::greater<>>;
@@ -87,13 +92,18 @@ public:
     Term term_bound{};
     Time term_bound_since = long_ago;
 
+    Spreads spreads;
+    [[nodiscard]] Duration demanded_age(std::string_view set) const { return spreads.demanded_age(set); }
+
     ListAge list_age;  // Of the voter's own list.
     std::uint64_t turned_away = 0;
 
 private:
     void promise(Life& life, Time until);
-    void enqueue(const Life& life);
-    void dequeue(const Life& life);
+    [[nodiscard]] Time first_promise_ends() const { return promises_.empty() ? never : promises_.begin()->first; }
+    using Applications = std::vector<std::pair<ElectionName, Applicant>>;
+    [[nodiscard]] static Applications applications_of(const Life& life);
+    void requeue(const Applications& before, const Applications& now, std::set<ElectionName>& changed);
 
     Time opened_at_;
     std::map<Incarnation, Life> lives_;

@@ -9,10 +9,10 @@ namespace bellwether::protocol {
 using explore::Canon;
 
 // The promises and the queues follow from the lives, and no answer is owed between steps. No term comes near the
-// bound, and the rest is for people.
+// bound, no process has shards, and the rest is for people.
 void Inspector::describe(Canon& out, const Reception& reception, const Host& host) {
-    const auto& [term_bound, term_bound_since, list_age, turned_away, opened_at, lives, promises, queues, owed] =
-        reception;
+    const auto& [term_bound, term_bound_since, spreads, list_age, turned_away, opened_at, lives, promises, queues,
+                 owed] = reception;
     describe(out, list_age, host.self.node);
     out.add(lives.size());
     for (const auto& [id, life] : lives) {
@@ -37,7 +37,7 @@ void Inspector::describe(Canon& out, const Uplink& uplink, const Host& host) {
 }
 
 void Inspector::describe(Canon& out, const ListAge& age, NodeId self) {
-    const auto& [list, since] = age;
+    const auto& [list, since, edition] = age;
     out.add(list);
     out.sent(self, since);
 }

@@ -1,0 +1,146 @@
+#include "protocol/workers/spread.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <tuple>
+#include <utility>
+
+namespace bellwether::protocol {
+
+void Spread::hear(Time now, Incarnation life, Bidder bidder) {
+    Entry& entry = bidders_.try_emplace(life, Entry{.came = now}).first->second;
+    if (entry.said == bidder) return;
+    entry.said = std::move(bidder);
+    due_ = long_ago;
+}
+
+void Spread::forget(Incarnation life, Time failed) {
+    const auto gone = bidders_.extract(life);
+    if (gone.empty()) return;
+    if (failed != never) loop_.note({gone.mapped().came, gone.mapped().got_shards, failed});
+    due_ = long_ago;
+}
+
+ShardAdvice Spread::advice(std::size_t shard) const {
+    return shard < shards_.size() ? shards_[shard].advice : ShardAdvice{};
+}
+
+std::vector<std::uint16_t> Spread::plan(Time now, Duration delay) {
+    const std::vector<Shard> before = shards_;
+    due_ = never;
+    demanded_age_ = has_come(loop_.until(), now) ? Duration{} : loop_.demanded_age(now);
+    if (const std::size_t count = count_in_use(); count != shards_.size()) {
+        shards_.assign(count, {});
+        gathers_until_ = now + patience_of_shards;
+    }
+    advise(now, delay);
+
+    std::vector<std::uint16_t> changed;
+    for (std::uint16_t shard = 0; shard < std::max(before.size(), shards_.size()); ++shard) {
+        if (advice(shard) != (shard < before.size() ? before[shard].advice : ShardAdvice{})) changed.push_back(shard);
+    }
+    return changed;
+}
+
+bool Spread::has_come(Time time, Time now) {
+    if (time > now) due_ = std::min(due_, time);
+    return time <= now;
+}
+
+// 22.6: the one that is led, or else the lowest. 0 if no worker bids.
+std::size_t Spread::count_in_use() const {
+    std::pair<bool, std::size_t> first{true, 0};
+    for (const auto& [life, entry] : bidders_) {
+        const std::vector<Bid>& bids = entry.said.bids;
+        if (!first.first && first.second <= bids.size()) continue;
+        const bool waits = std::ranges::all_of(bids, [](const Bid& bid) { return bid.stands == Stands::none; });
+        first = first.second == 0 ? std::pair{waits, bids.size()} : std::min(first, {waits, bids.size()});
+    }
+    return first.second;
+}
+
+Spread::Ranking Spread::ranking() {
+    Ranking workers;
+    for (auto& [life, entry] : bidders_) {
+        if (entry.said.bids.size() == shards_.size()) workers.emplace_back(life, &entry);
+    }
+    std::ranges::sort(workers, std::greater<>{}, [](const auto& worker) {
+        return std::tuple{worker.second->said.room, worker.second->said.started, worker.first};
+    });
+    return workers;
+}
+
+// 22.3 and 22.5
+std::vector<Shareholder> Spread::shareholders(const Ranking& workers, Time now, Duration delay) {
+    std::vector<Shareholder> all;
+    std::size_t most_links = 0;
+    for (const auto& [life, entry] : workers) {
+        all.push_back({.bids = entry->said.bids,
+                       .links = entry->said.links,
+                       .is_trusted = has_come(entry->came + demanded_age_, now),
+                       .may_receive = has_come(entry->came + delay, now)});
+        most_links = std::max(most_links, entry->said.links);
+    }
+    const bool is_any_trusted = std::ranges::any_of(all, &Shareholder::is_trusted);
+    for (Shareholder& worker : all) {
+        worker.may_receive = worker.may_receive && worker.links == most_links && (worker.is_trusted || !is_any_trusted);
+    }
+    return all;
+}
+
+// The owner is the worker with the newest claim, or else one that campaigns.
+std::vector<Allotment> Spread::allotments(const Ranking& workers, Time now, Duration delay) {
+    std::vector<Allotment> all(shards_.size());
+    std::vector<std::pair<Stands, Term>> newest(shards_.size());
+    std::map<Incarnation, std::size_t> places;
+    for (const auto& [life, entry] : workers) {
+        const std::size_t place = places.size();
+        places.emplace(life, place);
+        for (std::size_t number = 0; number < all.size(); ++number) {
+            const Bid& bid = entry->said.bids[number];
+            if (bid.stands == Stands::none || std::pair{bid.stands, bid.term} <= newest[number]) continue;
+            newest[number] = {bid.stands, bid.term};
+            all[number].owner = place;
+            if (entry->got_shards == long_ago) entry->got_shards = now;
+        }
+    }
+    for (std::size_t number = 0; number < all.size(); ++number) {
+        Shard& shard = shards_[number];
+        const Incarnation owner =
+            all[number].owner == no_shareholder ? Incarnation{} : workers[all[number].owner].first;
+        if (owner != shard.owner) {
+            const bool is_on_its_way = owner == Incarnation{} && shard.target != shard.owner;
+            shard = {.owner = owner, .owned_since = now, .target = is_on_its_way ? shard.target : owner};
+        }
+        if (const auto target = places.find(shard.target); target != places.end()) all[number].target = target->second;
+        all[number].is_settled = owner != Incarnation{} && has_come(shard.owned_since + delay, now);
+    }
+    return all;
+}
+
+void Spread::advise(Time now, Duration delay) {
+    const Ranking workers = ranking();
+    const std::vector<Shareholder> holders = shareholders(workers, now, delay);
+    std::vector<Allotment> allotted = allotments(workers, now, delay);
+    if (std::ranges::any_of(allotted, [](const Allotment& one) { return one.owner != no_shareholder; })) {
+        gathers_until_ = long_ago;
+    }
+    const ShardAdvice for_all{.is_gathering = !has_come(gathers_until_, now),
+                              .is_suspect = std::ranges::none_of(holders, &Shareholder::is_trusted)};
+    if (!for_all.is_gathering) even_out(holders, allotted);
+
+    for (std::size_t number = 0; number < shards_.size(); ++number) {
+        const auto [owner, target, is_settled] = allotted[number];
+        Shard& shard = shards_[number];
+        shard.target = target == no_shareholder ? Incarnation{} : workers[target].first;
+        shard.advice = for_all;
+        const bool goes_by_itself = owner != no_shareholder && holders[owner].bids[number].eligible != Eligible::yes;
+        if (target == no_shareholder || target == owner || goes_by_itself) continue;
+        const Bid& bid = holders[target].bids[number];
+        shard.advice.life = shard.target;
+        shard.advice.priority = bid.eligible == Eligible::yes ? bid.priority : Priority{};
+        shard.advice.owner = shard.owner;
+    }
+}
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,78 @@
+// A voter's plan for one set of shards: which workers bid for it, and which of them should have each shard. It goes by
+// the workers' own word alone, and no safety rule depends on it. docs/internals/rules.md, "Shards on workers".
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "protocol/workers/crash_loop.hpp"
+#include "protocol/workers/shares.hpp"
+
+namespace bellwether::protocol {
+
+// What one worker says of one set.
+struct Bidder {
+    std::vector<Bid> bids{};  // One for each shard of its count.
+    std::size_t links{};
+    std::size_t room{};  // The fewer elections it stands in, the more.
+    Incarnation started{};
+    friend bool operator==(const Bidder&, const Bidder&) = default;
+};
+
+struct ShardAdvice {
+    Incarnation life{};  // That should lead, and does not; 0: none.
+    Priority priority{};  // Of that life; 0 if it leads only as a last resort.
+    Incarnation owner{};  // Not 0: this life should let go first.
+    bool is_gathering{};  // The set is new, and waits for more workers.
+    bool is_suspect{};  // Each of its workers may be part of a crash loop.
+    friend bool operator==(const ShardAdvice&, const ShardAdvice&) = default;
+};
+
+class Spread {
+public:
+    void hear(Time now, Incarnation life, Bidder bidder);
+    // `failed`: when it was heard last; never if it has left by plan.
+    void forget(Incarnation life, Time failed);
+
+    // Returns the shards whose advice has changed. `delay` is the `preempt_delay` of the set.
+    [[nodiscard]] std::vector<std::uint16_t> plan(Time now, Duration delay);
+    [[nodiscard]] Time due() const { return due_; }  // For the next plan.
+
+    [[nodiscard]] ShardAdvice advice(std::size_t shard) const;
+    [[nodiscard]] Duration demanded_age() const { return demanded_age_; }  // As of the last plan.
+    [[nodiscard]] bool has_bidders() const { return !bidders_.empty(); }
+    [[nodiscard]] bool may_be_forgotten(Time now) const { return bidders_.empty() && now >= loop_.until(); }
+
+private:
+    struct Entry {
+        Bidder said{};
+        Time came{};
+        Time got_shards = long_ago;
+    };
+    struct Shard {
+        Incarnation owner{};
+        Time owned_since{};
+        Incarnation target{};
+        ShardAdvice advice{};
+    };
+    using Ranking = std::vector<std::pair<Incarnation, Entry*>>;  // Of equal shares, the first gets the next shard.
+
+    [[nodiscard]] std::size_t count_in_use() const;
+    [[nodiscard]] Ranking ranking();
+    [[nodiscard]] std::vector<Shareholder> shareholders(const Ranking& workers, Time now, Duration delay);
+    [[nodiscard]] std::vector<Allotment> allotments(const Ranking& workers, Time now, Duration delay);
+    void advise(Time now, Duration delay);
+    // Whether that time has come. Otherwise a plan is due then.
+    [[nodiscard]] bool has_come(Time time, Time now);
+
+    std::map<Incarnation, Entry> bidders_;
+    std::vector<Shard> shards_;  // Of the count in use.
+    Time gathers_until_ = long_ago;
+    CrashLoop loop_;
+    Duration demanded_age_{};
+    Time due_ = long_ago;
+};
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,120 @@
+#include "protocol/workers/spreads.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "protocol/shards.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+using Bidders = std::map<std::string, Bidder, std::less<>>;
+
+// A worker bids with one count for each set: that with which it stands, or else that of its first shard. All its sets
+// together have no more shards than a node has elections.
+Bidders bidders_in(const WorkerHeartbeat& message) {
+    const std::vector<ElectionView>& views = message.heartbeat.elections;
+    const auto stands = [](const ElectionView& view) { return view.stands != Stands::none; };
+    const std::size_t room = max_elections - static_cast<std::size_t>(std::ranges::count_if(views, stands));
+    Bidders bidders;
+    std::size_t shards_left = max_elections;
+    const auto add = [&](const ElectionView& view) {
+        const std::uint16_t count = view.remarks.shards;
+        const auto shard = split_shard_name(view.name, count);
+        if (!shard || shard->shard >= count) return;
+        auto place = bidders.find(shard->set);
+        if (place == bidders.end()) {
+            if (count > shards_left) return;
+            shards_left -= count;
+            Bidder bidder{std::vector<Bid>(count), message.links.size(), room, message.started};
+            place = bidders.emplace(shard->set, std::move(bidder)).first;
+        }
+        if (place->second.bids.size() != count) return;
+        place->second.bids[shard->shard] = {view.eligible, view.priority,    view.stands,
+                                            view.term,     view.hold_ms > 0, view.remarks.stands_back};
+    };
+    for (const ElectionView& view : views) {
+        if (stands(view)) add(view);
+    }
+    for (const ElectionView& view : views) {
+        if (!stands(view) && view.eligible != Eligible::no) add(view);
+    }
+    return bidders;
+}
+
+// Its process has died, or has ended with an error that no person caused by a signal.
+bool has_failed_in(const WorkerHeartbeat& message, std::string_view set) {
+    return std::ranges::any_of(message.ends, [&](const WorkEnd& end) {
+        const auto shard = split_shard_name(end.election);
+        const std::uint8_t status = end.exit_status.value_or(0);
+        return shard && shard->set == set && (end.died || (status != 0 && status != 130 && status != 143));
+    });
+}
+
+}  // namespace
+
+void Spreads::hear(Time now, const WorkerHeartbeat& message) {
+    const Incarnation life = message.heartbeat.incarnation;
+    Bidders bidders = bidders_in(message);
+    if (const auto before = sets_of_.extract(life); !before.empty()) {
+        for (const std::string& set : before.mapped()) {
+            if (!bidders.contains(set)) sets_.at(set).forget(life, has_failed_in(message, set) ? now : never);
+        }
+        due_ = long_ago;
+    }
+    for (auto& [set, bidder] : bidders) {
+        Spread* spread = find_or_create(set);
+        if (spread == nullptr) continue;
+        spread->hear(now, life, std::move(bidder));
+        sets_of_[life].push_back(set);
+        due_ = long_ago;
+    }
+}
+
+void Spreads::forget(Incarnation life, Time failed) {
+    const auto before = sets_of_.extract(life);
+    if (before.empty()) return;
+    for (const std::string& set : before.mapped()) sets_.at(set).forget(life, failed);
+    due_ = long_ago;
+}
+
+// Null if there are more sets than elections.
+Spread* Spreads::find_or_create(const std::string& set) {
+    if (sets_.size() >= max_elections && !sets_.contains(set)) {
+        std::erase_if(sets_, [](const auto& entry) { return !entry.second.has_bidders(); });
+        if (sets_.size() >= max_elections) return nullptr;
+    }
+    return &sets_[set];
+}
+
+Spreads::News Spreads::plan(Time now, const std::function<Duration(std::string_view set)>& delay_of) {
+    News news;
+    due_ = never;
+    for (auto& [set, spread] : sets_) {
+        if (spread.due() <= now) {
+            const ElectionName name = ElectionName::parse(set).value_or(ElectionName{});
+            const Duration age = spread.demanded_age();
+            for (const std::uint16_t shard : spread.plan(now, delay_of(set))) {
+                news.shards.push_back(shard_name(name, shard));
+            }
+            if (spread.demanded_age() > age) news.demanded_ages.emplace_back(name, spread.demanded_age());
+        }
+        due_ = std::min(due_, spread.due());
+    }
+    std::erase_if(sets_, [&](const auto& entry) { return entry.second.may_be_forgotten(now); });
+    return news;
+}
+
+ShardAdvice Spreads::advice(const ElectionName& shard) const {
+    const auto parts = sets_.empty() ? std::nullopt : split_shard_name(shard);
+    const auto place = parts ? sets_.find(parts->set) : sets_.end();
+    return place == sets_.end() ? ShardAdvice{} : place->second.advice(parts->shard);
+}
+
+Duration Spreads::demanded_age(std::string_view set) const {
+    const auto place = sets_.find(set);
+    return place == sets_.end() ? Duration{} : place->second.demanded_age();
+}
+
+}  // namespace bellwether::protocol
