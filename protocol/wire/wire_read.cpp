@@ -81,6 +81,13 @@ MembershipMark membership(MsgpackReader& in) {
     return mark;
 }
 
+void read_followed_jobs(MsgpackReader& in, std::vector<FollowedJob>& jobs) {
+    if (!in.has_more()) return jobs.clear();
+    in.list(jobs, max_followed_jobs, [&](FollowedJob& job) {
+        in.array([&] { job = {election(in), in.number(any)}; });
+    });
+}
+
 void read_ack(MsgpackReader& in, Ack& ack) {
     in.array([&] {
         ack.peer = node(in);
@@ -325,6 +332,7 @@ void read(MsgpackReader& in, JobsRequest& m) {
     m.upto = in.number(any);
     m.after = in.number(any);
     read_bytes(in, max_job_records, m.records);
+    read_followed_jobs(in, m.jobs);
 }
 
 void read(MsgpackReader& in, JobsReply& m) {
@@ -338,6 +346,9 @@ void read(MsgpackReader& in, JobsReply& m) {
     m.has_more = in.boolean();
     read_bytes(in, max_job_records, m.records);
     m.keeps_details = in.has_more() && in.boolean();
+    read_followed_jobs(in, m.jobs);
+    m.membership = m.jobs.empty() ? MembershipMark{} : membership(in);
+    m.is_full = !m.jobs.empty() && in.boolean();
 }
 
 void read(MsgpackReader& in, WorkerHeartbeat& m) {

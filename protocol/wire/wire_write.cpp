@@ -34,6 +34,7 @@ void put(Packer& out, const Remarks& remarks);
 void put(Packer& out, const ElectionView& view);
 void put(Packer& out, const Trouble& trouble);
 void put(Packer& out, const WorkEnd& end);
+void put(Packer& out, const FollowedJob& job);
 void put(Packer& out, const std::vector<std::uint8_t>& metadata) { put(out, std::span{metadata}); }
 
 template <class Element>
@@ -46,6 +47,7 @@ void put(Packer& out, const std::vector<Ack>& acks) { put_list(out, acks); }
 void put(Packer& out, const std::vector<Trouble>& troubles) { put_list(out, troubles); }
 void put(Packer& out, const std::vector<NodeId>& nodes) { put_list(out, nodes); }
 void put(Packer& out, const std::vector<WorkEnd>& ends) { put_list(out, ends); }
+void put(Packer& out, const std::vector<FollowedJob>& jobs) { put_list(out, jobs); }
 void put(Packer& out, const std::vector<std::vector<std::uint8_t>>& maps) { put_list(out, maps); }
 
 template <class... Fields>
@@ -94,6 +96,8 @@ void put(Packer& out, const Remarks& remarks) {
 void put(Packer& out, const Trouble& trouble) {
     pack_fields(out, cut(trouble.code, max_trouble_code), cut(trouble.text, max_trouble_text));
 }
+
+void put(Packer& out, const FollowedJob& job) { pack_fields(out, job.election, job.after); }
 
 void put(Packer& out, const WorkEnd& end) {
     pack_fields(out, end.election, end.token, end.exit_status.has_value(), end.exit_status.value_or(0), end.failure,
@@ -212,15 +216,21 @@ void write(Packer& out, std::uint64_t cluster, const HistoryReply& m) {
 }
 
 void write(Packer& out, std::uint64_t cluster, const JobsRequest& m) {
-    assert(m.records.size() <= max_job_records);
-    pack_fields(out, wire_version, Type::jobs_request, cluster, m.sender, m.incarnation, m.receiver, m.sent, m.upto,
-                m.after, std::span{m.records});
+    assert(m.records.size() <= max_job_records && m.jobs.size() <= max_followed_jobs);
+    const auto write_with = [&](const auto&... of_worker) {
+        pack_fields(out, wire_version, Type::jobs_request, cluster, m.sender, m.incarnation, m.receiver, m.sent, m.upto,
+                    m.after, std::span{m.records}, of_worker...);
+    };
+    m.jobs.empty() ? write_with() : write_with(m.jobs);
 }
 
 void write(Packer& out, std::uint64_t cluster, const JobsReply& m) {
-    assert(m.records.size() <= max_job_records);
-    pack_fields(out, wire_version, Type::jobs_reply, cluster, m.sender, m.incarnation, m.receiver, m.asked, m.stored,
-                m.unix_s, m.upto, m.has_more, std::span{m.records}, m.keeps_details);
+    assert(m.records.size() <= max_job_records && m.jobs.size() <= max_followed_jobs);
+    const auto write_with = [&](const auto&... for_worker) {
+        pack_fields(out, wire_version, Type::jobs_reply, cluster, m.sender, m.incarnation, m.receiver, m.asked,
+                    m.stored, m.unix_s, m.upto, m.has_more, std::span{m.records}, m.keeps_details, for_worker...);
+    };
+    m.jobs.empty() ? write_with() : write_with(m.jobs, m.membership, m.is_full);
 }
 
 void write(Packer& out, std::uint64_t cluster, const WorkerHeartbeat& m) {
