@@ -201,7 +201,7 @@ void read_end(MsgpackReader& in, WorkEnd& end) {
         end.failure = enumerator(in, session::Failure::stuck);
         end.late = in.boolean();
         end.died = in.boolean();
-        end.froze = in.boolean();
+        end.froze = in.has_more() && in.boolean();
     });
 }
 

@@ -100,8 +100,11 @@ void put(Packer& out, const Trouble& trouble) {
 void put(Packer& out, const FollowedJob& job) { pack_fields(out, job.election, job.after); }
 
 void put(Packer& out, const WorkEnd& end) {
-    pack_fields(out, end.election, end.token, end.exit_status.has_value(), end.exit_status.value_or(0), end.failure,
-                end.late, end.died, end.froze);
+    const auto pack_with = [&](const auto&... more) {
+        pack_fields(out, end.election, end.token, end.exit_status.has_value(), end.exit_status.value_or(0), end.failure,
+                    end.late, end.died, more...);
+    };
+    end.froze ? pack_with(end.froze) : pack_with();
 }
 
 void put(Packer& out, const ElectionView& view) {
