@@ -348,7 +348,7 @@ private:
     [[nodiscard]] std::size_t ready_workers() const;
     void look_at_workers();
     void hear_relay(const ElectionView& view, const ElectionView& before);
-    void note_claim_of_worker(Token token, const std::string& name);
+    void note_claim_of_worker(Token token, const std::string& name, Incarnation life);
     [[nodiscard]] KnownLeader leading_worker() const;
     [[nodiscard]] bool is_advised_to_let_go() const;
     [[nodiscard]] bool keeps_workers_from_shard() const;

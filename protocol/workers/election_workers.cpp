@@ -44,7 +44,7 @@ bool Election::hear_worker_again(const Life& life, const ElectionView& view) con
 
 // 21.11
 void Election::relay_claim(const Life& life, const ElectionView& view) {
-    if (claim_of(view) != relayed_.token) note_claim_of_worker(claim_of(view), life.name);
+    if (claim_of(view) != relayed_.token) note_claim_of_worker(claim_of(view), life.name, life.peer.last.incarnation);
     claimant_ = life.peer.last.incarnation;
     relayed_.token = claim_of(view);
     relayed_.name = life.name;
@@ -178,16 +178,16 @@ void Election::hear_relay(const ElectionView& view, const ElectionView& before) 
         if (term_of(said.token) == term_of(leader_view_.highest_claim())) leader_view_.note_parting(said.reason);
     } else if (view.supports != host_.self) {
         yield_to(worker_id, Stands::leading, term_of(said.token), {});
-        note_claim_of_worker(said.token, said.name);
+        note_claim_of_worker(said.token, said.name, view.supports.incarnation);
     }
 }
 
-void Election::note_claim_of_worker(Token token, const std::string& name) {
+void Election::note_claim_of_worker(Token token, const std::string& name, Incarnation life) {
     highest_term_ = std::max(highest_term_, term_of(token));
     if (token < leader_view_.highest_claim()) return;
     leader_view_.note_claim(token);
     note_leader();
-    if (departure_) end_departure(worker_id, name);
+    if (departure_) end_departure(worker_id, name, life);
 }
 
 // 21.11. One voter that has heard the worker let go outweighs those that have not yet.
