@@ -220,9 +220,10 @@ void Election::end_departure(NodeId claimant, const std::string& worker, Incarna
     const Departure departed = *std::exchange(departure_, std::nullopt);
     if (departed.heir != nobody) {
         const bool is_by_itself = departed.reason == Reason::preempted || departed.is_after_stepping_down;
+        const bool is_spread = host_.means_workers(claimant) && service_.shards() != 0;  // 22.5 holds instead.
         if (claimant != departed.heir) {
             others_.pause_longer_for(context(), departed.heir);
-        } else if (is_by_itself) {
+        } else if (is_by_itself && !is_spread) {
             // It counts if the node fails and comes back. One that makes room for an operator ends it.
             others_.wait_longer_for(context(), departed.heir);
         } else {

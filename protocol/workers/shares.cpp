@@ -98,7 +98,7 @@ private:
     // Work that fails again and again goes from worker to worker. It must not push sound work away each time.
     [[nodiscard]] std::size_t lasting_share(std::size_t worker) const {
         const auto lasts = [&](std::size_t shard) {
-            return !is_at_target(shard) || (shards_[shard].is_settled && !bid(worker, shard).stands_back);
+            return is_at_target(shard) && shards_[shard].is_settled && !bid(worker, shard).stands_back;
         };
         return static_cast<std::size_t>(std::ranges::count_if(shares_[worker], lasts));
     }

@@ -48,7 +48,7 @@ bool has_failed_in(const WorkerHeartbeat& message, std::string_view set) {
     return std::ranges::any_of(message.ends, [&](const WorkEnd& end) {
         const auto shard = split_shard_name(end.election);
         const std::uint8_t status = end.exit_status.value_or(0);
-        return shard && shard->set == set && (end.died || (status != 0 && status != 130 && status != 143));
+        return shard && shard->set == set && (end.died || end.froze || (status != 0 && status != 130 && status != 143));
     });
 }
 

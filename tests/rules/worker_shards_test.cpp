@@ -157,7 +157,7 @@ TEST_F(ShardsOnWorkers, ADrainedWorkerGivesUpAllAndGetsItsShareBack) {
 
 TEST_F(ShardsOnWorkers, OneThatAWorkerCannotTakeGoesToAnother) {
     const Id picky = mesh.add_worker("picky");
-    for (const std::uint16_t shard : {0, 1, 2, 3}) {
+    for (const int shard : {0, 1, 2, 3}) {
         const std::uint16_t priority = shard == 3 ? 1000 : 1;
         const ProcessOptions options{.election = "orders-" + std::to_string(shard), .priority = priority, .shards = 4};
         lines[picky].push_back(mesh.campaign(picky, options));
@@ -210,7 +210,7 @@ TEST_F(ShardsOnWorkers, AllHaveOwnersThoughTheVotersHearDifferentWorkers) {
 TEST_F(ShardsOnWorkers, AWorkerInACrashLoopStopsGettingShards) {
     const std::vector<Id> steady = start(2);
     mesh.elapse(5s);
-    EXPECT_EQ(crash_in_a_loop(3, [&](Id worker) { mesh.kill(worker); }), 3);
+    EXPECT_EQ(crash_in_a_loop(2, [&](Id worker) { mesh.kill(worker); }), 2);
     EXPECT_EQ(crash_in_a_loop(4, [&](Id worker) { mesh.kill(worker); }), 0);
     EXPECT_THAT(shares(steady), ElementsAre(3, 3));
     mesh.elapse_until(has_share(add(), 2), 7s);
@@ -251,7 +251,7 @@ TEST_F(ShardsOnWorkers, NeitherCleanLeavesNorOneLossOfSeveralAreACrashLoop) {
 // --- 22.6 ---
 
 TEST_F(ShardsOnWorkers, AnotherCountBeginsOnlyALeaseAfterTheLastOneHasStopped) {
-    for (const std::uint16_t before : {0, 6}) {
+    for (const std::uint16_t before : {std::uint16_t{0}, std::uint16_t{6}}) {
         const Id old = start(1, before).front();
         const Id fresh = start(1, 4).front();
         EXPECT_EQ(share(fresh), 0);
