@@ -90,6 +90,8 @@ TESTED_BY = {
     "protocol/history/recorder_accounts.cpp": "tests/unit/protocol/history/recorder_test.cpp",
     "protocol/history/recorder_voters.cpp": "tests/unit/protocol/history/recorder_test.cpp",
     "protocol/jobs/calls.cpp": "tests/rules/jobs_test.cpp",
+    "protocol/jobs/desk.cpp": "tests/rules/workers_test.cpp",
+    "protocol/jobs/on_worker.cpp": "tests/rules/workers_test.cpp",
     "protocol/jobs/notes.cpp": "tests/rules/missed_jobs_test.cpp",
     "protocol/jobs/outline.cpp": "tests/rules/missed_jobs_test.cpp",
     "protocol/status/look_at_schedules.cpp": "tests/rules/missed_jobs_test.cpp",

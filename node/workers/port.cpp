@@ -44,6 +44,7 @@ constexpr Duration alert_for = 50ms;
 std::optional<protocol::Incarnation> life_in(const protocol::Message& message) {
     if (const auto* beat = std::get_if<protocol::WorkerHeartbeat>(&message)) return beat->heartbeat.incarnation;
     if (const auto* vote = std::get_if<protocol::VoteRequest>(&message)) return vote->incarnation;
+    if (const auto* jobs = std::get_if<protocol::JobsRequest>(&message)) return jobs->incarnation;
     const auto* request = std::get_if<protocol::Request>(&message);
     if (request != nullptr && request->kind == protocol::RequestKind::metadata) return request->incarnation;
     return std::nullopt;

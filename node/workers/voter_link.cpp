@@ -228,7 +228,8 @@ void VoterLink::take_message() {
     if (const auto* answer = std::get_if<protocol::WorkerAnswer>(&message)) {
         note(*answer);
     } else if (!std::holds_alternative<protocol::VoteReply>(message) &&
-               !std::holds_alternative<protocol::Response>(message)) {
+               !std::holds_alternative<protocol::Response>(message) &&
+               !std::holds_alternative<protocol::JobsReply>(message)) {
         return shared_.refusals.report("messages_misplaced", connection_.peer(), "sent a message that is no answer");
     }
     shared_.inbox.keep(id_, {});

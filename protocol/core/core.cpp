@@ -1,9 +1,19 @@
 #include "protocol/core/core.hpp"
 
+#include <algorithm>
 #include <type_traits>
 #include <utility>
 
 namespace bellwether::protocol {
+
+namespace {
+
+bool brings_records(const Core::Effect& effect) {
+    const auto* send = std::get_if<Send>(std::get_if<Action>(&effect));
+    return send != nullptr && std::holds_alternative<JobsRequest>(send->message);
+}
+
+}  // namespace
 
 Core::Core(const Setup& setup, Disk disk, Time now)
     : machine_{setup, disk.state, now, std::move(disk.last_tokens)},
@@ -13,10 +23,6 @@ Core::Core(const Setup& setup, Disk disk, Time now)
 // `Jobs` sees each event first. What it concludes from a heartbeat reaches the elections before that heartbeat does.
 const Core::Effects& Core::step(jobs::Moment now, const Event& event) {
     effects_.clear();
-    if (is_worker_) {
-        for (Action& action : machine_.step(now.steady, event)) effects_.emplace_back(std::move(action));
-        return effects_;
-    }
     const bool is_taken = jobs_.take(now, event);
     if (const auto* received = std::get_if<Received>(&event); received != nullptr && !is_taken) {
         const auto* heartbeat = std::get_if<Heartbeat>(&received->message);
@@ -26,6 +32,9 @@ const Core::Effects& Core::step(jobs::Moment now, const Event& event) {
     if (!is_taken) step_elections(now.steady, event);
     if (is_taken && machine_.next_deadline() <= now.steady) step_elections(now.steady, Deadline{});
     step_jobs(now);
+    // 23.5. A voter that hears the worker let go has the result of its run by then.
+    if (is_worker_ && std::holds_alternative<SessionEvent>(event))
+        std::ranges::stable_partition(effects_, brings_records);
     return effects_;
 }
 
@@ -52,7 +61,7 @@ void Core::step_jobs(jobs::Moment now) {
 
 Status Core::status(jobs::Moment now) const {
     Status status = machine_.status(now.steady);
-    if (!is_worker_) jobs_.add_to(status, now);
+    jobs_.add_to(status, now);
     crashes_.add_to(status);
     return status;
 }

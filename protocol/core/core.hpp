@@ -34,9 +34,7 @@ public:
     [[nodiscard]] const Effects& records_stored(jobs::Moment now);
 
     // The latest moment at which step(now, Deadline{}) must be called.
-    [[nodiscard]] Time next_deadline() const {
-        return is_worker_ ? machine_.next_deadline() : std::min(machine_.next_deadline(), jobs_.next_deadline());
-    }
+    [[nodiscard]] Time next_deadline() const { return std::min(machine_.next_deadline(), jobs_.next_deadline()); }
     [[nodiscard]] Status status(jobs::Moment now) const;
     [[nodiscard]] std::vector<Held> held() const { return machine_.held(); }
     [[nodiscard]] std::vector<ListedWorker> workers(Time now) const;
@@ -49,7 +47,7 @@ private:
     jobs::Jobs jobs_;
     CrashWatch crashes_;
     Effects effects_;
-    bool is_worker_;  // It has no scheduled jobs.
+    bool is_worker_;
 
     friend struct Inspector;
 };

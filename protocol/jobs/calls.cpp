@@ -45,9 +45,10 @@ Hindrance too_late(const Slot& slot, const Hindrance& waited_for) {
 
 Time Jobs::drive(Call& call) {
     if (!call.has_joined || call.is_over) return never;
+    if (setup_.is_worker()) follow(call.election);
     if (call.is_granted) return drive_granted(call);
     const bool has_expired = call.lease && now_.steady >= call.lease->valid_until;
-    exchange_.refresh(std::max(call.called_at, now_.steady - ask_every));
+    exchange_.refresh(std::max({call.called_at, call.news_at, now_.steady - ask_every}));
     if (call.is_again && call.round == 0) choose_slot(call);
     const std::optional<Hindrance> why = call.is_again ? hindrance_of_repetition(call) : hindrance(call);
     if (why && why->is_final) {
@@ -55,15 +56,16 @@ Time Jobs::drive(Call& call) {
         refuse(call, has_outlasted_slot ? too_late(call.slot, call.why) : *why);
         return never;
     }
-    set_candidate(call, !why);  // 19.2
+    const bool may_claim = is_informed(call);
+    set_candidate(call, !why && (call.lease || (may_claim && now_.steady >= call.turn)));  // 19.2
     if (why || has_expired) give_back(call);
-    if (call.lease && !call.claim) claim(call);
+    if (call.lease && !call.claim && may_claim) claim(call);
     if (call.claim && may_start(call)) {
         grant(call);
         return call.lease->valid_until;
     }
     explain(call, why ? *why : delay(call));
-    return now_.steady + look_every;
+    return std::min(now_.steady + look_every, call.claim && setup_.is_worker() ? press_claim() : never);
 }
 
 // A process that has not reported its start may still say that it has left its token unused (19.4).
@@ -79,14 +81,17 @@ Time Jobs::drive_granted(Call& call) {
 
 // --- Whether a call may go on ---
 
-Poll Jobs::poll(const Call& call, std::uint64_t position) const {
+Poll Jobs::poll(const Call& call, std::uint64_t position, Time since) const {
     const Exchange::Partner own{
         .keeps_jobs = true,
         .has_new_state = own_.has_new_state,
         .receipt = {now_.steady, ledger_.is_stored(position) ? position : 0, now_.time_of_day, true}};
-    Poll result{call.slot, now_.time_of_day, call.called_at, position, call.is_again};
+    Poll result{call.slot, now_.time_of_day, std::max(call.called_at, since), position, call.is_again};
+    const Exchange::Partner unanswered{.keeps_jobs = true};
     for (const NodeId voter : own_.voters) {
-        result.count(voter, voter == self_.node ? &own : exchange_.find(voter, now_.steady));
+        const Exchange::Partner* partner = voter == self_.node ? &own : exchange_.find(voter, now_.steady);
+        const bool is_for_claim_of_worker = setup_.is_worker() && position != 0 && partner != nullptr;
+        result.count(voter, is_for_claim_of_worker && !counts_for_claim(*partner) ? &unanswered : partner);
     }
     return result;
 }
@@ -124,7 +129,7 @@ std::optional<Hindrance> Jobs::hindrance_of_repetition(const Call& call) const {
     const Record* rival = call.round == 0 ? nullptr : rival_of(call);
     if (rival != nullptr) return hindrance_by(*rival, call);
     if (const Record* run = under_way(call)) {
-        const std::string host = host_name(setup_, run->claim.host.node);
+        const std::string host = host_name(setup_, *run);
         if (run->details.round > 0) return Hindrance{"done", "the job is being repeated on " + host, true};
         return Hindrance{"running", "the job of the slot of " + run->slot.text() + " still runs on " + host, true};
     }
@@ -139,7 +144,7 @@ std::optional<Hindrance> Jobs::hindrance_of_repetition(const Call& call) const {
 }
 
 Hindrance Jobs::hindrance_by(const Record& rival, const Call& call) const {
-    const std::string host = host_name(setup_, rival.claim.host.node);
+    const std::string host = host_name(setup_, rival);
     if (!rival.has_started()) {
         return {"claimed", "the slot of " + rival.slot.text() + " was claimed by " + host + ", and no start is known"};
     }
@@ -174,8 +179,8 @@ Hindrance Jobs::delay(const Call& call) const {
     if (call.claim)
         return {"recording", "no majority has written the claim of this host to disk yet: disks may be slow or full"};
     if (const Record* run = under_way(call)) {
-        return {"earlier_job", "the job of an earlier slot (" + run->slot.text() + ") still runs on " +
-                                   host_name(setup_, run->claim.host.node)};
+        return {"earlier_job",
+                "the job of an earlier slot (" + run->slot.text() + ") still runs on " + host_name(setup_, *run)};
     }
     if (call.condition.health != Health::passes)
         return {"not_leading", "the check of the job " + words(call.condition)};
@@ -304,12 +309,14 @@ Record Jobs::new_record(const Call& call, Stage stage) {
             .token = call.lease ? call.lease->token : Token{},
             .stage = stage,
             .since = now_.time_of_day,
-            .details = {.command = call.command, .round = call.round}};
+            .details = {.command = call.command, .round = call.round},
+            .worker = setup_.is_worker() ? setup_.own().name : ""};
 }
 
 void Jobs::publish(const Record& record) {
     ledger_.merge(record, now_.steady);
     exchange_.spread(ledger_.position());
+    if (setup_.is_worker() && record.is_run()) exchange_.hurry();  // 23.5
     wake();
 }
 

@@ -2,6 +2,9 @@
 
 #include <cstddef>
 #include <span>
+#include <utility>
+
+#include "protocol/codec.hpp"
 
 namespace bellwether::protocol::jobs {
 
@@ -39,7 +42,39 @@ bool Exchange::hear(const Heartbeat& heartbeat, Time now) {
     partner.keeps_jobs = heartbeat.keeps_jobs;
     partner.has_new_state = has_new_state;
     partner.heard_until = now + heartbeat.lease;
+    partner.lease = heartbeat.lease;
     return is_anew;
+}
+
+void Exchange::hurry() {
+    for (auto& [node, partner] : partners_) partner.is_hurried = true;
+}
+
+bool Exchange::has_spread_to(NodeId node) const {
+    const auto found = partners_.find(node);
+    return (found == partners_.end() ? 0 : found->second.stored) >= to_spread_;
+}
+
+std::optional<ElectionName> Exchange::follow(const ElectionName& election, Time now) {
+    followed_[election] = now;
+    if (followed_.size() <= max_followed_jobs) return std::nullopt;
+    const auto last_call = [](const auto& job) { return job.second; };
+    const ElectionName oldest = followed_.extract(std::ranges::min_element(followed_, {}, last_call)).key();
+    for (auto& [node, partner] : partners_) partner.read_of_jobs.erase(oldest);
+    return oldest;
+}
+
+// 23.1. Returns whether the reply goes on, for each job that is followed now, from a position that this worker has.
+bool Exchange::read_jobs(Partner& partner, const JobsReply& reply) const {
+    std::size_t continued = 0;
+    for (const FollowedJob& job : reply.jobs) {
+        if (!followed_.contains(job.election)) continue;
+        std::uint64_t& read = partner.read_of_jobs[job.election];
+        if (job.after > read) continue;
+        read = std::max(read, reply.upto);
+        ++continued;
+    }
+    return continued == followed_.size();
 }
 
 void Exchange::copy_anew(Time since) {
@@ -73,17 +108,21 @@ void Exchange::hear(const JobsReply& reply, Ledger& ledger, Time now) {
     if (!is_possible || !merge_page(reply.records, ledger, now)) return;
     // A reply to an earlier request counts, too: a slow disk may never answer before the request is repeated.
     partner.owes_reply = false;
-    partner.has_more = reply.has_more;
+    const bool has_all_jobs = read_jobs(partner, reply);
+    partner.has_more = reply.has_more || !has_all_jobs;
     partner.stored = std::max(partner.stored, reply.stored);
     partner.read = std::max(partner.read, reply.upto);
-    if (!reply.has_more && asked_at >= std::max(partner.receipt.asked_at, partner.heard_since)) {
-        partner.receipt = {asked_at, reply.stored, TimeOfDay{Seconds{reply.unix_s}}, reply.keeps_details,
-                           ledger.position()};
+    if (!partner.has_more && asked_at >= std::max(partner.receipt.asked_at, partner.heard_since)) {
+        partner.receipt = {
+            asked_at,         reply.stored, TimeOfDay{Seconds{reply.unix_s}}, reply.keeps_details, ledger.position(),
+            reply.membership, reply.is_full};
     }
 }
 
 Time Exchange::next_request(const Partner& partner, Time now) const {
     if (!partner.keeps_jobs || now >= partner.heard_until) return never;
+    if (is_worker_ && followed_.empty()) return never;
+    if (partner.is_hurried) return now;
     if (partner.owes_reply) return partner.asked_at + repeat_request_after;
     const bool is_stale = partner.asked_at < fresh_since_ || partner.receipt.asked_at < partner.heard_since;
     if (partner.has_more || partner.stored < to_spread_ || is_stale) return now;
@@ -108,14 +147,19 @@ std::vector<Send> Exchange::take_messages(const Ledger& ledger, Moment now) {
 JobsRequest Exchange::ask(Partner& partner, const Ledger& ledger, Time now) const {
     partner.asked_at = now;
     partner.owes_reply = true;
-    const Ledger::Page page = ledger.after(partner.stored);
+    partner.is_hurried = false;
+    const auto is_own = [&](const Record& record, std::uint64_t /*position*/) { return record.claim.host == self_; };
+    const Ledger::Page page = is_worker_ ? ledger.after(partner.stored, is_own) : ledger.after(partner.stored);
+    std::vector<FollowedJob> jobs;
+    for (const auto& [election, called_at] : followed_) jobs.push_back({election, partner.read_of_jobs[election]});
     return {.sender = self_.node,
             .incarnation = self_.incarnation,
             .receiver = partner.incarnation,
             .sent = {ns_of(now)},
             .upto = page.upto,
-            .after = partner.read,
-            .records = encode_records(page.records)};
+            .after = is_worker_ ? 0 : partner.read,
+            .records = encode_records(page.records),
+            .jobs = std::move(jobs)};
 }
 
 JobsReply Exchange::answer(const JobsRequest& request, const Ledger& ledger, TimeOfDay now) const {

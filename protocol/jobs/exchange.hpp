@@ -1,11 +1,13 @@
 // Copies records between this node and each node that it hears. A request brings the records that the receiver lacks.
 // The reply leaves when they are on disk, and brings those that the sender lacks. Both may be lost, late or repeated.
+// A worker brings only its own records, and asks only for those of the jobs that it follows. desk.hpp answers it.
 #pragma once
 
 #include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "protocol/action.hpp"
@@ -23,6 +25,8 @@ public:
         TimeOfDay time_of_day{};
         bool keeps_details{};
         std::uint64_t position{};  // Up to here the ledger of this node has the records of the sender.
+        MembershipMark list{};  // Only a worker is told this, and the next.
+        bool is_full{};
     };
 
     // One incarnation of another node.
@@ -39,9 +43,12 @@ public:
         Receipt receipt{};
         Time heard_since = long_ago;  // Without a break, and with the state that it has now.
         bool is_copied{};  // Since copy_anew().
+        Duration lease{};
+        bool is_hurried{};
+        std::map<ElectionName, std::uint64_t> read_of_jobs{};  // On a worker, in place of `read`.
     };
 
-    explicit Exchange(Instance self) : self_{self} {}
+    explicit Exchange(Instance self, bool is_worker = false) : self_{self}, is_worker_{is_worker} {}
 
     // Returns whether the sender is heard anew, or its state is new no more.
     bool hear(const Heartbeat& heartbeat, Time now);
@@ -52,6 +59,12 @@ public:
     void spread(std::uint64_t position) { to_spread_ = position; }
     // Every node shall be asked at this time or later.
     void refresh(Time since) { fresh_since_ = std::max(fresh_since_, since); }
+    // Every node shall be asked at once, also if it owes a reply.
+    void hurry();
+    [[nodiscard]] bool has_spread_to(NodeId node) const;
+
+    // On a worker. If those are too many jobs, it returns the one that it follows no more: that of the oldest call.
+    [[nodiscard]] std::optional<ElectionName> follow(const ElectionName& election, Time now);
 
     // Only what nodes answer from this time on counts as copied. With `never`, nothing does.
     void copy_anew(Time since);
@@ -73,10 +86,13 @@ private:
     };
 
     [[nodiscard]] Time next_request(const Partner& partner, Time now) const;
+    [[nodiscard]] bool read_jobs(Partner& partner, const JobsReply& reply) const;
     [[nodiscard]] JobsRequest ask(Partner& partner, const Ledger& ledger, Time now) const;
     [[nodiscard]] JobsReply answer(const JobsRequest& request, const Ledger& ledger, TimeOfDay now) const;
 
     Instance self_;
+    bool is_worker_;
+    std::map<ElectionName, Time> followed_;  // With the time of the last call.
     std::map<NodeId, Partner> partners_;
     std::deque<Question> questions_;
     std::uint64_t to_spread_ = 0;

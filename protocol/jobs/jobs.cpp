@@ -36,7 +36,10 @@ Jobs::Jobs(Setup setup, Incarnation incarnation, const std::vector<Record>& on_d
       now_{.steady = now},
       declared_{declared_in(setup_)},
       ledger_{on_disk, now},
-      exchange_{self_} {}
+      exchange_{self_, setup_.is_worker()},
+      desk_{self_} {
+    if (setup_.is_worker()) own_.voters = setup_.voters();
+}
 
 // --- Events ---
 
@@ -54,14 +57,22 @@ bool Jobs::take(Moment now, const Event& event) {
 
 bool Jobs::hear(const Received& received) {
     if (sender_of(received.message) != received.from) return false;  // The state machine counts it.
-    if (const auto* request = std::get_if<JobsRequest>(&received.message)) {
+    const auto* request = std::get_if<JobsRequest>(&received.message);
+    if (received.from == worker_id && setup_.find(worker_id) == nullptr) {
+        if (request == nullptr) return false;
+        const std::uint64_t before = ledger_.position();
+        if (setup_.max_workers != 0) desk_.hear(*request, received.route, ledger_, now_);
+        if (ledger_.position() != before) exchange_.spread(ledger_.position());  // The worker may miss a voter.
+    } else if (request != nullptr) {
         exchange_.hear(*request, received.route, ledger_, now_.steady);
     } else if (const auto* reply = std::get_if<JobsReply>(&received.message)) {
         exchange_.hear(*reply, ledger_, now_.steady);
     } else {
-        const auto* heartbeat = std::get_if<Heartbeat>(&received.message);
+        const auto* answer = std::get_if<WorkerAnswer>(&received.message);
+        const auto* heartbeat = answer != nullptr ? &answer->heartbeat : std::get_if<Heartbeat>(&received.message);
         const bool is_of_this_mesh = heartbeat != nullptr && !are_different_meshes(heartbeat->mesh, own_.mesh);
         if (is_of_this_mesh && exchange_.hear(*heartbeat, now_.steady)) wake();
+        if (is_of_this_mesh && answer != nullptr) hear_of_runs(*heartbeat);
         return false;
     }
     wake();
@@ -114,6 +125,8 @@ void Jobs::join(SessionId id, SessionJoin wish) {
     const std::string obstacle = once.obstacle;
     wish.priority = Priority{};
     wish.patience = patience_of(once);
+    call.turn = turn_of(call, wish.patience);
+    if (setup_.is_worker()) follow(call.election);
     emit(SessionEvent{id, std::move(wish)});
     if (calls_.size() > max_calls) {
         refuse(call, {"limit", "this node has " + text(max_calls) + " calls of scheduled jobs, as many as it may"});
@@ -133,6 +146,7 @@ void Jobs::stored(Moment now) {
 // --- Actions ---
 
 bool Jobs::take(const Action& action) {
+    if (setup_.is_worker() && take_on_worker(action)) return true;
     if (const auto* tell = std::get_if<TellSession>(&action)) {
         Call* call = find(tell->session);
         return call != nullptr && hold_back(*call, tell->message);
@@ -167,17 +181,18 @@ bool Jobs::take(const Action& action) {
 
 // 19.8 and 19.9. What other nodes knew before the quarantine was over, or before this list, is not enough.
 void Jobs::hear_own(const Heartbeat& heartbeat) {
-    if (heartbeat.membership.generation != own_.generation || heartbeat.quarantine != own_.is_in_quarantine) {
+    if (heartbeat.membership.generation != own_.list.generation || heartbeat.quarantine != own_.is_in_quarantine) {
         exchange_.copy_anew(heartbeat.quarantine ? never : now_.steady);
         wake();
     }
     own_ = {.voters = heartbeat.voters,
-            .generation = heartbeat.membership.generation,
+            .list = heartbeat.membership,
             .mesh = heartbeat.mesh,
             .has_new_state = heartbeat.new_state && !heartbeat.votes,
             .is_in_quarantine = heartbeat.quarantine,
             .is_unfit = heartbeat.unfit,
             .is_drained = heartbeat.draining};
+    desk_.go_by(own_.list, own_.voters.size());
 }
 
 bool Jobs::hold_back(Call& call, const session::FromNode& message) {
@@ -198,6 +213,7 @@ bool Jobs::hold_back(Call& call, const session::FromNode& message) {
             return true;
         }
         call.lease = *granted;
+        if (setup_.is_worker()) call.news_at = now_.steady;
     } else if (const auto* extended = std::get_if<session::Extended>(&message); extended != nullptr && call.lease) {
         call.lease = session::Granted{extended->token, extended->valid_until, extended->clock};
     } else if (std::holds_alternative<session::Revoke>(message) && !call.is_granted) {
@@ -214,18 +230,28 @@ std::vector<Effect> Jobs::step(Moment now) {
     if (forget_at_ <= now.steady) {
         forget_at_ = now.steady + forget_every;
         ledger_.forget(now, declared_);
-        declare_jobs();
+        if (!setup_.is_worker()) declare_jobs();
     }
     Time next = ledger_.size() == 0 ? never : forget_at_;
     for (auto& [id, call] : calls_) next = std::min(next, drive(call));
     for (Send& send : exchange_.take_messages(ledger_, now)) emit(std::move(send));
+    for (Send& send : desk_.take_answers(ledger_, now.time_of_day)) emit(std::move(send));
+    store();
+    next = std::min(next, leave_when_delivered());
+    due_ = std::min(next, exchange_.next_deadline(now.steady));
+    return std::exchange(effects_, {});
+}
+
+void Jobs::store() {
+    if (setup_.is_worker()) {  // It has no disk, and no rule counts what it has.
+        while (ledger_.begin_write()) ledger_.end_write();
+        return;
+    }
     if (auto write = ledger_.begin_write()) emit(std::move(*write));
-    if (RecordsCopied copied{own_.generation, exchange_.copied(ledger_)}; copied != copied_) {
+    if (RecordsCopied copied{own_.list.generation, exchange_.copied(ledger_)}; copied != copied_) {
         copied_ = copied;
         emit(std::move(copied));
     }
-    due_ = std::min(next, exchange_.next_deadline(now.steady));
-    return std::exchange(effects_, {});
 }
 
 void Jobs::emit(Effect effect) {

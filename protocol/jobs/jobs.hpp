@@ -4,7 +4,8 @@
 // a candidate while its slot is free, and holds its grant back until a majority has recorded a claim. The election
 // knows nothing of slots. Like the state machine, it has no clock, socket or disk.
 //
-// jobs.cpp takes events and actions; calls.cpp has the rules; notes.cpp has what is recorded for people.
+// jobs.cpp takes events and actions; calls.cpp has the rules; notes.cpp has what is recorded for people;
+// on_worker.cpp has what differs on a worker.
 #pragma once
 
 #include <cstddef>
@@ -12,11 +13,13 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
 #include "protocol/action.hpp"
 #include "protocol/event.hpp"
+#include "protocol/jobs/desk.hpp"
 #include "protocol/jobs/exchange.hpp"
 #include "protocol/jobs/ledger.hpp"
 #include "protocol/jobs/poll.hpp"
@@ -34,7 +37,7 @@ struct Remark {
 };
 
 // An event is for the state machine, and is not shown to `take` again. A Write ends with `stored`.
-using Effect = std::variant<SessionEvent, RecordsCopied, TellSession, Send, Write, Remark>;
+using Effect = std::variant<SessionEvent, RecordsCopied, TellSession, Send, Write, Remark, Left>;
 
 class Jobs {
 public:
@@ -76,6 +79,10 @@ private:
         bool is_over{};
         Hindrance why{};  // It has not started.
         std::string explained{};  // As the process was told last.
+        // On a worker:
+        Time turn = long_ago;  // It is no candidate before (23.9).
+        Time news_at = long_ago;  // Since then the slot may have been run (23.3).
+        std::pair<Token, bool> last_relayed{};  // The last claim of a worker in its election, and whether it is over.
     };
 
     bool hear(const Received& received);
@@ -87,11 +94,12 @@ private:
     [[nodiscard]] Token leading(const ElectionName& election) const;
     void wake() { due_ = long_ago; }
     void emit(Effect effect);
+    void store();
 
     // Returns when to look at the call again.
     Time drive(Call& call);
     Time drive_granted(Call& call);
-    [[nodiscard]] Poll poll(const Call& call, std::uint64_t position) const;
+    [[nodiscard]] Poll poll(const Call& call, std::uint64_t position, Time since = long_ago) const;
     [[nodiscard]] const Record* rival_of(const Call& call) const;
     [[nodiscard]] std::optional<Hindrance> hindrance(const Call& call) const;
     [[nodiscard]] const Record* under_way(const Call& call) const;
@@ -113,6 +121,7 @@ private:
 
     void leave_note(const Call& call);
     void declare_jobs();
+    [[nodiscard]] bool is_of_this_host(const Record& record) const;
     [[nodiscard]] bool has_called_other_command(const Call& call) const;
     [[nodiscard]] bool knows_what_majority_knows(Time now) const;
     [[nodiscard]] bool knows_all_callers(Time now) const;
@@ -122,6 +131,17 @@ private:
     void publish(const Record& record);
     void remark(const Call& call, const std::string& what, bool is_warning);
 
+    void follow(const ElectionName& election);
+    void hear_of_runs(const Heartbeat& of_voter);
+    bool take_on_worker(const Action& action);
+    [[nodiscard]] bool is_informed(const Call& call) const;
+    [[nodiscard]] Time turn_of(const Call& call, Duration patience) const;
+    [[nodiscard]] bool counts_for_claim(const Exchange::Partner& voter) const;
+    [[nodiscard]] bool has_delivered() const;
+    // These return when to look again.
+    Time press_claim();
+    Time leave_when_delivered();
+
     Setup setup_;
     Instance self_;
     Moment now_;
@@ -129,7 +149,7 @@ private:
     // As in the last heartbeat of this node.
     struct Own {
         std::vector<NodeId> voters{};
-        std::uint64_t generation{};
+        MembershipMark list{};
         MeshId mesh{};
         bool has_new_state = true;
         bool is_in_quarantine = true;
@@ -142,12 +162,15 @@ private:
 
     Ledger ledger_;
     Exchange exchange_;
+    Desk desk_;
     std::map<SessionId, Call> calls_;
     std::uint64_t last_claim_ = 0;
 
     std::vector<Effect> effects_;
     Time due_ = long_ago;
     Time forget_at_ = long_ago;
+    Time pressed_at_ = long_ago;
+    Time leaves_by_ = never;  // A worker stops, and its last records are on their way.
 };
 
 }  // namespace bellwether::protocol::jobs

@@ -10,19 +10,30 @@
 
 namespace bellwether::protocol::jobs {
 
+namespace {
+
+constexpr std::size_t most_looked_at = 4096;  // For one page, so that no request costs much.
+
+}  // namespace
+
 Ledger::Ledger(const std::vector<Record>& on_disk, Time now) {
     for (const Record& record : on_disk) merge(record, now);
     stored_ = position_;
 }
 
 void Ledger::merge(Record record, Time now) {
+    // 23.6. On disk, a record would replace that of another job with the same id.
+    const bool is_new_of_worker = record.claim.host.node == worker_id && find(record).record == nullptr;
+    if (is_new_of_worker && !of_workers_.insert(record.claim).second) return;
     std::uint64_t& place = positions_[record.election][record.claim];
     if (place != 0) {
         const Record& known = log_.at(place).record;
         const bool is_later = record.stage > known.stage && record.details != Details{};
         const Details details = is_later || known.details == Details{} ? record.details : known.details;
+        const std::string worker = known.worker.empty() ? record.worker : known.worker;
         if (known.stage >= record.stage) record = known;
         record.details = details;
+        record.worker = worker;
         if (record == known) return;
     }
     log_.erase(place);
@@ -58,11 +69,27 @@ void Ledger::forget(Moment now, const Declared& declared) {
         for (const auto& [claim, place] : claims) {
             if (!is_needed(log_.at(place))) needless.push_back(claim);
         }
-        for (const ClaimId& claim : needless) {
-            forgotten_.push_back(log_.extract(claims.extract(claim).mapped()).mapped().record);
-        }
+        for (const ClaimId& claim : needless) erase(claims.extract(claim).mapped());
     }
     std::erase_if(positions_, [](const auto& job) { return job.second.empty(); });
+}
+
+void Ledger::drop(const ElectionName& election) {
+    const auto job = positions_.extract(election);
+    if (job.empty()) return;
+    for (const auto& [claim, place] : job.mapped()) erase(place);
+}
+
+void Ledger::erase(std::uint64_t place) {
+    forgotten_.push_back(std::move(log_.extract(place).mapped().record));
+    of_workers_.erase(forgotten_.back().claim);
+}
+
+Ledger::Found Ledger::find(const Record& copy) const {
+    const auto job = positions_.find(copy.election);
+    if (job == positions_.end()) return {};
+    const auto claim = job->second.find(copy.claim);
+    return claim == job->second.end() ? Found{} : Found{&log_.at(claim->second).record, claim->second};
 }
 
 std::vector<ElectionName> Ledger::shown_jobs(TimeOfDay now, const Declared& declared) const {
@@ -98,10 +125,13 @@ Records Ledger::of(const ElectionName& election) const {
     return records;
 }
 
-Ledger::Page Ledger::after(std::uint64_t known) const {
+Ledger::Page Ledger::after(std::uint64_t known, const Filter& is_wanted) const {
     Page page;
     auto next = log_.upper_bound(known);
+    std::size_t looked_at = 0;
     for (std::size_t bytes = 3; next != log_.end() && page.records.size() < records_per_page; ++next) {
+        if (++looked_at > most_looked_at) break;
+        if (is_wanted && !is_wanted(next->second.record, next->first)) continue;
         bytes += most_bytes_of(next->second.record);
         if (bytes > max_job_records) break;
         page.records.push_back(next->second.record);

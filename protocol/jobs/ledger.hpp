@@ -4,8 +4,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "protocol/jobs/outline.hpp"
@@ -37,20 +39,30 @@ public:
         bool has_more{};
     };
 
+    struct Found {
+        const Record* record{};  // Null if there is none. Valid until the ledger changes.
+        std::uint64_t position{};
+    };
+    using Filter = std::function<bool(const Record&, std::uint64_t position)>;
+
     Ledger(const std::vector<Record>& on_disk, Time now);
 
     // Keeps the later stage of the two copies, and the details of either.
     void merge(Record record, Time now);
     // Drops the records that no call can collide with any more, except those that the status shows.
     void forget(Moment now, const Declared& declared = {});
+    void drop(const ElectionName& election);  // Only a worker may.
 
     [[nodiscard]] std::size_t size() const { return log_.size(); }
+    [[nodiscard]] std::size_t size_of_workers() const { return of_workers_.size(); }
+    [[nodiscard]] Found find(const Record& copy) const;
     // Sorted. If there are too many: the declared ones, then those with a fault, then those that were called last.
     [[nodiscard]] std::vector<ElectionName> shown_jobs(TimeOfDay now, const Declared& declared = {}) const;
     [[nodiscard]] Records of(const ElectionName& election) const;
 
     [[nodiscard]] std::uint64_t position() const { return position_; }
-    [[nodiscard]] Page after(std::uint64_t known) const;
+    // With a filter, a page may be empty although there is more.
+    [[nodiscard]] Page after(std::uint64_t known, const Filter& is_wanted = {}) const;
 
     // Nothing while a write is under way, or if the disk has everything.
     [[nodiscard]] std::optional<Write> begin_write();
@@ -64,9 +76,11 @@ private:
     };
 
     [[nodiscard]] bool may_be_asked_for(const Entry& entry, Moment now) const;
+    void erase(std::uint64_t place);
 
     std::map<std::uint64_t, Entry> log_;  // By the position of the last change.
     std::map<ElectionName, std::map<ClaimId, std::uint64_t>> positions_;
+    std::set<ClaimId> of_workers_;
     std::uint64_t position_ = 0;
     std::uint64_t stored_ = 0;
     std::optional<std::uint64_t> writing_;

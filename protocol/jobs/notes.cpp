@@ -19,7 +19,7 @@ void Jobs::leave_note(const Call& call) {
     const Records records = ledger_.of(call.election);
     const std::uint32_t round = last_round(records, call.slot);
     const bool is_noted = std::ranges::any_of(records, [&](const Record* record) {
-        if (record->claim.host.node != self_.node || record->slot != call.slot) return false;
+        if (!is_of_this_host(*record) || record->slot != call.slot) return false;
         if (reason == "done" && record->is_run()) return record->details.round == 0;
         return record->details.reason == reason && record->details.round == round;
     });
@@ -31,6 +31,11 @@ void Jobs::leave_note(const Call& call) {
     publish(note);
 }
 
+// Workers may share a name, so only its life tells one from the others.
+bool Jobs::is_of_this_host(const Record& record) const {
+    return setup_.is_worker() ? record.claim.host == self_ : record.claim.host.node == self_.node;
+}
+
 // Of the calls of this host that have run the slot or have found it done. A repetition may run any command.
 bool Jobs::has_called_other_command(const Call& call) const {
     if (call.command == 0 || call.is_again) return false;
@@ -38,7 +43,7 @@ bool Jobs::has_called_other_command(const Call& call) const {
     for (const Record* record : ledger_.of(call.election)) {
         const Details& details = record->details;
         const bool counts = record->is_run() ? details.round == 0 : details.reason == "done";
-        if (!counts || record->claim.host.node != self_.node || !record->slot.collides_with(call.slot)) continue;
+        if (!counts || !is_of_this_host(*record) || !record->slot.collides_with(call.slot)) continue;
         if (details.command == call.command) return false;
         has_other |= details.command != 0;
     }

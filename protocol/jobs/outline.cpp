@@ -51,6 +51,10 @@ const Record* newest_miss(const Records& records, const Record* success, TimeOfD
 
 }  // namespace
 
+Caller caller_of(const Record& record) {
+    return {record.claim.host.node, record.details.reason == "done" ? std::string_view{} : record.worker};
+}
+
 Outline::Outline(const Records& records, TimeOfDay now) {
     const auto keep_newer = [now](const Record*& newest, const Record* record) {
         if (is_newer(*record, newest, now)) newest = record;
@@ -60,7 +64,7 @@ Outline::Outline(const Records& records, TimeOfDay now) {
             if (declaration == nullptr || record->since < declaration->since) declaration = record;
             continue;
         }
-        keep_newer(last_calls[record->claim.host.node], record);
+        keep_newer(last_calls[caller_of(*record)], record);
         if (record->is_run()) keep_newer(last_run, record);
         if (record->has_succeeded()) keep_newer(last_success, record);
     }
@@ -77,7 +81,7 @@ bool Outline::has(const Record& record) const {
         if (kept == &record) return true;
     }
     if (last_miss != nullptr && !record.is_run() && record.slot == last_miss->slot) return true;  // Its other causes.
-    const auto call = last_calls.find(record.claim.host.node);
+    const auto call = last_calls.find(caller_of(record));
     const auto is_in_slot_of = [&](const Record* run) {
         return run != nullptr && run->slot.collides_with(record.slot);
     };

@@ -4,6 +4,8 @@
 
 #include <cstdint>
 #include <map>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "protocol/jobs/record.hpp"
@@ -12,6 +14,10 @@ namespace bellwether::protocol::jobs {
 
 // The records of one job, in no order. Valid until the ledger changes.
 using Records = std::vector<const Record*>;
+
+// A node, or the workers of one name. Those that found a slot done share one note, and count as one more (23.8).
+using Caller = std::pair<NodeId, std::string_view>;
+[[nodiscard]] Caller caller_of(const Record& record);
 
 // Each is null if there is none.
 struct Outline {
@@ -22,7 +28,7 @@ struct Outline {
     const Record* last_success{};
     const Record* last_miss{};  // Of the newest slot that was called and not run, until the job next succeeds (19.10).
     const Record* declaration{};  // The oldest, until the job first succeeds.
-    std::map<NodeId, const Record*> last_calls{};  // Of each host.
+    std::map<Caller, const Record*> last_calls{};
 
     [[nodiscard]] bool has(const Record& record) const;
     [[nodiscard]] bool has_fault() const {

@@ -1,7 +1,10 @@
 #include "protocol/jobs/poll.hpp"
 
+#include <algorithm>
+
 #include "protocol/core/quorum.hpp"
 #include "protocol/wording.hpp"
+#include "protocol/workers/names.hpp"
 
 namespace bellwether::protocol::jobs {
 
@@ -21,6 +24,18 @@ std::string host_names(const Setup& setup, const std::vector<NodeId>& nodes) {
 std::string host_name(const Setup& setup, NodeId node) {
     const Member* member = setup.find(node);
     return member == nullptr ? "node " + text(node) : member->name;
+}
+
+// A worker that has the name of a node is told from it, as in 21.11. A note of workers has no life.
+std::string host_name(const Setup& setup, const Record& record) {
+    const NodeId node = record.claim.host.node;
+    if (record.worker.empty()) {
+        const bool is_node = node != worker_id || (!setup.is_worker() && setup.find(node) != nullptr);
+        return is_node ? host_name(setup, node) : "a worker";
+    }
+    const auto is_namesake = [&](const Member& member) { return member.id != node && member.name == record.worker; };
+    if (std::ranges::none_of(setup.members, is_namesake)) return record.worker;
+    return record.is_note() ? "the worker " + record.worker : with_suffix(record.worker, record.claim.host.incarnation);
 }
 
 std::string too_far_text(const Slot& slot, const std::string& hosts) {
@@ -47,6 +62,8 @@ void Poll::count(NodeId voter, const Exchange::Partner* partner) {
         older_.push_back(voter);
     } else if (!is_repetition_ && !is_accepted_at(partner->receipt.time_of_day)) {
         other_time_.push_back(voter);
+    } else if (partner->receipt.is_full) {
+        full_.push_back(voter);
     } else {
         ++agreed_;
     }
@@ -60,6 +77,10 @@ std::optional<Hindrance> Poll::hindrance(const Setup& setup) const {
     if (!other_time_.empty()) {
         const bool is_final = voters_ - other_time_.size() < needed;
         return Hindrance{"clock", "no majority: " + too_far_text(slot_, host_names(setup, other_time_)), is_final};
+    }
+    if (!full_.empty()) {
+        return Hindrance{"limit", "no majority: workers have as many records of scheduled jobs as they may on " +
+                                      host_names(setup, full_) + ": use fewer jobs or longer slots"};
     }
     if (agreed_ + older_.size() >= needed) {
         const std::string what = is_repetition_ ? "a repetition" : "a slot";

@@ -49,10 +49,12 @@ private:
     std::vector<NodeId> missing_;
     std::vector<NodeId> older_;
     std::vector<NodeId> other_time_;
+    std::vector<NodeId> full_;
 };
 
 // Its name, or its id if it has left the configuration.
 [[nodiscard]] std::string host_name(const Setup& setup, NodeId node);
+[[nodiscard]] std::string host_name(const Setup& setup, const Record& record);
 
 [[nodiscard]] std::string too_far_text(const Slot& slot, const std::string& hosts);
 

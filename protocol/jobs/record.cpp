@@ -2,6 +2,7 @@
 
 #include "protocol/wire/msgpack_reader.hpp"
 #include "protocol/wire/msgpack_writer.hpp"
+#include "protocol/workers/names.hpp"
 
 namespace bellwether::protocol::jobs {
 
@@ -10,8 +11,9 @@ namespace {
 constexpr std::size_t max_record_depth = 4;  // Two levels are used; the others are for later versions.
 
 void write_record(Packer& out, const Record& record) {
-    const bool has_details = record.details != Details{};
-    out.pack_array(has_details ? 15 : 11);
+    const bool is_of_worker = !record.worker.empty();
+    const bool has_details = is_of_worker || record.details != Details{};
+    out.pack_array(is_of_worker ? 16 : has_details ? 15 : 11);
     put(out, record.election);
     put(out, record.claim.host.node);
     put(out, record.claim.host.incarnation);
@@ -28,6 +30,7 @@ void write_record(Packer& out, const Record& record) {
     put(out, record.details.round);
     put(out, std::string_view{record.details.reason});
     put(out, std::string_view{record.details.text});
+    if (is_of_worker) put(out, std::string_view{record.worker});
 }
 
 Seconds read_seconds(MsgpackReader& in, Seconds max) { return Seconds{in.signed_number(max.count())}; }
@@ -51,6 +54,9 @@ void read_record(MsgpackReader& in, Record& record) {
     record.details.round = static_cast<std::uint32_t>(in.number(UINT32_MAX));
     record.details.reason = in.text(max_reason_bytes);
     record.details.text = in.text(max_note_bytes);
+    if (!in.has_more()) return;
+    record.worker = in.text(max_worker_name);
+    if (!is_worker_name(record.worker)) in.fail(DecodeError::out_of_range);
 }
 
 }  // namespace
@@ -58,7 +64,7 @@ void read_record(MsgpackReader& in, Record& record) {
 std::size_t most_bytes_of(const Record& record) {
     constexpr std::size_t numbers_and_heads = 90;
     return numbers_and_heads + record.election.view().size() + record.details.reason.size() +
-           record.details.text.size();
+           record.details.text.size() + (record.worker.empty() ? 0 : 2 + record.worker.size());
 }
 
 std::vector<std::uint8_t> encode_records(const std::vector<Record>& records) {

@@ -54,8 +54,10 @@ struct Record {
     TimeOfDay since{};  // When it reached this stage, by the clock of its host.
     std::uint8_t exit_status{};
     Details details{};
+    std::string worker{};  // The name of its host, if that is a worker. 0.4.0 passes the record on without it.
 
     [[nodiscard]] bool is_run() const { return stage != Stage::withdrawn; }  // It may have started.
+    [[nodiscard]] bool is_note() const { return !is_run() && !details.reason.empty(); }
     [[nodiscard]] bool is_declaration() const { return details.reason == "declared"; }
     [[nodiscard]] bool has_started() const { return stage >= Stage::started; }
     [[nodiscard]] bool has_succeeded() const { return stage == Stage::ended && exit_status == 0; }

@@ -35,7 +35,7 @@ bool disagrees(const Record& call, const Record& run, const Records& records) {
 std::string schedule_of(const Record& record, const Setup& setup) {
     const Slot& slot = record.slot;
     return "once per " + period_text(slot.period) + (slot.is_local() ? " in " + zone_text(slot.utc_offset) : "") +
-           " on " + host_name(setup, record.claim.host.node);
+           " on " + host_name(setup, record);
 }
 
 std::string disagreement_with(const Record& run, const Records& records, const Setup& setup) {
@@ -51,15 +51,16 @@ std::uint64_t whole(Seconds seconds) { return static_cast<std::uint64_t>(std::ma
 
 // "on a and b: no majority; on c: ..."
 std::string cause_of(const Record& miss, const Records& records, const Setup& setup) {
-    std::map<NodeId, const Record*> last_notes;
+    std::map<Caller, const Record*> last_notes;
     for (const Record* note : records) {
         const bool is_alike = (note->details.reason == "other_command") == (miss.details.reason == "other_command");
         if (note->slot != miss.slot || note->details.text.empty() || !is_alike) continue;
-        const Record*& last = last_notes[note->claim.host.node];
-        if (last == nullptr || note->claim > last->claim) last = note;
+        const Record*& last = last_notes[caller_of(*note)];
+        if (last == nullptr || (note->worker.empty() ? note->claim > last->claim : note->since > last->since))
+            last = note;
     }
     std::map<std::string, std::vector<std::string>> hosts;
-    for (const auto& [node, note] : last_notes) hosts[note->details.text].push_back(host_name(setup, node));
+    for (const auto& [caller, note] : last_notes) hosts[note->details.text].push_back(host_name(setup, *note));
     constexpr std::size_t most_causes = 3;
     std::string cause;
     std::size_t told = 0;
@@ -74,20 +75,20 @@ void add_run(JobStatus& job, const Outline& outline, const Records& records, Tok
     const Record& run = *outline.last_run;
     job.slot = whole(run.slot.begin.time_since_epoch());
     job.slot_text = run.slot.text();
-    job.host = host_name(setup, run.claim.host.node);
+    job.host = host_name(setup, run);
     job.token = run.token;
     job.result = result_of(run, leading);
     job.exit_status = run.exit_status;
     job.is_out_of_memory = run.details.reason == killed_for_memory;
     job.was_stuck = run.details.reason == stopped_as_stuck;
     job.disagreement = disagreement_with(run, records, setup);
-    for (const auto& [node, call] : outline.last_calls) {
+    for (const auto& [caller, call] : outline.last_calls) {
         if (call->details.reason == "unable" && call->slot.collides_with(run.slot)) {
-            job.obstacles.push_back("on " + host_name(setup, node) + ": " + call->details.text);
+            job.obstacles.push_back("on " + host_name(setup, *call) + ": " + call->details.text);
         }
         // In the first slot, the calls of other hosts may be still to come.
         if (outline.run_before != nullptr && call->slot.end() > outline.run_before->slot.begin) {
-            job.callers.push_back(host_name(setup, node));
+            job.callers.push_back(caller.second == call->worker ? host_name(setup, *call) : "workers");
         }
     }
 }

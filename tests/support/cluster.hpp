@@ -108,6 +108,8 @@ public:
     void release(Id from, Id to, Channel channel) { network_.release(now_, link(from, to, channel)); }
     void delay(Id from, Id to, Duration delay);
     void inject(Id at, protocol::Received letter) { step(host(at), std::move(letter)); }
+    // It may change each message on the channel of votes. If it returns false, the message is lost.
+    void on_wire(std::function<bool(Id from, Id to, protocol::Message&)> passes) { passes_ = std::move(passes); }
 
     // People. Each returns the id of the command; how it was answered is in answer().
     std::uint64_t stepdown(Id at, Duration hold = protocol::default_hold, Id target = 0);
@@ -208,6 +210,7 @@ private:
     std::map<Id, Host> hosts_;
     Story story_;
     Witness witness_;
+    std::function<bool(Id, Id, protocol::Message&)> passes_;
     protocol::Invariants invariants_;
     protocol::Slots slots_{
         [this](std::string_view number, const std::string& what) { fail(std::string{number} + ": " + what); }};

@@ -19,7 +19,8 @@ void drop_details(std::vector<std::uint8_t>& page) {
 }  // namespace
 
 const Process& Cluster::call(Id node, const Call& call) {
-    Process& process = processes_.at(campaign(node, {.election = call.election, .call = call}));
+    Process& process =
+        processes_.at(campaign(node, {.election = call.election, .priority = call.priority, .call = call}));
     agenda_.plan(now_ + call.wait, [this, &process] {
         if (process.starts == 0) end_call(process, process.pending, {.is_unused = true});
     });
@@ -113,6 +114,7 @@ void Cluster::send(const Host& host, Send send) {
     // The route of a worker's connection is its address.
     if (host.setup.is_worker()) send.route = {host.address().value};
     const NodeId to = send.to == worker_id ? NodeId{static_cast<Id>(send.route.value)} : send.to;
+    if (passes_ && !passes_(host.address().value, to.value, send.message)) return;
     const auto go = [this, way = Link{host.address(), to, Channel::votes}, from = host.id(), send] {
         network_.send(now_, way, {from, send.message, send.route});
     };

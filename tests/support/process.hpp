@@ -26,6 +26,7 @@ struct Call {
     std::string election = "backups";
     // What it does with its first token.
     enum class First : std::uint8_t { starts, dies, resigns, leaves_it_unused, sleeps } first{};
+    std::optional<std::uint16_t> priority{};
 };
 
 struct ProcessOptions {

@@ -1,0 +1,97 @@
+// What differs for the calls of a worker, which has no disk and hears only voters.
+// docs/internals/rules.md, "Scheduled jobs on workers".
+#include <algorithm>
+#include <utility>
+
+#include "protocol/core/quorum.hpp"
+#include "protocol/jobs/jobs.hpp"
+
+namespace bellwether::protocol::jobs {
+
+namespace {
+
+constexpr Duration least_between_requests = 25ms;  // A voter limits the messages of a worker.
+constexpr Duration longest_wait_at_stop = 4s;  // Soon after that, the daemon takes its shutdown for stuck.
+
+}  // namespace
+
+// 23.1
+void Jobs::follow(const ElectionName& election) {
+    if (const auto dropped = exchange_.follow(election, now_.steady)) ledger_.drop(*dropped);
+}
+
+// 23.3. A run may begin and end between two answers, so only the last relayed claim tells of it.
+void Jobs::hear_of_runs(const Heartbeat& of_voter) {
+    for (auto& [id, call] : calls_) {
+        const ElectionView* view = find_view(of_voter, call.election);
+        if (view == nullptr) continue;
+        const std::pair relayed{view->remarks.workers.token, view->remarks.workers.has_let_go};
+        if (relayed <= call.last_relayed) continue;
+        call.last_relayed = relayed;
+        if (call.lease) continue;
+        call.news_at = now_.steady;
+        wake();
+    }
+}
+
+// A worker's heartbeat has no list of voters. Until it shows the mark of a new list, no answer counts for a claim.
+bool Jobs::take_on_worker(const Action& action) {
+    const auto* send = std::get_if<Send>(&action);
+    if (const auto* own = send == nullptr ? nullptr : std::get_if<WorkerHeartbeat>(&send->message)) {
+        own_.list = own->heartbeat.membership;
+        own_.mesh = own->heartbeat.mesh;
+        own_.is_unfit = own->heartbeat.unfit;
+        own_.is_drained = own->heartbeat.draining;
+    } else if (const auto* changed = std::get_if<VotersChanged>(&action)) {
+        own_.voters = changed->voters;
+        own_.list = {};
+    } else if (const auto* left = std::get_if<Left>(&action); left != nullptr && !left->begins_anew) {
+        if (has_delivered()) return false;
+        leaves_by_ = now_.steady + std::min(setup_.params.lease, longest_wait_at_stop);
+        wake();
+        return true;
+    }
+    return false;
+}
+
+// 23.3. Otherwise each caller would be elected in turn, and leave a claim that it has to withdraw.
+bool Jobs::is_informed(const Call& call) const {
+    return !setup_.is_worker() || poll(call, 0, call.news_at).has_majority();
+}
+
+// 23.9. A worker cannot know which others will call, so it gives those of a higher priority the time to do so.
+Time Jobs::turn_of(const Call& call, Duration patience) const {
+    const int below = max_priority - std::min(call.priority.value, max_priority);
+    return setup_.is_worker() ? call.called_at + patience * below / max_priority : long_ago;
+}
+
+// 23.4. The voter may have lost its disk since, or the list that counts it may have been replaced.
+bool Jobs::counts_for_claim(const Exchange::Partner& voter) const {
+    const Duration lease = setup_.params.counted(std::min(setup_.params.lease, voter.lease));
+    return voter.receipt.list == own_.list && now_.steady < voter.receipt.asked_at + lease;
+}
+
+// The answers of a majority must count at the same moment, so a worker does not wait for one before it asks again.
+Time Jobs::press_claim() {
+    const Duration interval = std::max(setup_.params.heartbeat, least_between_requests);
+    if (now_.steady >= pressed_at_ + interval) {
+        pressed_at_ = now_.steady;
+        exchange_.hurry();
+    }
+    return pressed_at_ + interval;
+}
+
+bool Jobs::has_delivered() const {
+    const auto has_all = [&](NodeId voter) { return exchange_.has_spread_to(voter); };
+    return static_cast<std::size_t>(std::ranges::count_if(own_.voters, has_all)) >= majority_of(own_.voters.size());
+}
+
+// 23.5
+Time Jobs::leave_when_delivered() {
+    if (leaves_by_ == never || (!has_delivered() && now_.steady < leaves_by_)) return leaves_by_;
+    if (!has_delivered()) emit(Remark{"no majority of the voters has stored what became of the last calls", true});
+    emit(Left{});
+    return leaves_by_ = never;
+}
+
+}  // namespace bellwether::protocol::jobs
