@@ -83,7 +83,8 @@ endforeach()
 foreach(manifest IN ITEMS client/python/pyproject.toml client/node/package.json
                           client/java/pom.xml client/java/README.md packaging/container/compose.yaml
                           packaging/container/web/Dockerfile packaging/container/kubernetes/kustomization.yaml
-                          packaging/container/kubernetes/statefulset.yaml)
+                          packaging/container/kubernetes/statefulset.yaml
+                          packaging/container/kubernetes/deployment.yaml packaging/container/consumer/Dockerfile)
     file(STRINGS ${PROJECT_SOURCE_DIR}/${manifest} lines REGEX "(version|bellwether).*[0-9]+\\.[0-9]+\\.[0-9]+")
     string(REGEX MATCHALL "[0-9]+\\.[0-9]+\\.[0-9]+" versions "${lines}")
     list(REMOVE_DUPLICATES versions)

@@ -1,5 +1,6 @@
 # Three nodes on one host, and with `--profile web` a service that runs beside one of them: docs/containers.md.
 # For that profile, append web/election.toml to mesh.toml.
+# With `--profile workers`, any number of consumers share the shards of `orders`.
 x-container: &container
   # The owner of the key files on the host, because a mount keeps their owner and mode.
   user: "${KEY_OWNER:-1000}"
@@ -51,6 +52,24 @@ services:
     <<: *web
     depends_on: [c]
     volumes: ["run-c:/run/bellwether"]
+  # Compose cannot give each replica a sidecar, so the worker runs in the container of the service.
+  consumer:
+    <<: *container
+    image: bellwether-consumer:0.4.0
+    profiles: [workers]
+    # So that `down` stops the work before the voters.
+    depends_on: [a, b, c]
+    entrypoint: [with-worker]
+    command: [bellwether, run, --election, orders, --shards, "24", --restart, --, consumer]
+    environment:
+      BELLWETHERD_CONFIG: /etc/bellwether/workers.toml
+      BELLWETHERD_RUN_DIR: /run/bellwether
+      BELLWETHER_RUN_DIR: /run/bellwether
+    # Not the keys of the voters. After a change of these two files, start the containers again.
+    volumes:
+      - ./workers.toml:/etc/bellwether/workers.toml:ro
+      - ./keys/workers.secret:/etc/bellwether/keys/workers.secret:ro
+    tmpfs: ["/run/bellwether:mode=1777"]
 
 volumes:
   state-a:

@@ -150,11 +150,12 @@ install_manual() {
     done
 }
 
-# Restarts each running node that would start again. A leader hands over first.
+# Restarts each running node or worker that would start again. A leader hands over first.
 restart_nodes() {
     for unit in $(systemctl list-units --state=active --plain --no-legend 'bellwetherd@*.service' | cut -d ' ' -f 1); do
         node=${unit#*@}
-        runuser -u bellwether -- "$bin/bellwether" check /etc/bellwether/mesh.toml --node "${node%.service}" \
+        file=$(systemctl show --property ExecStart "$unit" | grep -ow 'workers\.toml' || echo mesh.toml)
+        runuser -u bellwether -- "$bin/bellwether" check "/etc/bellwether/$file" --node "${node%.service}" \
             --state-dir /var/lib/bellwether >/dev/null ||
             fail "$unit keeps running the old version; correct the mistake above, then restart it"
         systemctl try-restart "$unit" || fail "$unit does not start; \`journalctl --unit $unit\` says why"

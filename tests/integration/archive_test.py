@@ -191,7 +191,7 @@ class Archive(harness.TestCase):
         box.sh(f"""{INSTALL} /usr/local/bin; mkdir -p /usr/local/lib/systemd
                    mv /etc/systemd/system /usr/local/lib/systemd; mkdir /etc/systemd/system; systemctl daemon-reload""")
         self.make_old(box, "/usr/local/bin")
-        box.sh(FILES.format(printed("indexing")) + printed("bellwetherd@a") + printed("bellwether-run@indexer"))
+        box.sh(FILES.format(printed("indexing")) + printed("sudo bellwether check") + printed("bellwether-run@indexer"))
         box.until("test -s /tmp/tokens")
         refused("nothing was changed, because /usr/local/lib/systemd/system/.* starts /usr/local/bin/bellwether")
         box.sh("test ! -e /usr/bin/bellwetherd")

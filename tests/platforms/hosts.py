@@ -29,7 +29,7 @@ class Hosts(boxes.TestCase):
             host.sh("cp tests/platforms/job.sh indexer; useradd --groups bellwether member")
         self.hosts["a"].sh(printed("bellwether init") + "tar -cf /share/mesh.tar mesh.toml keys")
         for name, host in self.hosts.items():
-            host.sh("tar -xf /share/mesh.tar\n" + re.sub(r"\ba\b", name, printed("bellwetherd@a")))
+            host.sh("tar -xf /share/mesh.tar\n" + re.sub(r"\ba\b", name, printed("sudo bellwether check")))
         for host in self.hosts.values():
             host.until("bellwether status --check | grep survivable_failures=1")
         return self.hosts.values()
@@ -38,6 +38,11 @@ class Hosts(boxes.TestCase):
         host.do("up", "systemd")
         host.do("plug", "hub", ADDRESSES[host.name])
         host.until("bellwether status --ready && systemctl is-active bellwether-run@indexer")
+
+    def power_off(self, host):
+        host.sh("systemd-run --on-active 1s --timer-property AccuracySec=1ms systemctl poweroff")
+        host.do("wait")
+        host.do("cut")
 
     def check_job_through_faults(self):
         a, b, c = self.hosts.values()
@@ -54,9 +59,7 @@ class Hosts(boxes.TestCase):
         a.until("bellwether status --json | jq -e '.elections[] | select(.name == \"indexer\").required'")
 
     def check_order_of_shutdown(self, host):
-        host.sh("systemd-run --on-active 1s --timer-property AccuracySec=1ms systemctl poweroff")
-        host.do("wait")
-        host.do("cut")
+        self.power_off(host)
         self.boot(host)
         stops = re.findall(r"Stopped bellwether-run|Stopping bellwetherd", host.sh("journalctl --merge"))
         self.assertEqual(stops[-2:], ["Stopped bellwether-run", "Stopping bellwetherd"])

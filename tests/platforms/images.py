@@ -4,6 +4,7 @@ import boxes
 import harness
 
 DAEMON, WEB = f"bellwether:{boxes.VERSION}", f"bellwether-web:{boxes.VERSION}"
+CONSUMER = f"bellwether-consumer:{boxes.VERSION}"
 DOWNGRADE = ("USER root\nRUN --mount=type=bind,source=old.deb,target=/old.deb apt-get update && "
              "apt-get install --yes --no-install-recommends --allow-downgrades /old.deb")
 # Later releases of the service.
@@ -13,7 +14,7 @@ RELEASES = {"good": "exec /job.sh /web.py", "ends": "exit 1", "hangs": "exec sle
 class Images(boxes.TestCase):
     def test_they_are_built(self):
         box = self.box("builder", "builder")
-        names = {DAEMON, "pause:latest"}
+        names = {DAEMON, CONSUMER, "pause:latest"}
 
         def derive(name, base, *steps):
             box.sh("\n".join([f"docker build -t {name} -f - . <<'END'", f"FROM {base}", *steps, "END"]))
@@ -32,6 +33,8 @@ class Images(boxes.TestCase):
         box.sh(r"printf '#!/bin/sh\nexec /job.sh /web.py\n' | install /dev/stdin web")
         derive(WEB, WEB, "RUN mv /usr/local/bin/web /web.py", "COPY tests/platforms/job.sh /",
                "COPY web /usr/local/bin/")
+        derive("bellwether-consumer:orders", CONSUMER, "RUN apt-get update && apt-get install --yes "
+               "--no-install-recommends postgresql-client", "COPY tests/platforms/consumer.sh /usr/local/bin/consumer")
         for tag, service in RELEASES.items():
             derive(f"bellwether-web:{tag}", WEB, f"RUN sed -i 's|^exec.*|{service}|' /usr/local/bin/web")
         if (boxes.SHARE / "old.deb").exists():

@@ -5,6 +5,8 @@ import re
 import boxes
 import harness
 
+LOGS = "docker compose --profile web --profile workers logs"
+
 
 def printed(words):
     return boxes.printed("containers.md", words)
@@ -13,7 +15,7 @@ def printed(words):
 class Compose(boxes.TestCase):
     def setUp(self):
         super().setUp()
-        self.host = self.box("compose", "engine", "packaging/container", logs="docker compose --profile web logs")
+        self.host = self.box("compose", "engine", "packaging/container", logs=LOGS)
         mounts = ", ".join(f"web-{node}: {{volumes: [/share/journal:/share/journal]}}" for node in "abc")
         self.host.sh(f"""podman load --input /share/images.tar
             setsid --fork podman system service --time 0 unix:///run/docker.sock </dev/null &>/run/podman.log
@@ -41,6 +43,28 @@ class Compose(boxes.TestCase):
         self.host.sh("sed -i '/^.elections.web/,$d' mesh.toml")
         self.check_replicas()
 
+    def test_workers(self):
+        # The shard 0 also keeps the journal.
+        self.host.sh("""sed '$i [ $BELLWETHER_SHARD != 0 ] || exec /job.sh' consumer/consumer.sh >shard
+            chmod +x shard
+            echo 'services: {consumer: {volumes: [/share/journal:/share/journal, ./shard:/usr/local/bin/consumer,
+                /srv/tests/platforms/job.sh:/job.sh]}}' >compose.override.yaml""")
+        self.install()
+        add_workers, scale = printed("--scale").splitlines()
+        self.host.sh(f"{add_workers}\n{scale}")
+        self.until_even(5)
+        for replicas in 1, 3:
+            with self.step(f"scaling to {replicas}", boxes.LEASE / 2, restarts=False):
+                self.host.sh(scale.replace("=5", f"={replicas}"))
+                self.until_even(replicas)
+        with self.step("a container restarts", boxes.LEASE / 2) as act:
+            self.host.sh(f"docker restart {act.node}")
+        self.until_even(3)
+        with self.step("its worker is killed") as act:
+            self.host.sh(f"kill -KILL $(docker top {act.node} hpid comm | awk '$2 == \"bellwetherd\" {{print $1}}')")
+        self.host.until(f"docker inspect {act.node} | jq -e '.[0].RestartCount > 0'")
+        self.until_even(3)
+
     @boxes.needs_old_package
     def test_an_upgrade(self):
         self.tag(boxes.VERSION, "new")
@@ -56,6 +80,17 @@ class Compose(boxes.TestCase):
     def install(self):
         self.host.sh(printed("KEY_OWNER"))
         self.host.until("docker compose exec a bellwether status --check | grep survivable_failures=1")
+
+    def until_even(self, replicas):
+        """Each shard was last started by a container that runs, and their shares differ by at most 1."""
+        def is_even():
+            running = self.host.sh("docker compose ps --quiet consumer | cut -c -12").split()
+            starts = re.findall(r"(\w+) has shard (\d+) of 24 with token (\d+)", self.host.sh(LOGS + " consumer"))
+            owners = {shard: name for name, shard, _ in sorted(starts, key=lambda start: int(start[2]))}
+            shares = [list(owners.values()).count(name) for name in running]
+            return len(running) == replicas and sum(shares) == 24 and max(shares) - min(shares) <= 1
+
+        harness.until(is_even, f"{replicas} containers share the shards")
 
     def tag(self, source, target):
         for name in "docker.io/library/bellwether", "docker.io/library/bellwether-web":

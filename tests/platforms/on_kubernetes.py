@@ -5,40 +5,32 @@ import time
 
 import boxes
 import harness
+from cluster import JOURNAL, JOURNAL_VOLUME, UNPACK, Cluster, printed
 
-LOGS = "tail -n 500 /var/log/containers/*; timeout 10 kubectl get events,pods"
 ROLLOUT = "kubectl rollout status statefulset/bellwether"
-UNPACK = "tar -xf /srv/build/archives/*.tar.gz -C /tmp; /tmp/bellwether-*/install.sh\n"
-JOURNAL = {"name": "journal", "mountPath": "/share/journal"}
-
-
-def printed(words):
-    return boxes.printed("containers.md", words)
 
 
 def patch(*containers):
     """Gives the pods the journal as a volume."""
-    pod = {"containers": containers, "volumes": [{"name": "journal", "hostPath": {"path": "/share/journal"}}]}
+    pod = {"containers": containers, "volumes": [JOURNAL_VOLUME]}
     return json.dumps({"apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"name": "bellwether"},
                        "spec": {"template": {"spec": pod}}})
 
 
-class Kubernetes(boxes.TestCase):
+class Kubernetes(Cluster):
     def setUp(self):
         super().setUp()
-        self.node = self.box("kubernetes", "engine", "packaging/container/kubernetes", logs=LOGS)
-        self.node.sh(f"""/srv/tests/platforms/cluster.sh
-            echo '{patch({"name": "web", "volumeMounts": [JOURNAL]})}' >journal.json
+        self.node.sh(f"""echo '{patch({"name": "web", "volumeMounts": [JOURNAL]})}' >journal.json
             sed -i '1a patches: [{{path: journal.json}}]' kustomization.yaml""")
 
     def test_a_new_mesh(self):
-        self.check_pod_security()
+        self.check_pod_security("statefulset.yaml")
         self.node.sh(UNPACK + printed("cat settings.toml"))
         self.check_callers()
         self.check_disruption_budget()
         for _ in range(3):
             with self.step("a rolling restart", boxes.LEASE):
-                self.node.sh(printed("rollout restart"))
+                self.node.sh(printed("rollout restart statefulset"))
         self.check_scaling()
         with self.step("the job is killed", boxes.LEASE) as act:
             self.kill(act.node, "web")
@@ -120,18 +112,6 @@ class Kubernetes(boxes.TestCase):
         self.set_tag("hangs")
         self.node.sh(f"kubectl apply -k .; {ROLLOUT}")
         self.assertEqual(self.tags(), ["hangs"] * 3)
-
-    def kill(self, pod, container):
-        """Sends SIGKILL to all its processes, without the API server. With the container "" to the whole pod."""
-        wanted = f'"io.kubernetes.container.name"=={container}' if container else '"io.cri-containerd.kind"==sandbox'
-        self.node.sh(f"""export CONTAINERD_NAMESPACE=k8s.io
-            ctr containers list --quiet 'labels."io.kubernetes.pod.name"=={pod},labels.{wanted}' |
-                grep --file <(ctr tasks list --quiet) | xargs ctr tasks kill --all --signal KILL""")
-
-    def check_pod_security(self):
-        self.node.sh("""kubectl create namespace strict
-            kubectl label namespace strict pod-security.kubernetes.io/warn=restricted
-            kubectl apply --namespace strict --dry-run=server --warnings-as-errors -f statefulset.yaml""")
 
     def check_callers(self):
         self.node.until("curl http://bellwether:8080/")

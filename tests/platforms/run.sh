@@ -6,7 +6,7 @@ root=$here/../..
 
 usage() {
     cat <<'EOT'
-Usage: tests/platforms/run.sh [OPTIONS] [archive] [systemd] [compose] [kubernetes]
+Usage: tests/platforms/run.sh [OPTIONS] [archive] [systemd] [compose] [kubernetes] [deployment]
 
   --archive FILE      test this archive; default: build one with tools/release.sh
   --package FILE      test this package; default: build one with tools/package.sh
@@ -14,8 +14,8 @@ Usage: tests/platforms/run.sh [OPTIONS] [archive] [systemd] [compose] [kubernete
   --lab DIR           keep the Debian root in this directory for the next run, and the logs
 
 Runs the commands of docs/install.md and docs/containers.md on these platforms, or on all: `archive` and `systemd` are
-hosts with the archive and with the package. Needs root on Debian 12, 4 GB of disk and about 30 minutes. The engines
-were tried only on a host with cgroups version 1.
+hosts with the archive and with the package, and `deployment` is a consumer of shards that scales on Kubernetes. Needs
+root on Debian 12, 4 GB of disk and about 40 minutes. The engines were tried only on a host with cgroups version 1.
 
 Compose and Kubernetes come from conda-forge. Add DIR/bin to the end of PATH after:
   micromamba create -p DIR -c conda-forge kubernetes-{server,client}=1.34 etcd coredns docker-compose
@@ -30,7 +30,7 @@ fail() {
 archive='' package='' old_package='' kept_lab='' platforms=()
 while (($# > 0)); do
     case $1 in
-        archive | systemd | compose | kubernetes) platforms+=("$1") ;;
+        archive | systemd | compose | kubernetes | deployment) platforms+=("$1") ;;
         --archive) archive=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
         --package) package=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
         --old-package) old_package=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
@@ -40,12 +40,13 @@ while (($# > 0)); do
     esac
     shift
 done
-((${#platforms[@]} > 0)) || platforms=(archive systemd compose kubernetes)
+((${#platforms[@]} > 0)) || platforms=(archive systemd compose kubernetes deployment)
 
 ((EUID == 0)) || fail "only root can create the namespaces"
 lent=() # The boxes get a copy of these programs.
 [[ ${platforms[*]} != *compose* ]] || lent+=(docker-compose)
-[[ ${platforms[*]} != *kubernetes* ]] || lent+=(kube{ctl,let,-apiserver,-controller-manager,-scheduler} etcd coredns)
+[[ ! ${platforms[*]} =~ kubernetes|deployment ]] ||
+    lent+=(kube{ctl,let,-apiserver,-controller-manager,-scheduler} etcd coredns)
 for program in debootstrap ip pgrep git /usr/bin/python3; do
     command -v "$program" >/dev/null || fail "$program is missing: run tools/install-dependencies.sh --ci"
 done

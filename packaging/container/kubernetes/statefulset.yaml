@@ -12,6 +12,7 @@ spec:
   ports:
     - {name: heartbeat, port: 7101}
     - {name: vote, port: 7102}
+    - {name: workers, port: 7103}
     - {name: http, port: 7180}
     - {name: web, port: 8080}
 ---
@@ -79,6 +80,7 @@ spec:
           ports:
             - {name: heartbeat, containerPort: 7101}
             - {name: vote, containerPort: 7102}
+            - {name: workers, containerPort: 7103}
             - {name: http, containerPort: 7180}
           # /live does not depend on other pods, so a lost majority restarts no daemon.
           startupProbe:

@@ -1,0 +1,93 @@
+# Any number of pods share 24 shards, each with a worker as its sidecar. The voters are the pods of statefulset.yaml.
+# docs/containers.md shows how to create the secret. For images in a registry, change the two names here.
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: consumer
+spec:
+  replicas: 2
+  # An old pod stops only when a new one can take its shards, also with one replica.
+  strategy:
+    rollingUpdate: {maxUnavailable: 0}
+  # A pod is ready before its service has asked for shards. Add the time that your program needs until it does.
+  minReadySeconds: 5
+  selector:
+    matchLabels:
+      app: consumer
+  template:
+    metadata:
+      labels:
+        app: consumer
+    spec:
+      # A pod hands over before it stops, so this must exceed the grace of its work by 10 s.
+      terminationGracePeriodSeconds: 30
+      # The worker sees the service die, so the other pods need not wait for the lease.
+      shareProcessNamespace: true
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      initContainers:
+        # The worker has the name of the pod.
+        - name: bellwetherd
+          image: bellwether:0.4.0
+          # A native sidecar: it starts before the service and stops after it.
+          restartPolicy: Always
+          env:
+            - {name: BELLWETHERD_CONFIG, value: /etc/bellwether/workers.toml}
+            - {name: BELLWETHERD_AUTO_RELOAD, value: "true"}
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
+          ports:
+            - {name: http, containerPort: 7180}
+          # /live does not depend on the voters, so their failure restarts no worker.
+          startupProbe:
+            httpGet: {path: /live, port: http}
+            periodSeconds: 1
+            failureThreshold: 60
+          livenessProbe:
+            httpGet: {path: /live, port: http}
+            timeoutSeconds: 3
+          # A rollout goes on only when the new worker reaches a majority of the voters.
+          readinessProbe:
+            httpGet: {path: /ready, port: http}
+            periodSeconds: 2
+            timeoutSeconds: 2
+          # No CPU limit, neither here nor for the pod: a throttled worker loses its lease.
+          resources:
+            requests: {cpu: 50m, memory: 32Mi}
+          volumeMounts:
+            - {name: config, mountPath: /etc/bellwether, readOnly: true}
+            - {name: run, mountPath: /run/bellwether}
+      containers:
+        - name: consumer
+          image: bellwether-consumer:0.4.0
+          command: [bellwether, run, --election, orders, --shards, "24", --restart, --, consumer]
+          securityContext:
+            # Any user will do, because the group of the pod may connect to the worker.
+            runAsUser: 10002
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: [ALL]
+          resources:
+            requests: {cpu: 50m, memory: 32Mi}
+          volumeMounts:
+            - {name: run, mountPath: /run/bellwether}
+      volumes:
+        - name: config
+          secret:
+            secretName: bellwether-workers
+            defaultMode: 0440
+            items:
+              - {key: workers.toml, path: workers.toml}
+              - {key: workers.secret, path: keys/workers.secret}
+        - name: run
+          emptyDir: {}
