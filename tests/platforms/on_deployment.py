@@ -25,9 +25,11 @@ class Deployment(Cluster):
         self.check_pod_security("deployment.yaml")
         self.node.sh(UNPACK + printed("only-voters.yaml") + printed("cat settings.toml"))
         self.open_shop()
+        patch = json.dumps({"spec": {"template": {"spec": TEST_POD}}})
         self.node.sh(f"""install -d -m 777 /run/shards
-            kubectl patch --local -f deployment.yaml --patch '{json.dumps({"spec": {"template": {"spec": TEST_POD}}})}' \\
-                --output yaml >patched; mv patched deployment.yaml\n""" + printed("-f deployment.yaml"))
+            kubectl patch --local -f deployment.yaml --patch '{patch}' --output yaml >patched
+            mv patched deployment.yaml""")
+        self.node.sh(printed("-f deployment.yaml"))
         self.until_at_rest(2)
 
         self.scale(8)
