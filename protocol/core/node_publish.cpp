@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "protocol/core/node.hpp"
+#include "protocol/workers/limits.hpp"
 
 namespace bellwether::protocol {
 
@@ -60,7 +61,10 @@ Time Node::next_publish() const {
     const Duration patience =
         agenda_.follows_any() && !agenda_.leads_any() ? host_.params().publish_patience() : Duration{};  // `keep_pace`
     const Duration interval = uplink_ ? interval_of_worker() : host_.interval() + patience;
-    return std::min(published_at_ + interval, std::max(host_.publish_by, published_at_ + publish_spacing));
+    const Duration for_list =
+        uplink_ ? static_cast<Duration::rep>(elections_.size()) * spacing_per_election : Duration{};
+    return std::min(published_at_ + interval,
+                    std::max(host_.publish_by, published_at_ + std::max(publish_spacing, for_list)));
 }
 
 }  // namespace bellwether::protocol

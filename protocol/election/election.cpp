@@ -131,7 +131,8 @@ ServiceWatch Election::service_after(NodeId sender, const ElectionView& view) co
     // A voter that relays the newest claim of a worker speaks for it, unless this one has heard the worker itself.
     const Token relayed = view.remarks.workers.token;
     if (relayed > relayed_.token && relayed >= leader_view_.highest_claim() && !is_leading()) {
-        if (known_leader().told_by == sender || known_leader().node == nobody) service.hear(view, false, true);
+        const KnownLeader known = known_leader();
+        if (known.told_by == sender || known.node == nobody) service.hear(view, false, true);
     } else if (takes_sessions() && !is_leading()) {
         const bool is_led = view.stands == Stands::leading || known_leader().node != nobody;
         service.hear(view, is_led, sender == leader_view_.last_leader());

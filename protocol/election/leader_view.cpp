@@ -11,7 +11,9 @@ namespace bellwether::protocol {
 NodeId LeaderView::supported_by_quorum(const Host& host, const Others& others) {
     std::map<Instance, std::vector<NodeId>> supporters;
     for (const auto& [id, node] : others.all()) {
-        if (node.view.supports.node != nobody && host.liveness.hears({id, node.incarnation}, host.now)) {
+        const NodeId supported = node.view.supports.node;
+        if (supported != nobody && !host.means_workers(supported) &&
+            host.liveness.hears({id, node.incarnation}, host.now)) {
             supporters[node.view.supports].push_back(id);
         }
     }
@@ -19,8 +21,7 @@ NodeId LeaderView::supported_by_quorum(const Host& host, const Others& others) {
         const bool is_quorum = host.quorum.reached([&, leader = leader, &voters = voters](NodeId voter) {
             return voter == leader.node || std::find(voters.begin(), voters.end(), voter) != voters.end();
         });
-        const bool is_other_node = leader.node != host.self.node && !host.means_workers(leader.node);
-        if (is_quorum && is_other_node && !host.liveness.hears(leader, host.now)) {
+        if (is_quorum && leader.node != host.self.node && !host.liveness.hears(leader, host.now)) {
             return leader.node;
         }
     }

@@ -222,8 +222,9 @@ const std::vector<std::uint8_t>* Election::metadata_of_worker(std::uint32_t vers
 // Voters choose among the workers, so they have to know of one that would lead as a last resort, too.
 ElectionView Election::shown_by_worker() const {
     ElectionView view = shown();
-    const bool is_last_resort = eligibility(/*as_last_resort=*/true).eligible == Eligible::yes;
-    if (view.eligible == Eligible::no && is_last_resort) view.eligible = Eligible::soon;
+    if (view.eligible == Eligible::no && eligibility(/*as_last_resort=*/true).eligible == Eligible::yes) {
+        view.eligible = Eligible::soon;
+    }
     view.remarks.fallen_from = {};
     if (!is_leading() && sessions_.front() != nullptr) view.remarks.shards = own_count();
     return view;

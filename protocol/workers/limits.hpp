@@ -18,6 +18,8 @@ inline constexpr Duration stranded_after = 60s;  // 21.13
 // Each may bring 1 KiB of metadata, and all must fit into one heartbeat. Shards do not count: a set shares its
 // metadata.
 inline constexpr std::size_t max_sessions_of_worker = 100;
+// 21.2. A heartbeat costs a worker and each voter a walk through its list, so long lists make for fewer early ones.
+inline constexpr Duration spacing_per_election = 40us;
 // 21.8. A worker that crashes while it leads may be back before its lease has ended.
 inline constexpr int leases_of_youth = 3;
 // 22.5

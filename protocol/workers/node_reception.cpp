@@ -54,7 +54,8 @@ void Node::hear_worker(const WorkerHeartbeat& message, Route route) {
     const bool is_believed = heartbeat.membership == host_.mark && !host_.is_of_other_mesh(heartbeat);
     const bool is_full = known == nullptr && !has_room_for({worker_id, heartbeat.incarnation});
     const bool is_short = message.list_since != Sent{};
-    const bool has_list = !is_short || (is_believed && reception_->is_repetition(message));
+    const auto completed = is_short && is_believed ? reception_->complete(message) : std::nullopt;
+    const bool has_list = !is_short || completed.has_value();
     reception_->owe_answer({heartbeat.incarnation, route, is_full ? Admission::full : Admission::admitted});
     if (is_full) ++reception_->turned_away;
     if (is_full || !has_list || (known == nullptr && !is_believed)) return;
@@ -66,8 +67,8 @@ void Node::hear_worker(const WorkerHeartbeat& message, Route route) {
                       .need = host_.setup.max_workers,
                       .worker = message.name});
     }
-    const std::set<ElectionName> news =
-        reception_->hear(host_.now, message, route, is_believed, host_.now + host_.params().lease);
+    const std::set<ElectionName> news = reception_->hear(host_.now, completed ? *completed : message, route,
+                                                         is_believed, host_.now + host_.params().lease);
     const Life& life = *reception_->find(heartbeat.incarnation);
     std::vector<ElectionName> repeated;
     std::ranges::set_difference(life.concerns, news, std::back_inserter(repeated));
@@ -186,7 +187,7 @@ void Node::answer_workers() {
                     {.peer = worker_id, .incarnation = owed.life, .heard = life->peer.heard});
             }
         }
-        if (answer.list_since == Sent{}) answer.heartbeat.elections = list;
+        answer.heartbeat.elections = reception_->list_age.changed_after(answer.list_since);
         host_.send(worker_id, std::move(answer), owed.route);
     }
 }

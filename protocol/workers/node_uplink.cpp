@@ -38,9 +38,7 @@ void Node::hear_answer(const WorkerAnswer& answer) {
     if (answer.list_since == Sent{}) {
         hear(answer.heartbeat);
     } else if (has_list_of(answer.heartbeat, answer.list_since, peer->last)) {
-        Heartbeat whole = answer.heartbeat;
-        whole.elections = peer->last.elections;
-        hear(whole);
+        if (const auto whole = with_whole_list(answer.heartbeat, peer->last)) hear(*whole);
     }
     if (peer->last.votes && !host_.quorum_linked()) give_up_if_stranded(peer->disbelieved_since);
 }
@@ -106,35 +104,41 @@ void Node::note_links_of_worker() {
 // 21.2. It goes to the voters of the list and to those that are to join it.
 void Node::send_worker_heartbeats() {
     std::erase_if(uplink_->ends, [&](const auto& told) { return told.first <= host_.now; });
-    WorkerHeartbeat whole{.heartbeat = heartbeat_without_list(),
-                          .name = host_.setup.own().name,
-                          .started = host_.setup.worker_start,
-                          .links = uplink_->links};
-    whole.heartbeat.voters.clear();
-    whole.heartbeat.wanted.clear();
-    whole.heartbeat.quarantine = host_.now < uplink_->began_at + leases_of_youth * host_.params().lease;
-    if (std::exchange(uplink_->is_young, whole.heartbeat.quarantine) != whole.heartbeat.quarantine) {
+    WorkerHeartbeat own{.heartbeat = heartbeat_without_list(),
+                        .name = host_.setup.own().name,
+                        .started = host_.setup.worker_start,
+                        .links = uplink_->links};
+    own.heartbeat.voters.clear();
+    own.heartbeat.wanted.clear();
+    own.heartbeat.quarantine = host_.now < uplink_->began_at + leases_of_youth * host_.params().lease;
+    if (std::exchange(uplink_->is_young, own.heartbeat.quarantine) != own.heartbeat.quarantine) {
         uplink_->list_age.renew();
     }
-    for (const auto& [until, end] : uplink_->ends) whole.ends.push_back(end);
-    WorkerHeartbeat without_list = whole;
+    for (const auto& [until, end] : uplink_->ends) own.ends.push_back(end);
 
+    std::vector<ElectionView>& list = own.heartbeat.elections;
+    list.reserve(elections_.size());
     uplink_->is_busy = false;
     for (const auto& [name, election] : elections_) {
         const ElectionView view = election.shown_by_worker();
-        uplink_->is_busy |= view.stands != Stands::none || !election.is_settled() || election.is_advised();
+        uplink_->is_busy =
+            uplink_->is_busy || view.stands != Stands::none || !election.is_settled() || election.is_advised();
         if (!takes_part(view)) continue;
-        whole.heartbeat.elections.push_back(view);
+        list.push_back(view);
         const auto* metadata = view.stands != Stands::none ? election.own_metadata(view.metadata_version) : nullptr;
-        if (metadata != nullptr) add_metadata(*metadata, whole);
+        if (metadata != nullptr) add_metadata(*metadata, own);
     }
-    is_count_new_ |= host_.shard_counts.hear(whole.heartbeat, host_.now, host_.params().lease);
-    uplink_->list_age.note(whole.heartbeat.elections, whole.heartbeat.sent);
+    is_count_new_ |= host_.shard_counts.hear(own.heartbeat, host_.now, host_.params().lease);
+    uplink_->list_age.note(list, own.heartbeat.sent);
+    list.clear();
 
     for (const auto& [id, peer] : host_.liveness.peers()) {
         if (!host_.membership.has(id) && host_.setup.find(id) == nullptr) continue;
-        without_list.list_since = uplink_->list_age.since_for(host_.self, peer.last);
-        host_.send(id, without_list.list_since == Sent{} ? whole : without_list);
+        WorkerHeartbeat message = own;
+        message.list_since = uplink_->list_age.since_for(host_.self, peer.last);
+        message.heartbeat.elections = uplink_->list_age.changed_after(message.list_since);
+        if (message.heartbeat.elections.empty()) message.metadata.clear();
+        host_.send(id, std::move(message));
     }
 }
 

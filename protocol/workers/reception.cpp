@@ -29,11 +29,20 @@ const Life* Reception::find(Incarnation life) const {
     return place == lives_.end() ? nullptr : &place->second;
 }
 
-bool Reception::is_repetition(const WorkerHeartbeat& message) const {
+std::optional<WorkerHeartbeat> Reception::complete(const WorkerHeartbeat& message) const {
     const Life* life = find(message.heartbeat.incarnation);
-    return life != nullptr && life->peer.is_last_believed() && message.links == life->links &&
-           message.heartbeat.quarantine == life->peer.last.quarantine &&
-           has_list_of(message.heartbeat, message.list_since, life->peer.last);
+    if (life == nullptr || !life->peer.is_last_believed() || message.links != life->links) return std::nullopt;
+    const Heartbeat& last = life->peer.last;
+    if (message.heartbeat.quarantine != last.quarantine || !has_list_of(message.heartbeat, message.list_since, last)) {
+        return std::nullopt;
+    }
+    if (repeats_list(message.heartbeat, last)) return message;
+    std::optional<Heartbeat> heartbeat = with_whole_list(message.heartbeat, last);
+    if (!heartbeat) return std::nullopt;
+    WorkerHeartbeat whole = message;
+    whole.heartbeat = std::move(*heartbeat);
+    whole.list_since = {};
+    return whole;
 }
 
 std::set<ElectionName> Reception::hear(Time now, const WorkerHeartbeat& message, Route route, bool is_believed,

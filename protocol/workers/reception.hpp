@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -60,8 +61,9 @@ public:
     [[nodiscard]] const std::map<Incarnation, Life>& lives() const { return lives_; }
     [[nodiscard]] const Life* find(Incarnation life) const;
 
-    // Whether this short heartbeat can stand for the last one of its life, and so changes no queue.
-    [[nodiscard]] bool is_repetition(const WorkerHeartbeat& message) const;
+    // For a short heartbeat: the whole one that it stands for, or itself if it only repeats the last one of its life,
+    // and so changes no queue. Nothing if this voter lacks what it leaves out.
+    [[nodiscard]] std::optional<WorkerHeartbeat> complete(const WorkerHeartbeat& message) const;
     // Takes a heartbeat that is newer than the last one of its life; a short one only if it is a believed repetition.
     // If it is believed, the voter supports the life until `promise_until`. Returns the elections for which it has
     // news.

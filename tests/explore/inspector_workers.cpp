@@ -37,7 +37,7 @@ void Inspector::describe(Canon& out, const Uplink& uplink, const Host& host) {
 }
 
 void Inspector::describe(Canon& out, const ListAge& age, NodeId self) {
-    const auto& [list, since, edition] = age;
+    const auto& [list, changed, since, whole_since, edition] = age;  // The list is not long, so it changes as a whole.
     out.add(list);
     out.sent(self, since);
 }

@@ -102,6 +102,25 @@ TEST_F(ShardsOnWorkers, MoreWorkersThanShardsHaveAtMostOneEach) {
     EXPECT_THAT(shares(start(4, 2)), UnorderedElementsAre(0, 0, 1, 1));
 }
 
+// 21.2. Whole lists after each change would keep voters and workers too busy to finish a campaign.
+TEST_F(ShardsOnWorkers, MessagesListOnlyTheShardsThatChange) {
+    const std::vector<Id> all = start(4, 24);
+    mesh.forget_letters();
+    mesh.kill(all[0]);
+    mesh.elapse(2s);
+    EXPECT_THAT(shares({all[1], all[2], all[3]}), ElementsAre(8, 8, 8));
+    std::size_t most_told = 0;
+    for (const auto& beat : mesh.letters<WorkerHeartbeat>(all[1], 1)) {
+        most_told = std::max(most_told, beat.heartbeat.elections.size());
+    }
+    EXPECT_EQ(most_told, 2U);
+    std::size_t most_answered = 0;
+    for (const auto& answer : mesh.letters<WorkerAnswer>(1, all[1])) {
+        most_answered = std::max(most_answered, answer.heartbeat.elections.size());
+    }
+    EXPECT_EQ(most_answered, 6U);
+}
+
 TEST_F(ShardsOnWorkers, AJoinMovesOnlyTheShareOfTheNewWorkerAfterTheDelay) {
     std::vector<Id> all = start(2, 6, {.stops_after = 700ms});
     (void)starts();
