@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <chrono>
 #include <cstddef>
 #include <fstream>
 #include <memory>
@@ -51,6 +52,21 @@ TEST(Heap, WhatAFloodHasLeftInHolesIsGivenBack) {
         EXPECT_FALSE(heap.tidy()) << "once is enough";
     }
     EXPECT_LT(resident_kib(), flood.full - std::size_t{40} * 1024) << "at the latest when it ends";
+}
+
+TEST(Heap, WhatASecondFloodHasTouchedAgainIsGivenBackToo) {
+    if (has_own_allocator) GTEST_SKIP() << "a sanitizer has its own allocator";
+    const Flood first;
+    Heap heap;
+    const auto is_given_back = [&] { return resident_kib() < first.full - std::size_t{40} * 1024; };
+    const auto tidies = [&] {
+        const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds{60};
+        while (!is_given_back() && std::chrono::steady_clock::now() < deadline) (void)heap.tidy();
+        return is_given_back();
+    };
+    ASSERT_TRUE(tidies());
+    const Flood second;
+    EXPECT_TRUE(tidies());
 }
 
 TEST(Heap, WaitsWhileNoThreadCanStart) {
