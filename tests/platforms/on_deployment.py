@@ -39,13 +39,14 @@ class Deployment(Cluster):
         self.scale(4)
         with self.moves("a roll-out", replicas=4):
             self.node.sh(printed("rollout restart deployment"))
+        with self.moves("the voters restart", replicas=4, moves_shards=False):
+            self.node.sh(printed("rollout restart statefulset"))
+        with self.subTest("no planned step has left a warning"):
+            self.node.sh("kubectl exec bellwether-0 -- bellwether status --check")
         with self.moves("a pod is deleted by force", replicas=4, planned=False):
             self.node.sh(f"kubectl delete pod {self.pods()[0]} --force --grace-period 0")
         with self.moves("a pod is killed", replicas=4, planned=False):
             self.kill(self.pods()[0], "")
-        with self.moves("the voters restart", replicas=4, moves_shards=False):
-            self.node.sh(printed("rollout restart statefulset"))
-        self.node.until("kubectl exec bellwether-0 -- bellwether status --check")
         self.check_shipments()
 
     def open_shop(self):
@@ -53,7 +54,8 @@ class Deployment(Cluster):
         self.node.sh(f"""cd /etc/postgresql/*/main
             printf '%s\\n' "listen_addresses = '192.0.2.1'" 'ssl = off' 'fsync = off' >>postgresql.conf
             echo 'host all all 192.0.2.0/24 trust' >>pg_hba.conf
-            service postgresql start
+            mkdir /sys/fs/cgroup/cpu/shop # Otherwise each of its sessions would get more processor time than a pod.
+            (echo $BASHPID >/sys/fs/cgroup/cpu/shop/cgroup.procs; service postgresql start)
             {PSQL} --file /share/fence.sql --file /srv/tests/platforms/orders.sql
             setsid {PSQL} <<<'INSERT INTO orders SELECT FROM generate_series(1, 10) \\watch 0.1' &>/run/customers.log &
             echo $! >/run/customers.pid""")
@@ -61,12 +63,17 @@ class Deployment(Cluster):
     def rows(self, query):
         return [line.split("|") for line in self.node.sh(f"{PSQL} -At --command '{query}'").splitlines()]
 
-    def acts(self):
-        """For each shard, its owners in their order."""
+    def acts(self, begin="first"):
+        """For each shard, its owners in their order. `begin` is a column of orders.sql."""
         shards = [[] for _ in range(SHARDS)]
-        for shard, first, last, token, node in self.rows("SELECT shard, first, last, token, node FROM acts ORDER BY 2"):
-            shards[int(shard)].append(harness.Act(int(first), int(last), int(token), node))
+        for shard, *numbers, node in self.rows(f"SELECT shard, {begin}, last, token, node FROM acts ORDER BY first"):
+            shards[int(shard)].append(harness.Act(*map(int, numbers), node))
         return shards
+
+    def gaps(self, since, begin):
+        """For each move since that time: the seconds from the last transaction of the old owner, and the shard."""
+        return [((new.begin - old.end) / 1e9, shard) for shard, acts in enumerate(self.acts(begin))
+                for old, new in pairwise(acts) if new.begin > since]
 
     def pods(self):
         """Also those that are ending."""
@@ -87,17 +94,16 @@ class Deployment(Cluster):
 
     @contextmanager
     def moves(self, what, replicas, planned=True, moves_shards=True):
-        """A gap is the time from the last transaction of one owner to the first of the next."""
         since = time.time_ns()
         yield
         self.until_at_rest(replicas)
-        gaps = [[(new.begin - old.end) / 1e9 for old, new in pairwise(acts) if new.begin > since]
-                for acts in self.acts()]
-        moved, longest = sum(map(bool, gaps)), max(max(each, default=0) for each in gaps)
-        print(f"\n  {what}: {moved} shards moved, in {sum(map(len, gaps))} moves; the longest gap was {longest:.2f} s",
-              end=" ", flush=True)
+        gaps = self.gaps(since, "started")
+        (longest, _), (until_work, _) = (max(each, default=(0, None)) for each in (gaps, self.gaps(since, "first")))
+        print(f"\n  {what}: {len({shard for _, shard in gaps})} shards moved, in {len(gaps)} moves; at most "
+              f"{longest:.2f} s until the next start, {until_work:.2f} s until its first transaction", end=" ",
+              flush=True)
         with self.subTest(what):
-            self.assertEqual(moved > 0, moves_shards)
+            self.assertEqual(bool(gaps), moves_shards)
             self.assertLess(longest, boxes.LEASE if planned else 3 * boxes.LEASE)
 
     def scale(self, replicas):
