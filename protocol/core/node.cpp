@@ -167,8 +167,6 @@ void Node::join(SessionId id, const SessionJoin& wish) {
         refuse("observer", "this node is an observer: its host can not lead");
     } else if (host_.leaving) {
         refuse("leaving", "this node is shutting down");
-    } else if (host_.is_worker() && wish.once) {
-        refuse("bad_request", "a worker runs only services: run shards and scheduled jobs on the host of a voter");
     } else if (wish.election == voters_election() || (known != nullptr && !known->takes_sessions()) ||
                is_set_of_nodes(wish)) {
         refuse("node_stands", Election::hosts_stand_text);

@@ -122,12 +122,18 @@ Finding finding_of(const Status& status, const Loss& loss) {
     return {"leader_died", "the leader of " + which + " died " + how, "the logs of that host say why"};
 }
 
-// The finding on the last run of a scheduled job ends with its next success, and not minutes later.
+// The finding on the last run of a scheduled job ends with its next success, and not minutes later. Of a worker that
+// was lost in a run, it tells all that matters.
 bool is_told_by_last_runs(const Status& status, const Loss& loss) {
     const auto is_scheduled = [&](const ElectionName& name) {
         return std::ranges::count(status.jobs, name, &JobStatus::election) > 0;
     };
-    return loss.kind == LossKind::job_failed && std::ranges::all_of(loss.elections, is_scheduled);
+    const auto is_node = [&](const std::string& host) {
+        return host == status.name || std::ranges::count(status.peers, host, &PeerStatus::name) > 0;
+    };
+    const bool is_of_host = loss.kind == LossKind::lease_lost || loss.kind == LossKind::leader_died;
+    const bool is_of_workers = is_of_host && !loss.hosts.empty() && std::ranges::none_of(loss.hosts, is_node);
+    return (loss.kind == LossKind::job_failed || is_of_workers) && std::ranges::all_of(loss.elections, is_scheduled);
 }
 
 bool is_told_by_hung_work(const Status& status, const Loss& loss) {

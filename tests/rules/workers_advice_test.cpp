@@ -113,7 +113,7 @@ std::string refusal_on_worker(const Process& process) {
     return refused.empty() ? "" : refused.front().reason;
 }
 
-TEST(Workers, AWorkerRefusesScheduledJobsAndElectionsOfNodes) {
+TEST(Workers, AWorkerRefusesElectionsOfNodes) {
     WorkerMesh mesh;
     const Id worker = mesh.add_worker("web", [](protocol::Setup& setup) {
         setup.elections.emplace_back(*ElectionName::parse("hosts"), ElectionSettings{});
@@ -121,7 +121,6 @@ TEST(Workers, AWorkerRefusesScheduledJobsAndElectionsOfNodes) {
     const auto refusal_of = [&](ProcessOptions options) {
         return refusal_on_worker(mesh.process(mesh.campaign(worker, std::move(options))));
     };
-    EXPECT_EQ(refusal_on_worker(mesh.call(worker)), "bad_request");
     EXPECT_EQ(refusal_of({.election = "hosts"}), "node_stands");
     EXPECT_EQ(refusal_of({.election = voters_election().str()}), "node_stands");
 }

@@ -109,9 +109,6 @@ class Names(_Workers):
         until(lambda: a.status()["workers"]["count"] == 1, "the voter has forgotten the worker that left")
         self.assertNotRegex(str(a.cli("status", "--json", status=None).json["findings"]), r"\bone\b")
 
-        for option in (("--shards", 2), ("--once-per", "1h")):
-            self.assertIn("worker", two.cli("run", "--election", "other", *option, "--", "true", status=125).err)
-
     def test_two_workers_of_one_name_both_work(self):
         self.begin(lease=2)
         self.job.command[:0] = ["sh", "-c", 'BELLWETHER_NODE=$HOST exec "$@"', "sh"]
