@@ -4,7 +4,7 @@ set -euo pipefail
 
 usage() {
     cat <<'EOF'
-Usage: tools/rotate_keys.sh CONFIG [--node NAME]... [--each COMMAND]
+Usage: tools/rotate_keys.sh CONFIG [--node NAME]... [--each COMMAND] [--workers COMMAND]
 
 Gives a new key to all nodes of CONFIG, or only to those named. First the new public keys are added on every host, then
 one node after the other starts to use its new secret, and at last the old keys are removed. If this is interrupted,
@@ -13,6 +13,9 @@ repeat the same call to continue.
   --each COMMAND  bash command that copies CONFIG and the secret of the node $NODE to the host of $NODE, makes the
                   daemon there reload them, and returns when that node is linked to the others again. Without it, the
                   mesh must have been started by tools/mesh.sh on this host.
+  --workers COMMAND
+                  bash command that gives workers.toml to the workers that start from now on; they need the new keys.
+                  It runs after the first and the last step. The script keeps the workers.toml beside CONFIG up to date.
 
 Example: tools/mesh.sh up mesh.toml && tools/rotate_keys.sh mesh.toml
          tools/rotate_keys.sh mesh.toml --node alpha --each 'scp mesh.toml root@$NODE:/etc/bellwether/ &&
@@ -57,12 +60,24 @@ bring_everywhere() {
 
 keygen() { "$bin/bellwether" keygen --mesh "$config" "$@" | grep -v '^next: '; }
 
-config='' each=''
+# A running worker learns the new keys from the voters. One that starts has only its file.
+update_workers() {
+    local facts
+    facts=$("$bin/bellwether" check "$config" --json)
+    if [[ $facts == *'workers.toml does not have the voters'* ]]; then
+        "$bin/bellwether" keygen --mesh "$config" --workers >/dev/null
+        echo "$(dirname "$config")/workers.toml: has the present keys; workers that start from now on need this file"
+    fi
+    bash -c "$for_workers" || fail "the command of --workers failed; repeat this call to continue from here"
+}
+
+config='' each='' for_workers=''
 nodes=()
 while (($# > 0)); do
     case $1 in
         --node) nodes+=("${2:?--node needs a name}") && shift 2 ;;
         --each) each=${2:?--each needs a command} && shift 2 ;;
+        --workers) for_workers=${2:?--workers needs a command} && shift 2 ;;
         -h | --help) usage && exit 0 ;;
         -*) usage >&2 && exit 2 ;;
         *) [[ -z $config ]] || { usage >&2 && exit 2; } && config=$1 && shift ;;
@@ -73,11 +88,16 @@ done
 find_programs bellwether
 read_config "$config"
 ((${#nodes[@]} > 0)) || nodes=("${all_nodes[@]}")
+for node in "${nodes[@]}"; do
+    [[ " ${all_nodes[*]} " == *" $node "* ]] ||
+        fail "$config has no node \"$node\", only ${all_nodes[*]}; docs/workers.md has the steps for the workers' key" 2
+done
 names=$(IFS=, && echo "${nodes[*]}")
 
 echo "== 1. Add the new keys to the configuration"
 keygen --new-key "$names"
 bring_everywhere
+update_workers
 echo "== 2. Use the new secrets, one node after the other"
 for node in "${nodes[@]}"; do
     keygen --use-new-key "$node"
@@ -86,3 +106,4 @@ done
 echo "== 3. Remove the old keys from the configuration"
 keygen --drop-old-key "$names"
 bring_everywhere
+update_workers
