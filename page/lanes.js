@@ -55,7 +55,8 @@ function drawLanes(plot, drawing, election, view) {
       height: bottom - roomAbove,
     }, svg('title', {}, words(gap)))),
     ...drawing.nodes.flatMap((node) => lives(node, away, view)).map((time) => bar('lives', 2, time, time.node)),
-    ...led.map((time) => bar(time.shards ? 'leads shares' : 'leads', 16, time, ledText(time))),
+    ...led.map((time) => bar(time.shards ? 'leads shares' : 'leads', 16, time, ledText(time)))
+      .map((each, index) => (election.owners ? coloured(each, drawing, led[index].node) : each)),
     // It is away, and its last deadline runs on.
     ...away.flatMap((gone) => led.filter(({ node, from, until }) =>
       node === gone.node && from < gone.from && until > gone.from).map(({ node, until }) =>

@@ -58,7 +58,8 @@ function show(drawing) {
     if (drawing.isLive) choices.push(choice('The last', ranges, shownRange, again('range')));
     overview = lanes(drawing, election, view);
     parts.push(html('section', {}, ...(choices.length > 0 ? [html('div', { class: 'choices' }, ...choices)] : []),
-      ...(election.text ? [html('p', {}, election.text)] : []), overview, ...changes(drawing, election)));
+      ...(election.text ? [html('p', {}, election.text)] : []), overview,
+      ...(election.owners ? ownerRows(drawing, election, view) : []), ...changes(drawing, election)));
   }
   parts.push(html('footer', {}, drawing.note));
   replaceKeeping(document.querySelector('main'), parts);

@@ -20,12 +20,12 @@ itself. A test that fails prints the logs. BELLWETHER_KEEP=1 keeps all files.
 """
 
 from .places import BIN, PYTHON, ROOT, need, need_root, release  # First: it makes tools/lab importable.
+from lab.ports import free_port
 from .case import TestCase, main
 from .job import Job
 from .judge import Act, assert_never_two
 from .mesh import Leader, Mesh
 from .node import Node
-from .ports import free_port
 from .process import Process, Result, run
 from .systemd import Systemd
 from .waiting import PATIENCE, holds, now, until

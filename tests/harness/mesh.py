@@ -11,13 +11,13 @@ from unittest import SkipTest
 import zmq
 from lab.mesh import mesh_file
 from lab.network import Lan, require_namespaces
+from lab.ports import free_port
 from lab.process import Failure
 
 from .job import Job
 from .judge import assert_never_two
 from .listener import Listener
 from .node import CLUSTER, Node
-from .ports import free_port
 from .process import Word
 from .waiting import until
 from .worker_host import WorkerHost

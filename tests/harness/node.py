@@ -10,10 +10,10 @@ import msgpack
 import zmq
 from lab.mesh import daemon_command, endpoints
 from lab.network import Lan
+from lab.ports import free_port
 from lab.process import Command
 
 from .places import BIN, environment, need
-from .ports import free_port
 from .process import Process, Result, Word, run
 from .waiting import PATIENCE, until
 from .web import Headers, Response, Stream, request

@@ -138,7 +138,7 @@ class Archive(harness.TestCase):
         alone = {"PATH": os.defpath, "BELLWETHER_MESH_DIR": str(self.folder())}
         for command in "up", "status", "down":
             run("tools/mesh.sh", command, config, "--node", "alpha", cwd=self.files, env=alone)
-        for script in "rotate_keys", "chaos/kill_leader", "chaos/kill_random", "chaos/network":
+        for script in "rotate_keys", "chaos/kill_leader", "chaos/kill_random", "chaos/network", "chaos/workers":
             run(f"tools/{script}.sh", "--help", cwd=self.files, env=alone)
 
     # --- install.sh ---

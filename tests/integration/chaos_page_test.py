@@ -1,17 +1,21 @@
 """Runs the commands of docs/chaos.md as the page prints them."""
 
 import re
+import signal
+from pathlib import Path
 
 import harness
+from browser import Browser
 from harness import BIN, ROOT
 from harness.places import environment
+from harness.process import living_processes
 
 PAGE = (ROOT / "docs/chaos.md").read_text()
-KILL_LEADER, KILL_RANDOM, NETWORK = re.findall(r"(?ms)^```sh\n(.*?)^```", PAGE)
+KILL_LEADER, KILL_RANDOM, NETWORK, WORKERS = re.findall(r"(?ms)^```sh\n(.*?)^```", PAGE)
 SAFE = re.search(r"(?m)^\| 0 \| `(.*?)`", PAGE)[1]
 
 
-class Page(harness.TestCase):
+class _Page(harness.TestCase):
     def setUp(self):
         """The files of the page, with free ports and a lease that outlasts a busy host."""
         self.home = self.folder()
@@ -20,15 +24,18 @@ class Page(harness.TestCase):
         for name in ("configs/three-nodes.toml", "configs/five-nodes.toml"):
             config = re.sub(r':\d+"', lambda _: f':{harness.free_port()}"', (ROOT / name).read_text())
             (self.home / name).write_text(config + '[timing]\nlease = "1s"\n')
+        self.meshes, self.temporary = self.home / "meshes", self.folder()
+        self.env = environment() | {"BELLWETHER_BIN": str(BIN), "BELLWETHER_MESH_DIR": str(self.meshes),
+                                    "TMPDIR": str(self.temporary)}
 
-    def report_of(self, command):
-        meshes = self.home / "meshes"
-        env = environment() | {"BELLWETHER_BIN": str(BIN), "BELLWETHER_MESH_DIR": str(meshes)}
-        report = harness.run("sh", "-c", command, cwd=self.home, env=env, timeout=120).out
+    def report_of(self, command, status=0):
+        report = harness.run("sh", "-c", command, cwd=self.home, env=self.env, timeout=120, status=status).out
         self.assertIn(SAFE, report)
-        self.assertFalse(meshes.exists(), "the script removes its mesh")
+        self.assertFalse(self.meshes.exists(), "the script removes its mesh")
         return report
 
+
+class Page(_Page):
     def assert_another_node_takes_over(self, report, fault, election):
         leads = rf"\d  {election}: (\w+) \(token (\d+)\) leads"
         before, node, after = re.split(rf"\d  {fault} (\w+)\n", report, maxsplit=1)
@@ -61,6 +68,40 @@ class Page(harness.TestCase):
         report = self.report_of(NETWORK.removeprefix("sudo "))
         self.assert_another_node_takes_over(report, "cut", "chaos-job")
         self.assertRegex(report, r"the job ran .* kills: [1-9]")
+
+
+class Workers(_Page):
+    SCRIPT = "tools/chaos/workers.sh configs/three-nodes.toml"
+
+    def test_shards_follow_the_workers_and_the_picture_shows_their_owners(self):
+        report = self.report_of(WORKERS)
+        self.assertIn("no shard waited too long, the shares are even", report)
+        printed = re.findall(r"(?m)^workers: \w+ \w+$", PAGE)
+        self.assertIn("\n".join(printed), report, "the same seed takes the same steps")
+        self.assertEqual(list(self.temporary.iterdir()), [])
+        harness.need("chromium")
+        with Browser() as browser:
+            browser.open((self.home / "workers.html").as_uri())
+            self.assertEqual(browser.run("document.title"), "Never two owners, no long wait, and even shares")
+            bars = browser.wait_for("[...document.querySelectorAll('.owners title')].map((bar) => bar.textContent)"
+                                    ".join(' ')")
+        self.assertEqual(set(re.findall(r"owned shard (\d+)", bars)), set(map(str, range(12))))
+        self.assertLessEqual(set(re.findall(r"(\w+) got", report)), set(re.findall(r"(\w+) owned", bars)))
+
+    def test_a_long_wait_fails_the_run_and_keeps_the_logs(self):
+        report = self.report_of(f"{self.SCRIPT} --for 1s --workers 3 --shards 2 --max-wait 100ms --seed 2", status=1)
+        self.assertRegex(report, r"(?s)kill w\d.*WAITED TOO LONG")
+        self.assertTrue(Path(re.search("the logs are in (.*)", report)[1], "alpha.log").read_text())
+
+    def test_ctrl_c_leaves_nothing_behind(self):
+        script = harness.Process(self.SCRIPT.split(), self.home / "log", cwd=self.home, env=self.env)
+        self.addCleanup(script.close)
+        script.until_says("join w2")
+        sessions = {each.session for each in living_processes() if each.parent == script.pid}
+        self.assertEqual(script.stop(signal.SIGINT), 130)
+        self.assertGreater(len(sessions), 5)
+        self.assertEqual([each for each in living_processes() if each.session in sessions], [])
+        self.assertEqual(list(self.temporary.iterdir()), [])
 
 
 if __name__ == "__main__":

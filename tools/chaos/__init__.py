@@ -1,1 +1,1 @@
-"""Faults of networks, for network.sh and tools/compare.py."""
+"""Faults of networks and of workers, for network.sh, workers.sh and tools/compare.py."""

@@ -1,12 +1,13 @@
 """The mesh of a configuration as a Cluster."""
 
-from collections.abc import Collection
+import tomllib
+from collections.abc import Callable, Collection
 from contextlib import ExitStack
 from pathlib import Path
 
 from lab.mesh import Table, daemon_command, endpoints, mesh_file, worker_command
 from lab.network import Lan
-from lab.process import Command, run
+from lab.process import Command, Failure, run
 
 from .cluster import Cluster
 from .faults import seconds
@@ -17,10 +18,22 @@ JOB = "trap 'echo stopped; exit' TERM; echo started; while :; do sleep 3600 & wa
 LEFT_OUT = dict.fromkeys(["established", "health", "http", "local", "security", "bind", "public_key", "workers"])
 
 
-def moved_to(lan: Lan, config: Table) -> str:
-    """The file with the addresses of the Lan, and without keys."""
-    nodes = (node | LEFT_OUT | (endpoints(lan.addresses[node["name"]], 7101) if "vote" in node else {})
-             for node in config["node"])
+def read_config(programs: Path, file: Path, folder: Path) -> Table:
+    # With these directories, a real mesh of the same name on this host has no say.
+    run(programs / "bellwether", "check", file, "--state-dir", folder, "--run-dir", folder)
+    config = tomllib.loads(file.read_text(encoding="utf-8-sig"))
+    if "node" not in config:
+        raise Failure(f"{file} is the file of workers: give the file of the mesh, which has the [[node]] tables")
+    return config
+
+
+def lease_of(config: Table) -> float:
+    return seconds(config.get("timing", {}).get("lease", "300ms"))
+
+
+def moved(config: Table, endpoints_of: Callable[[str], Table]) -> str:
+    """The file with other endpoints, and without keys."""
+    nodes = (node | LEFT_OUT | (endpoints_of(node["name"]) if "vote" in node else {}) for node in config["node"])
     return mesh_file(config | LEFT_OUT | {"node": None}, nodes, security={"allow_plaintext": True})
 
 
@@ -28,11 +41,11 @@ class Mesh(Cluster):
     def __init__(self, stack: ExitStack, lan: Lan, folder: Path, config: Table, programs: Path,
                  workers: Collection[str] = ()) -> None:
         """`workers` are further hosts of the Lan. If there are any, only they run the job."""
-        super().__init__(stack, lan, folder, seconds(config.get("timing", {}).get("lease", "300ms")))
+        super().__init__(stack, lan, folder, lease_of(config))
         self.run_dir = folder / "run"
         self._tool, self._name = programs / "bellwether", config["cluster"]
         file = folder / "mesh.toml"
-        file.write_text(moved_to(lan, config), encoding="utf-8")
+        file.write_text(moved(config, lambda node: endpoints(lan.addresses[node], 7101)), encoding="utf-8")
         if config.get("security", {}).get("mode", "off") != "off":
             run(self._tool, "keygen", "--mesh", file)
         if workers:

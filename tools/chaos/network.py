@@ -10,7 +10,6 @@ import argparse
 import os
 import subprocess
 import sys
-import tomllib
 from contextlib import ExitStack, closing
 from pathlib import Path
 
@@ -18,7 +17,7 @@ from lab.network import Lan, require_namespaces
 from lab.process import Process, cleaning_up, run, temporary_folder
 
 from . import faults
-from .mesh import Mesh
+from .mesh import Mesh, read_config
 
 EPILOG = f"""{faults.HELP}
 Exit status: 0 if there were never two leaders and tokens only grew, 1 if not, 2 if the run was not possible.
@@ -56,9 +55,7 @@ def advice(mesh: Mesh) -> str:
 def disturb(stack: ExitStack, options: argparse.Namespace) -> int:
     programs = Path(os.environ["BELLWETHER_BIN"])
     folder = temporary_folder(stack)
-    # With these directories, a real mesh of the same name on this host has no say.
-    run(programs / "bellwether", "check", options.config, "--state-dir", folder, "--run-dir", folder)
-    config = tomllib.loads(options.config.read_text(encoding="utf-8-sig"))
+    config = read_config(programs, options.config, folder)
     require_namespaces("nft")
     if options.report:
         options.report.write_text("")  # A wrong path shows now, and not at the end.

@@ -17,11 +17,15 @@
 #include "client/clock.hpp"
 #include "node/config/help_text.hpp"
 #include "node/config/values.hpp"
+#include "protocol/shards.hpp"
 #include "tools/chaos/mark_source.hpp"
 #include "tools/chaos/observer.hpp"
 #include "tools/chaos/picture.hpp"
 #include "tools/chaos/report.hpp"
 #include "tools/chaos/report_text.hpp"
+#include "tools/chaos/set_picture.hpp"
+#include "tools/chaos/set_report.hpp"
+#include "tools/chaos/set_text.hpp"
 
 namespace {
 
@@ -37,14 +41,36 @@ struct Options {
     std::string marks;
     std::string report;
     bool json{};
+    chaos::SetRules set;  // Has no shards unless a set is judged.
 };
 
-protocol::Duration duration_of(const std::string& text) {
+protocol::Duration duration_of(const std::string& option, const std::string& text) {
     const auto parsed = node::parse_duration(text);
     if (const auto* refusal = std::get_if<node::Refusal>(&parsed)) {
-        throw CLI::ValidationError{"--for", "\"" + text + "\" " + refusal->why};
+        throw CLI::ValidationError{option, "\"" + text + "\" " + refusal->why};
     }
     return std::get<protocol::Duration>(parsed);
+}
+
+void add_set_options(CLI::App& app, chaos::SetRules& rules, CLI::Option& json) {
+    const auto take_name = [&rules](const std::string& text) {
+        const auto name = protocol::ElectionName::parse(text);
+        if (!name)
+            throw CLI::ValidationError{"--set", "\"" + text + "\" is not the name of an election, such as orders"};
+        rules.name = *name;
+    };
+    const auto take_wait = [&rules](const std::string& text) { rules.max_wait = duration_of("--max-wait", text); };
+    auto* set =
+        app.add_option_function<std::string>("--set", take_name, "Judge and draw this set of shards as a whole");
+    auto* shards = app.add_option("--shards", rules.shards, "How many shards the set has");
+    auto* wait = app.add_option_function<std::string>("--max-wait", take_wait, "How long a shard may have no owner");
+    set->type_name("NAME")->needs(shards, wait)->excludes(&json);
+    shards->type_name("N")->needs(set);
+    wait->type_name("DURATION")->needs(set);
+    app.callback([&rules, set] {
+        const std::string objection = *set ? protocol::objection_to_shard(rules.name, 0, rules.shards) : "";
+        if (!objection.empty()) throw CLI::ValidationError{"--set", objection};
+    });
 }
 
 void add_options(CLI::App& app, Options& options) {
@@ -53,7 +79,7 @@ void add_options(CLI::App& app, Options& options) {
         ->type_name("BASE")
         ->required();
     app.add_option_function<std::string>(
-           "--for", [&options](const std::string& text) { options.length = duration_of(text); },
+           "--for", [&options](const std::string& text) { options.length = duration_of("--for", text); },
            "Observe for this long (default: until Ctrl-C or SIGTERM)")
         ->type_name("DURATION");
     app.add_option("--record", options.record, "Write every announcement to this file, as one JSON object per line")
@@ -63,27 +89,30 @@ void add_options(CLI::App& app, Options& options) {
     app.add_option("--report", options.report,
                    "At the end, write what happened to this file, as a picture for a browser")
         ->type_name("FILE.html");
-    app.add_flag("--json", options.json, "Print the report as one JSON object");
+    add_set_options(app, options.set, *app.add_flag("--json", options.json, "Print the report as one JSON object"));
     app.footer(
         "A mark is a line such as \"kill alpha\" that says what is being done to a node: kill, term, stop, cut, pause "
-        "or blackout, and then restart, cont or heal.\n"
+        "or blackout, and then restart, cont or heal. With --set, \"join w1\" says that this host wants shards.\n"
         "Exit status: 0 if there were never two leaders and tokens only grew, 1 if not, 2 for wrong arguments or an "
-        "error, 3 if no node led.\n"
+        "error, 3 if no node led. With --set, it is also 1 if a shard waited too long, or if the shares are uneven at "
+        "the end.\n"
         "Example:\n"
         "  bellwether-observe --run-dir /tmp/bellwether-mesh-$UID/five/run --for 60s");
 }
 
-void print_report(const chaos::Observer& observer, const chaos::Report& report, protocol::Time begin, bool json) {
-    const chaos::History& history = observer.history();
+void print_report(const chaos::Observation& seen, const std::optional<chaos::SetReport>& set, bool json) {
+    const auto& [history, report, nodes, begin, end, began_at] = seen;
     if (json) {
         auto object = chaos::to_json(history, report, begin);
-        object["nodes"] = observer.nodes();
+        object["nodes"] = nodes.size();
         std::printf("%s\n", object.dump().c_str());
         return;
     }
-    std::printf("%s\n%zu nodes observed for %.1f s\n%s", chaos::timeline(history, report, begin).c_str(),
-                observer.nodes(), std::chrono::duration<double>{client::now() - begin}.count(),
-                chaos::summary(history, report).c_str());
+    const std::string timeline =
+        set ? chaos::set_timeline(history, *set, begin) : chaos::timeline(history, report, begin);
+    const std::string summary = set ? chaos::set_summary(history, report, *set) : chaos::summary(history, report);
+    std::printf("%s\n%zu nodes observed for %.1f s\n%s", timeline.c_str(), nodes.size(),
+                std::chrono::duration<double>{end - begin}.count(), summary.c_str());
 }
 
 // Opened at the beginning, so that a wrong path is not noticed at the end. Not open if there is no path.
@@ -105,20 +134,24 @@ int observe(const Options& options) {
     chaos::Observer observer{options.run_dirs, record.is_open() ? &record : nullptr};
     observer.run(options.length ? begin + *options.length : protocol::never, *marks, [] { return stop_asked != 0; });
 
+    const protocol::Time end = client::now();
     const chaos::Report report = chaos::make_report(observer.history());
-    print_report(observer, report, begin, options.json);
+    const chaos::Observation seen{.history = observer.history(),
+                                  .report = report,
+                                  .nodes = observer.names(),
+                                  .begin = begin,
+                                  .end = end,
+                                  .began_at = began_at};
+    std::optional<chaos::SetReport> set;
+    if (options.set.shards > 0) set = chaos::make_set_report(observer.history(), options.set, begin, end);
+    print_report(seen, set, options.json);
     if (picture.is_open()) {
-        picture << chaos::page_of(chaos::drawing_of({.history = observer.history(),
-                                                     .report = report,
-                                                     .nodes = observer.names(),
-                                                     .begin = begin,
-                                                     .end = client::now(),
-                                                     .began_at = began_at}))
-                << std::flush;
+        picture << chaos::page_of(set ? chaos::drawing_of_set(seen, *set) : chaos::drawing_of(seen)) << std::flush;
         if (!picture) throw std::runtime_error{"cannot write " + options.report};
     }
     if (!report.is_safe()) return 1;
-    return report.elections.empty() ? 3 : 0;
+    if (report.elections.empty()) return 3;
+    return set && !set->is_good() ? 1 : 0;
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <cerrno>
 #include <ostream>
 #include <span>
+#include <stdexcept>
 #include <utility>
 
 #include "client/clock.hpp"
@@ -22,6 +23,10 @@ constexpr milliseconds round_length{1};
 // Measurements from a round that took longer than this are marked as unreliable.
 constexpr milliseconds late_round{5};
 constexpr milliseconds look_interval{200};
+// With a queue that does not get empty for so long, the times of announcements and marks would mean nothing. A pause of
+// the observer takes time, too, but leaves few announcements to read.
+constexpr std::chrono::seconds longest_backlog{5};
+constexpr std::size_t least_backlog = 2000;
 
 void record_announcement(std::ostream& record, std::span<const std::byte> frame, Time received) {
     auto json = protocol::to_json(frame);
@@ -88,10 +93,13 @@ void Observer::look_for_nodes(Time now) {
 
 void Observer::hear() {
     zmq::message_t part;
-    while (socket_.recv(part, zmq::recv_flags::dontwait)) {
+    for (std::size_t count = 0; socket_.recv(part, zmq::recv_flags::dontwait); ++count) {
         while (part.more() && socket_.recv(part)) {
         }
         const Time received = client::now();
+        if (count > least_backlog && received - last_round_ > longest_backlog) {
+            throw std::runtime_error{"this host is too slow to hear all announcements: use fewer shards or nodes"};
+        }
         const std::span frame{static_cast<const std::byte*>(part.data()), part.size()};
         const auto announcement = protocol::decode_announcement(frame);
         if (!announcement) {
@@ -107,6 +115,7 @@ void Observer::take_marks(MarkSource& marks) {
     while (const auto line = marks.next()) {
         const auto before = history_.marks().size();
         history_.mark(client::now(), *line);
+        next_look_ = {};  // A host that joins may lead at once.
         if (record_ != nullptr && history_.marks().size() > before) record_mark(*record_, history_.marks().back());
     }
 }

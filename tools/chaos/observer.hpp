@@ -21,7 +21,8 @@ public:
     // If `record` is not null, each announcement is also written there, as one JSON object per line.
     Observer(std::vector<std::filesystem::path> bases, std::ostream* record);
 
-    // Runs until `deadline`, or until stopped() returns true, which is checked every few milliseconds.
+    // Runs until `deadline`, or until stopped() returns true, which is checked every few milliseconds. Throws
+    // std::runtime_error if announcements come faster than it reads them.
     template <class Stopped>
     void run(protocol::Time deadline, MarkSource& marks, Stopped stopped) {
         while (round(deadline, marks) && !stopped()) {

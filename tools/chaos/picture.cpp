@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -22,11 +23,6 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration least_margin = 20ms;  // Around a change that is shown up close.
-
-struct Scale {
-    Time begin;
-    [[nodiscard]] std::int64_t operator()(Time time) const { return (time - begin) / 1us; }
-};
 
 std::string past_tense(const std::string& verb) {
     static const std::map<std::string, std::string> verbs{{"kill", "killed"},       {"term", "ended"},
@@ -49,7 +45,8 @@ std::string what_happened(const Gap& gap) {
     }
 }
 
-// A node is away from the mark that silences or disturbs it until the next one that does not.
+// A node is away from the mark that silences or disturbs it until the next one that does not, and before it
+// first joins.
 ordered_json away_of(const Observation& seen, const Scale& at) {
     std::map<std::string, Time> since;
     auto all = ordered_json::array();
@@ -59,7 +56,9 @@ ordered_json away_of(const Observation& seen, const Scale& at) {
         all.push_back({{"node", node}, {"from", at(found->second)}, {"until", at(until)}});
         since.erase(found);
     };
+    std::set<std::string> marked;
     for (const Mark& mark : seen.history.marks()) {
+        if (marked.insert(mark.node).second && mark.verb == "join") since.emplace(mark.node, seen.begin);
         for (const std::string& node : seen.nodes) {
             if (!mark.node.empty() && mark.node != node) continue;
             if (mark.silences() || mark.disturbs()) {

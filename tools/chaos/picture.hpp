@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,14 @@ struct Observation {
     protocol::Time begin;
     protocol::Time end;
     std::chrono::system_clock::time_point began_at;
+};
+
+// Gives the times of a drawing.
+struct Scale {
+    protocol::Time begin;
+    [[nodiscard]] std::int64_t operator()(protocol::Time time) const {
+        return (time - begin) / std::chrono::microseconds{1};
+    }
 };
 
 // What page/ draws. Times are in microseconds since the beginning.

@@ -30,8 +30,6 @@ std::string leadership(const Believed& believed) {
 
 std::string of_election(const ElectionReport& report) { return "  " + report.election.str() + ": "; }
 
-using Entry = std::pair<Time, std::string>;
-
 std::string words(const Gap& gap) {
     const std::string length = gap.length > Duration{} ? "no leader for " + ms(gap.length) : "no gap";
     return (gap.is_lapse() ? "leads on after a lapse: " : "") + length + (gap.observer_late ? ", observer late" : "");
@@ -229,9 +227,15 @@ nlohmann::ordered_json election_json(const ElectionReport& report, Time begin) {
 std::string times(std::size_t count) { return count == 1 ? "once" : std::to_string(count) + " times"; }
 
 std::string timeline(const History& history, const Report& report, Time begin) {
+    std::vector<Entry> leaders;
+    for (const ElectionReport& election : report.elections) add_leaders(leaders, election);
+    return timeline(history, leaders, begin);
+}
+
+std::string timeline(const History& history, const std::vector<Entry>& others, Time begin) {
     std::vector<Entry> entries;
     for (const Mark& mark : history.marks()) entries.emplace_back(mark.at, mark.verb + ' ' + mark.node);
-    for (const ElectionReport& election : report.elections) add_leaders(entries, election);
+    entries.insert(entries.end(), others.begin(), others.end());
     std::stable_sort(entries.begin(), entries.end(), [](const Entry& a, const Entry& b) { return a.first < b.first; });
     std::string text;
     for (const auto& [at, what] : entries) text += seconds(at - begin) + what + '\n';
@@ -241,6 +245,12 @@ std::string timeline(const History& history, const Report& report, Time begin) {
 std::string summary(const History& history, const Report& report) {
     std::string text = "  " + std::to_string(history.announcements()) + " announcements heard\n";
     for (const ElectionReport& election : report.elections) text += election_lines(election);
+    return text + lateness_line(history) + verdict(report);
+}
+
+std::string short_summary(const History& history, const Report& report) {
+    std::string text;
+    for (const ElectionReport& election : report.elections) text += fault_lines(election);
     return text + lateness_line(history) + verdict(report);
 }
 

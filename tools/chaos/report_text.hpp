@@ -3,6 +3,8 @@
 
 #include <cstddef>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include <nlohmann/json.hpp>
 
@@ -17,8 +19,15 @@ namespace bellwether::chaos {
 // All marks, leaders and gaps in the order of time, in seconds since `begin`.
 [[nodiscard]] std::string timeline(const History& history, const Report& report, protocol::Time begin);
 
+// The same with other entries in place of the leaders.
+using Entry = std::pair<protocol::Time, std::string>;
+[[nodiscard]] std::string timeline(const History& history, const std::vector<Entry>& others, protocol::Time begin);
+
 // The figures, and the result in the last line.
 [[nodiscard]] std::string summary(const History& history, const Report& report);
+
+// The same without the figures of each election.
+[[nodiscard]] std::string short_summary(const History& history, const Report& report);
 
 [[nodiscard]] nlohmann::ordered_json to_json(const History& history, const Report& report, protocol::Time begin);
 

@@ -35,14 +35,16 @@ class Listed(NamedTuple):
     parent: int
     session: int
     ticks: int  # Its processor time.
+    name: str
 
 
 def living_processes() -> Iterator[Listed]:
     for pid in filter(str.isdigit, os.listdir("/proc")):
         with suppress(OSError):  # It has just ended.
-            stat = Path("/proc", pid, "stat").read_bytes().rpartition(b")")[2].split()
-            if stat[0] != b"Z":
-                yield Listed(int(pid), int(stat[1]), int(stat[3]), int(stat[11]) + int(stat[12]))
+            head, _, tail = Path("/proc", pid, "stat").read_text(errors="replace").rpartition(")")
+            stat, name = tail.split(), head.partition("(")[2]
+            if stat[0] != "Z":
+                yield Listed(int(pid), int(stat[1]), int(stat[3]), int(stat[11]) + int(stat[12]), name)
 
 
 class Process(subprocess.Popen[str]):

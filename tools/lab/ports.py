@@ -1,4 +1,4 @@
-"""Ports that no other test uses, also if tests of several checkouts run at once.
+"""Ports that no other script or test uses, also if those of several checkouts run at once.
 
 A process owns a port while it holds the abstract Unix socket that is named after it. The tests in C++ do the same.
 """

@@ -1,0 +1,14 @@
+// Draws a set of shards: the share of each host, and the owner of each shard.
+#pragma once
+
+#include <nlohmann/json.hpp>
+
+#include "tools/chaos/picture.hpp"
+#include "tools/chaos/set_report.hpp"
+
+namespace bellwether::chaos {
+
+// As drawing_of(), with the set before the elections, and with its verdict.
+[[nodiscard]] nlohmann::ordered_json drawing_of_set(const Observation& seen, const SetReport& set);
+
+}  // namespace bellwether::chaos
