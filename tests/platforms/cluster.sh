@@ -13,6 +13,9 @@ await() { for _ in {1..240}; do "$@" >/dev/null 2>&1 && return; sleep 0.5; done 
 ip=192.0.2.1
 ip link add cni0 address 02:00:00:00:00:01 up type bridge && ip address add $ip/24 dev cni0
 
+# As in system.slice, all of Kubernetes has one share of the processors. Otherwise each thread would outweigh a pod.
+[[ ! -d /sys/fs/cgroup/cpu ]] || { mkdir /sys/fs/cgroup/cpu/system && echo $$ >/sys/fs/cgroup/cpu/system/cgroup.procs; }
+
 # kubelet would set these for the whole kernel. It sees files of the box instead, and an empty kernel log.
 for pair in vm/overcommit_memory=1 vm/panic_on_oom=0 kernel/panic=10 kernel/panic_on_oops=1 \
     kernel/keys/root_maxkeys=1000000 kernel/keys/root_maxbytes=25000000; do

@@ -54,8 +54,9 @@ class Deployment(Cluster):
         self.node.sh(f"""cd /etc/postgresql/*/main
             printf '%s\\n' "listen_addresses = '192.0.2.1'" 'ssl = off' 'fsync = off' >>postgresql.conf
             echo 'host all all 192.0.2.0/24 trust' >>pg_hba.conf
-            mkdir /sys/fs/cgroup/cpu/shop # Otherwise each of its sessions would get more processor time than a pod.
-            (echo $BASHPID >/sys/fs/cgroup/cpu/shop/cgroup.procs; service postgresql start)
+            group=/sys/fs/cgroup/cpu/shop # Otherwise each session of the database would outweigh a pod.
+            [[ ! -d /sys/fs/cgroup/cpu ]] || {{ mkdir $group; echo $$ >$group/cgroup.procs; }}
+            service postgresql start
             {PSQL} --file /share/fence.sql --file /srv/tests/platforms/orders.sql
             setsid {PSQL} <<<'INSERT INTO orders SELECT FROM generate_series(1, 10) \\watch 0.1' &>/run/customers.log &
             echo $! >/run/customers.pid""")
