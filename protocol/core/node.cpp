@@ -186,6 +186,7 @@ void Node::join(SessionId id, const SessionJoin& wish) {
         if (wish.shards != 0) join_shard(*election);
         const std::string objection = objection_to_grace(election->settings(), wish.grace);
         if (objection.empty()) {
+            if (uplink_ && wish.once && wish.once->again) host_.publish_within({});  // 23.3
             host_.sessions.emplace(id, wish.election);
             return election->join(id, wish);
         }

@@ -49,6 +49,7 @@ Time Jobs::drive(Call& call) {
     if (call.is_granted) return drive_granted(call);
     const bool has_expired = call.lease && now_.steady >= call.lease->valid_until;
     exchange_.refresh(std::max({call.called_at, call.news_at, now_.steady - ask_every}));
+    call.knows_leader = call.knows_leader || has_heard_voters_since(call.called_at);
     if (call.is_again && call.round == 0) choose_slot(call);
     const std::optional<Hindrance> why = call.is_again ? hindrance_of_repetition(call) : hindrance(call);
     if (why && why->is_final) {
@@ -128,6 +129,7 @@ std::optional<Hindrance> Jobs::hindrance_of_repetition(const Call& call) const {
     if (auto of_voters = voters.hindrance(setup_)) return of_voters;
     const Record* rival = call.round == 0 ? nullptr : rival_of(call);
     if (rival != nullptr) return hindrance_by(*rival, call);
+    if (!call.knows_leader) return Hindrance{"not_leading", "the voters are asked whether a run is under way"};
     if (const Record* run = under_way(call)) {
         const std::string host = host_name(setup_, *run);
         if (run->details.round > 0) return Hindrance{"done", "the job is being repeated on " + host, true};

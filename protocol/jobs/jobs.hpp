@@ -82,6 +82,7 @@ private:
         // On a worker:
         Time turn = long_ago;  // It is no candidate before (23.9).
         Time news_at = long_ago;  // Since then the slot may have been run (23.3).
+        bool knows_leader{};  // It has heard the voters since its call (23.3).
         std::pair<Token, bool> last_relayed{};  // The last claim of a worker in its election, and whether it is over.
     };
 
@@ -135,6 +136,7 @@ private:
     void hear_of_runs(const Heartbeat& of_voter);
     bool take_on_worker(const Action& action);
     [[nodiscard]] bool is_informed(const Call& call) const;
+    [[nodiscard]] bool has_heard_voters_since(Time since) const;
     [[nodiscard]] Time turn_of(const Call& call, Duration patience) const;
     [[nodiscard]] bool counts_for_claim(const Exchange::Partner& voter) const;
     [[nodiscard]] bool has_delivered() const;

@@ -59,6 +59,16 @@ bool Jobs::is_informed(const Call& call) const {
     return !setup_.is_worker() || poll(call, 0, call.news_at).has_majority();
 }
 
+// 23.3. What a waiting worker knows of a leader may be D/2 old. The elections hear an answer only after these rules.
+bool Jobs::has_heard_voters_since(Time since) const {
+    return !setup_.is_worker() || std::ranges::all_of(own_.voters, [&](NodeId id) {
+        const Exchange::Partner* voter = exchange_.find(id, now_.steady);
+        if (voter == nullptr) return true;
+        const Time heard_at = voter->heard_until - voter->lease;
+        return since < heard_at && heard_at < now_.steady;
+    });
+}
+
 // 23.9. A worker cannot know which others will call, so it gives those of a higher priority the time to do so.
 Time Jobs::turn_of(const Call& call, Duration patience) const {
     const int below = max_priority - std::min(call.priority.value, max_priority);

@@ -168,6 +168,19 @@ TEST(JobsOnWorkers, FiftyCallersLeaveNoMoreRecordsThanThreeAndNeedOneElection) {
     }
 }
 
+TEST(JobsOnWorkers, ARepetitionDoesNotTakeTheRunOfAWorkerThatIsGoneForOneUnderWay) {
+    for (Duration phase{}; phase < 150ms; phase += 50ms) {
+        CallingWorkers mesh;
+        const Id next = mesh.worker("next");
+        const Id web = mesh.worker("web");
+        mesh.elapse_until(has_started(mesh.call(web, {.takes = 1h})));
+        mesh.elapse(200ms + phase);
+        mesh.kill(web);
+        mesh.elapse_until({"it is reported", [&](const Cluster&) { return !mesh.warnings(1).empty(); }});
+        EXPECT_EQ(mesh.end_of(mesh.call(next, {.again = true})), "ran");
+    }
+}
+
 // --- 23.4 ---
 
 // Voter 1 stores the claim, loses its disk, and recovers from 2 and 3. Only then 2 stores it. A rival counts 1 and 3.

@@ -28,6 +28,25 @@ Record made_up_claim(std::uint64_t number = 1, const std::string& job = "made-up
     return claim;
 }
 
+TEST(RecordsOfWorkers, TheirMessagesAreReadBackAndANameOfOtherCharactersIsRefused) {
+    Record claim = made_up_claim();
+    const std::vector<FollowedJob> followed{{claim.election, 7}, {{}, UINT64_MAX}};
+    const std::vector<Message> messages{
+        JobsRequest{.sender = worker_id, .incarnation{9}, .receiver{11}, .jobs = followed},
+        JobsReply{.sender{1}, .incarnation{11}, .receiver{9}, .jobs = followed, .membership{3, 1, 5}, .is_full = true}};
+    const Codec codec{"mesh"};
+    for (const Message& message : messages) {
+        std::vector<std::byte> frame;
+        codec.encode(message, frame);
+        Message read;
+        ASSERT_EQ(codec.decode(frame, read), DecodeError::none);
+        EXPECT_EQ(read, message);
+    }
+    EXPECT_EQ(jobs::decode_records(jobs::encode_records({claim})), std::vector{claim});
+    claim.worker = "two words";
+    EXPECT_FALSE(jobs::decode_records(jobs::encode_records({claim})));
+}
+
 // --- 23.6 ---
 
 TEST(RecordsOfWorkers, OnlyTheClaimingLifeChangesARecord) {

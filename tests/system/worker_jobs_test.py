@@ -47,7 +47,7 @@ class TheSameLineOnAllWorkers(_Callers):
         self.assertEqual(code, "last_run_failed")
         self.assertRegex(sentence, f"has lost its process or daemon on {doomed.name}$")
 
-        self.assertEqual(last.run(*line("echo $HOST", "--again"), env=NOON).text.strip(), last.name)
+        self.assertEqual(last.run(*line("echo $HOST", "--again"), env=NOON).out.strip(), last.name)
         self.assertEqual(job_of(last, "succeeded")["host"], last.name)
         until(lambda: not findings(a), "the finding has ended")
 
