@@ -89,11 +89,13 @@ std::size_t Node::sessions_without_shards() const {
 // A waiting worker only has to keep its links, which last for almost D.
 Duration Node::interval_of_worker() const { return uplink_->is_busy ? host_.interval() : host_.shortest_lease() / 2; }
 
-// Voters advise by the links of a worker, so they hear of a change soon.
+// Voters advise by the links of a worker, so they hear of a change soon. A voter that has left the list may still
+// answer, but only older workers know it, so that link would put them first.
 void Node::note_links_of_worker() {
     std::vector<NodeId> links;
     for (const auto& [id, peer] : host_.liveness.peers()) {
-        if (host_.is_linked(id)) links.push_back(id);
+        const bool is_retired = !host_.membership.has(id) && std::ranges::count(peer.last.wanted, id) == 0;
+        if (host_.is_linked(id) && !is_retired) links.push_back(id);
     }
     if (links == uplink_->links) return;
     uplink_->links = std::move(links);

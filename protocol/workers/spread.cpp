@@ -7,9 +7,20 @@
 
 namespace bellwether::protocol {
 
+namespace {
+
+std::size_t count_bids(const Bidder& bidder) {
+    const auto is_made = [](const Bid& bid) { return bid.eligible != Eligible::no; };
+    return static_cast<std::size_t>(std::ranges::count_if(bidder.bids, is_made));
+}
+
+}  // namespace
+
 void Spread::hear(Time now, Incarnation life, Bidder bidder) {
     Entry& entry = bidders_.try_emplace(life, Entry{.came = now}).first->second;
     if (entry.said == bidder) return;
+    // A process that stops withdraws its bids one by one.
+    if (count_bids(bidder) < count_bids(entry.said)) entry.doubted_until = now + bidder.lease;
     entry.said = std::move(bidder);
     due_ = long_ago;
 }
@@ -74,16 +85,21 @@ Spread::Ranking Spread::ranking() {
 std::vector<Shareholder> Spread::shareholders(const Ranking& workers, Time now, Duration delay) {
     std::vector<Shareholder> all;
     std::size_t most_links = 0;
+    for (const auto& [life, entry] : workers) most_links = std::max(most_links, entry->said.links);
     for (const auto& [life, entry] : workers) {
+        // When a voter goes, the workers lose their links to it one after the other.
+        if (std::exchange(entry->lacks_links, entry->said.links < most_links)) {
+            entry->doubted_until = now + entry->said.lease;
+        }
+        const Time receives_from = std::max(entry->came + delay, entry->doubted_until);
         all.push_back({.bids = entry->said.bids,
                        .links = entry->said.links,
                        .is_trusted = has_come(entry->came + demanded_age_, now),
-                       .may_receive = has_come(entry->came + delay, now)});
-        most_links = std::max(most_links, entry->said.links);
+                       .may_receive = !entry->lacks_links && has_come(receives_from, now)});
     }
     const bool is_any_trusted = std::ranges::any_of(all, &Shareholder::is_trusted);
     for (Shareholder& worker : all) {
-        worker.may_receive = worker.may_receive && worker.links == most_links && (worker.is_trusted || !is_any_trusted);
+        worker.may_receive = worker.may_receive && (worker.is_trusted || !is_any_trusted);
     }
     return all;
 }

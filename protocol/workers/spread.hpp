@@ -18,6 +18,7 @@ struct Bidder {
     std::size_t links{};
     std::size_t room{};  // The fewer elections it stands in, the more.
     Incarnation started{};
+    Duration lease{};
     friend bool operator==(const Bidder&, const Bidder&) = default;
 };
 
@@ -50,6 +51,8 @@ private:
         Bidder said{};
         Time came{};
         Time got_shards = long_ago;
+        bool lacks_links{};  // Another worker had more at the last plan.
+        Time doubted_until = long_ago;  // It may be about to leave, or to lose a link.
     };
     struct Shard {
         Incarnation owner{};

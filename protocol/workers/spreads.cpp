@@ -27,7 +27,8 @@ Bidders bidders_in(const WorkerHeartbeat& message) {
         if (place == bidders.end()) {
             if (count > shards_left) return;
             shards_left -= count;
-            Bidder bidder{std::vector<Bid>(count), message.links.size(), room, message.started};
+            Bidder bidder{std::vector<Bid>(count), message.links.size(), room, message.started,
+                          message.heartbeat.lease};
             place = bidders.emplace(shard->set, std::move(bidder)).first;
         }
         if (place->second.bids.size() != count) return;
