@@ -36,6 +36,7 @@ struct Expectation {
     Duration favourite_within{};
     std::uint64_t terms_at_most{};
     Duration known_within{};
+    TrueTime until = end_of_time;
 };
 
 class Progress {
@@ -97,7 +98,9 @@ private:
         std::uint64_t allowed{};  // Beyond most_messages.
     };
 
-    [[nodiscard]] bool is_asked(TrueTime now) const { return expectation_ && now >= expectation_->since; }
+    [[nodiscard]] bool is_asked(TrueTime now) const {
+        return expectation_ && now >= expectation_->since && now <= expectation_->until;
+    }
     [[nodiscard]] bool is_favourite(NodeId node) const;
     [[nodiscard]] bool is_steady(TrueTime now, const Watched& watched) const;
     void compare(TrueTime now, const ElectionName& name, Watched& watched);

@@ -15,7 +15,7 @@ constexpr int leases_to_give_way = 3;
 
 std::string named(const Sets::Piece& piece) {
     const std::string count = piece.count == 0 ? " as a whole" : " of " + std::to_string(piece.count);
-    return piece.election.str() + count + " on " + std::to_string(piece.host.node.value);
+    return piece.election.str() + count + " on " + std::to_string(piece.number.value);
 }
 
 }  // namespace
@@ -32,13 +32,14 @@ void Sets::granted(TrueTime now, SessionId session, const Piece& piece, const se
     const auto [place, begins] = works_.try_emplace(session, Work{piece, now, told.clock});
     place->second.valid_until = told.valid_until;
     place->second.is_revoked = false;
+    ++grants_;
     if (!begins) return;
     changes_of_count_ += std::exchange(last_count_, piece.count).value_or(piece.count) != piece.count ? 1U : 0U;
     for (const auto& [id, other] : works_) {
         if (!clocks_are_in_bounds || other.piece.count == piece.count) continue;
         if (other.known_since(now, piece.host)) {
             report_("S15", named(piece) + " begins beside " + named(other.piece) + ", whose claim it has heard");
-        } else if (all_know_counts) {
+        } else if (all_know_counts || piece.host.node == worker_id || other.piece.host.node == worker_id) {
             report_("S15", named(piece) + " begins beside " + named(other.piece));
         }
     }
@@ -77,17 +78,25 @@ void Sets::heard(TrueTime now, const Instance& by, const Heartbeat& heartbeat) {
     }
 }
 
-void Sets::look(TrueTime now, const Goal& goal) {
-    std::erase_if(works_, [&](const auto& entry) { return !entry.second.goes_on(now); });
+Sets::Owners Sets::owners(TrueTime now) const {
+    Owners owners;
     std::set<std::uint16_t> counts;
     std::set<ElectionName> owned;
     for (const auto& [id, work] : works_) {
+        if (!work.goes_on(now)) continue;
         counts.insert(work.piece.count);
         owned.insert(work.piece.election);
+        owners.hosts.push_back(work.piece.number);
     }
-    if (counts.size() == 1 && owned.size() == std::max<std::size_t>(*counts.begin(), 1)) {
+    if (counts.size() == 1 && owned.size() == std::max<std::size_t>(*counts.begin(), 1)) owners.count = *counts.begin();
+    return owners;
+}
+
+void Sets::look(TrueTime now, const Goal& goal) {
+    std::erase_if(works_, [&](const auto& entry) { return !entry.second.goes_on(now); });
+    if (const auto count = owners(now).count) {
         complete_at_ = now;
-        if (now >= goal.even_from && *counts.begin() != 0) look_at_shares(goal);
+        if (now >= goal.even_from && *count != 0) look_at_shares(goal);
     } else if (const Duration waited = now - std::max(complete_at_, goal.since); waited > goal.owners_within) {
         report_("L10", "for " + text(waited) + " no count has had all its owners and no rival:" + all_work());
     }

@@ -25,6 +25,11 @@ public:
         ElectionName election;
         std::uint16_t count{};  // 0: the whole, without shards.
         const LocalClock* clock{};  // Of the host. It outlives the checker's use of it.
+        NodeId number{};  // Of the host, in the plan. That of a node is its id.
+    };
+    struct Owners {
+        std::optional<std::uint16_t> count;  // Nothing unless one count has all its owners, and no rival.
+        std::vector<NodeId> hosts;  // The number of one for each piece.
     };
     struct Goal {
         TrueTime since{};
@@ -38,7 +43,7 @@ public:
 
     // Off where a run breaks the bound on clock rates. S15 needs it, as S2 does.
     bool clocks_are_in_bounds = true;
-    // Off where a voter is of an older version.
+    // Off where a voter is of an older version. A worker has its majority among the others, so it needs no excuse.
     bool all_know_counts = true;
 
     void granted(TrueTime now, SessionId session, const Piece& piece, const session::Granted& told);
@@ -51,6 +56,9 @@ public:
     // Now and then, while the goal holds.
     void look(TrueTime now, const Goal& goal);
 
+    [[nodiscard]] Owners owners(TrueTime now) const;
+    [[nodiscard]] std::string all_work() const;
+    [[nodiscard]] std::uint64_t grants() const { return grants_; }
     [[nodiscard]] std::uint64_t changes_of_count() const { return changes_of_count_; }
     [[nodiscard]] bool has_judged_shares() const { return has_judged_shares_; }
 
@@ -74,11 +82,11 @@ private:
     };
 
     void look_at_shares(const Goal& goal);
-    [[nodiscard]] std::string all_work() const;
 
     Invariants::Report report_;
     std::map<SessionId, Work> works_;
     std::optional<std::uint16_t> last_count_;
+    std::uint64_t grants_ = 0;
     std::uint64_t changes_of_count_ = 0;
     TrueTime complete_at_{};  // The last look at which each shard had an owner.
     bool has_judged_shares_ = false;

@@ -36,14 +36,20 @@ std::optional<Catch> hunt(Bug bug, const sim::Options& options, std::uint64_t fi
 
 std::optional<sim::Options> hunting_ground(std::string_view name) {
     if (name == "calls") return sim::Options{.mix = *sim::mix_named("restarts"), .has_calls = true};
-    if (const auto mix = sim::mix_named(name)) return sim::Options{.mix = *mix};
-    constexpr std::string_view with_shards = "shards-";
-    if (const auto mix = name.starts_with(with_shards) ? sim::mix_named(name.substr(with_shards.size())) : std::nullopt)
-        return sim::Options{.mix = *mix, .has_shards = true};
-    constexpr std::string_view with_workers = "workers-";
-    if (const auto mix =
-            name.starts_with(with_workers) ? sim::mix_named(name.substr(with_workers.size())) : std::nullopt)
-        return sim::Options{.mix = *mix, .has_workers = true};
+    sim::Options options;
+    std::string_view rest = name;
+    const auto takes = [&rest](std::string_view word) {
+        const bool has_it = rest.starts_with(word);
+        if (has_it) rest.remove_prefix(word.size());
+        return has_it;
+    };
+    options.has_workers = takes("workers-");
+    options.has_shards = takes("shards-");
+    options.has_calls = takes("calls-");
+    if (const auto mix = sim::mix_named(rest)) {
+        options.mix = *mix;
+        return options;
+    }
     if (sim::scenario_named(name) != nullptr) return sim::Options{.scenario = std::string{name}};
     if (const auto story = sim::story_named(name)) return sim::Options{.story = story};
     return std::nullopt;
@@ -60,8 +66,8 @@ std::vector<std::string_view> all_hunting_grounds() {
     for (const sim::NamedMix& mix : sim::all_mixes()) {
         names.push_back(mix.name);
     }
-    names.insert(names.end(),
-                 {"calls", "shards-restarts", "shards-links", "shards-members", "workers-links", "workers-members"});
+    names.insert(names.end(), {"calls", "shards-restarts", "shards-links", "shards-members", "workers-links",
+                               "workers-members", "workers-shards-links", "workers-calls-wiped"});
     return names;
 }
 

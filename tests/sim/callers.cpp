@@ -17,7 +17,9 @@ const ElectionName& Callers::election() {
 Callers::Callers(const Plan& plan, Processes::World world, Slots& slots)
     : world_{std::move(world)}, slots_{slots}, dice_{Random::stream(plan.options.seed, 2)} {
     for (const CallPlan& one : plan.calls) {
-        after(one.at, [this, &call = calls_.emplace_back(Call{.node = one.node, .per = one.per})] { begin(call); });
+        after(one.at, [this, &call = calls_.emplace_back(Call{.node = one.node, .per = one.per, .wait = one.wait})] {
+            begin(call);
+        });
     }
     if (!plan.options.has_calls) return;
     const std::chrono::seconds per = dice_.one_of(std::vector<std::chrono::seconds>{1s, 2s, 5s, 10s, 1h});
@@ -31,10 +33,15 @@ Callers::Callers(const Plan& plan, Processes::World world, Slots& slots)
 void Callers::plan_burst(const Plan& plan, Duration at, std::chrono::seconds per) {
     const Duration apart = dice_.once_in(2) ? 1ms : 500ms;
     const bool again = dice_.once_in(12);
-    for (const NodePlan& node : plan.nodes) {
+    const std::size_t hosts = plan.workers_take_part() ? plan.hosts() : plan.nodes.size();
+    const bool has_only_workers = plan.workers_take_part() && plan.options.seed % 3 == 0;
+    for (std::size_t host = has_only_workers ? plan.nodes.size() + 1 : 1; host <= hosts; ++host) {
         if (dice_.once_in(3)) continue;
-        Call& call = calls_.emplace_back(
-            Call{.node = node.setup.self, .per = per, .is_plain = dice_.once_in(2), .again = again, .is_due = !again});
+        Call& call = calls_.emplace_back(Call{.node = {static_cast<std::uint16_t>(host)},
+                                              .per = per,
+                                              .is_plain = dice_.once_in(2),
+                                              .again = again,
+                                              .is_due = !again});
         after(at + dice_.between(Duration{}, apart), [this, &call] { begin(call); });
     }
 }
@@ -58,7 +65,8 @@ void Callers::begin(Call& call) {
     if (!daemon.machine) return;
     const auto index = std::ranges::find_if(calls_, [&](const Call& each) { return &each == &call; }) - calls_.begin();
     const jobs::TimeOfDay time = daemon.moment(world_.now).time_of_day;
-    const auto wait = std::chrono::floor<std::chrono::milliseconds>(call.is_plain ? 1s : dice_.between(20ms, 3s));
+    const auto wait =
+        std::chrono::floor<std::chrono::milliseconds>(call.is_plain ? call.wait : dice_.between(20ms, 3s));
     call.session = {first_session + static_cast<std::uint64_t>(index)};
     call.daemon = daemon.instance();
     call.slot = jobs::Slot::at(time, call.per, {});

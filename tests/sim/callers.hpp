@@ -30,7 +30,8 @@ private:
     struct Call {
         NodeId node{};
         std::chrono::seconds per{};
-        bool is_plain = true;  // It waits for a second, starts with its token, and succeeds.
+        Duration wait = 1s;
+        bool is_plain = true;  // It waits so long, starts with its token, and succeeds.
         bool again{};
         bool is_due = true;  // If it starts nothing, and no other call does, a run is missed.
         protocol::SessionId session{};

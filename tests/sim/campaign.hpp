@@ -32,6 +32,8 @@ struct Totals {
     std::uint64_t slots_run = 0;
     std::uint64_t changes_of_count = 0;
     std::uint64_t shares_judged = 0;  // Runs.
+    std::uint64_t workers_shares_judged = 0;  // Runs.
+    std::uint64_t moves_judged = 0;  // Runs.
     std::uint64_t tokens_of_workers = 0;
     std::uint64_t services_judged = 0;  // Runs.
     std::uint64_t rolled = 0;  // Restarts in turn.

@@ -126,7 +126,8 @@ void add_options(CLI::App& app, Call& call, Words& words) {
                        ->check(CLI::Range(1, 9));
     app.add_flag("--calls", call.options.has_calls, "Every host calls a scheduled job, again and again");
     app.add_flag("--shards", call.options.has_shards, "Every host runs a set of shards, whose count changes");
-    app.add_flag("--workers", call.options.has_workers, "Workers come and go, and run a service beside the voters");
+    app.add_flag("--workers", call.options.has_workers,
+                 "Workers come and go. They run a service, and take part in --calls and --shards");
     app.add_flag("--no-rest", call.options.lets_none_rest, "No election sleeps; the run must have the same hash");
     app.add_flag("--ask-early", call.options.asks_early, "Check that no node acts before the deadline that it gave");
     auto* only =
@@ -222,6 +223,8 @@ std::string summary(const Totals& totals) {
     const std::string work =
         if_any(totals.slots_run, " slots run") + if_any(totals.changes_of_count, " changes of the count of shards") +
         if_any(totals.shares_judged, " runs with their shares judged") +
+        if_any(totals.workers_shares_judged, " runs with the shares of workers judged") +
+        if_any(totals.moves_judged, " runs with a join and a leave judged") +
         if_any(totals.tokens_of_workers, " tokens of workers") +
         if_any(totals.services_judged, " runs with their service judged") + if_any(totals.rolled, " restarts in turn") +
         if_any(totals.short_heartbeats, " short heartbeats");

@@ -83,6 +83,9 @@ struct Fault {
 
     [[nodiscard]] TrueTime end() const { return at + lasts; }
     [[nodiscard]] bool is_about_shards() const { return kind >= FaultKind::shards; }
+    [[nodiscard]] bool takes_host_away() const {
+        return kind == FaultKind::kill || kind == FaultKind::pause || (kind == FaultKind::isolate && heartbeats);
+    }
 };
 
 // "7: 1.204s for 500ms cut 1 -> 3"
@@ -108,6 +111,8 @@ struct WorkerPlan {
     std::vector<NodeId> file{};  // The voters that it dials first.
     bool gets_new_files = false;  // Each start has the voters of some node's file.
     bool is_twin = false;  // The number of its start has no random part.
+    bool takes_new_names = false;  // With each start, as a pod does.
+    bool is_spare = false;  // It starts only when the set of shards is at rest: world_shares.cpp.
 };
 
 // A local process that stands for an election.
@@ -127,6 +132,7 @@ struct CallPlan {
     NodeId node{};
     Duration at{};
     std::chrono::seconds per{};
+    Duration wait = 1s;
 };
 
 struct Wires {
@@ -159,10 +165,12 @@ struct Plan {
     bool has_random_advice = false;  // In the answers to workers. Then only safety is judged.
     bool service_has_priorities = false;  // Else a worker that leads it has no better.
     std::optional<TrueTime> keeps_lease_from{};  // A worker leads the service from then to the end.
+    std::optional<TrueTime> shards_rest_from{};  // The shares of workers are even from then, and no shard moves.
     std::vector<Fault> faults;  // Sorted by time.
     // From then on the wires are good, and what must come to pass is asked.
     protocol::Expectation expectation;
     TrueTime end{};
+    Duration overtime{};  // At most, until the shares of workers are judged. Faults that stay last through it.
 
     // How a story is to end, where that is not "nothing is broken".
     struct Saying {
@@ -179,6 +187,9 @@ struct Plan {
     [[nodiscard]] std::size_t elections_of_set() const;  // 0: no host runs it.
     [[nodiscard]] std::vector<NodeId> voters() const { return nodes.front().setup.voters(); }
     [[nodiscard]] std::size_t hosts() const { return nodes.size() + workers.size(); }
+    [[nodiscard]] bool has_old_version() const;
+    // By the options, workers run the set of shards and call the job, too.
+    [[nodiscard]] bool workers_take_part() const { return options.has_workers && !workers.empty(); }
     [[nodiscard]] bool is_worker(NodeId host) const { return host.value > nodes.size(); }
     [[nodiscard]] const WorkerPlan& worker(NodeId host) const { return workers[host.value - nodes.size() - 1]; }
     // It touches neither a node nor a link between nodes.

@@ -33,6 +33,8 @@ std::size_t Plan::elections_of_set() const {
     return most;
 }
 
+bool Plan::has_old_version() const { return std::ranges::count(faults, FaultKind::old_version, &Fault::kind) > 0; }
+
 void Plan::sort_faults() {
     std::stable_sort(faults.begin(), faults.end(), [](const Fault& a, const Fault& b) { return a.at < b.at; });
     for (std::size_t i = 0; i < faults.size(); ++i) faults[i].index = i;
@@ -40,8 +42,10 @@ void Plan::sort_faults() {
 
 Plan make_plan(const Options& options) {
     Plan plan = plan_for(options);
-    if (options.has_shards) add_shards(plan);
     if (options.has_workers || options.mix == Mix::rolling) add_workers(plan);
+    if (options.has_shards) add_shards(plan);
+    // Voters of 0.2.0 serve no workers, so those lose their majority sooner.
+    if (plan.has_old_version() && !options.story) plan.keeps_lease_from.reset();
     for (NodePlan& node : plan.nodes) node.setup.dynamic.candidate = Candidacy::session;  // As in every real node.
     return plan;
 }

@@ -113,6 +113,7 @@ Plan plan_variation(const Options& options) {
     plan.replaces_disks_at_will = false;
     plan.sayings.clear();
     plan.keeps_lease_from.reset();
+    plan.shards_rest_from.reset();
     plan.expects_at_once = false;
     plan.expectation = {.since = plan.end + 1s};
     Variation{plan, dice}.vary();

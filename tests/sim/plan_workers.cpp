@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "tests/sim/processes.hpp"
 #include "tests/sim/random.hpp"
 
 namespace bellwether::sim {
@@ -13,10 +12,6 @@ namespace bellwether::sim {
 using namespace protocol;
 
 namespace {
-
-bool has_old_version(const Plan& plan) {
-    return std::ranges::count(plan.faults, FaultKind::old_version, &Fault::kind) > 0;
-}
 
 class WorkerPlanner {
 public:
@@ -42,7 +37,9 @@ public:
         for (std::size_t i = 1; i < plan_.workers.size(); ++i) {
             if (dice_.once_in(4)) disturb_for_good(host(i));
         }
-        if (dice_.once_in(3) && !plan_.options.changes_voters()) cut_for_good(host(0), any_node());
+        // Even shares need a worker that reaches all voters.
+        const bool misses_a_voter = dice_.once_in(plan_.options.has_shards ? 12 : 3);
+        if (misses_a_voter && !plan_.options.changes_voters()) cut_for_good(host(0), any_node());
     }
 
 private:
@@ -119,7 +116,7 @@ private:
 
     // A worker also takes a share of what the mix has its voters run. Hosts of 0.2.0 would not know that leader.
     void add_other_processes(NodeId id) {
-        if (plan_.options.has_shards) return add_whole_set(id);
+        if (plan_.options.has_shards) return;
         const NodeId model = dice_.one_of(plan_.voters());
         for (ProcessPlan process : std::vector{plan_.processes}) {
             if (process.node != model || process.election == service_election() || dice_.once_in(3)) continue;
@@ -127,19 +124,6 @@ private:
             process.starts_after += dice_.between(Duration{}, lease_);
             plan_.processes.push_back(process);
         }
-    }
-
-    // For a while it runs the name of the set of shards as a plain service (20.2). Only voters that hear workers can
-    // keep the two apart.
-    void add_whole_set(NodeId id) {
-        if (has_old_version(plan_) || dice_.once_in(2)) return;
-        const TrueTime at = dice_.once_in(2) ? begin_ : any_moment();
-        plan_.processes.push_back({.node = id,
-                                   .election = Processes::set(),
-                                   .starts_after = at.time_since_epoch(),
-                                   .lives = dice_.between(Duration{}, quiet_ - at),
-                                   .dies = dice_.once_in(2),
-                                   .shards = 0});
     }
 
     void add_fault() {
@@ -261,8 +245,6 @@ void add_workers(Plan& plan) {
     // The processes of a machine that goes back to its snapshot would have to go back with it.
     if (!plan.workers.empty() || std::ranges::count(plan.faults, FaultKind::revert, &Fault::kind) > 0) return;
     WorkerPlanner{plan}.draw();
-    // Voters of 0.2.0 serve no workers, so those lose their majority sooner.
-    if (has_old_version(plan)) plan.keeps_lease_from.reset();
     plan.sort_faults();
 }
 

@@ -239,7 +239,8 @@ void Processes::believe(Process& process, const session::Granted& told, bool is_
     process.token = told.token;
     process.valid_until = told.valid_until;
     if (process.plan.shards && is_grant) {
-        const Sets::Piece piece{daemon.instance(), process.plan.election, *process.plan.shards, &daemon.clock};
+        const Sets::Piece piece{daemon.instance(), process.plan.election, *process.plan.shards, &daemon.clock,
+                                daemon.id()};
         world_.sets.granted(world_.now, process.session, piece, told);
         fail_soon_if_poisoned(process);
     } else if (process.plan.shards) {
@@ -306,7 +307,7 @@ void Processes::told(Daemon& daemon, const TellSession& tell) {
     } else if (std::holds_alternative<session::Refused>(tell.message)) {
         world_.tell(daemon.id(), words(tell.session) + " is refused");
         process->has_ended = true;
-        if (process->plan.shards && !daemon.is_voter) process->refused_by = daemon.life;
+        if (process->plan.shards && !daemon.is_voter && !daemon.is_worker()) process->refused_by = daemon.life;
     }
 }
 

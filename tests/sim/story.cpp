@@ -219,9 +219,10 @@ void StoryReader::process(StoryLine& line) {
 
 void StoryReader::call(StoryLine& line) {
     CallPlan call;
-    call.node = line.node(members_.size());
+    call.node = line.node(plan_.hosts());
     call.at = line.span("when the job is called");
     call.per = std::chrono::ceil<std::chrono::seconds>(line.span("how long a slot lasts"));
+    if (!line.is_over()) call.wait = line.span("how long the call waits");
     plan_.calls.push_back(call);
 }
 
@@ -268,6 +269,8 @@ void StoryReader::expect(StoryLine& line) {
         plan_.sayings.push_back({since, line.rest("what is told")});
     } else if (line.takes("worker_stays")) {
         plan_.keeps_lease_from = since;
+    } else if (line.takes("shards_rest")) {
+        plan_.shards_rest_from = since;
     } else {
         expect_leader(line, since);
     }
@@ -295,7 +298,7 @@ void StoryReader::expect_leader(StoryLine& line, TrueTime since) {
         } else {
             line.refuse("nobody can expect \"" + word +
                         "\", but: knowing 1 2 3, within 1s, steady 2s, terms 12, favourite 3s, told WORDS, "
-                        "worker_stays, breaks S2");
+                        "worker_stays, shards_rest, breaks S2");
         }
     }
 }

@@ -33,12 +33,14 @@ void read_worker(StoryLine& line, Plan& plan) {
             while (line.has_number()) worker.file.push_back(line.node(plan.nodes.size()));
         } else if (word == "sub") {
             worker.host.has_subscriber = true;
+        } else if (word == "new_names") {
+            worker.takes_new_names = true;
         } else if (word == "twin") {
             worker.is_twin = true;
             worker.host.clock_shows = Time{1h};  // Pods on one machine have one clock.
         } else {
             line.refuse("a worker has no \"" + word +
-                        "\", but: name after ppm file, each with its value, and: sub twin");
+                        "\", but: name after ppm file, each with its value, and: sub twin new_names");
         }
     }
 }

@@ -14,13 +14,24 @@
 namespace bellwether::sim {
 namespace {
 
+// The goal that a story with three voters breaks, if any.
+std::string broken_by(const std::string& lines) {
+    std::istringstream text{"node 1\nnode 2\nnode 3\n" + lines};
+    const auto story = std::make_shared<const Story>(Story{"here", plan_of_story(text, "here")});
+    return run({.story = story}).violation.value_or(Violation{}).number;
+}
+
 class WorkersIn : public ::testing::TestWithParam<NamedMix> {};
 
 TEST_P(WorkersIn, KeepTheInvariants) {
     const std::uint64_t seeds = GetParam().mix == Mix::hours ? 1 : 3;
     for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
-        const Options options{
-            .seed = seed, .mix = GetParam().mix, .has_calls = seed == 2, .has_workers = true, .asks_early = seed == 3};
+        const Options options{.seed = seed,
+                              .mix = GetParam().mix,
+                              .has_calls = seed >= 2,
+                              .has_shards = seed >= 3,
+                              .has_workers = true,
+                              .asks_early = seed % 2 == 1 && seed > 1};
         const Outcome outcome = run(options);
         EXPECT_FALSE(outcome.violation) << outcome.violation->number << ": " << outcome.violation->what
                                         << "\n  simulate " << arguments(options) << " --trace";
@@ -42,6 +53,18 @@ TEST(Workers, LeadAndAreJudged) {
     EXPECT_GT(totals.tokens_of_workers, totals.seeds);
     EXPECT_GT(totals.services_judged, 0U);
     EXPECT_GE(run({.mix = Mix::rolling, .nodes = 3}).rolled, 3U);
+}
+
+TEST(Workers, ShareASetEvenlyInMostRuns) {
+    const Options options{.mix = Mix::drift, .duration = 8s, .nodes = 3, .has_shards = true, .has_workers = true};
+    const Totals totals = campaign(options, 1, 8, 1);
+    EXPECT_TRUE(totals.failures.empty());
+    EXPECT_GT(totals.workers_shares_judged, totals.seeds / 2);
+    EXPECT_GT(totals.moves_judged, 0U);
+}
+
+TEST(Workers, RunSlotsWhereNoNodeCalls) {
+    EXPECT_GT(run({.seed = 3, .mix = Mix::rolling, .nodes = 3, .has_calls = true, .has_workers = true}).slots_run, 0U);
 }
 
 TEST(APlanWithWorkers, KeepsTheFaultsOfItsNodes) {
@@ -71,15 +94,16 @@ TEST(PlansWithWorkers, HaveNamesakesRandomAdviceRevokedKeysAndFullTables) {
 }
 
 TEST(AWorkerThatStays, IsMissedIfTwoVotersAreDown) {
-    const auto play = [](const std::string& faults) {
-        std::istringstream text{"duration 3s\nnode 1\nnode 2\nnode 3\nworker 4\nstands 4 0s 9s service\n" + faults +
-                                "expect 1s worker_stays\n"};
-        return run({.story = std::make_shared<const Story>(Story{"here", plan_of_story(text, "here")})}).violation;
-    };
-    EXPECT_FALSE(play("1.5s 1s kill 3\n"));
-    const auto violation = play("1.5s 1s kill 3\n1.5s 1s kill 2\n");
-    ASSERT_TRUE(violation);
-    EXPECT_EQ(violation->number, "L12");
+    const std::string service = "duration 3s\nworker 4\nstands 4 0s 9s service\nexpect 1s worker_stays\n";
+    EXPECT_EQ(broken_by(service + "1.5s 1s kill 3\n"), "");
+    EXPECT_EQ(broken_by(service + "1.5s 1s kill 3\n1.5s 1s kill 2\n"), "L12");
+}
+
+TEST(ASetAtRest, IsMissedIfAShardMovesOrAWorkerHasNone) {
+    const std::string set = "duration 5s\nworker 4\nworker 5\n0s 0s shards 4 count 4\nexpect 4s shards_rest\n";
+    EXPECT_EQ(broken_by(set + "0s 0s shards 5 count 4\n"), "");
+    EXPECT_EQ(broken_by(set + "0s 0s shards 5 count 4\n4.2s 0s shards 5 count 4\n"), "L13");
+    EXPECT_EQ(broken_by(set + "3.9s 0s shards 5 count 4\n"), "L13");
 }
 
 }  // namespace

@@ -30,6 +30,7 @@ World::World(const Plan& plan, Teller teller)
       }},
       dice_{Random::stream(plan.options.seed, 1)},
       sets_{[this](std::string_view number, const std::string& what) { violate(number, what); }},
+      shares_{sets_, [this](std::string_view number, const std::string& what) { violate(number, what); }},
       processes_{plan, for_processes()},
       slots_{[this](std::string_view number, const std::string& what) { violate(number, what); }},
       callers_{plan, for_processes(), slots_} {
@@ -54,8 +55,7 @@ World::World(const Plan& plan, Teller teller)
         return lists;
     };
     invariants_.clocks_are_in_bounds = sets_.clocks_are_in_bounds = plan.clocks_in_bounds;
-    sets_.all_know_counts =
-        std::ranges::none_of(plan.faults, [](const Fault& fault) { return fault.kind == FaultKind::old_version; });
+    sets_.all_know_counts = !plan.has_old_version();
     if (plan.led_before != Term{}) invariants_.was_led({}, plan.led_before);
     for (const NodePlan& node : plan.nodes) {
         Daemon& daemon = daemons_.emplace_back(node.setup.self, node, now_, plan.options.seed);
@@ -71,7 +71,8 @@ World::World(const Plan& plan, Teller teller)
     for (const WorkerPlan& worker : plan.workers) {
         const NodeId host{static_cast<std::uint16_t>(daemons_.size() + 1)};
         daemons_.emplace_back(host, worker.host, now_, plan.options.seed).file = worker.file;
-        switch_on_later(daemons_.back(), worker.host.starts_after);
+        daemons_.back().downs = 1;
+        if (!worker.is_spare) switch_on_later(daemons_.back(), worker.host.starts_after);
     }
     is_on_.resize(plan.faults.size());
     for (const Fault& fault : plan.faults) {
@@ -86,7 +87,9 @@ World::World(const Plan& plan, Teller teller)
     invariants_.restarts_hear_no_past = !remembers_;
     limit_messages();
     calendar_.plan(plan.expectation.since, {.what = Entry::What::quiet});
-    if (plan.keeps_lease_from) calendar_.plan(*plan.keeps_lease_from, {.what = Entry::What::look});
+    for (const auto& from : {plan.keeps_lease_from, plan.shards_rest_from}) {
+        if (from) calendar_.plan(*from, {.what = Entry::What::look});
+    }
 }
 
 void World::switch_on_later(Daemon& daemon, Duration after) {
@@ -108,7 +111,11 @@ Processes::World World::for_processes() {
             .deliver = [this](Daemon& daemon, const Event& event) { take_in(daemon, event); },
             .tell = [this](NodeId node, const std::string& line) { tell(node, line); },
             .violate = [this](std::string_view number, const std::string& what) { violate(number, what); },
-            .shard_failed = [this] { progress_.allow(4 * (plan_.nodes.size() - 1)); }};
+            .shard_failed =
+                [this] {
+                    progress_.allow(4 * (plan_.nodes.size() - 1));
+                    service_.allow(4 * plan_.nodes.size());
+                }};
 }
 
 bool World::is_inflicted(const Fault& fault) const {
@@ -149,7 +156,7 @@ Outcome World::run() {
                 due = &daemon;
             }
         }
-        if (next > plan_.end) break;
+        if (next > plan_.end && !needs_overtime()) break;
         steps_without_progress_ = next > now_ ? 0 : steps_without_progress_ + 1;
         if (steps_without_progress_ > most_steps_at_one_moment) {
             violate("L6",
@@ -164,7 +171,7 @@ Outcome World::run() {
         }
     }
     if (!outcome_.violation) {
-        now_ = plan_.end;
+        now_ = std::max(now_, plan_.end);
         look();
         look_at_voters();
         look_at_missed_slots();
@@ -316,7 +323,7 @@ void World::violate(std::string_view number, const std::string& what) {
         const Membership& list = daemon.disk.content.membership;
         return daemon.disk.content.new_state && list.phase == just_made && list.lists.front().size() == 2;
     });
-    const bool needs_leader = number == "L1" || number == "L9" || number == "L10" || number == "L11";
+    const bool needs_leader = number == "L1" || number == "L9" || number == "L10" || number == "L11" || number == "L13";
     if (needs_leader && waits_for_operator && !plan_.expects_at_once) return;
     if (plan_.has_random_advice && number.starts_with('L') && number != "L6") return;
     if (outcome_.violation) return;

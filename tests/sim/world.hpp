@@ -17,6 +17,7 @@
 #include "tests/checker/invariants.hpp"
 #include "tests/checker/progress.hpp"
 #include "tests/checker/sets.hpp"
+#include "tests/checker/shares.hpp"
 #include "tests/sim/calendar.hpp"
 #include "tests/sim/callers.hpp"
 #include "tests/sim/daemon.hpp"
@@ -64,6 +65,7 @@ private:
     void send(Daemon& daemon, const protocol::Send& send);
     void announce(Daemon& daemon, const protocol::Announcement& announcement);
     void store(Daemon& daemon, const protocol::Store& store);
+    [[nodiscard]] static bool is_of_jobs(const protocol::Message& message);
     [[nodiscard]] bool is_refused(NodeId from, const protocol::Send& send) const;
 
     // world_heartbeats.cpp: between nodes.
@@ -123,6 +125,19 @@ private:
     void look_at_shards();
     [[nodiscard]] bool can_take_over_shards(const std::vector<NodeId>& voters) const;
 
+    // world_shares.cpp: the shares of workers.
+    [[nodiscard]] bool may_take_shards(const Daemon& worker) const;
+    [[nodiscard]] bool is_well(const Daemon& worker) const;
+    [[nodiscard]] bool is_network_sound() const;
+    [[nodiscard]] TrueTime last_change_of_lines() const;
+    [[nodiscard]] protocol::Shares::Goal goal_of_workers(std::string after);
+    void look_at_shares();
+    void ask_for_rest();
+    void let_spare_join();
+    void let_worker_leave();
+    void look_at_given_rest();
+    [[nodiscard]] bool needs_overtime() const;
+
     // world_workers.cpp: the daemon of a worker, and the voters' port for it.
     void start_worker(Daemon& worker);
     void name_voters(Daemon& worker, const std::vector<NodeId>& voters);
@@ -138,6 +153,7 @@ private:
 
     // world_service.cpp: what is expected of workers.
     [[nodiscard]] bool reaches(const Daemon& worker, const Daemon& voter) const;
+    [[nodiscard]] bool reaches_majority(const Daemon& worker) const;
     void renew_files_of_workers();
     void expect_service(Duration campaign, bool is_slow);
     void queue_restart(const Fault& fault);
@@ -151,6 +167,7 @@ private:
     [[nodiscard]] const Daemon& daemon_of(const protocol::Instance& leader);
     [[nodiscard]] Daemon& daemon(NodeId id) { return daemons_[id.value - 1U]; }
     [[nodiscard]] bool is_inflicted(const Fault& fault) const;
+    [[nodiscard]] bool stays(const Fault& fault) const { return fault.end() >= plan_.end && is_inflicted(fault); }
 
     // A write that a process sends to the resource which its leadership protects.
     struct ResourceWrite {
@@ -167,7 +184,9 @@ private:
     struct Work {
         NodeId host{};
         protocol::Incarnation life{};
+        std::string name;
     };
+    enum class Sharing : std::uint8_t { not_asked, comes_to_rest, joins, leaves, over };
 
     const Plan& plan_;
     Teller teller_;
@@ -185,6 +204,7 @@ private:
     protocol::Progress service_;  // The same for the service of the workers, which has bounds of its own.
     Random dice_;
     protocol::Sets sets_;
+    protocol::Shares shares_;
     Processes processes_;
     protocol::Slots slots_;
     Callers callers_;
@@ -205,6 +225,10 @@ private:
     Duration owners_within_{};
     std::optional<Duration> even_within_;
     TrueTime lines_rest_from_{};
+    bool expects_owners_ = false;  // By L10, at the last look.
+    Sharing sharing_ = Sharing::not_asked;
+    Duration gap_of_shards_{};  // In a planned move.
+    Duration age_demanded_{};  // The highest that a voter has asked of workers, after some have failed.
     std::map<std::pair<protocol::ElectionName, protocol::Token>, Work> work_of_workers_;
     std::deque<const Fault*> restarts_;  // That wait for their turn.
     bool is_rolled_down_ = false;  // The voter of the first one.

@@ -43,6 +43,7 @@ void World::find_intact() {
 // case each.
 void World::expect() {
     Expectation expectation = plan_.expectation;
+    expectation.until = plan_.end;  // The processes of the plan need not last through its overtime.
     Duration lease{};
     Duration timeout{};
     Duration write{};
@@ -88,6 +89,7 @@ void World::expect() {
     const ElectionSettings& of_shards = daemons_.front().setup.dynamic;
     owners_within_ = of_shards.handover_timeout + 6 * lease + campaign;
     if (of_shards.preempt && !is_slow) even_within_ = owners_within_ + of_shards.preempt_delay;
+    gap_of_shards_ = is_slow ? owners_within_ : campaign;
     records_within_ = 2 * lease + 4 * write + 1s;
     for (const auto& [name, settings] : daemons_.front().setup.elections) {
         progress_.knows(now_, nobody, name, nobody);
@@ -104,13 +106,15 @@ void World::look() {
     service_.look(now_);
     look_at_lease_of_worker();
     if (is_quiet_) look_at_shards();
+    if (plan_.overtime > Duration{} || plan_.shards_rest_from) look_at_shares();
 }
 
 // S14, also if the job never runs again.
 void World::look_at_missed_slots() {
     if (!is_quiet_ || now_ < plan_.expectation.since + records_within_) return;
     for (const Daemon& at : daemons_) {
-        if (at.machine && at.is_listed() && is_intact(at.id())) callers_.reached_majority(at, now_ - records_within_);
+        const bool is_linked = at.is_worker() ? reaches_majority(at) : at.is_listed() && is_intact(at.id());
+        if (at.machine && is_linked) callers_.reached_majority(at, now_ - records_within_);
     }
 }
 

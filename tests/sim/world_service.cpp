@@ -32,6 +32,13 @@ bool World::reaches(const Daemon& worker, const Daemon& voter) const {
     return !voter.is_old && std::ranges::none_of(plan_.faults, is_in_the_way);
 }
 
+bool World::reaches_majority(const Daemon& worker) const {
+    const std::vector<NodeId> voters = daemons_.front().setup.voters();
+    const auto is_reached = [&](NodeId id) { return reaches(worker, daemons_[id.value - 1U]); };
+    return static_cast<std::size_t>(std::ranges::count_if(voters, is_reached)) >= majority_of(voters.size()) &&
+           std::ranges::any_of(worker.file, is_reached);
+}
+
 // A worker needs one voter of its file. If none is left, an operator starts it with a new file.
 void World::renew_files_of_workers() {
     const std::vector<NodeId> voters = daemons_.front().setup.voters();
@@ -51,16 +58,16 @@ void World::expect_service(Duration campaign, bool is_slow) {
     if (plan_.workers.empty() || plan_.options.story || std::ranges::none_of(plan_.processes, is_of_service)) return;
     const Setup& setup = daemons_.front().setup;
     const std::vector<NodeId> voters = setup.voters();
-    Expectation expectation{.since = now_, .terms_at_most = 100};
+    Expectation expectation{.since = now_, .terms_at_most = 100, .until = plan_.end};
     const bool do_all_know = plan_.clocks_in_bounds && !plan_.expectation.knowing.empty() && sets_.all_know_counts;
     if (do_all_know) expectation.knowing = plan_.expectation.knowing;
     bool can_any_lead = false;
     bool may_lose_majority = false;  // A worker may lead by a voter that comes and goes.
     for (const Daemon& worker : workers()) {
+        if (plan_.worker(worker.id()).is_spare) continue;
         const auto is_reached = [&](NodeId id) { return reaches(worker, daemon(id)); };
         const auto reached = std::ranges::count_if(voters, is_reached);
-        const bool has_majority = static_cast<std::size_t>(reached) >= majority_of(voters.size()) &&
-                                  std::ranges::any_of(worker.file, is_reached);
+        const bool has_majority = reaches_majority(worker);
         can_any_lead = can_any_lead || has_majority;
         const bool hears_all =
             std::ranges::all_of(intact_, [&](NodeId id) { return is_reached(id) || !daemon(id).setup.own().voter; });

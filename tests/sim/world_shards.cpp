@@ -17,13 +17,14 @@ void World::touch_line(const Fault& fault, bool begins) {
 }
 
 // L10. Owners are promised if an intact host can take the shards. A host that stays disturbed must not have another
-// count, as the others would wait for it again and again. Even shares are promised if at most one host takes none.
+// count, as the others would wait for it again and again. Even shares of voters are promised if at most one takes none,
+// and no worker runs the set.
 void World::look_at_shards() {
     Sets::Goal goal{.since = std::max(plan_.expectation.since, lines_rest_from_) + patience_of_shards,
                     .owners_within = owners_within_};
     std::set<std::uint16_t> counts;
     std::size_t absent = 0;
-    for (const Daemon& host : daemons_) {
+    for (const Daemon& host : nodes()) {
         const auto count = processes_.count_on(host.id());
         if (!host.is_listed() || host.setup.own().priority == Priority{}) continue;
         if (count) counts.insert(*count);
@@ -33,12 +34,22 @@ void World::look_at_shards() {
             ++absent;
         }
     }
-    const bool are_all_intact = intact_.size() == plan_.nodes.size();
-    if (goal.sharing.empty() || (counts.size() > 1 && !are_all_intact)) {
+    bool are_all_intact = intact_.size() == plan_.nodes.size();
+    bool has_able_worker = false;
+    bool has_worker = false;
+    for (const Daemon& worker : workers()) {
+        if (!may_take_shards(worker)) continue;
+        counts.insert(processes_.count_on(worker.id()).value_or(0));
+        has_worker = true;
+        has_able_worker = has_able_worker || reaches_majority(worker);
+        are_all_intact = are_all_intact && is_well(worker);
+    }
+    expects_owners_ = (!goal.sharing.empty() || has_able_worker) && (counts.size() == 1 || are_all_intact);
+    if (!expects_owners_) {
         lines_rest_from_ = std::max(lines_rest_from_, now_);
         return;
     }
-    if (even_within_ && are_all_intact && counts.size() == 1 && absent <= 1) {
+    if (even_within_ && !has_worker && are_all_intact && counts.size() == 1 && absent <= 1) {
         goal.even_from = std::max(goal.since, progress_.waits_until()) + *even_within_;
         goal.most_apart = 1 + absent;
     }
@@ -49,7 +60,7 @@ void World::look_at_shards() {
 bool World::can_take_over_shards(const std::vector<NodeId>& voters) const {
     return std::ranges::all_of(daemons_, [&](const Daemon& host) {
         const auto count = processes_.count_on(host.id());
-        if (!count || std::ranges::count(voters, host.id()) > 0) return true;
+        if (!count || host.is_worker() || std::ranges::count(voters, host.id()) > 0) return true;
         if (processes_.has_stubborn_shard(host.id())) return false;
         return std::ranges::any_of(voters, [&](NodeId voter) {
             return processes_.count_on(voter) == count && daemons_[voter.value - 1U].setup.own().priority > Priority{};

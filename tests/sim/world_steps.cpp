@@ -11,13 +11,9 @@ namespace bellwether::sim {
 
 using namespace protocol;
 
-namespace {
-
-bool is_of_jobs(const Message& message) {
+bool World::is_of_jobs(const Message& message) {
     return std::holds_alternative<JobsRequest>(message) || std::holds_alternative<JobsReply>(message);
 }
-
-}  // namespace
 
 // A rule that waits for a moment has to say so in next_deadline(). One that does not acts only when something else
 // happens, too late; asked before its deadline, a node shows it.
@@ -97,6 +93,7 @@ void World::perform(Daemon& daemon, const Action& action) {
             }
         },
         [&](const Decision& decision) {
+            if (decision.rule == Rule::workers_keep_failing) age_demanded_ = std::max(age_demanded_, decision.span);
             if (decision.rule == Rule::has_to_wait) {
                 (service_.is_unwatched(decision.election) ? progress_ : service_).has_to_wait(now_ + decision.span);
             }

@@ -22,6 +22,7 @@ bool is_among(const std::vector<NodeId>& nodes, NodeId node) { return std::range
 void World::start_worker(Daemon& worker) {
     const WorkerPlan& planned = plan_.worker(worker.id());
     worker.setup = planned.host.setup;
+    if (planned.takes_new_names) worker.setup.members.front().name += "-" + std::to_string(worker.life);
     if (planned.gets_new_files) worker.file = daemon(worker.dice.one_of(plan_.nodes).setup.self).setup.voters();
     name_voters(worker, worker.file);
     worker.roster_from = nobody;
@@ -83,7 +84,7 @@ void World::send_on_uplink(Daemon& daemon, const Send& send) {
     const bool is_heartbeat = answer != nullptr || std::holds_alternative<WorkerHeartbeat>(send.message);
     network_.send(now_, daemon.id(), to, is_heartbeat ? Channel::heartbeats : Channel::votes, frame);
     frames_.drop(frame);
-    if (daemon.roster_from != nobody) service_.spoke(now_, daemon.id(), 1);
+    if (daemon.roster_from != nobody && !is_of_jobs(send.message)) service_.spoke(now_, daemon.id(), 1);
 }
 
 // Mostly each worker hears that it is the one.
@@ -132,7 +133,7 @@ void World::read_limit(Daemon& node) const {
 
 void World::note_work_of(const Daemon& worker, const std::vector<Held>& held) {
     for (const Held& one : held) {
-        const Work work{worker.id(), worker.incarnation};
+        const Work work{worker.id(), worker.incarnation, worker.setup.own().name};
         const auto [place, is_new] = work_of_workers_.try_emplace({one.election, one.token}, work);
         if (is_new) ++outcome_.tokens_of_workers;
         if (place->second.host != worker.id()) {
@@ -152,7 +153,7 @@ void World::check_name(const Daemon& speaker, const Announcement& said) {
     if (said.leader_id != worker_id) return;
     const auto place = work_of_workers_.find({said.election, said.token});
     if (place == work_of_workers_.end()) return violate("S9", who + " announces a token that no worker had");
-    const std::string& name = plan_.worker(place->second.host).host.setup.own().name;
+    const std::string& name = place->second.name;
     const bool is_right = said.leader == name || said.leader == with_suffix(name, place->second.life);
     if (!is_right || (said.leader == said.node) != said.is_leader) {
         violate("S9", who + " announces the worker " + name + " as \"" + said.leader + "\"");
