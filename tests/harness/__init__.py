@@ -27,11 +27,12 @@ from .judge import Act, assert_never_two
 from .mesh import Leader, Mesh
 from .node import Node
 from .process import Process, Result, run
+from .shard_set import ShardSet
 from .systemd import Systemd
 from .waiting import PATIENCE, holds, now, until
 from .web import Response, Stream, request
 from .worker_host import WorkerHost
 
 __all__ = ["Act", "BIN", "Job", "Leader", "Mesh", "Node", "PATIENCE", "PYTHON", "Process", "ROOT",
-           "Response", "Result", "Stream", "Systemd", "TestCase", "WorkerHost", "assert_never_two", "free_port",
-           "holds", "main", "need", "need_root", "now", "release", "request", "run", "until"]
+           "Response", "Result", "ShardSet", "Stream", "Systemd", "TestCase", "WorkerHost", "assert_never_two",
+           "free_port", "holds", "main", "need", "need_root", "now", "release", "request", "run", "until"]

@@ -9,6 +9,7 @@ from typing import Any, NoReturn
 
 from .mesh import Mesh, open_meshes
 from .places import BIN
+from .shard_set import ShardSet
 from .supervisor import supervise
 
 ALL_SKIPPED = 77
@@ -24,6 +25,12 @@ class TestCase(unittest.TestCase):
         if start:
             mesh.boot()
         return mesh
+
+    def shard_set(self, count: int) -> ShardSet:
+        """It is judged when the test ends."""
+        shards = ShardSet(count, self.folder())
+        self.addCleanup(shards.judge)
+        return shards
 
     def folder(self) -> Path:
         return Path(tempfile.mkdtemp(prefix=""))

@@ -23,7 +23,8 @@ def run(*command: Word, **options: Any) -> Result:
 
 class Process(process.Process):
     def __init__(self, command: Command, log: Path, **options: Any) -> None:
-        super().__init__(command, log, tied=False, **{"env": environment(), **options})
+        options = {"env": environment(), **options}
+        super().__init__(command, log, tied=False, **options)
 
     def has_crashed(self) -> bool:
         return -(self.poll() or 0) in (signal.SIGABRT, signal.SIGBUS, signal.SIGFPE, signal.SIGILL, signal.SIGSEGV)

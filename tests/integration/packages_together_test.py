@@ -55,14 +55,33 @@ class LongGrace(_Together):
 
 
 class OfTheLastRelease(_Together):
-    def test_the_packages_of_0_4_0_work_with_this_daemon(self):
+    def old_drivers(self):
         harness.release("d66b8d2")  # Where that was built, git has its commit.
         tree = self.folder()
         shell(f"git -C {ROOT} archive d66b8d2 client tests/integration/clients | tar -x", tree)
+        return self.drivers_of(tree)
+
+    def test_run_and_the_packages_of_0_4_0_share_one_set_on_workers(self):
+        drivers = self.old_drivers()
+        mesh, shards = self.mesh(workers=8, lease=2), self.shard_set(12)
+        workers = [mesh.worker(name) for name in (*drivers, "command")]
+        for worker in workers:
+            worker.start()
+        for worker, driver in zip(workers, drivers.values()):
+            self.start(worker, driver, "share", shards.folder, SHARDS="12")
+        with shards.moving(among=workers[:-1], to=workers[-1]):
+            shards.run_on(workers[-1], programs=harness.release("d66b8d2"))
+        with shards.moving(among=workers, away_from=workers[-1]):
+            shards.runs["command"].stop()
+        with shards.moving(among=workers[:-1], away_from=workers[0]):
+            workers[0].stop()
+
+    def test_the_packages_of_0_4_0_work_with_this_daemon(self):
+        drivers = self.old_drivers()
         mesh = self.mesh("a b", lease=1)
         a, b = mesh
         jobs = [mesh.job(election) for election in ("jobs", "orders-0")]
-        for driver in self.drivers_of(tree).values():
+        for driver in drivers.values():
             workers = [self.start(node, driver, *words, SHARDS="1")
                        for node in mesh for words in (("work", jobs[0].journal), ("share", mesh.folder))]
             for old, new in ((a, b), (b, a)):

@@ -25,6 +25,25 @@ class Once:
         until(lambda: "\nbellwether_job_last_success" in mesh["b"].http("/metrics").text, "the success is known")
         self.assert_ends(self.start(mesh["a"], "once", 7), 1, "divide")
 
+    def test_a_slot_runs_on_one_of_three_workers_and_its_result_outlasts_them(self):
+        mesh, at = self.mesh(workers=8, lease=2), str(int(time.time()))
+
+        def outputs_on(*names):
+            workers = list(map(mesh.worker, names))
+            for worker in workers:
+                worker.start()
+            calls = [self.start(worker, "once", 86400, AT=at) for worker in workers]
+            for call in calls:
+                order(call, "return")
+            for worker, call in zip(workers, calls):
+                self.assert_ends(call, 0)
+                worker.stop()
+            return [re.search(r"ran (\w+)", call.output())[1] for call in calls]
+
+        self.assertCountEqual(outputs_on("one", "two", "three"), ["true", "false", "false"])
+        self.assertEqual(outputs_on("late"), ["false"])
+        until(lambda: "\nbellwether_job_last_success" in mesh["b"].http("/metrics").text, "the success is known")
+
     def test_the_call_and_the_mesh_agree_on_how_a_run_has_ended(self):
         a, = self.mesh("a", '[local]\nsession_timeout = "2s"', lease=1)
 

@@ -54,6 +54,23 @@ class Shards:
         workers[b].stop(signal.SIGKILL)
         until_shares(jobs)
 
+    def test_workers_share_the_shards_and_only_those_move_that_must(self):
+        mesh, shards = self.mesh(workers=8, lease=2), self.shard_set(6)
+        one, two, three = map(mesh.worker, ("one", "two", "three"))
+
+        def join(worker):
+            worker.start()
+            return self.start(worker, "share", shards.folder)
+
+        first = join(one)
+        join(two)
+        with shards.moving(among=[one, two], to=three):
+            join(three)
+        with shards.moving(among=[one, two, three], away_from=one):
+            self.assertEqual(first.stop(), self.after_sigterm)
+        with shards.moving(among=[two, three], away_from=two):
+            two.kill()
+
     def test_shards_need_a_new_daemon_and_a_valid_count(self):
         a, = self.mesh("a", lease=1, start=False)
         present, a.bin = a.bin, harness.release("903320c")
