@@ -32,8 +32,8 @@ class Site:
         self._stack, self._network = stack, Namespace(stack)
         self.folder = temporary_folder(stack)
 
-    def start(self, name: str, command: Command) -> Process:
-        process = Process([*self._network.enter, *command], self.folder / f"{name}.log", cwd=self.folder)
+    def start(self, name: str, command: Command, nice: int = 0) -> Process:
+        process = Process([*self._network.enter, *command], self.folder / f"{name}.log", nice=nice, cwd=self.folder)
         return self._stack.enter_context(closing(process))
 
 

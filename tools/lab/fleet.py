@@ -11,11 +11,11 @@ LEASE_MS = 1000
 
 
 class Fleet(Site):
-    """Without `for_workers`, the file of the mesh has no [workers]."""
+    """Without `for_workers`, the file of the mesh has no [workers]. `nice` is for the voters."""
 
-    def __init__(self, stack: ExitStack, tool: Path, for_workers: bool = True) -> None:
+    def __init__(self, stack: ExitStack, tool: Path, for_workers: bool = True, nice: int = 0) -> None:
         super().__init__(stack)
-        self._tool, self._file = tool, self.folder / "mesh.toml"
+        self._tool, self._file, self._nice = tool, self.folder / "mesh.toml", nice
         self._file.write_text(run(tool, "init", "--hosts", "localhost,localhost,localhost", "--network", "cloud").out)
         run(tool, "keygen", "--mesh", self._file)
         if for_workers:
@@ -47,4 +47,4 @@ class Fleet(Site):
         return [self._tool, subcommand, "--run-dir", self.run_dir(host)]
 
     def _start_voter(self, name: str) -> Process:
-        return self.start(name, daemon_command(self._tool.parent, self._file, name, self.folder))
+        return self.start(name, daemon_command(self._tool.parent, self._file, name, self.folder), self._nice)

@@ -1,0 +1,126 @@
+"""1,000 workers with distinct names come and go, in waves. Each wave takes the shards from the one before.
+
+Half of each wave is killed, and the other half is stopped. Afterwards each voter has the descriptors and the metric
+series that it had after two waves of warming up, and its memory to within a tenth. Its history keeps to the limit.
+
+BELLWETHER_WAVES=N sets the number of waves (40), and BELLWETHER_LEASE=3 suits a busy host.
+"""
+
+import os
+import signal
+import sqlite3
+import time
+from collections import Counter
+from contextlib import closing
+from pathlib import Path
+from typing import NamedTuple
+
+import harness
+from harness import until
+from lab.mesh import worker_command
+
+WAVES = int(os.environ.get("BELLWETHER_WAVES", 40))
+LEASE = float(os.environ.get("BELLWETHER_LEASE", 1))
+WAVE = 25
+SHARDS = 48
+HISTORY_LIMIT = 5000
+SETTLING_S = 12  # A daemon closes dead connections, and gives free memory back, only every few seconds.
+COMMAND = "echo $BELLWETHER_SHARD $BELLWETHER_NODE >>journal; exec sleep infinity"
+
+
+class Use(NamedTuple):
+    descriptors: int
+    series: frozenset
+    memory_kb: int
+
+    def __str__(self):
+        return f"{self.descriptors} descriptors, {len(self.series)} series, {self.memory_kb} kB"
+
+
+def use_of(voter):
+    process = Path(f"/proc/{voter.daemon.pid}")
+    descriptors = len(os.listdir(process / "fd"))
+    words = (process / "smaps_rollup").read_text().split()
+    passing = ("#", "bellwether_finding")  # Findings tell of the last minutes.
+    lines = [line for line in voter.http("/metrics").text.splitlines() if not line.startswith(passing)]
+    return Use(descriptors, frozenset(line.rpartition(" ")[0] for line in lines),
+               int(words[words.index("Rss:") + 1]))
+
+
+def records_of(voter):
+    """Its daemon must have ended, as it locks the file."""
+    with closing(sqlite3.connect(voter.state_dir / "history.sqlite3")) as history:
+        return history.execute("SELECT count(*) FROM account").fetchone()[0]
+
+
+class ManyWorkers(harness.TestCase):
+    def test_they_leave_nothing_behind_but_history(self):
+        config = '[elections.orders]\ncandidate = "session"'
+        self.hosts = mesh = self.mesh(config=config, workers=256, lease=LEASE, judged=False)
+        self.host = mesh.worker("host")  # All workers run there.
+        (self.host.home / "journal").touch()
+        self.present = {}
+        print(f"\nwithout workers: {use_of(mesh['a'])}")
+        before = self.use_after(["first", "second"])
+        begin = time.monotonic()
+        after = self.use_after([f"wave{number}" for number in range(WAVES)])
+        owners = {name for _, name in self.starts() if name.startswith("wave")}
+        print(f"{WAVES * WAVE} workers in {time.monotonic() - begin:.0f} s, of which {len(owners)} led shards")
+        for voter, first, last in zip(mesh, before, after):
+            print(f"{voter} before: {first}\n{voter} after:  {last}")
+            with self.subTest(voter):
+                self.assertEqual(last.descriptors, first.descriptors)
+                self.assertEqual(last.series, first.series)
+                self.assertLessEqual(last.memory_kb, 1.1 * first.memory_kb)
+        mesh.stop()
+        records = [records_of(voter) for voter in mesh]
+        print(f"records in the histories: {records}")
+        self.assertLessEqual(max(records), HISTORY_LIMIT)
+
+    def starts(self):
+        return [line.split() for line in (self.host.home / "journal").read_text().split("\n")[:-1]]
+
+    def use_after(self, waves):
+        """Of each voter, when a single worker has taken over from the last wave."""
+        for wave in waves:
+            self.replace_by([f"{wave}-{number}" for number in range(WAVE)])
+        self.replace_by(["resident"])
+        for voter in self.hosts:
+            until(lambda: voter.status()["workers"]["count"] == 1, f"{voter} has forgotten the others")
+        time.sleep(SETTLING_S)
+        return [use_of(voter) for voter in self.hosts]
+
+    def replace_by(self, names):
+        leaving, self.present = self.present, {name: self.start(name) for name in names}
+        until(lambda: all(map(self.is_linked, names)), "the new workers reach the voters")
+        self.end(leaving)
+        until(lambda: sum(name in names for name in dict(self.starts()).values()) == SHARDS, "they have all shards")
+
+    def run_dir(self, name):
+        return self.hosts.folder / "run/demo" / name
+
+    def start(self, name):
+        return (self.host.spawn(*worker_command(harness.BIN, self.host.file, name, self.hosts.folder)),
+                self.host.spawn("bellwether", "run", "--run-dir", self.run_dir(name), "--election", "orders",
+                                "--shards", SHARDS, "--restart", "--", "sh", "-c", COMMAND))
+
+    def is_linked(self, name):
+        try:
+            return harness.request(self.run_dir(name) / "http.sock", "/ready").status == 200
+        except OSError:  # It does not listen yet.
+            return False
+
+    def end(self, workers):
+        """The daemon of a killed worker dies alone, and its `run` then stops the commands."""
+        signals = [(signal.SIGKILL, signal.SIGTERM)[number % 2] for number in range(len(workers))]
+        for (daemon, run), how in zip(workers.values(), signals):
+            daemon.send_signal(how)
+            run.terminate()
+        ends = Counter(daemon.wait() for daemon, _ in workers.values())
+        self.assertEqual(ends, Counter(0 if how == signal.SIGTERM else -how for how in signals))
+        for _, run in workers.values():
+            run.wait()
+
+
+if __name__ == "__main__":
+    harness.main()

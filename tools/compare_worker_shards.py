@@ -1,0 +1,232 @@
+#!/usr/bin/python3 -B
+"""Three voters with the timing `cloud` serve workers, which share a set of shards through the Python package. Measures:
+
+- how soon all shards of a worker have owners after kill -9 of its daemon and its client;
+- the longest time for which a shard rests when its worker gets SIGTERM, and when a worker joins;
+- how many shards a join moves, and whether any of these steps stops a shard that need not move;
+- the processor time of a worker and of a voter. Beside it stand that of a voter when the voters own the shards
+  themselves, and that of an etcd server with as many clients, which all campaign for each shard.
+
+Ends with status 1 if a figure misses its limit. Needs root, for a network namespace, and a quiet host. etcd is left out
+without Debian's packages etcd-server, golang-go and golang-etcd-server-dev.
+"""
+
+import argparse
+import math
+import signal
+import statistics
+import sys
+import time
+from collections import Counter
+from contextlib import ExitStack
+from pathlib import Path
+from typing import NamedTuple
+
+from lab import etcd
+from lab.benchmark import VOTERS, Report, Site, percent_of_a_core, until
+from lab.fleet import LEASE_MS, Fleet
+from lab.network import require_namespaces
+from lab.process import Failure, Process, cleaning_up
+
+ROOT = Path(__file__).resolve().parent.parent
+OWNERS = ROOT / "tools/lab/shard_owners"
+CALM_S = 3  # Longer than `preempt_delay`.
+MOST_SHARDS = 256
+NICE_OF_VOTERS = -10  # As on hosts of their own, they do not wait for a processor behind all workers.
+LIMIT_AFTER_KILL_MS = LEASE_MS + 500
+LIMIT_OF_A_GAP_MS = 1000
+LIMIT_BESIDE_OWN_SHARDS = 2
+
+
+class Change(NamedTuple):
+    at: float
+    begins: bool
+    shard: int
+    host: str
+
+
+class Step(NamedTuple):
+    moved: int
+    longest_gap_ms: float
+    needless_starts: int
+
+
+class Owners:
+    """The clients of one set, and what they have printed."""
+
+    def __init__(self, fleet: Fleet, shards: int) -> None:
+        self._fleet, self._shards = fleet, shards
+        self.clients: dict[str, Process] = {}  # Of the hosts that take part, the oldest first.
+        self.daemons: dict[str, Process] = {}  # Of those that are workers.
+        self._all_clients: dict[str, Process] = {}
+
+    def start_on(self, host: str) -> None:
+        command = ["env", f"BELLWETHER_RUN_DIR={self._fleet.run_dir(host)}", f"PYTHONPATH={ROOT}/client/python",
+                   sys.executable, "-B", str(OWNERS / "owner.py"), str(self._shards)]
+        self.clients[host] = self._all_clients[host] = self._fleet.start(f"{host}.client", command)
+
+    def start_worker(self) -> str:
+        name, self.daemons[name] = self._fleet.start_worker()
+        self.start_on(name)
+        return name
+
+    def changes(self, since: float = 0) -> list[Change]:
+        lines = [(host, line.split()) for host, client in self._all_clients.items()
+                 for line in client.output().split("\n")[:-1] if line.startswith(("+", "-"))]
+        return sorted(Change(float(at), word[0] == "+", int(word[1:]), host)
+                      for host, (word, at) in lines if float(at) > since)
+
+    def present(self) -> dict[int, str]:
+        owners = {}
+        for change in self.changes():
+            if change.begins:
+                owners[change.shard] = change.host
+            elif owners.get(change.shard) == change.host:
+                del owners[change.shard]
+        return {shard: host for shard, host in owners.items() if host in self.clients}
+
+    def until_at_rest(self) -> dict[int, str]:
+        def are_even() -> bool:
+            counts = Counter(self.present().values())
+            shares = [counts[host] for host in self.clients]
+            return sum(shares) == self._shards and max(shares) - min(shares) <= 1
+
+        until(lambda: not self.changes(time.monotonic() - CALM_S) and are_even(),
+              f"{len(self.clients)} hosts have even shares and keep them", pause=0.5)
+        return self.present()
+
+    def idle_percent(self, groups: list[list[Process]], seconds: float) -> list[float]:
+        begin = time.monotonic()
+        percents = percent_of_a_core(groups, seconds)
+        if self.changes(begin):
+            raise Failure("a shard has moved while nothing should happen: this host is too busy")
+        return percents
+
+    def join(self) -> Step:
+        begin = time.monotonic()
+        name = self.start_worker()
+        return self._step(begin, {shard for shard, host in self.until_at_rest().items() if host == name})
+
+    def leave(self, how: signal.Signals) -> Step:
+        """The oldest worker goes. With SIGKILL its client dies too, so the gaps begin with the signal."""
+        time.sleep(self._fleet.started * 0.037 % 0.5)  # Out of step with the heartbeats.
+        name = next(iter(self.clients))
+        shards = {shard for shard, host in self.present().items() if host == name}
+        processes = self.daemons.pop(name), self.clients.pop(name)
+        begin = time.monotonic()
+        for process in processes if how == signal.SIGKILL else processes[:1]:
+            process.send_signal(how)
+        self.until_at_rest()
+        for process in processes:
+            process.close()
+        return self._step(begin, shards)
+
+    def _step(self, begin: float, must_move: set[int]) -> Step:
+        ends: dict[int, float] = {}
+        gaps, moved = [], set()
+        for change in self.changes(begin):
+            if change.begins:
+                gaps.append(change.at - ends.get(change.shard, begin))
+                moved.add(change.shard)
+            else:
+                ends[change.shard] = change.at
+        return Step(len(moved), 1000 * max(gaps, default=0), len(gaps) - len(must_move))
+
+
+def report_gaps(report: Report, what: str, steps: list[Step], limit: int) -> None:
+    gaps = [step.longest_gap_ms for step in steps]
+    report.line(what, f"median {statistics.median(gaps):.0f} ms, worst {max(gaps):.0f} ms", max(gaps) <= limit,
+                f"{limit} ms")
+
+
+def measure_workers(stack: ExitStack, options: argparse.Namespace, report: Report) -> float:
+    """Returns the processor time of a voter."""
+    fleet = Fleet(stack, options.bellwether.absolute(), nice=NICE_OF_VOTERS)
+    for voter_name in VOTERS:
+        fleet.until_ready(voter_name)
+    owners, begin = Owners(fleet, options.shards), time.monotonic()
+    for _ in range(options.workers):
+        owners.start_worker()
+    owners.until_at_rest()
+    starts = [change.at for change in owners.changes() if change.begins]
+    report.line(f"{options.workers} workers start at once, and share {options.shards} shards evenly",
+                f"after {starts[-1] - begin:.1f} s and {len(starts)} starts")
+
+    groups = [list(each.values()) for each in (fleet.voters, owners.daemons, owners.clients)]
+    voter, worker, client = owners.idle_percent(groups, options.seconds)
+    report.line("a voter", f"{voter:.2f} % of a core")
+    report.line("the daemon of a worker, and its client", f"{worker:.2f} + {client:.2f} % of a core")
+
+    kills, stops, joins = [], [], []
+    for _ in range(options.rounds):
+        stops.append(owners.leave(signal.SIGTERM))
+        joins.append(owners.join())
+        kills.append(owners.leave(signal.SIGKILL))
+        joins.append(owners.join())
+    report_gaps(report, "all shards of a worker have owners after kill -9", kills, LIMIT_AFTER_KILL_MS)
+    report_gaps(report, "the longest rest of a shard when its worker gets SIGTERM", stops, LIMIT_OF_A_GAP_MS)
+    report_gaps(report, "the longest rest of a shard when a worker joins", joins, LIMIT_OF_A_GAP_MS)
+    moved, share = max(step.moved for step in joins), math.ceil(options.shards / options.workers)
+    report.line("shards that a join moves", f"at most {moved}", moved <= share, str(share))
+    needless = sum(step.needless_starts for step in (*kills, *stops, *joins))
+    report.line("needless starts in all these steps", str(needless), needless == 0, "0")
+    return voter
+
+
+def measure_own_shards(stack: ExitStack, options: argparse.Namespace) -> float:
+    fleet = Fleet(stack, options.bellwether.absolute(), for_workers=False, nice=NICE_OF_VOTERS)
+    owners = Owners(fleet, options.shards)
+    for name in VOTERS:
+        fleet.until_ready(name)
+    for name in VOTERS:
+        owners.start_on(name)
+    owners.until_at_rest()
+    return owners.idle_percent([list(fleet.voters.values())], options.seconds)[0]
+
+
+def measure_etcd(stack: ExitStack, options: argparse.Namespace) -> float:
+    site = Site(stack)
+    program = etcd.build_client(OWNERS / "etcd.go", site.folder)
+    servers, clients = etcd.start_servers(site), []
+    for number in range(options.workers):  # All at once would lose their sessions.
+        url = etcd.URLS[number % len(etcd.URLS)]
+        clients.append(site.start(f"client{number}", [*etcd.DIRECT, program, url, options.shards]))
+        until(lambda: "campaigns for all" in clients[-1].output(), "a client of etcd campaigns for all shards")
+    time.sleep(CALM_S)
+    percent, = percent_of_a_core([servers], options.seconds)
+    if any(client.poll() is not None for client in clients):
+        raise Failure("a client of etcd has lost its session: this host is too busy")
+    return percent
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--shards", type=int, default=MOST_SHARDS, help=f"default: {MOST_SHARDS}")
+    parser.add_argument("--workers", type=int, default=20, help="default: 20")
+    parser.add_argument("--rounds", type=int, default=4, help="of SIGTERM, join, kill -9 and join (default 4)")
+    parser.add_argument("--seconds", type=int, default=10, help="length of each idle time (default 10)")
+    parser.add_argument("--bellwether", type=Path, default=ROOT / "build/release/bin/bellwether", metavar="PATH")
+    options = parser.parse_args()
+    if min(options.rounds, options.seconds) < 1 or not 2 <= options.workers <= options.shards <= MOST_SHARDS:
+        parser.error(f"rounds and seconds must be 1 or more, and 2 <= workers <= shards <= {MOST_SHARDS}")
+    report = Report()
+    with cleaning_up("compare_worker_shards", status=2) as stack:
+        require_namespaces()
+        voter = measure_workers(stack, options, report)
+    with cleaning_up("compare_worker_shards", status=2) as stack:
+        own = measure_own_shards(stack, options)
+    report.line("a voter when the voters own the shards themselves", f"{own:.2f} % of a core")
+    report.line("the voter with workers beside it", f"{voter / own:.2f} times as much",
+                voter <= LIMIT_BESIDE_OWN_SHARDS * own, f"{LIMIT_BESIDE_OWN_SHARDS} times")
+    if etcd.is_installed():
+        with cleaning_up("compare_worker_shards", status=2) as stack:
+            server = measure_etcd(stack, options)
+        report.line(f"an etcd server with {options.workers} clients", f"{server:.2f} % of a core")
+        report.line("the voter with workers beside it", f"{voter / server:.2f} times as much")
+    else:
+        print(etcd.LEFT_OUT)
+    return 1 if report.misses else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
