@@ -34,14 +34,14 @@ function hostsOf({ status, forecast, unix_ms: now }, shards) {
       isWell: state.isWell,
       state: state.text,
       hears: !isHeard(host) ? '' : missed.length === 0 ? 'all others' : `all but ${missed.join(', ')}`,
-      failure: status.worker ? '' : failureOf(successions, status.elections.length, shards),
+      failure: status.worker ? '' : failureOf(successions, status, shards),
       isRisk: successions.some(({ next }) => next === null),
     };
   });
 }
 
 // One row for all workers, however many there are.
-function workersOf({ status, forecast }) {
+function workersOf({ status, forecast }, shards) {
   if (!status.workers || status.worker) return [];
   const { count, limit, named } = status.workers;
   const leading = named.filter(({ leads }) => leads.length > 0);
@@ -49,15 +49,18 @@ function workersOf({ status, forecast }) {
     const names = named.filter(({ misses }) => misses.includes(voter)).map(({ name }) => name);
     return `${joined(names)} ${names.length === 1 ? 'misses' : 'miss'} ${voter}`;
   });
-  const work = leading.length > 3 ? [`${joined(leading.map(({ name }) => name))} lead`] :
-    leading.map(({ name, leads }) => `${name} leads ${joined(leads)}`);
+  // The table of sets has the shards.
+  const serving = leading.map(({ name, leads }) => ({ name, leads: leads.filter((each) => !shards.has(each)) }))
+    .filter(({ leads }) => leads.length > 0);
+  const work = serving.length > 3 ? [`${joined(serving.map(({ name }) => name))} lead`] :
+    serving.map(({ name, leads }) => `${name} leads ${joined(leads)}`);
   const successions = leading.flatMap(({ name }) => forecast.if_it_fails[name] ?? []);
   return [{
     name: 'workers',
     isWell: missing.length === 0,
     state: [limit === 0 ? 'not served here' : `${count} of at most ${limit}`, ...work].join('; '),
     hears: missing.join('; ') || (count === 0 ? '' : 'the voters that serve them'),
-    failure: failureOf(successions, status.elections.length, new Map()),
+    failure: failureOf(successions, status, shards),
     isRisk: successions.some(({ next }) => next === null),
   }];
 }
@@ -86,18 +89,21 @@ function stateOf(host, status, isHeard, now, shards) {
 }
 
 // "b leads default; shares of orders: b 6, c 6"
-function failureOf(successions, elections, shards) {
+function failureOf(successions, status, shards) {
   if (successions.length === 0) return 'no change';
   const setOf = ({ election, next }) => (next === null ? undefined : shards.get(election)?.set);
   const led = grouped(successions.filter((each) => !setOf(each)), ({ next }) => next);
   const what = (changes) =>
-    (elections === 1 ? '' : ` ${joined(labelsOf(changes.map(({ election }) => election), shards))}`);
+    (status.elections.length === 1 ? '' : ` ${joined(labelsOf(changes.map(({ election }) => election), shards))}`);
   const shares = [...new Set(successions.map(setOf))].filter(Boolean).map((set) => {
+    if (successions.some((each) => setOf(each) === set && each.next === anyWorker)) {
+      return `workers take over its shards of ${set.name}`;
+    }
     const owners = [...set.owners];
     for (const { election, next } of successions) {
       if (shards.get(election)?.set === set) owners[shards.get(election).shard] = next;
     }
-    return `shares of ${set.name}: ${sharesText(owners)}`;
+    return `shares of ${set.name}: ${sharesText(owners, [], workerNamesOf(status))}`;
   });
   if (shares.length > 3) shares.splice(2, Infinity, `${shares.length - 2} more sets move`);
   return [...[...led].map(([next, changes]) => `${next ?? 'no node'} leads${what(changes)}`), ...shares].join('; ');

@@ -70,8 +70,9 @@ function drawLanes(plot, drawing, election, view) {
   label(plot, width, gaps.map((gap) => ({
     at: (x(gap.from) + x(gap.until)) / 2, text: text(gap), size: gap.until - gap.from,
   })));
-  for (const { node, from, until, shards } of led) {
-    if (shards) writeBetween(plot, 'inside', x(from), x(until), y(node), String(shards));
+  for (const { node, from, until, shards, workers } of led) {
+    const share = workers ? `${shards} on ${amount(workers, 'worker')}` : String(shards);
+    if (shards) writeBetween(plot, 'inside', x(from), x(until), y(node), share);
     const isNamed = !shards && !view.told && drawing.nodes[laneOf(node)] === workersLane;
     if (isNamed) writeBetween(plot, 'inside', x(from), x(until), y(node), node);
   }
@@ -80,8 +81,8 @@ function drawLanes(plot, drawing, election, view) {
 
 const lengthOf = ({ from, until, inexact }) => (inexact ? '≈ ' : '') + length(until - from);
 const words = (gap) => `${gap.kind === 'two' ? 'two leaders' : gap.lack ?? 'no leader'} for ${lengthOf(gap)}`;
-const ledText = ({ node, token, shards }) =>
-  (shards ? `${node} owned ${amount(shards, 'shard')}` : `${node} led${token ? ` with token ${token}` : ''}`);
+const ledText = ({ node, token, shards, workers }) => (!shards ? `${node} led${token ? ` with token ${token}` : ''}` :
+  `${workers ? amount(workers, 'worker') : node} owned ${amount(shards, 'shard')}`);
 
 // Unless there is no room.
 function writeBetween(plot, kind, left, right, height, text) {

@@ -22,7 +22,7 @@ function electionRow({ name, leader, token, waiting, ofProcesses, isIdle, metada
     html('td', {}, joined(waiting, 5, ', ') || 'none'));
 }
 
-function setRow({ name, owners, hosts: able, isIdle, isLacking, metadata }) {
+function setRow({ name, owners, hosts: able, workers, isIdle, isLacking, metadata }) {
   const shares = sharesOf(owners);
   const unowned = isIdle ? 'no process' : unownedText(owners);
   const ofHost = ([host, own]) => html('div', { class: 'share' }, `${host}: ${own.join(', ')}`,
@@ -32,7 +32,7 @@ function setRow({ name, owners, hosts: able, isIdle, isLacking, metadata }) {
     html('th', { scope: 'row' }, name),
     html('td', { class: 'time' }, amount(owners.length, 'shard')),
     html('td', {},
-      ...(shares.length > 0 ? [folded(`set ${name}`, sharesText(owners, able), ...shares.map(ofHost))] : []),
+      ...(shares.length > 0 ? [folded(`set ${name}`, sharesText(owners, able, workers), ...shares.map(ofHost))] : []),
       ...(unowned ? [html('div', { class: isLacking ? 'bad' : '' }, unowned)] : [])));
 }
 

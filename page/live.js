@@ -19,18 +19,23 @@ function drawingOf(mesh) {
     const isOfSet = (name) => shards.get(name)?.set === set;
     const isFailing = status.elections.some(({ name, retried }) => retried && isOfSet(name));
     const isLacking = without.some(isOfSet) || set.taken.length > 0 || isFailing;
-    return { ...set, isLacking, isIdle: !isLacking && !set.owners.some(Boolean), metadata: metadataFor(isOfSet) };
+    const isIdle = !isLacking && !set.owners.some(Boolean);
+    return { ...set, workers: workerNamesOf(status), isLacking, isIdle, metadata: metadataFor(isOfSet) };
   });
   const singles = status.elections.filter(({ name }) => !shards.has(name) && !sets.some((set) => set.name === name));
   const isScheduled = ({ name }) => status.jobs.some(({ election }) => election === name);
-  const timelines = sets.map((set) => ({ ...timelineOfSet(set, mesh.shard_events, until), isIdle: set.isIdle }));
+  const nodes = all.map(({ name }) => name);
+  const timelines = sets.map((set) => ({
+    ...timelineOfSet(set, mesh.shard_events, until, status.workers && nodes), isIdle: set.isIdle,
+  }));
   const elections = [...timelines, ...singles.map((election) => ({
     ...electionOf(election, mesh.changes, until), isIdle: !isWanted(election),
   }))];
   const failures = mesh.forecast.survivable_failures;
+  const noun = status.workers ? 'voter' : 'host';
   const forecast = isCut ? `needs ${status.quorum} of its ${status.voters} voters` :
     failures === 0 ? 'may not survive the next failure' :
-      `survives the failure of any ${failures === 1 ? 'host' : `${failures} hosts`}`;
+      `survives the failure of any ${failures === 1 ? noun : amount(failures, noun)}`;
   const leaders = leadersOf(singles.filter(isWanted), sets, labelsOf(without, shards), elections.length);
   const worst = mesh.findings.find(({ severity }) => severity !== 'info');
   const opening = worst ? `${leaders}. ` : sinceOf(elections);
@@ -54,8 +59,8 @@ function drawingOf(mesh) {
     sets,
     jobs: jobsOf(mesh),
     until,
-    nodes: [...all.map(({ name }) => name), ...(status.workers ? [workersLane] : [])],
-    hosts: [...all, ...workersOf(mesh)],
+    nodes: [...nodes, ...(status.workers ? [workersLane] : [])],
+    hosts: [...all, ...workersOf(mesh, shards)],
     hasHistory: !status.worker,
     away: all.filter(({ isHeard }) => !isHeard).map(({ name, since }) => ({
       node: name, from: since === null ? 0 : until - since * millisecond, until,

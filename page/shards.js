@@ -18,9 +18,28 @@ function sharesOf(owners) {
   return [...shares].filter(([host]) => host).sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
-// "a 6, b 6, c 0"
-const sharesText = (owners, idle = []) => [...new Set([...owners.filter(Boolean), ...idle])].sort()
-  .map((host) => `${host} ${owners.filter((owner) => owner === host).length}`).join(', ');
+const mostByName = 4;  // More workers are only counted.
+const anyWorker = 'a worker';  // In a forecast.
+
+const workerNamesOf = ({ node, worker, workers }) =>
+  [...(worker ? [node] : []), ...(workers?.named ?? []).map(({ name }) => name)];
+
+// "12", "12 or 13", "0 to 13"
+function rangeText(numbers) {
+  const [least, most] = [Math.min(...numbers), Math.max(...numbers)];
+  return least === most ? String(least) : `${least} ${most === least + 1 ? 'or' : 'to'} ${most}`;
+}
+
+// "a 6, b 6, c 0", "20 workers with 12 or 13 each"
+function sharesText(owners, idle = [], workers = []) {
+  const hosts = [...new Set([...owners.filter(Boolean), ...idle])].sort();
+  const shareOf = (host) => owners.filter((owner) => owner === host).length;
+  const named = (some) => some.map((host) => `${host} ${shareOf(host)}`);
+  const many = hosts.filter((host) => workers.includes(host));
+  if (many.length <= mostByName) return named(hosts).join(', ');
+  return [`${many.length} workers with ${rangeText(many.map(shareOf))} each`,
+    ...named(hosts.filter((host) => !workers.includes(host)))].join(', ');
+}
 
 const numbered = (shards) => `${shards.length === 1 ? 'shard' : 'shards'} ${joined(shards, 8)}`;
 
@@ -37,8 +56,17 @@ function gainOf(host, moves) {
   return `${host} got ${numbered(gained.sort((a, b) => a - b))}`;
 }
 
+// All workers share one lane. `nodes` has the names of the other hosts; it is missing in a mesh without workers.
+function barsOf(owners, nodes) {
+  const bars = sharesOf(owners).map(([node, { length: shards }]) => ({ node, shards }));
+  const ofWorkers = bars.filter(({ node }) => nodes && !nodes.includes(node));
+  if (ofWorkers.length === 0) return bars;
+  const shards = ofWorkers.reduce((sum, bar) => sum + bar.shards, 0);
+  return [...bars.filter(({ node }) => nodes.includes(node)), { node: workersLane, shards, workers: ofWorkers.length }];
+}
+
 // Goes back from the present owners through the events. A bar ends where the share of its host changes.
-function timelineOfSet(set, allEvents, now) {
+function timelineOfSet(set, allEvents, now, nodes) {
   const events = allEvents.filter((event) => event.set === set.name);
   // A loss is on record only after a moment. Until then, the last owner stands for it.
   const oldestFirst = events.flatMap(({ moves }) => moves).reverse();
@@ -49,10 +77,10 @@ function timelineOfSet(set, allEvents, now) {
   const holdSince = (time) => {
     const from = Math.min(time, until);
     if (from === until) return;
-    for (const [node, { length: shards }] of sharesOf(owners)) {
-      const later = led.findLast((bar) => bar.node === node);
-      if (later?.from === until && later.shards === shards) later.from = from;
-      else led.push({ node, from, until, shards });
+    for (const bar of barsOf(owners, nodes)) {
+      const later = led.findLast(({ node }) => node === bar.node);
+      if (later?.from === until && later.shards === bar.shards && later.workers === bar.workers) later.from = from;
+      else led.push({ ...bar, from, until });
     }
     until = from;
   };
@@ -78,7 +106,8 @@ function timelineOfSet(set, allEvents, now) {
       gap,
       leader: joined(leaders),
       text: sentence,
-      details: `${leaders.map((leader) => gainOf(leader, moves)).join('; ')}.`,
+      details: leaders.length > mostRows ? `${leaders.length} hosts got ${amount(moves.length, 'shard')}.` :
+        `${leaders.map((leader) => gainOf(leader, moves)).join('; ')}.`,
       view: { from: end - margin, until: at + margin, zero: end, told: [] },
     });
   }

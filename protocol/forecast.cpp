@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 #include <optional>
 
 #include "protocol/status/workers.hpp"
@@ -44,11 +45,9 @@ public:
     enum class Need : std::uint8_t { hearing, votes };
 
     Mesh(const Status& status, Need need)
-        : status_(status),
-          need_(need),
-          voters_(voters_of(status)),
-          quorum_(status.quorum),
-          serving_(serving_voters(status)) {
+        : status_(status), need_(need), voters_(voters_of(status)), quorum_(status.quorum) {
+        for (const WorkerStatus& worker : status.workers.named) workers_[worker.id] = reached_by(worker);
+        if (is_worker(status, worker_id)) workers_[worker_id] = reached_by({.id = worker_id});
         for (const KnownVoter& voter : voters_) {
             linked_.push_back(1 + static_cast<std::size_t>(
                                       std::count_if(voters_.begin(), voters_.end(),
@@ -61,8 +60,8 @@ public:
     // How many of the voters that are linked to this one may die before it lacks a majority; nothing if it lacks one
     // now.
     [[nodiscard]] std::optional<std::size_t> spare(NodeId node) const {
-        if (is_worker(status_, node)) {
-            const std::size_t reached = reached_by_worker(node, nobody);
+        if (const auto worker = workers_.find(node); worker != workers_.end()) {
+            const std::size_t reached = worker->second.size();
             return reached < quorum_ ? std::nullopt : std::optional{reached - quorum_};
         }
         const KnownVoter* voter = find(node);
@@ -71,21 +70,26 @@ public:
     }
 
     [[nodiscard]] bool can_lead_without(NodeId node, const KnownVoter& dead) const {
-        if (is_worker(status_, node)) return node != dead.id && reached_by_worker(node, dead.id) >= quorum_;
+        if (const auto worker = workers_.find(node); worker != workers_.end()) {
+            const auto lost = static_cast<std::size_t>(std::ranges::count(worker->second, dead.id));
+            return node != dead.id && worker->second.size() >= quorum_ + lost;
+        }
         const KnownVoter* voter = find(node);
         return voter != nullptr && voter->votes && voter->id != dead.id &&
                linked(*voter) >= quorum_ + (counts_on(*voter, dead) ? 1 : 0);
     }
 
 private:
-    // A worker has no vote of its own. Those that wait are taken to reach each voter that serves workers.
-    [[nodiscard]] std::size_t reached_by_worker(NodeId id, NodeId dead) const {
-        const WorkerStatus* worker = named_worker(status_, id);
-        return static_cast<std::size_t>(std::ranges::count_if(serving_, [&](NodeId voter) {
-            const bool is_missed = worker != nullptr && (std::ranges::count(worker->misses, voter) > 0 ||
-                                                         (worker->is_awaited && voter == status_.self));
-            return voter != dead && !is_missed && find(voter)->votes && can_vote_for(*find(voter), {.id = id});
-        }));
+    // A worker has no vote of its own. One that this node does not hear is taken to reach each voter that serves them.
+    [[nodiscard]] std::vector<NodeId> reached_by(const WorkerStatus& worker) const {
+        std::vector<NodeId> reached = serving_voters(status_);
+        std::erase_if(reached, [&](NodeId voter) {
+            const bool is_missed = std::ranges::count(worker.misses, voter) > 0 ||
+                                   std::ranges::count(worker.unreached, voter) > 0 ||
+                                   (worker.is_awaited && voter == status_.self);
+            return is_missed || !find(voter)->votes || !can_vote_for(*find(voter), {.id = worker.id});
+        });
+        return reached;
     }
 
     [[nodiscard]] const KnownVoter* find(NodeId node) const {
@@ -113,35 +117,42 @@ private:
     Need need_;
     std::vector<KnownVoter> voters_;
     std::size_t quorum_;
-    std::vector<NodeId> serving_;
+    std::map<NodeId, std::vector<NodeId>> workers_;  // The voters that each can count on.
     std::vector<std::size_t> linked_;  // Of each voter: how many voters it is linked to, itself included.
 };
 
-// The best is first, and `worker_id` is there once for each worker that waits. Workers usually outrank the voters.
-std::vector<NodeId> successors_in(const Status& status, const ElectionStatus& election) {
+// The best is first. A node that only hears of workers takes them to outrank the voters, as they usually do.
+std::vector<NodeId> successors_in(const ElectionStatus& election) {
+    if (!election.successors.empty()) return election.successors;
     std::vector<NodeId> all = election.candidates;
-    all.insert(all.begin(), std::min(election.ready_workers, status.voters), worker_id);
+    if (election.ready_workers > 0) all.insert(all.begin(), worker_id);
     return all;
 }
 
 NodeId leader_without(const KnownVoter& dead, const Status& status, const ElectionStatus& election, const Mesh& links,
                       const Mesh& mesh) {
     if (links.can_lead_without(election.leader, dead)) return election.leader;
-    const std::vector<NodeId> all = successors_in(status, election);
+    const std::vector<NodeId> all = successors_in(election);
     const auto next = std::ranges::find_if(all, [&](NodeId each) { return mesh.can_lead_without(each, dead); });
-    return next == all.end() ? nobody : *next;
+    if (next == all.end()) return nobody;
+    // Which worker gets a shard depends on where the others have gone.
+    return election.shards != 0 && is_worker(status, *next) ? worker_id : *next;
 }
 
 // Any k deaths leave a leader if more than k of these nodes keep a majority without k of the voters that they count on.
-std::size_t survived_by(const std::vector<NodeId>& nodes, const Mesh& mesh) {
+// Only voters die here, so one such worker is enough.
+std::size_t survived_by(const std::vector<NodeId>& nodes, const Status& status, const Mesh& mesh) {
     std::vector<std::size_t> spares;
+    std::size_t by_workers = 0;
     for (const NodeId node : nodes) {
-        if (const auto spare = mesh.spare(node)) spares.push_back(*spare);
+        const auto spare = mesh.spare(node);
+        if (spare && is_worker(status, node)) by_workers = std::max(by_workers, *spare);
+        if (spare) spares.push_back(*spare);
     }
     std::sort(spares.begin(), spares.end(), std::greater<>{});
     std::size_t deaths = 0;
     while (deaths + 1 < spares.size() && spares[deaths + 1] > deaths) ++deaths;
-    return deaths;
+    return std::max(deaths, by_workers);
 }
 
 std::size_t survivable_failures(const Status& status, const Mesh& mesh, const std::vector<Death>& deaths) {
@@ -150,13 +161,13 @@ std::size_t survivable_failures(const Status& status, const Mesh& mesh, const st
     std::size_t fewest = voters.size();
     const auto consider = [&](const std::vector<NodeId>& nodes, const auto& survives) {
         const bool survives_one = std::all_of(deaths.begin(), deaths.end(), survives);
-        fewest = std::min(fewest, std::max<std::size_t>(survived_by(nodes, mesh), survives_one ? 1 : 0));
+        fewest = std::min(fewest, std::max<std::size_t>(survived_by(nodes, status, mesh), survives_one ? 1 : 0));
     };
     consider(voters, [](const Death& death) { return death.has_quorum; });
     for (std::size_t i = 0; i < status.elections.size(); ++i) {
         // The candidates of work that fails come and go.
         if (status.is_scheduled(status.elections[i]) || status.elections[i].is_retried) continue;
-        std::vector<NodeId> able = successors_in(status, status.elections[i]);
+        std::vector<NodeId> able = successors_in(status.elections[i]);
         const NodeId leader = status.elections[i].leader;
         if (leader != nobody && std::find(able.begin(), able.end(), leader) == able.end()) able.push_back(leader);
         if (!able.empty()) consider(able, [i](const Death& death) { return death.leaders[i] != nobody; });
@@ -170,21 +181,22 @@ Forecast forecast(const Status& status) {
     const Mesh links{status, Mesh::Need::hearing};
     const Mesh mesh{status, Mesh::Need::votes};
     Forecast forecast;
-    std::vector<KnownVoter> hosts = mesh.voters();
-    for (const WorkerStatus& worker : status.workers.named) {
-        if (!worker.leads.empty()) hosts.push_back({.id = worker.id});
-    }
-    for (const KnownVoter& dead : hosts) {
+    const auto add_death = [&](const KnownVoter& dead, bool is_voter) {
         Death death{.voter = dead.id};
         death.has_quorum = std::any_of(mesh.voters().begin(), mesh.voters().end(),
                                        [&](const KnownVoter& voter) { return mesh.can_lead_without(voter.id, dead); });
         for (const ElectionStatus& election : status.elections) {
-            death.leaders.push_back(leader_without(dead, status, election, links, mesh));
+            const bool may_change = is_voter || election.leader == dead.id;
+            death.leaders.push_back(may_change ? leader_without(dead, status, election, links, mesh) : election.leader);
             death.has_quorum |= death.leaders.back() != nobody;
         }
         forecast.deaths.push_back(std::move(death));
-    }
+    };
+    for (const KnownVoter& voter : mesh.voters()) add_death(voter, true);
     forecast.survivable_failures = survivable_failures(status, mesh, forecast.deaths);
+    for (const WorkerStatus& worker : status.workers.named) {
+        if (!worker.leads.empty()) add_death({.id = worker.id}, false);
+    }
     return forecast;
 }
 

@@ -20,7 +20,8 @@ struct Forecast {
     // One for each voter, sorted by id, and then for each worker that leads. That of a voter that is down changes
     // nothing. Among the leaders, `worker_id` stands for one of the workers that wait.
     std::vector<Death> deaths{};
-    // So many more hosts may die, whichever they are, and all elections that have a leader or a candidate go on.
+    // So many more voters may die, whichever they are, and all elections that have a leader or a candidate go on.
+    // Workers do not count: a group may have a single one on purpose, and replaces it.
     std::size_t survivable_failures{};
 };
 

@@ -6,6 +6,7 @@
 #include <map>
 
 #include "protocol/shards.hpp"
+#include "protocol/status/workers.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
@@ -70,7 +71,7 @@ std::string Status::name_of(NodeId id) const {
         if (worker.id == id) return worker.name;
     }
     const auto peer = std::find_if(peers.begin(), peers.end(), [&](const PeerStatus& each) { return each.id == id; });
-    if (peer == peers.end() && id == worker_id) return "a worker";
+    if (peer == peers.end() && id == worker_id) return any_worker;
     return peer == peers.end() || peer->name.empty() ? std::to_string(id.value) : peer->name;
 }
 

@@ -59,7 +59,7 @@ TESTED_BY = {
     "protocol/workers/election_workers.cpp": "tests/rules/workers_advice_test.cpp",
     "protocol/workers/node_reception.cpp": "tests/rules/workers_test.cpp",
     "protocol/workers/node_uplink.cpp": "tests/rules/workers_test.cpp",
-    "protocol/workers/node_workers_status.cpp": "tests/rules/workers_operation_test.cpp",
+    "protocol/workers/node_workers_status.cpp": "tests/rules/worker_status_test.cpp",
     "protocol/workers/reception.cpp": "tests/rules/workers_test.cpp",
     "protocol/workers/spread.cpp": "tests/rules/worker_shards_test.cpp",
     "protocol/workers/spreads.cpp": "tests/rules/worker_shards_test.cpp",

@@ -12,6 +12,7 @@
 #include "protocol/history/sentence.hpp"
 #include "protocol/status/findings.hpp"
 #include "protocol/status/readiness.hpp"
+#include "protocol/status/workers.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -36,7 +37,7 @@ void add_node(Exposition& to, const Measured& measured) {
     to.add({{"mesh", status.cluster}, {"node", status.name}, {"version", status.version}}, 1);
     if (!status.is_worker) {
         gauge("survivable_failures",
-              "So many more hosts may fail, whichever they are, and each election keeps a leader.",
+              "So many more voters may fail, whichever they are, and each election keeps a leader.",
               static_cast<double>(forecast(status).survivable_failures));
     }
     gauge("voters", "Voters in the mesh.", static_cast<double>(status.voters));
@@ -55,6 +56,12 @@ void add_node(Exposition& to, const Measured& measured) {
 }
 
 // Workers come and go under new names, so none has a label of its own.
+std::string label_of_host(const protocol::Status& status, const std::string& name) {
+    const bool is_node =
+        (name == status.name && !status.is_worker) || std::ranges::count(status.peers, name, &PeerStatus::name) > 0;
+    return is_node || name.empty() || !involves_workers(status) ? name : protocol::any_worker;
+}
+
 void add_workers(Exposition& to, const protocol::Status& status) {
     const auto add = [&](std::string_view name, std::string_view type, std::string_view help, std::uint64_t value) {
         to.begin(name, type, help);
@@ -70,6 +77,16 @@ void add_workers(Exposition& to, const protocol::Status& status) {
         static_cast<std::uint64_t>(missing));
     add("workers_turned_away_total", "counter", "Heartbeats of workers for which this voter had no room.",
         workers.turned_away);
+    add("workers_joined_total", "counter", "Workers that this voter has begun to hear.", workers.joined);
+    add("workers_left_total", "counter", "Workers that have stopped cleanly.", workers.left);
+    add("workers_lost_total", "counter", "Workers that have fallen silent.", workers.lost);
+    add("worker_shard_moves_total", "counter", "Shards that a worker has taken over from another host.",
+        workers.shard_moves);
+    to.begin("worker_refusals_total", "counter", "What the port for workers has refused.");
+    for (const std::string kind : {"keys_refused", "handshakes_refused", "parts_refused", "messages_misplaced",
+                                   "messages_over_budget", "sender_forged"}) {
+        to.add({{"kind", kind}}, static_cast<double>(status.counter("worker_" + kind)));
+    }
     to.begin("ready_workers", "gauge", "Workers that could take over the election now.");
     for (const ElectionStatus& election : status.elections)
         to.add({{"election", election.name.view()}}, static_cast<double>(election.ready_workers));
@@ -101,7 +118,9 @@ void add_elections(Exposition& to, const Measured& measured) {
     to.begin("leader_info", "gauge", "The leader of the election, as far as this node knows.");
     for (const ElectionStatus& election : elections) {
         if (election.leader == protocol::nobody) continue;
-        const std::string leader = measured.status.name_of(election.leader);
+        const std::string leader = is_worker(measured.status, election.leader)
+                                       ? protocol::any_worker
+                                       : measured.status.name_of(election.leader);
         to.add({{"election", election.name.view()}, {"leader", leader}}, 1);
     }
     each("lacks_leader", "gauge", "1 if the election should have a leader, and this node knows none.",
@@ -160,8 +179,9 @@ void add_unplanned_changes(Exposition& to, const Measured& measured) {
     for (const auto& [election, count] : counts) to.add({{"election", election.view()}}, count);
 }
 
-void add_jobs(Exposition& to, const std::vector<protocol::JobStatus>& jobs) {
+void add_jobs(Exposition& to, const protocol::Status& status) {
     using protocol::JobStatus;
+    const std::vector<JobStatus>& jobs = status.jobs;
     const auto each = [&](std::string_view name, std::string_view help, auto member) {
         to.begin(name, "gauge", help);
         for (const JobStatus& job : jobs) to.add({{"election", job.election.view()}}, static_cast<double>(job.*member));
@@ -172,7 +192,8 @@ void add_jobs(Exposition& to, const std::vector<protocol::JobStatus>& jobs) {
          &JobStatus::last_success);
     to.begin("job_last_run", "gauge", "The host that claimed the last slot, and what became of the job.");
     for (const JobStatus& job : jobs) {
-        to.add({{"election", job.election.view()}, {"host", job.host}, {"result", job.result}}, 1);
+        const std::string host = label_of_host(status, job.host);
+        to.add({{"election", job.election.view()}, {"host", host}, {"result", job.result}}, 1);
     }
 }
 
@@ -242,7 +263,7 @@ std::string metrics_of(const Measured& measured) {
     add_elections(exposition, measured);
     add_gaps(exposition, measured);
     add_unplanned_changes(exposition, measured);
-    add_jobs(exposition, measured.status.jobs);
+    add_jobs(exposition, measured.status);
     add_peers(exposition, measured.status);
     add_times(exposition, measured);
     return std::move(exposition).text();

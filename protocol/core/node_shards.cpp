@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "protocol/core/node.hpp"
 #include "protocol/shards.hpp"
@@ -123,6 +124,7 @@ void Node::rank_shards_anew() {
 // Each count has a shard 0, so its election knows the one that was led last.
 void Node::add_shard_sets(Status& status) const {
     ShardSets sets;
+    for (ShardSet& set : std::exchange(status.shard_sets, {})) set_named(sets, set.name.view()) = set;
     const auto note_wait = [&](NodeId node, const ElectionName& name, const Remarks& said) {
         const auto shard = split_shard_name(name, said.shards);
         if (!shard && !said.waits_for_count) return;

@@ -150,8 +150,8 @@ Status Node::status(Time now) const {
         status.linked += seen.link_up && seen.votes && seen.voter ? 1U : 0U;
         status.peers.push_back(std::move(seen));
     }
-    add_shard_sets(status);
     add_workers(status);
+    add_shard_sets(status);
     return status;
 }
 

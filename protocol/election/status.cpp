@@ -241,6 +241,7 @@ ElectionStatus Election::status(Time now) const {
     status.service = service();
     status.shards = service_.shards();
     status.ready_workers = ready_workers();
+    status.was_on_worker = host_.means_workers(leader_view_.last_leader());
     status.waits_for_count = remarks().waits_for_count;
     if (const Session* failing = sessions_.failing()) status.job_condition = failing->condition;
     add_remarks(status, now);

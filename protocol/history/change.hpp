@@ -90,6 +90,7 @@ struct Change {
     Duration killed_after{};  // The work had not stopped so long after it was told to; 0: it had.
     bool by_stops{};  // With no_majority: a clean stop took it away, and not a delay. Only for the status.
     Overrun overrun{};  // With killed_after.
+    bool was_worker{};  // `previous` is one. Only for the status.
     friend bool operator==(const Change&, const Change&) = default;
 };
 

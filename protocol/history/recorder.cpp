@@ -91,6 +91,8 @@ void Recorder::see(Time now, const Decision& d) {
             end_own(now, {}, tracks_[d.election]);
             tracks_[d.election].own_end = Cause::clock;
             return;
+        case Rule::worker_joined: ++workers_.joined; return;
+        case Rule::worker_gone: ++(d.word == "has left" ? workers_.left : workers_.lost); return;
         // Most elections come again, and then their last leader is worth knowing.
         case Rule::forgotten:
             if (tracks_.size() > 2 * max_elections) tracks_.erase(d.election);
@@ -117,7 +119,7 @@ void Recorder::see(Time now, const Announce& announce) {
             if (now >= track.loss->noticed + long_absence) tell_absence(*track.loss);
         }
     } else if (said.leader_id != track.leader || term != track.term) {
-        find(now, said, track);
+        find(now, announce, track);
     } else {
         // The leader that was known before is heard again.
         if (track.loss && track.loss->is_told) {
@@ -134,6 +136,7 @@ void Recorder::see(Time now, const Announce& announce) {
         is_lost_new_ |= track.loss.has_value();
         track.loss.reset();
         track.is_of_last_life = false;
+        track.life = announce.life;
     }
 }
 
@@ -145,10 +148,15 @@ void Recorder::suspect_brief_leader(Time now, Track& track) {
 }
 
 void Recorder::add_to(Status& status, Time now) const {
+    status.workers.joined = workers_.joined;
+    status.workers.left = workers_.left;
+    status.workers.lost = workers_.lost;
+    status.workers.shard_moves = workers_.shard_moves;
     for (ElectionStatus& election : status.elections) {
         const auto found = tracks_.find(election.name);
         if (found == tracks_.end()) continue;
         const Track& track = found->second;
+        election.was_on_worker = !track.worker.empty();  // Also before this life of the node.
         if (!track.loss && track.led_since) election.unchanged_for = now - *track.led_since;
         if (!track.loss || track.loss->noticed == long_ago) continue;
         election.unchanged_for = now - track.loss->noticed;

@@ -53,7 +53,7 @@ public:
     };
     [[nodiscard]] std::optional<std::vector<Lost>> take_lost();
 
-    // Says of each election for how long it has been as it is.
+    // Says of each election for how long it has been as it is, and counts the workers that have come and gone.
     void add_to(Status& status, Time now) const;
 
     // The voters that can be asked for their history now.
@@ -106,12 +106,13 @@ private:
         Reason failed_handover{};  // It has failed because that work ran on.
         std::uint16_t shards{};  // As announced last.
         std::string worker{};  // The name of `leader`, if that is a worker.
+        Incarnation life{};  // Of that worker; 0: this life of the node has not heard it.
         std::optional<std::pair<Token, SessionWitness::End>> work_end{};  // The last one that a worker has reported.
     };
 
     [[nodiscard]] std::optional<Cause> wish(Reason reason, const Track& track) const;
     void lose(Time now, const Announcement& said, Track& track);
-    void find(Time now, const Announcement& said, Track& track);
+    void find(Time now, const Announce& announce, Track& track);
     void note_grant(Time now, const Decision& grant, Track& track);
     void note_kill(const Decision& kill, Track& track);
     void tell_absence(Loss& loss);
@@ -124,6 +125,9 @@ private:
 
     [[nodiscard]] bool means_worker(NodeId node) const { return node == worker_id && setup_.find(node) == nullptr; }
     void hear_end_of_work(Time now, const WorkEnd& end);
+    void note_end_of_work(Time now, const WorkEnd& end, Track& track);
+    [[nodiscard]] static bool is_same_worker(const Announce& announce, const Track& track);
+    [[nodiscard]] static std::string name_of_worker(const Announce& announce, const Track& track);
     void lose_worker(Time now, const Announcement& said, Track& track) const;
     void note_next_process_of_worker(Time now, const Announcement& said, const Track& track);
 
@@ -148,6 +152,7 @@ private:
     bool is_lost_new_ = false;  // What take_lost() returns.
     Condition condition_;  // Of this host, by its check.
     std::vector<NodeId> listed_;  // Empty until the first heartbeat of this node.
+    WorkersStatus workers_;  // Only its counts since the start.
 };
 
 }  // namespace bellwether::protocol

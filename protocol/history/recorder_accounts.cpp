@@ -94,7 +94,8 @@ void Recorder::look_around(Time now, Track& track) {
     known = std::move(absent);
 }
 
-void Recorder::find(Time now, const Announcement& said, Track& track) {
+void Recorder::find(Time now, const Announce& announce, Track& track) {
+    const Announcement& said = announce.announcement;
     if (!track.loss) lose(now, said, track);
     const Loss& loss = *track.loss;
     Account account = loss.account;
@@ -102,7 +103,10 @@ void Recorder::find(Time now, const Announcement& said, Track& track) {
     account.token = said.token;
     account.shards = track.shards;
     account.reason = said.reason;
-    if (means_worker(said.leader_id)) account.leader_worker = said.leader;
+    if (means_worker(said.leader_id)) {
+        account.leader_worker = name_of_worker(announce, track);
+        if (track.shards != 0 && track.leader != nobody && !is_same_worker(announce, track)) ++workers_.shard_moves;
+    }
     // A node names the reason that the last leader gave it. Workers hear each other only through the voters.
     if (track.worker.empty() && account.leader_worker.empty())
         account.cause = wish(said.reason, track).value_or(account.cause);
@@ -124,6 +128,7 @@ void Recorder::find(Time now, const Announcement& said, Track& track) {
                   .led_since = now,
                   .shards = track.shards,
                   .worker = account.leader_worker,
+                  .life = announce.life,
                   .work_end = track.work_end};
     told_.push_back(std::move(account));
 }

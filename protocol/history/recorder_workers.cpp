@@ -4,6 +4,8 @@
 
 #include "protocol/history/recorder.hpp"
 #include "protocol/history/sentence.hpp"
+#include "protocol/shards.hpp"
+#include "protocol/workers/names.hpp"
 
 namespace bellwether::protocol {
 
@@ -22,14 +24,42 @@ void add_end(Account& account, const SessionWitness::End& end) {
 void Recorder::hear_end_of_work(Time now, const WorkEnd& end) {
     const auto found = tracks_.find(end.election);
     if (found == tracks_.end()) return;
-    Track& track = found->second;
-    const bool is_known = track.work_end && track.work_end->first == end.token;
-    if (is_known || end.token < track.token) return;
+    const Track& first = found->second;
+    const bool is_known = first.work_end && first.work_end->first == end.token;
+    if (is_known || end.token < first.token) return;
+    note_end_of_work(now, end, found->second);
+
+    // One process has all shards that a worker owns of a set, and they may be more than its heartbeat has room for.
+    const auto shard = split_shard_name(end.election, first.shards);
+    if (!shard || !end.froze || end.token != first.token) return;
+    for (auto& [name, track] : tracks_) {
+        const auto other = track.life == first.life ? split_shard_name(name, track.shards) : std::nullopt;
+        const bool is_told = track.work_end && track.work_end->first == track.token;
+        if (other && other->set == shard->set && !is_told)
+            note_end_of_work(now, {.election = name, .token = track.token, .froze = true}, track);
+    }
+}
+
+void Recorder::note_end_of_work(Time now, const WorkEnd& end, Track& track) {
     track.work_end = {end.token, SessionWitness::end_on_worker(now, end)};
     if (!track.loss || end.token != track.token || track.loss->account.cause != Cause::session_ended) return;
     add_end(track.loss->account, track.work_end->second);
     is_lost_new_ = true;
     if (track.loss->is_told || !is_planned(track.loss->account.session_end)) tell_absence(*track.loss);
+}
+
+// After a restart of this node, only the worker's own word tells that it has led before.
+bool Recorder::is_same_worker(const Announce& announce, const Track& track) {
+    if (track.worker.empty()) return false;
+    if (track.life != Incarnation{}) return track.life == announce.life;
+    return announce.announcement.leader == track.worker && announce.announcement.reason == Reason::renewed;
+}
+
+// One that follows a namesake, or an earlier run of its own daemon, gets a suffix.
+std::string Recorder::name_of_worker(const Announce& announce, const Track& track) {
+    const std::string& name = announce.announcement.leader;
+    if (is_same_worker(announce, track)) return track.worker;
+    return name == track.worker && is_worker_name(name) ? with_suffix(name, announce.life) : name;
 }
 
 void Recorder::lose_worker(Time now, const Announcement& said, Track& track) const {

@@ -13,6 +13,7 @@ bool has_failed(const SessionResign& report) {
 }  // namespace
 
 SessionWitness::End SessionWitness::end_on_worker(Time now, const WorkEnd& report) {
+    if (report.froze) return {.cause = Cause::session_silent, .last_sign = now};
     if (report.late) return {.cause = Cause::lease_late, .last_sign = now};
     if (!has_failed({.exit_status = report.exit_status, .failure = report.failure}))
         return {.cause = Cause::session_ended, .last_sign = now, .has_died = report.died};

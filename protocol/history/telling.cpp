@@ -84,6 +84,7 @@ public:
         if (change.gap && witness.session_silence) change.process_gap = *change.gap + *witness.session_silence;
         change.is_doubtful = change.cause == Cause::silent && !all.missing.empty() && setup_.voters().size() > 2;
         change.failure = all.failure;
+        change.was_worker = all.was_worker;
         change.exit_status = all.exit_status;
         for (const Account* account : ends_) {
             if (account->killed_after <= change.killed_after) continue;

@@ -29,7 +29,9 @@ concept MaybeConst = std::same_as<std::remove_const_t<Given>, Type>;
 //   field(key, member)        a flag, number or text, a list of them, or an optional one
 //   time(key, member, unit)   a duration or time, cut to whole units
 //   word(key, member, last)   an enum, by word_for(); `last` is its highest value
-//   node(key, member)         a node by name, and by id under key_id; likewise nodes() and key_ids
+//   node(key, member)         a node by name, and by id under key_id
+//   nodes(key, member)        several, and their ids under key_ids
+//   host(key, member)         as node(), which has `worker_id` for each worker; this and nodes() have its own id
 //   part(key, member)         a struct that has a list here; likewise parts()
 //   derived(key, value)       written for the convenience of scripts, and never read
 //   has_workers()             whether to go through the keys of workers, which a mesh without them lacks
@@ -104,7 +106,10 @@ void status_fields(auto& map, MaybeConst<ElectionStatus> auto& election) {
     map.field("keeps_failing", election.keeps_failing);
     map.field("timeout_follows_grace", election.timeout_follows_grace);
     map.time("handover_time_ms", election.handover_time, 1ms);
-    if (map.has_workers()) map.field("ready_workers", election.ready_workers);
+    if (!map.has_workers()) return;
+    map.field("ready_workers", election.ready_workers);
+    map.nodes("successors", election.successors);
+    map.field("was_on_worker", election.was_on_worker);
 }
 
 void status_fields(auto& map, MaybeConst<PeerStatus> auto& peer) {
@@ -146,7 +151,7 @@ void status_fields(auto& map, MaybeConst<PeerStatus> auto& peer) {
 }
 
 void status_fields(auto& map, MaybeConst<ShardSet::Waiting> auto& waiting) {
-    map.node("node", waiting.node);
+    map.host("node", waiting.node);
     map.field("shards", waiting.shards);
 }
 
@@ -157,6 +162,9 @@ void status_fields(auto& map, MaybeConst<ShardSet> auto& set) {
     map.parts("waiting", set.waiting);
     map.nodes("hosts", set.hosts);
     map.field("taken", set.taken);
+    if (!map.has_workers()) return;
+    map.nodes("standing_by", set.standing_by);
+    map.time("demanded_age_ms", set.demanded_age, 1ms);
 }
 
 void status_fields(auto& map, MaybeConst<Loss> auto& loss) {
@@ -170,6 +178,7 @@ void status_fields(auto& map, MaybeConst<Loss> auto& loss) {
     map.word("failure", loss.failure, session::Failure::stuck);
     map.field("exit_status", loss.exit_status);
     map.field("by_stops", loss.by_stops);
+    if (map.has_workers()) map.field("by_silent_workers", loss.by_silent_workers);
 }
 
 void status_fields(auto& map, MaybeConst<JobStatus> auto& job) {
@@ -197,10 +206,12 @@ void status_fields(auto& map, MaybeConst<JobStatus> auto& job) {
 
 void status_fields(auto& map, MaybeConst<WorkerStatus> auto& worker) {
     map.field("name", worker.name);
+    map.field("id", worker.id);
     map.field("version", worker.version);
     map.field("leads", worker.leads);
     map.nodes("misses", worker.misses);
     map.field("awaited", worker.is_awaited);
+    map.nodes("unreached", worker.unreached);
 }
 
 void status_fields(auto& map, MaybeConst<WorkersStatus> auto& workers) {
@@ -209,6 +220,10 @@ void status_fields(auto& map, MaybeConst<WorkersStatus> auto& workers) {
     map.parts("named", workers.named);
     map.field("turned_away", workers.turned_away);
     map.nodes("full_voters", workers.full_voters);
+    map.field("joined", workers.joined);
+    map.field("left", workers.left);
+    map.field("lost", workers.lost);
+    map.field("shard_moves", workers.shard_moves);
 }
 
 void status_fields(auto& map, MaybeConst<Status> auto& status) {

@@ -63,6 +63,7 @@ void look_at_worker(Findings& found, const Status& status) {
     look_at_own_host(found, status);
     look_at_job_checks(found, status);
     look_at_timing(found, status);
+    look_at_shard_counts(found, status);
 }
 
 }  // namespace
@@ -145,6 +146,7 @@ Findings findings(const Status& status, const std::vector<const Status*>& others
     look_at_spelling(found, status);
     look_at_successors(found, status);
     look_at_waits(found, status);
+    look_at_shares(found, status);
     look_at_heartbeat(found, status);
     return worst_first(std::move(found));
 }

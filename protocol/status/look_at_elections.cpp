@@ -209,6 +209,7 @@ void look_at_successors(Findings& found, const Status& status) {
                        is_on_worker
                            ? "start the service on a second worker"
                            : "let another host lead: start the job there, undrain it, or give it a priority above 0"});
+        if (is_on_worker) found.back().severity = Severity::info;  // A group may have scaled down to one.
     }
 }
 

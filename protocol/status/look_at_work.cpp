@@ -122,6 +122,24 @@ Finding finding_of(const Status& status, const Loss& loss) {
     return {"leader_died", "the leader of " + which + " died " + how, "the logs of that host say why"};
 }
 
+// Workers may vanish at any time. That needs a person if their work has had to wait, or one of them does it again and
+// again.
+bool is_absorbed(const Status& status, const Loss& loss) {
+    const bool flaps = loss.times > 2 && loss.hosts.size() < loss.times;
+    return loss.by_silent_workers && !flaps && loss.gap < brief_gap + 2 * status.lease;
+}
+
+Finding lost_workers(const Status& status, const Loss& loss) {
+    std::vector<ElectionName> names = loss.elections;
+    std::sort(names.begin(), names.end());
+    const std::string ago = text(loss.ago) + " ago";
+    const std::string who = loss.hosts.size() == 1 ? "the worker " + loss.hosts.front() + " fell silent " + ago
+                                                   : text(loss.hosts.size()) + " workers fell silent, the last one " +
+                                                         ago + ": " + joined(loss.hosts);
+    return Finding{"worker_lost", who + "; that interrupted " + status.label_of(names) + " for " + text(loss.gap)}.of(
+        loss.elections);
+}
+
 // The finding on the last run of a scheduled job ends with its next success, and not minutes later. Of a worker that
 // was lost in a run, it tells all that matters.
 bool is_told_by_last_runs(const Status& status, const Loss& loss) {
@@ -183,6 +201,7 @@ void look_at_services(Findings& found, const Status& status) {
         if (first.service == Service::stopped) {
             add_to(found, {"service_stopped", lack + ": its last process was stopped cleanly",
                            "start it again; if it is retired, this ends after " + text(forget_after)});
+            if (first.was_on_worker) found.back().severity = Severity::info;  // The group has scaled to zero.
         } else {
             add_to(found, {"service_gone", lack + ": its last process is gone",
                            remedy_for_gone(status, service, "start it again")});
@@ -210,7 +229,9 @@ void look_at_job_checks(Findings& found, const Status& status) {
 void look_at_losses(Findings& found, const Status& status) {
     for (const Loss& loss : status.losses) {
         if (is_told_by_last_runs(status, loss) || is_told_by_hung_work(status, loss)) continue;
-        found.push_back(finding_of(status, loss).of(loss.elections).as(severity_of(status, loss)));
+        found.push_back(is_absorbed(status, loss)
+                            ? lost_workers(status, loss)
+                            : finding_of(status, loss).of(loss.elections).as(severity_of(status, loss)));
     }
 }
 

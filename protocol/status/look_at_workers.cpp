@@ -1,5 +1,7 @@
-// Whether workers and voters reach each other. Workers come and go, so the absence of one is no finding.
+// Whether workers and voters reach each other, and how they share work.
+// Workers come and go, so the absence of one is no finding.
 #include <algorithm>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -80,6 +82,28 @@ void look_at_workers(Findings& found, const Status& status) {
                            "; `bellwether status` on such a worker says what the connection does"});
     }
     look_at_room(found, status);
+}
+
+void look_at_shares(Findings& found, const Status& status) {
+    for (const ShardSet& set : status.shard_sets) {
+        const std::map<NodeId, std::size_t> shares = shares_of_workers(status, set);
+        if (shares.empty()) continue;
+        if (!set.standing_by.empty()) {
+            const bool is_one = set.standing_by.size() == 1;
+            add_to(found, {"voters_stand_by",
+                           "the workers take " + set.name.str() + ": " + joined(status.names_of(set.standing_by)) +
+                               (is_one ? " stands" : " stand") + " by, for shards that no worker can take",
+                           "to give such a host a share, run a worker beside its voter"});
+        }
+        const auto [fewest, most] =
+            std::ranges::minmax_element(shares, {}, [](const auto& each) { return each.second; });
+        if (set.demanded_age == Duration{} || most->second <= fewest->second + 1) continue;
+        add_to(found, {"young_workers_wait",
+                       "the shares of " + set.name.str() +
+                           " are uneven: workers have failed soon after their start, so only those that have run for " +
+                           text(set.demanded_age) + " get shards",
+                       "`bellwether history --election " + set.name.str() + "` names those that failed"});
+    }
 }
 
 void look_at_links_of_worker(Findings& found, const Status& status) {

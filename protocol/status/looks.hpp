@@ -50,6 +50,7 @@ void look_at_other_hosts(Findings& found, const Status& status);
 
 // look_at_workers.cpp: whether workers reach the voters.
 void look_at_workers(Findings& found, const Status& status);
+void look_at_shares(Findings& found, const Status& status);
 void look_at_links_of_worker(Findings& found, const Status& status);  // On that worker.
 
 // look_at_timing.cpp: whether clocks, network and disk are good enough for the lease.

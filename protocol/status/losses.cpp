@@ -77,13 +77,16 @@ bool still_counts(const Status& status, const Change& change, std::uint64_t unix
            is_loss_within(failure_memory, change, unix_ms);
 }
 
+bool is_by_silent_worker(const Change& change) { return change.was_worker && change.cause == Cause::silent; }
+
 // What the elections of one finding have in common. Work fails wherever it runs, and a host takes along whatever it
-// leads. What has no leader yet is named apart, so that the sentence of one is true of all.
+// leads. Workers that vanish count as one host. What has no leader yet is named apart, so that the sentence of one is
+// true of all.
 auto subject_of_loss(LossKind kind, const Change& change) {
     const bool is_of_work = kind == LossKind::job_failed || (kind == LossKind::job_died && change.shards != 0);
     const std::string work = change.shards == 0 ? change.election.str() : set_of(change);
-    return std::tuple{kind, is_of_work ? work : change.previous, is_of_work, change.failure,
-                      !is_of_work && change.leader.empty()};
+    const std::string host = is_by_silent_worker(change) ? "" : change.previous;
+    return std::tuple{kind, is_of_work ? work : host, is_of_work, change.failure, !is_of_work && change.leader.empty()};
 }
 
 // The losses of one kind in one election.
@@ -164,11 +167,11 @@ std::vector<Change> losses_to_keep(const std::vector<Change>& changes, const std
 }
 
 void add_losses(Status& status, const std::vector<Change>& changes, std::uint64_t unix_ms) {
-    std::map<std::pair<ElectionName, LossKind>, LossSeries> all;
+    std::map<std::tuple<ElectionName, LossKind, bool>, LossSeries> all;
     LossSeries newest;
     for (const Change& change : changes) {
         if (!still_counts(status, change, unix_ms)) continue;
-        LossSeries& series = all[{change.election, *loss_by(change)}];
+        LossSeries& series = all[{change.election, *loss_by(change), is_by_silent_worker(change)}];
         if (series.empty()) newest.push_back(&change);
         if (series.empty() || is_loss_within(loss_memory, change, unix_ms)) series.push_back(&change);
     }
@@ -182,14 +185,15 @@ void add_losses(Status& status, const std::vector<Change>& changes, std::uint64_
                                      .sentence = change->sentence,
                                      .failure = change->failure,
                                      .exit_status = change->exit_status,
-                                     .by_stops = change->by_stops});
+                                     .by_stops = change->by_stops,
+                                     .by_silent_workers = is_by_silent_worker(*change)});
         }
         const auto& [index, first] = place->second;
-        add_series(status.losses[index], *first, all[{change->election, kind}], unix_ms);
+        add_series(status.losses[index], *first, all[{change->election, kind, is_by_silent_worker(*change)}], unix_ms);
     }
     for (ElectionStatus& election : status.elections) {
         for (const LossKind kind : {LossKind::job_failed, LossKind::job_died}) {
-            const auto series = all.find({election.name, kind});
+            const auto series = all.find({election.name, kind, false});
             if (series != all.end() && !status.is_scheduled(election)) judge_series(election, series->second, unix_ms);
         }
     }

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "protocol/status/sets.hpp"
+#include "protocol/status/workers.hpp"
 
 namespace bellwether::protocol {
 
@@ -34,7 +35,8 @@ void complete_older_status(Status& status) {
     for (Loss& loss : status.losses) {
         if (loss.kind == LossKind::job_failed && loss.hosts.empty()) loss.failure = failure_in(loss.sentence);
     }
-    if (!status.shard_sets.empty() && status.shard_sets.front().hosts.empty()) complete_sets(status);
+    const bool lacks_hosts = !status.shard_sets.empty() && status.shard_sets.front().hosts.empty();
+    if (lacks_hosts && !involves_workers(status)) complete_sets(status);
     // The first release does not say where nodes are the candidates, so a leader is missed only where a process waits.
     if (!status.is_of_first_release) return;
     for (ElectionStatus& election : status.elections) election.candidate = Candidacy::session;

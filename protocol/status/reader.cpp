@@ -73,6 +73,7 @@ public:
     void field(std::string_view key, auto& value) const { take(at(key), value); }
     void derived(std::string_view /*key*/, const auto& /*value*/) const {}
     void node(const std::string& key, NodeId& id) const { field(key + "_id", id); }
+    void host(const std::string& key, NodeId& id) const { node(key, id); }
     void nodes(const std::string& key, std::vector<NodeId>& ids) const { field(key + "_ids", ids); }
 
     template <class Value>
@@ -149,7 +150,7 @@ std::optional<Status> decode_status(std::span<const std::byte> frame) {
     const StatusReader map{packed};
     Status status;
     status_fields(map, status);
-    give_workers_ids(status);
+    name_leading_workers(status);
     status.is_of_first_release = map.at("health").as_text().empty();
     complete_older_status(status);
     return status;

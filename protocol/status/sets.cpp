@@ -1,10 +1,12 @@
 #include "protocol/status/sets.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 #include <utility>
 
 #include "protocol/shards.hpp"
+#include "protocol/status/workers.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
@@ -20,6 +22,36 @@ std::set<NodeId> hosts_that_are_up(const Status& status) {
     return hosts;
 }
 
+void complete_set(ShardSet& set, const Status& status) {
+    std::set<NodeId> hosts{set.hosts.begin(), set.hosts.end()};
+    std::erase_if(hosts, [&](NodeId id) { return !is_worker(status, id); });
+    std::set<NodeId> candidates;
+    set.taken.clear();
+    bool is_in_use = false;
+    bool is_of_workers = false;
+    for (const ElectionStatus& election : status.elections) {
+        if (election.set != set.name.view() || election.shard >= set.shards) continue;
+        if (election.shards == 0 && election.leader != nobody) set.taken.push_back(election.name);
+        if (election.shards == 0) continue;
+        candidates.insert(election.candidates.begin(), election.candidates.end());
+        is_in_use =
+            is_in_use || election.leader != nobody || has_candidate(election) || election.service == Service::wanted;
+        is_of_workers |= election.leader == nobody ? election.was_on_worker : is_worker(status, election.leader);
+    }
+    if (!is_in_use) set.taken.clear();  // The names of a retired set are free.
+
+    // Voters that serve workers do not run their work, unless they show it.
+    set.standing_by.clear();
+    if (!is_of_workers) hosts.merge(hosts_that_are_up(status));
+    std::ranges::copy_if(set.owners, std::inserter(hosts, hosts.end()),
+                         [&](NodeId id) { return is_of_workers && id != nobody; });
+    for (const NodeId id : candidates) {
+        const bool stands_by = is_of_workers && !hosts.contains(id) && !is_worker(status, id);
+        stands_by ? set.standing_by.push_back(id) : void(hosts.insert(id));
+    }
+    set.hosts = {hosts.begin(), hosts.end()};
+}
+
 }  // namespace
 
 void complete_sets(Status& status) {
@@ -29,21 +61,7 @@ void complete_sets(Status& status) {
         election.set = set->name.str();
         election.shard = split_shard_name(election.name)->shard;
     }
-    for (ShardSet& set : status.shard_sets) {
-        std::set<NodeId> hosts = hosts_that_are_up(status);
-        set.taken.clear();
-        bool is_in_use = false;
-        for (const ElectionStatus& election : status.elections) {
-            if (election.set != set.name.view() || election.shard >= set.shards) continue;
-            if (election.shards == 0 && election.leader != nobody) set.taken.push_back(election.name);
-            if (election.shards == 0) continue;
-            hosts.insert(election.candidates.begin(), election.candidates.end());
-            is_in_use = is_in_use || election.leader != nobody || !election.candidates.empty() ||
-                        election.service == Service::wanted;
-        }
-        if (!is_in_use) set.taken.clear();  // The names of a retired set are free.
-        set.hosts = {hosts.begin(), hosts.end()};
-    }
+    for (ShardSet& set : status.shard_sets) complete_set(set, status);
 }
 
 std::string label_with_numbers(const Status& status, const std::vector<ElectionName>& names) {

@@ -30,17 +30,16 @@ bool is_worker(const Status& status, NodeId id) {
 
 NodeId public_id(const Status& status, NodeId id) { return named_worker(status, id) != nullptr ? worker_id : id; }
 
-void give_workers_ids(Status& status) {
-    NodeId id = worker_id;
-    for (WorkerStatus& worker : status.workers.named) {
-        --id.value;
-        while (is_node(status, id)) --id.value;
-        worker.id = id;
-        for (ElectionStatus& election : status.elections) {
-            if (election.leader != worker_id || std::ranges::count(worker.leads, election.name) == 0) continue;
-            election.leader = id;
-            if (election.bound_to == worker_id) election.bound_to = id;
-        }
+void name_leading_workers(Status& status) {
+    std::map<ElectionName, NodeId> leaders;
+    for (const WorkerStatus& worker : status.workers.named) {
+        for (const ElectionName& name : worker.leads) leaders[name] = worker.id;
+    }
+    for (ElectionStatus& election : status.elections) {
+        const auto leader = leaders.find(election.name);
+        if (election.leader != worker_id || leader == leaders.end()) continue;
+        election.leader = leader->second;
+        if (election.bound_to == worker_id) election.bound_to = leader->second;
     }
 }
 
@@ -60,6 +59,14 @@ std::vector<std::pair<NodeId, std::vector<std::string>>> missed_voters(const Sta
     }
     for (auto& [voter, names] : missed) std::ranges::sort(names);
     return {missed.begin(), missed.end()};
+}
+
+std::map<NodeId, std::size_t> shares_of_workers(const Status& status, const ShardSet& set) {
+    std::map<NodeId, std::size_t> shares;
+    for (const NodeId host : set.hosts) {
+        if (is_worker(status, host)) shares[host] = static_cast<std::size_t>(std::ranges::count(set.owners, host));
+    }
+    return shares;
 }
 
 std::vector<std::string> awaited_workers(const Status& status) {

@@ -2,6 +2,7 @@
 // may lead is another question: a worker may, and does not count.
 #pragma once
 
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -9,6 +10,9 @@
 #include "protocol/status.hpp"
 
 namespace bellwether::protocol {
+
+// Stands where a name would, as in `Status::name_of(worker_id)` on a voter. No name of a host has a blank.
+inline constexpr const char* any_worker = "a worker";
 
 // Then it also speaks, so that the voters hear it. An observer does neither.
 [[nodiscard]] inline bool may_lead(const Status& status) { return status.voter || status.is_worker; }
@@ -22,8 +26,8 @@ namespace bellwether::protocol {
 [[nodiscard]] bool is_worker(const Status& status, NodeId id);
 // As announcements and programs have it: `worker_id` for each worker.
 [[nodiscard]] NodeId public_id(const Status& status, NodeId id);
-// The reverse, for a status that was read: gives each named worker an id, and makes it the leader of its elections.
-void give_workers_ids(Status& status);
+// The reverse, for a status that was read: makes each named worker the leader of its elections.
+void name_leading_workers(Status& status);
 
 // A node or a worker may lead it.
 [[nodiscard]] inline bool has_candidate(const ElectionStatus& election) {
@@ -34,6 +38,8 @@ void give_workers_ids(Status& status);
 [[nodiscard]] std::vector<NodeId> serving_voters(const Status& status);
 // Each voter that workers do not reach, with their names. Both are sorted.
 [[nodiscard]] std::vector<std::pair<NodeId, std::vector<std::string>>> missed_voters(const Status& status);
+// For each worker among the hosts of the set, how many shards it owns.
+[[nodiscard]] std::map<NodeId, std::size_t> shares_of_workers(const Status& status, const ShardSet& set);
 [[nodiscard]] std::vector<std::string> awaited_workers(const Status& status);
 
 }  // namespace bellwether::protocol

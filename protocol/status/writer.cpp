@@ -56,6 +56,11 @@ public:
         field(key + "_id", public_id(status_, id));
     }
 
+    void host(const std::string& key, NodeId id) {
+        map_.name_or_nil(key, status_.name_of(id));
+        field(key + "_id", id);
+    }
+
     void nodes(const std::string& key, const std::vector<NodeId>& ids) {
         field(key, status_.names_of(ids));
         field(key + "_ids", ids);

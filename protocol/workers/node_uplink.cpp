@@ -70,11 +70,12 @@ void Node::note_end_of_work(const Election& election, const SessionEvent& event)
     const auto* lost = std::get_if<SessionLost>(&event.news);
     end.died =
         std::holds_alternative<SessionGone>(event.news) || (lost != nullptr && lost->why == SessionLost::Why::died);
+    end.froze = end.token == election.token_of_frozen_session();
     auto& ends = uplink_->ends;
     const auto is_same = [&](const auto& told) {
         return told.second.election == end.election && told.second.token == end.token;
     };
-    const bool is_planned = !end.exit_status && !end.late && !end.died;
+    const bool is_planned = !end.exit_status && !end.late && !end.died && !end.froze;
     if (end.token == Token{} || is_planned || std::ranges::any_of(ends, is_same)) return;
     if (ends.size() == max_work_ends) ends.erase(ends.begin());
     ends.emplace_back(host_.now + 4 * host_.params().lease, end);
@@ -106,6 +107,14 @@ void Node::note_links_of_worker() {
 // 21.2. It goes to the voters of the list and to those that are to join it.
 void Node::send_worker_heartbeats() {
     std::erase_if(uplink_->ends, [&](const auto& told) { return told.first <= host_.now; });
+    for (const auto& [name, election] : elections_) {
+        // No event tells of a process that has frozen. Its session lasts for most of a lease from then on.
+        const WorkEnd end{.election = name, .token = election.token_of_frozen_session(), .froze = true};
+        const auto is_same = [&](const auto& told) { return told.second == end; };
+        auto& ends = uplink_->ends;
+        if (end.token != Token{} && ends.size() < max_work_ends && std::ranges::none_of(ends, is_same))
+            ends.emplace_back(host_.now + 4 * host_.params().lease, end);
+    }
     WorkerHeartbeat own{.heartbeat = heartbeat_without_list(),
                         .name = host_.setup.own().name,
                         .started = host_.setup.worker_start,

@@ -176,7 +176,7 @@ class Live(_Page):
             until(lambda: mesh["alpha"].election("indexer").get("leader") == "web-1", "web-1 leads")
         origin = f"http://127.0.0.1:{mesh['alpha'].http_port}/"
         self.browser.open(origin)
-        row = "workers\t2 of at most 8; web-1 leads indexer\tthe voters that serve them\ta worker leads indexer"
+        row = "workers\t2 of at most 8; web-1 leads indexer\tthe voters that serve them\tweb-2 leads indexer"
         self.browser.wait_for(f"document.querySelector('.hosts tbody')?.lastChild.innerText === {json.dumps(row)}")
         self.assertRegex(self.browser.run("document.querySelector('.leaders').innerText"),
                          r"indexer\ta process on web-1\t\d+\t1 worker")

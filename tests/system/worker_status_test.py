@@ -43,7 +43,7 @@ class Workers(harness.TestCase):
     def test_each_host_names_the_worker_that_leads_and_finds_no_fault(self):
         first = self.serve("w1")
         self.until_leads(first, 0)
-        self.assertEqual(faults(self.a), ["no_successor"])
+        self.assertEqual(self.a.until_finding("no_successor")["severity"], "info")
         second = self.serve("w2")
         self.until_leads(first, 1)
         for host in (self.a, first, second):
@@ -54,7 +54,7 @@ class Workers(harness.TestCase):
             host.cli("is-leader", "--election", "indexer", status=0 if host is first else 1)
             host.cli("status", "--ready", "--node", host.name)
         self.assertIn("\n2 workers (at most 4): w1 leads indexer\n", self.a.cli("status").text)
-        self.assertRegex(self.a.cli("forecast").text, r"\nw1 +a worker leads indexer$")
+        self.assertRegex(self.a.cli("forecast").text, r"\nw1 +w2 leads indexer$")
         for command, status in (("history", 1), ("why", 1), ("forecast", 3)):
             self.assertIn("run this command on a voter", second.cli(command, status=status).text)
 

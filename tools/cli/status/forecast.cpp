@@ -9,6 +9,7 @@
 
 #include "protocol/status/findings.hpp"
 #include "protocol/status/mesh_forecast.hpp"
+#include "protocol/status/workers.hpp"
 #include "protocol/wording.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/daemon_options.hpp"
@@ -51,7 +52,8 @@ std::string as_text(const Status& status, const MeshForecast& forecast, const pr
     const bool survives = without_leader.empty() && forecast.survivable_failures > 0;
     const std::string sentence =
         !without_leader.empty() ? ": no node leads " + label_without_leader(status) + " now"
-        : survives ? " survives the failure of any " + protocol::amount(forecast.survivable_failures, "host")
+        : survives              ? " survives the failure of any " +
+                         protocol::amount(forecast.survivable_failures, involves_workers(status) ? "voter" : "host")
                    : " may not survive the next failure";
     const std::string sets = shard_table(status, screen);
     return screen.show(status.cluster + sentence, survives ? Colour::good : Colour::bad) + "\n" +
@@ -66,7 +68,8 @@ int run_forecast(const ForecastOptions& options) {
     if (status.is_worker) throw Failure{exit_unknown, ask_a_voter(status, "does not know which other hosts may lead")};
     protocol::Findings faults = findings(status);
     std::erase_if(faults, [](const auto& finding) {
-        return finding.severity == protocol::Severity::info && finding.code != "job_on_one_host";
+        return finding.severity == protocol::Severity::info && finding.code != "job_on_one_host" &&
+               finding.code != "no_successor";
     });
     if (options.is_for_one) {
         const bool is_set = status.set_named(options.election) != nullptr;
@@ -103,7 +106,7 @@ void add_forecast(CLI::App& app, int& exit_status) {
     forecast->add_flag("--json", options->json, "Print one JSON object");
     forecast->footer(
         "Looks at all elections, or only at the election or set of shards that --election names.\n"
-        "Exit status: 0 if any one host may fail, 1 if the next failure may end a leadership or an election has no "
+        "Exit status: 0 if any one voter may fail, 1 if the next failure may end a leadership or an election has no "
         "leader now, 4 if no daemon answered.\n"
         "Example:\n"
         "  bellwether forecast || echo 'do not restart a host now'");

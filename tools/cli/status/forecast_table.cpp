@@ -1,14 +1,29 @@
 #include "tools/cli/status/forecast_table.hpp"
 
+#include <algorithm>
 #include <map>
+#include <set>
 #include <vector>
 
+#include "protocol/status/workers.hpp"
+#include "protocol/wording.hpp"
 #include "tools/cli/status/shard_table.hpp"
 #include "tools/cli/text/table.hpp"
 
 namespace bellwether::cli {
 
 namespace {
+
+constexpr std::size_t most_worker_rows = 3;
+
+protocol::ElectionName election_of(const protocol::Succession& change) {
+    return protocol::ElectionName::parse(change.election).value_or(protocol::ElectionName{});
+}
+
+// A shard that goes to a worker, whichever that will be.
+bool goes_to_workers(const protocol::Status& status, const protocol::Succession& change) {
+    return change.next == protocol::any_worker && status.set_of(election_of(change)) != nullptr;
+}
 
 // "bravo leads default and jobs; no node leads backups; shares of orders: bravo 6, charlie 6"
 Cell consequence(const protocol::Status& status, const protocol::HostDeath& death) {
@@ -18,8 +33,13 @@ Cell consequence(const protocol::Status& status, const protocol::HostDeath& deat
     }
     std::map<std::string, std::vector<protocol::ElectionName>> led;
     std::map<std::string, std::vector<std::string>> owners;  // Of the sets that keep a majority.
+    std::vector<protocol::ElectionName> spread;
     for (const protocol::Succession& change : death.changes) {
-        const auto name = protocol::ElectionName::parse(change.election).value_or(protocol::ElectionName{});
+        const protocol::ElectionName name = election_of(change);
+        if (goes_to_workers(status, change)) {
+            spread.push_back(name);
+            continue;
+        }
         const protocol::ShardSet* set = status.set_of(name);
         const std::size_t shard = set == nullptr ? 0 : status.find(name)->shard;
         const bool is_share = set != nullptr && shard < set->owners.size() && death.has_quorum;
@@ -33,12 +53,29 @@ Cell consequence(const protocol::Status& status, const protocol::HostDeath& deat
     const auto add = [&](const std::string& part) { text += (text.empty() ? "" : "; ") + part; };
     for (const auto& [leader, names] : led)
         add((leader.empty() ? "no node" : leader) + " leads " + status.label_of(names));
+    if (!spread.empty()) add("workers take over " + status.label_of(spread));
     for (auto& [set, names] : owners) {
         std::erase(names, "");
-        if (!names.empty()) add("shares of " + set + ": " + shares_text(names));
+        std::erase(names, death.host);
+        if (!names.empty()) add("shares of " + set + ": " + shares_text(names, {}, names_of_workers(status)));
     }
     if (!led.contains("")) return text;
     return {text + (death.has_quorum ? "" : ", as no majority is left"), Colour::bad};
+}
+
+// "any of 20 workers", "workers take over 12 or 13 shards of orders"
+Row common_row(const protocol::Status& status, const std::vector<const protocol::HostDeath*>& deaths) {
+    std::map<std::string, std::vector<std::size_t>> shares;
+    for (std::size_t i = 0; i < deaths.size(); ++i) {
+        for (const protocol::Succession& change : deaths[i]->changes) {
+            ++shares.try_emplace(status.set_of(election_of(change))->name.str(), deaths.size()).first->second[i];
+        }
+    }
+    std::vector<std::string> parts;
+    for (const auto& [set, numbers] : shares) {
+        parts.push_back(range_text(numbers) + (std::ranges::max(numbers) == 1 ? " shard of " : " shards of ") + set);
+    }
+    return {"any of " + protocol::amount(deaths.size(), "worker"), "workers take over " + protocol::joined(parts)};
 }
 
 }  // namespace
@@ -54,7 +91,21 @@ std::string label_without_leader(const protocol::Status& status) {
 std::string forecast_table(const protocol::Status& status, const protocol::MeshForecast& forecast,
                            const Screen& screen) {
     std::vector<Row> rows{heading({"IF IT FAILS", "THEN"})};
-    for (const protocol::HostDeath& death : forecast.deaths) rows.push_back({death.host, consequence(status, death)});
+    const std::set<std::string> workers = names_of_workers(status);
+    std::vector<const protocol::HostDeath*> alike;
+    for (const protocol::HostDeath& death : forecast.deaths) {
+        const auto is_spread = [&](const protocol::Succession& change) { return goes_to_workers(status, change); };
+        if (!workers.contains(death.host) || !std::ranges::all_of(death.changes, is_spread)) {
+            rows.push_back({death.host, consequence(status, death)});
+        } else if (!death.changes.empty()) {
+            alike.push_back(&death);
+        }
+    }
+    if (alike.size() > most_worker_rows) {
+        rows.push_back(common_row(status, alike));
+    } else {
+        for (const protocol::HostDeath* death : alike) rows.push_back({death->host, consequence(status, *death)});
+    }
     return table(rows, screen);
 }
 

@@ -173,6 +173,9 @@ std::string mesh_table(const std::vector<Account>& accounts, const Screen& scree
 int mesh_status(const std::vector<Account>& accounts, const protocol::ElectionName& election) {
     const std::vector<const Status*> statuses = statuses_of(accounts);
     if (statuses.empty()) return exit_no_daemon;
+    // Voters tell even a worker that they turn away of their leaders.
+    const auto is_shut_out = [](const Status* status) { return status->is_worker && !status->quorum_linked; };
+    if (std::ranges::all_of(statuses, is_shut_out)) return exit_unknown;
     const protocol::ShardSet* set = best_status(accounts)->set_named(election);
     if (set == nullptr) return name_one_leader(statuses, election) ? exit_done : exit_unknown;
     if (!set->taken.empty()) return exit_unknown;

@@ -11,6 +11,8 @@ namespace bellwether::cli {
 
 namespace {
 
+constexpr std::size_t most_workers_by_name = 4;
+
 Cell owners_cell(const protocol::Status& status, const protocol::ShardSet& set) {
     const bool lacks_owner = !set.taken.empty() || std::ranges::any_of(status.elections, [&](const auto& election) {
         return election.set == set.name.view() && (status.lacks_leader(election) || election.keeps_failing);
@@ -18,13 +20,14 @@ Cell owners_cell(const protocol::Status& status, const protocol::ShardSet& set) 
     const bool has_owner =
         std::any_of(set.owners.begin(), set.owners.end(), [](protocol::NodeId id) { return id != protocol::nobody; });
     if (!has_owner && !lacks_owner) return "no candidate";
-    return {shares_text(status.names_of(set.owners), status.names_of(set.hosts)),
+    return {shares_text(status.names_of(set.owners), status.names_of(set.hosts), names_of_workers(status)),
             lacks_owner ? Colour::bad : Colour::none};
 }
 
 }  // namespace
 
-std::string shares_text(const std::vector<std::string>& owners, const std::vector<std::string>& hosts) {
+std::string shares_text(const std::vector<std::string>& owners, const std::vector<std::string>& hosts,
+                        const std::set<std::string>& workers) {
     std::map<std::string, std::size_t> shares;
     std::vector<std::size_t> unowned;
     for (std::size_t shard = 0; shard < owners.size(); ++shard) {
@@ -32,9 +35,30 @@ std::string shares_text(const std::vector<std::string>& owners, const std::vecto
     }
     if (shares.empty()) return "no owner";
     for (const std::string& host : hosts) shares.try_emplace(host);
+    std::vector<std::size_t> of_workers;
+    for (const auto& [host, share] : shares) {
+        if (workers.contains(host)) of_workers.push_back(share);
+    }
     std::string text;
+    if (of_workers.size() > most_workers_by_name) {
+        text = protocol::amount(of_workers.size(), "worker") + " with " + range_text(of_workers) + " each";
+        std::erase_if(shares, [&](const auto& each) { return workers.contains(each.first); });
+    }
     for (const auto& [host, share] : shares) text += (text.empty() ? "" : ", ") + host + " " + std::to_string(share);
     return unowned.empty() ? text : text + "; no owner for " + protocol::shard_numbers(unowned);
+}
+
+std::set<std::string> names_of_workers(const protocol::Status& status) {
+    std::set<std::string> names;
+    if (status.is_worker) names.insert(status.name);
+    for (const protocol::WorkerStatus& worker : status.workers.named) names.insert(worker.name);
+    return names;
+}
+
+std::string range_text(const std::vector<std::size_t>& numbers) {
+    const auto [least, most] = std::ranges::minmax(numbers);
+    if (least == most) return std::to_string(least);
+    return std::to_string(least) + (most == least + 1 ? " or " : " to ") + std::to_string(most);
 }
 
 std::string shard_table(const protocol::Status& status, const Screen& screen) {

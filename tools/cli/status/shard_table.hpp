@@ -1,6 +1,7 @@
 // A set of shards in one line.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -10,9 +11,15 @@
 namespace bellwether::cli {
 
 // "a 4, b 4, c 4", or "a 4, b 6; no owner for shards 2 and 5". `owners` has a name for each shard, or "".
-// Those of `hosts` that own none are named with 0.
+// Those of `hosts` that own none are named with 0. Many of `workers` are counted: "20 workers with 12 or 13 each".
 [[nodiscard]] std::string shares_text(const std::vector<std::string>& owners,
-                                      const std::vector<std::string>& hosts = {});
+                                      const std::vector<std::string>& hosts = {},
+                                      const std::set<std::string>& workers = {});
+
+[[nodiscard]] std::set<std::string> names_of_workers(const protocol::Status& status);
+
+// "12", "12 or 13", "0 to 13". There is at least one number.
+[[nodiscard]] std::string range_text(const std::vector<std::size_t>& numbers);
 
 // "" if there is no set.
 [[nodiscard]] std::string shard_table(const protocol::Status& status, const Screen& screen);

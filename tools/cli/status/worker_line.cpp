@@ -19,9 +19,11 @@ std::vector<std::string> leading_workers(const Status& status) {
     std::vector<std::string> names;
     std::vector<std::string> parts;
     for (const WorkerStatus& worker : status.workers.named) {
-        if (worker.leads.empty()) continue;
+        std::vector<protocol::ElectionName> led = worker.leads;  // The table of sets has the shards.
+        std::erase_if(led, [&](const protocol::ElectionName& name) { return status.set_of(name) != nullptr; });
+        if (led.empty()) continue;
         names.push_back(worker.name);
-        parts.push_back(worker.name + " leads " + status.label_of(worker.leads));
+        parts.push_back(worker.name + " leads " + status.label_of(led));
     }
     std::ranges::sort(names);
     std::ranges::sort(parts);

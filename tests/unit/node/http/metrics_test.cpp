@@ -39,12 +39,15 @@ TEST(Metrics, CountWorkersAndAWorkerHasNoSampleThatWouldFireAnAlertOfTheMesh) {
     EXPECT_THAT(metrics_of_a_leader(), ::testing::Not(HasSubstr("worker")));
     protocol::Status status = protocol::seen_with_workers();
     status.workers.named.push_back({.id = {65533}, .name = "web-7", .misses = {{2}}});
+    status.jobs.push_back({.host = "web-9"});
+    status.counters = {{"worker_keys_refused", 5}};
     const std::string of_voter = metrics_of({.status = status, .leader_changes = {}, .changes = {}});
     EXPECT_THAT(of_voter, HasSubstr("\nbellwether_workers 200\n"));
+    EXPECT_THAT(of_voter, HasSubstr("\nbellwether_worker_refusals_total{kind=\"keys_refused\"} 5\n"));
     EXPECT_THAT(of_voter, HasSubstr("\nbellwether_workers_missing_a_voter 1\n"));
     EXPECT_THAT(of_voter, HasSubstr("bellwether_ready_workers{election=\"indexer\"} 199\n"));
-    EXPECT_THAT(of_voter, HasSubstr("bellwether_leader_info{election=\"indexer\",leader=\"web-1\"} 1\n"));
-    EXPECT_THAT(of_voter, ::testing::Not(HasSubstr("web-7")));
+    EXPECT_THAT(of_voter, HasSubstr("bellwether_leader_info{election=\"indexer\",leader=\"a worker\"} 1\n"));
+    EXPECT_THAT(of_voter, ::testing::Not(HasSubstr("web-")));
 
     const std::string of_worker =
         metrics_of({.status = protocol::seen_by_worker(), .leader_changes = {}, .changes = {}});

@@ -2,8 +2,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <map>
+
 #include "protocol/history/recorder.hpp"
 #include "protocol/history/telling.hpp"
+#include "protocol/shards.hpp"
 #include "protocol/status/losses.hpp"
 
 namespace bellwether::protocol {
@@ -21,10 +24,15 @@ protected:
         announce("web-1", {1001}, Reason::elected);
     }
 
-    void announce(const std::string& worker, Token token, Reason reason) {
+    void announce(const std::string& worker, Token token, Reason reason, Incarnation life = {}) {
         now_ += 1s;
-        const Announce said{
-            {.leader = worker, .leader_id = worker.empty() ? nobody : worker_id, .token = token, .reason = reason}};
+        const Announce said{{.election = election,
+                             .leader = worker,
+                             .leader_id = worker.empty() ? nobody : worker_id,
+                             .token = token,
+                             .reason = reason},
+                            shards,
+                            life};
         for (const NodeId self : up_) {
             Recorder& recorder = recorders_.at(self.value - 1U);
             for (const NodeId voter : up_) recorder.see(now_, Received{voter, Heartbeat{}});
@@ -50,6 +58,9 @@ protected:
         return tell(setup_, all);
     }
 
+    ElectionName election{};  // Of the next announcements.
+    std::uint16_t shards{};
+
 private:
     std::vector<NodeId> up_{{1}, {2}, {3}};
     protocol::Setup setup_{.members = {{.id = {1}, .name = "a"}, {.id = {2}, .name = "b"}, {.id = {3}, .name = "c"}}};
@@ -73,6 +84,36 @@ TEST_F(HistoryOfWorkers, NeverTakesACrashForTheReasonThatTheSuccessorNames) {
         all.at(1).sentence,
         "web-2 took over from web-1 after 1.3 s without a leader: the worker web-1 fell silent: it crashed, stood "
         "still, or was cut off from the voters");
+}
+
+TEST_F(HistoryOfWorkers, TellsANamesakeFromTheSameWorker) {
+    announce("twin", {2001}, Reason::elected, {0xaaaa});
+    announce("twin", {3001}, Reason::elected, {0xbbbb});
+    announce("twin", {4001}, Reason::elected, {0xbbbb});
+    const std::vector<Change> all = changes();
+    EXPECT_THAT(all.at(1).sentence, ::testing::StartsWith("twin~bbbb took over from twin "));
+    EXPECT_THAT(all.at(0).sentence, ::testing::StartsWith("twin~bbbb leads again "));
+}
+
+TEST_F(HistoryOfWorkers, KnowsOfAllShardsThatTheirProcessFrozeIfItHearsThatOfOne) {
+    const ElectionName orders = *ElectionName::parse("orders");
+    shards = 3;
+    for (std::uint16_t shard = 0; shard < shards; ++shard) {
+        election = shard_name(orders, shard);
+        announce("web-1", {1001}, Reason::elected, {shard < 2 ? 7U : 8U});
+    }
+    report({.election = shard_name(orders, 0), .token = {1001}, .froze = true}, 0);
+    for (std::uint16_t shard = 0; shard < shards; ++shard) {
+        election = shard_name(orders, shard);
+        announce_none(Reason::session_ended);
+    }
+    std::map<std::string, Cause> causes;
+    for (const Change& change : changes()) {
+        if (change.leader.empty()) causes[change.election.str()] = change.cause;
+    }
+    const std::map<std::string, Cause> expected{
+        {"orders-0", Cause::session_silent}, {"orders-1", Cause::session_silent}, {"orders-2", Cause::session_ended}};
+    EXPECT_EQ(causes, expected);
 }
 
 TEST_F(HistoryOfWorkers, BlamesTheVotersIfTheirMajorityHasEnded) {

@@ -1,6 +1,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "protocol/status/losses.hpp"
+#include "protocol/status/mesh_forecast.hpp"
 #include "tests/unit/protocol/status/seen_mesh.hpp"
 
 namespace bellwether::protocol {
@@ -21,7 +23,8 @@ TEST(FindingsOfWorkers, AreNoneWhileOneLeadsAndOthersWait) {
 TEST(FindingsOfWorkers, CountThoseThatWaitAsCandidates) {
     Status status = seen_with_workers();
     status.elections.back().ready_workers = 0;
-    EXPECT_EQ(codes_found(status), "warning no_successor");
+    EXPECT_EQ(codes_found(status), "info no_successor");
+    EXPECT_EQ(forecast_of(status).value().survivable_failures, 1U);
     EXPECT_EQ(findings(status).front().sentence, "only web-1 may lead indexer");
 
     status.elections.back() = {.candidate = Candidacy::session, .service = Service::wanted, .ready_workers = 1};
@@ -40,6 +43,46 @@ TEST(FindingsOfWorkers, NameAFewOfThoseThatMissAVoter) {
     }
     EXPECT_EQ(codes_found(status), "warning workers_miss_voter");
     EXPECT_EQ(findings(status).front().sentence, "100 workers do not reach bravo: web-100, web-101 and 98 more");
+}
+
+TEST(FindingsOfWorkers, NoteThatAGroupHasScaledToZeroUnlessItsWorkIsRequired) {
+    Status status = seen_with_workers();
+    status.workers.named.clear();
+    ElectionStatus& service = status.elections.back();
+    service = {
+        .name = service.name, .candidate = Candidacy::session, .service = Service::stopped, .was_on_worker = true};
+    EXPECT_EQ(codes_found(status), "info service_stopped");
+    service.required = true;
+    EXPECT_EQ(codes_found(status), "critical no_process");
+}
+
+// Each worker fell silent while it led the election.
+Status after_losses_of(const std::vector<std::string>& workers, Duration gap) {
+    Status status = seen_with_workers();
+    std::vector<Change> changes;
+    for (const std::string& worker : workers) {
+        changes.push_back({.election = status.elections.back().name,
+                           .leader = "web-1",
+                           .previous = worker,
+                           .unix_ms = 60'000,
+                           .cause = Cause::silent,
+                           .gap = gap,
+                           .was_worker = true});
+    }
+    add_losses(status, changes, 62'000);
+    return as_received(status);
+}
+
+TEST(FindingsOfWorkers, AreOneNoteForAllThatVanishWhileOthersTakeOver) {
+    const Status status = after_losses_of({"w1", "w2", "w3", "w4"}, 1s);
+    EXPECT_EQ(codes_found(status), "info worker_lost");
+    EXPECT_EQ(findings(status).front().sentence,
+              "4 workers fell silent, the last one 3 s ago: w1, w2 and 2 more; that interrupted indexer for 1 s");
+}
+
+TEST(FindingsOfWorkers, WarnIfTheWorkHadToWaitOrOneWorkerFallsSilentAgainAndAgain) {
+    EXPECT_EQ(codes_found(after_losses_of({"w1"}, 30s)), "warning lease_lost");
+    EXPECT_EQ(codes_found(after_losses_of({"w1", "w1", "w1"}, 1s)), "warning lease_lost");
 }
 
 TEST(FindingsOfWorkers, NameEachVoterThatKeepsThemOut) {

@@ -89,6 +89,29 @@ inline Status seen_with_workers() {
     return status;
 }
 
+// So many more workers own the shards of orders in turn.
+inline Status seen_with_shards_on(std::uint16_t workers, std::uint16_t shards) {
+    Status status = seen_with_workers();
+    ShardSet& set = status.shard_sets.emplace_back(ShardSet{.name = *ElectionName::parse("orders"), .shards = shards});
+    for (std::uint16_t i = 0; i < workers; ++i) {
+        set.hosts.push_back({static_cast<std::uint16_t>(65533 - i)});
+        status.workers.named.push_back({.id = set.hosts.back(), .name = "w" + std::to_string(i)});
+    }
+    for (std::uint16_t shard = 0; shard < shards; ++shard) {
+        WorkerStatus& owner = status.workers.named.at(1U + shard % workers);
+        owner.leads.push_back(shard_name(set.name, shard));
+        set.owners.push_back(owner.id);
+        status.elections.push_back({.name = owner.leads.back(),
+                                    .leader = owner.id,
+                                    .candidate = Candidacy::session,
+                                    .service = Service::wanted,
+                                    .shards = shards,
+                                    .ready_workers = workers - 1U});
+    }
+    complete_sets(status);
+    return status;
+}
+
 // The same mesh, as web-2 sees it.
 inline Status seen_by_worker() {
     Status status = seen_with_workers();

@@ -128,5 +128,33 @@ TEST_F(ASetOfShards, IsNoElectionForACommandThatTakesOne) {
               "no election \"orders-12\" is known; there are default, orders-0 to orders-11");
 }
 
+TEST(ShardsOfWorkers, NameAFewOwnersAndCountMany) {
+    const auto table_of = [](std::uint16_t workers, std::uint16_t shards) {
+        return shard_table(as_received(protocol::seen_with_shards_on(workers, shards)), {});
+    };
+    EXPECT_THAT(table_of(3, 7), HasSubstr("  w0 3, w1 2, w2 2\n"));
+    EXPECT_THAT(table_of(20, 256), HasSubstr("  20 workers with 12 or 13 each\n"));
+    EXPECT_THAT(table_of(200, 24), HasSubstr("  200 workers with 0 or 1 each\n"));
+}
+
+TEST(ShardsOfWorkers, HaveOneRowInTheForecastAndNoFinding) {
+    const protocol::Status status = as_received(protocol::seen_with_shards_on(200, 256));
+    EXPECT_EQ(codes_found(status), "");
+    EXPECT_EQ(forecast_table(status, forecast_of(status).value(), {}), R"(IF IT FAILS         THEN
+alpha               bravo leads default
+bravo               no change
+charlie             no change
+web-1               a worker leads indexer
+any of 200 workers  workers take over 1 or 2 shards of orders
+)");
+}
+
+TEST(ShardsOfWorkers, AreNotLedForAWorkerThatTheVotersTurnAway) {
+    protocol::Status status = protocol::seen_by_worker();
+    EXPECT_EQ(mesh_status({{"web-2", StatusReply{status}}}, {}), exit_done);
+    status.quorum_linked = false;
+    EXPECT_EQ(mesh_status({{"web-2", StatusReply{status}}}, {}), exit_unknown);
+}
+
 }  // namespace
 }  // namespace bellwether::cli
