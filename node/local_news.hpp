@@ -22,6 +22,11 @@ struct HistoryAsked {
     std::optional<protocol::Term> term{};  // As in ControlRequest.
 };
 
-using LocalNews = std::variant<protocol::Event, StatusAsked, HistoryAsked, Asking>;
+// A client waits for the list of workers.
+struct WorkersAsked {
+    Asking asking{};
+};
+
+using LocalNews = std::variant<protocol::Event, StatusAsked, HistoryAsked, WorkersAsked, Asking>;
 
 }  // namespace bellwether::node

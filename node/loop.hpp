@@ -80,6 +80,7 @@ private:
     void serve(const StatusAsked& asked);
     void serve(const Asking& asking);
     void serve(const HistoryAsked& asked) { parts_.station.answer(now_, asked); }
+    void serve(const WorkersAsked& asked) { parts_.station.answer(now_, asked); }
     [[nodiscard]] protocol::Status status() const;
     [[nodiscard]] std::vector<protocol::Counter> counters() const;
 

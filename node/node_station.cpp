@@ -12,6 +12,7 @@
 #include "node/os/clock.hpp"
 #include "node/reload/restart_order.hpp"
 #include "protocol/status/losses.hpp"
+#include "protocol/workers/listing.hpp"
 
 namespace bellwether::node {
 
@@ -82,6 +83,21 @@ void NodeStation::perform(Time now, const protocol::Core::Effect& effect) {
     } else if (const auto* event = std::get_if<protocol::SessionEvent>(&effect)) {
         (void)parts_.history.see(now, *event);
     }
+}
+
+void NodeStation::answer(Time now, const WorkersAsked& asked) {
+    if (!parts_.transport.listens_for_workers()) {
+        const protocol::ControlReply refusal{
+            .id = asked.asking.request,
+            .reason = "no_workers",
+            .text = "this node serves no workers: run this command on a voter whose file has [workers]"};
+        return parts_.local_api.reply(asked.asking.caller, refusal);
+    }
+    std::vector<protocol::ListedWorker> workers = parts_.core.workers(now);
+    for (protocol::ListedWorker& worker : workers) worker.address = parts_.transport.address_of_worker(worker.route);
+    const auto unix_us = std::chrono::system_clock::now().time_since_epoch() / std::chrono::microseconds{1};
+    parts_.local_api.reply(asked.asking.caller, protocol::encode_workers(asked.asking.request, workers,
+                                                                         static_cast<std::uint64_t>(unix_us)));
 }
 
 protocol::SelfReport NodeStation::report(Time now) const { return {parts_.transport.unreached(now), troubles(now)}; }

@@ -51,6 +51,7 @@ public:
     // Reads the file again. Returns false if too many clients wait for that already.
     [[nodiscard]] virtual bool reload(std::optional<Asking> asking) = 0;
     virtual void answer(protocol::Time now, const HistoryAsked& asked) = 0;
+    virtual void answer(protocol::Time now, const WorkersAsked& asked) = 0;
 
     [[nodiscard]] virtual protocol::SelfReport report(protocol::Time now) const = 0;
     virtual void add_to(protocol::Status& status, protocol::Time now) const = 0;

@@ -13,8 +13,9 @@ namespace bellwether::protocol {
 
 namespace {
 
-constexpr std::array<std::string_view, 7> request_types{"status", "history", "stepdown", "transfer",
-                                                        "drain",  "undrain", "reload"};
+constexpr std::array<std::string_view, 10> request_types{"status",       "history",       "stepdown", "transfer",
+                                                         "drain",        "undrain",       "reload",   "workers",
+                                                         "drain_worker", "undrain_worker"};
 constexpr std::uint64_t max_hold_ms = max_hold / std::chrono::milliseconds{1};
 
 std::uint64_t ms_of(Duration duration) {

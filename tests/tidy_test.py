@@ -56,6 +56,9 @@ BANNED_IN_SCRIPTS = {
 # Sources of protocol/ and node/ without a unit test of their own, and where they are tested instead. An election makes
 # sense only among several nodes, so it is tested by the sentences of the protocol page, which are stories of a cluster.
 TESTED_BY = {
+    "protocol/workers/election_orders.cpp": "tests/rules/worker_orders_test.cpp",
+    "protocol/workers/listing.cpp": "tests/rules/worker_orders_test.cpp",
+    "protocol/workers/node_orders.cpp": "tests/rules/worker_orders_test.cpp",
     "protocol/workers/election_workers.cpp": "tests/rules/workers_advice_test.cpp",
     "protocol/workers/node_reception.cpp": "tests/rules/workers_test.cpp",
     "protocol/workers/node_uplink.cpp": "tests/rules/workers_test.cpp",

@@ -22,10 +22,13 @@ constexpr std::size_t max_waiting = 1024;
 std::optional<CommandKind> kind_of(std::string_view type) {
     if (type == "stepdown") return CommandKind::stepdown;
     if (type == "transfer") return CommandKind::transfer;
-    if (type == "drain") return CommandKind::drain;
-    if (type == "undrain") return CommandKind::undrain;
+    if (type == "drain" || type == "drain_worker") return CommandKind::drain;
+    if (type == "undrain" || type == "undrain_worker") return CommandKind::undrain;
     return std::nullopt;
 }
+
+// These have types of their own, because a daemon of 0.4.0 ignores the target of a drain, and would drain itself.
+bool is_for_worker(const ControlRequest& request) { return request.type.ends_with("_worker"); }
 
 // A drain lasts until the operator ends it, up to the maximum. The other commands expire sooner.
 Duration default_hold_of(CommandKind kind) {
@@ -51,7 +54,8 @@ CommandDispatcher::Outcome CommandDispatcher::accept(std::uint64_t caller, const
                    .election = request.election,
                    .target = target == members_.end() ? protocol::nobody : target->id,
                    .hold = request.hold.value_or(default_hold_of(*kind_of(request.type))),
-                   .keep = request.keep};
+                   .keep = request.keep,
+                   .worker = target == members_.end() || is_for_worker(request) ? request.target : ""};
 }
 
 std::optional<CommandDispatcher::Delivery> CommandDispatcher::answer(const protocol::Answer& answer) {
@@ -76,7 +80,7 @@ std::optional<ControlReply> CommandDispatcher::error_in(const ControlRequest& re
     if (!kind) {
         return refuse(request, "unknown_type",
                       fmt::format("\"{}\" is not a request; there are status, history, stepdown, transfer, drain, "
-                                  "undrain, reload, and of "
+                                  "undrain, reload, workers, drain_worker, undrain_worker, and of "
                                   "sessions campaign, answer, alive, holds, revoked, resign",
                                   request.type));
     }
@@ -85,7 +89,13 @@ std::optional<ControlReply> CommandDispatcher::error_in(const ControlRequest& re
     }
     const bool is_named = std::any_of(members_.begin(), members_.end(),
                                       [&](const protocol::Member& member) { return member.name == request.target; });
-    if (!request.target.empty() && !is_named) {
+    if (request.target.empty() && is_for_worker(request)) {
+        return refuse(request, "no_target", request.type + " needs a target, the name of a worker");
+    }
+    // Only the core knows the workers.
+    const bool may_name_worker =
+        is_for_worker(request) || kind == CommandKind::transfer || kind == CommandKind::stepdown;
+    if (!request.target.empty() && !is_named && !may_name_worker) {
         return refuse(request, "unknown_node",
                       fmt::format("there is no node \"{}\"; there are {}", request.target, names_of_nodes()));
     }

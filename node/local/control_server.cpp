@@ -55,6 +55,7 @@ void ControlServer::serve(const ControlSocket::Asked& asked) {
         return ask_for_status();
     }
     if (asked.request.type == "reload") return loop_.post(asking);
+    if (asked.request.type == "workers") return loop_.post(WorkersAsked{asking});
     if (asked.request.type == "history")
         return loop_.post(HistoryAsked{asking, asked.request.election, asked.request.term});
     const auto outcome = dispatcher_.accept(asked.caller, asked.request);

@@ -141,7 +141,7 @@ void ControlSocket::take_request(std::uint64_t caller, const zmq::message_t& pay
         return refuse(caller, bad->id, "bad_request", bad->text);
     }
     auto& request = std::get<protocol::ControlRequest>(decoded);
-    if (request.type != "status" && request.type != "history") {
+    if (request.type != "status" && request.type != "history" && request.type != "workers") {
         if (const auto objection = objection_to(payload)) {
             return refuse(caller, request.id, "forbidden", objection->text);
         }

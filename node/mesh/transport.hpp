@@ -72,6 +72,7 @@ public:
 
     // Whether the port for workers is open, and what is wrong with it. A reload may fail to open it.
     [[nodiscard]] bool listens_for_workers() const;
+    [[nodiscard]] std::string address_of_worker(protocol::Route route) const;  // "" if its connection is gone.
     [[nodiscard]] std::vector<protocol::Trouble> troubles() const;
 
     // What the peers say of settings and of second daemons.

@@ -41,7 +41,8 @@ constexpr int rests_per_heartbeat = 8;
 constexpr Duration alert_for = 50ms;
 
 // Nothing if workers do not send such a message.
-std::optional<protocol::Incarnation> life_in(const protocol::Message& message) {
+std::optional<protocol::Incarnation> life_in(const protocol::Message& message, const PortConnection& connection) {
+    if (std::holds_alternative<protocol::Response>(message)) return connection.life;  // The outcome of an order.
     if (const auto* beat = std::get_if<protocol::WorkerHeartbeat>(&message)) return beat->heartbeat.incarnation;
     if (const auto* vote = std::get_if<protocol::VoteRequest>(&message)) return vote->incarnation;
     if (const auto* jobs = std::get_if<protocol::JobsRequest>(&message)) return jobs->incarnation;
@@ -169,7 +170,7 @@ bool WorkerPort::is_within_budget(PortConnection& connection, std::size_t bytes,
 }
 
 bool WorkerPort::may_pass(const protocol::Message& message, PortConnection& connection) {
-    const auto life = life_in(message);
+    const auto life = life_in(message, connection);
     if (!life) {
         refusals_.report("messages_misplaced", connection.address, "sent a message that no worker may send");
         return false;
@@ -188,6 +189,10 @@ bool WorkerPort::may_pass(const protocol::Message& message, PortConnection& conn
 }
 
 bool WorkerPort::has(protocol::Route route) { return (route.value & route_of_a_worker) != 0; }
+
+std::string WorkerPort::address_of(protocol::Route route) const {
+    return connections_ ? connections_->address_of(static_cast<std::uint32_t>(route.value)) : "";
+}
 
 void WorkerPort::send(const protocol::Message& message, protocol::Route route) {
     const auto id = static_cast<std::uint32_t>(route.value);

@@ -56,6 +56,7 @@ public:
 
     // Whether the route is of this port. No route of the vote port is.
     [[nodiscard]] static bool has(protocol::Route route);
+    [[nodiscard]] std::string address_of(protocol::Route route) const;  // "" if the connection is gone.
     // Never blocks. What cannot be sent now is dropped and counted.
     void send(const protocol::Message& message, protocol::Route route);
 

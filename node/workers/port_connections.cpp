@@ -21,6 +21,11 @@ PortConnection* PortConnections::find(std::uint32_t id) {
     return found == connections_.end() ? nullptr : &found->second;
 }
 
+std::string PortConnections::address_of(std::uint32_t id) const {
+    const auto found = connections_.find(id);
+    return found == connections_.end() ? "" : found->second.address;
+}
+
 // The limiter may learn of a connection only after its first message, so it is told after each answer.
 void PortConnections::note_admission(std::uint32_t id, bool is_admitted) {
     const PortConnection& connection = connections_.at(id);

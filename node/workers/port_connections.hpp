@@ -38,6 +38,7 @@ public:
     // The connection by which `payload` has come.
     [[nodiscard]] PortConnection& hear(std::uint32_t id, const zmq::message_t& payload);
     [[nodiscard]] PortConnection* find(std::uint32_t id);  // Null if it is not known.
+    [[nodiscard]] std::string address_of(std::uint32_t id) const;  // "" if it is not known.
     [[nodiscard]] std::size_t size() const { return connections_.size(); }
 
     // The core has answered a heartbeat of this known connection.

@@ -229,6 +229,7 @@ void VoterLink::take_message() {
         note(*answer);
     } else if (!std::holds_alternative<protocol::VoteReply>(message) &&
                !std::holds_alternative<protocol::Response>(message) &&
+               !std::holds_alternative<protocol::Request>(message) &&
                !std::holds_alternative<protocol::JobsReply>(message)) {
         return shared_.refusals.report("messages_misplaced", connection_.peer(), "sent a message that is no answer");
     }

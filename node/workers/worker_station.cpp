@@ -92,6 +92,11 @@ bool WorkerStation::see(Time now, const protocol::Event& event) {
     if (command != nullptr && command->kind == protocol::CommandKind::drain && !command->keep) {
         drained_until_ = now + command->hold;
     }
+    const auto* received = std::get_if<protocol::Received>(&event);
+    const auto* order = received == nullptr ? nullptr : std::get_if<protocol::Request>(&received->message);
+    if (order != nullptr && order->kind == protocol::RequestKind::drain) {
+        drained_until_ = now + std::chrono::milliseconds{order->hold_ms};
+    }
     return false;
 }
 
@@ -110,6 +115,13 @@ void WorkerStation::answer(Time /*now*/, const HistoryAsked& asked) {
                                             .done = false,
                                             .reason = "bad_request",
                                             .text = "a worker keeps no history: ask on the host of a voter"});
+}
+
+void WorkerStation::answer(Time /*now*/, const WorkersAsked& asked) {
+    local_api_.reply(asked.asking.caller,
+                     protocol::ControlReply{.id = asked.asking.request,
+                                            .reason = "no_workers",
+                                            .text = "a worker does not know the others: run this command on a voter"});
 }
 
 protocol::SelfReport WorkerStation::report(Time /*now*/) const {

@@ -36,6 +36,7 @@ public:
 
     [[nodiscard]] bool reload(std::optional<Asking> asking) override { return reload_.ask(asking); }
     void answer(protocol::Time now, const HistoryAsked& asked) override;
+    void answer(protocol::Time now, const WorkersAsked& asked) override;
 
     [[nodiscard]] protocol::SelfReport report(protocol::Time now) const override;
     void add_to(protocol::Status& status, protocol::Time now) const override;

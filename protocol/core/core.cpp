@@ -4,6 +4,8 @@
 #include <type_traits>
 #include <utility>
 
+#include "protocol/workers/listing.hpp"
+
 namespace bellwether::protocol {
 
 namespace {
@@ -65,5 +67,7 @@ Status Core::status(jobs::Moment now) const {
     crashes_.add_to(status);
     return status;
 }
+
+std::vector<ListedWorker> Core::workers(Time now) const { return machine_.workers(now); }
 
 }  // namespace bellwether::protocol

@@ -94,6 +94,7 @@ Actions& Node::step(Time now, const Event& event) {
     leads_ = agenda_.leads_any();
     publish_if_due();
     if (reception_) answer_workers();
+    if (orders_) uplink_ ? report_outcomes() : follow_given_orders();
     return host_.actions;
 }
 

@@ -36,6 +36,7 @@ std::string kills_among(const auto& elections) {
 }  // namespace
 
 void Node::on(const Command& command) {
+    if (involves_worker(command)) return give_order(command);
     switch (command.kind) {
         case CommandKind::shutdown:
             if (host_.leaving) {
@@ -56,8 +57,7 @@ void Node::on(const Command& command) {
     if (election == nullptr) {
         refuse(command, "unknown_election", "this node knows no such election");
     } else if (host_.is_worker() && (command.kind == CommandKind::transfer || command.target != nobody)) {
-        refuse(command, "not_eligible",
-               "a worker cannot choose the next leader: use `bellwether stepdown` without a name");
+        give_order(command);
     } else if (command.kind == CommandKind::stepdown) {
         election->step_down(command.target, command.hold, {.command = command.id});
     } else if (election->is_leading()) {

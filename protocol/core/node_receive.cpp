@@ -39,7 +39,7 @@ void Node::on(const Received& received) {
             election->on_transfer(*transfer);
         }
     } else if (const auto* question = std::get_if<Request>(&received.message)) {
-        on_request(*question, received.route);
+        uplink_ ? take_order(*question) : on_request(*question, received.route);
     } else if (const auto* response = std::get_if<Response>(&received.message)) {
         if (response->incarnation != host_.self.incarnation) {
             return;
@@ -224,6 +224,10 @@ void Node::on_request(const Request& request, Route route) {
         host_.send(request.sender, response, route);
         return;
     }
+    if (request.kind != RequestKind::transfer) {
+        ++refused_;  // Only workers take orders.
+        return;
+    }
     if (election == nullptr) {
         response.text = "the leader's node does not know this election";
         host_.send(request.sender, response, route);
@@ -234,7 +238,8 @@ void Node::on_request(const Request& request, Route route) {
                         .peer = request.sender,
                         .incarnation = request.incarnation,
                         .request = request.request,
-                        .route = route});
+                        .route = route,
+                        .named_life = request.target_life});
 }
 
 }  // namespace bellwether::protocol

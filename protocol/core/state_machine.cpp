@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "protocol/core/node.hpp"
+#include "protocol/workers/listing.hpp"
 
 namespace bellwether::protocol {
 
@@ -21,5 +22,7 @@ Time StateMachine::next_deadline() const { return node_->next_deadline(); }
 Status StateMachine::status(Time now) const { return node_->status(now); }
 
 std::vector<Held> StateMachine::held() const { return node_->held(); }
+
+std::vector<ListedWorker> StateMachine::workers(Time now) const { return node_->workers(now); }
 
 }  // namespace bellwether::protocol

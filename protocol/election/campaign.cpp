@@ -41,7 +41,8 @@ void Election::consider_campaign() {
                 .term = next_term(),
                 .have = static_cast<std::size_t>(free),
                 .need = host_.quorum.voters()});
-        campaign(false, leader_view_.has_led_last(host_) ? Reason::renewed : Reason::elected, {});
+        const Reason reason = leader_view_.has_led_last(host_) ? Reason::renewed : Reason::elected;
+        host_.is_worker() ? campaign_as_advised(reason) : campaign(false, reason, {});
     }
 }
 
@@ -194,7 +195,8 @@ void Election::win(Candidate& candidate) {
     leader_view_.note_claim(leader.token());
     if (const Session* first = sessions_.front()) service_.note(*first);
     if (departure_) {
-        end_departure(host_.self.node, host_.is_worker() ? host_.setup.own().name : "");
+        end_departure(host_.self.node, host_.is_worker() ? host_.setup.own().name : "",
+                      host_.is_worker() ? host_.self.incarnation : Incarnation{});
     }
     forget_kill();
     role_ = std::move(leader);

@@ -71,7 +71,8 @@ ElectionView Election::view() const {
 
 // It counts down by itself.
 std::uint32_t Election::hold_ms() const {
-    const Time until = is_leading() ? hold_until_ : departure_ ? departure_->hold_until : long_ago;
+    if (!is_leading() && !departure_) return hold_ms_for_workers();
+    const Time until = is_leading() ? hold_until_ : departure_->hold_until;
     return until > host_.now ? static_cast<std::uint32_t>((until - host_.now) / 1ms) : 0;
 }
 
@@ -153,7 +154,12 @@ void Election::hear_departure(const Heartbeat& news, const ElectionView& view, c
         }
     }
     voter_.hear_letting_go(context(), news, view);
-    // Workers are not named one by one, and their rank makes the others wait.
+    // Only an operator names one worker. Otherwise the rank of the workers makes the others wait.
+    const Incarnation named = view.remarks.workers.heir;
+    if (has_departed && view.heir != before.heir && host_.means_workers(view.heir) && named != Incarnation{} &&
+        !host_.is_worker()) {
+        expect_worker(named, view.hold_ms * 1ms);
+    }
     if (has_departed && view.heir != nobody && view.heir != before.heir && !host_.means_workers(view.heir)) {
         if (view.heir == host_.self.node) {
             successor_.nominate(
@@ -294,6 +300,7 @@ void Election::settle() {
         drive_leading(*leader);
     }
     consider_campaign();
+    relayed_.heir = departure_ ? departure_->requester.named_life : named_worker();
     if (host_.reception != nullptr) advise();
     tokens_.note(leader_view_.highest_claim(), host_.last_sent());
 

@@ -62,22 +62,23 @@ void Election::transfer(NodeId target, Duration hold, Requester requester) {
         answer(context(), requester, false, "not_leader", "this node does not lead any more");
     } else if (leader->handover) {
         answer(context(), requester, false, "busy", "a hand-over is under way already");
-    } else if (target == host_.self.node) {
+    } else if (target == host_.self.node && (!host_.is_worker() || requester.named_life == host_.self.incarnation)) {
         const Duration left = hold_until_ - host_.now;
         hold_until_ = host_.now + hold;
         host_.publish_within({});  // The next leader inherits it, even if this one dies now.
         answer(
             context(), requester, true, "",
-            std::string{host_.setup.name_of(target)} + " leads already" +
+            host_.setup.own().name + " leads already" +
                 (left > hold ? "; the hold now ends in " + text(hold) + ", not in " + text(left)
                              : "; for " + text(hold) + " no node preempts it, nor the one that follows if it fails"));
     } else if (runs_job()) {
         answer(context(), requester, false, "job_runs", job_text());
     } else if (!others_.is_able(host_, target)) {
         answer(context(), requester, false, "not_eligible",
-               std::string{host_.setup.name_of(target)} +
-                   (host_.is_linked(target) ? " may not lead now: `bellwether status --verbose` on its host says why"
-                                            : " is not linked to this node"));
+               (host_.means_workers(target) ? "that worker" : host_.name_of(target)) +
+                   (host_.means_workers(target) || host_.is_linked(target)
+                        ? " may not lead now: `bellwether status --verbose` on its host says why"
+                        : " is not linked to this node"));
     } else {
         begin_handover(target, Reason::transfer, hold, false, requester);
     }
@@ -211,12 +212,15 @@ void Election::depart(Leader& leader, NodeId heir, Reason reason) {
         stepped_down_until_ = host_.now + leader.handover->hold;
     }
     if (!involves_worker) heir_wait_until_ = host_.now + patience;
+    if (const Incarnation named = departure_->requester.named_life; named != Incarnation{} && !host_.is_worker()) {
+        expect_worker(named, std::max(host_.now, departure_->hold_until) - host_.now);
+    }
     leader.handover.reset();
     let_go(reason);
 }
 
 // A claim has been heard, or the heir has had its time.
-void Election::end_departure(NodeId claimant, const std::string& worker, Incarnation /*life*/) {
+void Election::end_departure(NodeId claimant, const std::string& worker, Incarnation life) {
     const Departure departed = *std::exchange(departure_, std::nullopt);
     if (departed.heir != nobody) {
         const bool is_by_itself = departed.reason == Reason::preempted || departed.is_after_stepping_down;
@@ -230,7 +234,8 @@ void Election::end_departure(NodeId claimant, const std::string& worker, Incarna
             others_.end_wait_for(departed.heir);
         }
     }
-    const bool as_asked = claimant == departed.heir || (claimant != nobody && departed.reason != Reason::transfer);
+    const bool is_heir = claimant == departed.heir && life == departed.requester.named_life;
+    const bool as_asked = is_heir || (claimant != nobody && departed.reason != Reason::transfer);
     if (claimant == nobody) {
         stepped_down_until_ = long_ago;  // It stepped down for an heir, and there is none.
         answer(context(), departed.requester, false, "unable", with_kill("the chosen node did not win"));
@@ -242,12 +247,6 @@ void Election::end_departure(NodeId claimant, const std::string& worker, Incarna
 
 void Election::forward_transfer(NodeId target, Duration hold, std::uint64_t command, Incarnation target_life) {
     const NodeId leader = known_leader().node;
-    if (host_.means_workers(leader)) {
-        answer(context(), {.command = command}, false, "not_eligible",
-               "the worker " + name_of(known_leader()) +
-                   " leads, and takes no command from here: use `bellwether stepdown` or `drain` on its host");
-        return;
-    }
     if (leader == nobody || leader == host_.self.node) {
         answer(context(), {.command = command}, false, "unknown_leader",
                "this node knows no leader to pass the command to");

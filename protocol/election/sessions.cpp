@@ -324,6 +324,7 @@ Duration Election::handover_time() const {
         const Session* speaker = sessions_.speaker();
         return time_to_stop(settings_, speaker == nullptr ? Duration{} : speaker->grace);
     }
+    if (host_.means_workers(known_leader().node)) return handover_time_of_worker();
     const OtherNode* leader = others_.find(known_leader().node);
     return std::max<Duration>(settings_.handover_timeout,
                               leader == nullptr ? 0s : leader->view.remarks.handover_s * 1s);

@@ -116,6 +116,7 @@ void read_worker_remarks(MsgpackReader& in, WorkerRemarks& said) {
     said.ready = priority(in);
     said.advised = {in.number(any)};
     said.shards = in.has_more() ? number16(in, max_shards) : std::uint16_t{};
+    said.heir = {in.has_more() ? in.number(any) : 0};
 }
 
 Remarks remarks(MsgpackReader& in) {
@@ -290,10 +291,11 @@ void read(MsgpackReader& in, Request& m) {
     m.incarnation = incarnation(in);
     m.request = in.number(any);
     m.election = election(in);
-    m.kind = enumerator(in, RequestKind::metadata);
+    m.kind = enumerator(in, RequestKind::undrain);
     m.target = node_or_nobody(in);
     m.hold_ms = hold_ms(in);
     m.metadata_version = number32(in);
+    m.target_life = {in.has_more() ? in.number(any) : 0};
 }
 
 void read(MsgpackReader& in, Response& m) {

@@ -80,9 +80,12 @@ void put(Packer& out, const Remarks& remarks) {
     };
     // They stand flat, because one more array would be too deep for every released node.
     if (const WorkerRemarks& workers = remarks.workers; workers != WorkerRemarks{}) {
-        return pack_with(remarks.stands_back, remarks.handover_s, remarks.killed_after_ms, remarks.overrun,
-                         workers.token, std::string_view{workers.name}, workers.reason, workers.metadata_version,
-                         workers.has_let_go, workers.ready, workers.advised, workers.shards);
+        const auto pack_workers = [&](const auto&... more) {
+            pack_with(remarks.stands_back, remarks.handover_s, remarks.killed_after_ms, remarks.overrun, workers.token,
+                      std::string_view{workers.name}, workers.reason, workers.metadata_version, workers.has_let_go,
+                      workers.ready, workers.advised, workers.shards, more...);
+        };
+        return workers.heir == Incarnation{} ? pack_workers() : pack_workers(workers.heir);
     }
     if (remarks.overrun != Overrun{}) {
         return pack_with(remarks.stands_back, remarks.handover_s, remarks.killed_after_ms, remarks.overrun);
@@ -198,8 +201,11 @@ void write(Packer& out, std::uint64_t cluster, const Transfer& m) {
 }
 
 void write(Packer& out, std::uint64_t cluster, const Request& m) {
-    pack_fields(out, wire_version, Type::request, cluster, m.sender, m.incarnation, m.request, m.election, m.kind,
-                m.target, m.hold_ms, m.metadata_version);
+    const auto pack_with = [&](const auto&... more) {
+        pack_fields(out, wire_version, Type::request, cluster, m.sender, m.incarnation, m.request, m.election, m.kind,
+                    m.target, m.hold_ms, m.metadata_version, more...);
+    };
+    m.target_life == Incarnation{} ? pack_with() : pack_with(m.target_life);
 }
 
 void write(Packer& out, std::uint64_t cluster, const Response& m) {

@@ -45,6 +45,7 @@ bool Election::hear_worker_again(const Life& life, const ElectionView& view) con
 // 21.11
 void Election::relay_claim(const Life& life, const ElectionView& view) {
     if (claim_of(view) != relayed_.token) note_claim_of_worker(claim_of(view), life.name, life.peer.last.incarnation);
+    hear_hold_of_worker(view);
     claimant_ = life.peer.last.incarnation;
     relayed_.token = claim_of(view);
     relayed_.name = life.name;
@@ -62,6 +63,7 @@ void Election::relay_letting_go(const Life& life, const ElectionView& view) {
     if (term_of(relayed_.token) < term_of(leader_view_.highest_claim())) return;
     leader_view_.note_parting(view.reason);
     service_.hear(view, false, true);
+    hear_heir_of_worker(view);
     const bool is_stopped = life.peer.last.leaving && view.reason != Reason::health;
     if (is_stopped && service_.service() == Service::wanted) service_.note_stop();
     if (const Duration after = view.remarks.killed_after_ms * 1ms; after > Duration{}) {
@@ -99,6 +101,9 @@ bool Election::keeps_workers_from_shard() const {
 Incarnation Election::worker_to_advise() const {
     const Reception::Queue& queue = host_.reception->queue(name_);
     if (queue.empty() || !host_.serves_workers() || !host_.votes() || !takes_sessions()) return {};
+    if (relayed_.heir != Incarnation{} && named_worker() == relayed_.heir) {
+        return shows_free(host_.self.node) ? relayed_.heir : Incarnation{};  // 21.16
+    }
     ShardAdvice best = host_.reception->spreads.advice(name_);
     if (best.owner != Incarnation{} && supported() == Instance{worker_id, best.owner}) return best.life;
     if (!shows_free(host_.self.node) || host_.now < heir_wait_until_ || keeps_workers_from_shard()) return {};
@@ -175,7 +180,12 @@ void Election::hear_relay(const ElectionView& view, const ElectionView& before) 
     if (said.token == Token{} || !is_news || !host_.means_workers(worker_id)) return;
     if (said.has_let_go) {
         leader_view_.note_claim(said.token);
-        if (term_of(said.token) == term_of(leader_view_.highest_claim())) leader_view_.note_parting(said.reason);
+        if (term_of(said.token) != term_of(leader_view_.highest_claim())) return;
+        leader_view_.note_parting(said.reason);
+        // 21.16, for a node that does not hear that worker itself.
+        const bool has_successor =
+            said.reason == Reason::transfer && relayed_.token != said.token && !host_.is_worker();
+        if (has_successor) heir_wait_until_ = host_.now + host_.params().lease / 2;
     } else if (view.supports != host_.self) {
         yield_to(worker_id, Stands::leading, term_of(said.token), {});
         note_claim_of_worker(said.token, said.name, view.supports.incarnation);
@@ -226,6 +236,7 @@ ElectionView Election::shown_by_worker() const {
         view.eligible = Eligible::soon;
     }
     view.remarks.fallen_from = {};
+    view.hold_ms = (view.hold_ms + 999) / 1000 * 1000;  // 21.17
     if (!is_leading() && sessions_.front() != nullptr) view.remarks.shards = own_count();
     return view;
 }

@@ -26,5 +26,7 @@ inline constexpr int leases_of_youth = 3;
 inline constexpr Duration early_failure = 1min;  // After its start, or its first shard.
 inline constexpr Duration oldest_demanded_age = 10min;
 inline constexpr Duration loop_memory = 6min;  // Kubernetes waits up to five before it restarts a container.
+// 21.15. So long a worker remembers an order that it has carried out, and that the voter does not repeat.
+inline constexpr int leases_of_an_order = 4;
 
 }  // namespace bellwether::protocol

@@ -18,7 +18,7 @@ void Node::open_reception() {
     host_.reception = reception_.get();
 }
 
-// 21.9: the workers' key is good for these three messages alone.
+// 21.9: the workers' key is good for these four messages alone.
 void Node::receive_from_worker(const Received& received) {
     const auto* heartbeat = std::get_if<WorkerHeartbeat>(&received.message);
     const auto* request = std::get_if<VoteRequest>(&received.message);
@@ -30,6 +30,8 @@ void Node::receive_from_worker(const Received& received) {
         on_vote_request_of_worker(*request, received.route);
     } else if (question != nullptr && question->kind == RequestKind::metadata) {
         on_request(*question, received.route);
+    } else if (const auto* outcome = std::get_if<Response>(&received.message)) {
+        hear_outcome(*outcome, received.route);
     } else {
         ++refused_;
     }

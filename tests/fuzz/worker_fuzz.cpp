@@ -230,7 +230,7 @@ private:
         } else if (const auto* request = std::get_if<VoteRequest>(&send.message)) {
             asked_ = *request;
             last_sent_ = request->sent;
-        } else {
+        } else if (!std::holds_alternative<Response>(send.message)) {
             const auto* question = std::get_if<Request>(&send.message);
             require(question != nullptr && question->kind == RequestKind::metadata, "a message that no port takes");
             question_ = *question;

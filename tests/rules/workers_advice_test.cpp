@@ -274,10 +274,8 @@ TEST_F(HandOverOfWorkers, SoDoesTheEndOfTheProcess) {
 
 TEST_F(HandOverOfWorkers, AWorkerOfTheSamePriorityDoesNotPreempt) { mesh.elapse_undisturbed(first, 10s); }
 
-TEST_F(HandOverOfWorkers, NeitherAWorkerNorAVoterCanNameTheNextLeader) {
-    for (const std::uint64_t command : {mesh.transfer(first.host, 3), mesh.transfer(1, 3)}) {
-        EXPECT_EQ(mesh.answer(command).value().reason, "not_eligible");
-    }
+TEST_F(HandOverOfWorkers, AWorkerCannotNameTheNextLeader) {
+    EXPECT_EQ(mesh.answer(mesh.transfer(first.host, 3)).value().reason, "not_eligible");
     EXPECT_EQ(mesh.answer(mesh.drain_for_good(first.host)).value().reason, "bad_request");
     mesh.elapse_undisturbed(first, 1s);
 }

@@ -73,6 +73,7 @@ void add_subcommands(CLI::App& app, std::vector<std::string> command, std::span<
     using namespace bellwether::cli;
     add_watch(app, exit_status);
     add_status(app, exit_status);
+    add_workers(app, exit_status);
     add_forecast(app, exit_status);
     add_history(app, exit_status);
     add_why(app, exit_status);

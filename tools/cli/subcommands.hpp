@@ -12,6 +12,7 @@ namespace bellwether::cli {
 
 void add_watch(CLI::App& app, int& exit_status);
 void add_status(CLI::App& app, int& exit_status);
+void add_workers(CLI::App& app, int& exit_status);
 void add_forecast(CLI::App& app, int& exit_status);
 void add_history(CLI::App& app, int& exit_status);
 void add_why(CLI::App& app, int& exit_status);

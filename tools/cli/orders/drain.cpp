@@ -35,7 +35,14 @@ void warn_if_majority_needs(const protocol::Status& status) {
         (missing.empty() ? "`bellwether forecast` says more" : "bring back " + protocol::joined(missing) + " first"));
 }
 
+void add_worker_option(CLI::App& app, OrderOptions& options) {
+    app.add_option("worker", options.target, "On a voter: the worker that is meant, in the place of this node")
+        ->type_name("NAME")
+        ->each([&options](const std::string& /*name*/) { options.any_node = true; });
+}
+
 int run_drain(const OrderOptions& options) {
+    if (!options.target.empty()) return give_order("drain_worker", options);
     const std::filesystem::path run_dir = locate_daemon(options.daemon);
     const int outcome = give_order("drain", options);
     if (outcome != exit_done) return outcome;
@@ -48,9 +55,10 @@ int run_drain(const OrderOptions& options) {
 
 void add_drain(CLI::App& app, int& exit_status) {
     auto options = std::make_shared<OrderOptions>();
-    CLI::App* drain = app.add_subcommand(
-        "drain",
-        "Hand over every election that this node leads, and keep it from leading until undrain; it still votes");
+    CLI::App* drain = app.add_subcommand("drain",
+                                         "Hand over every election that this node or a worker leads, and keep it from "
+                                         "leading until undrain; a voter still votes");
+    add_worker_option(*drain, *options);
     // Without --for, the daemon chooses the longest time that it accepts.
     CLI::Option* hold = add_hold(*drain, options->hold,
                                  "End the drain automatically after this time, or when the daemon restarts (default "
@@ -64,18 +72,22 @@ void add_drain(CLI::App& app, int& exit_status) {
     drain->footer(
         "Warns if the mesh has no majority without this host, and exits with 0 all the same.\n"
         "Example:\n"
-        "  bellwether forecast && bellwether drain --keep && reboot");
+        "  bellwether forecast && bellwether drain --keep && reboot\n"
+        "  bellwether drain web-3 --for 1h");
     drain->callback([options, &exit_status] { exit_status = run_drain(*options); });
 }
 
 void add_undrain(CLI::App& app, int& exit_status) {
     auto options = std::make_shared<OrderOptions>();
-    CLI::App* undrain = app.add_subcommand("undrain", "End a drain, so that this node may lead again");
+    CLI::App* undrain = app.add_subcommand("undrain", "End a drain, so that this node or a worker may lead again");
+    add_worker_option(*undrain, *options);
     add_order_options(*undrain, *options);
     undrain->footer(
         "Example:\n"
         "  bellwether undrain");
-    undrain->callback([options, &exit_status] { exit_status = give_order("undrain", *options); });
+    undrain->callback([options, &exit_status] {
+        exit_status = give_order(options->target.empty() ? "undrain" : "undrain_worker", *options);
+    });
 }
 
 }  // namespace bellwether::cli

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <future>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "client/clock.hpp"
 #include "protocol/wording.hpp"
 #include "tools/cli/status/status_reply.hpp"
+#include "tools/cli/status/worker_list.hpp"
 #include "tools/run/say.hpp"
 
 namespace bellwether::cli {
@@ -25,23 +27,42 @@ struct AwaitedWork {
     protocol::Duration longest{};  // That it may take to stop, from the order on.
 };
 
-// Only a transfer goes to a leader on another host. A daemon of 0.4.0 knows no time but handover_timeout.
+// A status may have a worker under the name of its namesake, so the list tells what it leads.
+std::set<std::string> elections_of_worker(const std::filesystem::path& run_dir, const std::string& target) {
+    std::set<std::string> names;
+    for (const Json& worker : workers_if_any(run_dir)) {
+        const std::string name = text_of(worker, "name");
+        if (name != target && !target.starts_with(name + '~')) continue;
+        for (const Json& election : list_of(worker, "leads")) names.insert(election.get<std::string>());
+        const Json sets = worker.value("shards", Json::object());
+        for (const auto& [set, shards] : sets.items()) {
+            for (const Json& shard : shards) names.insert(set + "-" + shard.dump());
+        }
+    }
+    return names;
+}
+
+// Only a transfer and the drain of a worker go to another host. A daemon of 0.4.0 knows no time but handover_timeout.
 AwaitedWork awaited_work(const std::filesystem::path& run_dir, const protocol::ControlRequest& request) {
     const auto answer = read_status(run_dir, answer_timeout);
     const auto* reply = std::get_if<StatusReply>(&answer);
     if (reply == nullptr) return {};
     const protocol::Status& status = reply->status;
+    const auto of_worker =
+        request.type == "drain_worker" ? elections_of_worker(run_dir, request.target) : std::set<std::string>{};
     AwaitedWork work;
     std::vector<protocol::ElectionName> names;
     std::string host;
     for (const protocol::ElectionStatus& election : status.elections) {
-        const bool is_named = request.type == "drain" || election.name == request.election;
-        const bool is_to_go = request.type == "transfer" ? status.name_of(election.leader) != request.target
-                                                         : election.leader == status.self;
+        const bool is_named = request.type.starts_with("drain") || election.name == request.election;
+        const std::string leader = status.name_of(election.leader);
+        const bool is_to_go = request.type == "transfer"       ? leader != request.target
+                              : request.type == "drain_worker" ? of_worker.contains(election.name.str())
+                                                               : election.leader == status.self;
         if (!is_named || !is_to_go || election.leader == protocol::nobody) continue;
         if (election.candidate != protocol::Candidacy::session) continue;
         names.push_back(election.name);
-        host = status.name_of(election.leader);
+        host = of_worker.empty() ? leader : request.target;
         work.longest = std::max({work.longest, election.handover_timeout, election.handover_time});
     }
     if (!names.empty()) work.label = status.label_of(names) + " on " + host;

@@ -1,18 +1,22 @@
 #include "tools/cli/orders/order.hpp"
 
+#include <algorithm>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include <poll.h>
 
 #include "client/clock.hpp"
 #include "client/control.hpp"
+#include "node/config/config_error.hpp"
 #include "protocol/local_codec.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/duration_option.hpp"
 #include "tools/cli/orders/handover_wait.hpp"
 #include "tools/cli/status/shard_table.hpp"
 #include "tools/cli/status/status_reply.hpp"
+#include "tools/cli/status/worker_list.hpp"
 #include "tools/cli/text/terminal.hpp"
 #include "tools/run/say.hpp"
 
@@ -37,7 +41,7 @@ protocol::Frame reply_to(const std::string& type, const OrderOptions& options) {
                                            .hold = options.hold,
                                            .keep = options.keep};
     const auto run_dir = options.any_node ? locate_any_daemon(options.daemon) : locate_daemon(options.daemon);
-    const bool moves_work = type == "drain" || type == "transfer" || type == "stepdown";
+    const bool moves_work = type.starts_with("drain") || type == "transfer" || type == "stepdown";
     auto answer = moves_work ? ask_for_handover(run_dir, request, options.timeout, !options.has_timeout)
                              : client::ask(run_dir, request, options.timeout);
     if (const auto* none = std::get_if<client::NoReply>(&answer)) {
@@ -47,6 +51,12 @@ protocol::Frame reply_to(const std::string& type, const OrderOptions& options) {
 }
 
 bool was_undrained(const OrderOptions& options) {
+    if (!options.target.empty()) {
+        const Json workers = workers_if_any(locate_any_daemon(options.daemon));
+        return std::ranges::any_of(workers, [&](const Json& worker) {
+            return text_of(worker, "name") == options.target && !flag_of(worker, "draining");
+        });
+    }
     const auto answer = read_status(locate_daemon(options.daemon), answer_timeout);
     const auto* reply = std::get_if<StatusReply>(&answer);
     return reply != nullptr && !reply->status.draining;
@@ -67,7 +77,7 @@ protocol::Frame reply_after_job(const std::string& type, const OrderOptions& opt
         if (!must_wait || client::now() >= give_up_at) return frame;
         if (reply->reason == "job_runs") run::say_once(reply->text + "; waiting for its end");
         (void)::poll(nullptr, 0, ask_again_ms);
-        if (type == "drain" && was_undrained(options)) {
+        if (type.starts_with("drain") && was_undrained(options)) {
             return protocol::encode_reply(
                 {.id = reply->id, .reason = "undrained", .text = "the drain was ended before it was done"});
         }
@@ -88,10 +98,27 @@ protocol::Frame with_word_on_set(protocol::Frame frame, const OrderOptions& opti
     return protocol::encode_reply(*refusal);
 }
 
+// The daemon does not list its workers in a refusal, because they may be thousands.
+protocol::Frame with_nearest_worker(protocol::Frame frame, const OrderOptions& options) {
+    auto refusal = protocol::decode_reply(frame);
+    if (!refusal || refusal->reason != "unknown_node") return frame;
+    std::vector<std::string> names;
+    for (const Json& worker : workers_if_any(locate_any_daemon(options.daemon))) {
+        const std::string name = text_of(worker, "name");
+        names.push_back(name.substr(0, name.find('~')));
+    }
+    const std::string word = options.target.substr(0, options.target.find('~'));
+    const auto meant = node::nearest(word, std::vector<std::string_view>{names.begin(), names.end()});
+    if (!meant) return frame;
+    refusal->text += "; did you mean " + node::quote(*meant) + "?";
+    return protocol::encode_reply(*refusal);
+}
+
 }  // namespace
 
 int give_order(const std::string& type, const OrderOptions& options) {
-    const protocol::Frame frame = with_word_on_set(reply_after_job(type, options), options);
+    const protocol::Frame frame =
+        with_nearest_worker(with_word_on_set(reply_after_job(type, options), options), options);
     const auto reply = protocol::decode_reply(frame);
     if (!reply)
         throw Failure{
@@ -101,7 +128,7 @@ int give_order(const std::string& type, const OrderOptions& options) {
         (void)print_value(protocol::to_json(frame).value_or("{}"));
     } else if (reply->done) {
         (void)print_line(reply->text.empty() ? "done" : reply->text);
-    } else if (type == "drain" && reply->reason == "job_runs") {
+    } else if (type.starts_with("drain") && reply->reason == "job_runs") {
         run::say(reply->text + "; the node is drained, but not free yet");
     } else if (type == "reload") {  // A line for each mistake.
         complain("bellwether: refused, " + reply->reason + ": " + reply->text);

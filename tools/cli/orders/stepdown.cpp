@@ -14,7 +14,8 @@ void add_stepdown(CLI::App& app, int& exit_status) {
     CLI::App* stepdown = app.add_subcommand(
         "stepdown", "Hand leadership over to another node, and keep this node from leading for a while");
     stepdown
-        ->add_option("--to", options->target, "Node that should lead next (default: the highest-ranked one that can)")
+        ->add_option("--to", options->target,
+                     "Node or worker that should lead next (default: the highest-ranked one that can)")
         ->type_name("NAME");
     add_hold(*stepdown, options->hold,
              "Keep this node from leading for this long (default " + node::to_text(protocol::default_hold) + ")");

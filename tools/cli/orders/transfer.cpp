@@ -12,9 +12,9 @@ namespace bellwether::cli {
 void add_transfer(CLI::App& app, int& exit_status) {
     auto options = std::make_shared<OrderOptions>();
     options->any_node = true;
-    CLI::App* transfer =
-        app.add_subcommand("transfer", "Make the node TARGET the leader; the daemon of any node accepts this");
-    transfer->add_option("target", options->target, "Node that should lead")->required()->type_name("NAME");
+    CLI::App* transfer = app.add_subcommand(
+        "transfer", "Make the node or worker TARGET the leader; the daemon of any node accepts this");
+    transfer->add_option("target", options->target, "Node or worker that should lead")->required()->type_name("NAME");
     add_hold(
         *transfer, options->hold,
         "Keep nodes of a higher priority from taking over for this long, also from the next leader if TARGET fails "
@@ -24,7 +24,8 @@ void add_transfer(CLI::App& app, int& exit_status) {
     add_order_options(*transfer, *options);
     transfer->footer(
         "If TARGET leads already, it goes on leading: that freezes the mesh for the time given, and a failure still "
-        "moves the leadership.\n"
+        "moves the leadership. If TARGET or the leader is a worker, run this on a voter. A shard is not spread to "
+        "another worker during that time.\n"
         "Example:\n"
         "  bellwether transfer bravo --for 1h");
     transfer->callback([options, &exit_status] { exit_status = give_order("transfer", *options); });

@@ -85,10 +85,19 @@ TEST_F(TheCommandDispatcher, CarriesAnAnswerToItsCallerOnce) {
 TEST_F(TheCommandDispatcher, HasNoCallerForTheCommandOfASignal) { EXPECT_FALSE(registry_.answer({}).has_value()); }
 
 TEST_F(TheCommandDispatcher, RefusesAnUnknownNodeAndNamesTheKnownOnes) {
-    const ControlReply reply = refused(request_of("stepdown", "zulu"));
+    const ControlReply reply = refused(request_of("drain", "zulu"));
     EXPECT_EQ(reply.id, 7U);
     EXPECT_EQ(reply.reason, "unknown_node");
     EXPECT_THAT(reply.text, HasSubstr("alpha, bravo"));
+}
+
+TEST_F(TheCommandDispatcher, LeavesTheNameOfAWorkerToTheCore) {
+    EXPECT_EQ(accepted(request_of("transfer", "web")).worker, "web");
+    EXPECT_EQ(accepted(request_of("transfer", "bravo")).worker, "");
+    const Command drain = accepted(request_of("drain_worker", "alpha"));
+    EXPECT_EQ(drain.worker, "alpha");  // So the node is not drained.
+    EXPECT_EQ(drain.hold, 24h);
+    EXPECT_EQ(refused(request_of("undrain_worker")).reason, "no_target");
 }
 
 TEST_F(TheCommandDispatcher, RefusesATransferToNobody) {

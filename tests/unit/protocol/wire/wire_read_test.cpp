@@ -91,6 +91,7 @@ TEST(WireRead, ElementsThatNobodyKnowsYetAreIgnoredAtEveryLevel) {
     for (std::size_t code = 1; code <= 6; ++code) {
         Message whole = tests::one_of_each().at(code - 1);
         if (code == 1) std::get<Heartbeat>(whole).serves_workers = true;  // Else its last field is left out.
+        if (code == 5) std::get<Request>(whole).target_life = {7};  // Likewise.
         EXPECT_EQ(Tree{whole}.with_more({}, std::string{"new"}), none);
         EXPECT_EQ(Tree{whole}.with_more({}, std::vector<std::vector<std::vector<int>>>{{{-1}, {}}}), none);
     }
@@ -224,7 +225,7 @@ TEST(WireRead, AnEnumeratorIsOneThatExists) {
     EXPECT_EQ(Tree{3}.with({8}, verdict_count - 1), none);
     EXPECT_EQ(Tree{3}.with({8}, int{verdict_count}), out_of_range);
     EXPECT_EQ(Tree{4}.with({7}, int{transfer_step_count}), out_of_range);
-    EXPECT_EQ(Tree{5}.with({7}, 2), out_of_range);
+    EXPECT_EQ(Tree{5}.with({7}, 4), out_of_range);
 }
 
 TEST(WireRead, PriorityHolderAndHoldHaveTheirLimits) {
