@@ -23,7 +23,7 @@ std::vector<std::string> names_under(const Json& worker, std::string_view key) {
     return names;
 }
 
-std::string with_commas(const std::vector<std::string>& parts) {
+std::string comma_list(const std::vector<std::string>& parts) {
     std::string line;
     for (const std::string& part : parts) line += (line.empty() ? "" : ", ") + part;
     return line;
@@ -47,7 +47,7 @@ std::string work_of_worker(const Json& worker) {
         parts.push_back(shards.size() == 1 ? set + "-" + shards.front().dump()
                                            : protocol::amount(shards.size(), "shard") + " of " + set);
     }
-    return with_commas(parts);
+    return comma_list(parts);
 }
 
 }  // namespace
@@ -82,7 +82,7 @@ std::string worker_table(const Json& workers, const Screen& screen) {
         if (!work.empty()) ++counts["at work"];
         rows.push_back({text_of(worker, "name"), or_dash(text_of(worker, "address")),
                         or_dash(text_of(worker, "version")), age.count() == 0 ? "0 s" : protocol::text(age),
-                        states.empty() ? Cell{"ok"} : Cell{with_commas(states), Colour::doubtful}, or_dash(work)});
+                        states.empty() ? Cell{"ok"} : Cell{comma_list(states), Colour::doubtful}, or_dash(work)});
     }
     if (workers.empty()) return "no workers\n";
     std::vector<std::string> parts;
@@ -92,7 +92,7 @@ std::string worker_table(const Json& workers, const Screen& screen) {
         parts.push_back(std::to_string(count) + " " + (is_verb ? "miss" + state.substr(6) : state));
     }
     const std::string sum =
-        protocol::amount(workers.size(), "worker") + (parts.empty() ? "" : ": ") + with_commas(parts);
+        protocol::amount(workers.size(), "worker") + (parts.empty() ? "" : ": ") + comma_list(parts);
     return table(rows, screen) + "\n" + screen.show(sum) + "\n";
 }
 
