@@ -12,6 +12,8 @@ from cluster import JOURNAL, JOURNAL_VOLUME, UNPACK, Cluster, printed
 
 SHARDS = 24
 AT_REST = 4  # Seconds without a move. A new worker gets its share after `preempt_delay`, which is 2 s.
+# Seconds. All pods share the processors of one node, and `run` slows its starts down while these are busy.
+LONGEST_GAP = 5
 PSQL = "/usr/lib/postgresql/*/bin/psql --host 192.0.2.1 --username postgres --quiet --set ON_ERROR_STOP=1"
 TEST_POD = {
     "containers": [{"name": "consumer", "image": "bellwether-consumer:orders",
@@ -43,9 +45,9 @@ class Deployment(Cluster):
             self.node.sh(printed("rollout restart statefulset"))
         with self.subTest("no planned step has left a warning"):
             self.node.sh("kubectl exec bellwether-0 -- bellwether status --check")
-        with self.moves("a pod is deleted by force", replicas=4, planned=False):
+        with self.moves("a pod is deleted by force", replicas=4):
             self.node.sh(f"kubectl delete pod {self.pods()[0]} --force --grace-period 0")
-        with self.moves("a pod is killed", replicas=4, planned=False):
+        with self.moves("a pod is killed", replicas=4):
             self.kill(self.pods()[0], "")
         self.check_shipments()
 
@@ -94,7 +96,7 @@ class Deployment(Cluster):
         harness.until(is_at_rest, f"{replicas} pods have even shares, and work on all shards", 180)
 
     @contextmanager
-    def moves(self, what, replicas, planned=True, moves_shards=True):
+    def moves(self, what, replicas, moves_shards=True):
         since = time.time_ns()
         yield
         self.until_at_rest(replicas)
@@ -105,7 +107,7 @@ class Deployment(Cluster):
               flush=True)
         with self.subTest(what):
             self.assertEqual(bool(gaps), moves_shards)
-            self.assertLess(longest, boxes.LEASE if planned else 3 * boxes.LEASE)
+            self.assertLess(longest, LONGEST_GAP)
 
     def scale(self, replicas):
         with self.moves(f"from {len(self.pods())} to {replicas}", replicas):
