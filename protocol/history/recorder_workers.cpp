@@ -71,7 +71,7 @@ void Recorder::lose_worker(Time now, const Announcement& said, Track& track) con
         const bool is_reported = track.work_end && track.work_end->first == track.token;
         if (wish == Cause::session_ended && is_reported) add_end(loss.account, track.work_end->second);
         if (wish == Cause::session_ended) loss.account.absent = absent(now);  // Its lease may have lacked them.
-    } else if (!has_just_paused(now)) {
+    } else if (!has_just_paused(now) || pause_.span < setup_.params.lease / 2) {  // That hides no whole lease.
         loss.account.cause = Cause::silent;
         loss.account.absent = absent(now);
         loss.last_sign = now - setup_.params.lease;  // The promises to it have just run out.

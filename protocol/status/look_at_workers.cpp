@@ -90,10 +90,11 @@ void look_at_shares(Findings& found, const Status& status) {
         if (shares.empty()) continue;
         if (!set.standing_by.empty()) {
             const bool is_one = set.standing_by.size() == 1;
-            add_to(found, {"voters_stand_by",
-                           "the workers take " + set.name.str() + ": " + joined(status.names_of(set.standing_by)) +
-                               (is_one ? " stands" : " stand") + " by, for shards that no worker can take",
-                           "to give such a host a share, run a worker beside its voter"});
+            add_to(found,
+                   {"voters_stand_by",
+                    "the workers take the set " + set.name.str() + ": " + joined(status.names_of(set.standing_by)) +
+                        (is_one ? " stands" : " stand") + " by, for shards that no worker can take",
+                    "to give such a host a share, run a worker beside its voter"});
         }
         const auto [fewest, most] =
             std::ranges::minmax_element(shares, {}, [](const auto& each) { return each.second; });

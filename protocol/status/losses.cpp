@@ -80,12 +80,13 @@ bool still_counts(const Status& status, const Change& change, std::uint64_t unix
 bool is_by_silent_worker(const Change& change) { return change.was_worker && change.cause == Cause::silent; }
 
 // What the elections of one finding have in common. Work fails wherever it runs, and a host takes along whatever it
-// leads. Workers that vanish count as one host. What has no leader yet is named apart, so that the sentence of one is
-// true of all.
+// leads. Workers that vanish, or lose shards alike, count as one host. What has no leader yet is named apart, so that
+// the sentence of one is true of all.
 auto subject_of_loss(LossKind kind, const Change& change) {
     const bool is_of_work = kind == LossKind::job_failed || (kind == LossKind::job_died && change.shards != 0);
     const std::string work = change.shards == 0 ? change.election.str() : set_of(change);
-    const std::string host = is_by_silent_worker(change) ? "" : change.previous;
+    const bool is_of_group = is_by_silent_worker(change) || (change.was_worker && change.shards != 0);
+    const std::string host = is_of_group ? "workers: " + std::string{to_string(change.cause)} : change.previous;
     return std::tuple{kind, is_of_work ? work : host, is_of_work, change.failure, !is_of_work && change.leader.empty()};
 }
 

@@ -86,7 +86,7 @@ TEST_F(StatusOfWorkers, NotesThatTheVotersStandBy) {
     mesh.elapse(10s);
     EXPECT_THAT(names(3, &ShardSet::hosts), ElementsAre("w1"));
     EXPECT_THAT(status(3).shard_sets.at(0).standing_by, ElementsAre(NodeId{1}, NodeId{2}));
-    EXPECT_THAT(finding(3, "voters_stand_by"), ::testing::StartsWith("info: the workers take orders: "));
+    EXPECT_THAT(finding(3, "voters_stand_by"), ::testing::StartsWith("info: the workers take the set orders: "));
 }
 
 TEST_F(StatusOfWorkers, NamesThoseThatWaitWithAnotherCount) {

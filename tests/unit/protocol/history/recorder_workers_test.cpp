@@ -43,6 +43,9 @@ protected:
     void report(const WorkEnd& end, std::size_t voter) {
         recorders_.at(voter).see(now_, Received{worker_id, WorkerHeartbeat{.ends = {end}}});
     }
+    void pause_all(Duration span) {  // Until the next announcement.
+        for (Recorder& recorder : recorders_) recorder.see_pause(now_ + 1s, span, Cause::busy);
+    }
     void close_connections_of(NodeId voter) {
         std::erase(up_, voter);
         for (Recorder& recorder : recorders_) recorder.see(now_ + 1ms, LinkDown{voter});
@@ -84,6 +87,16 @@ TEST_F(HistoryOfWorkers, NeverTakesACrashForTheReasonThatTheSuccessorNames) {
         all.at(1).sentence,
         "web-2 took over from web-1 after 1.3 s without a leader: the worker web-1 fell silent: it crashed, stood "
         "still, or was cut off from the voters");
+}
+
+TEST_F(HistoryOfWorkers, DoubtsTheirSilenceOnlyAfterALongPauseOfTheVoters) {
+    pause_all(60ms);
+    announce("web-2", {2001}, Reason::elected);
+    pause_all(1s);
+    announce("web-3", {3001}, Reason::elected);
+    const std::vector<Change> all = changes();
+    EXPECT_EQ(all.at(1).cause, Cause::silent);
+    EXPECT_EQ(all.at(0).cause, Cause::unknown);
 }
 
 TEST_F(HistoryOfWorkers, TellsANamesakeFromTheSameWorker) {

@@ -80,6 +80,22 @@ TEST(FindingsOfWorkers, AreOneNoteForAllThatVanishWhileOthersTakeOver) {
               "4 workers fell silent, the last one 3 s ago: w1, w2 and 2 more; that interrupted indexer for 1 s");
 }
 
+TEST(FindingsOfWorkers, AreOneWarningIfManyLoseTheirShardsAlike) {
+    Status status = seen_with_shards_on(200, 256);
+    std::vector<Change> changes;
+    for (std::uint16_t shard = 0; shard < 256; ++shard) {
+        const std::string owner = status.name_of(status.shard_sets.front().owners.at(shard));
+        changes.push_back({.election = shard_name(status.shard_sets.front().name, shard),
+                           .leader = owner,
+                           .previous = owner,
+                           .cause = Cause::lease_late,
+                           .shards = 256,
+                           .was_worker = true});
+    }
+    add_losses(status, changes, 0);
+    EXPECT_EQ(codes_found(status), "warning job_killed");
+}
+
 TEST(FindingsOfWorkers, WarnIfTheWorkHadToWaitOrOneWorkerFallsSilentAgainAndAgain) {
     EXPECT_EQ(codes_found(after_losses_of({"w1"}, 30s)), "warning lease_lost");
     EXPECT_EQ(codes_found(after_losses_of({"w1", "w1", "w1"}, 1s)), "warning lease_lost");
