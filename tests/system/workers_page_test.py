@@ -14,10 +14,21 @@ def commands_in(block):
     return [shlex.split(line, comments=True) for line in block.splitlines()]
 
 
+def with_own_programs(line):
+    return "sh", "-c", f'PATH="$PWD:$PATH" exec {shlex.join(line)}'
+
+
+def shards_of(user):
+    return {int(file.name.removeprefix("shard-")) for file in user.home.glob("shard-*")}
+
+
 PAGE = (ROOT / "docs/workers.md").read_text()
-(KEYGEN,), (DAEMON, SERVICE), ROTATION = map(commands_in, re.findall(r"(?ms)^```sh\n(.*?)^```", PAGE))
+BLOCKS = re.findall(r"(?ms)^```sh\n(.*?)^```", PAGE)
+(KEYGEN,), (DAEMON, SERVICE), (SHARDS, JOB), (LIST, TRANSFER, DRAIN, UNDRAIN), ROTATION = map(commands_in, BLOCKS)
 VOTERS = ("alpha", "bravo", "charlie")
 INDEXER = '#!/bin/sh\necho "indexing with token $BELLWETHER_TOKEN"\nexec sleep 600\n'
+CONSUMER = '#!/bin/sh\ntrap "rm shard-$BELLWETHER_SHARD; exit" TERM\ntouch shard-$BELLWETHER_SHARD\nsleep 600 & wait\n'
+BACKUP = "#!/bin/sh\necho backed up\n"
 
 
 class Page(harness.TestCase):
@@ -35,17 +46,18 @@ class Page(harness.TestCase):
         for name in VOTERS:
             self.assertNotIn("restart", self.admin.run("bellwether", "reload", "--node", name).out)
 
-    def start_worker(self):
+    def start_worker(self, line=SERVICE, *options):
         """Returns its user, its daemon and its `run`."""
         user = NewUser(self)
         (user.home / "keys").mkdir(mode=0o700)
         for file in ("workers.toml", "keys/workers.secret"):
             shutil.copy(self.admin.home / file, user.home / file)
-        (user.home / "indexer").write_text(INDEXER)
-        (user.home / "indexer").chmod(0o755)
+        for name, script in ("indexer", INDEXER), ("consumer", CONSUMER), ("backup", BACKUP):
+            (user.home / name).write_text(script)
+            (user.home / name).chmod(0o755)
         user.run("bellwether", "check", "workers.toml")
-        daemon = user.spawn(*DAEMON)
-        return user, daemon, user.spawn("sh", "-c", f'PATH="$PWD:$PATH" exec {shlex.join(SERVICE)}')
+        daemon = user.spawn(*DAEMON, *options)
+        return user, daemon, user.spawn(*with_own_programs(line))
 
     def token_of(self, service):
         return int(until(lambda: re.search(r"indexing with token (\d+)\n", service.output()), "it works")[1])
@@ -65,6 +77,23 @@ class Page(harness.TestCase):
         _, _, successor = self.start_worker()
         self.assertGreater(self.token_of(successor), token)
         self.assertNotEqual(user.run("bellwether", "is-leader", "--election", "indexer", status=None).status, 0)
+
+    def test_two_workers_share_shards_and_a_job_and_take_orders(self):
+        self.start_voters()
+        self.admin.run(*KEYGEN)
+        self.reload_voters()
+        one, two = (self.start_worker(SHARDS, "--node", name)[0] for name in ("web-1", "web-2"))
+        until(lambda: len(shards_of(one)) == len(shards_of(two)) == 6, "each has half of the shards")
+        self.assertEqual(sum(user.run(*with_own_programs(JOB)).out.count("backed up") for user in (one, two)), 1)
+
+        on_voter = ("--node", "alpha")
+        self.assertRegex(self.admin.run(*LIST, *on_voter).out, r"(?s)web-1 .*orders.*web-2 .*orders")
+        self.admin.run(*TRANSFER, *on_voter)
+        until(lambda: 3 in shards_of(two), "web-2 has the shard")
+        self.admin.run(*DRAIN, *on_voter)
+        self.assertEqual(shards_of(one), set())
+        self.admin.run(*UNDRAIN, *on_voter)
+        until(lambda: len(shards_of(one)) == 6, "web-1 has its share again")
 
     def test_the_readme_has_the_same_lines(self):
         block = re.search(r"(?ms)^```\n(bellwether keygen [^\n]* --workers.*?)^```", (ROOT / "README.md").read_text())
