@@ -18,9 +18,8 @@ public:
     void run() {
         keep_right_targets();
         place_the_rest();
-        take_back_needless_moves();
-        // Each round lowers the sum of the squares of the shares, so this ends.
-        while (move_one()) take_back_needless_moves();
+        // This ends: a move lowers the sum of the squares of the shares, and taking one back never raises it.
+        while (take_one_back() || move_one()) continue;
     }
 
 private:
@@ -84,11 +83,15 @@ private:
         }
     }
 
-    void take_back_needless_moves() {
+    // A move that would leave its target with more than the owner.
+    bool take_one_back() {
         for (std::size_t shard = 0; shard < shards_.size(); ++shard) {
             const Allotment& now = shards_[shard];
-            if (stays(shard) && shares_[now.owner].size() < shares_[now.target].size()) allot(shard, now.owner);
+            if (!stays(shard) || shares_[now.owner].size() >= shares_[now.target].size()) continue;
+            allot(shard, now.owner);
+            return true;
         }
+        return false;
     }
 
     [[nodiscard]] bool is_at_target(std::size_t shard) const {

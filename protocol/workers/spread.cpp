@@ -14,10 +14,14 @@ std::size_t count_bids(const Bidder& bidder) {
     return static_cast<std::size_t>(std::ranges::count_if(bidder.bids, is_made));
 }
 
+bool stands_in_any(const Bidder& bidder) {
+    return std::ranges::any_of(bidder.bids, [](const Bid& bid) { return bid.stands != Stands::none; });
+}
+
 }  // namespace
 
 void Spread::hear(Time now, Incarnation life, Bidder bidder) {
-    Entry& entry = bidders_.try_emplace(life, Entry{.came = now}).first->second;
+    Entry& entry = bidders_.try_emplace(life, Entry{.came = now, .is_new = !stands_in_any(bidder)}).first->second;
     if (entry.said == bidder) return;
     // A process that stops withdraws its bids one by one.
     if (count_bids(bidder) < count_bids(entry.said)) entry.doubted_until = now + bidder.lease;
@@ -28,7 +32,7 @@ void Spread::hear(Time now, Incarnation life, Bidder bidder) {
 void Spread::forget(Incarnation life, Time failed) {
     const auto gone = bidders_.extract(life);
     if (gone.empty()) return;
-    if (failed != never) loop_.note({gone.mapped().came, gone.mapped().got_shards, failed});
+    if (failed != never && gone.mapped().is_new) loop_.note({gone.mapped().came, gone.mapped().got_shards, failed});
     due_ = long_ago;
 }
 
@@ -64,7 +68,7 @@ std::size_t Spread::count_in_use() const {
     for (const auto& [life, entry] : bidders_) {
         const std::vector<Bid>& bids = entry.said.bids;
         if (!first.first && first.second <= bids.size()) continue;
-        const bool waits = std::ranges::all_of(bids, [](const Bid& bid) { return bid.stands == Stands::none; });
+        const bool waits = !stands_in_any(entry.said);
         first = first.second == 0 ? std::pair{waits, bids.size()} : std::min(first, {waits, bids.size()});
     }
     return first.second;
@@ -94,7 +98,7 @@ std::vector<Shareholder> Spread::shareholders(const Ranking& workers, Time now, 
         const Time receives_from = std::max(entry->came + delay, entry->doubted_until);
         all.push_back({.bids = entry->said.bids,
                        .links = entry->said.links,
-                       .is_trusted = has_come(entry->came + demanded_age_, now),
+                       .is_trusted = !entry->is_new || has_come(entry->came + demanded_age_, now),
                        .may_receive = !entry->lacks_links && has_come(receives_from, now)});
     }
     const bool is_any_trusted = std::ranges::any_of(all, &Shareholder::is_trusted);

@@ -50,6 +50,7 @@ private:
     struct Entry {
         Bidder said{};
         Time came{};
+        bool is_new{};  // Otherwise it came with shards: this voter had only lost sight of it.
         Time got_shards = long_ago;
         bool lacks_links{};  // Another worker had more at the last plan.
         Time doubted_until = long_ago;  // It may be about to leave, or to lose a link.

@@ -267,6 +267,17 @@ TEST_F(ShardsOnWorkers, NeitherCleanLeavesNorOneLossOfSeveralAreACrashLoop) {
     EXPECT_EQ(mesh.decisions(Rule::workers_keep_failing), 0U);
 }
 
+TEST_F(ShardsOnWorkers, NorAreWorkersThatOneVoterLosesSightOfAgainAndAgain) {
+    const std::vector<Id> all = start(2);
+    for (int time = 0; time < 3; ++time) {
+        for (const Id worker : all) mesh.cut(worker, 1);
+        mesh.elapse(1s);
+        mesh.heal();
+        mesh.elapse(1s);
+    }
+    EXPECT_EQ(mesh.decisions(Rule::workers_keep_failing), 0U);
+}
+
 // --- 22.6 ---
 
 TEST_F(ShardsOnWorkers, AnotherCountBeginsOnlyALeaseAfterTheLastOneHasStopped) {
