@@ -143,6 +143,33 @@ TEST_F(ShardsOnWorkers, ALeaveHandsOnlyItsOwnShardsOverAtOnce) {
     EXPECT_EQ(starts(), 2U);
 }
 
+TEST_F(ShardsOnWorkers, NoneMovesToAWorkerWhoseProcessResignsOneAfterTheOther) {
+    const std::vector<Id> all = start(3);
+    (void)starts();
+    std::vector<SessionId> line = std::exchange(lines[all[0]], {});
+    std::ranges::stable_partition(line, [&](SessionId session) { return mesh.acts(session); });
+    for (const SessionId session : line) {
+        mesh.resign(session);
+        mesh.elapse(60ms);
+    }
+    mesh.elapse(5s);
+    EXPECT_THAT(shares(all), ElementsAre(0, 3, 3));
+    EXPECT_EQ(starts(), 2U);
+}
+
+TEST_F(ShardsOnWorkers, NoneMovesToAWorkerThatHasTheMostLinksOnlyForAMoment) {
+    const Id first = start(1).front();
+    const Id second = add();
+    mesh.cut(second, 3);
+    mesh.elapse(5s);
+    (void)starts();
+    mesh.cut(first, 2);
+    mesh.elapse(200ms);
+    mesh.cut(second, 2);
+    mesh.elapse(5s);
+    EXPECT_EQ(starts(), 0U);
+}
+
 TEST_F(ShardsOnWorkers, ThoseOfADeadWorkerHaveOwnersAfterTheLease) {
     const std::vector<Id> all = start(3);
     (void)starts();

@@ -335,6 +335,12 @@ TEST_F(WorkersAndNewVoters, TheWorkGoesOnWhileAllVotersAreReplacedAndTokensRiseA
     EXPECT_GT(mesh.token(fresh), before);
 }
 
+TEST_F(WorkersAndNewVoters, AWorkerReportsNoLinkToAVoterThatHasLeftTheList) {
+    replace_the_voters();
+    mesh.elapse_undisturbed(web, 15s);
+    EXPECT_EQ(mesh.last<WorkerHeartbeat>(web.host, 4).links, new_voters);
+}
+
 TEST_F(WorkersAndNewVoters, TheVotersDoNotChangeWhileAWorkerThatLeadsMissesTheNextOnes) {
     for (const Id next : {Id{4}, Id{5}, Id{6}}) mesh.cut(web.host, next);
     replace_the_voters();
