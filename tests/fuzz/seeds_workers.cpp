@@ -48,6 +48,19 @@ Seeds worker_port_seeds() {
          in_a_row({{1}, choose(session_speaks, {0, 0}), wait, beat(0, 0), choose(time_passes, {5}), wins})},
         {"crowd", in_a_row({{0}, beat(0, 0), beat(1, 3), beat(2, 7), beat(3, 4), choose(limit_changes, {0}), wait})},
         {"climbs", in_a_row({{0}, choose(worker_beats, {0, 0, 1, 0x70, 0, 0xb4, 0, 0}), short_beat, wait})},
+        {"shards", in_a_row({{0},
+                             choose(voters_beat),
+                             choose(worker_beats, {0, 0, 1, 5, 0x20, 2, 0x20, 0}),
+                             choose(worker_asks_for_vote, {0, 0x45, 0}),
+                             choose(worker_beats, {0, 0, 0, 0x35, 0x20, 0}),
+                             choose(worker_beats, {1, 0, 0, 5, 0x40, 0}),
+                             wait})},
+        {"records", in_a_row({{0},
+                              wins,
+                              choose(worker_brings_records, {0, 0, 0, 0, 0, 0}),
+                              choose(worker_brings_records, {0, 0, 1, 0, 0x10, 8, 0x44, 0}),
+                              wait})},
+        {"order", in_a_row({{0}, wins, choose(operator_orders, {0x10}), choose(worker_responds, {0, 0}), wait})},
         {"closed_elections", in_a_row({{0},
                                        beat(0, 0x13),
                                        beat(0, 0x17),
@@ -62,13 +75,22 @@ Seeds worker_seeds() {
     const Input wait = choose(time_passes, {2});
     const Input wins =
         in_a_row({choose(session_speaks, {0, 0}), answers(0), choose(votes_come, {0, 0, 0, 0, 0}), wait, answers(1)});
-    return {{"wins", in_a_row({wins, wait, answers(1), choose(session_speaks, {5}), answers(0), wait})},
-            {"steps_down",
-             in_a_row({wins, answers(4), choose(command_comes, {0}), choose(session_speaks, {3}), answers(2), wait})},
-            {"follows", in_a_row({answers(2), choose(response_comes, {0, 0, 0}), answers(3), answers(6), wait})},
-            {"new_voters",
-             in_a_row({wins, choose(roster_comes, {1}), choose(all_answer, {10, 1, 0, 0, 0, 1, 0, 0, 0}), wait})},
-            {"frame", in_a_row({wins, choose(frame_comes, with_length(wire_seeds().at("worker_answer"))), wait})}};
+    const Input records = choose(records_come, {0, 0, 0, 0, 0});
+    return {
+        {"wins", in_a_row({wins, wait, answers(1), choose(session_speaks, {5}), answers(0), wait})},
+        {"steps_down",
+         in_a_row({wins, answers(4), choose(command_comes, {0}), choose(session_speaks, {3}), answers(2), wait})},
+        {"follows", in_a_row({answers(2), choose(response_comes, {0, 0, 0}), answers(3), answers(6), wait})},
+        {"shard", in_a_row({choose(session_speaks, {0, 0x0d}), choose(all_answer, {0, 0, 5, 0, 0, 0, 0}),
+                            choose(votes_come, {0, 0, 0, 0, 0}), wait, choose(all_answer, {0, 0, 5, 12, 0, 0, 0}),
+                            choose(session_speaks, {3}), wait})},
+        {"job", in_a_row({choose(session_speaks, {0, 0x80}), answers(0), records, answers(0),
+                          choose(votes_come, {0, 0, 0, 0, 0}), answers(1), records, records,
+                          choose(session_speaks, {5}), wait})},
+        {"order", in_a_row({wins, choose(order_comes, {0x10, 0, 0}), choose(session_speaks, {3}), answers(0), wait})},
+        {"new_voters",
+         in_a_row({wins, choose(roster_comes, {1}), choose(all_answer, {10, 1, 0, 0, 0, 1, 0, 0, 0}), wait})},
+        {"frame", in_a_row({wins, choose(frame_comes, with_length(wire_seeds().at("worker_answer"))), wait})}};
 }
 
 Seeds roster_seeds() {

@@ -16,7 +16,7 @@ using namespace protocol;
 class WorkerScene {
 public:
     explicit WorkerScene(Steering& choices)
-        : choices_{choices}, worker_{roster(0), {.incarnation = self.incarnation}, now_} {
+        : choices_{choices}, worker_{roster(0), {Durable{.incarnation = self.incarnation}}, now_} {
         step(Deadline{});
     }
 
@@ -30,13 +30,15 @@ public:
             case WorkerAct::response_comes: return from_one(response());
             case WorkerAct::frame_comes: return hear(any_frame(choices_));
             case WorkerAct::time_passes: now_ += any_span(choices_.byte()); return step(Deadline{});
-            case WorkerAct::session_speaks: return step(any_session_event(choices_, granted_));
+            case WorkerAct::session_speaks: return step(any_session_event(choices_, granted_, now_));
+            case WorkerAct::records_come: return choices_.coin() ? from_one(records()) : from_all(records());
+            case WorkerAct::order_comes: return from_one(order());
             case WorkerAct::command_comes: return command();
             default: return step(Changed{roster(choices_.byte())});
         }
     }
 
-    void end() const { (void)encode_status(1, worker_.status(now_), {}, "1"); }
+    void end() const { (void)encode_status(1, worker_.status(moment_of(now_)), {}, "1"); }
 
 private:
     static constexpr Instance self{worker_id, {77}};
@@ -100,6 +102,12 @@ private:
                 view.stands = Stands::leading;
                 view.term = term;
                 break;
+            case 12:  // It is to let go.
+                view.supports = self;
+                said = {.token = token_of(asked_.term, 1), .ready{max_priority}, .advised{78}, .shards = 2};
+                break;
+            case 13: said = {.token = token_of(term, 1), .name = "web", .shards = any_count(of / 64)}; break;
+            case 14: said.heir = self.incarnation; break;
             default: break;
         }
         return view;
@@ -113,6 +121,7 @@ private:
                                        .acks{{worker_id, self.incarnation, last_sent_}},
                                        .serves_workers = true}};
         Heartbeat& beat = answer.heartbeat;
+        beat.keeps_jobs = true;
         switch (choices_.upto(15)) {
             case 1: answer.list_since = {1}; break;
             case 2:
@@ -165,6 +174,34 @@ private:
                 .metadata{0x80}};
     }
 
+    JobsReply records() {
+        const std::uint8_t how = choices_.byte();
+        const Instance host{worker_id, {self.incarnation.value + how % 2}};
+        return {.incarnation{voters_life_},
+                .receiver = self.incarnation,
+                .asked = how == 0xfe ? max_sent : brought_.sent,
+                .stored = brought_.upto + (how == 0xfc ? 1 : 0),
+                .unix_s = static_cast<std::uint64_t>(moment_of(now_).time_of_day.time_since_epoch().count()),
+                .upto = ++sent_,
+                .has_more = how / 2 % 8 == 7,
+                .records = how < 128 ? jobs::encode_records({}) : any_records(choices_, host, now_),
+                .keeps_details = true,
+                .jobs = brought_.jobs,
+                .membership = list_.mark(),
+                .is_full = how / 2 % 8 == 6};
+    }
+
+    Request order() {
+        const std::uint8_t how = choices_.byte();
+        return {.incarnation{voters_life_},
+                .request = ++sent_,
+                .election = any_election(how),
+                .kind = static_cast<RequestKind>(how / 8 % 4),
+                .target = how >= 128 ? worker_id : NodeId{static_cast<std::uint16_t>(how / 32)},
+                .hold_ms = 1000,
+                .target_life{how >= 192 ? 78U : 0U}};
+    }
+
     void command() {
         const std::uint8_t of = choices_.byte();
         step(Command{.id = ++sent_,
@@ -195,7 +232,8 @@ private:
             for (const ElectionView& each : answer->heartbeat.elections) {
                 if (each.supports == self) backers_[each.name].insert(voter);
             }
-        } else if (!std::holds_alternative<Response>(*message)) {
+        } else if (!std::holds_alternative<Response>(*message) && !std::holds_alternative<Request>(*message) &&
+                   !std::holds_alternative<JobsReply>(*message)) {
             return;  // The daemon passes on nothing else.
         }
         step(Received{voter, *message});
@@ -204,7 +242,10 @@ private:
     void step(const Event& event) {
         if (has_left_) return;
         std::vector<Hidden> hidden;
-        for (const Action& action : worker_.step(now_, event)) {
+        for (const Core::Effect& effect : worker_.step(moment_of(now_), event)) {
+            require(!std::holds_alternative<jobs::Write>(effect), "a worker writes records to a disk");
+            if (!std::holds_alternative<Action>(effect)) continue;
+            const auto& action = std::get<Action>(effect);
             require(!std::holds_alternative<Store>(action), "a worker writes to a disk");
             require(!std::holds_alternative<Publish>(action), "a worker publishes");
             has_left_ |= std::holds_alternative<Left>(action);
@@ -230,6 +271,8 @@ private:
         } else if (const auto* request = std::get_if<VoteRequest>(&send.message)) {
             asked_ = *request;
             last_sent_ = request->sent;
+        } else if (const auto* records = std::get_if<JobsRequest>(&send.message)) {
+            brought_ = *records;
         } else if (!std::holds_alternative<Response>(send.message)) {
             const auto* question = std::get_if<Request>(&send.message);
             require(question != nullptr && question->kind == RequestKind::metadata, "a message that no port takes");
@@ -246,12 +289,13 @@ private:
     void check(const Held& held) {
         require(held.lease_until <= now_ + max_lease, "its lease is longer than any promise");
         if (std::exchange(won_[held.election], held.term) == held.term) return;
-        require(backers_[held.election].size() >= worker_.status(now_).quorum, "it leads without a majority");
+        require(backers_[held.election].size() >= worker_.status(moment_of(now_)).quorum,
+                "it leads without a majority");
     }
 
     Steering& choices_;
     Time now_{1000s};
-    StateMachine worker_;
+    Core worker_;
     bool has_left_ = false;
 
     // Of the voters.
@@ -264,6 +308,7 @@ private:
     Sent last_sent_{};
     VoteRequest asked_{};
     Request question_{};
+    JobsRequest brought_{};
     Token granted_{};
     std::map<ElectionName, Term> stood_;
     std::map<ElectionName, Term> won_;

@@ -1,8 +1,10 @@
-// A voter among honest ones, and holders of the workers' key that say anything (docs/internals/rules.md 21.9, 21.10).
+// A voter among honest ones, and holders of the workers' key that say anything (docs/internals/rules.md 21.9, 21.10,
+// 23.6, 23.7).
 #include <algorithm>
 #include <set>
 #include <string>
 
+#include "protocol/core/voter_steps.hpp"
 #include "protocol/local_codec.hpp"
 #include "protocol/workers/limits.hpp"
 #include "tests/fuzz/target.hpp"
@@ -16,7 +18,7 @@ using namespace protocol;
 class VoterScene {
 public:
     explicit VoterScene(Steering& choices)
-        : choices_{choices}, setup_{setup_of(choices)}, voter_{setup_, disk(), now_} {
+        : choices_{choices}, setup_{setup_of(choices)}, voter_{setup_, {disk()}, now_} {
         now_ += 1s;
         step(Deadline{});
     }
@@ -30,19 +32,22 @@ public:
             case VoterAct::frame_comes: return hear(any_frame(choices_));
             case VoterAct::voters_beat: return voters_beat();
             case VoterAct::time_passes: now_ += any_span(choices_.byte()); return step(Deadline{});
-            case VoterAct::session_speaks: return step(any_session_event(choices_, granted_));
+            case VoterAct::session_speaks: return step(any_session_event(choices_, granted_, now_));
+            case VoterAct::worker_brings_records: return hear(over_the_wire(records(), choices_));
+            case VoterAct::operator_orders: return order();
+            case VoterAct::worker_responds: return hear(over_the_wire(response(), choices_));
             default: setup_.max_workers = choices_.upto(limit); return step(Changed{setup_});
         }
     }
 
     void end() {
-        const Status status = voter_.status(now_);
+        const Status status = voter_.status(moment_of(now_));
         (void)encode_status(1, status, {}, "1");
         require(status.workers.count <= limit, "it serves more workers than its limit");
         require(status.elections.size() <= max_elections_of_workers + 8, "workers fill its table of elections");
         now_ += setup_.params.lease;
         step(Deadline{});
-        require(voter_.status(now_).workers.count == 0, "it keeps a worker beyond its promise");
+        require(voter_.status(moment_of(now_)).workers.count == 0, "it keeps a worker beyond its promise");
     }
 
 private:
@@ -70,7 +75,7 @@ private:
                 .eligible = static_cast<Eligible>(2 - more % 4 % 3),
                 .holder = static_cast<std::uint16_t>(more == 0xff ? 0 : 1),
                 .metadata_version = more / 16U % 2,
-                .remarks{.shards = static_cast<std::uint16_t>(more / 32 % 2 * 4), .killed_after_ms = more / 64U % 2}};
+                .remarks{.shards = any_count(more / 32), .killed_after_ms = more / 64U % 2}};
     }
 
     WorkerHeartbeat heartbeat() {
@@ -98,6 +103,7 @@ private:
                 beat.heartbeat.voters = {{1}};
                 beat.heartbeat.membership = Membership{.generation = 9, .lists = {{{1}}}}.mark();
                 break;
+            case 11: beat.ends = {{.election = any_election(5), .token = token_of({1}, 1), .died = true}}; break;
             default: break;
         }
         // In any order, and one may come twice.
@@ -111,13 +117,42 @@ private:
         const Incarnation of = life();
         const std::uint8_t how = choices_.byte();
         ++sent_;
-        return {worker_id, of, {sent_}, sent_, any_election(how), term_near(known_, how / 8), {}, how >= 192};
+        return {worker_id,          of, {sent_}, sent_, any_election(how), term_near(known_, how / 8), {}, how >= 192,
+                any_count(how / 64)};
     }
 
     Request question() {
         const Incarnation of = life();
         const std::uint8_t how = choices_.byte();
-        return {worker_id, of, ++sent_, any_election(how), static_cast<RequestKind>(how / 8 % 2), {2}, 0, how / 16U};
+        return {worker_id, of, ++sent_, any_election(how), static_cast<RequestKind>(how / 8 % 4), {2}, 0, how / 16U};
+    }
+
+    JobsRequest records() {
+        const Incarnation of = life();
+        const std::uint8_t how = choices_.byte();
+        return {.sender = worker_id,
+                .incarnation = of,
+                .receiver = disk().incarnation,
+                .sent{++sent_},
+                .upto = sent_,
+                .records = any_records(choices_, {worker_id, of}, now_),
+                .jobs{{any_election(how), how / 8U}}};
+    }
+
+    // Most lives have this name, so it is often ambiguous.
+    void order() {
+        const std::uint8_t of = choices_.byte();
+        const auto kind = static_cast<CommandKind>(of / 8 % 4);
+        step(Command{
+            .id = ++sent_, .kind = kind, .election = any_election(of), .hold = 1s, .worker = of < 128 ? "web" : ""});
+    }
+
+    Response response() {
+        return {.sender = worker_id,
+                .request = ordered_.request,
+                .incarnation = ordered_.incarnation,
+                .election = ordered_.election,
+                .done = !choices_.coin()};
     }
 
     // More new elections than a voter may know. That is slow, so few inputs do it, and only twice.
@@ -160,8 +195,20 @@ private:
 
     // Each write is done at once.
     void step(const Event& event) {
+        perform(voter_.step(moment_of(now_), event));
+        if (std::holds_alternative<Deadline>(event)) require(voter_.next_deadline() > now_, "a deadline does not pass");
+    }
+
+    void perform(const Core::Effects& effects) {
         std::optional<Stored> done;
-        for (const Action& action : voter_.step(now_, event)) {
+        bool writes_records = false;
+        for (const Core::Effect& effect : effects) {
+            if (const auto* write = std::get_if<jobs::Write>(&effect)) {
+                for (const jobs::Record& record : write->changed) check(record);
+                writes_records = true;
+            }
+            if (!std::holds_alternative<Action>(effect)) continue;
+            const auto& action = std::get<Action>(effect);
             require(!std::holds_alternative<VotersChanged>(action), "a worker has changed the voters");
             require(!std::holds_alternative<Left>(action), "a worker has ended the life of a voter");
             if (const auto* send = std::get_if<Send>(&action)) check(send->message);
@@ -174,8 +221,17 @@ private:
                 done = Stored{store->write};
             }
         }
-        if (std::holds_alternative<Deadline>(event)) require(voter_.next_deadline() > now_, "a deadline does not pass");
+        if (writes_records) perform(voter_.records_stored(moment_of(now_)));
         if (done) step(*done);
+    }
+
+    // Only the voter's own records have no name of a worker.
+    void check(const jobs::Record& record) const {
+        require(record.worker.empty() != (record.claim.host.node == worker_id), "a worker has written for a node");
+        if (record.worker.empty()) return;
+        require(!record.is_declaration() && record.election != voters_election(), "a worker declares a job");
+        require(!record.is_run() || record.slot.begin <= moment_of(now_).time_of_day + jobs::clock_tolerance,
+                "a worker blocks a later slot");
     }
 
     void check(const Durable& record) {
@@ -192,6 +248,7 @@ private:
 
     void check(const Message& message) {
         require_that_it_travels(message);
+        if (const auto* request = std::get_if<Request>(&message)) ordered_ = *request;
         const auto* answer = std::get_if<WorkerAnswer>(&message);
         if (const auto* beat = answer != nullptr ? &answer->heartbeat : std::get_if<Heartbeat>(&message)) {
             last_sent_ = beat->sent;
@@ -208,10 +265,11 @@ private:
     Steering& choices_;
     Setup setup_;
     Time now_{1000s};
-    StateMachine voter_;
+    Core voter_;
     std::uint64_t sent_ = 1;
     std::size_t floods_ = 0;
     Sent last_sent_{};  // By the voter.
+    Request ordered_{};
     Token granted_{};
     std::set<Term> said_{Term{}};
     Term known_{};  // The voter may know no higher term.

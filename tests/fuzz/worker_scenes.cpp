@@ -5,6 +5,7 @@
 #include <string>
 
 #include "protocol/core/voter_steps.hpp"
+#include "protocol/shards.hpp"
 #include "tests/fuzz/target.hpp"
 #include "tests/support/wire_messages.hpp"
 
@@ -19,6 +20,17 @@ std::optional<Message> decoded(std::span<const std::byte> frame) {
     return tests::codec.decode(frame, message) == DecodeError::none ? std::optional{message} : std::nullopt;
 }
 
+// For a service, a shard of one of two counts, or a slot.
+SessionJoin any_join(std::uint8_t choice, Time now) {
+    const ElectionName election = any_election(choice);
+    SessionJoin join{.election = election,
+                     .shards = election.view().starts_with("jobs-") ? any_count(choice / 8) : std::uint16_t{}};
+    if (choice >= 128 && join.shards == 0) {
+        join.once = session::Once{.per = 60s, .time = moment_of(now).time_of_day, .wait = 1s, .again = choice >= 224};
+    }
+    return join;
+}
+
 }  // namespace
 
 Setup mesh_with_workers(std::uint16_t voters) {
@@ -29,12 +41,17 @@ Setup mesh_with_workers(std::uint16_t voters) {
 }
 
 ElectionName any_election(std::uint8_t choice) {
-    constexpr std::array names{"default", "default", "default", "hosts", "jobs", "jobs-0", "other"};
+    constexpr std::array names{"default", "default", "jobs-1", "hosts", "jobs", "jobs-0", "other"};
     return choice % 8 == 7 ? voters_election() : *ElectionName::parse(names.at(choice % 8U));
 }
 
 bool is_closed_to_workers(const ElectionName& election) {
     return election == voters_election() || election.view() == "hosts";
+}
+
+std::uint16_t any_count(std::uint8_t choice) {
+    constexpr std::array<std::uint16_t, 4> counts{0, 2, 4, max_shards};
+    return counts.at(choice % 4U);
 }
 
 Term term_near(Term known, std::uint8_t choice) {
@@ -48,11 +65,15 @@ Duration any_span(std::uint8_t choice) {
     return spans.at(choice % 8U);
 }
 
-SessionEvent any_session_event(Steering& choices, Token granted) {
+jobs::Moment moment_of(Time now) {
+    return {now, jobs::TimeOfDay{10'000h + std::chrono::floor<jobs::Seconds>(now.time_since_epoch())}};
+}
+
+SessionEvent any_session_event(Steering& choices, Token granted, Time now) {
     const std::uint8_t of = choices.byte();
     const SessionId session{1 + of / 8U % 4U};
     switch (of % 8) {
-        case 0: return {session, SessionJoin{.election = any_election(choices.byte())}};
+        case 0: return {session, any_join(choices.byte(), now)};
         case 1: return {session, SessionJoin{.metadata{0x81, 0xa1, 's', 1}, .priority = Priority{choices.byte()}}};
         case 2: return {session, SessionAlive{}};
         case 3:
@@ -61,6 +82,26 @@ SessionEvent any_session_event(Steering& choices, Token granted) {
         case 6: return {session, SessionLost{}};
         default: return {session, SessionGone{}};
     }
+}
+
+std::vector<std::uint8_t> any_records(Steering& choices, Instance host, Time now) {
+    constexpr std::array<jobs::Seconds, 4> ahead{0s, 60s, -1h, 24h};
+    constexpr std::array reasons{"", "", "limit", "declared"};
+    const jobs::TimeOfDay time = moment_of(now).time_of_day;
+    std::vector<jobs::Record> records;
+    for (int left = (1 + choices.byte()) % 4; left > 0; --left) {
+        const std::uint8_t of = choices.byte();
+        const std::uint8_t more = choices.byte();
+        records.push_back({.election = any_election(of),
+                           .claim{of >= 224 ? Instance{{1}, {1000}} : host, 1U + of / 8U % 4U},
+                           .slot = jobs::Slot::at(time + ahead.at(more % 4U), 60s, {}),
+                           .token = token_of({1}, 1),
+                           .stage = static_cast<jobs::Stage>(more / 4 % 8 % 5),
+                           .since = time,
+                           .details{.round = more / 128U, .reason = reasons.at(more / 32U % 4U)},
+                           .worker = "web"});
+    }
+    return jobs::encode_records(records);
 }
 
 std::optional<Message> over_the_wire(const Message& message, Steering& choices) {

@@ -3,9 +3,10 @@
 
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 #include "protocol/codec.hpp"
-#include "protocol/core/state_machine.hpp"
+#include "protocol/core/core.hpp"
 #include "tests/fuzz/steering.hpp"
 
 namespace bellwether::fuzz {
@@ -21,6 +22,9 @@ enum class VoterAct : std::uint8_t {
     time_passes,
     session_speaks,
     limit_changes,
+    worker_brings_records,
+    operator_orders,
+    worker_responds,
     count
 };
 enum class WorkerAct : std::uint8_t {
@@ -33,6 +37,8 @@ enum class WorkerAct : std::uint8_t {
     session_speaks,
     command_comes,
     roster_comes,
+    records_come,
+    order_comes,
     count
 };
 
@@ -40,9 +46,13 @@ enum class WorkerAct : std::uint8_t {
 [[nodiscard]] protocol::Setup mesh_with_workers(std::uint16_t voters);
 [[nodiscard]] protocol::ElectionName any_election(std::uint8_t choice);  // 0 is "default".
 [[nodiscard]] bool is_closed_to_workers(const protocol::ElectionName& election);
+[[nodiscard]] std::uint16_t any_count(std::uint8_t choice);  // Of shards; 0 is none.
 [[nodiscard]] protocol::Term term_near(protocol::Term known, std::uint8_t choice);  // 0 is the next one.
 [[nodiscard]] protocol::Duration any_span(std::uint8_t choice);                    // From 1 ms to two hours.
-[[nodiscard]] protocol::SessionEvent any_session_event(Steering& choices, protocol::Token granted);
+[[nodiscard]] protocol::jobs::Moment moment_of(protocol::Time now);
+[[nodiscard]] protocol::SessionEvent any_session_event(Steering& choices, protocol::Token granted, protocol::Time now);
+// Up to three, encoded. Choices of 0 give one claim of the present slot of "default" by this host.
+[[nodiscard]] std::vector<std::uint8_t> any_records(Steering& choices, protocol::Instance host, protocol::Time now);
 
 // What the receiver reads of this message, in whose frame the choices may change a byte. Nothing if it is refused.
 [[nodiscard]] std::optional<protocol::Message> over_the_wire(const protocol::Message& message, Steering& choices);
