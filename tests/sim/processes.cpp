@@ -48,9 +48,11 @@ void Processes::plan_fate(Process& process) {
     if (process.goes_by_dice()) plan(process, process.dice.between(20ms, process.plan.fate_within), Kind::fate);
 }
 
-// A line has many processes, so they speak less often where their daemon allows it.
+// A line has many processes, so they speak less often where their daemon allows it. A worker may not have
+// the roster yet, which says how often.
 void Processes::plan_sign_of_life(Process& process) {
-    plan(process, process.plan.shards ? daemon_of(process).setup.session_timeout / 4 : 300ms, Kind::alive);
+    const Daemon& daemon = daemon_of(process).is_worker() ? world_.daemons.front() : daemon_of(process);
+    plan(process, process.plan.shards ? daemon.setup.session_timeout / 4 : 300ms, Kind::alive);
 }
 
 void Processes::happens(std::uint32_t number) {

@@ -89,7 +89,7 @@ void World::expect() {
     const ElectionSettings& of_shards = daemons_.front().setup.dynamic;
     owners_within_ = of_shards.handover_timeout + 6 * lease + campaign;
     if (of_shards.preempt && !is_slow) even_within_ = owners_within_ + of_shards.preempt_delay;
-    gap_of_shards_ = is_slow ? owners_within_ : campaign;
+    if (!is_slow) gap_of_shards_ = campaign;
     records_within_ = 2 * lease + 4 * write + 1s;
     for (const auto& [name, settings] : daemons_.front().setup.elections) {
         progress_.knows(now_, nobody, name, nobody);

@@ -63,7 +63,9 @@ void World::look_at_shares() {
     if (sharing_ == Sharing::not_asked) return ask_for_rest();
     if (!shares_.look(now_)) return;
     outcome_.has_judged_workers_shares = true;
-    if (sharing_ == Sharing::comes_to_rest && is_network_sound()) return let_spare_join();
+    // Where disks are slow, a worker may have to cool down, and its shard goes to another one first.
+    const bool is_sound = is_network_sound() && gap_of_shards_ > Duration{};
+    if (sharing_ == Sharing::comes_to_rest && is_sound) return let_spare_join();
     if (sharing_ == Sharing::joins) {
         // Until then a free shard would go to an older worker first (22.5).
         const Daemon& spare = daemons_.back();
