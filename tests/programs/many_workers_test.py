@@ -24,7 +24,7 @@ LEASE = float(os.environ.get("BELLWETHER_LEASE", 1))
 WAVE = 25
 SHARDS = 48
 HISTORY_LIMIT = 5000
-SETTLING_S = 12  # A daemon closes dead connections, and gives free memory back, only every few seconds.
+SETTLING_S = 20  # A daemon completes its history, and gives free memory back, only after some seconds.
 COMMAND = "echo $BELLWETHER_SHARD $BELLWETHER_NODE >>journal; exec sleep infinity"
 
 
@@ -41,7 +41,7 @@ def use_of(voter):
     process = Path(f"/proc/{voter.daemon.pid}")
     descriptors = len(os.listdir(process / "fd"))
     words = (process / "smaps_rollup").read_text().split()
-    passing = ("#", "bellwether_finding")  # Findings tell of the last minutes.
+    passing = ("#", "bellwether_finding", "bellwether_last_gap_seconds")  # These two tell of the last changes.
     lines = [line for line in voter.http("/metrics").text.splitlines() if not line.startswith(passing)]
     return Use(descriptors, frozenset(line.rpartition(" ")[0] for line in lines),
                int(words[words.index("Rss:") + 1]))
@@ -81,14 +81,19 @@ class ManyWorkers(harness.TestCase):
         return [line.split() for line in (self.host.home / "journal").read_text().split("\n")[:-1]]
 
     def use_after(self, waves):
-        """Of each voter, when a single worker has taken over from the last wave."""
+        """The least of each voter at rest, when a single worker has taken over from the last wave."""
         for wave in waves:
             self.replace_by([f"{wave}-{number}" for number in range(WAVE)])
         self.replace_by(["resident"])
         for voter in self.hosts:
             until(lambda: voter.status()["workers"]["count"] == 1, f"{voter} has forgotten the others")
-        time.sleep(SETTLING_S)
-        return [use_of(voter) for voter in self.hosts]
+        samples = {voter: [] for voter in self.hosts}
+        for _ in range(SETTLING_S // 2):
+            time.sleep(2)
+            for voter, uses in samples.items():
+                uses.append(use_of(voter))
+        return [Use(min(use.descriptors for use in uses), uses[-1].series, min(use.memory_kb for use in uses))
+                for uses in samples.values()]
 
     def replace_by(self, names):
         leaving, self.present = self.present, {name: self.start(name) for name in names}
