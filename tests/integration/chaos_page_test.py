@@ -16,6 +16,8 @@ SAFE = re.search(r"(?m)^\| 0 \| `(.*?)`", PAGE)[1]
 
 
 class _Page(harness.TestCase):
+    TIMING = 'lease = "1s"'
+
     def setUp(self):
         """The files of the page, with free ports and a lease that outlasts a busy host."""
         self.home = self.folder()
@@ -23,7 +25,7 @@ class _Page(harness.TestCase):
         (self.home / "configs").mkdir()
         for name in ("configs/three-nodes.toml", "configs/five-nodes.toml"):
             config = re.sub(r':\d+"', lambda _: f':{harness.free_port()}"', (ROOT / name).read_text())
-            (self.home / name).write_text(config + '[timing]\nlease = "1s"\n')
+            (self.home / name).write_text(f"{config}[timing]\n{self.TIMING}\n")
         self.meshes, self.temporary = self.home / "meshes", self.folder()
         self.env = environment() | {"BELLWETHER_BIN": str(BIN), "BELLWETHER_MESH_DIR": str(self.meshes),
                                     "TMPDIR": str(self.temporary)}
@@ -71,6 +73,8 @@ class Page(_Page):
 
 
 class Workers(_Page):
+    # Each heartbeat renews each shard, and an observer without optimization must keep up with that.
+    TIMING = 'lease = "2s"\nheartbeat = "400ms"\ncampaign_timeout = "600ms"'
     SCRIPT = "tools/chaos/workers.sh configs/three-nodes.toml"
 
     def test_shards_follow_the_workers_and_the_picture_shows_their_owners(self):
