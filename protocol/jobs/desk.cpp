@@ -16,7 +16,9 @@ constexpr std::size_t max_waiting_questions = 1024;  // For the disk.
 bool may_write(Instance life, const Record& record, const Ledger& ledger) {
     const bool is_its_own = record.claim.host == life && record.claim.number != 0 && !record.worker.empty();
     if (!is_its_own || record.is_declaration() || record.election == voters_election()) return false;
+    if (!record.slot.is_local() && record.slot.utc_offset != Seconds{}) return false;  // It would name a later slot.
     const Record* known = ledger.find(record).record;
+    if (known != nullptr && !known->is_run() && record.has_started()) return false;
     return known == nullptr || (known->slot == record.slot && known->details.round == record.details.round);
 }
 

@@ -126,7 +126,7 @@ void Jobs::join(SessionId id, SessionJoin wish) {
     wish.priority = Priority{};
     wish.patience = patience_of(once);
     call.turn = turn_of(call, wish.patience);
-    if (setup_.is_worker()) follow(call.election);
+    if (setup_.is_worker() && calls_.size() <= max_calls) follow(call.election);  // Or it would drop that of a call.
     emit(SessionEvent{id, std::move(wish)});
     if (calls_.size() > max_calls) {
         refuse(call, {"limit", "this node has " + text(max_calls) + " calls of scheduled jobs, as many as it may"});

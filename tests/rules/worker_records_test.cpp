@@ -131,6 +131,19 @@ TEST(RecordsOfWorkers, AVoterTakesNoClaimOfALaterSlotAndNoTimeOfTheFuture) {
     EXPECT_LT(mesh.host(1).records.read().at(0).since, new_year + 6min);
 }
 
+TEST(RecordsOfWorkers, NeitherAWithdrawnRecordNorAnOffsetLeadsToALaterSlot) {
+    CallingWorkers mesh;
+    Record shifted = made_up_claim();
+    shifted.slot.utc_offset = 5h;
+    EXPECT_FALSE(mesh.bring(1, {shifted}));
+    Record later = made_up_claim();
+    later.slot.begin += 5h;
+    later.stage = Stage::withdrawn;
+    EXPECT_TRUE(mesh.bring(1, {later}));
+    later.stage = Stage::started;
+    EXPECT_FALSE(mesh.bring(1, {later}));
+}
+
 // Each voter may be told other records.
 TEST(RecordsOfWorkers, TheyFillAtMostNineTenthsOfTheRecordsOfAllVotersTogether) {
     constexpr std::size_t voters = 30;
