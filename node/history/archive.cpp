@@ -24,6 +24,7 @@ using protocol::Time;
 
 namespace {
 
+constexpr std::size_t most_moves_shown = 512;  // All shards of the largest set, twice.
 constexpr protocol::Duration peer_patience = 1s;
 constexpr protocol::Duration settled_after = 10s;
 constexpr protocol::Duration shards_gathered_for = 1s;
@@ -274,6 +275,10 @@ void Archive::show_shard_events() {
     std::vector<protocol::ShardEvent> events = protocol::events_of(changes);
     std::reverse(events.begin(), events.end());
     if (events.size() > RecentChanges::most) events.resize(RecentChanges::most);
+    // The memory of a node must not grow with its history, so events with many shards make for fewer.
+    std::size_t moves = 0;
+    const auto is_too_old = [&](const auto& event) { return (moves += event.changes.size()) > most_moves_shown; };
+    events.erase(std::ranges::find_if(events, is_too_old), events.end());
     shown_.show_shard_events(std::move(events));
 }
 
