@@ -115,7 +115,7 @@ void read_worker_remarks(MsgpackReader& in, WorkerRemarks& said) {
     said.has_let_go = in.boolean();
     said.ready = priority(in);
     said.advised = {in.number(any)};
-    said.shards = in.has_more() ? number16(in, max_shards) : std::uint16_t{};
+    said.shards = number16(in, max_shards);
     said.heir = {in.has_more() ? in.number(any) : 0};
 }
 

@@ -284,10 +284,10 @@ TEST(WireRead, TheMessagesOfWorkersMayGrowButNotShrink) {
     Tree answer{tests::a_worker_answer()};
     EXPECT_EQ(answer.with_more({}, 7), none);
     EXPECT_EQ(answer.with_more({elections + 1, 0, remarks_at}, 7), none);
-    for (std::uint32_t by = 1; by < 7; ++by) {
+    for (std::uint32_t by = 1; by < 8; ++by) {
         EXPECT_EQ(answer.with_fewer({elections + 1, 0, remarks_at}, by), DecodeError::missing);
     }
-    EXPECT_EQ(answer.with_fewer({elections + 1, 0, remarks_at}, 7), none) << "all remarks on workers";
+    EXPECT_EQ(answer.with_fewer({elections + 1, 0, remarks_at}, 8), none) << "all remarks on workers";
 }
 
 TEST(WireRead, AWorkerHasANameThatMayBeShownAsItIs) {

@@ -95,7 +95,7 @@ TEST(WireWrite, AWorkerAnswerIsTheseBytes) {
               "dc 00 17 01 0d cf 43 24 08 a2 e3 31 16 bc 92 cd 03 e6 01 "
               "01 0b cd 03 ea ce 11 e1 a3 00 93 00 00 00 00 01 00 00 00 91 94 cd ff ff 09 cd 03 e9 00 "
               "91 9f a4 6a 6f 62 73 00 00 00 92 cd ff ff 09 c2 00 00 00 00 00 00 00 00 "
-              "dc 00 13 00 00 00 00 c2 00 00 c2 c2 00 00 00 cd 1f 41 a5 77 65 62 2d 31 04 05 c3 cd 03 e8 0a "
+              "dc 00 14 00 00 00 00 c2 00 00 c2 c2 00 00 00 cd 1f 41 a5 77 65 62 2d 31 04 05 c3 cd 03 e8 0a 00 "
               "a0 91 01 90 00 90 90 c3");
 }
 
