@@ -151,6 +151,7 @@ JobsRequest Exchange::ask(Partner& partner, const Ledger& ledger, Time now) cons
     const auto is_own = [&](const Record& record, std::uint64_t /*position*/) { return record.claim.host == self_; };
     const Ledger::Page page = is_worker_ ? ledger.after(partner.stored, is_own) : ledger.after(partner.stored);
     std::vector<FollowedJob> jobs;
+    jobs.reserve(followed_.size());
     for (const auto& [election, called_at] : followed_) jobs.push_back({election, partner.read_of_jobs[election]});
     return {.sender = self_.node,
             .incarnation = self_.incarnation,

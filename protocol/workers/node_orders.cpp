@@ -154,7 +154,7 @@ void Node::send_order(const Command& command, const Life& life, Request request)
     orders_->given.push_back({.command = command.id,
                               .life = life.peer.last.incarnation,
                               .name = concerns_drain(command) ? command.worker : life.name,
-                              .request = std::move(request)});
+                              .request = request});
 }
 
 // Only the worker that has got an order can answer it. The worker says "this node" of itself, so its name goes first.

@@ -20,6 +20,7 @@ TEST(JobsOnWorkers, OneCallStartsAtOnceAndTheOthersEndAsDone) {
     CallingWorkers mesh;
     const std::vector<Id> hosts{mesh.worker("one"), mesh.worker("two"), mesh.worker("three"), 1};
     std::vector<const Process*> calls;
+    calls.reserve(hosts.size());
     for (const Id host : hosts) calls.push_back(&mesh.call(host));
     mesh.elapse(30ms);
     EXPECT_EQ(mesh.starts(), 1U);

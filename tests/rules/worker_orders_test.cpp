@@ -108,10 +108,10 @@ TEST_F(OrdersToWorkers, TheHoldKeepsPreemptionAwayAlsoFromTheNextWorker) {
     const Working low = mesh.join("low", {.priority = 1});
     ASSERT_TRUE(transfer(1, "low", 20s).done);
     mesh.elapse_undisturbed(low, 10s);
-    EXPECT_NEAR(mesh.election(2).hold_left / 1.0s, 10, 1);
+    EXPECT_NEAR(std::chrono::duration<double>{mesh.election(2).hold_left}.count(), 10, 1);
     mesh.kill(low.host);
     mesh.elapse_until(acts(third.session), 400ms);
-    EXPECT_NEAR(mesh.election(third.host).hold_left / 1.0s, 10, 2);
+    EXPECT_NEAR(std::chrono::duration<double>{mesh.election(third.host).hold_left}.count(), 10, 2);
 }
 
 TEST_F(OrdersToWorkers, AfterTheHoldAHigherPriorityTakesOver) {
@@ -129,7 +129,7 @@ TEST_F(OrdersToWorkers, ATransferToTheLeaderSetsItsHoldWhichCostsOneListASecond)
     EXPECT_LE(std::ranges::count(mesh.letters<WorkerHeartbeat>(first.host, 1), Sent{}, &WorkerHeartbeat::list_since),
               10);
     EXPECT_EQ(std::ranges::count(mesh.letters<WorkerAnswer>(1, second.host), Sent{}, &WorkerAnswer::list_since), 0);
-    EXPECT_NEAR(mesh.election(1).hold_left / 1.0s, 50, 1);
+    EXPECT_NEAR(std::chrono::duration<double>{mesh.election(1).hold_left}.count(), 50, 1);
 }
 
 // --- 21.15 ---

@@ -51,6 +51,7 @@ protected:
 
     [[nodiscard]] std::vector<long> shares(const std::vector<Id>& hosts) {
         std::vector<long> all;
+        all.reserve(hosts.size());
         for (const Id host : hosts) all.push_back(share(host));
         return all;
     }

@@ -72,6 +72,7 @@ Row common_row(const protocol::Status& status, const std::vector<const protocol:
         }
     }
     std::vector<std::string> parts;
+    parts.reserve(shares.size());
     for (const auto& [set, numbers] : shares) {
         parts.push_back(range_text(numbers) + (std::ranges::max(numbers) == 1 ? " shard of " : " shards of ") + set);
     }

@@ -60,6 +60,7 @@ TEST(FindingsOfWorkers, NoteThatAGroupHasScaledToZeroUnlessItsWorkIsRequired) {
 Status after_losses_of(const std::vector<std::string>& workers, Duration gap) {
     Status status = seen_with_workers();
     std::vector<Change> changes;
+    changes.reserve(workers.size());
     for (const std::string& worker : workers) {
         changes.push_back({.election = status.elections.back().name,
                            .leader = "web-1",
