@@ -75,15 +75,16 @@ TEST(Workers, AWorkerWithTheNameOfTheAnnouncingHostOrOfANodeGetsASuffix) {
     mesh.elapse_until(acts(namesake.session), 320ms);
 }
 
-TEST(Workers, AStatusCountsAllWorkersAndNamesThoseThatLead) {
+TEST(Workers, AStatusCountsAllWorkersAndNamesThoseThatLeadOrWouldBeNext) {
     WorkerMesh mesh;
     const Working web = mesh.join("web");
     (void)mesh.join("waiting");
     const Status status = mesh.status(2);
     EXPECT_EQ(status.workers.count, 2U);
     EXPECT_EQ(status.workers.limit, 8U);
-    ASSERT_EQ(status.workers.named.size(), 1U);
+    ASSERT_EQ(status.workers.named.size(), 2U);
     EXPECT_EQ(status.workers.named[0].leads, std::vector{ElectionName{}});
+    EXPECT_EQ(status.names_of(mesh.election(2).successors), std::vector<std::string>{"waiting"});
     EXPECT_EQ(status.name_of(mesh.election(2).leader), "web");
     EXPECT_EQ(mesh.election(2).ready_workers, 1U);
     EXPECT_TRUE(mesh.status(web.host).is_worker);
