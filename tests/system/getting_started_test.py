@@ -1,6 +1,5 @@
 """Runs the commands of docs/getting-started.md as the page prints them, and tests `bellwetherd --dev`."""
 
-import os
 import re
 import signal
 import subprocess
@@ -13,13 +12,6 @@ from harness.user import NewUser
 
 PAGE = (ROOT / "docs/getting-started.md").read_text()
 DEV, JOB, SERVICE, UP, KILL, DOWN = re.findall(r"(?ms)^```sh\n(.*?)^```", PAGE)
-
-
-def ports_of(pid):
-    """Those at which this process listens."""
-    own = {os.path.realpath(descriptor).rpartition("/")[2] for descriptor in Path(f"/proc/{pid}/fd").iterdir()}
-    rows = [line.split() for line in Path("/proc/net/tcp").read_text().splitlines()[1:]]
-    return {int(row[1].partition(":")[2], 16) for row in rows if row[3] == "0A" and f"socket:[{row[9]}]" in own}
 
 
 def token_of(process):
@@ -115,14 +107,15 @@ class DevNode(harness.TestCase):
     def test_it_opens_no_port_for_workers_whatever_its_file_says(self):
         """It may have skipped the quarantine that protects the lease of a worker."""
         user = NewUser(self)
-        node = user.start_dev_node()
+        user.start_dev_node()
         file = user.dev_base / "mesh.toml"
         user.run("bellwether", "keygen", "--mesh", file, "--workers")
+        port = harness.free_port()  # The dev node of another test may take the one that `keygen` has chosen.
+        text, changes = re.subn(r'(?m)^(workers = "tcp://127.0.0.1:)\d+', rf"\g<1>{port}", file.read_text())
+        self.assertEqual(changes, 1)
+        file.write_text(text)
         self.assertIn("after a restart", user.run("bellwether", "reload", "--run-dir", user.dev_base).text)
-        port = int(re.search(r'(?m)^workers = "tcp://127.0.0.1:(\d+)"', file.read_text())[1])
-        listening = ports_of(node.pid)  # The dev node of another test may have taken that port.
-        self.assertTrue(listening)
-        self.assertNotIn(port, listening)
+        self.assertNotIn(f":{port:04X} 00000000:0000 0A", Path("/proc/net/tcp").read_text())
 
     def test_the_nodes_of_several_users_can_start_at_once(self):
         users = [NewUser(self) for _ in range(4)]
