@@ -96,7 +96,10 @@ void Node::watch_whole(const ElectionName& name, std::uint16_t shards) {
     if (!shard) return;
     const auto whole = elections_.find(ElectionName::parse(shard->set).value_or(ElectionName{}));
     const bool was_led = whole != elections_.end() && (whole->second.has_had_leader() || whole->second.is_bound());
-    host_.shard_counts.watch(shard->set, was_led ? whole->second.last_event() + longest_lease(host_) : long_ago);
+    if (!was_led) return host_.shard_counts.watch(shard->set, long_ago);
+    // Its own heartbeats are no events of the election.
+    const Time last_claim = whole->second.is_leading() ? host_.now : whole->second.last_event();
+    host_.shard_counts.watch(shard->set, last_claim + longest_lease(host_));
 }
 
 // A leader works on while the voters change, so its claim counts whatever list it goes by (20.2).

@@ -330,6 +330,17 @@ TEST_F(ShardsOnWorkers, AVoterRefusesAWorkerTheVoteForAnotherCount) {
     EXPECT_EQ(mesh.last<VoteReply>(1, WorkerMesh::made_up).verdict, Verdict::bound);
 }
 
+TEST_F(ShardsOnWorkers, AVoterThatLeadsTheNameItselfRefusesTheFirstVoteForOneOfItsShards) {
+    run_on(1, 0);
+    mesh.elapse(700ms);  // Its process has said nothing for two leases.
+    ASSERT_EQ(share(1), 1);
+    const ElectionName name = *ElectionName::parse("orders-0");
+    mesh.say(1, mesh.made_up_heartbeat());
+    mesh.say(1, VoteRequest{worker_id, {WorkerMesh::made_up}, {9}, 1, name, {1}, {1000}, false, 6});
+    mesh.elapse(5ms);
+    EXPECT_EQ(mesh.last<VoteReply>(1, WorkerMesh::made_up).verdict, Verdict::bound);
+}
+
 TEST_F(ShardsOnWorkers, OfTwoCountsThatStartTogetherTheLowerOneRuns) {
     const std::vector<Id> all{add(6), add(4)};
     mesh.elapse(4s);
