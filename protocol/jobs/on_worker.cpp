@@ -59,7 +59,7 @@ bool Jobs::is_informed(const Call& call) const {
     return !setup_.is_worker() || poll(call, 0, call.news_at).has_majority();
 }
 
-// 23.3. What a waiting worker knows of a leader may be D/2 old. The elections hear an answer only after these rules.
+// 23.3. A waiting worker's news of a leader may be D/2 old. The elections hear an answer only after these rules.
 bool Jobs::has_heard_voters_since(Time since) const {
     return !setup_.is_worker() || std::ranges::all_of(own_.voters, [&](NodeId id) {
         const Exchange::Partner* voter = exchange_.find(id, now_.steady);

@@ -80,7 +80,7 @@ bool still_counts(const Status& status, const Change& change, std::uint64_t unix
 bool is_by_silent_worker(const Change& change) { return change.was_worker && change.cause == Cause::silent; }
 
 // What the elections of one finding have in common. Work fails wherever it runs, and a host takes along whatever it
-// leads. Workers that vanish, or lose shards alike, count as one host. What has no leader yet is named apart, so that
+// leads. Workers that vanish, or lose shards alike, count as one host. Work without a leader is named apart, so that
 // the sentence of one is true of all.
 auto subject_of_loss(LossKind kind, const Change& change) {
     const bool is_of_work = kind == LossKind::job_failed || (kind == LossKind::job_died && change.shards != 0);
