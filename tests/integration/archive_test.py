@@ -179,6 +179,23 @@ class Archive(harness.TestCase):
         for wrong in "bin", "'/my programs'", "/opt/bin /usr/bin", "--purge":
             box.sh(f"{INSTALL} {wrong}", status=2)
 
+    def test_the_unit_of_a_job_takes_options_and_variables_from_its_file(self):
+        box = Box(self, SYSTEMD, self.files)
+        box.sh(f"{INSTALL}; rm -rf /srv")
+        box.sh(FILES.format(printed("indexing")) + printed("sudo bellwether check") + printed("--now bellwether-run@"))
+        box.until("test -s /tmp/tokens")
+        box.sh(printed("BELLWETHER_RUN_OPTIONS"))
+        box.until("bellwether status --json | grep job_check_fails")
+        box.sh("mkdir /srv; : >/tmp/tokens")
+        box.until("test -s /tmp/tokens")
+        self.assertRegex(box.sh("bellwether status --json || true"), r'"handover_time_ms": ?32000')
+
+        file = "/etc/bellwether/jobs/indexer.env"
+        box.sh(f"""sed -i 's/with token/shard $BELLWETHER_SHARD of $SHOP with token/' /etc/bellwether/jobs/indexer
+                   printf 'BELLWETHER_RUN_OPTIONS=--shards 2\\nSHOP=books\\n' >{file}
+                   systemctl restart bellwether-run@indexer""")
+        box.until("grep 'shard 0 of books' /tmp/tokens && grep 'shard 1 of books' /tmp/tokens")
+
     def test_an_upgrade_under_systemd_takes_effect_or_fails(self):
         box = Box(self, SYSTEMD, self.files)
         running = "/proc/$(systemctl show --value --property MainPID bellwetherd@a)/exe"
@@ -191,7 +208,7 @@ class Archive(harness.TestCase):
         box.sh(f"""{INSTALL} /usr/local/bin; mkdir -p /usr/local/lib/systemd
                    mv /etc/systemd/system /usr/local/lib/systemd; mkdir /etc/systemd/system; systemctl daemon-reload""")
         self.make_old(box, "/usr/local/bin")
-        box.sh(FILES.format(printed("indexing")) + printed("sudo bellwether check") + printed("bellwether-run@indexer"))
+        box.sh(FILES.format(printed("indexing")) + printed("sudo bellwether check") + printed("--now bellwether-run@"))
         box.until("test -s /tmp/tokens")
         refused("nothing was changed, because /usr/local/lib/systemd/system/.* starts /usr/local/bin/bellwether")
         box.sh("test ! -e /usr/bin/bellwetherd")

@@ -47,7 +47,7 @@ class Hosts(boxes.TestCase):
     def check_job_through_faults(self):
         a, b, c = self.hosts.values()
         for host in a, b, c:
-            host.sh(printed("bellwether-run@indexer"))
+            host.sh(printed("--now bellwether-run@"))
         with self.step("the job is killed") as act:
             self.hosts[act.node].sh("systemctl kill --signal KILL bellwether-run@indexer")
         with self.step("a power cut") as act:

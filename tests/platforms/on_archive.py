@@ -23,7 +23,7 @@ class Archive(Hosts):
     def test_the_archive_replaces_the_package(self):
         hosts = self.install(printed("apt install"))
         for host in hosts:
-            host.sh(printed("bellwether-run@indexer"))
+            host.sh(printed("--now bellwether-run@"))
             self.assertIn("the Debian package is installed", host.sh(UNPACK + printed("sha256sum"), status=1))
         with self.step("all hosts change to the archive"):
             for host in hosts:

@@ -52,11 +52,11 @@ class Systemd(Hosts):
                 self.check_access(host)
         with self.step("the job moves to the new unit"):
             for host in hosts:
-                host.sh(printed("bellwether-run@indexer") + "systemctl stop old")
+                host.sh(printed("--now bellwether-run@") + "systemctl stop old")
 
     def boot_from_image(self, addresses):
         image = self.box("image", "systemd")
-        install_job, enable_job = printed("bellwether-run@indexer").splitlines()[:2]
+        install_job, enable_job = printed("--now bellwether-run@").splitlines()[:2]
         image.sh("\n".join(f"echo {address} {name} >>/etc/hosts" for name, address in ADDRESSES.items()))
         image.sh(printed("apt install") + "tar -xf /share/mesh.tar workers.toml keys/workers.secret\n"
                  + printed("enable bellwetherd@worker")
