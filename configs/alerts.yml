@@ -1,4 +1,5 @@
-# Alerts for Prometheus: add this file to its `rule_files`, and scrape the nodes of each mesh as one job (docs/http.md).
+# Alerts for Prometheus: add this file to its `rule_files`, and scrape the nodes of each mesh as one job, at least every
+# two minutes (docs/alerts.md).
 #
 # `bellwether status --json` names the alert of each finding (docs/findings.md). Two warnings have none:
 #   service_stopped: an operator did that; with required = true, BellwetherNoLeader fires
@@ -61,7 +62,7 @@ groups:
               (group by (job, election, set, shard) (bellwether_shard_info)
                 or on (job, election) group by (job, election) (bellwether_is_leader)),
             "election", "$1", "set", "(.+)"))
-        for: 3m # Prometheus keeps the last sample of a target that was removed for two intervals and a bit.
+        for: 5m # Prometheus keeps the last sample of a target that was removed for two intervals and a bit.
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} nodes of {{ $labels.job }} lead the election {{ $labels.election }}"
@@ -92,11 +93,11 @@ groups:
           summary: "A check fails in {{ $labels.job }}: {{ $labels.code }}"
           description: "`bellwether status` has the details and the remedy."
 
-      # A finding may end for a moment while a host tries again.
+      # A finding may end for a moment while a host tries again, and a scrape may meet that moment.
       - alert: BellwetherWorkInterrupted
         expr: |
           group by (job, code) (last_over_time(bellwether_finding{severity!="info",
-            code=~"job_killed|job_froze|job_failed|job_died|grace_too_short|last_run_failed|lease_lost|leader_died"}[1m]))
+            code=~"job_killed|job_froze|job_failed|job_died|grace_too_short|last_run_failed|lease_lost|leader_died"}[5m]))
         labels: {severity: warning}
         annotations:
           summary: "A fault has interrupted the work of {{ $labels.job }}: {{ $labels.code }}"

@@ -8,8 +8,8 @@ Usage: tools/install-dependencies.sh [--test] [--ci] [--package] [--release=ARCH
 
   --test     also install what tools/test.sh needs
   --ci       also install what .ci/run needs: linters, a browser, other languages, and the servers HAProxy, nginx,
-             PostgreSQL and PgBouncer, which Debian starts; of cron it only unpacks the program. With micromamba, it
-             also installs the oldest Python, Node.js and Go that the clients promise, for the tests alone
+             PostgreSQL and PgBouncer, which Debian starts; cron, Prometheus and Alertmanager it only unpacks. With
+             micromamba, it also installs the oldest Python, Node.js and Go that the clients promise, for the tests alone
   --package  also install what tools/package.sh needs
   --release=ARCH
              also install what tools/release.sh needs for amd64 or arm64
@@ -62,6 +62,7 @@ declare -A cross_compilers=([amd64]=g++-x86-64-linux-gnu [arm64]=g++-aarch64-lin
 packages=("${build_packages[@]}")
 list_only=false unpacked=()
 cron=/usr/local/libexec/bellwether-tests/cron
+monitoring=/usr/local/libexec/bellwether-tests/monitoring
 oldest=/usr/local/libexec/bellwether-tests/oldest
 for argument in "$@"; do
     case $argument in
@@ -70,6 +71,7 @@ for argument in "$@"; do
             packages+=("${test_packages[@]}" "${ci_packages[@]}")
             command -v npm >/dev/null || packages+=(npm) # Some packages of Node contain it.
             command -v promtool >/dev/null || unpacked+=(promtool)
+            [[ -x $monitoring/usr/bin/amtool ]] || unpacked+=(monitoring)
             [[ -x /usr/sbin/cron || -x $cron ]] || unpacked+=(cron)
             [[ -x $oldest/bin/node ]] || ! command -v micromamba >/dev/null || unpacked+=(oldest-runtimes)
             ;;
@@ -123,10 +125,12 @@ apt() {
     "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300 -o Dpkg::Use-Pty=0 "$@"
 }
 
-# unpack PACKAGE FILE DESTINATION: takes one program from a package, and starts no service.
+# unpack PACKAGE PATH DESTINATION: takes a file or folder from a package, and starts no service.
 unpack() (
-    cd "$directory" && apt-get -qq download "$1" && dpkg-deb --extract "$1"_*.deb "$1" &&
-        "${as_root[@]}" install -D "$1/$2" "$3"
+    cd "$directory" || return
+    [[ -d $1 ]] || { apt-get -qq download "$1" && dpkg-deb --extract "$1"_*.deb "$1"; } || return
+    umask 022
+    "${as_root[@]}" mkdir -p "${3%/*}" && "${as_root[@]}" cp -RT "$1/$2" "$3"
 )
 
 # Debian has one version of each. That of Go is the oldest in Debian 12.
@@ -144,6 +148,7 @@ install_missing() {
         case $program in
             # Installed, these packages would start a server, and the jobs in /etc/cron.d of this host.
             promtool) unpack prometheus usr/bin/promtool /usr/local/bin/promtool ;;
+            monitoring) unpack prometheus . "$monitoring" && unpack prometheus-alertmanager . "$monitoring" ;;
             cron) unpack cron usr/sbin/cron "$cron" ;;
             oldest-runtimes) install_oldest_runtimes ;;
         esac || return

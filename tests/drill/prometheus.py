@@ -29,7 +29,7 @@ def scrape(nodes):
     return samples
 
 
-def _fired(scrapes, seconds_apart, look_every):
+def firings(scrapes, seconds_apart, look_every):
     """The name of an alert, once for each time that it begins to fire with some labels."""
     def values(series):
         return " ".join(samples.get(series, "stale" if series in before else "_")
@@ -55,7 +55,7 @@ def _fired(scrapes, seconds_apart, look_every):
 
 def alerts_if_it_lasts(samples, before=None, minutes=20):
     """The alerts that fire if the nodes go on saying this, after a scrape that gave `before`."""
-    return set(_fired([before or samples, *[samples] * minutes], 60, look_every=60 * (minutes // 20)))
+    return set(firings([before or samples, *[samples] * minutes], 60, look_every=60 * (minutes // 20)))
 
 
 class Recording:
@@ -73,7 +73,7 @@ class Recording:
 
     def alerts(self):
         """Those that have fired at any moment."""
-        return set(_fired(list(self.scrapes), self._every, self._every))
+        return set(firings(list(self.scrapes), self._every, self._every))
 
     def pages(self, again=0):
         """Each firing of an alert, if the last `again` seconds repeat for 200 s, or else the last scrape."""
@@ -85,7 +85,7 @@ class Recording:
         for _ in range(200 // self._every):
             scrapes.append({series: str(float(value) + growth[series]) if growth.get(series) else value
                             for series, value in scrapes[-count].items()})
-        return [name for name in _fired(scrapes, self._every, self._every) if name not in OF_A_BUSY_MACHINE]
+        return [name for name in firings(scrapes, self._every, self._every) if name not in OF_A_BUSY_MACHINE]
 
     def _record(self, nodes):
         while not self._done.wait(self._every - time.monotonic() % self._every):

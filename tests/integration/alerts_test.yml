@@ -177,6 +177,14 @@ tests:
     promql_expr_test:
       - {expr: 'count(ALERTS{alertstate="firing"}) or vector(0)', eval_time: 10m, exp_samples: [{value: 0}]}
 
+  - name: The pod of the leader is deleted, with a scrape every two minutes
+    interval: 2m
+    input_series:
+      - {series: 'bellwether_is_leader{job="demo", instance="deleted-pod", election="default"}', values: '1x2'}
+      - {series: 'bellwether_is_leader{job="demo", instance="b", election="default"}', values: '0 0 1x8'}
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[8m])', eval_time: 8m, exp_samples: []}
+
   - name: Scheduled jobs
     interval: 1m
     input_series:

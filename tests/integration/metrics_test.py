@@ -4,6 +4,7 @@ import json
 import re
 
 import harness
+from drill.prometheus import firings
 from harness import ROOT, until
 
 ALERTS = ROOT / "configs/alerts.yml"
@@ -77,6 +78,26 @@ class Metrics(harness.TestCase):
                     for code, _, alert in rows if alert and "bellwether_finding" in rules[alert]]
         self.try_alerts(series, {"expr": 'group by (job, alertname) (ALERTS{alertstate="firing"})', "eval_time": "20m",
                                  "exp_samples": expected})
+
+    def test_the_alerts_hold_with_a_scrape_every_two_minutes(self):
+        def fired(**values):
+            """Each argument has the values of one series, which `series` names. None is a scrape without it."""
+            scrapes = [{f'bellwether_{series[name]}job="demo"}}': str(value)
+                        for name, value in zip(values, row) if value is not None} for row in zip(*values.values())]
+            return firings(scrapes, seconds_apart=120, look_every=30)
+
+        series = {"failed": 'finding{code="job_failed",severity="warning",',
+                  "stopped": 'finding{code="job_died",severity="critical",',
+                  "leads": 'is_leader{election="x",', "lacks": 'lacks_leader{election="x",',
+                  "changes": 'leader_changes_total{election="x",reason="elected",',
+                  "pauses": "loop_long_pauses_total{", "alarms": "clock_alarms_total{",
+                  "seconds": "commit_seconds_sum{", "commits": "commit_seconds_count{"}
+        self.assertEqual(fired(failed=[1, 1, 1, None, 1, 1]), ["BellwetherWorkInterrupted"])
+        lasting = fired(stopped=[1] * 12, leads=[0] * 12, lacks=[1] * 12, changes=range(12), pauses=range(12),
+                        alarms=range(12), seconds=range(12), commits=range(12))
+        self.assertEqual([name.removeprefix("Bellwether") for name in lasting],
+                         ["ClockOutOfBounds", "HostPauses", "LeaderKeepsChanging", "NoLeader", "SlowDisk",
+                          "WorkInterrupted", "WorkStopped"])
 
     def test_each_alert_fires_when_it_should(self):
         harness.run("promtool", "check", "rules", ALERTS)
