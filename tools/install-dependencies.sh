@@ -40,6 +40,7 @@ ci_packages=(
     flake8 mypy shellcheck                                     # For Python and shell scripts.
     eslint node-typescript                                     # For the Node client.
     checkstyle maven libsurefire-java libpostgresql-jdbc-java  # For the Java client.
+    libspring-context-java libspring-expression-java           # Run its example for Spring.
     libmaven-{compiler,install,jar,resources}-plugin-java
     python3-pip python3-setuptools python3-venv python3-wheel  # Install the Python package.
     chromium                                                   # Shows the page.

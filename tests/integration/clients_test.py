@@ -20,7 +20,7 @@ func runMyService(ctx context.Context, runDir string) {
 }
 """
 
-# The same for Java. The annotation stands in for Spring's, and Main for its scheduler.
+# The same for Java.
 JAVA_TEST = """import bellwether.*; import bellwether.testing.FakeNode;
 public class Main {
     static Call startMyService(java.nio.file.Path dir) {
@@ -28,7 +28,6 @@ public class Main {
     }
     public static void main(String[] args) { %s }
 }"""
-SCHEDULED = "package org.springframework.scheduling.annotation; public @interface Scheduled { String cron(); }"
 # Shard 0 calls exit in its own thread, and shard 1 in another. The hook stands in for that of a framework.
 JAVA_EXIT = """public class Main { public static void main(String[] args) {
     var call = bellwether.Election.named("orders").leadShards(12, lead -> {
@@ -39,7 +38,6 @@ JAVA_EXIT = """public class Main { public static void main(String[] args) {
     });
     Runtime.getRuntime().addShutdownHook(new Thread(call::close));
 } }"""
-SCHEDULER = "class Main { public static void main(String[] args) { new Reports().send(); } }"
 
 
 class Python(Pace, Conformance, harness.TestCase):
@@ -195,13 +193,9 @@ class Java(Pace, Cancellation, harness.TestCase):
             cls.jar = java.build(project)
         jar = next(project.glob(".m2/repository/bellwether/*/*/*.jar"), cls.jar)
         main = re.search(r"public class (\w+)", text)[1]
-        sources = {main: text}
-        if "@Scheduled" in text:
-            main, sources = "Main", {main: text + SCHEDULER, "Scheduled": SCHEDULED}
-        for name, source in sources.items():
-            (project / f"{name}.java").write_text(source)
+        (project / f"{main}.java").write_text(text)
         as_module = ["--module-path", jar, "--add-modules", "bellwether.client"]
-        java.javac(*as_module, "-d", project, *(project / f"{name}.java" for name in sources))
+        java.javac(*as_module, "-d", project, project / f"{main}.java")
         return [*java.JAVA, "-cp", f"{jar}:{project}", main]
 
     def from_clone(self):
@@ -210,7 +204,8 @@ class Java(Pace, Cancellation, harness.TestCase):
         return project
 
     def samples(self):
-        return [each for each in self.readme("java") if "class " in each]
+        """spring_test.py runs those for Spring."""
+        return [each for each in self.readme("java") if "class " in each and "springframework" not in each]
 
     def test_its_fake_works_also_without_linux(self):
         def elsewhere(program):
