@@ -7,6 +7,7 @@ import signal
 import harness
 from harness import until
 from system.history_test import IMPATIENT, freeze_leader, why
+from system.once_test import NOON, line
 
 CONFIG = '[election]\npreempt_delay = "200ms"'
 
@@ -127,6 +128,56 @@ class StateOf2b569dc(_State):
 
 class StateOf903320c(StateOf2b569dc):
     RELEASE = "903320c"
+
+
+class StateOfd66b8d2(harness.TestCase):
+    def test_shards_jobs_and_history_open_whole_and_go_back(self):
+        old = harness.release("d66b8d2")
+        a, b, c = mesh = self.mesh("a b c", start=False)
+        a.bin = b.bin = c.bin = old
+        mesh.boot()
+        shards, tokens = self.shard_set(6), [0] * 6
+        a.run(*line("exit 3"), env=NOON, status=3)
+        b.cli("run", "--election", "report", "--once-per", "1d", "--", "true", env=NOON)
+        c.cli("drain", "--keep")
+
+        def records(node):
+            keys = ("election", "slot", "period_s", "host", "result", "exit_status")
+            return sorted([job.get(key) for key in keys] for job in node.status()["jobs"])
+
+        def history():
+            keys = ("election", "token", "leader", "shards")
+            return {tuple(map(change.get, keys)) for change in a.control("history")["changes"]}
+
+        for node in mesh:
+            until(lambda: [job[4] for job in records(node)] == ["failed", "succeeded"], "both have ended")
+        jobs, changes = records(a), set()
+        for programs in harness.BIN, old, None:
+            shards.run_on(a, b)
+            shards.until_even(a, b)
+            for shard, job in enumerate(shards.jobs):
+                token = job.working().token
+                self.assertGreater(token, tokens[shard])
+                tokens[shard] = token
+            if not programs:
+                break
+            owners = {(f"orders-{shard}", token) for shard, token in enumerate(tokens)}
+            until(lambda: owners <= {each[:2] for each in history()}, "the owners are on record")
+            changes |= history()
+            for run in shards.runs.values():
+                run.stop()
+            mesh.stop()  # All of them, so that no node can learn anything from another.
+            a.bin = b.bin = c.bin = programs
+            for node in mesh:
+                node.start()
+                self.assertFalse(node.status()["new_state"])
+                until(lambda: records(node) == jobs, f"{node} has read its records")
+                node.stop()
+            mesh.start()
+            self.assertTrue(c.status()["stays_drained"])
+            until(lambda: changes <= history(), "the history has all changes")
+            self.assertEqual(b.run(*line("echo again"), env=NOON).text, "")
+        self.assertNotRegex(a.log() + b.log() + c.log(), r"\.sqlite3")
 
 
 class HistoryWithAnOlderVersion(harness.TestCase):

@@ -1,0 +1,93 @@
+"""A program that uses the public names of a release still compiles, but for the breaks that docs/versions.md lists."""
+
+import os
+import re
+from pathlib import Path
+
+import harness
+from harness import ROOT, run
+from public_names import broken, uses_of_c, uses_of_cpp
+
+# Regular expressions for the uses that may fail, without their namespace. The page must name each.
+LISTED = (
+    "&Session::ended", "visit (Event|Message|FromNode)", r"Circumstances\{\}",
+    "(Voter::judge|Liveness::hear_request|Recovery::be_refused|ShardCounts::rival)",
+    r"(OtherNode|NodeState|ElectionState)(::\w+|\{\})",
+)
+NAMESPACES = re.compile(r"bellwether::(client|protocol)::(session::)?")
+WITH_OTHER_PATHS = "70c10ed"  # The first build of 0.1.0.
+C_HEADER = "#include <bellwether.h>\n"
+
+
+def install_headers(source, include):
+    """Returns a line that includes each of those for C++."""
+    run("cmake", f"-DFROM={source}", f"-DTO={include}", "-P", source / "client/cmake/headers.cmake")
+    return {f"#include <{path.relative_to(include)}>\n" for path in include.rglob("*.hpp")}
+
+
+class Headers(harness.TestCase):
+    def setUp(self):
+        harness.need("clang++-16", "cmake", "git")
+
+    def test_the_names_of_each_release_compile(self):
+        folder = os.environ.get("BELLWETHER_RELEASES")
+        releases = {path.parent.name for path in Path(folder).glob("*/bin")} - {WITH_OTHER_PATHS} if folder else ()
+        if not releases:
+            self.skipTest("BELLWETHER_RELEASES names no folder with releases")
+        uses, includes = set(), {C_HEADER}
+        for release in releases:
+            old = self.folder()
+            run("git", "archive", "-o", old / "tar", release, "client", "protocol", cwd=ROOT)
+            run("tar", "-xf", "tar", cwd=old)
+            own = install_headers(old, old / "include")
+            found = uses_of_cpp("".join(sorted(own)), old / "include") + uses_of_c(C_HEADER, old / "include")
+            self.assertLessEqual({"bellwether::client::Guard::may_act", "bw_event::token"}, {use.name for use in found})
+            uses |= set(found)
+            includes |= own
+        include = self.folder() / "include"
+        install_headers(ROOT, include)
+        errors = broken(sorted(uses), "".join(sorted(includes)), include)
+        unlisted = [f"{name}: {error}" for name, error in errors.items()
+                    if not re.fullmatch("|".join(LISTED), NAMESPACES.sub("", name))]
+        self.assertFalse(unlisted, "\n".join(["", *unlisted]))
+
+    def test_the_page_names_each_break(self):
+        table = (ROOT / "docs/versions.md").read_text().partition("| what no longer compiles |")[2].split("\n\n")[0]
+        for name in re.findall(r"[A-Z][\w:]+", " ".join(LISTED)):
+            self.assertIn(name, table)
+
+    def test_the_page_of_the_client_names_the_headers_that_its_own_reach(self):
+        reached = [name for name in (ROOT / "client/cmake/headers.txt").read_text().split() if "client/" in name]
+        for name in reached:
+            reached += set(re.findall(r'#include "(.*)"', (ROOT / name).read_text())) - set(reached)
+        page = (ROOT / "docs/client.md").read_text()
+        rows = re.findall(r"(?m)^\| `(\w+/)` \| (.*)", page)
+        self.assertCountEqual([f"{folder}{name}" for folder, row in rows for name in re.findall(r"`(.*?)`", row)],
+                              reached)
+        self.assertIn(f"These {len(reached)} headers", page)
+
+    def test_each_kind_of_break_is_noticed(self):
+        old = """#include <variant>
+            namespace bellwether {
+            enum class Colour { red, green };
+            struct Point { int x; char* name; };
+            using Shape = std::variant<int, Point>;
+            template <class T> struct Box {};
+            class Pen { public: explicit Pen(int); void lift(); int draw(Point, int = 0); int width() const;
+                        private: int ink; };
+            }"""
+        changes = {"green": "blue", "int x;": "long x; int y;", "Point>": "Point, char>", "Box": "Case",
+                   "Pen(int)": "Pen()", "void lift();": "void lift(); void lift(int);", " = 0": "", " const": "",
+                   "ink": "paint"}
+        folder = self.folder()
+        (folder / "pen.hpp").write_text(old)
+        uses = uses_of_cpp("#include <pen.hpp>", folder)
+        self.assertEqual(broken(uses, "#include <pen.hpp>", folder), {})
+        (folder / "pen.hpp").write_text(re.sub("|".join(map(re.escape, changes)), lambda at: changes[at[0]], old))
+        self.assertCountEqual([name.replace("bellwether::", "") for name in broken(uses, "#include <pen.hpp>", folder)],
+                              ["Colour::green", "Point::x", "Point{}", "visit Shape", "Box", "Pen::Pen", "&Pen::lift",
+                               "Pen::draw", "Pen::width"])
+
+
+if __name__ == "__main__":
+    harness.main()
