@@ -19,7 +19,8 @@ if(HELP2MAN)
     add_custom_command(
         OUTPUT man/man8/bellwetherd.8.gz
         COMMAND ${PROJECT_SOURCE_DIR}/packaging/man_pages.sh ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} ${PROJECT_VERSION} man
-        DEPENDS bellwether bellwetherd packaging/man_pages.sh packaging/config_page.py configs/reference.toml
+        DEPENDS bellwether bellwetherd bellwether-observe packaging/man_pages.sh packaging/config_page.py
+                configs/reference.toml
         VERBATIM)
     add_custom_target(man_pages ALL DEPENDS man/man8/bellwetherd.8.gz)
     install(DIRECTORY ${PROJECT_BINARY_DIR}/man/ TYPE MAN COMPONENT programs OPTIONAL)

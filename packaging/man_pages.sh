@@ -16,13 +16,14 @@ examples() {
 
 # pages SECTION PROGRAM [SUBCOMMAND...]
 pages() {
-    local section=$1 command=${*:2} help subcommand
+    local section=$1 command=${*:2} help summary subcommand
     local name=${command// /-}
     help=$($command --help)
+    summary=${help%%$'\n'Usage:*} # --help wraps a long one.
     mkdir -p "$folder/man$section"
     {
         help2man --no-info --section="$section" --version-string="$version" --source="bellwether $version" \
-            --help-option="--help | sed '$examples_begin,\$d'" --name="${help%%$'\n'*}" "$command" |
+            --help-option="--help | sed '$examples_begin,\$d'" --name="${summary//$'\n'/ }" "$command" |
             sed "s/^\.TH [^\"]*/.TH ${name^^} /; s/^$command \\\\- /$name \\\\- /"
         examples <<<"$help"
         printf '.SH "SEE ALSO"\n.BR bellwether (1),\n.BR mesh.toml (5),\n.BR bellwetherd (8)\n'
@@ -33,6 +34,7 @@ pages() {
 }
 
 pages 1 bellwether
+pages 1 bellwether-observe
 pages 8 bellwetherd
 mkdir -p "$folder/man5"
 "$here/config_page.py" "$version" <"$here/../configs/reference.toml" | gzip -9n >"$folder/man5/mesh.toml.5.gz"

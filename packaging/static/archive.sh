@@ -47,7 +47,7 @@ add_man_pages() {
     local programs=$folder program
     if [[ $RELEASE_CPU != "$(uname -m)" ]]; then
         programs=$scratch
-        for program in bellwether bellwetherd; do
+        for program in bellwether bellwetherd bellwether-observe; do
             printf '#!/bin/sh\nexec qemu-%s "%s" "$@"\n' "$RELEASE_CPU" "$folder/$program" >"$programs/$program"
             chmod +x "$programs/$program"
         done

@@ -102,8 +102,13 @@ class Archive(harness.TestCase):
         harness.need("groff")
         commands = re.findall(r"(?m)^  ([a-z][a-z-]*)  ", run(self.files / "bellwether", "--help").out)
         self.assertIn("run", commands)
-        for page in "man1/bellwether.1", "man8/bellwetherd.8", *(f"man1/bellwether-{name}.1" for name in commands):
-            self.assertIn(rb"\-\-help", gzip.decompress((self.files / f"man/{page}.gz").read_bytes()), page)
+        for command in "bellwether", "bellwetherd", "bellwether-observe", *(f"bellwether {name}" for name in commands):
+            page, = self.files.glob(f"man/man[18]/{command.replace(' ', '-')}.?.gz")
+            source = gzip.decompress(page.read_bytes()).decode().replace("\\-", "-")
+            self.assertIn("--help", source, page)
+            program, *words = command.split()
+            summary = " ".join(run(self.files / program, *words, "--help").out.partition("Usage:")[0].split())
+            self.assertIn(f".SH NAME\n{command.replace(' ', '-')} - {summary}\n", source)
         source = gzip.decompress((self.files / "man/man5/mesh.toml.5.gz").read_bytes()).decode()
         shown = run("groff", "-man", "-ww", "-Tascii", "-P-cbou", "-rLL=200n", input=source)
         self.assertEqual(shown.err, "")
@@ -116,13 +121,14 @@ class Archive(harness.TestCase):
     def test_the_four_packages_install_without_a_network(self):
         harness.need("npm", "go")
         project = self.folder()
+        maven = java.use_debians_plugins(project)
         (project / "main.go").write_text('package main\nimport "bellwether"\nfunc main() { _ = bellwether.Election{} }')
         shell(f"""{PYTHON} -m venv --system-site-packages --without-pip .venv
-                  echo {{}} >package.json; go mod init service
+                  echo {{}} >package.json; go mod init service; export MAVEN_OPTS="{maven}"
                   {printed("clients=").replace("/usr/share/doc/bellwether", str(self.files))}
                   go list -deps . | grep -x bellwether
                   node -e 'require("bellwether-client").lead.call; require("bellwether-client/testing.js")'
-                  javap -cp *.jar bellwether.Election
+                  javap -cp .m2/repository/bellwether/bellwether-client/*/*.jar bellwether.Election
                   cd /; $OLDPWD/.venv/bin/python -c 'from bellwether import lead, testing'""", project)
 
     def test_the_environment_of_the_recipes_has_the_package_and_psycopg(self):

@@ -29,14 +29,19 @@ def build(project):
     return jar.rename(project / jar.name)
 
 
-def install(project):
-    """Returns the jar in Maven's local repository, at the place that the README's dependency names."""
+def use_debians_plugins(home):
+    """Returns the MAVEN_OPTS with which Maven keeps its files in that folder."""
     harness.need("mvn")
     if not (DEBIAN / "org/apache/maven/plugins/maven-install-plugin").exists():
         raise SkipTest("Debian's plugins for Maven are not installed")
-    (project / ".m2").mkdir()
-    (project / ".m2/settings.xml").write_text(SETTINGS)
+    (home / ".m2").mkdir()
+    (home / ".m2/settings.xml").write_text(SETTINGS)
+    return " ".join([f"-Duser.home={home}", *QUICK])
+
+
+def install(project):
+    """Returns the jar in Maven's local repository, at the place that the README's dependency names."""
     harness.run("sh", "-ec", WITH_MAVEN, cwd=project, timeout=600,
-                env=environment() | {"MAVEN_OPTS": " ".join([f"-Duser.home={project}", *QUICK])})
+                env=environment() | {"MAVEN_OPTS": use_debians_plugins(project)})
     group, name, version = re.findall(r">([^<\s]+)</", manual.blocks("client/java/README.md", "xml")[0])
     return project / ".m2/repository" / group / name / version / f"{name}-{version}.jar"
