@@ -170,7 +170,7 @@ struct Plan {
     // From then on the wires are good, and what must come to pass is asked.
     protocol::Expectation expectation;
     TrueTime end{};
-    Duration overtime{};  // At most, until the shares of workers are judged. Faults that stay last through it.
+    Duration overtime{};  // At most, until all goals can be judged. Faults that stay last through it.
 
     // How a story is to end, where that is not "nothing is broken".
     struct Saying {

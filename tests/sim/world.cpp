@@ -173,7 +173,7 @@ Outcome World::run() {
     if (!outcome_.violation) {
         now_ = std::max(now_, plan_.end);
         look();
-        look_at_voters();
+        if (const std::string why = why_list_is_unfinished(); !why.empty()) violate("L9", why);
         look_at_missed_slots();
     }
     outcome_.hash = digest_.value();

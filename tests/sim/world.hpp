@@ -116,8 +116,10 @@ private:
     void expect();
     void find_intact();
     void look();
-    void look_at_voters();
+    [[nodiscard]] std::string why_list_is_unfinished() const;
+    [[nodiscard]] bool have_records_had_their_time() const;
     void look_at_missed_slots();
+    [[nodiscard]] bool needs_overtime() const;
     [[nodiscard]] bool is_intact(NodeId node) const { return std::ranges::count(intact_, node) > 0; }
 
     // world_shards.cpp: the set of shards.
@@ -136,7 +138,6 @@ private:
     void let_spare_join();
     void let_worker_leave();
     void look_at_given_rest();
-    [[nodiscard]] bool needs_overtime() const;
 
     // world_workers.cpp: the daemon of a worker, and the voters' port for it.
     void start_worker(Daemon& worker);
@@ -221,6 +222,7 @@ private:
     std::vector<bool> is_on_;          // Of each fault, whether it is there now.
     bool is_quiet_ = false;
     std::vector<NodeId> intact_;  // Once it is quiet: a majority, and the nodes linked with it, that no fault disturbs.
+    TrueTime slowed_records_end_{};  // A write of records that a fault has slowed down outlasts that fault.
     Duration records_within_{};
     Duration owners_within_{};
     std::optional<Duration> even_within_;

@@ -160,8 +160,9 @@ void World::written(Daemon& daemon) {
 void World::write_records(Daemon& daemon, const jobs::Write& write) {
     daemon.records.writing = write;
     const Duration takes = daemon.disk.latency + daemon.disk.slower;
-    calendar_.plan(now_ + daemon.dice.between(takes, 2 * takes),
-                   {.what = Entry::What::recorded, .at = daemon.id(), .life = daemon.life});
+    const TrueTime ends = now_ + daemon.dice.between(takes, 2 * takes);
+    if (!is_quiet_ && daemon.disk.slower > Duration{}) slowed_records_end_ = std::max(slowed_records_end_, ends);
+    calendar_.plan(ends, {.what = Entry::What::recorded, .at = daemon.id(), .life = daemon.life});
 }
 
 void World::recorded(Daemon& daemon) {

@@ -109,9 +109,13 @@ void World::look() {
     if (plan_.overtime > Duration{} || plan_.shards_rest_from) look_at_shares();
 }
 
+bool World::have_records_had_their_time() const {
+    return is_quiet_ && now_ >= std::max(plan_.expectation.since, slowed_records_end_) + records_within_;
+}
+
 // S14, also if the job never runs again.
 void World::look_at_missed_slots() {
-    if (!is_quiet_ || now_ < plan_.expectation.since + records_within_) return;
+    if (!have_records_had_their_time()) return;
     for (const Daemon& at : daemons_) {
         const bool is_linked = at.is_worker() ? reaches_majority(at) : at.is_listed() && is_intact(at.id());
         if (at.machine && is_linked) callers_.reached_majority(at, now_ - records_within_);
@@ -119,25 +123,33 @@ void World::look_at_missed_slots() {
 }
 
 // L9: the list of the voters is that of the files, if all of them name the same ones.
-void World::look_at_voters() {
+std::string World::why_list_is_unfinished() const {
     const bool is_still_broken = std::ranges::any_of(plan_.faults, [&](const Fault& fault) {
         return is_on_[fault.index] && !fault.is_about_shards() && !plan_.is_about_workers(fault);
     });
-    if (!is_quiet_ && is_still_broken) return;  // Liveness is promised once the faults have stopped.
+    if (!is_quiet_ && is_still_broken) return {};  // Liveness is promised once the faults have stopped.
     const std::vector<NodeId> wanted = daemons_.front().setup.voters();
-    const bool do_agree = std::ranges::all_of(nodes(), [&](const Daemon& at) { return at.setup.voters() == wanted; });
-    if (!can_take_over_shards(wanted)) return;
-    for (const NodeId voter : do_agree ? wanted : std::vector<NodeId>{}) {
-        const Daemon& at = daemon(voter);
+    const bool do_agree = std::ranges::all_of(
+        daemons_, [&](const Daemon& at) { return plan_.is_worker(at.id()) || at.setup.voters() == wanted; });
+    if (!do_agree || !can_take_over_shards(wanted)) return {};
+    for (const NodeId voter : wanted) {
+        const Daemon& at = daemons_[voter.value - 1U];
         if (!at.machine || at.stands_still()) continue;
-        const std::vector<NodeId> listed = Inspector::voters(Inspector::elections_of(*at.machine));
-        if (listed != wanted) {
-            return violate("L9", std::to_string(voter.value) + " goes by another list of voters than all files name");
+        if (Inspector::voters(Inspector::elections_of(*at.machine)) != wanted) {
+            return std::to_string(voter.value) + " goes by another list of voters than all files name";
         }
         if (is_quiet_ && at.disk.content.membership.phase == just_made) {
-            return violate("L9", "the list of " + std::to_string(voter.value) + " is still just made");
+            return "the list of " + std::to_string(voter.value) + " is still just made";
         }
     }
+    return {};
+}
+
+// While something is under way that is judged at the end.
+bool World::needs_overtime() const {
+    if (plan_.overtime == Duration{} || !is_quiet_ || now_ >= plan_.end + plan_.overtime) return false;
+    return sharing_ != Sharing::over || (plan_.has_calls() && !have_records_had_their_time()) ||
+           !why_list_is_unfinished().empty();
 }
 
 }  // namespace bellwether::sim

@@ -136,8 +136,4 @@ void World::look_at_given_rest() {
     outcome_.has_judged_workers_shares = true;
 }
 
-bool World::needs_overtime() const {
-    return plan_.overtime > Duration{} && is_quiet_ && sharing_ != Sharing::over && now_ < plan_.end + plan_.overtime;
-}
-
 }  // namespace bellwether::sim
