@@ -7,6 +7,16 @@
 
 namespace bellwether::protocol {
 
+namespace {
+
+// 21.18. The timeout of a node begins when its own vote is on disk, which leaves the other disks as much time.
+Duration time_for_votes(const Host& host, const Backoff& backoff) {
+    const Duration timeout = host.with_round_trip(backoff.timeout());
+    return host.is_worker() ? std::max(timeout, host.params().lease / 2) : timeout;
+}
+
+}  // namespace
+
 bool Election::shows_free(NodeId voter) const {
     if (voter == host_.self.node) return voter_.is_free() && voter_.is_on_disk(host_);
     return others_.shows_free(host_, voter);
@@ -66,7 +76,13 @@ bool Election::awaits_better_host() const {
 // eligible, so each has its own moment (11.16).
 Time Election::turn() const {
     std::size_t better = is_last_resort() ? host_.setup.better_voters() : others_.better_ranked(host_, rank());
-    if (host_.is_worker()) better = 0;  // The voters have compared the ranks.
+    if (host_.is_worker()) {
+        // The voters have compared the ranks. But their plans may differ, and that of the first one counts (22.4).
+        const std::vector<NodeId>& voters = host_.listed_voters();
+        const auto first = std::ranges::find_if(
+            voters, [&](NodeId voter) { return host_.is_linked(voter) && host_.liveness.find(voter)->last.votes; });
+        better = own_count() != 0 && first != voters.end() && !shows_free(*first) ? 1 : 0;
+    }
     const Duration patience = is_last_resort() ? 3 * host_.params().lease : Duration{};
     const auto turns = static_cast<std::int64_t>(better);
     return std::max(heir_wait_until_, *may_since_ + patience + turns * host_.campaign_timeout());
@@ -143,7 +159,7 @@ void Election::on_reply(const VoteReply& reply) {
 }
 
 void Election::drive_campaign(Candidate& candidate) {
-    candidate.count_own_vote(context(), host_.with_round_trip(backoff_.timeout()));
+    candidate.count_own_vote(context(), time_for_votes(host_, backoff_));
     const bool is_manned = !takes_sessions() || (sessions_.front() != nullptr && !rival_count());
     CampaignEnd end = candidate.end(host_, is_manned && own_count() == candidate.shards);
     if (end == CampaignEnd::won && !host_.shard_counts.may_support(name_, candidate.shards, host_.now)) {
@@ -164,7 +180,7 @@ void Election::drive_campaign(Candidate& candidate) {
             const bool is_disk_slow = !candidate.own_vote_counted;
             decide({.rule = Rule::campaign_late,
                     .term = candidate.term,
-                    .span = is_disk_slow ? host_.params().lease : host_.with_round_trip(backoff_.timeout()),
+                    .span = is_disk_slow ? host_.params().lease : time_for_votes(host_, backoff_),
                     .word = is_disk_slow ? "the disk is slower than the lease" : ""});
             backoff_.lengthen_timeout(host_.params(), candidate.tally.answers() < host_.quorum.voters());
             break;

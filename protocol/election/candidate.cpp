@@ -58,7 +58,11 @@ CampaignEnd Candidate::end(const Host& host, bool is_manned) const {
     if (is_granted && is_leased) {
         return CampaignEnd::won;
     }
-    if (!host.quorum.reached([&](NodeId voter) { return !tally.refused_by(voter); })) {
+    const auto may_grant = [&](NodeId voter) {
+        const bool is_out_of_reach = host.is_worker() && !host.is_linked(voter);  // 21.18
+        return tally.granted_by(voter) || (!tally.refused_by(voter) && !is_out_of_reach);
+    };
+    if (!host.quorum.reached(may_grant)) {
         return CampaignEnd::refused;
     }
     return host.now >= deadline ? CampaignEnd::late : CampaignEnd::none;

@@ -239,6 +239,15 @@ TEST_F(ShardsOnWorkers, ARestartOfEachVoterMovesNone) {
     EXPECT_EQ(starts(), 0U);
 }
 
+TEST_F(ShardsOnWorkers, TheFirstVoterHasOneCampaignTimeoutToGiveItsAdvice) {
+    const std::vector<Id> all = start(2, 2);
+    mesh.cut_one_way(all[0], 1);
+    stop_on(all[0]);
+    mesh.elapse(40ms);
+    EXPECT_EQ(share(all[1]), 1);
+    mesh.elapse_until(has_share(all[1], 2), 60ms);
+}
+
 TEST_F(ShardsOnWorkers, AllHaveOwnersThoughTheVotersHearDifferentWorkers) {
     const std::vector<Id> all = start(3);
     mesh.cut(all[0], 1);
@@ -362,6 +371,14 @@ TEST_F(ShardsOnWorkers, TheWorkersTakeTheSetFromTheVotersAndGiveItBack) {
     (void)mesh.shutdown(all[1]);
     mesh.elapse(100ms);
     EXPECT_THAT(shares({1, 2, 3}), ElementsAre(2, 2, 2));
+}
+
+TEST_F(ShardsOnWorkers, TheyTakeItAtOnceThoughTheVotersWriteSlowerThanTheCampaignTimeout) {
+    run_on(1, 6);
+    mesh.elapse(3s);
+    for (const Id voter : {Id{1}, Id{2}, Id{3}}) mesh.write_slowly(voter, 60ms);
+    EXPECT_THAT(shares(start(1)), ElementsAre(6));
+    EXPECT_EQ(mesh.decisions(Rule::campaign_late), 0U);
 }
 
 TEST_F(ShardsOnWorkers, AWorkerTakesMoreThanAHundred) {
