@@ -43,6 +43,7 @@ ci_packages=(
     libspring-context-java libspring-expression-java           # Run its example for Spring.
     libmaven-{compiler,install,jar,resources}-plugin-java
     python3-pip python3-setuptools python3-venv python3-wheel  # Install the Python package.
+    twine                                                      # Checks it for publishing.
     chromium                                                   # Shows the page.
     default-jdk-headless golang-go jq nodejs                   # Run the clients and examples.
     haproxy iputils-arping nginx-light pgbouncer postgresql    # Run the recipes.

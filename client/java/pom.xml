@@ -6,6 +6,7 @@
   <groupId>bellwether</groupId>
   <artifactId>bellwether-client</artifactId>
   <version>0.4.0</version>
+  <name>bellwether-client</name>
   <description>Lead from a Java program: one process of a few hosts does the work</description>
 
   <licenses>
@@ -13,6 +14,12 @@
       <name>MPL-2.0</name>
     </license>
   </licenses>
+
+  <developers>
+    <developer>
+      <name>The bellwether developers</name>
+    </developer>
+  </developers>
 
   <properties>
     <maven.compiler.source>17</maven.compiler.source>

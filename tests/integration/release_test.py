@@ -1,0 +1,95 @@
+"""The release command of docs/contributing.md, with stand-ins for the gates and builds; the real client packages."""
+
+import re
+import tarfile
+import zipfile
+
+import harness
+import manual
+from clients import java
+from harness import ROOT, run
+from harness.places import environment
+
+VERSION = re.search(r"bellwether VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[1]
+COMMAND, = manual.blocks("docs/contributing.md", "sh", "A release")
+NEXT = COMMAND.split()[-1]
+# Each notes its call, fails if FAILING names it, and writes what the real one would.
+STAND_INS = {
+    "tools/install-dependencies.sh": "", ".ci/run": "", "tests/release/run.sh": "", "tests/platforms/run.sh": "",
+    "tools/client_packages.sh": "mkdir -p $1; touch $1/bellwether-client.jar",
+    "tools/release.sh": "mkdir -p build/archives; touch build/archives/bellwether-$1.tar.gz",
+    "tools/package.sh": "mkdir -p build/package; touch build/package/libbellwether-dev.deb",
+}
+
+
+class Command(harness.TestCase):
+    def setUp(self):
+        harness.need("git")
+        self.clone = self.folder()
+        run("cp", "-r", "--parents", ".gitignore", "CMakeLists.txt", "client", "docs", "packaging",
+            "tools/cut_release.sh", self.clone, cwd=ROOT)
+        for name, work in STAND_INS.items():
+            (self.clone / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.clone / name).write_text(f'#!/bin/sh -e\necho "called $0 $*"\n[ "$FAILING" != $0 ]\n{work}\n')
+            (self.clone / name).chmod(0o755)
+        (self.clone / "CHANGELOG.md").write_text(f"## Unreleased\n\n### Upgrade steps\n\n## {VERSION}\n")
+        self.sh("git init -q; git config user.name A; git config user.email a@example.org; git add .; git commit -qm a")
+
+    def sh(self, script, status=0, **variables):
+        variables |= {"GIT_CONFIG_GLOBAL": "/dev/null", "GIT_CONFIG_NOSYSTEM": "1"}
+        return run("sh", "-ec", script, cwd=self.clone, status=status, env=environment() | variables).text
+
+    def test_only_a_commit_that_passes_all_gates_gets_the_tag(self):
+        for gate in "tools/client_packages.sh", ".ci/run", "tests/release/run.sh", "tests/platforms/run.sh":
+            self.assertRegex(self.sh(COMMAND, status=1, FAILING=gate), f"`{gate}.*` has failed")
+            self.assertEqual(self.sh("git tag"), "")
+        self.assertIn("called .ci/run --full", self.sh(COMMAND))
+        self.assertEqual(self.sh("git describe; git log --format=%s").splitlines(),
+                         [f"v{NEXT}", f"release: version {NEXT}", "a"])
+        self.assertEqual(self.sh(f"cd build/v{NEXT}; sha256sum -c SHA256SUMS").count(": OK"), 4)
+        self.assertIn("exists", self.sh(COMMAND, status=1))
+
+    def test_the_version_changes_wherever_it_names_this_one(self):
+        self.assertEqual(self.sh(f"tools/cut_release.sh --prepare {NEXT}"), "")
+        self.assertRegex((self.clone / "CHANGELOG.md").read_text(), rf"^## {NEXT} \(\d{{4}}-\d\d-\d\d\)\n")
+        rules = (ROOT / "packaging/install.cmake").read_text()
+        manifests = re.search(r"(?s)foreach\(manifest IN ITEMS (.*?)\)", rules)
+        for name in "CMakeLists.txt", "docs/containers.md", *manifests[1].split():
+            text = (self.clone / name).read_text()
+            self.assertEqual(set(re.findall(r"(?:version|bellwether).*?(\d+\.\d+\.\d+)", text)), {NEXT}, name)
+        self.assertEqual(self.sh("git diff --name-only HEAD~ docs/versions.md client/go"), "")
+
+    def test_mistakes_are_refused_before_anything_changes(self):
+        self.sh("tools/cut_release.sh v1", status=2)
+        for version in "0.0.1", VERSION:
+            self.assertIn(f"above {VERSION}", self.sh(f"tools/cut_release.sh {version}", status=1))
+        self.assertIn("git status", self.sh(f"sed -i /Upgrade/d CHANGELOG.md; {COMMAND}", status=1))
+        self.assertIn("Upgrade steps", self.sh(f"git commit -qam b; {COMMAND}", status=1))
+        self.assertEqual(self.sh("git status --porcelain; git log -1 --format=%s"), "b")
+
+
+class ClientPackages(harness.TestCase):
+    def test_they_pass_their_checks_and_have_what_a_registry_shows(self):
+        harness.need("twine", "npm", "mvn", "javadoc", "go")
+        files = self.folder()
+        run("tools/client_packages.sh", files, cwd=ROOT, timeout=350,
+            env=environment() | {"JAVA_TOOL_OPTIONS": " ".join(java.QUICK)})
+        contents = {
+            ".jar": {"bellwether/Election.class", "META-INF/LICENSE"},
+            "-sources.jar": {"bellwether/Election.java"},
+            "-javadoc.jar": {"bellwether.client/bellwether/Election.html"},
+            "-py3-none-any.whl": {"bellwether/py.typed"},
+            ".tar.gz": {"LICENSE", "README.md", "bellwether/__init__.py"},
+            ".tgz": {"LICENSE", "README.md", "index.js", "index.d.ts", "testing.js"},
+        }
+        for ending, wanted in contents.items():
+            file, = files.glob(f"bellwether?client-{VERSION}{ending}")
+            with zipfile.ZipFile(file) if zipfile.is_zipfile(file) else tarfile.open(file) as packed:
+                names = packed.namelist() if zipfile.is_zipfile(file) else [
+                    name.partition("/")[2] for name in packed.getnames()]
+            self.assertLessEqual(wanted, set(names), file.name)
+        self.assertTrue((files / f"bellwether-client-{VERSION}.pom").exists())
+
+
+if __name__ == "__main__":
+    harness.main()

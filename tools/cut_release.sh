@@ -1,0 +1,74 @@
+#!/usr/bin/env bash
+# Makes a release: docs/contributing.md#a-release. It pushes and uploads nothing.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
+
+usage() {
+    cat <<'END'
+Usage: tools/cut_release.sh [--prepare] VERSION
+
+Sets the version, dates the changelog, and commits that. Then it runs all gates, builds the archives and packages into
+build/vVERSION, and tags the commit vVERSION. If a gate fails, commit the cure and run it again. Needs root on
+Debian 12 for amd64, and several hours.
+
+  --prepare  stop after the commit
+
+Example: tools/cut_release.sh 1.2.0
+END
+}
+
+fail() {
+    echo "cut_release: $1" >&2
+    exit 1
+}
+
+only_prepare=false
+[[ ${1:-} != -h && ${1:-} != --help ]] || { usage && exit 0; }
+[[ ${1:-} != --prepare ]] || { only_prepare=true && shift; }
+[[ $* =~ ^[0-9]+\.[0-9]+\.[0-9]+$ ]] || { usage >&2 && exit 2; }
+version=$1
+current=$(sed -n 's/^project(bellwether VERSION \([0-9.]*\) .*/\1/p' CMakeLists.txt)
+
+need_clean_tree() { [[ -z $(git status --porcelain) ]] || fail "\`git status\` shows changes: commit or remove them"; }
+
+# Only where the number names this version. "0.4.0 or older" stays as it is.
+set_version() {
+    local old=${current//./\\.} before='bellwether VERSION |^version = "|"version": "|<version>|bellwether[a-z-]*:|newTag: '
+    git grep -lzE "($before)$old" -- CMakeLists.txt client docs packaging |
+        xargs -0 sed -i -E "s/($before)$old/\\1$version/g"
+    sed -i -E "s/^([a-z] .*  )$old\$/\\1$version/" docs/operations.md # The output of `status`.
+}
+
+prepare() {
+    [[ $version != "$current" && $(printf '%s\n' "$version" "$current" | sort -V | tail -n 1) == "$version" ]] ||
+        fail "name a version above $current"
+    [[ $(sed -n '/^## Unreleased$/,/^## /p' CHANGELOG.md) == *$'\n### Upgrade steps\n'* ]] ||
+        fail 'CHANGELOG.md needs a section "## Unreleased" with "### Upgrade steps"'
+    set_version
+    sed -i "s/^## Unreleased\$/## $version ($(date -u +%F))/" CHANGELOG.md
+    git commit --quiet --all --message "release: version $version"
+}
+
+need_clean_tree
+[[ -z $(git tag --list "v$version") ]] || fail "the tag v$version exists: name a later version"
+if [[ $version != "$current" ]] || grep -qx '## Unreleased' CHANGELOG.md; then prepare; fi
+! $only_prepare || exit 0
+
+commit=$(git rev-parse HEAD)
+files=build/v$version
+trap 'fail "\`$BASH_COMMAND\` has failed, so there is no tag; commit the cure, and run this again"' ERR
+rm -rf "$files"
+tools/install-dependencies.sh --ci
+tools/client_packages.sh "$files"
+.ci/run --full
+tests/release/run.sh
+tests/platforms/run.sh systemd compose kubernetes deployment # The line above has tried the archive.
+for arch in amd64 arm64; do tools/release.sh "$arch"; done
+tools/package.sh
+cp build/archives/*.tar.gz build/package/*.deb "$files"
+(cd "$files" && sha256sum -- *bellwether* >SHA256SUMS)
+
+need_clean_tree
+[[ $(git rev-parse HEAD) == "$commit" ]] || fail "a commit was added while the gates ran: run this again"
+git tag --annotate --message "bellwether $version" "v$version"
+echo "v$version is tagged, and its files are in $files. Add ${commit:0:7} to both lists of releases in .ci/run."
