@@ -24,6 +24,7 @@ inline constexpr std::size_t max_text_bytes = 512;
 inline constexpr std::size_t max_history = std::size_t{32} << 10U;  // Bytes of accounts in one answer.
 inline constexpr std::size_t max_job_records = std::size_t{32} << 10U;  // Their bytes in one message.
 inline constexpr std::size_t max_followed_jobs = 256;  // In one message of a worker.
+inline constexpr std::size_t max_stopped_names = 512;  // In one JobsReply.
 inline constexpr std::size_t max_version_bytes = 32;
 
 // 146 years after boot: whatever is added to an echo of it still is a Time.

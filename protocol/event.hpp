@@ -53,7 +53,17 @@ struct Listened {
     bool is_heard{};
 };
 
-enum class CommandKind : std::uint8_t { stepdown, transfer, drain, undrain, shutdown };
+enum class CommandKind : std::uint8_t {
+    stepdown,
+    transfer,
+    drain,
+    undrain,
+    shutdown,
+    pause,  // Done when a majority has stored it. With `hold`, it ends by itself.
+    await_stop,  // Done when the paused work has stopped, and no host starts it. It waits for at most `hold`.
+    resume,
+    forget,
+};
 
 // From people and scripts, or a signal. Answered by the action Answer with the same id.
 struct Command {
@@ -64,8 +74,12 @@ struct Command {
     Duration hold{};        // stepdown, transfer, drain: how long it is to last.
     bool keep{};            // drain: until an undrain instead, also over restarts.
     bool is_broken{};       // shutdown: something on this host failed, and no person asked for it.
-    std::string
-        worker{};   // In the place of `target`, a name that no node has. drain, undrain: the worker that is meant.
+    // In the place of `target`, a name that no node has. drain, undrain: the worker that is meant.
+    std::string worker{};
+    std::string user{};  // pause, forget: for people,
+    std::string text{};  // and their reason.
+    bool is_set{};  // resume: `election` names a set, and the pauses of its single shards end, too.
+    bool is_shard{};  // resume: `election` names a shard, which is refused if only its set is paused.
 };
 
 // The operator's check of this host has another result.
@@ -136,6 +150,7 @@ struct Deadline {};
 struct RecordsCopied {
     std::uint64_t generation{};
     std::vector<NodeId> from{};  // Sorted.
+    std::vector<ElectionName> paused{};  // The names with an open pause among its records. Sorted.
     friend bool operator==(const RecordsCopied&, const RecordsCopied&) = default;
 
     [[nodiscard]] bool has(NodeId node) const { return std::binary_search(from.begin(), from.end(), node); }

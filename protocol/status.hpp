@@ -68,6 +68,7 @@ struct ElectionStatus {
     bool timeout_follows_grace{};  // The file sets no handover_timeout.
     Duration handover_time{};  // So long the work of the leader may take to stop.
     std::size_t ready_workers{};  // That could take over now. A worker only learns whether there is one.
+    bool is_paused{};  // By an operator: it or its set. It may still have a leader, whose work stops.
     // If this voter hears workers that wait: the best few of them and the candidates, in the order in which they would
     // lead.
     std::vector<NodeId> successors{};
@@ -214,6 +215,16 @@ struct WorkersStatus {
     std::uint64_t shard_moves{};  // A worker took a shard over from another host.
 };
 
+// Times are seconds since 1970.
+struct PauseStatus {
+    ElectionName name{};  // Of a service, a set, one shard or a scheduled job.
+    std::string user{};
+    std::string host{};
+    std::string reason{};
+    std::uint64_t since{};
+    std::uint64_t until{};  // 0: until it is resumed.
+};
+
 // One counter of the daemon, "frames_refused" or so, beside the state machine's own numbers.
 struct Counter {
     std::string name;
@@ -269,6 +280,7 @@ struct Status {
     std::vector<ShardSet> shard_sets{};
     bool is_worker{};  // Then `self` is `worker_id`.
     WorkersStatus workers{};
+    std::vector<PauseStatus> pauses{};  // The open ones, oldest first. A worker knows only those of its jobs.
 
     // "" for `nobody`. It knows the workers of `workers.named`, too. A node without a name in the configuration is
     // shown by its number.

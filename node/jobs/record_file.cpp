@@ -1,5 +1,6 @@
 #include "node/jobs/record_file.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <stdexcept>
 #include <string>
@@ -21,8 +22,33 @@ constexpr const char* record_table = R"(
         PRIMARY KEY (node, incarnation, number)) WITHOUT ROWID;
 )";
 
+// Older versions would take a mark for a run, and do not read this table.
+constexpr const char* mark_table = R"(
+    CREATE TABLE IF NOT EXISTS marks (
+        node INTEGER, incarnation INTEGER, number INTEGER, record BLOB NOT NULL,
+        PRIMARY KEY (node, incarnation, number)) WITHOUT ROWID;
+)";
+
+bool has_table(Database& database, const std::string& name) {
+    return database.number(("SELECT count(*) FROM sqlite_master WHERE name = '" + name + "'").c_str()) != 0;
+}
+
 Statement& bind_claim(Statement& statement, const protocol::jobs::ClaimId& claim) {
     return statement.bind(claim.host.node.value).bind(claim.host.incarnation.value).bind(claim.number);
+}
+
+void write_rows(Database& database, const protocol::jobs::Write& changes, bool of_marks) {
+    const std::string table = of_marks ? "marks" : "records";
+    Statement remove{database, ("DELETE FROM " + table + " WHERE node = ? AND incarnation = ? AND number = ?").c_str()};
+    for (const auto& record : changes.forgotten) {
+        if (record.is_mark() == of_marks) bind_claim(remove, record.claim).run();
+    }
+    Statement insert{database, ("INSERT OR REPLACE INTO " + table + " VALUES (?, ?, ?, ?)").c_str()};
+    for (const auto& record : changes.changed) {
+        if (record.is_mark() != of_marks) continue;
+        const std::vector<std::uint8_t> bytes = protocol::jobs::encode_records({record});
+        bind_claim(insert, record.claim).bind(bytes).run();
+    }
 }
 
 }  // namespace
@@ -43,8 +69,12 @@ std::vector<protocol::jobs::Record> RecordFile::read() {
         // A new log would need an inode, and the daemon must start on a full disk.
         std::optional<Database> closed;
         if (!std::filesystem::exists(file_.string() + "-wal")) closed.emplace(file_, Database::Use::unchanging);
-        if (closed && closed->number("SELECT count(*) FROM sqlite_master") == 0) return records;
-        for (Statement rows{closed ? *closed : open(), "SELECT record FROM records"}; rows.next();) {
+        Database& database = closed ? *closed : open();
+        if (!has_table(database, "records")) return records;
+        const char* query = has_table(database, "marks")
+                                ? "SELECT record FROM records UNION ALL SELECT record FROM marks"
+                                : "SELECT record FROM records";
+        for (Statement rows{database, query}; rows.next();) {
             const auto row = protocol::jobs::decode_records(rows.bytes(0));
             if (!row) throw DatabaseError{file_.string() + ": a record is damaged", true};
             records.insert(records.end(), row->begin(), row->end());
@@ -61,12 +91,11 @@ std::vector<protocol::jobs::Record> RecordFile::read() {
 void RecordFile::write(const protocol::jobs::Write& changes) {
     Database& database = open();
     database.execute("BEGIN IMMEDIATE");
-    Statement remove{database, "DELETE FROM records WHERE node = ? AND incarnation = ? AND number = ?"};
-    for (const auto& record : changes.forgotten) bind_claim(remove, record.claim).run();
-    Statement insert{database, "INSERT OR REPLACE INTO records VALUES (?, ?, ?, ?)"};
-    for (const auto& record : changes.changed) {
-        const std::vector<std::uint8_t> bytes = protocol::jobs::encode_records({record});
-        bind_claim(insert, record.claim).bind(bytes).run();
+    write_rows(database, changes, false);
+    const auto is_mark = &protocol::jobs::Record::is_mark;
+    if (std::ranges::any_of(changes.changed, is_mark) || std::ranges::any_of(changes.forgotten, is_mark)) {
+        database.execute(mark_table);
+        write_rows(database, changes, true);
     }
     database.execute("COMMIT");
 }

@@ -110,6 +110,7 @@ public:
     [[nodiscard]] bool quorum_linked_soon() const;
     // It has copied the records of scheduled jobs from a majority of the present list (19.9).
     [[nodiscard]] bool has_records() const;
+    [[nodiscard]] Paused pause_of(const ElectionName& election) const;  // By its own records.
     [[nodiscard]] bool draining() const { return now < drained_until; }
     [[nodiscard]] bool stays_drained() const { return drained_until == never; }
     [[nodiscard]] bool is_list_unfinished() const {

@@ -57,6 +57,7 @@ public:
     [[nodiscard]] Time next_deadline() const;
     [[nodiscard]] Status status(Time now) const;
     [[nodiscard]] std::vector<Held> held() const;
+    [[nodiscard]] std::vector<ElectionName> stopped_by_pauses() const;
     [[nodiscard]] std::vector<ListedWorker> workers(Time now) const;  // workers/listing.cpp
 
 private:

@@ -50,6 +50,10 @@ void Node::on(const Command& command) {
             return;
         case CommandKind::undrain: return undrain(command);
         case CommandKind::drain: return drain(command);
+        case CommandKind::pause:
+        case CommandKind::await_stop:
+        case CommandKind::resume:
+        case CommandKind::forget: return refuse(command, "bad_request", "this node keeps no records");
         case CommandKind::stepdown:
         case CommandKind::transfer: break;
     }

@@ -21,6 +21,8 @@ Time StateMachine::next_deadline() const { return node_->next_deadline(); }
 
 Status StateMachine::status(Time now) const { return node_->status(now); }
 
+std::vector<ElectionName> StateMachine::stopped_by_pauses() const { return node_->stopped_by_pauses(); }
+
 std::vector<Held> StateMachine::held() const { return node_->held(); }
 
 std::vector<ListedWorker> StateMachine::workers(Time now) const { return node_->workers(now); }

@@ -39,6 +39,8 @@ public:
     [[nodiscard]] Status status(Time now) const;
     // What it leads since the last step.
     [[nodiscard]] std::vector<Held> held() const;
+    // The paused names in which this voter supports no leader, and will support none.
+    [[nodiscard]] std::vector<ElectionName> stopped_by_pauses() const;
     // All that this voter hears, by name: protocol/workers/listing.hpp.
     [[nodiscard]] std::vector<ListedWorker> workers(Time now) const;
 

@@ -66,6 +66,7 @@ ElectionView Election::view() const {
     view.eligible = eligible();
     view.metadata_version = own_metadata_version();
     view.remarks.workers = relayed_;
+    view.remarks.paused = host_.pause_of(name_);
     return view;
 }
 

@@ -6,7 +6,7 @@
 //
 // eligibility.cpp has whether this node may lead, campaign.cpp when it campaigns, leading.cpp the lease and preemption,
 // handover.cpp letting go in favour of another node, sessions.cpp the processes, status.cpp what people are told,
-// sleep.cpp the time between steps, and ../workers/election_workers.cpp the workers.
+// sleep.cpp the time between steps, pause.cpp an operator's pause, and ../workers/election_workers.cpp the workers.
 #pragma once
 
 #include <compare>
@@ -55,6 +55,7 @@ enum class Obstacle : std::uint8_t {
     to_leave_voters,
     nothing_to_change,
     other_count,
+    paused,
 };
 
 // Whether this node may lead, and the first thing that is in the way.
@@ -213,6 +214,7 @@ public:
     [[nodiscard]] Overrun overrun() const { return sessions_.overrun(); }
     void forget_kill() { sessions_.note_kill({}); }
     [[nodiscard]] bool keeps_service_from_its_name() const;  // It is led as a shard, and a plain service waits here.
+    [[nodiscard]] bool is_bound_to_shard() const;
 
     // Workers.
     void hear_worker(const Life& life, const ElectionView& view);
@@ -269,6 +271,7 @@ private:
     [[nodiscard]] Eligibility eligibility(bool as_last_resort = false) const;
     [[nodiscard]] Eligible eligible() const { return eligibility().eligible; }
     [[nodiscard]] bool is_drained() const;
+    [[nodiscard]] bool is_paused() const;
     [[nodiscard]] std::optional<ShardCounts::Rival> rival_count() const;
     [[nodiscard]] std::uint16_t own_count() const;
     [[nodiscard]] bool has_stepped_down() const { return host_.now < stepped_down_until_; }

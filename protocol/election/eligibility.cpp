@@ -74,6 +74,8 @@ Eligibility Election::eligibility(bool as_last_resort) const {
         const bool is_soon = backoff_.cools_down_until() - host_.now <= host_.params().campaign_timeout;
         return {is_soon ? Eligible::soon : Eligible::no, Obstacle::cool_down};
     }
+    // With `soon`, the nodes campaign in the order of their ranks after a resume.
+    if (is_paused()) return {Eligible::soon, Obstacle::paused};
     return {Eligible::yes, Obstacle::none};
 }
 

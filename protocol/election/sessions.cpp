@@ -243,6 +243,12 @@ void Election::drive_holding(Leader& leader) {
         drive_handover(leader);
         return;
     }
+    if (is_paused()) {  // 24.3
+        if (runs_job()) return;
+        leader.handover = HandOver{.reason = Reason::drain, .phase = HandOver::Phase::expiring};
+        drive_handover(leader);
+        return;
+    }
     const Holder* holder = sessions_.holder();
     if (holder != nullptr) {
         const bool is_present = holds(*holder) && holder->end == SessionEnd::none;
@@ -339,7 +345,7 @@ bool Election::holder_has_stopped(Leader& leader) {
     }
     const HandOver& handover = *leader.handover;
     const bool must_go =
-        host_.leaving || handover.reason == Reason::shutdown || handover.reason == Reason::session_ended;
+        host_.leaving || handover.heir == nobody || handover.reason == Reason::session_ended || is_paused();
     if (holder->end != SessionEnd::none) {
         return false;
     }

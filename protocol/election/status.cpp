@@ -103,6 +103,7 @@ std::string Election::hindrance() const {
             return "it is not among the voters of the mesh yet: it is added when a majority of them has a file with it";
         case Obstacle::to_leave_voters: return "it is to leave the voters of the mesh";
         case Obstacle::other_count: return "this name is led with another count of shards";
+        case Obstacle::paused: return "it is paused: `bellwether resume` on a voter ends that";
         case Obstacle::nothing_to_change:
         case Obstacle::none: break;
     }
@@ -157,7 +158,8 @@ Remarks Election::remarks() const {
                 .stands_back = first != nullptr && first->stands_back,
                 .killed_after_ms = static_cast<std::uint32_t>(killed_after() / 1ms),
                 .overrun = overrun(),
-                .workers = relayed_};
+                .workers = relayed_,
+                .paused = host_.pause_of(name_)};
     if (is_leading() && handover_time() > settings_.handover_timeout) {
         own.handover_s = static_cast<std::uint32_t>(std::chrono::ceil<std::chrono::seconds>(handover_time()).count());
     }
@@ -242,6 +244,7 @@ ElectionStatus Election::status(Time now) const {
     status.shards = service_.shards();
     status.ready_workers = ready_workers();
     status.was_on_worker = host_.means_workers(leader_view_.last_leader());
+    status.is_paused = is_paused();
     status.waits_for_count = remarks().waits_for_count;
     if (const Session* failing = sessions_.failing()) status.job_condition = failing->condition;
     add_remarks(status, now);

@@ -75,8 +75,12 @@ void Voter::hear_claim(const Context& context, const Heartbeat& news, const Elec
     if (!host.shard_counts.may_support(context.election, view.remarks.shards, host.now)) {
         return;  // 20.4
     }
+    if (holds_for(host.pause_of(context.election), view.remarks.shards)) {
+        return;  // 24.2
+    }
     context.decide({.rule = Rule::bind_to_claim, .peer = news.sender, .term = view.term});
-    binding_ = Binding{.to = {news.sender, news.incarnation}, .message = news.sent, .write = 0};
+    binding_ =
+        Binding{.to = {news.sender, news.incarnation}, .message = news.sent, .write = 0, .shards = view.remarks.shards};
 }
 
 void Voter::hear_candidacy(const Context& context, const Heartbeat& news) const {
@@ -135,6 +139,9 @@ Verdict Voter::judge(const Context& context, const Others& others, const VoteReq
     }
     if (!host.shard_counts.may_grant(context.election, request.shards, host.now)) {
         return Verdict::bound;  // To another count of shards.
+    }
+    if (holds_for(host.pause_of(context.election), request.shards)) {
+        return Verdict::bound;  // 24.2. Older candidates know no other word for it.
     }
     if (request.probe) {
         return Verdict::granted;  // As if this voter were free. The term of a probe teaches nothing.

@@ -18,7 +18,7 @@ struct Binding {
     Instance to{};
     Sent message{};  // The newest message that bound: only a newer heartbeat lets go.
     std::uint64_t write{};  // The write of the vote that bound; 0: a claim did, which needs no disk.
-    std::uint16_t shards{};  // The count that the vote for another node was for.
+    std::uint16_t shards{};  // The count that the vote for another node, or its claim, was for.
 };
 
 class Voter {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "protocol/jobs/jobs.hpp"
+#include "protocol/jobs/pauses.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol::jobs {
@@ -16,6 +17,7 @@ constexpr Duration look_every = 100ms;  // While a call waits. Messages and gran
 constexpr Duration ask_every = 1s;
 // A voter that is heard and does not answer, for example because its disk hangs, delays a job by so much.
 constexpr Duration patience_for_voters = 1s;
+constexpr Duration patience_with_pause = 5s;  // For a majority that could tell of a resume.
 // An ordinary call is over sooner, and needs no explanation.
 constexpr Duration explain_after = 250ms;
 
@@ -51,7 +53,9 @@ Time Jobs::drive(Call& call) {
     exchange_.refresh(std::max({call.called_at, call.news_at, now_.steady - ask_every}));
     call.knows_leader = call.knows_leader || has_heard_voters_since(call.called_at);
     if (call.is_again && call.round == 0) choose_slot(call);
-    const std::optional<Hindrance> why = call.is_again ? hindrance_of_repetition(call) : hindrance(call);
+    std::optional<Hindrance> why = hindrance_by_pause(call);
+    call.was_paused = why.has_value();
+    if (!why) why = call.is_again ? hindrance_of_repetition(call) : hindrance(call);
     if (why && why->is_final) {
         const bool has_outlasted_slot = why->reason == "clock" && now_.steady > call.called_at + clock_tolerance / 2;
         refuse(call, has_outlasted_slot ? too_late(call.slot, call.why) : *why);
@@ -107,6 +111,17 @@ const Record* Jobs::rival_of(const Call& call) const {
         if (rival == nullptr || record->stage > rival->stage) rival = record;
     }
     return rival;
+}
+
+// 24.5. This host may have missed the resume, so it asks first. Every released client takes "done" for a success.
+std::optional<Hindrance> Jobs::hindrance_by_pause(const Call& call) const {
+    const Records pauses = open_pauses(ledger_, call.election);
+    if (pauses.empty()) return std::nullopt;
+    const bool is_sure = poll(call, 0).has_majority() || now_.steady >= call.called_at + patience_with_pause;
+    return Hindrance{!is_sure        ? "not_leading"
+                     : call.is_again ? "unable"
+                                     : "done",
+                     pause_text(*pauses.front()), is_sure};
 }
 
 // The clocks come first: a host that is an hour behind would find each of its slots done, and never say a word.
@@ -285,7 +300,7 @@ void Jobs::interrupt(Call& call) {
 void Jobs::end(Call& call) {
     if (std::exchange(call.is_over, true)) return;
     withdraw(call);
-    if (!call.is_granted) leave_note(call);
+    if (!call.is_granted && !call.was_paused) leave_note(call);
 }
 
 // --- Records ---

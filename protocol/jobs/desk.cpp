@@ -15,7 +15,8 @@ constexpr std::size_t max_waiting_questions = 1024;  // For the disk.
 // 23.6
 bool may_write(Instance life, const Record& record, const Ledger& ledger) {
     const bool is_its_own = record.claim.host == life && record.claim.number != 0 && !record.worker.empty();
-    if (!is_its_own || record.is_declaration() || record.election == voters_election()) return false;
+    if (!is_its_own || record.is_declaration() || record.is_mark()) return false;
+    if (record.election == voters_election()) return false;
     if (!record.slot.is_local() && record.slot.utc_offset != Seconds{}) return false;  // It would name a later slot.
     const Record* known = ledger.find(record).record;
     if (known != nullptr && !known->is_run() && record.has_started()) return false;
@@ -92,6 +93,7 @@ JobsReply Desk::answer(const JobsRequest& request, const Ledger& ledger, TimeOfD
         return job != known.end() && position > job->second;
     };
     const Ledger::Page page = ledger.after(std::ranges::min(request.jobs, {}, &FollowedJob::after).after, is_news);
+    EncodedPage bytes = encode_page(page.records);
     return {.sender = self_.node,
             .incarnation = self_.incarnation,
             .receiver = request.incarnation,
@@ -100,11 +102,13 @@ JobsReply Desk::answer(const JobsRequest& request, const Ledger& ledger, TimeOfD
             .unix_s = static_cast<std::uint64_t>(now.time_since_epoch().count()),
             .upto = page.upto,
             .has_more = page.has_more,
-            .records = encode_records(page.records),
+            .records = std::move(bytes.records),
             .keeps_details = true,
             .jobs = request.jobs,
             .membership = list_,
-            .is_full = room(ledger) < room_for_notes};
+            .is_full = room(ledger) < room_for_notes,
+            .keeps_marks = true,
+            .marks = std::move(bytes.marks)};
 }
 
 }  // namespace bellwether::protocol::jobs

@@ -1,7 +1,6 @@
 #include "protocol/jobs/exchange.hpp"
 
 #include <cstddef>
-#include <span>
 #include <utility>
 
 #include "protocol/codec.hpp"
@@ -16,10 +15,12 @@ constexpr Duration repeat_request_after = 250ms;
 constexpr Duration idle_request_every = 10s;  // No node sends to an observer, or passes on the news of a third one.
 constexpr std::size_t max_questions = 1024;  // They wait for the disk.
 
-bool merge_page(std::span<const std::uint8_t> bytes, Ledger& ledger, Time now) {
-    const auto records = decode_records(bytes);
-    if (!records || ledger.size() >= 2 * max_records) return false;
+bool merge_page(const auto& message, Ledger& ledger, Time now) {
+    const auto records = decode_records(message.records);
+    const auto marks = message.marks.empty() ? std::vector<Record>{} : decode_records(message.marks);
+    if (!records || !marks || ledger.size() >= 2 * max_records) return false;
     for (const Record& record : *records) ledger.merge(record, now);
+    for (const Record& mark : *marks) ledger.merge(mark, now);
     return true;
 }
 
@@ -43,6 +44,7 @@ bool Exchange::hear(const Heartbeat& heartbeat, Time now) {
     partner.has_new_state = has_new_state;
     partner.heard_until = now + heartbeat.lease;
     partner.lease = heartbeat.lease;
+    partner.voters = heartbeat.voters;
     return is_anew;
 }
 
@@ -94,7 +96,7 @@ std::vector<NodeId> Exchange::copied(const Ledger& ledger) {
 
 void Exchange::hear(const JobsRequest& request, Route route, Ledger& ledger, Time now) {
     if (request.receiver != self_.incarnation || questions_.size() >= max_questions) return;
-    if (merge_page(request.records, ledger, now)) questions_.push_back({request, route, ledger.position()});
+    if (merge_page(request, ledger, now)) questions_.push_back({request, route, ledger.position()});
 }
 
 void Exchange::hear(const JobsReply& reply, Ledger& ledger, Time now) {
@@ -105,7 +107,7 @@ void Exchange::hear(const JobsReply& reply, Ledger& ledger, Time now) {
     const Time asked_at = at_ns(reply.asked.value);
     const bool is_possible = asked_at <= now && reply.stored <= ledger.position() &&
                              reply.unix_s <= static_cast<std::uint64_t>(max_unix_time.count());
-    if (!is_possible || !merge_page(reply.records, ledger, now)) return;
+    if (!is_possible || !merge_page(reply, ledger, now)) return;
     // A reply to an earlier request counts, too: a slow disk may never answer before the request is repeated.
     partner.owes_reply = false;
     const bool has_all_jobs = read_jobs(partner, reply);
@@ -113,9 +115,15 @@ void Exchange::hear(const JobsReply& reply, Ledger& ledger, Time now) {
     partner.stored = std::max(partner.stored, reply.stored);
     partner.read = std::max(partner.read, reply.upto);
     if (!partner.has_more && asked_at >= std::max(partner.receipt.asked_at, partner.heard_since)) {
-        partner.receipt = {
-            asked_at,         reply.stored, TimeOfDay{Seconds{reply.unix_s}}, reply.keeps_details, ledger.position(),
-            reply.membership, reply.is_full};
+        partner.receipt = {asked_at,
+                           reply.stored,
+                           TimeOfDay{Seconds{reply.unix_s}},
+                           reply.keeps_details,
+                           ledger.position(),
+                           reply.membership,
+                           reply.is_full,
+                           reply.keeps_marks,
+                           reply.stopped};
     }
 }
 
@@ -129,12 +137,13 @@ Time Exchange::next_request(const Partner& partner, Time now) const {
     return partner.asked_at + idle_request_every;
 }
 
-std::vector<Send> Exchange::take_messages(const Ledger& ledger, Moment now) {
+std::vector<Send> Exchange::take_messages(const Ledger& ledger, Moment now, const std::vector<std::uint64_t>& stopped) {
     std::vector<Send> messages;
     while (!questions_.empty() && ledger.is_stored(questions_.front().position)) {
         const Question& question = questions_.front();
-        messages.push_back(
-            {question.request.sender, answer(question.request, ledger, now.time_of_day), question.route});
+        JobsReply reply = answer(question.request, ledger, now.time_of_day);
+        reply.stopped = stopped;
+        messages.push_back({question.request.sender, std::move(reply), question.route});
         questions_.pop_front();
     }
     for (auto& [node, partner] : partners_) {
@@ -150,6 +159,7 @@ JobsRequest Exchange::ask(Partner& partner, const Ledger& ledger, Time now) cons
     partner.is_hurried = false;
     const auto is_own = [&](const Record& record, std::uint64_t /*position*/) { return record.claim.host == self_; };
     const Ledger::Page page = is_worker_ ? ledger.after(partner.stored, is_own) : ledger.after(partner.stored);
+    EncodedPage bytes = encode_page(page.records);
     std::vector<FollowedJob> jobs;
     jobs.reserve(followed_.size());
     for (const auto& [election, called_at] : followed_) jobs.push_back({election, partner.read_of_jobs[election]});
@@ -159,12 +169,14 @@ JobsRequest Exchange::ask(Partner& partner, const Ledger& ledger, Time now) cons
             .sent = {ns_of(now)},
             .upto = page.upto,
             .after = is_worker_ ? 0 : partner.read,
-            .records = encode_records(page.records),
-            .jobs = std::move(jobs)};
+            .records = std::move(bytes.records),
+            .jobs = std::move(jobs),
+            .marks = std::move(bytes.marks)};
 }
 
 JobsReply Exchange::answer(const JobsRequest& request, const Ledger& ledger, TimeOfDay now) const {
     const Ledger::Page page = ledger.after(request.after);
+    EncodedPage bytes = encode_page(page.records);
     return {.sender = self_.node,
             .incarnation = self_.incarnation,
             .receiver = request.incarnation,
@@ -173,14 +185,23 @@ JobsReply Exchange::answer(const JobsRequest& request, const Ledger& ledger, Tim
             .unix_s = static_cast<std::uint64_t>(now.time_since_epoch().count()),
             .upto = page.upto,
             .has_more = page.has_more,
-            .records = encode_records(page.records),
-            .keeps_details = true};
+            .records = std::move(bytes.records),
+            .keeps_details = true,
+            .keeps_marks = true,
+            .marks = std::move(bytes.marks)};
 }
 
 Time Exchange::next_deadline(Time now) const {
     Time next = never;
     for (const auto& [node, partner] : partners_) next = std::min(next, next_request(partner, now));
     return next;
+}
+
+bool Exchange::is_without_marks(NodeId node) const {
+    const auto found = partners_.find(node);
+    if (found == partners_.end()) return false;
+    const Partner& partner = found->second;
+    return !partner.keeps_jobs || (partner.receipt.asked_at != long_ago && !partner.receipt.keeps_marks);
 }
 
 const Exchange::Partner* Exchange::find(NodeId node, Time now) const {

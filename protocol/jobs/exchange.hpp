@@ -27,6 +27,8 @@ public:
         std::uint64_t position{};  // Up to here the ledger of this node has the records of the sender.
         MembershipMark list{};  // Only a worker is told this, and the next.
         bool is_full{};
+        bool keeps_marks{};
+        std::vector<std::uint64_t> stopped{};
     };
 
     // One incarnation of another node.
@@ -46,6 +48,7 @@ public:
         Duration lease{};
         bool is_hurried{};
         std::map<ElectionName, std::uint64_t> read_of_jobs{};  // On a worker, in place of `read`.
+        std::vector<NodeId> voters{};  // The list by which it goes.
     };
 
     explicit Exchange(Instance self, bool is_worker = false) : self_{self}, is_worker_{is_worker} {}
@@ -71,12 +74,15 @@ public:
     // The nodes whose records this node has on disk since then, and those that keep none.
     [[nodiscard]] std::vector<NodeId> copied(const Ledger& ledger);
 
-    // The requests and replies that are due.
-    [[nodiscard]] std::vector<Send> take_messages(const Ledger& ledger, Moment now);
+    // The requests and replies that are due. `stopped` is for the replies.
+    [[nodiscard]] std::vector<Send> take_messages(const Ledger& ledger, Moment now,
+                                                  const std::vector<std::uint64_t>& stopped = {});
     [[nodiscard]] Time next_deadline(Time now) const;
 
     // nullptr if the node is not heard.
     [[nodiscard]] const Partner* find(NodeId node, Time now) const;
+    // It was of an older version when it was last heard.
+    [[nodiscard]] bool is_without_marks(NodeId node) const;
 
 private:
     struct Question {

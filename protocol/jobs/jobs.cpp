@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "protocol/codec.hpp"
+#include "protocol/jobs/pauses.hpp"
 #include "protocol/params.hpp"
 #include "protocol/wording.hpp"
 
@@ -47,6 +48,10 @@ bool Jobs::take(Moment now, const Event& event) {
     now_ = now;
     if (const auto* received = std::get_if<Received>(&event)) return hear(*received);
     if (const auto* news = std::get_if<SessionEvent>(&event)) return hear(*news);
+    if (const auto* command = std::get_if<Command>(&event); command != nullptr && command->kind >= CommandKind::pause) {
+        take_order(*command);
+        return true;
+    }
     if (const auto* changed = std::get_if<Changed>(&event)) {
         setup_ = changed->setup;
         declared_ = declared_in(setup_);
@@ -234,7 +239,8 @@ std::vector<Effect> Jobs::step(Moment now) {
     }
     Time next = ledger_.size() == 0 ? never : forget_at_;
     for (auto& [id, call] : calls_) next = std::min(next, drive(call));
-    for (Send& send : exchange_.take_messages(ledger_, now)) emit(std::move(send));
+    next = std::min(next, drive_orders());
+    for (Send& send : exchange_.take_messages(ledger_, now, stopped_)) emit(std::move(send));
     for (Send& send : desk_.take_answers(ledger_, now.time_of_day)) emit(std::move(send));
     store();
     next = std::min(next, leave_when_delivered());
@@ -248,10 +254,22 @@ void Jobs::store() {
         return;
     }
     if (auto write = ledger_.begin_write()) emit(std::move(*write));
-    if (RecordsCopied copied{own_.list.generation, exchange_.copied(ledger_)}; copied != copied_) {
-        copied_ = copied;
-        emit(std::move(copied));
+    tell_elections();
+}
+
+// 24.2. In one event, so that no voter counts as whole before it obeys the pauses that it has copied.
+void Jobs::tell_elections() {
+    RecordsCopied copied{own_.list.generation, exchange_.copied(ledger_), ledger_.paused_names()};
+    if (copied == copied_) return;
+    const std::vector<ElectionName> before = copied_ ? copied_->paused : std::vector<ElectionName>{};
+    for (const ElectionName& name : copied.paused) {
+        if (!std::ranges::binary_search(before, name)) emit(Remark{pause_text(*open_pauses(ledger_, name).front())});
     }
+    for (const ElectionName& name : before) {
+        if (!std::ranges::binary_search(copied.paused, name)) emit(Remark{name.str() + " is paused no more"});
+    }
+    copied_ = copied;
+    emit(std::move(copied));
 }
 
 void Jobs::emit(Effect effect) {

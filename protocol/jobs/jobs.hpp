@@ -5,7 +5,7 @@
 // knows nothing of slots. Like the state machine, it has no clock, socket or disk.
 //
 // jobs.cpp takes events and actions; calls.cpp has the rules; notes.cpp has what is recorded for people;
-// on_worker.cpp has what differs on a worker.
+// on_worker.cpp has what differs on a worker; orders.cpp has what operators write into the same records.
 #pragma once
 
 #include <cstddef>
@@ -37,7 +37,7 @@ struct Remark {
 };
 
 // An event is for the state machine, and is not shown to `take` again. A Write ends with `stored`.
-using Effect = std::variant<SessionEvent, RecordsCopied, TellSession, Send, Write, Remark, Left>;
+using Effect = std::variant<SessionEvent, RecordsCopied, TellSession, Send, Write, Remark, Left, Answer>;
 
 class Jobs {
 public:
@@ -52,6 +52,10 @@ public:
     // Call `step` when this time has come. Look at it again after each event.
     [[nodiscard]] Time next_deadline() const { return due_; }
     [[nodiscard]] std::vector<Effect> step(Moment now);
+
+    // While there are pauses, tell it before each step in which paused names this voter supports no leader (24.4).
+    [[nodiscard]] bool has_pauses() const { return ledger_.has_pauses() || !stopped_.empty(); }
+    void note_stopped(const std::vector<ElectionName>& names);
 
     void add_to(Status& status, Moment now) const;
 
@@ -77,6 +81,7 @@ private:
         std::optional<Claim> claim{};
         bool is_granted{};  // The process was told to start. From then on its claim is never withdrawn.
         bool is_over{};
+        bool was_paused{};
         Hindrance why{};  // It has not started.
         std::string explained{};  // As the process was told last.
         // On a worker:
@@ -85,6 +90,14 @@ private:
         bool knows_leader{};  // It has heard the voters since its call (23.3).
         std::pair<Token, bool> last_relayed{};  // The last claim of a worker in its election, and whether it is over.
     };
+
+    struct Order {
+        Command command{};
+        Time since{};  // Its present step began.
+        std::optional<std::uint64_t> position{};  // A majority has to store the ledger up to here.
+        std::string outcome{};
+    };
+    struct Answers;
 
     bool hear(const Received& received);
     bool hear(const SessionEvent& event);
@@ -102,6 +115,7 @@ private:
     Time drive_granted(Call& call);
     [[nodiscard]] Poll poll(const Call& call, std::uint64_t position, Time since = long_ago) const;
     [[nodiscard]] const Record* rival_of(const Call& call) const;
+    [[nodiscard]] std::optional<Hindrance> hindrance_by_pause(const Call& call) const;
     [[nodiscard]] std::optional<Hindrance> hindrance(const Call& call) const;
     [[nodiscard]] const Record* under_way(const Call& call) const;
     [[nodiscard]] std::optional<Hindrance> hindrance_of_repetition(const Call& call) const;
@@ -131,6 +145,23 @@ private:
     [[nodiscard]] Record new_record(const Call& call, Stage stage);
     void publish(const Record& record);
     void remark(const Call& call, const std::string& what, bool is_warning);
+
+    void take_order(const Command& command);
+    Time drive_orders();  // Returns when to look again.
+    [[nodiscard]] Answers answers(Time since, std::uint64_t position) const;
+    [[nodiscard]] bool has_waited_in_vain(const Order& order) const;
+    [[nodiscard]] std::string lack_of_majority(const Answers& voters) const;
+    // These three return nothing while the order has to wait.
+    [[nodiscard]] std::optional<Answer> await_answers(Order& order);
+    [[nodiscard]] std::optional<Answer> await_storing(const Order& order) const;
+    [[nodiscard]] std::optional<Answer> await_stop(const Order& order);
+    [[nodiscard]] std::optional<Answer> objection_to(const Command& command) const;
+    [[nodiscard]] std::string make_mark(const Command& command, const Answers& voters);
+    [[nodiscard]] std::string resume(const Command& command, const Answers& voters);
+    void end_pause(Record pause, TimeOfDay now);
+    Time end_pauses_in_time();
+    void tell_elections();
+    void add_pauses(Status& status) const;
 
     void follow(const ElectionName& election);
     void hear_of_runs(const Heartbeat& of_voter);
@@ -166,6 +197,8 @@ private:
     Exchange exchange_;
     Desk desk_;
     std::map<SessionId, Call> calls_;
+    std::vector<Order> orders_;
+    std::vector<std::uint64_t> stopped_;  // As in a JobsReply.
     std::uint64_t last_claim_ = 0;
 
     std::vector<Effect> effects_;

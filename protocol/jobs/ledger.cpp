@@ -25,7 +25,7 @@ void Ledger::merge(Record record, Time now) {
     // 23.6. On disk, a record would replace that of another job with the same id.
     const bool is_new_of_worker = record.claim.host.node == worker_id && find(record).record == nullptr;
     if (is_new_of_worker && !of_workers_.insert(record.claim).second) return;
-    std::uint64_t& place = positions_[record.election][record.claim];
+    std::uint64_t& place = (record.is_mark() ? marks_ : positions_)[record.election][record.claim];
     if (place != 0) {
         const Record& known = log_.at(place).record;
         const bool is_later = record.stage > known.stage && record.details != Details{};
@@ -36,6 +36,8 @@ void Ledger::merge(Record record, Time now) {
         record.worker = worker;
         if (record == known) return;
     }
+    if (record.is_open_pause()) open_pauses_.emplace(record.election, record.claim);
+    if (record.is_mark() && !record.is_open_pause()) open_pauses_.erase({record.election, record.claim});
     log_.erase(place);
     place = ++position_;
     log_.emplace(place, Entry{std::move(record), now});
@@ -72,12 +74,34 @@ void Ledger::forget(Moment now, const Declared& declared) {
         for (const ClaimId& claim : needless) erase(claims.extract(claim).mapped());
     }
     std::erase_if(positions_, [](const auto& job) { return job.second.empty(); });
+    forget_marks();
+}
+
+// 24.8. A pause that has ended stays, because a node that was down may still bring its open copy.
+void Ledger::forget_marks() {
+    std::vector<std::pair<TimeOfDay, std::uint64_t>> closed;
+    for (const auto& [election, marks] : marks_) {
+        for (const auto& [id, place] : marks) {
+            if (const Record& mark = log_.at(place).record; !mark.is_open_pause())
+                closed.emplace_back(mark.since, place);
+        }
+    }
+    std::ranges::sort(closed, std::greater<>{});
+    for (std::size_t i = max_closed_marks; i < closed.size(); ++i) {
+        const Record& mark = log_.at(closed[i].second).record;
+        marks_.at(mark.election).erase(mark.claim);
+        erase(closed[i].second);
+    }
+    std::erase_if(marks_, [](const auto& name) { return name.second.empty(); });
 }
 
 void Ledger::drop(const ElectionName& election) {
-    const auto job = positions_.extract(election);
-    if (job.empty()) return;
-    for (const auto& [claim, place] : job.mapped()) erase(place);
+    for (Positions* positions : {&positions_, &marks_}) {
+        const auto job = positions->extract(election);
+        if (job.empty()) continue;
+        for (const auto& [claim, place] : job.mapped()) erase(place);
+    }
+    std::erase_if(open_pauses_, [&](const auto& pause) { return pause.first == election; });
 }
 
 void Ledger::erase(std::uint64_t place) {
@@ -117,9 +141,21 @@ std::vector<ElectionName> Ledger::shown_jobs(TimeOfDay now, const Declared& decl
     return names;
 }
 
-Records Ledger::of(const ElectionName& election) const {
+Records Ledger::of(const ElectionName& election) const { return records_at(positions_, election); }
+
+Records Ledger::marks_of(const ElectionName& election) const { return records_at(marks_, election); }
+
+std::vector<ElectionName> Ledger::paused_names() const {
+    std::vector<ElectionName> names;
+    for (const auto& [name, id] : open_pauses_) {
+        if (names.empty() || names.back() != name) names.push_back(name);
+    }
+    return names;
+}
+
+Records Ledger::records_at(const Positions& positions, const ElectionName& election) const {
     Records records;
-    if (const auto job = positions_.find(election); job != positions_.end()) {
+    if (const auto job = positions.find(election); job != positions.end()) {
         for (const auto& [claim, place] : job->second) records.push_back(&log_.at(place).record);
     }
     return records;

@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "protocol/jobs/outline.hpp"
@@ -21,6 +22,9 @@ inline constexpr Seconds job_shown_for = std::chrono::days{30};
 
 // At most so many jobs are in the status, and keep records that guard no slot.
 inline constexpr std::size_t max_shown_jobs = 2048;
+
+// 24.8. Of the marks that are no open pause, a node keeps so many.
+inline constexpr std::size_t max_closed_marks = 4096;
 
 // The jobs that a file declares with `overdue_after`.
 using Declared = std::map<ElectionName, Duration>;
@@ -58,7 +62,10 @@ public:
     [[nodiscard]] Found find(const Record& copy) const;
     // Sorted. If there are too many: the declared ones, then those with a fault, then those that were called last.
     [[nodiscard]] std::vector<ElectionName> shown_jobs(TimeOfDay now, const Declared& declared = {}) const;
-    [[nodiscard]] Records of(const ElectionName& election) const;
+    [[nodiscard]] Records of(const ElectionName& election) const;  // Without its marks.
+    [[nodiscard]] Records marks_of(const ElectionName& election) const;
+    [[nodiscard]] std::vector<ElectionName> paused_names() const;  // Sorted.
+    [[nodiscard]] bool has_pauses() const { return !open_pauses_.empty(); }
 
     [[nodiscard]] std::uint64_t position() const { return position_; }
     // With a filter, a page may be empty although there is more.
@@ -77,9 +84,14 @@ private:
 
     [[nodiscard]] bool may_be_asked_for(const Entry& entry, Moment now) const;
     void erase(std::uint64_t place);
+    void forget_marks();
+    using Positions = std::map<ElectionName, std::map<ClaimId, std::uint64_t>>;
+    [[nodiscard]] Records records_at(const Positions& positions, const ElectionName& election) const;
 
     std::map<std::uint64_t, Entry> log_;  // By the position of the last change.
-    std::map<ElectionName, std::map<ClaimId, std::uint64_t>> positions_;
+    Positions positions_;
+    Positions marks_;
+    std::set<std::pair<ElectionName, ClaimId>> open_pauses_;
     std::set<ClaimId> of_workers_;
     std::uint64_t position_ = 0;
     std::uint64_t stored_ = 0;

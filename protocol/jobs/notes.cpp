@@ -3,6 +3,7 @@
 
 #include "protocol/core/quorum.hpp"
 #include "protocol/jobs/jobs.hpp"
+#include "protocol/jobs/pauses.hpp"
 #include "protocol/jobs/summary.hpp"
 #include "protocol/refusals.hpp"
 #include "protocol/wording.hpp"
@@ -97,6 +98,7 @@ void Jobs::add_times_of_day(Status& status, Moment now) const {
 
 void Jobs::add_to(Status& status, Moment now) const {
     add_times_of_day(status, now);
+    add_pauses(status);
     status.job_records = ledger_.size();
     const bool is_uncertain = !knows_what_majority_knows(now.steady);
     const bool knows_callers = knows_all_callers(now.steady);
@@ -106,6 +108,11 @@ void Jobs::add_to(Status& status, Moment now) const {
         auto job = summarize(ledger_.of(election), leading(election), setup_, now.time_of_day, overdue_after);
         if (!job) continue;
         job->is_uncertain = is_uncertain;
+        if (const auto resumed = resumed_at(ledger_, election)) {  // 24.5
+            const Seconds since = std::max(now.time_of_day - *resumed, Seconds{});
+            job->without_success_s = std::min(job->without_success_s, static_cast<std::uint64_t>(since.count()));
+        }
+        if (!open_pauses(ledger_, election).empty()) job->without_success_s = 0;
         // Of a leader that only others hear, the token is not known.
         const ElectionStatus* led = status.find(election);
         const bool is_unheard = led != nullptr && led->leader != nobody && led->token == Token{};

@@ -1,5 +1,8 @@
 #include "protocol/jobs/record.hpp"
 
+#include <algorithm>
+#include <functional>
+
 #include "protocol/wire/msgpack_reader.hpp"
 #include "protocol/wire/msgpack_writer.hpp"
 #include "protocol/workers/names.hpp"
@@ -11,9 +14,9 @@ namespace {
 constexpr std::size_t max_record_depth = 4;  // Two levels are used; the others are for later versions.
 
 void write_record(Packer& out, const Record& record) {
-    const bool is_of_worker = !record.worker.empty();
-    const bool has_details = is_of_worker || record.details != Details{};
-    out.pack_array(is_of_worker ? 16 : has_details ? 15 : 11);
+    const bool has_worker = !record.worker.empty() || record.is_mark();
+    const bool has_details = has_worker || record.details != Details{};
+    out.pack_array(record.is_mark() ? 21 : has_worker ? 16 : has_details ? 15 : 11);
     put(out, record.election);
     put(out, record.claim.host.node);
     put(out, record.claim.host.incarnation);
@@ -30,10 +33,25 @@ void write_record(Packer& out, const Record& record) {
     put(out, record.details.round);
     put(out, std::string_view{record.details.reason});
     put(out, std::string_view{record.details.text});
-    if (is_of_worker) put(out, std::string_view{record.worker});
+    if (has_worker) put(out, std::string_view{record.worker});
+    if (!record.is_mark()) return;
+    put(out, static_cast<std::uint8_t>(record.mark.kind));
+    put(out, std::string_view{record.mark.user});
+    put(out, std::string_view{record.mark.host});
+    out.pack_int64(record.mark.made_at.time_since_epoch().count());
+    out.pack_int64(record.mark.until.time_since_epoch().count());
 }
 
 Seconds read_seconds(MsgpackReader& in, Seconds max) { return Seconds{in.signed_number(max.count())}; }
+
+void read_mark(MsgpackReader& in, Mark& mark) {
+    mark.kind = static_cast<MarkKind>(in.number(UINT8_MAX));
+    mark.user = in.text(max_mark_name);
+    mark.host = in.text(max_mark_name);
+    mark.made_at = TimeOfDay{read_seconds(in, max_unix_time)};
+    mark.until = TimeOfDay{read_seconds(in, max_unix_time)};
+    if (mark.kind == MarkKind::none) in.fail(DecodeError::out_of_range);
+}
 
 void read_record(MsgpackReader& in, Record& record) {
     const auto election = ElectionName::parse(in.text(ElectionName::max_size));
@@ -56,7 +74,8 @@ void read_record(MsgpackReader& in, Record& record) {
     record.details.text = in.text(max_note_bytes);
     if (!in.has_more()) return;
     record.worker = in.text(max_worker_name);
-    if (!is_worker_name(record.worker)) in.fail(DecodeError::out_of_range);
+    if (in.has_more()) read_mark(in, record.mark);
+    if (!record.is_mark() && !is_worker_name(record.worker)) in.fail(DecodeError::out_of_range);
 }
 
 }  // namespace
@@ -64,7 +83,8 @@ void read_record(MsgpackReader& in, Record& record) {
 std::size_t most_bytes_of(const Record& record) {
     constexpr std::size_t numbers_and_heads = 90;
     return numbers_and_heads + record.election.view().size() + record.details.reason.size() +
-           record.details.text.size() + (record.worker.empty() ? 0 : 2 + record.worker.size());
+           record.details.text.size() + (record.worker.empty() ? 0 : 2 + record.worker.size()) +
+           (record.is_mark() ? 32 + record.mark.user.size() + record.mark.host.size() : 0);
 }
 
 std::vector<std::uint8_t> encode_records(const std::vector<Record>& records) {
@@ -75,6 +95,13 @@ std::vector<std::uint8_t> encode_records(const std::vector<Record>& records) {
     for (const Record& record : records) write_record(out, record);
     const auto* first = reinterpret_cast<const std::uint8_t*>(frame.data());
     return {first, first + frame.size()};
+}
+
+EncodedPage encode_page(std::vector<Record> records) {
+    const auto moved = std::ranges::stable_partition(records, std::not_fn(&Record::is_mark));
+    const std::vector<Record> marks{moved.begin(), moved.end()};
+    records.erase(moved.begin(), moved.end());
+    return {encode_records(records), marks.empty() ? std::vector<std::uint8_t>{} : encode_records(marks)};
 }
 
 std::optional<std::vector<Record>> decode_records(std::span<const std::uint8_t> bytes) {

@@ -43,6 +43,23 @@ inline constexpr std::string_view stopped_as_stuck = "stuck";
 inline constexpr std::size_t max_reason_bytes = 32;
 inline constexpr std::size_t max_note_bytes = 240;
 
+// A record that tells of no call is a mark. Nodes pass on those of a kind that they do not know.
+enum class MarkKind : std::uint8_t {
+    none,
+    pause,  // It is open while its stage is `started`. Any node may end it.
+    retirement,  // What was known of the name before is not shown.
+};
+inline constexpr std::size_t max_mark_name = 64;
+
+struct Mark {
+    MarkKind kind{};
+    std::string user{};
+    std::string host{};
+    TimeOfDay made_at{};
+    TimeOfDay until{};  // 0: it has no end.
+    friend bool operator==(const Mark&, const Mark&) = default;
+};
+
 // A claim of a slot, or a note. A note is withdrawn from the beginning, so it rules out no run. It tells of a call that
 // has started nothing, or, with the reason "declared", since when a file has demanded that the job succeeds.
 struct Record {
@@ -55,7 +72,10 @@ struct Record {
     std::uint8_t exit_status{};
     Details details{};
     std::string worker{};  // The name of its host, if that is a worker. 0.4.0 passes the record on without it.
+    Mark mark{};
 
+    [[nodiscard]] bool is_mark() const { return mark.kind != MarkKind::none; }
+    [[nodiscard]] bool is_open_pause() const { return mark.kind == MarkKind::pause && stage < Stage::ended; }
     [[nodiscard]] bool is_run() const { return stage != Stage::withdrawn; }  // It may have started.
     [[nodiscard]] bool is_note() const { return !is_run() && !details.reason.empty(); }
     [[nodiscard]] bool is_declaration() const { return details.reason == "declared"; }
@@ -71,5 +91,12 @@ inline constexpr std::size_t records_per_page = 200;
 [[nodiscard]] std::vector<std::uint8_t> encode_records(const std::vector<Record>& records);
 // Nothing if the bytes are not a page of valid records.
 [[nodiscard]] std::optional<std::vector<Record>> decode_records(std::span<const std::uint8_t> bytes);
+
+// Older versions would take a mark for a run, so marks travel in a field that those do not read.
+struct EncodedPage {
+    std::vector<std::uint8_t> records{};
+    std::vector<std::uint8_t> marks{};  // Empty if there are none.
+};
+[[nodiscard]] EncodedPage encode_page(std::vector<Record> records);
 
 }  // namespace bellwether::protocol::jobs

@@ -135,6 +135,7 @@ Remarks remarks(MsgpackReader& in) {
         if (in.has_more()) said.killed_after_ms = number32(in);
         if (in.has_more()) said.overrun = enumerator(in, Overrun::ran_on);
         if (in.has_more()) read_worker_remarks(in, said.workers);
+        if (in.has_more()) said.paused = enumerator(in, Paused::yes);
     });
     return said;
 }
@@ -335,6 +336,8 @@ void read(MsgpackReader& in, JobsRequest& m) {
     m.after = in.number(any);
     read_bytes(in, max_job_records, m.records);
     read_followed_jobs(in, m.jobs);
+    m.marks.clear();
+    if (in.has_more()) read_bytes(in, max_job_records, m.marks);
 }
 
 void read(MsgpackReader& in, JobsReply& m) {
@@ -349,8 +352,15 @@ void read(MsgpackReader& in, JobsReply& m) {
     read_bytes(in, max_job_records, m.records);
     m.keeps_details = in.has_more() && in.boolean();
     read_followed_jobs(in, m.jobs);
-    m.membership = m.jobs.empty() ? MembershipMark{} : membership(in);
-    m.is_full = !m.jobs.empty() && in.boolean();
+    const bool has_more = !m.jobs.empty() || in.has_more();
+    m.membership = has_more ? membership(in) : MembershipMark{};
+    m.is_full = has_more && in.boolean();
+    m.keeps_marks = in.has_more();
+    m.marks.clear();
+    m.stopped.clear();
+    if (!m.keeps_marks) return;
+    read_bytes(in, max_job_records, m.marks);
+    in.list(m.stopped, max_stopped_names, [&](std::uint64_t& name) { name = in.number(any); });
 }
 
 void read(MsgpackReader& in, WorkerHeartbeat& m) {

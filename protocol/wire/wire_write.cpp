@@ -48,6 +48,7 @@ void put(Packer& out, const std::vector<Trouble>& troubles) { put_list(out, trou
 void put(Packer& out, const std::vector<NodeId>& nodes) { put_list(out, nodes); }
 void put(Packer& out, const std::vector<WorkEnd>& ends) { put_list(out, ends); }
 void put(Packer& out, const std::vector<FollowedJob>& jobs) { put_list(out, jobs); }
+void put(Packer& out, const std::vector<std::uint64_t>& numbers) { put_list(out, numbers); }
 void put(Packer& out, const std::vector<std::vector<std::uint8_t>>& maps) { put_list(out, maps); }
 
 template <class... Fields>
@@ -79,14 +80,15 @@ void put(Packer& out, const Remarks& remarks) {
                     remarks.service, remarks.shards, remarks.waits_for_count, more...);
     };
     // They stand flat, because one more array would be too deep for every released node.
-    if (const WorkerRemarks& workers = remarks.workers; workers != WorkerRemarks{}) {
-        const auto pack_workers = [&](const auto&... more) {
-            pack_with(remarks.stands_back, remarks.handover_s, remarks.killed_after_ms, remarks.overrun, workers.token,
-                      std::string_view{workers.name}, workers.reason, workers.metadata_version, workers.has_let_go,
-                      workers.ready, workers.advised, workers.shards, more...);
-        };
-        return workers.heir == Incarnation{} ? pack_workers() : pack_workers(workers.heir);
-    }
+    const WorkerRemarks& workers = remarks.workers;
+    const auto pack_with_workers = [&](const auto&... more) {
+        pack_with(remarks.stands_back, remarks.handover_s, remarks.killed_after_ms, remarks.overrun, workers.token,
+                  std::string_view{workers.name}, workers.reason, workers.metadata_version, workers.has_let_go,
+                  workers.ready, workers.advised, workers.shards, more...);
+    };
+    if (remarks.paused != Paused::no) return pack_with_workers(workers.heir, remarks.paused);
+    if (workers.heir != Incarnation{}) return pack_with_workers(workers.heir);
+    if (workers != WorkerRemarks{}) return pack_with_workers();
     if (remarks.overrun != Overrun{}) {
         return pack_with(remarks.stands_back, remarks.handover_s, remarks.killed_after_ms, remarks.overrun);
     }
@@ -230,6 +232,7 @@ void write(Packer& out, std::uint64_t cluster, const JobsRequest& m) {
         pack_fields(out, wire_version, Type::jobs_request, cluster, m.sender, m.incarnation, m.receiver, m.sent, m.upto,
                     m.after, std::span{m.records}, of_worker...);
     };
+    if (!m.marks.empty()) return write_with(m.jobs, m.marks);
     m.jobs.empty() ? write_with() : write_with(m.jobs);
 }
 
@@ -239,6 +242,7 @@ void write(Packer& out, std::uint64_t cluster, const JobsReply& m) {
         pack_fields(out, wire_version, Type::jobs_reply, cluster, m.sender, m.incarnation, m.receiver, m.asked,
                     m.stored, m.unix_s, m.upto, m.has_more, std::span{m.records}, m.keeps_details, for_worker...);
     };
+    if (m.keeps_marks) return write_with(m.jobs, m.membership, m.is_full, m.marks, m.stopped);
     m.jobs.empty() ? write_with() : write_with(m.jobs, m.membership, m.is_full);
 }
 

@@ -235,6 +235,7 @@ ElectionView Election::shown_by_worker() const {
     if (view.eligible == Eligible::no && eligibility(/*as_last_resort=*/true).eligible == Eligible::yes) {
         view.eligible = Eligible::soon;
     }
+    if (is_paused()) view.eligible = Eligible::no;
     view.remarks.fallen_from = {};
     view.hold_ms = (view.hold_ms + 999) / 1000 * 1000;  // 21.17
     if (!is_leading() && sessions_.front() != nullptr) view.remarks.shards = own_count();

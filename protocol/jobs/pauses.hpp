@@ -1,0 +1,24 @@
+// Which work operators have paused. A pause is a record of the ledger, so it is stored and copied as the claims of
+// slots are. docs/internals/rules.md, "Pauses".
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+
+#include "protocol/jobs/ledger.hpp"
+
+namespace bellwether::protocol::jobs {
+
+inline constexpr std::size_t max_open_pauses = 256;
+
+// The oldest first.
+[[nodiscard]] Records open_pauses(const Ledger& ledger);
+[[nodiscard]] Records open_pauses(const Ledger& ledger, const ElectionName& name);
+// When the last pause of this name was ended; nothing if none was.
+[[nodiscard]] std::optional<TimeOfDay> resumed_at(const Ledger& ledger, const ElectionName& name);
+
+// "orders is paused by ann on a since 2026-03-29 02:00:00 UTC: migration"
+[[nodiscard]] std::string pause_text(const Record& pause);
+
+}  // namespace bellwether::protocol::jobs
