@@ -197,7 +197,9 @@ std::optional<SessionEvent> Session::on(const Challenge& challenge) {
 std::optional<SessionEvent> Session::on(const Joined& joined) {
     if (campaign_.once && !joined.slot) {  // It has ignored the field, and would grant a token on each host in turn.
         resign();
-        const std::string what = campaign_.once->again ? "repeat a job" : "run a job once per slot";
+        const std::string what = campaign_.once->makes_up ? "make up for a slot"
+                                 : campaign_.once->again  ? "repeat a job"
+                                                          : "run a job once per slot";
         return Refused{.reason = "old_daemon",
                        .text = "the daemon is an older version that cannot " + what + ": upgrade and restart it"};
     }

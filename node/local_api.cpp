@@ -90,7 +90,10 @@ LocalApi::LocalApi(const Config& config, const NodeConfig& self, const protocol:
             names_of(config, self),
             registry_for_http(),
             changes_,
-            [this] { news_.post(StatusAsked{Interface::http}); }},
+            [this] { news_.post(StatusAsked{Interface::http}); },
+            [this](const protocol::ElectionName& job) {
+                news_.post(RunsAsked{Interface::http, job});
+            }},
       http_port_{self.http ? self.http : config.http},
       limiter_{context_, refusals_, Strangers::processes} {
     leader_.guard_with(limiter_);
@@ -183,6 +186,11 @@ void LocalApi::reply(std::uint64_t caller, const protocol::ControlReply& answer)
 
 void LocalApi::reply(std::uint64_t caller, const protocol::Frame& frame) {
     worker_.post([this, caller, frame] { control_.reply(caller, frame); });
+}
+
+void LocalApi::reply(const RunsAsked& asked, const protocol::Frame& frame) {
+    if (asked.via == Interface::control) return reply(asked.asking.caller, frame);
+    worker_.post([this, job = asked.job, frame] { http_.show(job, frame); });
 }
 
 void LocalApi::reply(StatusAsked asked, protocol::Status status, std::vector<protocol::Counter> counters) {

@@ -59,6 +59,7 @@ public:
     void end_turn();
     void reply(std::uint64_t caller, const protocol::ControlReply& answer);
     void reply(std::uint64_t caller, const protocol::Frame& frame);
+    void reply(const RunsAsked& asked, const protocol::Frame& frame);
     // Until then, what was announced last still holds: the loop of the node runs, and would have announced a change.
     void vouch_until(protocol::Time until) { http_.vouch_until(until); }
     // Adds its own counters.

@@ -27,6 +27,13 @@ struct WorkersAsked {
     Asking asking{};
 };
 
-using LocalNews = std::variant<protocol::Event, StatusAsked, HistoryAsked, WorkersAsked, Asking>;
+// Clients wait for the runs of a scheduled job.
+struct RunsAsked {
+    Interface via{};
+    protocol::ElectionName job{};
+    Asking asking{};  // On control.sock.
+};
+
+using LocalNews = std::variant<protocol::Event, StatusAsked, HistoryAsked, WorkersAsked, RunsAsked, Asking>;
 
 }  // namespace bellwether::node

@@ -242,6 +242,11 @@ void Loop::perform(const protocol::jobs::Remark& remark) {
 
 void Loop::serve(const StatusAsked& asked) { parts_.local_api.reply(asked, status(), counters()); }
 
+void Loop::serve(const RunsAsked& asked) {
+    parts_.local_api.reply(asked,
+                           protocol::jobs::encode_runs(asked.asking.request, parts_.core.runs(asked.job, moment())));
+}
+
 void Loop::serve(const Asking& asking) {
     if (parts_.station.reload(asking)) return;
     const protocol::ControlReply refusal{.id = asking.request,

@@ -78,6 +78,7 @@ private:
 
     void serve(const protocol::Event& event) { step(event); }
     void serve(const StatusAsked& asked);
+    void serve(const RunsAsked& asked);
     void serve(const Asking& asking);
     void serve(const HistoryAsked& asked) { parts_.station.answer(now_, asked); }
     void serve(const WorkersAsked& asked) { parts_.station.answer(now_, asked); }

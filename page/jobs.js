@@ -31,3 +31,39 @@ function jobTable(all) {
       ...findings.slice(0, 2).map(({ text }) => html('small', {}, text)))));
   return shortTable('jobs', ['job', 'last run', 'host', 'outcome'], rows, 'job');
 }
+
+const listed = { job: '', runs: [] };  // Of the job that the reader has chosen.
+
+// If the node does not answer, the list stays as it is.
+async function askRuns() {
+  const { job } = listed;
+  if (!job) return;
+  const reply = await fetch(`runs/${job}`, { signal: AbortSignal.timeout(5000) })
+    .then((answer) => answer.json()).catch(() => ({}));
+  if (reply.election === listed.job) listed.runs = reply.runs;
+}
+
+// As `bellwether jobs NAME` says it.
+function runRow(run) {
+  const { outcome, isBad } = run.result !== 'not_called' ? outcomeOf(run) :
+    { outcome: `not called${run.slots === 1 ? '' : `, nor in the next ${amount(run.slots - 1, 'slot')}`}` };
+  const took = run.duration_s === null ? '' : run.duration_s === 0 ? '0 s' : length(run.duration_s * second);
+  const cause = run.result === 'missed' ? run.cause : run.cause?.replaceAll('_', ' ');
+  return html('tr', {},
+    html('th', { scope: 'row' }, run.slot_text),
+    ...[run.host, run.started_text, took].map((text) => html('td', {}, text ?? '')),
+    html('td', {}, html('span', { class: isBad || run.result === 'missed' ? 'bad' : '' }, outcome),
+      ...(cause ? [html('small', {}, cause)] : [])));
+}
+
+function runTable(jobs, redraw) {
+  if (jobs.length === 0) return [];
+  const choose = async (job) => {
+    Object.assign(listed, { job, runs: [] });
+    await askRuns();
+    redraw();
+  };
+  const names = [['no job', ''], ...jobs.map(({ name }) => [name, name])];
+  return [html('section', { class: 'choices of-runs' }, choice('The runs of', names, listed.job, choose)),
+    ...shortTable('runs', ['slot', 'host', 'start', 'duration', 'result'], listed.runs.map(runRow), 'run')];
+}

@@ -160,10 +160,11 @@ async function follow() {
       const answer = await fetch('mesh', { signal: AbortSignal.timeout(5000) });
       const mesh = JSON.parse(await answer.text(), keepDigits);
       if (!answer.ok) throw new Error(mesh.error);
+      await askRuns();
       const drawing = drawingOf(mesh);
       const states = drawing.hosts.map(({ since, ...host }) => host);
       const words = JSON.stringify([drawing.leaders, drawing.sets, drawing.jobs, states, mesh.changes,
-        mesh.shard_events]);
+        mesh.shard_events, listed]);
       if (words === shown) move(drawing);
       else show(drawing);
       shown = words;

@@ -51,6 +51,7 @@ function show(drawing) {
   }
   const parts = [verdict(drawing)];
   if (drawing.isLive) parts.push(...leaderTable(drawing.leaders), ...setTable(drawing.sets), ...jobTable(drawing.jobs));
+  if (drawing.isLive && drawing.hasHistory) parts.push(...runTable(drawing.jobs, () => show(drawing)));
   if (drawing.hosts) parts.push(hosts(drawing.hosts));
   if (election && drawing.hasHistory !== false) {
     const view = viewOf(drawing, election);

@@ -13,9 +13,9 @@ namespace bellwether::protocol {
 
 namespace {
 
-constexpr std::array<std::string_view, 10> request_types{"status",       "history",       "stepdown", "transfer",
-                                                         "drain",        "undrain",       "reload",   "workers",
-                                                         "drain_worker", "undrain_worker"};
+constexpr auto request_types =
+    std::to_array<std::string_view>({"status", "history", "stepdown", "transfer", "drain", "undrain", "reload",
+                                     "workers", "drain_worker", "undrain_worker", "runs"});
 constexpr std::uint64_t max_hold_ms = max_hold / std::chrono::milliseconds{1};
 
 std::uint64_t ms_of(Duration duration) {

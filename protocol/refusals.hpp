@@ -32,7 +32,8 @@ inline constexpr auto refusal_reasons = std::to_array<RefusalReason>({
     {"interrupted", RefusalKind::job_undone}, {"other_command", RefusalKind::job_undone},
     {"running", RefusalKind::job_undone},     {"no_run", RefusalKind::job_undone},
     {"old_voters", RefusalKind::job_undone},  {"done", RefusalKind::answered},
-    {"unable", RefusalKind::answered},
+    {"unable", RefusalKind::answered},        {"succeeded", RefusalKind::job_undone},
+    {"not_known", RefusalKind::job_undone},   {"not_past", RefusalKind::job_undone},
 });
 
 // A word that is not in the table is passing.

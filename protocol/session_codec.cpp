@@ -60,9 +60,14 @@ std::string read_span(const ReceivedMap& map, std::string_view key, Duration& sp
     return "";
 }
 
+// An older daemon ignores these keys, where it would take `once_per` for a call of a fresh slot.
+std::string_view period_key(const Once& once) {
+    return once.makes_up ? "make_up_per" : once.again ? "again_per" : "once_per";
+}
+bool is_call(const ReceivedMap& map) { return map.has("once_per") || map.has("again_per") || map.has("make_up_per"); }
+
 void write(MapWriter& map, const Once& once) {
-    // An older daemon ignores this key, where it would take `once_per` for a call of a fresh slot.
-    map.field(once.again ? "again_per" : "once_per", once.per.count());
+    map.field(period_key(once), once.per.count());
     if (once.wait) map.field("wait_ms", once.wait->count());
     if (once.command != 0) map.field("command", once.command);
     if (!once.obstacle.empty()) map.field("obstacle", once.obstacle);
@@ -71,9 +76,10 @@ void write(MapWriter& map, const Once& once) {
 }
 std::string read(const ReceivedMap& map, Once& once) {
     std::int64_t number = 0;
-    once.again = map.has("again_per");
-    if (!map.read(once.again ? "again_per" : "once_per", number, jobs::max_period.count()) ||
-        !jobs::is_period(jobs::Seconds{number})) {
+    once.makes_up = map.has("make_up_per");
+    once.again = !once.makes_up && map.has("again_per");
+    if (once.makes_up && !map.has("time")) return "make_up_per needs time, a moment in the slot";
+    if (!map.read(period_key(once), number, jobs::max_period.count()) || !jobs::is_period(jobs::Seconds{number})) {
         return "once_per is a number of seconds, and " + std::string{jobs::period_rule};
     }
     once.per = jobs::Seconds{number};
@@ -115,7 +121,7 @@ std::string read_shard(const ReceivedMap& map, Campaign& campaign) {
     if (!map.has("shard") || !map.read("shards", shards) || !map.read("shard", shard)) {
         return "shards and shard must both be unsigned integers";
     }
-    if (map.has("once_per") || map.has("again_per")) return "a scheduled job has no shards";
+    if (is_call(map)) return "a scheduled job has no shards";
     campaign.shards = static_cast<std::uint16_t>(shards);
     campaign.shard = static_cast<std::uint16_t>(shard);
     return objection_to_shard(campaign.election, shard, shards);
@@ -139,8 +145,7 @@ std::string read(const ReceivedMap& map, Campaign& campaign) {
     std::string wrong = read(map, condition);
     campaign.condition = condition.value_or(Condition{});
     if (wrong.empty() && (map.has("shards") || map.has("shard"))) return read_shard(map, campaign);
-    const bool is_call = map.has("once_per") || map.has("again_per");
-    return wrong.empty() && is_call ? read(map, campaign.once.emplace()) : wrong;
+    return wrong.empty() && is_call(map) ? read(map, campaign.once.emplace()) : wrong;
 }
 
 constexpr std::string_view word_of(const Holds& /*message*/) { return "holds"; }

@@ -27,6 +27,7 @@ struct Once {
     std::uint32_t command{};  // A digest of what it is going to run; 0: it does not say.
     bool again{};  // It repeats the last slot that was run or missed, and not the one that `time` names.
     std::string obstacle{};  // Why it cannot run the job. It calls only so that the mesh knows.
+    bool makes_up{};  // It runs the past slot that `time` names, if that has failed or never started.
     friend bool operator==(const Once&, const Once&) = default;
 };
 
@@ -129,7 +130,7 @@ struct Granted {
     Token token{};
     Time valid_until{};
     Time clock{};
-    std::optional<std::chrono::sys_seconds> slot{};  // With `again`: the beginning of the slot that is repeated.
+    std::optional<std::chrono::sys_seconds> slot{};  // With `again` or `makes_up`: the beginning of its slot.
     friend bool operator==(const Granted&, const Granted&) = default;
 };
 
@@ -150,7 +151,7 @@ struct Revoke {
 
 // There is no such session (any more). Reasons: node_stands, observer, limit, leaving, unknown, exists, forbidden,
 // silent, stopped, bad_request; with `once` also done, overlap, clock, interrupted, other_command, unable; with `again`
-// running, no_run, old_voters.
+// running, no_run, old_voters; with `makes_up` running, old_voters, succeeded, not_known, not_past.
 struct Refused {
     std::string reason{};
     std::string text{};

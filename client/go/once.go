@@ -25,15 +25,26 @@ func (e Election) Once(ctx context.Context, per time.Duration, job Work) (ran bo
 
 // OnceAt is Once for the slot of the time for which the run was planned. Days begin in the location of that time.
 func (e Election) OnceAt(ctx context.Context, planned time.Time, per time.Duration, job Work) (ran bool, err error) {
+	return e.call(ctx, planned, per, url.Values{}, job)
+}
+
+// MakeUp calls job for the past slot of the planned time, if that slot has failed or never started. Otherwise it
+// returns a RefusedError. Without an error, the job has succeeded here.
+func (e Election) MakeUp(ctx context.Context, planned time.Time, per time.Duration, job Work) error {
+	_, err := e.call(ctx, planned, per, url.Values{"make_up": {"1"}}, job)
+	return err
+}
+
+func (e Election) call(
+	ctx context.Context, planned time.Time, per time.Duration, query url.Values, job Work,
+) (ran bool, err error) {
 	if e.Timeout == 0 {
 		e.Timeout = time.Minute
 	}
 	_, offset := planned.Zone()
-	query := url.Values{
-		"once_per":   {strconv.FormatFloat(per.Seconds(), 'f', -1, 64)},
-		"time":       {fmt.Sprint(planned.Unix())},
-		"utc_offset": {fmt.Sprint(offset)},
-	}
+	query.Set("once_per", strconv.FormatFloat(per.Seconds(), 'f', -1, 64))
+	query.Set("time", fmt.Sprint(planned.Unix()))
+	query.Set("utc_offset", fmt.Sprint(offset))
 	if e.Timeout > 0 {
 		query.Set("wait_ms", fmt.Sprint(e.Timeout.Milliseconds()))
 	}

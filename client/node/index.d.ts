@@ -68,6 +68,8 @@ export interface OnceOptions extends LeadOptions {
   at?: Date;
   /** Where days begin, such as 'Europe/London'. The default is the zone of this process. */
   timeZone?: string;
+  /** Runs the past slot of `at` if that has failed or never started, and otherwise rejects. */
+  makeUp?: boolean;
 }
 
 /** What the node of this host knows about the leader. Use it to find the leader, never to act as it. */

@@ -75,11 +75,12 @@ SessionRoute take_session_route(std::string_view& path, const HttpRequest& reque
 }  // namespace
 
 HttpApi::HttpApi(Announcement blank, CommandAccess access, std::set<std::string> names, HttpSessions::Registry registry,
-                 const RecentChanges& changes, std::function<void()> ask_for_status)
+                 const RecentChanges& changes, std::function<void()> ask_for_status, JobRuns::Ask ask_for_runs)
     : blank_{std::move(blank)},
       names_{std::move(names)},
       sessions_{std::move(access), std::move(registry)},
       overview_{changes, std::move(ask_for_status)},
+      runs_{std::move(ask_for_runs)},
       server_{[this](const HttpRequest& request) { return answer(request); }} {}
 
 // /WORD/ELECTION, where the election may be left out.
@@ -98,11 +99,11 @@ HttpServer::Answer HttpApi::answer(const HttpRequest& request) {
 
     const bool is_of_node =
         path.empty() && (word.empty() || word == "mesh" || word == "metrics" || word == "ready" || word == "live");
-    const bool is_read = is_of_node || word == "elections" || word == "leader" || word == "events";
+    const bool is_read = is_of_node || word == "elections" || word == "leader" || word == "events" || word == "runs";
     if (!is_read && word != "lead") {
         return error(
             404, "no_path",
-            "there are /elections, /leader, /events and /lead, each with /NAME for one election, and /, /mesh, "
+            "there are /elections, /leader, /events, /runs and /lead, each with /NAME for one election, and /, /mesh, "
             "/metrics, /ready and /live");
     }
     // HAProxy checks with OPTIONS unless it is told otherwise.
@@ -127,6 +128,7 @@ HttpServer::Answer HttpApi::answer(const HttpRequest& request) {
     if (word == "lead") return sessions_.lead(request, *election);
     if (word == "events" && request.method != "GET") return HttpReply{.type = "text/event-stream"};
     if (word == "events") return follow(*election);
+    if (word == "runs") return runs_.tell(*election, clock_now());
     return tell_leader(*election, word == "leader");
 }
 
@@ -219,6 +221,8 @@ void HttpApi::announce(const Announcement& announcement) {
 void HttpApi::show(protocol::Status status, std::vector<protocol::Counter> counters) {
     overview_.show(std::move(status), std::move(counters), clock_now());
 }
+
+void HttpApi::show(const ElectionName& job, const protocol::Frame& runs) { runs_.show(job, runs, clock_now()); }
 
 void HttpApi::keep_awake(protocol::Time now) {
     for (auto& [election, watchers] : watchers_) {

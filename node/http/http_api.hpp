@@ -16,6 +16,7 @@
 
 #include "node/history/recent_changes.hpp"
 #include "node/http/http_sessions.hpp"
+#include "node/http/job_runs.hpp"
 #include "node/http/overview.hpp"
 #include "node/http/server.hpp"
 #include "node/os/descriptor.hpp"
@@ -29,10 +30,11 @@ namespace bellwether::node {
 class HttpApi {
 public:
     // `blank` has the names of the cluster and of this node, and no leader. `names` are the host names by which this
-    // host may be asked, beside addresses and "localhost"; "*" is any. `ask_for_status` makes the node call show()
+    // host may be asked, beside addresses and "localhost"; "*" is any. The last two make the node call show()
     // soon. `changes` must outlive this object.
     HttpApi(protocol::Announcement blank, CommandAccess access, std::set<std::string> names,
-            HttpSessions::Registry registry, const RecentChanges& changes, std::function<void()> ask_for_status);
+            HttpSessions::Registry registry, const RecentChanges& changes, std::function<void()> ask_for_status,
+            JobRuns::Ask ask_for_runs);
 
     // Throws std::runtime_error.
     void serve(Descriptor listener, bool is_local) { server_.serve(std::move(listener), is_local); }
@@ -44,6 +46,7 @@ public:
     void tell(std::uint64_t caller, const protocol::session::FromNode& message) { sessions_.tell(caller, message); }
     void flush() { sessions_.flush(); }
     void show(protocol::Status status, std::vector<protocol::Counter> counters);
+    void show(const protocol::ElectionName& job, const protocol::Frame& runs);
 
 private:
     struct Watcher {
@@ -65,6 +68,7 @@ private:
     const std::set<std::string> names_;
     HttpSessions sessions_;
     Overview overview_;
+    JobRuns runs_;
     std::atomic<protocol::Time> vouched_until_ = protocol::never;
     mutable std::mutex mutex_;
     std::map<protocol::ElectionName, protocol::Announcement> elections_;

@@ -93,6 +93,9 @@ std::optional<std::string> read_once(const Query& query, session::Once& once) {
     const auto period = parse_period(query.at("once_per"));
     if (!period) return "once_per " + std::string{jobs::period_rule};
     once.per = *period;
+    once.makes_up = query.contains("make_up");
+    if (once.makes_up && query.at("make_up") != "1") return "write make_up=1, or leave it out";
+    if (once.makes_up && !query.contains("time")) return "make_up needs time, a moment in the slot";
     if (query.contains("time")) {
         const auto time = read_number(query.at("time"), 0, jobs::max_unix_time.count());
         if (!time) return "time must be whole seconds since 1970";
@@ -188,7 +191,9 @@ std::variant<session::Campaign, Mistake> read_campaign(const Query& query, std::
         if (auto error = read_once(query, campaign.once.emplace())) return Mistake{*error};
     }
     for (const auto& [key, value] : query) {
-        if (campaign.once && (key == "once_per" || key == "time" || key == "utc_offset" || key == "wait_ms")) continue;
+        if (campaign.once &&
+            (key == "once_per" || key == "time" || key == "make_up" || key == "utc_offset" || key == "wait_ms"))
+            continue;
         const auto number = read_number(value, 0, protocol::max_priority);
         if (key == "priority" && number) {
             campaign.priority = protocol::Priority{static_cast<std::uint16_t>(*number)};

@@ -80,7 +80,7 @@ std::optional<ControlReply> CommandDispatcher::error_in(const ControlRequest& re
     if (!kind) {
         return refuse(request, "unknown_type",
                       fmt::format("\"{}\" is not a request; there are status, history, stepdown, transfer, drain, "
-                                  "undrain, reload, workers, drain_worker, undrain_worker, and of "
+                                  "undrain, reload, workers, drain_worker, undrain_worker, runs, and of "
                                   "sessions campaign, answer, alive, holds, revoked, resign",
                                   request.type));
     }

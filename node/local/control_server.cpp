@@ -56,6 +56,7 @@ void ControlServer::serve(const ControlSocket::Asked& asked) {
     }
     if (asked.request.type == "reload") return loop_.post(asking);
     if (asked.request.type == "workers") return loop_.post(WorkersAsked{asking});
+    if (asked.request.type == "runs") return loop_.post(RunsAsked{Interface::control, asked.request.election, asking});
     if (asked.request.type == "history")
         return loop_.post(HistoryAsked{asking, asked.request.election, asked.request.term});
     const auto outcome = dispatcher_.accept(asked.caller, asked.request);

@@ -141,7 +141,8 @@ void ControlSocket::take_request(std::uint64_t caller, const zmq::message_t& pay
         return refuse(caller, bad->id, "bad_request", bad->text);
     }
     auto& request = std::get<protocol::ControlRequest>(decoded);
-    if (request.type != "status" && request.type != "history" && request.type != "workers") {
+    constexpr std::array<std::string_view, 4> questions{"status", "history", "workers", "runs"};
+    if (std::ranges::count(questions, request.type) == 0) {
         if (const auto objection = objection_to(payload)) {
             return refuse(caller, request.id, "forbidden", objection->text);
         }

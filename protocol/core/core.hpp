@@ -36,6 +36,9 @@ public:
     // The latest moment at which step(now, Deadline{}) must be called.
     [[nodiscard]] Time next_deadline() const { return std::min(machine_.next_deadline(), jobs_.next_deadline()); }
     [[nodiscard]] Status status(jobs::Moment now) const;
+    [[nodiscard]] jobs::RunList runs(const ElectionName& job, jobs::Moment now) const {
+        return jobs_.runs(job, status(now), now);
+    }
     [[nodiscard]] std::vector<Held> held() const { return machine_.held(); }
     [[nodiscard]] std::vector<ListedWorker> workers(Time now) const;
 

@@ -52,7 +52,7 @@ Time Jobs::drive(Call& call) {
     const bool has_expired = call.lease && now_.steady >= call.lease->valid_until;
     exchange_.refresh(std::max({call.called_at, call.news_at, now_.steady - ask_every}));
     call.knows_leader = call.knows_leader || has_heard_voters_since(call.called_at);
-    if (call.is_again && call.round == 0) choose_slot(call);
+    if (call.is_again && call.round == 0) call.makes_up ? choose_round(call) : choose_slot(call);
     std::optional<Hindrance> why = hindrance_by_pause(call);
     call.was_paused = why.has_value();
     if (!why) why = call.is_again ? hindrance_of_repetition(call) : hindrance(call);
@@ -93,9 +93,12 @@ Poll Jobs::poll(const Call& call, std::uint64_t position, Time since) const {
         .receipt = {now_.steady, ledger_.is_stored(position) ? position : 0, now_.time_of_day, true}};
     Poll result{call.slot, now_.time_of_day, std::max(call.called_at, since), position, call.is_again};
     const Exchange::Partner unanswered{.keeps_jobs = true};
+    const Exchange::Partner older;
     for (const NodeId voter : own_.voters) {
         const Exchange::Partner* partner = voter == self_.node ? &own : exchange_.find(voter, now_.steady);
-        const bool is_for_claim_of_worker = setup_.is_worker() && position != 0 && partner != nullptr;
+        if (call.makes_up && exchange_.is_without_marks(voter)) partner = &older;
+        const bool is_for_claim_of_worker =
+            setup_.is_worker() && position != 0 && partner != nullptr && partner != &older;
         result.count(voter, is_for_claim_of_worker && !counts_for_claim(*partner) ? &unanswered : partner);
     }
     return result;
@@ -140,6 +143,7 @@ std::optional<Hindrance> Jobs::hindrance(const Call& call) const {
 
 // 19.11
 std::optional<Hindrance> Jobs::hindrance_of_repetition(const Call& call) const {
+    if (call.makes_up) return hindrance_of_make_up(call);
     const Poll voters = poll(call, 0);
     if (auto of_voters = voters.hindrance(setup_)) return of_voters;
     const Record* rival = call.round == 0 ? nullptr : rival_of(call);
@@ -312,6 +316,7 @@ void Jobs::advance(Call& call, Stage stage, std::uint8_t exit_status) {
     if (stage <= record.stage || (stage == Stage::interrupted && !record.has_started())) return;
     record.stage = stage;
     record.since = now_.time_of_day;
+    if (stage == Stage::started) record.began = now_.time_of_day;
     record.exit_status = exit_status;
     publish(record);
     if (stage == Stage::started) return remark(call, "has started with token " + text(record.token), false);
@@ -327,7 +332,8 @@ Record Jobs::new_record(const Call& call, Stage stage) {
             .stage = stage,
             .since = now_.time_of_day,
             .details = {.command = call.command, .round = call.round},
-            .worker = setup_.is_worker() ? setup_.own().name : ""};
+            .worker = setup_.is_worker() ? setup_.own().name : "",
+            .began = stage == Stage::claimed ? now_.time_of_day : TimeOfDay{}};
 }
 
 void Jobs::publish(const Record& record) {

@@ -31,6 +31,11 @@ struct JobStatus {
     bool is_uncertain{};  // This node does not know what a majority knows.
     bool is_out_of_memory{};  // The kernel has killed its last run.
     bool was_stuck{};  // Its last run gave no sign of life for too long.
+    // For `run --slot`: the slot of the last run, the missed one, and the one that an overdue job lacks. Each is "" if
+    // such a call would be refused.
+    std::string make_up_run{};
+    std::string make_up_missed{};
+    std::string make_up_overdue{};
 
     [[nodiscard]] bool is_overdue() const { return overdue_after_s != 0 && without_success_s > overdue_after_s; }
 };

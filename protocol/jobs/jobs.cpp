@@ -25,7 +25,7 @@ Declared declared_in(const Setup& setup) {
 // 7.16. A process that does not say how long it waits may give up soon.
 Duration patience_of(const session::Once& once) {
     using std::chrono::milliseconds;
-    if (once.again) return {};
+    if (once.again || once.makes_up) return {};
     return std::min<milliseconds>({2s, milliseconds{once.per} / 4, once.wait.value_or(1s) / 2});
 }
 
@@ -125,7 +125,8 @@ void Jobs::join(SessionId id, SessionJoin wish) {
             .called_at = now_.steady,
             .command = once.command,
             .condition = wish.condition,
-            .is_again = once.again,
+            .is_again = once.again || once.makes_up,
+            .makes_up = once.makes_up,
             .why = {"not_leading", "the call has ended before its turn"}};
     const std::string obstacle = once.obstacle;
     wish.priority = Priority{};

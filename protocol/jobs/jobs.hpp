@@ -5,7 +5,8 @@
 // knows nothing of slots. Like the state machine, it has no clock, socket or disk.
 //
 // jobs.cpp takes events and actions; calls.cpp has the rules; notes.cpp has what is recorded for people;
-// on_worker.cpp has what differs on a worker; orders.cpp has what operators write into the same records.
+// on_worker.cpp has what differs on a worker; make_up.cpp has the calls for a past slot; orders.cpp has what operators
+// write into the same records.
 #pragma once
 
 #include <cstddef>
@@ -23,6 +24,7 @@
 #include "protocol/jobs/exchange.hpp"
 #include "protocol/jobs/ledger.hpp"
 #include "protocol/jobs/poll.hpp"
+#include "protocol/jobs/runs.hpp"
 #include "protocol/setup.hpp"
 #include "protocol/status.hpp"
 
@@ -58,6 +60,8 @@ public:
     void note_stopped(const std::vector<ElectionName>& names);
 
     void add_to(Status& status, Moment now) const;
+    // Empty if the status does not have the job.
+    [[nodiscard]] RunList runs(const ElectionName& election, const Status& status, Moment now) const;
 
 private:
     struct Claim {
@@ -75,6 +79,7 @@ private:
         std::uint32_t round{};  // With `is_again`, 0 until the slot that it repeats is known.
         Condition condition{};  // Of the process.
         bool is_again{};
+        bool makes_up{};  // With `is_again`: it names its slot.
         bool has_joined{};
         bool is_candidate{};
         std::optional<session::Granted> lease{};  // From the election, with the newest deadline.
@@ -133,6 +138,12 @@ private:
     void refuse(Call& call, const Hindrance& why);
     void interrupt(Call& call);
     void end(Call& call);
+
+    [[nodiscard]] Past past_of(const ElectionName& election, TimeOfDay now) const;
+    [[nodiscard]] TimeOfDay time_passed_by_majority() const;
+    void choose_round(Call& call);
+    [[nodiscard]] std::optional<Hindrance> hindrance_of_make_up(const Call& call) const;
+    void add_make_ups(JobStatus& job, TimeOfDay now) const;
 
     void leave_note(const Call& call);
     void declare_jobs();

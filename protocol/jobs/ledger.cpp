@@ -31,7 +31,10 @@ void Ledger::merge(Record record, Time now) {
         const bool is_later = record.stage > known.stage && record.details != Details{};
         const Details details = is_later || known.details == Details{} ? record.details : known.details;
         const std::string worker = known.worker.empty() ? record.worker : known.worker;
-        if (known.stage >= record.stage) record = known;
+        const TimeOfDay began = std::max(known.began, record.began);
+        const bool is_further = record.mark.kind == MarkKind::horizon && record.mark.until > known.mark.until;
+        if (known.stage >= record.stage && !is_further) record = known;
+        record.began = began;
         record.details = details;
         record.worker = worker;
         if (record == known) return;
@@ -39,6 +42,8 @@ void Ledger::merge(Record record, Time now) {
     if (record.is_open_pause()) open_pauses_.emplace(record.election, record.claim);
     if (record.is_mark() && !record.is_open_pause()) open_pauses_.erase({record.election, record.claim});
     log_.erase(place);
+    past_.erase(place);
+    past_of_workers_.erase(place);
     place = ++position_;
     log_.emplace(place, Entry{std::move(record), now});
 }
@@ -53,7 +58,9 @@ bool Ledger::may_be_asked_for(const Entry& entry, Moment now) const {
 
 void Ledger::forget(Moment now, const Declared& declared) {
     const std::vector<ElectionName> shown = shown_jobs(now.time_of_day, declared);
-    for (auto& [election, claims] : positions_) {
+    std::vector<Places> of_shown_jobs;
+    Places of_other_jobs;
+    for (const auto& [election, claims] : positions_) {
         const Records records = of(election);
         const Outline outline{records, now.time_of_day};
         const Record* last = outline.to_repeat();
@@ -67,13 +74,14 @@ void Ledger::forget(Moment now, const Declared& declared) {
             if (entry.record.is_run()) return may_be_asked_for(entry, now);
             return has_room && may_be_asked_for({entry.record, long_ago}, now);
         };
-        std::vector<ClaimId> needless;
+        Places& unneeded = has_room ? of_shown_jobs.emplace_back() : of_other_jobs;
         for (const auto& [claim, place] : claims) {
-            if (!is_needed(log_.at(place))) needless.push_back(claim);
+            if (!is_needed(log_.at(place))) unneeded.push_back(place);
         }
-        for (const ClaimId& claim : needless) erase(claims.extract(claim).mapped());
     }
-    std::erase_if(positions_, [](const auto& job) { return job.second.empty(); });
+    forget_places(keep_past(of_shown_jobs, now.time_of_day), now.steady);
+    forget_places(of_other_jobs, now.steady);
+    forget_horizons(now.steady);
     forget_marks();
 }
 
@@ -82,7 +90,8 @@ void Ledger::forget_marks() {
     std::vector<std::pair<TimeOfDay, std::uint64_t>> closed;
     for (const auto& [election, marks] : marks_) {
         for (const auto& [id, place] : marks) {
-            if (const Record& mark = log_.at(place).record; !mark.is_open_pause())
+            if (const Record& mark = log_.at(place).record;
+                !mark.is_open_pause() && mark.mark.kind != MarkKind::horizon)
                 closed.emplace_back(mark.since, place);
         }
     }
@@ -107,6 +116,8 @@ void Ledger::drop(const ElectionName& election) {
 void Ledger::erase(std::uint64_t place) {
     forgotten_.push_back(std::move(log_.extract(place).mapped().record));
     of_workers_.erase(forgotten_.back().claim);
+    past_.erase(place);
+    past_of_workers_.erase(place);
 }
 
 Ledger::Found Ledger::find(const Record& copy) const {
@@ -181,6 +192,13 @@ std::optional<Write> Ledger::begin_write() {
     if (writing_ || (is_stored(position_) && forgotten_.empty())) return std::nullopt;
     Page page = after(stored_);
     writing_ = page.upto;
+    // 19.13. No run leaves the disk before its mark is there. A record that has come back since stays.
+    if (page.has_more) return Write{.changed = std::move(page.records)};
+    std::erase_if(forgotten_, [&](const Record& gone) {
+        const Positions& positions = gone.is_mark() ? marks_ : positions_;
+        const auto job = positions.find(gone.election);
+        return job != positions.end() && job->second.contains(gone.claim);
+    });
     return Write{.forgotten = std::exchange(forgotten_, {}), .changed = std::move(page.records)};
 }
 

@@ -23,6 +23,10 @@ inline constexpr Seconds job_shown_for = std::chrono::days{30};
 // At most so many jobs are in the status, and keep records that guard no slot.
 inline constexpr std::size_t max_shown_jobs = 2048;
 
+// 19.12. Of the records that only tell of past runs, a node keeps so many of one job, and so many in all.
+inline constexpr std::size_t max_past_of_job = 750;
+inline constexpr std::size_t max_past = 10'000;
+
 // 24.8. Of the marks that are no open pause, a node keeps so many.
 inline constexpr std::size_t max_closed_marks = 4096;
 
@@ -53,17 +57,20 @@ public:
 
     // Keeps the later stage of the two copies, and the details of either.
     void merge(Record record, Time now);
-    // Drops the records that no call can collide with any more, except those that the status shows.
+    // Drops the records that no call can collide with any more, except those that the status shows, and the
+    // newest results.
     void forget(Moment now, const Declared& declared = {});
     void drop(const ElectionName& election);  // Only a worker may.
 
-    [[nodiscard]] std::size_t size() const { return log_.size(); }
-    [[nodiscard]] std::size_t size_of_workers() const { return of_workers_.size(); }
+    // Without the records that only tell of past runs: those count for no limit but their own.
+    [[nodiscard]] std::size_t size() const { return log_.size() - past_.size(); }
+    [[nodiscard]] std::size_t size_of_workers() const { return of_workers_.size() - past_of_workers_.size(); }
     [[nodiscard]] Found find(const Record& copy) const;
     // Sorted. If there are too many: the declared ones, then those with a fault, then those that were called last.
     [[nodiscard]] std::vector<ElectionName> shown_jobs(TimeOfDay now, const Declared& declared = {}) const;
     [[nodiscard]] Records of(const ElectionName& election) const;  // Without its marks.
     [[nodiscard]] Records marks_of(const ElectionName& election) const;
+    [[nodiscard]] TimeOfDay dropped_until(const ElectionName& election) const;  // As its mark says; 0 without one.
     [[nodiscard]] std::vector<ElectionName> paused_names() const;  // Sorted.
     [[nodiscard]] bool has_pauses() const { return !open_pauses_.empty(); }
 
@@ -85,6 +92,12 @@ private:
     [[nodiscard]] bool may_be_asked_for(const Entry& entry, Moment now) const;
     void erase(std::uint64_t place);
     void forget_marks();
+    void forget_horizons(Time now);
+    using Places = std::vector<std::uint64_t>;
+    // Returns the others.
+    [[nodiscard]] Places keep_past(const std::vector<Places>& unneeded_of_jobs, TimeOfDay now);
+    [[nodiscard]] Places results_among(const Places& of_one_job, TimeOfDay now) const;
+    void forget_places(const Places& places, Time now);
     using Positions = std::map<ElectionName, std::map<ClaimId, std::uint64_t>>;
     [[nodiscard]] Records records_at(const Positions& positions, const ElectionName& election) const;
 
@@ -93,6 +106,8 @@ private:
     Positions marks_;
     std::set<std::pair<ElectionName, ClaimId>> open_pauses_;
     std::set<ClaimId> of_workers_;
+    std::set<std::uint64_t> past_;  // Positions.
+    std::set<std::uint64_t> past_of_workers_;
     std::uint64_t position_ = 0;
     std::uint64_t stored_ = 0;
     std::optional<std::uint64_t> writing_;

@@ -118,6 +118,7 @@ void Jobs::add_to(Status& status, Moment now) const {
         const bool is_unheard = led != nullptr && led->leader != nobody && led->token == Token{};
         if (is_unheard && job->result == "unknown" && status.name_of(led->leader) == job->host) job->result = "running";
         if (!knows_callers) job->callers.clear();
+        add_make_ups(*job, now.time_of_day);
         status.jobs.push_back(std::move(*job));
     }
     // Before its first slot is claimed, only a call shows that an election is that of a scheduled job.
@@ -127,6 +128,11 @@ void Jobs::add_to(Status& status, Moment now) const {
                                .period_s = static_cast<std::uint64_t>(call.slot.period.count()),
                                .result = "none"});
     }
+}
+
+RunList Jobs::runs(const ElectionName& election, const Status& status, Moment now) const {
+    const auto job = std::ranges::find(status.jobs, election, &JobStatus::election);
+    return job == status.jobs.end() ? RunList{election} : list_runs(*job, past_of(election, now.time_of_day), setup_);
 }
 
 }  // namespace bellwether::protocol::jobs

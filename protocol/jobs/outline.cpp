@@ -23,9 +23,6 @@ bool is_newer(const Record& one, const Record* other, TimeOfDay now) {
     return order(one) > order(*other);
 }
 
-// Equal for the slots of one length that collide.
-std::pair<Seconds, TimeOfDay> name_of(const Slot& slot) { return {slot.period, slot.begin + slot.utc_offset}; }
-
 // A run that was under way at the time makes up for nothing, nor does the run of another command in that slot.
 bool makes_up_for(const Record& success, const Record& note) {
     const bool is_repetition = success.slot.collides_with(note.slot) && success.details.round > note.details.round;
@@ -34,15 +31,15 @@ bool makes_up_for(const Record& success, const Record& note) {
 }
 
 const Record* newest_miss(const Records& records, const Record* success, TimeOfDay now) {
-    std::set<std::pair<Seconds, TimeOfDay>> claimed;
+    std::set<std::pair<TimeOfDay, Seconds>> claimed;
     for (const Record* record : records) {
-        if (record->is_run()) claimed.insert(name_of(record->slot));
+        if (record->is_run()) claimed.insert(record->slot.name());
     }
     const Record* newest = nullptr;
     for (const Record* note : records) {
         const std::string& reason = note->details.reason;
         if (reason.empty() || reason == "done" || note->is_declaration() || note->slot.begin > now) continue;
-        const bool is_missed = reason == "other_command" || !claimed.contains(name_of(note->slot));
+        const bool is_missed = reason == "other_command" || !claimed.contains(note->slot.name());
         const bool is_open = success == nullptr || !makes_up_for(*success, *note);
         if (is_missed && is_open && is_newer(*note, newest, now)) newest = note;
     }

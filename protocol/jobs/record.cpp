@@ -14,9 +14,10 @@ namespace {
 constexpr std::size_t max_record_depth = 4;  // Two levels are used; the others are for later versions.
 
 void write_record(Packer& out, const Record& record) {
-    const bool has_worker = !record.worker.empty() || record.is_mark();
+    const bool has_began = record.began != TimeOfDay{} || record.is_mark();
+    const bool has_worker = !record.worker.empty() || has_began;
     const bool has_details = has_worker || record.details != Details{};
-    out.pack_array(record.is_mark() ? 21 : has_worker ? 16 : has_details ? 15 : 11);
+    out.pack_array(record.is_mark() ? 22 : has_began ? 17 : has_worker ? 16 : has_details ? 15 : 11);
     put(out, record.election);
     put(out, record.claim.host.node);
     put(out, record.claim.host.incarnation);
@@ -34,6 +35,7 @@ void write_record(Packer& out, const Record& record) {
     put(out, std::string_view{record.details.reason});
     put(out, std::string_view{record.details.text});
     if (has_worker) put(out, std::string_view{record.worker});
+    if (has_began) out.pack_int64(record.began.time_since_epoch().count());
     if (!record.is_mark()) return;
     put(out, static_cast<std::uint8_t>(record.mark.kind));
     put(out, std::string_view{record.mark.user});
@@ -74,8 +76,10 @@ void read_record(MsgpackReader& in, Record& record) {
     record.details.text = in.text(max_note_bytes);
     if (!in.has_more()) return;
     record.worker = in.text(max_worker_name);
+    const bool may_lack_worker = in.has_more();
+    if (in.has_more()) record.began = TimeOfDay{read_seconds(in, max_unix_time)};
     if (in.has_more()) read_mark(in, record.mark);
-    if (!record.is_mark() && !is_worker_name(record.worker)) in.fail(DecodeError::out_of_range);
+    if (record.worker.empty() ? !may_lack_worker : !is_worker_name(record.worker)) in.fail(DecodeError::out_of_range);
 }
 
 }  // namespace
@@ -84,7 +88,8 @@ std::size_t most_bytes_of(const Record& record) {
     constexpr std::size_t numbers_and_heads = 90;
     return numbers_and_heads + record.election.view().size() + record.details.reason.size() +
            record.details.text.size() + (record.worker.empty() ? 0 : 2 + record.worker.size()) +
-           (record.is_mark() ? 32 + record.mark.user.size() + record.mark.host.size() : 0);
+           (record.began == TimeOfDay{} ? 0 : 12) +
+           (record.is_mark() ? 34 + record.mark.user.size() + record.mark.host.size() : 0);
 }
 
 std::vector<std::uint8_t> encode_records(const std::vector<Record>& records) {

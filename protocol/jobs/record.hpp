@@ -48,6 +48,7 @@ enum class MarkKind : std::uint8_t {
     none,
     pause,  // It is open while its stage is `started`. Any node may end it.
     retirement,  // What was known of the name before is not shown.
+    horizon,  // A node has dropped runs of the job, in slots up to `until`. Of two copies the later one is true.
 };
 inline constexpr std::size_t max_mark_name = 64;
 
@@ -73,12 +74,15 @@ struct Record {
     Details details{};
     std::string worker{};  // The name of its host, if that is a worker. 0.4.0 passes the record on without it.
     Mark mark{};
+    TimeOfDay began{};  // Of a claim: when its job started, or else when it was made. 0.4.0 neither sets nor keeps it.
 
     [[nodiscard]] bool is_mark() const { return mark.kind != MarkKind::none; }
     [[nodiscard]] bool is_open_pause() const { return mark.kind == MarkKind::pause && stage < Stage::ended; }
     [[nodiscard]] bool is_run() const { return stage != Stage::withdrawn; }  // It may have started.
     [[nodiscard]] bool is_note() const { return !is_run() && !details.reason.empty(); }
     [[nodiscard]] bool is_declaration() const { return details.reason == "declared"; }
+    // Unless its slot has a run.
+    [[nodiscard]] bool tells_of_miss() const { return is_note() && !is_declaration() && details.reason != "done"; }
     [[nodiscard]] bool has_started() const { return stage >= Stage::started; }
     [[nodiscard]] bool has_succeeded() const { return stage == Stage::ended && exit_status == 0; }
     friend bool operator==(const Record&, const Record&) = default;

@@ -68,6 +68,13 @@ bool Slot::collides_with(const Slot& other) const {
     return begin < other.end() && other.begin < end();
 }
 
+std::string Slot::word() const {
+    std::string all = text();
+    all.erase(all.find(" UTC"), 4);
+    all.at(all.find(' ')) = 'T';
+    return utc_offset == 0s ? all + 'Z' : all;
+}
+
 bool Slot::is_near(TimeOfDay time) const { return begin - clock_tolerance <= time && time < end() + clock_tolerance; }
 
 }  // namespace bellwether::protocol::jobs

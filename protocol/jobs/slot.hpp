@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "protocol/time.hpp"
 
@@ -56,6 +57,10 @@ struct Slot {
     // Whether a voter with this time of day may accept the slot.
     [[nodiscard]] bool is_near(TimeOfDay time) const;
     [[nodiscard]] std::string text() const { return time_text(begin, utc_offset); }
+    // "2026-03-29T00:00:00+01:00", as one argument of a command.
+    [[nodiscard]] std::string word() const;
+    // Equal for the slots of one length that collide.
+    [[nodiscard]] std::pair<TimeOfDay, Seconds> name() const { return {begin + utc_offset, period}; }
 
     friend bool operator==(const Slot&, const Slot&) = default;
 };

@@ -13,13 +13,6 @@ namespace {
 
 constexpr Seconds daylight_saving = std::chrono::hours{1};
 
-const char* result_of(const Record& run, Token leading) {
-    if (run.stage == Stage::ended) return run.has_succeeded() ? "succeeded" : "failed";
-    if (run.stage == Stage::interrupted) return "interrupted";
-    if (run.token == leading) return run.has_started() ? "running" : "starting";
-    return run.has_started() ? "unknown" : "claimed";
-}
-
 // Daylight saving time moves all hosts by an hour: between two slots, or within one. Then the host that ran the job
 // calls with the new offset, too.
 bool disagrees(const Record& call, const Record& run, const Records& records) {
@@ -49,28 +42,6 @@ std::string disagreement_with(const Record& run, const Records& records, const S
 
 std::uint64_t whole(Seconds seconds) { return static_cast<std::uint64_t>(std::max(seconds, Seconds{}).count()); }
 
-// "on a and b: no majority; on c: ..."
-std::string cause_of(const Record& miss, const Records& records, const Setup& setup) {
-    std::map<Caller, const Record*> last_notes;
-    for (const Record* note : records) {
-        const bool is_alike = (note->details.reason == "other_command") == (miss.details.reason == "other_command");
-        if (note->slot != miss.slot || note->details.text.empty() || !is_alike) continue;
-        const Record*& last = last_notes[caller_of(*note)];
-        if (last == nullptr || (note->worker.empty() ? note->claim > last->claim : note->since > last->since))
-            last = note;
-    }
-    std::map<std::string, std::vector<std::string>> hosts;
-    for (const auto& [caller, note] : last_notes) hosts[note->details.text].push_back(host_name(setup, *note));
-    constexpr std::size_t most_causes = 3;
-    std::string cause;
-    std::size_t told = 0;
-    for (const auto& [said, names] : hosts) {
-        if (++told > most_causes) break;
-        cause += (cause.empty() ? "on " : "; on ") + joined(names) + ", " + said;
-    }
-    return cause;
-}
-
 void add_run(JobStatus& job, const Outline& outline, const Records& records, Token leading, const Setup& setup) {
     const Record& run = *outline.last_run;
     job.slot = whole(run.slot.begin.time_since_epoch());
@@ -94,6 +65,34 @@ void add_run(JobStatus& job, const Outline& outline, const Records& records, Tok
 }
 
 }  // namespace
+
+const char* result_of(const Record& run, Token leading) {
+    if (run.stage == Stage::ended) return run.has_succeeded() ? "succeeded" : "failed";
+    if (run.stage == Stage::interrupted) return "interrupted";
+    if (run.token == leading) return run.has_started() ? "running" : "starting";
+    return run.has_started() ? "unknown" : "claimed";
+}
+
+std::string cause_of(const Record& miss, const Records& records, const Setup& setup) {
+    std::map<Caller, const Record*> last_notes;
+    for (const Record* note : records) {
+        const bool is_alike = (note->details.reason == "other_command") == (miss.details.reason == "other_command");
+        if (note->slot != miss.slot || note->details.text.empty() || !is_alike) continue;
+        const Record*& last = last_notes[caller_of(*note)];
+        if (last == nullptr || (note->worker.empty() ? note->claim > last->claim : note->since > last->since))
+            last = note;
+    }
+    std::map<std::string, std::vector<std::string>> hosts;
+    for (const auto& [caller, note] : last_notes) hosts[note->details.text].push_back(host_name(setup, *note));
+    constexpr std::size_t most_causes = 3;
+    std::string cause;
+    std::size_t told = 0;
+    for (const auto& [said, names] : hosts) {
+        if (++told > most_causes) break;
+        cause += (cause.empty() ? "on " : "; on ") + joined(names) + ", " + said;
+    }
+    return cause;
+}
 
 std::optional<JobStatus> summarize(const Records& records, Token leading, const Setup& setup, TimeOfDay now,
                                    Duration overdue_after) {

@@ -2,12 +2,18 @@
 #pragma once
 
 #include <optional>
+#include <string>
 
 #include "protocol/jobs/job_status.hpp"
 #include "protocol/jobs/ledger.hpp"
 #include "protocol/setup.hpp"
 
 namespace bellwether::protocol::jobs {
+
+// A word of docs/control.md.
+[[nodiscard]] const char* result_of(const Record& run, Token leading);
+// "on a and b, no majority; on c, ..."
+[[nodiscard]] std::string cause_of(const Record& miss, const Records& records, const Setup& setup);
 
 // `leading` is the token of the present leader of the job's election. Nothing if the job is not declared, and no slot
 // was run or missed.

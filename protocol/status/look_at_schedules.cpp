@@ -1,5 +1,5 @@
 #include <chrono>
-#include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -10,8 +10,11 @@
 namespace bellwether::protocol {
 namespace {
 
-// `--again` repeats the last slot that was run or missed, whatever became of it. A plain call runs the present one.
-enum class MakeUp : std::uint8_t { not_now, again, present_slot };
+// The options with which the line of a job makes up for a run; nothing if it should not be run now.
+using MakeUp = std::optional<std::string>;
+
+// `--again` also takes a slot whose result is unknown, and works with older voters.
+MakeUp slot_or_again(const std::string& slot) { return slot.empty() ? "--again " : "--slot " + slot + " "; }
 
 std::string line_for(const JobStatus& job, const std::string& rest) {
     return "`bellwether run --election " + job.election.str() + " --once-per " +
@@ -20,23 +23,25 @@ std::string line_for(const JobStatus& job, const std::string& rest) {
 
 // A node that cannot ask the others does not know whether one of them has run the job.
 Finding of_job(const JobStatus& job, FindingCode code, const std::string& sentence, const std::string& first_step,
-               MakeUp how = MakeUp::again) {
+               const MakeUp& how) {
     Finding finding{code, sentence, first_step};
     if (finding.code != "last_run_failed") finding.election = job.election.str();
     if (job.is_uncertain) {
         finding.sentence += " (as far as this node knows: it cannot ask a majority)";
         finding.remedy = "look again when there is a majority: another host may have done the work";
-    } else if (job.period_s != 0 && how != MakeUp::not_now) {
-        finding.remedy +=
-            "; to make up for it now: " + line_for(job, how == MakeUp::again ? "--again -- COMMAND" : "-- COMMAND");
+    } else if (job.period_s != 0 && how) {
+        finding.remedy += "; to make up for it now: " + line_for(job, *how + "-- COMMAND");
     }
     return finding;
 }
 
-// What is due is the present slot, and a success is never repeated.
+// A plain call uses up the present slot. That is right only if no other one is lacking: then its regular call is late.
 MakeUp make_up_for_overdue(const Status& status, const JobStatus& job) {
-    if (status.unix_s >= job.slot + job.period_s) return MakeUp::present_slot;
-    return job.result == "succeeded" ? MakeUp::not_now : MakeUp::again;
+    const bool is_over = status.unix_s >= job.slot + job.period_s;
+    if (!job.make_up_overdue.empty() || (!is_over && job.result != "succeeded"))
+        return slot_or_again(job.make_up_overdue);
+    const bool is_next = is_over && status.unix_s < job.slot + 2 * job.period_s;
+    return is_next && job.result == "succeeded" ? MakeUp{""} : std::nullopt;
 }
 
 // An observer learns of an end only after some seconds, and a node that cannot ask the others may never.
@@ -44,7 +49,7 @@ void look_at_last_run(Findings& found, const Status& status, const JobStatus& jo
     const auto add = [&](const std::string& how, const std::string& first_step) {
         found.push_back(of_job(job, "last_run_failed",
                                "the run of " + job.election.str() + " for " + job.slot_text + how + " on " + job.host,
-                               first_step));
+                               first_step, slot_or_again(job.make_up_run)));
     };
     const std::string look_there = "see on " + job.host + " how much of its work is done";
     if (job.is_out_of_memory) return add(" was killed for lack of memory", "give it more memory");
@@ -58,13 +63,13 @@ void look_at_last_run(Findings& found, const Status& status, const JobStatus& jo
 
 Finding of_missed_run(const Status& status, const JobStatus& job) {
     const std::string name = job.election.str();
-    const auto missed = [&](const std::string& cause, const std::string& first_step, MakeUp how) {
+    const auto missed = [&](const std::string& cause, const std::string& first_step, const MakeUp& how) {
         return of_job(job, "job_missed",
                       "the run of " + name + " for " + job.missed_slot_text + " was missed: " + cause, first_step, how);
     };
     if (const ElectionStatus* election = status.find(job.election); election != nullptr && election->shards != 0) {
         return missed("a shard of " + election->set + " has its name", "give the job another election on all hosts",
-                      MakeUp::not_now);
+                      std::nullopt);
     }
     // A slot that has run is missed only by a second command, and a success is never repeated.
     if (job.missed_slot == job.slot && job.result == "succeeded" && job.period_s != 0) {
@@ -72,11 +77,11 @@ Finding of_missed_run(const Status& status, const JobStatus& job) {
                       "the first command has succeeded on " + job.host +
                           "; give the second another election, and end this finding with " +
                           line_for(job, "--again -- true"),
-                      MakeUp::not_now);
+                      std::nullopt);
     }
     return missed(job.missed_cause,
                   job.result == "running" ? "end the run on " + job.host + " if it hangs" : "remove the cause",
-                  MakeUp::again);
+                  slot_or_again(job.make_up_missed));
 }
 
 void look_at_due_runs(Findings& found, const Status& status, const JobStatus& job) {

@@ -27,7 +27,7 @@ def end_the_run_that_hangs(stage, node, commands):
 
 
 class FailedRuns(System):
-    @fault("last_run_failed", "the run of backups for .* ended with status 1 on [abc]", "its output says why.*--again",
+    @fault("last_run_failed", "the run of backups for .* ended with status 1 on [abc]", "its output says why.*--slot",
            "WorkInterrupted")
     def test_each_run_fails(stage, a, b, c):
         stage.install("backup", "exit 1")
@@ -35,7 +35,7 @@ class FailedRuns(System):
         stage.install("backup")
         make_up_for_the_job(b, commands)
 
-    @fault("last_run_failed", "the run of backups for .* ended with status 1 on b", "its output says why.*--again",
+    @fault("last_run_failed", "the run of backups for .* ended with status 1 on b", "its output says why.*--slot",
            "WorkInterrupted", work="")
     def test_the_only_run_fails(stage, a, b, c):
         b.cli("run", "--election", "backups", "--once-per", "24h", "--", "false", status=1)

@@ -233,6 +233,10 @@ class Shards(_Page):
         self.browser.open(f"http://127.0.0.1:{a.http_port}/")
         self.browser.wait_for("document.querySelector('.jobs tbody')?.innerText.includes('failed (3)')")
         self.assertRegex(self.text(".jobs tbody"), r"^report.+a\s+failed \(3\)\nthe run of report ")
+        self.browser.run("((select) => { select.value = 'report'; select.dispatchEvent(new Event('change')); })"
+                         "(document.querySelector('.of-runs select'))")
+        self.browser.wait_for("document.querySelector('.runs tbody') !== null")
+        self.assertRegex(self.text(".runs tbody"), r"^\S+T00:00:00\S+\s+a\s.+\s\d+ s\s+failed \(3\)")
         self.assertEqual(self.text("[data-key=leaders] > summary"), "192 more elections")
         self.assertEqual(self.browser.run("document.querySelectorAll('.sets').length"), 0, "web-1 is no shard")
         self.assertLessEqual(self.browser.run("document.documentElement.scrollWidth"), 360)

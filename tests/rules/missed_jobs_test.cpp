@@ -114,7 +114,8 @@ TEST(AMissedRun, IsAFindingOnEveryHostUntilALaterSlotSucceeds) {
     EXPECT_THAT(mesh.warnings(3), AllOf(HasSubstr("job_missed: the run of backups for 2026-01-01 00:00:10 UTC"),
                                         HasSubstr("still runs on n1"), HasSubstr("end the run on n1")));
     EXPECT_EQ(mesh.end_of(hanging), "ran");
-    EXPECT_THAT(mesh.warnings(3), HasSubstr("`bellwether run --election backups --once-per 10s --again -- COMMAND`"));
+    EXPECT_THAT(mesh.warnings(3),
+                HasSubstr("`bellwether run --election backups --once-per 10s --slot 2026-01-01T00:00:10Z -- COMMAND`"));
     EXPECT_EQ(mesh.end_of(mesh.call(1, {.per = 10s})), "ran");
     EXPECT_EQ(mesh.warnings(3), "");
 }
@@ -144,7 +145,7 @@ TEST(AMissedRun, IsNotOneThatAnotherHostHasRun) {
     mesh.isolate(1);
     const auto calls = mesh.call_everywhere();
     EXPECT_EQ(mesh.end_of(*calls[0]), "no_majority");
-    EXPECT_THAT(mesh.warnings(1), AllOf(HasSubstr("as far as this node knows"), Not(HasSubstr("--again"))));
+    EXPECT_THAT(mesh.warnings(1), AllOf(HasSubstr("as far as this node knows"), Not(HasSubstr("bellwether run"))));
     mesh.heal();
     for (int hours = 0; hours < 3; ++hours) {
         mesh.elapse(1s);
@@ -159,7 +160,7 @@ TEST(AMissedRun, WithoutAMajorityIsKnownEverywhereOnceThereIsOne) {
     mesh.end_of(mesh.call(1));
     mesh.heal();
     mesh.elapse(1s);
-    EXPECT_THAT(mesh.warnings(3), AllOf(HasSubstr("on n1, no majority"), HasSubstr("--again")));
+    EXPECT_THAT(mesh.warnings(3), AllOf(HasSubstr("on n1, no majority"), HasSubstr("--slot")));
 }
 
 TEST(AMissedRun, KeepsItsCauseIfAnOlderVersionPassesItOnFirst) {
@@ -259,7 +260,7 @@ TEST(ARepetition, MakesUpForASlotThatAnotherDurationHasKeptFromRunning) {
     EXPECT_EQ(mesh.end_of(mesh.call(1, {.per = 24h * 7})), "ran");
     mesh.suspend_all(24h);
     EXPECT_EQ(mesh.end_of(mesh.call(1, {.per = 24h})), "overlap");
-    EXPECT_THAT(mesh.warnings(3), HasSubstr("--once-per 1d --again"));
+    EXPECT_THAT(mesh.warnings(3), HasSubstr("--once-per 1d --slot"));
     EXPECT_EQ(mesh.end_of(mesh.call(1, {.per = 24h, .again = true})), "ran");
     EXPECT_EQ(mesh.warnings(3), "");
 }

@@ -88,7 +88,7 @@ void Cluster::use_token(Process& process, const session::Granted& granted) {
     ++starts_;
     ++process.starts;
     process.slot.begin = granted.slot.value_or(process.slot.begin);
-    slots_.started({process.node}, process.election, process.slot, call.again);
+    slots_.started({process.node}, process.election, process.slot, call.again || call.slot);
     say(process.id, 1ms, SessionAlive{.has_started = true});
     agenda_.plan(now_ + call.takes,
                  [this, &process, status = call.exit_status] { end_call(process, "ran", {.exit_status = status}); });

@@ -42,12 +42,12 @@ SessionId Cluster::campaign(Id node, ProcessOptions options) {
     join.shards = process.options.shards;
     join.grace = process.options.grace;
     if (const auto& call = process.options.call) {
-        const jobs::TimeOfDay time = host(node).moment(now_).time_of_day;
+        const jobs::TimeOfDay time = call->slot.value_or(host(node).moment(now_).time_of_day);
         process.slot = jobs::Slot::at(time, call->per, call->utc_offset);
         join.condition = call->condition;
         join.once = {
             call->per,     time,        call->utc_offset, std::chrono::floor<std::chrono::milliseconds>(call->wait),
-            call->command, call->again, call->obstacle};
+            call->command, call->again, call->obstacle,   call->slot.has_value()};
     }
     tell("session " + std::to_string(id.value) + " campaigns on " + std::to_string(node));
     step(host(node), SessionEvent{id, join});

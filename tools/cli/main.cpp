@@ -77,6 +77,7 @@ void add_subcommands(CLI::App& app, std::vector<std::string> command, std::span<
     add_forecast(app, exit_status);
     add_history(app, exit_status);
     add_why(app, exit_status);
+    add_jobs(app, exit_status);
     add_leader(app, exit_status);
     add_is_leader(app, exit_status);
     add_stepdown(app, exit_status);

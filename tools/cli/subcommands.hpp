@@ -16,6 +16,7 @@ void add_workers(CLI::App& app, int& exit_status);
 void add_forecast(CLI::App& app, int& exit_status);
 void add_history(CLI::App& app, int& exit_status);
 void add_why(CLI::App& app, int& exit_status);
+void add_jobs(CLI::App& app, int& exit_status);
 void add_leader(CLI::App& app, int& exit_status);
 void add_stepdown(CLI::App& app, int& exit_status);
 void add_transfer(CLI::App& app, int& exit_status);

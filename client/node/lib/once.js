@@ -22,10 +22,12 @@ async function once(election, per, job, options = {}) {
     throw new TypeError('write once(election, per, job, options), with a text such as "5m" and a function');
   }
   check('once', election, options);
-  const { timeout = 60000, at, timeZone } = options;
+  const { timeout = 60000, at, timeZone, makeUp } = options;
+  if (makeUp && at === undefined) throw new TypeError('makeUp needs at, a time in the slot');
   if (at !== undefined && (!(at instanceof Date) || isNaN(at))) throw new TypeError('at must be a valid Date');
   const planned = at || new Date(Date.now() + EARLY); // Read once, so that a second connection asks for the same slot.
   const slot = { once_per: per, time: Math.floor(planned / 1000), utc_offset: offsetOf(planned, timeZone) };
+  if (makeUp) slot.make_up = 1;
   const ask = (wishes) => campaign(election, { ...options, timeout }, wishes);
   let session;
   try {

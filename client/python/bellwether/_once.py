@@ -23,7 +23,7 @@ LONGEST_WAIT = 3600  # What the daemon is told of a longer timeout. It needs to 
 def once(election: str, *, per: str | float | timedelta, at: date | float | None = None,
          metadata: Mapping[str, object] | None = None, priority: int | None = None, forks: bool = False,
          run_dir: Folder = None, timeout: float | None = 60, stuck_after: float | None = None,
-         exit_when_stuck: bool = False, grace: float | timedelta | None = None) -> Once:
+         exit_when_stuck: bool = False, grace: float | timedelta | None = None, make_up: bool = False) -> Once:
     """Of all calls in one slot of time, on all hosts, at most one gets a Job. The others get None.
 
         with bellwether.once("report", per="1d") as job:
@@ -34,10 +34,14 @@ def once(election: str, *, per: str | float | timedelta, at: date | float | None
     as a datetime, as a date for the beginning of that day, or in seconds since 1970. Days begin in the zone of that
     datetime, or else in that of this process. Entering the block raises Timeout if the job is not known to have started
     anywhere after `timeout` seconds. The other arguments are those of lead().
+
+    With `make_up`, it runs the past slot of `at` if that has failed or never started, and otherwise raises Error.
     """
     pace = pace_of(stuck_after, exit_when_stuck, grace)
     if isinstance(per, timedelta):
         per = per.total_seconds()
+    if make_up and at is None:
+        raise TypeError("make_up needs at, a time in the slot")
     if at is None:
         at = time.time() + EARLY  # Read once, so that a second connection asks for the same slot.
     elif isinstance(at, date) and not isinstance(at, datetime):
@@ -49,7 +53,7 @@ def once(election: str, *, per: str | float | timedelta, at: date | float | None
     asked = request(election, metadata, once_per=per if isinstance(per, str) else f"{per:.15g}", time=seconds,
                     utc_offset=time.localtime(seconds).tm_gmtoff if offset is None else int(offset.total_seconds()),
                     wait_ms=int(1000 * min(LONGEST_WAIT, timeout or math.inf)), priority=priority, forks=int(forks),
-                    grace_ms=pace.grace_ms)
+                    grace_ms=pace.grace_ms, make_up=1 if make_up else None)
     return Once(Job(asked, run_dir, timeout, pace))
 
 

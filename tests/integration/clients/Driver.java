@@ -98,6 +98,11 @@ public class Driver {
             System.out.println("due " + due);
             Thread.sleep(Math.max(0, 1000 * due - 200 - System.currentTimeMillis()));
         }
+        if (ENV.containsKey("MAKE_UP")) {
+            Instant at = Instant.ofEpochSecond(Long.parseLong(ENV.get("AT")));
+            named("report").makeUp(per, at.atZone(ZoneId.of("UTC")), Driver::job);
+            return;
+        }
         boolean ran;
         if (ENV.containsKey("AT")) {
             Instant at = Instant.ofEpochSecond(Long.parseLong(ENV.get("AT")));

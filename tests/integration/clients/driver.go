@@ -161,7 +161,9 @@ func once(ctx context.Context, seconds string) (err error) {
 		time.Sleep(time.Until(due) - 200*time.Millisecond)
 	}
 	var ran bool
-	if at := os.Getenv("AT"); at != "" {
+	if at := os.Getenv("AT"); os.Getenv("MAKE_UP") != "" {
+		return report.MakeUp(ctx, time.Unix(int64(number(at)), 0), per, job)
+	} else if at != "" {
 		zone, _ := time.LoadLocation(os.Getenv("ZONE"))
 		ran, err = report.OnceAt(ctx, time.Unix(int64(number(at)), 0).In(zone), per, job)
 	} else {

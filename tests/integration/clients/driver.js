@@ -81,7 +81,7 @@ const modes = {
     console.log('ran', await bellwether.once('report', `${seconds}s`, (job) => {
       console.log('slot', job.slot / 1000);
       return obey(job);
-    }, { ...options, at: AT && new Date(1000 * AT), timeZone: ZONE }));
+    }, { ...options, at: AT && new Date(1000 * AT), timeZone: ZONE, makeUp: Boolean(process.env.MAKE_UP) }));
   },
 
   async watch(election) {

@@ -98,7 +98,7 @@ def once(seconds):
         due = int(time.time() + 1.2)
         print("due", due)
         time.sleep(max(0, due - 0.2 - time.time()))
-    with bellwether.once("report", per=int(seconds), at=at, **TIMEOUT, **PACE) as job:
+    with bellwether.once("report", per=int(seconds), at=at, make_up="MAKE_UP" in os.environ, **TIMEOUT, **PACE) as job:
         if job:
             print("slot", job.slot)
             obey(job)

@@ -66,6 +66,18 @@ class Once:
         self.assert_ends(call, 1, "ended while the job ran")
         until_result("(interrupted|unknown)")
 
+    def test_makes_up_for_a_slot_that_has_failed_but_not_through_an_older_daemon(self):
+        a, = self.mesh("a", lease=1)
+        now = int(time.time())
+        for wish, last_order, status in (({}, "fail", 1), ({"MAKE_UP": "1"}, "return", 0)):
+            call = self.start(a, "once", 1, AT=str(now), **wish)
+            order(call, last_order)
+            self.assert_ends(call, status, f"slot {now}")
+        self.assert_ends(self.start(a, "once", 1, AT=str(now), MAKE_UP="1"), 1, "has succeeded on a")
+        a.bin = harness.release("d66b8d2")
+        a.restart()
+        self.assert_ends(self.start(a, "once", 1, AT=str(now - 9), MAKE_UP="1"), 1, "upgrade bellwetherd")
+
     def test_runs_a_slot_through_a_daemon_that_does_not_know_wait_ms(self):
         a, = self.mesh("a", lease=0.5, start=False)
         a.bin = harness.release("903320c")

@@ -19,6 +19,7 @@
 
 #include "client/clock.hpp"
 #include "client/control.hpp"
+#include "node/os/clock.hpp"
 #include "node/os/descriptor.hpp"
 #include "node/os/time_zone.hpp"
 #include "protocol/jobs/slot.hpp"
@@ -46,7 +47,7 @@ constexpr protocol::Duration time_for_one_try = 5s;  // Of --wait 0s. An electio
 
 // cron mails whatever a job prints.
 bool is_quiet(const RunOptions& options) {
-    return options.session.once && !options.again && ::isatty(STDERR_FILENO) == 0;
+    return options.session.once && !options.again && !options.slot && ::isatty(STDERR_FILENO) == 0;
 }
 
 int status_of(const Outcome& outcome) {
@@ -224,7 +225,7 @@ std::uint32_t digest_of(const std::vector<std::string>& command) {
 
 // So that all hosts can say why the job has not run. Without a daemon, only cron's mail says it.
 void report_obstacle(const RunOptions& options, const std::string& obstacle) {
-    if (!options.session.once || options.again) return;
+    if (!options.session.once || options.again || options.slot) return;
     try {
         protocol::session::Once once = *options.session.once;
         once.obstacle = obstacle;
@@ -338,6 +339,11 @@ void add_run(CLI::App& app, std::vector<std::string> command, std::span<char*> a
         run::hide_check(options->check, arguments);
         options->title = memory_of(arguments);
         if (auto& once = options->session.once) {
+            if (const auto& slot = options->slot) {
+                once->time = slot->time;
+                once->utc_offset = slot->utc_offset ? slot->utc_offset : node::utc_offset_at(slot->time);
+                once->makes_up = true;
+            }
             options->wait = options->wait.value_or(default_wait_for_slot);
             once->wait = std::chrono::floor<std::chrono::milliseconds>(*options->wait);
             once->command = digest_of(options->command);

@@ -36,6 +36,30 @@ void add_stop_options(CLI::App& run, RunOptions& options) {
                  "then. A program below a shell then reports only if the shell starts it with exec");
 }
 
+void add_slot_option(CLI::App& run, RunOptions& options) {
+    const auto take = [&options](const std::string& text) {
+        options.slot = slot_time_in(text);
+        if (options.slot) return;
+        throw CLI::ValidationError{"--slot", '"' + text +
+                                                 "\" is no time: write a slot as `bellwether jobs NAME` shows it, "
+                                                 "or like 2026-03-29 or 2026-03-29T14:00"};
+    };
+    run.add_option_function<std::string>("--slot", take,
+                                         "With --once-per: run the past slot in which this time lies, if it has failed "
+                                         "or never started, such as 2026-03-29 or 2026-03-29T14:00")
+        ->type_name("TIME");
+}
+
+void require_fit_for_slot(const RunOptions& options, const SlotTime& slot) {
+    if (!options.session.once)
+        throw Failure{exit_bad_call, "--slot makes up for a run of a scheduled job: add the --once-per of its line"};
+    if (options.again) throw Failure{exit_bad_call, "--again chooses its slot itself: leave out --again or --slot"};
+    if (slot.is_date && options.session.once->per < 24h)
+        throw Failure{exit_bad_call, "this job has several slots a day: give --slot a time, as in 2026-03-29T14:00"};
+    if (options.wait && *options.wait < 2s)
+        throw Failure{exit_bad_call, "--slot first listens a second for other runs: give --wait 2s or more"};
+}
+
 void require_fit_for_shards(const RunOptions& options) {
     if (options.session.once) {
         throw Failure{exit_bad_call,
@@ -67,6 +91,7 @@ void add_run_options(CLI::App& run, RunOptions& options) {
         ->type_name("N");
     run.add_flag("--again", options.again,
                  "With --once-per: repeat the last slot that was run or missed, unless a run is under way");
+    add_slot_option(run, options);
     run.add_flag("--restart", options.restart,
                  "For a service that does not end: start it again whenever it has ended, with any status, or "
                  "leadership was lost, and wait for a daemon that does not run");
@@ -90,7 +115,7 @@ void add_run_options(CLI::App& run, RunOptions& options) {
         "be executed, 127 there is no such command. After Ctrl-C or SIGTERM, run ends by that signal as well, so a "
         "loop in a shell script ends, too.\n"
         "With --once-per: 0 also if another call has started the command of this slot, 124 if none is known to have, "
-        "and with --again if a run is under way. "
+        "with --again if a run is under way, and with --slot if that slot is refused. "
         "BELLWETHER_SLOT is the beginning of the slot, in seconds since 1970.\n"
         "With --shards: BELLWETHER_SHARD is the number of the shard, from 0, and BELLWETHER_SHARDS their count.\n"
         "Examples:\n"
@@ -108,6 +133,7 @@ void require_consistent(const RunOptions& options) {
                       "--once-per never repeats a command: leave out --restart, and call it from cron or a timer"};
     }
     if (options.shards != 0) require_fit_for_shards(options);
+    if (options.slot) require_fit_for_slot(options, *options.slot);
     if (options.again && !options.session.once) {
         throw Failure{exit_bad_call, "--again repeats a scheduled job: add the --once-per of its line"};
     }

@@ -14,6 +14,7 @@
 #include "protocol/time.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/options/session_options.hpp"
+#include "tools/cli/options/slot_option.hpp"
 
 namespace bellwether::cli {
 
@@ -27,6 +28,7 @@ struct RunOptions : ElectionOptions {
     std::optional<protocol::Duration> wait;
     bool restart{};
     bool again{};
+    std::optional<SlotTime> slot;
     std::uint16_t shards{};
     std::string check;
     std::chrono::milliseconds check_interval{node::HealthCheck{}.interval / std::chrono::milliseconds{1}};

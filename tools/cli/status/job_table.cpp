@@ -8,15 +8,6 @@ namespace bellwether::cli {
 
 namespace {
 
-Cell result_cell(const protocol::JobStatus& job) {
-    if (job.result == "succeeded") return {job.result, Colour::good};
-    if (job.result == "failed") return {"failed (" + std::to_string(job.exit_status) + ')', Colour::bad};
-    if (job.result == "interrupted") return {job.result, Colour::bad};
-    if (job.result == "claimed") return {"start unknown", Colour::bad};
-    if (job.result == "unknown") return {"end unknown", Colour::doubtful};
-    return job.result;
-}
-
 std::string success_cell(const protocol::JobStatus& job, std::chrono::system_clock::time_point now) {
     if (job.last_success == 0) return "none";
     const auto ago =
@@ -25,6 +16,15 @@ std::string success_cell(const protocol::JobStatus& job, std::chrono::system_clo
 }
 
 }  // namespace
+
+Cell result_cell(const std::string& result, std::uint64_t exit_status) {
+    if (result == "succeeded") return {result, Colour::good};
+    if (result == "failed") return {"failed (" + std::to_string(exit_status) + ')', Colour::bad};
+    if (result == "interrupted") return {result, Colour::bad};
+    if (result == "claimed") return {"start unknown", Colour::bad};
+    if (result == "unknown") return {"end unknown", Colour::doubtful};
+    return result;
+}
 
 std::string job_table(const std::vector<protocol::JobStatus>& jobs, std::chrono::system_clock::time_point now,
                       const Screen& screen) {
@@ -42,8 +42,8 @@ std::string job_table(const std::vector<protocol::JobStatus>& jobs, std::chrono:
         } else if (job.host.empty()) {
             rows.push_back({job.election.str(), period, "-", "-", "not run yet", success_cell(job, now)});
         } else {
-            rows.push_back(
-                {job.election.str(), period, job.slot_text, job.host, result_cell(job), success_cell(job, now)});
+            rows.push_back({job.election.str(), period, job.slot_text, job.host,
+                            result_cell(job.result, job.exit_status), success_cell(job, now)});
         }
     }
     return table(rows, screen);

@@ -2,13 +2,16 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <string>
 #include <vector>
 
 #include "protocol/jobs/job_status.hpp"
-#include "tools/cli/text/screen.hpp"
+#include "tools/cli/text/table.hpp"
 
 namespace bellwether::cli {
+
+[[nodiscard]] Cell result_cell(const std::string& result, std::uint64_t exit_status);
 
 [[nodiscard]] std::string job_table(const std::vector<protocol::JobStatus>& jobs,
                                     std::chrono::system_clock::time_point now, const Screen& screen);

@@ -90,7 +90,8 @@ protected:
                             lost.push_back(caller);
                         }},
                    changes,
-                   [this] { ++asked; }};
+                   [this] { ++asked; },
+                   [](const protocol::ElectionName& /*job*/) {}};
 };
 
 TEST_F(AnHttpApi, IsNeitherLiveNorReadyWhileTheLoopHangs) {

@@ -36,16 +36,17 @@ TEST(JobLedger, ARecordIsForgottenOnlyWhenBothClocksSayThatItIsOld) {
     ledger.forget({Time{10min}, new_year + 10'000h});
     ledger.forget({Time{10'000h}, new_year + 5min});
     EXPECT_EQ(ledger.size(), 3U);
-    ledger.forget({Time{11min}, new_year + 6min});
+    ledger.forget({Time{11min}, new_year + job_shown_for + 1min});
     EXPECT_EQ(ledger.begin_write().value().forgotten, std::vector{job_record(0)});
 }
 
 TEST(JobLedger, TheLastRunAndTheLastSuccessAreKeptForThirtyDays) {
     Ledger ledger{{job_record(0), job_record(1), job_record(2, Stage::started), job_record(3, Stage::claimed)}, {}};
-    ledger.forget({Time{1h}, new_year + job_shown_for});
-    EXPECT_EQ(ledger.after(0).records,
-              (std::vector{job_record(1), job_record(2, Stage::started), job_record(3, Stage::claimed)}));
-    ledger.forget({Time{1h}, new_year + job_shown_for + 1h});
+    ledger.forget({Time{1h}, new_year + job_shown_for + 3min});
+    EXPECT_EQ(
+        ledger.after(0, [](const Record& record, std::uint64_t /*position*/) { return !record.is_mark(); }).records,
+        (std::vector{job_record(1), job_record(2, Stage::started), job_record(3, Stage::claimed)}));
+    ledger.forget({Time{2h}, new_year + job_shown_for + 1h});
     EXPECT_TRUE(ledger.size() == 0);
 }
 

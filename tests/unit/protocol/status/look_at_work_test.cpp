@@ -76,8 +76,10 @@ TEST(LookingAtWork, AServiceThatKeepsFailingNeedsARepairBeforeAStart) {
 TEST(LookingAtWork, NeverAdvisesToRepeatASuccess) {
     Status status = seen_mesh();
     status.unix_s = 1000;
-    status.jobs = {{.period_s = 100, .slot = 700, .result = "succeeded", .overdue_after_s = 1, .without_success_s = 9}};
+    status.jobs = {{.period_s = 100, .slot = 900, .result = "succeeded", .overdue_after_s = 1, .without_success_s = 9}};
     EXPECT_THAT(findings(status).at(0).remedy, ::testing::EndsWith("--once-per 100s -- COMMAND`"));
+    status.jobs[0].slot = 700;
+    EXPECT_THAT(findings(status).at(0).remedy, ::testing::Not(::testing::HasSubstr("bellwether run")));
     status.jobs[0].slot = 1000;
     EXPECT_THAT(findings(status).at(0).remedy, ::testing::Not(::testing::HasSubstr("bellwether run")));
     status.jobs[0].result = "failed";

@@ -221,7 +221,19 @@ public final class Election {
      * @return true if the job has succeeded here; false if it has started elsewhere
      */
     public boolean once(Duration per, ZonedDateTime planned, Work job) {
-        return new Job(options, nanosOf("per", per), planned, blocking(job)).runHere();
+        return new Job(options, nanosOf("per", per), planned, false, blocking(job)).runHere();
+    }
+
+    /**
+     * Runs the job in this thread for a past slot that has failed or never started.
+     *
+     * @param per the length of a slot
+     * @param planned a time in that slot, in whose zone the days begin
+     * @param job what is done
+     * @throws BellwetherException unless the job has succeeded here, as when the slot has succeeded before
+     */
+    public void makeUp(Duration per, ZonedDateTime planned, Work job) {
+        new Job(options, nanosOf("per", per), planned, true, blocking(job)).runHere();
     }
 
     /**

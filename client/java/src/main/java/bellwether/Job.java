@@ -19,12 +19,12 @@ final class Job extends Single {
     private boolean hasSaidStarted;
     private volatile boolean hasRun;
 
-    Job(Options options, long per, ZonedDateTime planned, AsyncWork work) {
+    Job(Options options, long per, ZonedDateTime planned, boolean makesUp, AsyncWork work) {
         super(options, Grace.OF_JOB);
         this.work = work;
         timeout = options.timeout == 0 ? TIMEOUT : options.timeout;
         ofSlot = "&once_per=" + Options.seconds(per) + "&time=" + planned.toEpochSecond()
-                + "&utc_offset=" + planned.getOffset().getTotalSeconds();
+                + "&utc_offset=" + planned.getOffset().getTotalSeconds() + (makesUp ? "&make_up=1" : "");
     }
 
     /** The job runs in the caller's thread, with its transaction and its thread-local values. */

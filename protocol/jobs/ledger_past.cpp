@@ -1,0 +1,115 @@
+// Which results of past slots the ledger keeps, and its mark of those that it has dropped.
+// docs/internals/rules.md 19.12 and 19.13.
+#include <algorithm>
+#include <functional>
+#include <set>
+#include <utility>
+
+#include "protocol/jobs/ledger.hpp"
+
+namespace bellwether::protocol::jobs {
+
+namespace {
+
+// The most that each job may keep, so that all fit. What a rare job leaves goes to the frequent ones.
+std::size_t share_of_past(std::vector<std::size_t> counts) {
+    std::ranges::sort(counts);
+    std::size_t room = max_past;
+    for (std::size_t i = 0; i < counts.size(); ++i) {
+        const std::size_t share = std::min(room / (counts.size() - i), max_past_of_job);
+        if (counts[i] > share) return share;
+        room -= counts[i];
+    }
+    return max_past_of_job;
+}
+
+// All nodes give the mark of a job the same id, so its copies are one record.
+ClaimId id_of_horizon(const ElectionName& election) { return {.host = {nobody, {fingerprint(election.view())}}}; }
+
+}  // namespace
+
+// The newest first. A note goes before the run of its slot does, or the slot would look missed.
+Ledger::Places Ledger::results_among(const Places& of_one_job, TimeOfDay now) const {
+    if (of_one_job.empty()) return {};
+    std::set<std::pair<TimeOfDay, Seconds>> claimed;
+    for (const Record* record : of(log_.at(of_one_job.front()).record.election)) {
+        if (record->is_run()) claimed.insert(record->slot.name());
+    }
+    std::vector<std::pair<TimeOfDay, std::uint64_t>> results;
+    for (const std::uint64_t place : of_one_job) {
+        const Record& record = log_.at(place).record;
+        const bool is_result = record.is_run() || (record.tells_of_miss() && !claimed.contains(record.slot.name()));
+        if (is_result && now < record.slot.end() + job_shown_for) results.emplace_back(record.slot.begin, place);
+    }
+    std::ranges::sort(results, std::greater<>{});
+    Places places;
+    places.reserve(results.size());
+    for (const auto& [begin, place] : results) places.push_back(place);
+    return places;
+}
+
+// 19.12
+Ledger::Places Ledger::keep_past(const std::vector<Places>& unneeded_of_jobs, TimeOfDay now) {
+    std::vector<Places> results;
+    std::vector<std::size_t> counts;
+    results.reserve(unneeded_of_jobs.size());
+    counts.reserve(unneeded_of_jobs.size());
+    for (const Places& places : unneeded_of_jobs)
+        counts.push_back(results.emplace_back(results_among(places, now)).size());
+    const std::size_t share = share_of_past(std::move(counts));
+    past_.clear();
+    past_of_workers_.clear();
+    for (Places& places : results) {
+        places.resize(std::min(places.size(), share));
+        for (const std::uint64_t place : places) {
+            past_.insert(place);
+            if (log_.at(place).record.claim.host.node == worker_id) past_of_workers_.insert(place);
+        }
+    }
+    Places others;
+    for (const Places& places : unneeded_of_jobs) {
+        for (const std::uint64_t place : places) {
+            if (!past_.contains(place)) others.push_back(place);
+        }
+    }
+    return others;
+}
+
+// 19.13. A job that has no record left needs no mark: none of its slots is known.
+void Ledger::forget_places(const Places& places, Time now) {
+    std::map<ElectionName, TimeOfDay> dropped;
+    for (const std::uint64_t place : places) {
+        const Record& record = log_.at(place).record;
+        if (record.is_run()) dropped[record.election] = std::max(dropped[record.election], record.slot.end());
+        positions_.at(record.election).erase(record.claim);
+        erase(place);
+    }
+    std::erase_if(positions_, [](const auto& job) { return job.second.empty(); });
+    for (const auto& [election, until] : dropped) {
+        if (!positions_.contains(election)) continue;
+        merge({.election = election,
+               .claim = id_of_horizon(election),
+               .slot = {.period = Seconds{1}},
+               .stage = Stage::ended,
+               .mark = {.kind = MarkKind::horizon, .until = std::min(until, TimeOfDay{max_unix_time})}},
+              now);
+    }
+}
+
+// A mark may have come before the records of its job.
+void Ledger::forget_horizons(Time now) {
+    for (auto& [election, marks] : marks_) {
+        const auto horizon = positions_.contains(election) ? marks.end() : marks.find(id_of_horizon(election));
+        if (horizon != marks.end() && now >= log_.at(horizon->second).learned_at + clock_tolerance)
+            erase(marks.extract(horizon).mapped());
+    }
+}
+
+TimeOfDay Ledger::dropped_until(const ElectionName& election) const {
+    for (const Record* mark : marks_of(election)) {
+        if (mark->mark.kind == MarkKind::horizon) return mark->mark.until;
+    }
+    return {};
+}
+
+}  // namespace bellwether::protocol::jobs
