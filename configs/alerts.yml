@@ -198,3 +198,10 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has been drained for a day, so it does not lead"
           description: "`bellwether undrain` on that host ends it."
+
+      - alert: BellwetherPausedForLong
+        expr: max by (job, election) (bellwether_paused_seconds{until="resume"}) > 86400
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $labels.election }} of {{ $labels.job }} has been paused for a day, so no host runs it"
+          description: "`bellwether status` says why, and `bellwether resume {{ $labels.election }}` ends it."

@@ -45,8 +45,9 @@ async function askRuns() {
 
 // As `bellwether jobs NAME` says it.
 function runRow(run) {
-  const { outcome, isBad } = run.result !== 'not_called' ? outcomeOf(run) :
-    { outcome: `not called${run.slots === 1 ? '' : `, nor in the next ${amount(run.slots - 1, 'slot')}`}` };
+  const [gap, likewise] = { not_called: ['not called', 'nor'], paused: ['paused', 'also'] }[run.result] ?? [];
+  const { outcome, isBad } = !gap ? outcomeOf(run) :
+    { outcome: run.slots === 1 ? gap : `${gap}, ${likewise} in the next ${amount(run.slots - 1, 'slot')}` };
   const took = run.duration_s === null ? '' : run.duration_s === 0 ? '0 s' : length(run.duration_s * second);
   const cause = run.result === 'missed' ? run.cause : run.cause?.replaceAll('_', ' ');
   return html('tr', {},

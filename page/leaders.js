@@ -12,19 +12,20 @@ function metadataOf(key, value) {
   return folded(`metadata ${key}`, `metadata, ${amount(pairs.length, 'key')}`, whole);
 }
 
-function electionRow({ name, leader, token, waiting, ofProcesses, isIdle, metadata }) {
+function electionRow({ name, leader, token, waiting, ofProcesses, isIdle, isPaused, metadata }) {
   return html('tr', {},
     html('th', { scope: 'row' }, name),
-    leader === null ? html('td', { class: isIdle ? '' : 'bad' }, isIdle ? 'no process' : 'none') :
+    leader === null ? html('td', { class: isIdle ? '' : 'bad' }, isPaused ? 'paused' : isIdle ? 'no process' : 'none') :
       html('td', {}, ofProcesses ? `a process on ${leader}` : leader,
         ...metadata.map(({ value }) => metadataOf(name, value))),
     html('td', { class: 'time' }, leader === null ? '' : String(token)),
     html('td', {}, joined(waiting, 5, ', ') || 'none'));
 }
 
-function setRow({ name, owners, hosts: able, workers, isIdle, isLacking, metadata }) {
+function setRow({ name, owners, hosts: able, workers, isIdle, isLacking, paused = [], metadata }) {
   const shares = sharesOf(owners);
-  const unowned = isIdle ? 'no process' : unownedText(owners);
+  const isAllPaused = paused.length === owners.length;
+  const unowned = isAllPaused ? 'paused' : isIdle ? 'no process' : unownedText(owners, paused);
   const ofHost = ([host, own]) => html('div', { class: 'share' }, `${host}: ${own.join(', ')}`,
     ...metadata.filter(({ leader }) => leader === host).map(({ value }, index) =>
       metadataOf(`${name} ${host} ${index}`, value)));
@@ -33,6 +34,7 @@ function setRow({ name, owners, hosts: able, workers, isIdle, isLacking, metadat
     html('td', { class: 'time' }, amount(owners.length, 'shard')),
     html('td', {},
       ...(shares.length > 0 ? [folded(`set ${name}`, sharesText(owners, able, workers), ...shares.map(ofHost))] : []),
+      ...(paused.length > 0 && !isAllPaused ? [html('div', {}, `${numbered(paused)} paused`)] : []),
       ...(unowned ? [html('div', { class: isLacking ? 'bad' : '' }, unowned)] : [])));
 }
 

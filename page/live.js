@@ -20,7 +20,9 @@ function drawingOf(mesh) {
     const isFailing = status.elections.some(({ name, retried }) => retried && isOfSet(name));
     const isLacking = without.some(isOfSet) || set.taken.length > 0 || isFailing;
     const isIdle = !isLacking && !set.owners.some(Boolean);
-    return { ...set, workers: workerNamesOf(status), isLacking, isIdle, metadata: metadataFor(isOfSet) };
+    const paused = status.elections.filter((each) => each.paused && isOfSet(each.name) && each.shard < set.shards)
+      .map(({ shard }) => shard).sort((a, b) => a - b);
+    return { ...set, workers: workerNamesOf(status), isLacking, isIdle, paused, metadata: metadataFor(isOfSet) };
   });
   const singles = status.elections.filter(({ name }) => !shards.has(name) && !sets.some((set) => set.name === name));
   const isScheduled = ({ name }) => status.jobs.some(({ election }) => election === name);
@@ -36,7 +38,8 @@ function drawingOf(mesh) {
   const forecast = isCut ? `needs ${status.quorum} of its ${status.voters} voters` :
     failures === 0 ? 'may not survive the next failure' :
       `survives the failure of any ${failures === 1 ? noun : amount(failures, noun)}`;
-  const leaders = leadersOf(singles.filter(isWanted), sets, labelsOf(without, shards), elections.length);
+  const paused = [...new Set(status.pauses.map(({ name }) => name))];
+  const leaders = leadersOf(singles.filter(isWanted), sets, labelsOf(without, shards), elections.length, paused);
   const worst = mesh.findings.find(({ severity }) => severity !== 'info');
   const opening = worst ? `${leaders}. ` : sinceOf(elections);
   return {
@@ -54,6 +57,7 @@ function drawingOf(mesh) {
       ofProcesses: election.candidate === 'session',
       isIdle: !isWanted(election),
       isLacking: without.includes(election.name),
+      isPaused: election.paused,
       metadata: metadataFor((name) => name === election.name),
     })),
     sets,
@@ -74,11 +78,13 @@ function drawingOf(mesh) {
 }
 
 // `without` has the labels of what lacks a leader.
-function leadersOf(wanted, sets, without, elections) {
+function leadersOf(wanted, sets, without, elections, paused) {
   if (without.length > 0) return `No node leads${elections === 1 && sets.length === 0 ? '' : ` ${joined(without)}`}`;
   const owned = sets.reduce((sum, { owners }) => sum + owners.filter(Boolean).length, 0);
   const ofShards = `${amount(owned, 'shard')} ${owned === 1 ? 'has' : 'have'} an owner`;
-  if (wanted.length === 0) return owned === 0 ? 'No process wants to lead' : ofShards;
+  const idle = paused.length === 0 ? 'No process wants to lead' :
+    `${joined(paused)} ${paused.length === 1 ? 'is' : 'are'} paused`;
+  if (wanted.length === 0) return owned === 0 ? idle : ofShards;
   const ofElections = wanted.length === 1 ? `${wanted[0].leader} leads${elections === 1 ? '' : ` ${wanted[0].name}`}` :
     `${wanted.length === 2 ? 'Both' : `All ${wanted.length}`} elections have a leader`;
   return owned === 0 ? ofElections : `${ofElections}, and ${ofShards}`;
@@ -100,8 +106,7 @@ function electionOf(election, allChanges, now) {
   for (const change of newestFirst) {
     const at = change.unix_ms * millisecond;
     if (change.leader) led.push({ node: change.leader, from: at, until, token: change.token });
-    // After the end of a session there may have been no process that wanted to lead.
-    if (change.cause !== 'session_ended' && (!change.leader || change.gap_us > 0)) {
+    if (wantsLeader(change.cause) && (!change.leader || change.gap_us > 0)) {
       gaps.push({ from: endOf(change), until: change.leader ? at : until, kind: 'gap' });
     }
     until = endOf(change);

@@ -44,8 +44,8 @@ function sharesText(owners, idle = [], workers = []) {
 const numbered = (shards) => `${shards.length === 1 ? 'shard' : 'shards'} ${joined(shards, 8)}`;
 
 // "no owner for shards 2 and 5"; '' if all have one.
-function unownedText(owners) {
-  const unowned = [...owners.keys()].filter((shard) => !owners[shard]);
+function unownedText(owners, paused = []) {
+  const unowned = [...owners.keys()].filter((shard) => !owners[shard] && !paused.includes(shard));
   if (unowned.length === owners.length) return 'no owner';
   return unowned.length === 0 ? '' : `no owner for ${numbered(unowned)}`;
 }
@@ -55,6 +55,9 @@ function gainOf(host, moves) {
   const gained = moves.filter(({ leader }) => leader === host).map(({ shard }) => shard);
   return `${host} got ${numbered(gained.sort((a, b) => a - b))}`;
 }
+
+// After the end of a session there may have been no process that wanted to lead.
+const wantsLeader = (cause) => cause !== 'session_ended' && cause !== 'work_paused';
 
 // All workers share one lane. `nodes` has the names of the other hosts; it is missing in a mesh without workers.
 function barsOf(owners, nodes) {
@@ -99,7 +102,7 @@ function timelineOfSet(set, allEvents, now, nodes) {
     const lost = planned ? null : moves[0].previous;
     if (lost) marks.push({ node: lost, election: set.name, at: end, text: sentence });
     if (leaders.length === 0) continue;
-    if (gap > 0 && cause !== 'session_ended') gaps.push({ from: end, until: at, kind: 'gap', lack });
+    if (gap > 0 && wantsLeader(cause)) gaps.push({ from: end, until: at, kind: 'gap', lack });
     const margin = Math.max(20 * millisecond, gap / 3);
     changes.unshift({
       at,

@@ -36,6 +36,7 @@ struct Announce {
     Announcement announcement{};
     std::uint16_t shards{};  // The election is one of so many; 0: it is no shard. For the history.
     Incarnation life{};  // Of the leader, if that is a worker. Likewise.
+    bool is_paused{};  // By an operator. Likewise.
 };
 
 // Show no subscriber this deadline, the last one announced, from now on. The event Hidden follows, sooner or later.

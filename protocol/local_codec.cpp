@@ -13,10 +13,9 @@ namespace bellwether::protocol {
 
 namespace {
 
-constexpr auto request_types =
-    std::to_array<std::string_view>({"status", "history", "stepdown", "transfer", "drain", "undrain", "reload",
-                                     "workers", "drain_worker", "undrain_worker", "runs"});
-constexpr std::uint64_t max_hold_ms = max_hold / std::chrono::milliseconds{1};
+constexpr auto request_types = std::to_array<std::string_view>(
+    {"status", "history", "stepdown", "transfer", "drain", "undrain", "reload", "workers", "drain_worker",
+     "undrain_worker", "runs", "pause", "await_stop", "resume", "forget"});
 
 std::uint64_t ms_of(Duration duration) {
     return static_cast<std::uint64_t>(std::max(duration, Duration::zero()) / std::chrono::milliseconds{1});
@@ -28,6 +27,18 @@ std::string known_types() {
         list += (list.empty() ? "" : ", ") + std::string{type};
     }
     return list;
+}
+
+// Other requests ignore these keys, as they always have.
+std::string read_order_to_mesh(const ReceivedMap& map, ControlRequest& request) {
+    if (request.type != "pause" && request.type != "resume" && request.type != "forget") return {};
+    if (!map.read("user", request.user)) return "user must be a text";
+    if (!map.read("reason", request.reason) || request.reason.size() > max_pause_reason) {
+        return "reason must be a text of at most " + std::to_string(max_pause_reason) + " bytes";
+    }
+    if (!map.read("set", request.is_set)) return "set must be true or false";
+    if (!map.read("shard", request.is_shard)) return "shard must be true or false";
+    return {};
 }
 
 // Why the frame is no good request; "" if it is one.
@@ -44,8 +55,10 @@ std::string read_fields(const ReceivedMap& map, ControlRequest& request) {
     }
     if (!map.read("target", request.target)) return "target must be a text, the name of a node";
     std::uint64_t for_ms = 0;
-    if (!map.read("for_ms", for_ms, max_hold_ms)) {
-        return "for_ms must be an unsigned integer, at most " + std::to_string(max_hold_ms) + " (24 h)";
+    const bool is_pause = request.type == "pause";
+    if (const std::uint64_t most = ms_of(is_pause ? max_pause : max_hold); !map.read("for_ms", for_ms, most)) {
+        return "for_ms must be an unsigned integer, at most " + std::to_string(most) +
+               (is_pause ? " (365 d)" : " (24 h)");
     }
     if (map.has("for_ms")) request.hold = std::chrono::milliseconds{for_ms};
     if (!map.read("keep", request.keep)) return "keep must be true or false";
@@ -53,7 +66,7 @@ std::string read_fields(const ReceivedMap& map, ControlRequest& request) {
         !map.read("term", request.term.emplace().value, max_term.value)) {
         return "term must be the number of a term, or 0 for the newest change";
     }
-    return {};
+    return read_order_to_mesh(map, request);
 }
 
 }  // namespace
@@ -85,6 +98,10 @@ Frame encode_request(const ControlRequest& request) {
     if (request.hold) map.field("for_ms", ms_of(*request.hold));
     if (request.keep) map.field("keep", true);
     if (request.term) map.field("term", *request.term);
+    if (!request.user.empty()) map.field("user", request.user);
+    if (!request.reason.empty()) map.field("reason", request.reason);
+    if (request.is_set) map.field("set", true);
+    if (request.is_shard) map.field("shard", true);
     return frame;
 }
 

@@ -41,12 +41,16 @@ struct Announcement {
 // control.sock: one msgpack map {v, type, id, fields...}.
 struct ControlRequest {
     std::uint64_t id{};
-    std::string type{};  // status, history, stepdown, transfer, drain, undrain, reload.
+    std::string type{};  // One of docs/control.md.
     ElectionName election{};
     std::string target{};            // transfer: a node's name. stepdown: optional.
     std::optional<Duration> hold{};  // `for_ms` on the wire.
     bool keep{};                     // drain: until undrain, also over restarts.
     std::optional<Term> term{};  // history: only the change that began this term of `election`; 0: its newest change.
+    std::string user{};  // pause, forget: for people.
+    std::string reason{};  // pause: likewise.
+    bool is_set{};  // resume: the pauses of its single shards end, too.
+    bool is_shard{};  // resume: it is refused if only its set is paused.
     friend bool operator==(const ControlRequest&, const ControlRequest&) = default;
 };
 
@@ -54,7 +58,7 @@ struct ControlRequest {
 struct ControlReply {
     std::uint64_t id{};
     bool done{};
-    std::string reason{};  // A word for programs; "" when done.
+    std::string reason{};  // A word for programs. When done, "" or what docs/control.md says.
     std::string text{};  // A sentence for people.
     friend bool operator==(const ControlReply&, const ControlReply&) = default;
 };

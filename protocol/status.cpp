@@ -61,7 +61,15 @@ bool Status::is_scheduled(const ElectionStatus& election) const {
 }
 
 bool Status::lacks_leader(const ElectionStatus& election) const {
-    return election.leader == nobody && (election.required || (has_applicant(election) && !is_scheduled(election)));
+    if (election.leader != nobody || election.is_paused) return false;
+    return election.required || (has_applicant(election) && !is_scheduled(election));
+}
+
+const PauseStatus* Status::pause_of(const ElectionStatus& election) const {
+    const auto pause = std::ranges::find_if(pauses, [&](const PauseStatus& each) {
+        return each.name == election.name || each.name.view() == election.set;
+    });
+    return pause == pauses.end() ? nullptr : &*pause;
 }
 
 std::string Status::name_of(NodeId id) const {

@@ -281,6 +281,7 @@ struct Status {
     bool is_worker{};  // Then `self` is `worker_id`.
     WorkersStatus workers{};
     std::vector<PauseStatus> pauses{};  // The open ones, oldest first. A worker knows only those of its jobs.
+    std::vector<ElectionName> forgotten{};  // The work that `bellwether forget` keeps out of this status.
 
     // "" for `nobody`. It knows the workers of `workers.named`, too. A node without a name in the configuration is
     // shown by its number.
@@ -295,6 +296,9 @@ struct Status {
     [[nodiscard]] std::vector<ElectionGroup> grouped(const std::vector<ElectionName>& names) const;
     [[nodiscard]] std::string label_of(
         const std::vector<ElectionName>& names) const;  // "indexer and 4 shards of orders"
+
+    // The oldest one of the election or its set. Null if this host has the record of none.
+    [[nodiscard]] const PauseStatus* pause_of(const ElectionStatus& election) const;
 
     // Daemons before 0.3.0 do not look at their hosts.
     [[nodiscard]] bool has_self_report() const { return unix_s != 0; }
@@ -311,7 +315,7 @@ struct Status {
     [[nodiscard]] bool has_applicant(const ElectionStatus& election) const;
     // Its leader is a scheduled job, or was. Such a job needs no successor, and no leader between its runs.
     [[nodiscard]] bool is_scheduled(const ElectionStatus& election) const;
-    // It should have a leader, and has none.
+    // It should have a leader, and has none. Paused work should have none.
     [[nodiscard]] bool lacks_leader(const ElectionStatus& election) const;
     // No process is a candidate for it anywhere, and none is required.
     [[nodiscard]] bool is_idle(const ElectionStatus& election) const {

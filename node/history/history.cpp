@@ -30,6 +30,14 @@ protocol::LastTokens tokens_in(const std::vector<Account>& accounts) {
     return tokens;
 }
 
+protocol::LastCounts counts_in(const std::vector<Account>& accounts) {
+    protocol::LastCounts counts;
+    for (const Account& account : accounts) {
+        if (account.shards != 0) counts[account.election] = account.shards;
+    }
+    return counts;
+}
+
 protocol::Recorder::Past past(const LifeNote& life, std::vector<Account> accounts) {
     std::uint64_t last_seen_ms = life.last_seen_ms().value_or(0);
     for (const Account& account : accounts) last_seen_ms = std::max(last_seen_ms, account.unix_ms);
@@ -50,6 +58,7 @@ History::History(const std::filesystem::path& state_directory, const protocol::S
                shown,
                {.send = [this](protocol::Send send) { to_send_.post(std::move(send)); }, .answer = std::move(answer)}},
       last_tokens_{tokens_in(archive_.last_accounts())},
+      last_counts_{counts_in(archive_.last_accounts())},
       recorder_{setup, past(life_, archive_.last_accounts())} {
     worker_.start([this] { return Worker::Rest{.until = archive_.keep_deadlines(clock_now())}; });
     post([this] { life_.sync(); });

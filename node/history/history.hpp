@@ -49,6 +49,7 @@ public:
 
     // As they were when the daemon started.
     [[nodiscard]] const protocol::LastTokens& last_tokens() const { return last_tokens_; }
+    [[nodiscard]] const protocol::LastCounts& last_counts() const { return last_counts_; }
 
     // Answers a client that wants to know the history.
     void ask(protocol::Time now, const HistoryAsked& client);
@@ -71,6 +72,7 @@ private:
     Mailbox<protocol::Send> to_send_;
     Archive archive_;  // Used by the worker's thread, once it runs.
     protocol::LastTokens last_tokens_;
+    protocol::LastCounts last_counts_;
     protocol::Recorder recorder_;
     std::atomic<std::size_t> waiting_ = 0;  // Jobs.
     Worker worker_;  // Last, because its thread uses the others.

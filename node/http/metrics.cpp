@@ -197,6 +197,17 @@ void add_jobs(Exposition& to, const protocol::Status& status) {
     }
 }
 
+// Of several pauses of one name, the oldest stands for all.
+void add_pauses(Exposition& to, const protocol::Status& status) {
+    to.begin("paused_seconds", "gauge", "For so long an operator has paused this service, set, shard or job.");
+    std::set<std::pair<protocol::ElectionName, bool>> told;
+    for (const protocol::PauseStatus& pause : status.pauses) {
+        if (!told.emplace(pause.name, pause.until == 0).second) continue;
+        to.add({{"election", pause.name.view()}, {"until", pause.until == 0 ? "resume" : "time"}},
+               static_cast<double>(status.unix_s - std::min(status.unix_s, pause.since)));
+    }
+}
+
 void add_peers(Exposition& to, const protocol::Status& status) {
     const auto each = [&](std::string_view name, std::string_view help, auto value_of) {
         to.begin(name, "gauge", help);
@@ -264,6 +275,7 @@ std::string metrics_of(const Measured& measured) {
     add_gaps(exposition, measured);
     add_unplanned_changes(exposition, measured);
     add_jobs(exposition, measured.status);
+    add_pauses(exposition, measured.status);
     add_peers(exposition, measured.status);
     add_times(exposition, measured);
     return std::move(exposition).text();

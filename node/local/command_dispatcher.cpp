@@ -24,14 +24,19 @@ std::optional<CommandKind> kind_of(std::string_view type) {
     if (type == "transfer") return CommandKind::transfer;
     if (type == "drain" || type == "drain_worker") return CommandKind::drain;
     if (type == "undrain" || type == "undrain_worker") return CommandKind::undrain;
+    if (type == "pause") return CommandKind::pause;
+    if (type == "await_stop") return CommandKind::await_stop;
+    if (type == "resume") return CommandKind::resume;
+    if (type == "forget") return CommandKind::forget;
     return std::nullopt;
 }
 
 // These have types of their own, because a daemon of 0.4.0 ignores the target of a drain, and would drain itself.
 bool is_for_worker(const ControlRequest& request) { return request.type.ends_with("_worker"); }
 
-// A drain lasts until the operator ends it, up to the maximum. The other commands expire sooner.
+// A pause lasts until the operator ends it, and so does a drain, up to the maximum. The other commands expire sooner.
 Duration default_hold_of(CommandKind kind) {
+    if (kind == CommandKind::pause) return {};
     return kind == CommandKind::drain ? protocol::max_hold : protocol::default_hold;
 }
 
@@ -55,7 +60,11 @@ CommandDispatcher::Outcome CommandDispatcher::accept(std::uint64_t caller, const
                    .target = target == members_.end() ? protocol::nobody : target->id,
                    .hold = request.hold.value_or(default_hold_of(*kind_of(request.type))),
                    .keep = request.keep,
-                   .worker = target == members_.end() || is_for_worker(request) ? request.target : ""};
+                   .worker = target == members_.end() || is_for_worker(request) ? request.target : "",
+                   .user = request.user,
+                   .text = request.reason,
+                   .is_set = request.is_set,
+                   .is_shard = request.is_shard};
 }
 
 std::optional<CommandDispatcher::Delivery> CommandDispatcher::answer(const protocol::Answer& answer) {
@@ -80,7 +89,8 @@ std::optional<ControlReply> CommandDispatcher::error_in(const ControlRequest& re
     if (!kind) {
         return refuse(request, "unknown_type",
                       fmt::format("\"{}\" is not a request; there are status, history, stepdown, transfer, drain, "
-                                  "undrain, reload, workers, drain_worker, undrain_worker, runs, and of "
+                                  "undrain, reload, workers, drain_worker, undrain_worker, runs, pause, await_stop, "
+                                  "resume, forget, and of "
                                   "sessions campaign, answer, alive, holds, revoked, resign",
                                   request.type));
     }
@@ -99,8 +109,11 @@ std::optional<ControlReply> CommandDispatcher::error_in(const ControlRequest& re
         return refuse(request, "unknown_node",
                       fmt::format("there is no node \"{}\"; there are {}", request.target, names_of_nodes()));
     }
-    if (request.hold && (*request.hold <= Duration::zero() || *request.hold > protocol::max_hold)) {
-        return refuse(request, "bad_duration", "the time must be more than 0 and at most 24h");
+    const auto [longest, as_text] = kind == CommandKind::pause        ? std::pair{protocol::max_pause, "365d"}
+                                    : kind == CommandKind::await_stop ? std::pair{protocol::default_hold, "60s"}
+                                                                      : std::pair{protocol::max_hold, "24h"};
+    if (request.hold && (*request.hold <= Duration::zero() || *request.hold > longest)) {
+        return refuse(request, "bad_duration", std::string{"the time must be more than 0 and at most "} + as_text);
     }
     if (request.keep && (kind != CommandKind::drain || request.hold)) {
         return refuse(request, "bad_request", "keep is for a drain without for_ms");

@@ -1,6 +1,7 @@
 #include "node/local/control_socket.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <utility>
 #include <vector>

@@ -4,6 +4,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "protocol/jobs/retirement.hpp"
 #include "protocol/workers/listing.hpp"
 
 namespace bellwether::protocol {
@@ -18,13 +19,20 @@ bool brings_records(const Core::Effect& effect) {
 }  // namespace
 
 Core::Core(const Setup& setup, Disk disk, Time now)
-    : machine_{setup, disk.state, now, std::move(disk.last_tokens)},
+    : machine_{setup, disk.state, now, std::move(disk.last_tokens), disk.last_counts},
       jobs_{setup, disk.state.incarnation, disk.records, now},
       is_worker_{setup.is_worker()} {}
 
 // `Jobs` sees each event first. What it concludes from a heartbeat reaches the elections before that heartbeat does.
 const Core::Effects& Core::step(jobs::Moment now, const Event& event) {
     effects_.clear();
+    if (const auto* command = std::get_if<Command>(&event);
+        command != nullptr && command->kind == CommandKind::forget) {
+        if (auto refusal = jobs::objection_to_forgetting(*command, status(now))) {
+            effects_.emplace_back(Action{*std::move(refusal)});
+            return effects_;
+        }
+    }
     const bool is_taken = jobs_.take(now, event);
     if (const auto* received = std::get_if<Received>(&event); received != nullptr && !is_taken) {
         const auto* heartbeat = std::get_if<Heartbeat>(&received->message);

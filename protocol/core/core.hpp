@@ -18,6 +18,7 @@ public:
         Durable state{};
         std::vector<jobs::Record> records{};
         LastTokens last_tokens{};
+        LastCounts last_counts{};
     };
 
     // A Write ends with records_stored(). A SessionEvent is what the elections were told in the name of a scheduled

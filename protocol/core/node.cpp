@@ -39,7 +39,7 @@ bool has_room_for_set(const auto& elections, const SessionJoin& wish, Duration l
 
 }  // namespace
 
-Node::Node(const Setup& setup, const Durable& stored, Time now, LastTokens last_tokens)
+Node::Node(const Setup& setup, const Durable& stored, Time now, LastTokens last_tokens, const LastCounts& last_counts)
     : host_(setup, in_effect(stored, setup), now) {
     floor_on_disk_ = host_.floor;
     host_.last_tokens = std::move(last_tokens);
@@ -55,6 +55,9 @@ Node::Node(const Setup& setup, const Durable& stored, Time now, LastTokens last_
             elections_.try_emplace(record.name, host_, record.name, settings_of_undeclared(record.name), false)
                 .first->second.restore(record);
         }
+    }
+    for (const auto& [name, shards] : last_counts) {
+        if (const auto known = elections_.find(name); known != elections_.end()) known->second.recall_count(shards);
     }
     agenda_.review(elections_);
 }

@@ -48,7 +48,8 @@ struct NodeState {
 
 class Node : NodeState {
 public:
-    Node(const Setup& setup, const Durable& stored, Time now, LastTokens last_tokens = {});
+    Node(const Setup& setup, const Durable& stored, Time now, LastTokens last_tokens = {},
+         const LastCounts& last_counts = {});
     Node(const Node& other);  // Elections refer to their host.
     Node& operator=(const Node&) = delete;
     ~Node();

@@ -32,6 +32,10 @@ void Election::restore(const ElectionRecord& record) {
     }
 }
 
+void Election::recall_count(std::uint16_t shards) {
+    if (takes_sessions()) service_.recall(shards);
+}
+
 void Election::change(const ElectionSettings& settings, bool declared) {
     assert(settings.candidate == settings_.candidate || host_.is_worker());
     if (host_.is_worker()) backoff_.reset_timeout(host_.params());

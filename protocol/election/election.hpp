@@ -138,6 +138,7 @@ public:
     Election(const Election&) = delete;
     Election& operator=(const Election&) = delete;
     void restore(const ElectionRecord& record);
+    void recall_count(std::uint16_t shards);
     // New settings for a running node. `candidate` is as before, unless the node is a worker.
     void change(const ElectionSettings& settings, bool declared);
 

@@ -183,12 +183,12 @@ Time LeaderView::next_deadline(Time now, Duration interval) const {
     return next;
 }
 
-void LeaderView::announce(const Context& context, Announcement said, std::uint16_t shards) {
+void LeaderView::announce(const Context& context, Announcement said, std::uint16_t shards, bool is_paused) {
     said.clock = context.host.now;
     said.seq = ++seq_;
     announced_at_ = context.host.now;
     announced_ = said;
-    context.host.actions.emplace_back(Announce{std::move(said), shards, last_life_});
+    context.host.actions.emplace_back(Announce{std::move(said), shards, last_life_, is_paused});
 }
 
 }  // namespace bellwether::protocol

@@ -54,7 +54,7 @@ public:
     // The next announcement, if one is due: on each change, and after `interval`.
     [[nodiscard]] std::optional<Announcement> next(const Context& context, const KnownLeader& leader, const Own& own,
                                                    Duration interval);
-    void announce(const Context& context, Announcement said, std::uint16_t shards = 0);
+    void announce(const Context& context, Announcement said, std::uint16_t shards = 0, bool is_paused = false);
     void repeat() { announced_at_ = long_ago; }  // In this step.
 
     void on_response(const Response& response);  // The metadata that a leader was asked for.

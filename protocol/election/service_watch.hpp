@@ -19,6 +19,13 @@ public:
     void note(const Session& session) {
         service_ = session.is_service ? Service::wanted : Service::no;
         shards_ = session.shards;
+        is_recalled_ = false;
+    }
+
+    // From before a restart. Any other node may know better.
+    void recall(std::uint16_t shards) {
+        shards_ = shards;
+        is_recalled_ = true;
     }
 
     void note_stop() { service_ = Service::stopped; }
@@ -27,10 +34,11 @@ public:
     void hear(const ElectionView& view, bool is_led, bool has_led_last) {
         const Remarks& said = view.remarks;
         const bool has_news = (said.service != Service::no || said.shards != 0) && !said.waits_for_count;
-        const bool knows_nothing = service_ == Service::no && shards_ == 0;
+        const bool knows_nothing = service_ == Service::no && (shards_ == 0 || is_recalled_);
         if (view.stands == Stands::leading || (has_news && !is_led && (has_led_last || knows_nothing))) {
             service_ = said.service;
             shards_ = said.shards;
+            is_recalled_ = is_recalled_ && view.stands != Stands::leading;
         }
     }
 
@@ -39,6 +47,7 @@ public:
 private:
     Service service_{};
     std::uint16_t shards_{};
+    bool is_recalled_{};
 };
 
 }  // namespace bellwether::protocol

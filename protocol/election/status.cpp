@@ -68,7 +68,7 @@ void Election::announce() {
             said->valid_until = leader->valid_until;
         }
     }
-    leader_view_.announce(context(), std::move(*said), service_.shards());
+    leader_view_.announce(context(), std::move(*said), service_.shards(), is_paused());
 }
 
 // The first thing that keeps this node from leading, as a sentence for people.
@@ -185,6 +185,8 @@ void Election::add_remarks(ElectionStatus& status, Time now) const {
     const auto add = [&](NodeId node, const Remarks& said) {
         if (said.fallen_from > std::max(status.token, status.fallen_from)) status.fallen_from = said.fallen_from;
         if (said.stands_back) status.standing_back.push_back(node);
+        // An observer gets the record of a pause only after some seconds.
+        status.is_paused |= !host_.is_voter && !host_.is_worker() && holds_for(said.paused, status.shards);
         if (node != status.leader) return;
         status.waiting_node = said.waiting;
         status.preemption_wait = said.wait_s * 1s;
@@ -248,6 +250,10 @@ ElectionStatus Election::status(Time now) const {
     status.waits_for_count = remarks().waits_for_count;
     if (const Session* failing = sessions_.failing()) status.job_condition = failing->condition;
     add_remarks(status, now);
+    if (status.is_paused) {  // No host may lead.
+        status.candidates.clear();
+        status.ready_workers = 0;
+    }
     return status;
 }
 

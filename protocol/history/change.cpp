@@ -25,7 +25,7 @@ std::string_view to_string(Cause cause) {
         "out_of_memory", "host_restarted", "disk_failed",   "disk_slow",      "stopped",        "paused",
         "busy",          "swapped",        "suspended",     "cut_off",        "unheard",        "clock",
         "no_majority",   "removed",        "lease_late",    "session_silent", "session_closed", "session_dismissed",
-        "job_failed"};
+        "job_failed",    "work_paused"};
     return names.at(static_cast<std::size_t>(cause));
 }
 

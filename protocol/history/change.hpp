@@ -50,8 +50,9 @@ enum class Cause : std::uint8_t {
     session_closed,  // Its connection closed.
     session_dismissed,  // The daemon ended the session.
     job_failed,  // The process reported that its job crashed, or ended with an error.
+    work_paused,  // By an operator, on all hosts.
 };
-inline constexpr std::uint8_t cause_count = 31;
+inline constexpr std::uint8_t cause_count = 32;
 [[nodiscard]] std::string_view to_string(Cause cause);
 
 struct Vote {

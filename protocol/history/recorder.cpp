@@ -107,6 +107,7 @@ void Recorder::see(Time now, const Announce& announce) {
     if (said.leader_id != nobody && term == Term{}) return;  // Only others hear it, so its term is not known here.
     Track& track = tracks_[said.election];
     if (said.leader_id != nobody || announce.shards != 0) track.shards = announce.shards;
+    track.is_paused = announce.is_paused;
     if (said.leader_id == nobody) {
         suspect_brief_leader(now, track);
         if (!track.loss) {

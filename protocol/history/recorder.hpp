@@ -105,6 +105,7 @@ private:
         Overrun overrun{};
         Reason failed_handover{};  // It has failed because that work ran on.
         std::uint16_t shards{};  // As announced last.
+        bool is_paused{};  // Likewise.
         std::string worker{};  // The name of `leader`, if that is a worker.
         Incarnation life{};  // Of that worker; 0: this life of the node has not heard it.
         std::optional<std::pair<Token, SessionWitness::End>> work_end{};  // The last one that a worker has reported.

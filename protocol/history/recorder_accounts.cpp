@@ -27,8 +27,9 @@ std::optional<Cause> wish_of(Reason reason) {
 
 }  // namespace
 
-// A leader that is to be no voter any more makes room as if it were drained.
+// A leader whose work is paused, or that is to be no voter any more, makes room as if it were drained.
 std::optional<Cause> Recorder::wish(Reason reason, const Track& track) const {
+    if (reason == Reason::drain && track.is_paused) return Cause::work_paused;
     const Member* leader = setup_.find(track.leader);
     const bool is_voter = leader != nullptr && leader->voter;
     const bool is_node = track.leader != nobody && track.worker.empty();
@@ -108,7 +109,7 @@ void Recorder::find(Time now, const Announce& announce, Track& track) {
         if (track.shards != 0 && track.leader != nobody && !is_same_worker(announce, track)) ++workers_.shard_moves;
     }
     // A node names the reason that the last leader gave it. Workers hear each other only through the voters.
-    if (track.worker.empty() && account.leader_worker.empty())
+    if (track.worker.empty() && account.leader_worker.empty() && account.cause != Cause::work_paused)
         account.cause = wish(said.reason, track).value_or(account.cause);
     add_own_part(now, track, account);
     const auto campaign = std::find_if(track.campaigns.begin(), track.campaigns.end(), [&](const Campaign& each) {

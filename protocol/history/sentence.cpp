@@ -70,6 +70,7 @@ std::string cause(const Change& change, const Circumstances& circumstances) {
         case Cause::stepdown: return "a person or a script asked " + node + " to step down";
         case Cause::transfer: return "a person or a script asked for this transfer";
         case Cause::drain: return node + " was drained";
+        case Cause::work_paused: return "an operator paused the work";
         case Cause::removed: return node + " was removed from the voters";
         case Cause::preempted: {
             // For a shard, hosts of the same priority take turns (20.1).
@@ -167,6 +168,7 @@ bool is_planned(Cause cause) {
         case Cause::shutdown:
         case Cause::preempted:
         case Cause::removed:
+        case Cause::work_paused:
         case Cause::session_ended: return true;
         default: return false;
     }

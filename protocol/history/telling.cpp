@@ -114,7 +114,8 @@ private:
     // Who knows best why the leadership ended: its leader, else a node that saw most.
     [[nodiscard]] const Account& witness() const {
         for (const Account* account : ends_) {
-            if (account->cause == Cause::removed) return *account;  // That leader may not have read the new file yet.
+            // That leader may not have read the new file yet, and a voter may not have had the pause yet.
+            if (account->cause == Cause::removed || account->cause == Cause::work_paused) return *account;
         }
         const Account* own = of_node(ends_, best_.previous);
         if (own != nullptr && own->cause != Cause::unknown) return *own;

@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "protocol/jobs/failures.hpp"
 #include "protocol/jobs/jobs.hpp"
 #include "protocol/jobs/pauses.hpp"
 #include "protocol/wording.hpp"
@@ -62,7 +63,7 @@ Time Jobs::drive(Call& call) {
         return never;
     }
     const bool may_claim = is_informed(call);
-    set_candidate(call, !why && (call.lease || (may_claim && now_.steady >= call.turn)));  // 19.2
+    set_candidate(call, !why && (call.lease || (may_claim && now_.steady >= turn_of(call))));  // 19.2
     if (why || has_expired) give_back(call);
     if (call.lease && !call.claim && may_claim) claim(call);
     if (call.claim && may_start(call)) {
@@ -245,9 +246,18 @@ void Jobs::take_back_grant(Call& call) {
     withdraw(call);
 }
 
+// 19.15. An operator chooses the host of a repetition.
+Priority Jobs::priority_of(const Call& call) const {
+    const Caller self{self_.node, setup_.is_worker() ? std::string_view{setup_.own().name} : ""};
+    const Records failed = runs_of_hosts_that_stand_back(ledger_.of(call.election), now_.time_of_day);
+    const bool stands_back = std::ranges::any_of(failed, [&](const Record* run) { return caller_of(*run) == self; });
+    return stands_back && !call.is_again ? std::min(call.priority, Priority{1}) : call.priority;
+}
+
 void Jobs::set_candidate(Call& call, bool is_candidate) {
-    if (std::exchange(call.is_candidate, is_candidate) == is_candidate) return;
-    emit(SessionEvent{call.id, SessionAlive{.priority = is_candidate ? call.priority : Priority{}}});
+    const Priority priority = is_candidate ? priority_of(call) : Priority{};
+    if (std::exchange(call.shown, priority) != priority)
+        emit(SessionEvent{call.id, SessionAlive{.priority = priority}});
 }
 
 void Jobs::claim(Call& call) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "protocol/core/voter_steps.hpp"
+#include "protocol/jobs/exchange.hpp"
 
 namespace bellwether::protocol::jobs {
 
@@ -93,22 +94,11 @@ JobsReply Desk::answer(const JobsRequest& request, const Ledger& ledger, TimeOfD
         return job != known.end() && position > job->second;
     };
     const Ledger::Page page = ledger.after(std::ranges::min(request.jobs, {}, &FollowedJob::after).after, is_news);
-    EncodedPage bytes = encode_page(page.records);
-    return {.sender = self_.node,
-            .incarnation = self_.incarnation,
-            .receiver = request.incarnation,
-            .asked = request.sent,
-            .stored = request.upto,
-            .unix_s = static_cast<std::uint64_t>(now.time_since_epoch().count()),
-            .upto = page.upto,
-            .has_more = page.has_more,
-            .records = std::move(bytes.records),
-            .keeps_details = true,
-            .jobs = request.jobs,
-            .membership = list_,
-            .is_full = room(ledger) < room_for_notes,
-            .keeps_marks = true,
-            .marks = std::move(bytes.marks)};
+    JobsReply reply = reply_to(request, self_, page, now);
+    reply.jobs = request.jobs;
+    reply.membership = list_;
+    reply.is_full = room(ledger) < room_for_notes;
+    return reply;
 }
 
 }  // namespace bellwether::protocol::jobs

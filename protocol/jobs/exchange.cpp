@@ -26,6 +26,22 @@ bool merge_page(const auto& message, Ledger& ledger, Time now) {
 
 }  // namespace
 
+JobsReply reply_to(const JobsRequest& request, Instance self, const Ledger::Page& page, TimeOfDay now) {
+    EncodedPage bytes = encode_page(page.records);
+    return {.sender = self.node,
+            .incarnation = self.incarnation,
+            .receiver = request.incarnation,
+            .asked = request.sent,
+            .stored = request.upto,
+            .unix_s = static_cast<std::uint64_t>(now.time_since_epoch().count()),
+            .upto = page.upto,
+            .has_more = page.has_more,
+            .records = std::move(bytes.records),
+            .keeps_details = true,
+            .keeps_marks = true,
+            .marks = std::move(bytes.marks)};
+}
+
 bool Exchange::hear(const Heartbeat& heartbeat, Time now) {
     Partner& partner = partners_[heartbeat.sender];
     if (partner.incarnation != heartbeat.incarnation) partner = {.incarnation = heartbeat.incarnation};
@@ -141,7 +157,7 @@ std::vector<Send> Exchange::take_messages(const Ledger& ledger, Moment now, cons
     std::vector<Send> messages;
     while (!questions_.empty() && ledger.is_stored(questions_.front().position)) {
         const Question& question = questions_.front();
-        JobsReply reply = answer(question.request, ledger, now.time_of_day);
+        JobsReply reply = reply_to(question.request, self_, ledger.after(question.request.after), now.time_of_day);
         reply.stopped = stopped;
         messages.push_back({question.request.sender, std::move(reply), question.route});
         questions_.pop_front();
@@ -171,23 +187,6 @@ JobsRequest Exchange::ask(Partner& partner, const Ledger& ledger, Time now) cons
             .after = is_worker_ ? 0 : partner.read,
             .records = std::move(bytes.records),
             .jobs = std::move(jobs),
-            .marks = std::move(bytes.marks)};
-}
-
-JobsReply Exchange::answer(const JobsRequest& request, const Ledger& ledger, TimeOfDay now) const {
-    const Ledger::Page page = ledger.after(request.after);
-    EncodedPage bytes = encode_page(page.records);
-    return {.sender = self_.node,
-            .incarnation = self_.incarnation,
-            .receiver = request.incarnation,
-            .asked = request.sent,
-            .stored = request.upto,
-            .unix_s = static_cast<std::uint64_t>(now.time_since_epoch().count()),
-            .upto = page.upto,
-            .has_more = page.has_more,
-            .records = std::move(bytes.records),
-            .keeps_details = true,
-            .keeps_marks = true,
             .marks = std::move(bytes.marks)};
 }
 

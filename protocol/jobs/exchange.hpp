@@ -16,6 +16,9 @@
 
 namespace bellwether::protocol::jobs {
 
+// What a reply to a node and one to a worker have in common.
+[[nodiscard]] JobsReply reply_to(const JobsRequest& request, Instance self, const Ledger::Page& page, TimeOfDay now);
+
 class Exchange {
 public:
     // A reply after which this node had all records of the sender.
@@ -94,7 +97,6 @@ private:
     [[nodiscard]] Time next_request(const Partner& partner, Time now) const;
     [[nodiscard]] bool read_jobs(Partner& partner, const JobsReply& reply) const;
     [[nodiscard]] JobsRequest ask(Partner& partner, const Ledger& ledger, Time now) const;
-    [[nodiscard]] JobsReply answer(const JobsRequest& request, const Ledger& ledger, TimeOfDay now) const;
 
     Instance self_;
     bool is_worker_;

@@ -36,6 +36,10 @@ struct JobStatus {
     std::string make_up_run{};
     std::string make_up_missed{};
     std::string make_up_overdue{};
+    std::uint64_t failures_in_a_row{};  // Runs since the last success. One that may be under way does not count.
+    std::string failed_slot_text{};  // Of the newest of those,
+    std::string failed_host{};  // and where it ran.
+    std::vector<std::string> standing_back{};  // The hosts that let others go first, because it kept failing there.
 
     [[nodiscard]] bool is_overdue() const { return overdue_after_s != 0 && without_success_s > overdue_after_s; }
 };

@@ -130,8 +130,7 @@ void Jobs::join(SessionId id, SessionJoin wish) {
             .why = {"not_leading", "the call has ended before its turn"}};
     const std::string obstacle = once.obstacle;
     wish.priority = Priority{};
-    wish.patience = patience_of(once);
-    call.turn = turn_of(call, wish.patience);
+    call.patience = wish.patience = patience_of(once);
     if (setup_.is_worker() && calls_.size() <= max_calls) follow(call.election);  // Or it would drop that of a call.
     emit(SessionEvent{id, std::move(wish)});
     if (calls_.size() > max_calls) {
@@ -178,8 +177,8 @@ bool Jobs::take(const Action& action) {
         }
         if (said.leader_id == nobody) {
             leading_.erase(said.election);
-        } else {
-            leading_[said.election] = said.token;
+        } else if (std::exchange(leading_[said.election], said.token) != said.token) {
+            end_retirement(said.election);
         }
     }
     return false;
@@ -237,6 +236,7 @@ std::vector<Effect> Jobs::step(Moment now) {
         forget_at_ = now.steady + forget_every;
         ledger_.forget(now, declared_);
         if (!setup_.is_worker()) declare_jobs();
+        for (const auto& [election, token] : leading_) end_retirement(election);  // The mark may have come later.
     }
     Time next = ledger_.size() == 0 ? never : forget_at_;
     for (auto& [id, call] : calls_) next = std::min(next, drive(call));

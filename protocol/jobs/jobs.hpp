@@ -81,7 +81,7 @@ private:
         bool is_again{};
         bool makes_up{};  // With `is_again`: it names its slot.
         bool has_joined{};
-        bool is_candidate{};
+        Priority shown{};  // To the election; 0: it is no candidate.
         std::optional<session::Granted> lease{};  // From the election, with the newest deadline.
         std::optional<Claim> claim{};
         bool is_granted{};  // The process was told to start. From then on its claim is never withdrawn.
@@ -90,7 +90,7 @@ private:
         Hindrance why{};  // It has not started.
         std::string explained{};  // As the process was told last.
         // On a worker:
-        Time turn = long_ago;  // It is no candidate before (23.9).
+        Duration patience{};  // For calls of a higher priority (23.9).
         Time news_at = long_ago;  // Since then the slot may have been run (23.3).
         bool knows_leader{};  // It has heard the voters since its call (23.3).
         std::pair<Token, bool> last_relayed{};  // The last claim of a worker in its election, and whether it is over.
@@ -100,7 +100,7 @@ private:
         Command command{};
         Time since{};  // Its present step began.
         std::optional<std::uint64_t> position{};  // A majority has to store the ledger up to here.
-        std::string outcome{};
+        Answer outcome{};
     };
     struct Answers;
 
@@ -129,6 +129,7 @@ private:
     [[nodiscard]] bool may_start(const Call& call) const;
     void choose_slot(Call& call);
     void take_back_grant(Call& call);
+    [[nodiscard]] Priority priority_of(const Call& call) const;
     void set_candidate(Call& call, bool is_candidate);
     void claim(Call& call);
     void grant(Call& call);
@@ -168,8 +169,9 @@ private:
     [[nodiscard]] std::optional<Answer> await_stop(const Order& order);
     [[nodiscard]] std::optional<Answer> objection_to(const Command& command) const;
     [[nodiscard]] std::string make_mark(const Command& command, const Answers& voters);
-    [[nodiscard]] std::string resume(const Command& command, const Answers& voters);
-    void end_pause(Record pause, TimeOfDay now);
+    [[nodiscard]] Answer resume(const Command& command, const Answers& voters);
+    void end_mark(Record mark, TimeOfDay now);
+    void end_retirement(const ElectionName& name);
     Time end_pauses_in_time();
     void tell_elections();
     void add_pauses(Status& status) const;
@@ -179,7 +181,7 @@ private:
     bool take_on_worker(const Action& action);
     [[nodiscard]] bool is_informed(const Call& call) const;
     [[nodiscard]] bool has_heard_voters_since(Time since) const;
-    [[nodiscard]] Time turn_of(const Call& call, Duration patience) const;
+    [[nodiscard]] Time turn_of(const Call& call) const;
     [[nodiscard]] bool counts_for_claim(const Exchange::Partner& voter) const;
     [[nodiscard]] bool has_delivered() const;
     // These return when to look again.

@@ -5,6 +5,7 @@
 #include "protocol/core/quorum.hpp"
 #include "protocol/jobs/jobs.hpp"
 #include "protocol/jobs/past.hpp"
+#include "protocol/jobs/pauses.hpp"
 
 namespace bellwether::protocol::jobs {
 
@@ -26,7 +27,8 @@ Slot as_it_was_called(const Slot& slot, const Records& records) {
 }  // namespace
 
 Past Jobs::past_of(const ElectionName& election, TimeOfDay now) const {
-    return {ledger_.of(election), ledger_.dropped_until(election), leading(election), now};
+    return {ledger_.of(election), ledger_.dropped_until(election), leading(election), now,
+            all_pauses(ledger_, election)};
 }
 
 // A host whose clock is ahead must not take the present slot for a past one.

@@ -4,6 +4,7 @@
 #include "protocol/core/quorum.hpp"
 #include "protocol/jobs/jobs.hpp"
 #include "protocol/jobs/pauses.hpp"
+#include "protocol/jobs/retirement.hpp"
 #include "protocol/jobs/summary.hpp"
 #include "protocol/refusals.hpp"
 #include "protocol/wording.hpp"
@@ -128,6 +129,7 @@ void Jobs::add_to(Status& status, Moment now) const {
                                .period_s = static_cast<std::uint64_t>(call.slot.period.count()),
                                .result = "none"});
     }
+    hide_retired(status, ledger_);
 }
 
 RunList Jobs::runs(const ElectionName& election, const Status& status, Moment now) const {

@@ -70,9 +70,10 @@ bool Jobs::has_heard_voters_since(Time since) const {
 }
 
 // 23.9. A worker cannot know which others will call, so it gives those of a higher priority the time to do so.
-Time Jobs::turn_of(const Call& call, Duration patience) const {
-    const int below = max_priority - std::min(call.priority.value, max_priority);
-    return setup_.is_worker() ? call.called_at + patience * below / max_priority : long_ago;
+Time Jobs::turn_of(const Call& call) const {
+    if (!setup_.is_worker()) return long_ago;
+    const int below = max_priority - std::min(priority_of(call).value, max_priority);
+    return call.called_at + call.patience * below / max_priority;
 }
 
 // 23.4. The voter may have lost its disk since, or the list that counts it may have been replaced.

@@ -10,6 +10,7 @@
 #include "protocol/core/voter_steps.hpp"
 #include "protocol/jobs/jobs.hpp"
 #include "protocol/jobs/pauses.hpp"
+#include "protocol/jobs/retirement.hpp"
 #include "protocol/shards.hpp"
 #include "protocol/wording.hpp"
 
@@ -158,7 +159,8 @@ std::optional<Answer> Jobs::await_answers(Order& order) {
     if (!voters.has_majority() || !has_waited) return std::nullopt;
 
     if (auto refusal = objection_to(command)) return refusal;
-    order.outcome = command.kind == CommandKind::resume ? resume(command, voters) : make_mark(command, voters);
+    order.outcome = command.kind == CommandKind::resume ? resume(command, voters)
+                                                        : Answer{.done = true, .text = make_mark(command, voters)};
     order.position = ledger_.position();
     order.since = now_.steady;
     exchange_.spread(ledger_.position());
@@ -173,7 +175,8 @@ std::optional<Answer> Jobs::objection_to(const Command& command) const {
                       .text = "the mesh has " + text(max_open_pauses) + " pauses, as many as it may: resume some"};
     }
     if (command.kind == CommandKind::forget && !own.empty()) {
-        return Answer{.reason = "paused", .text = pause_text(*own.front()) + ". Remove its lines, and resume it first"};
+        return Answer{.reason = "paused",
+                      .text = pause_text(*own.front()) + ". Remove it from all hosts, and resume it"};
     }
     for (const Record* pause : command.kind == CommandKind::resume && own.empty() ? open_pauses(ledger_) : Records{}) {
         if (!command.is_shard || !is_of_set(command.election, pause->election)) continue;
@@ -184,13 +187,15 @@ std::optional<Answer> Jobs::objection_to(const Command& command) const {
 
 // 24.7. Times of day are whole seconds, so one more makes sure that a pause lasts as long as it should.
 std::string Jobs::make_mark(const Command& command, const Answers& voters) {
-    const TimeOfDay now = voters.latest_time();
     const bool is_pause = command.kind == CommandKind::pause;
+    TimeOfDay now = voters.latest_time();
+    // A retirement hides all that is known, also if the clock of a caller was ahead.
+    for (const Record* known : is_pause ? Records{} : ledger_.of(command.election)) now = std::max(now, known->since);
     const bool has_end = is_pause && command.hold > Duration{};
     const Record mark{.election = command.election,
                       .claim = {self_, ++last_claim_},
                       .slot = {.period = 1s},
-                      .stage = is_pause ? Stage::started : Stage::ended,
+                      .stage = Stage::started,
                       .since = now,
                       .details = {.text = std::string{cut(command.text, max_note_bytes)}},
                       .mark = {.kind = is_pause ? MarkKind::pause : MarkKind::retirement,
@@ -205,25 +210,33 @@ std::string Jobs::make_mark(const Command& command, const Answers& voters) {
 }
 
 // 24.6. It ends only the pauses that this node has read, so it cannot end one that is made later.
-std::string Jobs::resume(const Command& command, const Answers& voters) {
+Answer Jobs::resume(const Command& command, const Answers& voters) {
     std::vector<Record> ended;
     for (const Record* pause : open_pauses(ledger_)) {
         const bool is_of_its_shard = command.is_set && is_of_set(pause->election, command.election);
         if (pause->election == command.election || is_of_its_shard) ended.push_back(*pause);
     }
-    for (const Record& pause : ended) end_pause(pause, voters.latest_time());
-    return command.election.str() + (ended.empty() ? " was not paused" : " is resumed");
+    for (const Record& pause : ended) end_mark(pause, voters.latest_time());
+    if (ended.empty())
+        return {.done = true, .reason = "not_paused", .text = command.election.str() + " was not paused"};
+    return {.done = true, .text = command.election.str() + " is resumed"};
 }
 
-void Jobs::end_pause(Record pause, TimeOfDay now) {
-    pause.stage = Stage::ended;
-    pause.since = now;
-    publish(pause);
+void Jobs::end_mark(Record mark, TimeOfDay now) {
+    mark.stage = Stage::ended;
+    mark.since = now;
+    publish(mark);
+}
+
+// 24.9. The work has a leader again.
+void Jobs::end_retirement(const ElectionName& name) {
+    if (setup_.is_worker()) return;
+    for (const Record* mark : open_retirements(ledger_, name)) end_mark(*mark, now_.time_of_day);
 }
 
 std::optional<Answer> Jobs::await_storing(const Order& order) const {
     const Answers voters = answers(long_ago, order.position.value_or(0));
-    if (voters.has_majority()) return Answer{.done = true, .text = order.outcome};
+    if (voters.has_majority()) return order.outcome;
     if (!has_waited_in_vain(order)) return std::nullopt;
     return Answer{.reason = "in_doubt",
                   .text = "the order is on the disks of only " + lack_of_majority(voters) +
@@ -264,7 +277,7 @@ Time Jobs::end_pauses_in_time() {
     exchange_.refresh(now_.steady - clocks_are_asked_every);
     const Answers voters = answers(now_.steady - 3 * clocks_are_asked_every, 0);
     for (const Record& pause : due) {
-        if (voters.has_majority() && voters.earliest_time() >= pause.mark.until) end_pause(pause, pause.mark.until);
+        if (voters.has_majority() && voters.earliest_time() >= pause.mark.until) end_mark(pause, pause.mark.until);
     }
     return next;
 }
@@ -277,12 +290,7 @@ void Jobs::note_stopped(const std::vector<ElectionName>& names) {
 }
 
 void Jobs::add_pauses(Status& status) const {
-    const auto unix_s = [](TimeOfDay time) { return static_cast<std::uint64_t>(time.time_since_epoch().count()); };
-    for (const Record* pause : open_pauses(ledger_)) {
-        const Mark& mark = pause->mark;
-        status.pauses.push_back(
-            {pause->election, mark.user, mark.host, pause->details.text, unix_s(mark.made_at), unix_s(mark.until)});
-    }
+    for (const Record* pause : open_pauses(ledger_)) status.pauses.push_back(status_of_pause(*pause));
 }
 
 }  // namespace bellwether::protocol::jobs

@@ -16,6 +16,7 @@ struct Past {
     TimeOfDay dropped_until{};  // The end of the newest slot of which a node has dropped a run.
     Token leading{};  // Of the present leader of the job's election.
     TimeOfDay now{};
+    Records pauses{};  // Also those that have ended. The oldest first.
 
     // The records have each run of a slot that begins then or later.
     [[nodiscard]] TimeOfDay known_since() const;

@@ -2,15 +2,21 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 namespace bellwether::protocol::jobs {
 
 namespace {
 
-Records open_ones_of(Records marks) {
-    std::erase_if(marks, [](const Record* mark) { return !mark->is_open_pause(); });
+Records pauses_among(Records marks) {
+    std::erase_if(marks, [](const Record* mark) { return mark->mark.kind != MarkKind::pause; });
     std::ranges::stable_sort(marks, {}, [](const Record* pause) { return pause->mark.made_at; });
     return marks;
+}
+
+Records open_ones_of(Records marks) {
+    std::erase_if(marks, [](const Record* mark) { return !mark->is_open_pause(); });
+    return pauses_among(std::move(marks));
 }
 
 }  // namespace
@@ -26,6 +32,8 @@ Records open_pauses(const Ledger& ledger) {
 
 Records open_pauses(const Ledger& ledger, const ElectionName& name) { return open_ones_of(ledger.marks_of(name)); }
 
+Records all_pauses(const Ledger& ledger, const ElectionName& name) { return pauses_among(ledger.marks_of(name)); }
+
 std::optional<TimeOfDay> resumed_at(const Ledger& ledger, const ElectionName& name) {
     std::optional<TimeOfDay> last;
     for (const Record* mark : ledger.marks_of(name)) {
@@ -34,11 +42,17 @@ std::optional<TimeOfDay> resumed_at(const Ledger& ledger, const ElectionName& na
     return last;
 }
 
-std::string pause_text(const Record& pause) {
+PauseStatus status_of_pause(const Record& pause) {
+    const auto unix_s = [](TimeOfDay time) { return static_cast<std::uint64_t>(time.time_since_epoch().count()); };
     const Mark& mark = pause.mark;
-    return pause.election.str() + " is paused" + (mark.user.empty() ? "" : " by " + mark.user) + " on " + mark.host +
-           " since " + time_text(mark.made_at) + (mark.until == TimeOfDay{} ? "" : " until " + time_text(mark.until)) +
-           (pause.details.text.empty() ? "" : ": " + pause.details.text);
+    return {pause.election, mark.user, mark.host, pause.details.text, unix_s(mark.made_at), unix_s(mark.until)};
+}
+
+std::string pause_text(const PauseStatus& pause) {
+    const auto time = [](std::uint64_t unix_s) { return time_text(TimeOfDay{Seconds{unix_s}}); };
+    return pause.name.str() + " is paused" + (pause.user.empty() ? "" : " by " + pause.user) + " on " + pause.host +
+           " since " + time(pause.since) + (pause.until == 0 ? "" : " until " + time(pause.until)) +
+           (pause.reason.empty() ? "" : ": " + pause.reason);
 }
 
 }  // namespace bellwether::protocol::jobs

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "protocol/jobs/ledger.hpp"
+#include "protocol/status.hpp"
 
 namespace bellwether::protocol::jobs {
 
@@ -15,10 +16,13 @@ inline constexpr std::size_t max_open_pauses = 256;
 // The oldest first.
 [[nodiscard]] Records open_pauses(const Ledger& ledger);
 [[nodiscard]] Records open_pauses(const Ledger& ledger, const ElectionName& name);
+[[nodiscard]] Records all_pauses(const Ledger& ledger, const ElectionName& name);  // Also those that have ended.
 // When the last pause of this name was ended; nothing if none was.
 [[nodiscard]] std::optional<TimeOfDay> resumed_at(const Ledger& ledger, const ElectionName& name);
 
+[[nodiscard]] PauseStatus status_of_pause(const Record& pause);
 // "orders is paused by ann on a since 2026-03-29 02:00:00 UTC: migration"
-[[nodiscard]] std::string pause_text(const Record& pause);
+[[nodiscard]] std::string pause_text(const PauseStatus& pause);
+[[nodiscard]] inline std::string pause_text(const Record& pause) { return pause_text(status_of_pause(pause)); }
 
 }  // namespace bellwether::protocol::jobs

@@ -47,7 +47,7 @@ inline constexpr std::size_t max_note_bytes = 240;
 enum class MarkKind : std::uint8_t {
     none,
     pause,  // It is open while its stage is `started`. Any node may end it.
-    retirement,  // What was known of the name before is not shown.
+    retirement,  // Likewise. While it is open, the status does not show the work.
     horizon,  // A node has dropped runs of the job, in slots up to `until`. Of two copies the later one is true.
 };
 inline constexpr std::size_t max_mark_name = 64;

@@ -40,13 +40,26 @@ void add_rows_of_slot(std::vector<ListedRun>& rows, const Records& calls, const 
 }
 
 // The mesh does not know the schedule, so it cannot tell whether a call was due in these.
-void add_gap(std::vector<ListedRun>& rows, const Slot& before, const Slot& after, TimeOfDay known_since) {
+void add_gap(std::vector<ListedRun>& rows, const Slot& before, const Slot& after, const Past& past,
+             TimeOfDay known_since) {
     if (before.period != after.period || before.end() < known_since) return;
     const auto slots = (after.begin + after.utc_offset - before.end() - before.utc_offset) / before.period;
     if (slots <= 0) return;
-    rows.push_back({.slot = {before.end(), before.period, before.utc_offset},
-                    .result = "not_called",
-                    .slots = static_cast<std::uint64_t>(slots)});
+    std::int64_t listed = 0;
+    const auto list_up_to = [&](std::int64_t end, const char* result) {
+        if (std::min(end, slots) <= listed) return;
+        rows.push_back({.slot = {before.end() + listed * before.period, before.period, before.utc_offset},
+                        .result = result,
+                        .slots = static_cast<std::uint64_t>(std::min(end, slots) - listed)});
+        listed = std::min(end, slots);
+    };
+    for (const Record* pause : past.pauses) {
+        const TimeOfDay end = pause->is_open_pause() ? past.now : pause->since;
+        if (end < before.end()) continue;
+        list_up_to((pause->mark.made_at - before.end()) / before.period, "not_called");
+        list_up_to((end - before.end()) / before.period + 1, "paused");
+    }
+    list_up_to(slots, "not_called");
 }
 
 void write_run(MapWriter& map, const ListedRun& run) {
@@ -81,7 +94,7 @@ RunList list_runs(const JobStatus& job, const Past& past, const Setup& setup) {
         const Slot slot = rows[i].slot;
         const Slot present = Slot::at(past.now, slot.period, slot.utc_offset);
         const bool is_last = i + 1 == called || rows[i + 1].slot.begin > past.now;
-        add_gap(rows, slot, is_last ? present : Slot{rows[i + 1].slot}, known_since);
+        add_gap(rows, slot, is_last ? present : Slot{rows[i + 1].slot}, past, known_since);
     }
     std::ranges::stable_sort(rows, std::greater<>{}, [](const ListedRun& row) {
         return std::tuple{row.slot.name(), row.round};

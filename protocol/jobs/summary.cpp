@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "protocol/jobs/failures.hpp"
 #include "protocol/jobs/poll.hpp"
 #include "protocol/wording.hpp"
 
@@ -64,6 +65,17 @@ void add_run(JobStatus& job, const Outline& outline, const Records& records, Tok
     }
 }
 
+void add_failures(JobStatus& job, const Records& records, const Setup& setup, TimeOfDay now) {
+    const Records failures = failures_in_a_row(records, now);
+    job.failures_in_a_row = failures.size();
+    if (!failures.empty()) {
+        job.failed_slot_text = failures.front()->slot.text();
+        job.failed_host = host_name(setup, *failures.front());
+    }
+    for (const Record* run : runs_of_hosts_that_stand_back(records, now))
+        job.standing_back.push_back(host_name(setup, *run));
+}
+
 }  // namespace
 
 const char* result_of(const Record& run, Token leading) {
@@ -108,6 +120,7 @@ std::optional<JobStatus> summarize(const Records& records, Token leading, const 
         job.missed_cause = cause_of(*miss, records, setup);
     }
     if (outline.last_run != nullptr) add_run(job, outline, records, leading, setup);
+    add_failures(job, records, setup, now);
     if (outline.to_repeat() != nullptr) job.period_s = whole(outline.to_repeat()->slot.period);
     if (outline.last_success != nullptr) job.last_success = whole(outline.last_success->since.time_since_epoch());
     if (const Record* since = outline.last_success != nullptr ? outline.last_success : outline.declaration) {

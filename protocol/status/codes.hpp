@@ -80,6 +80,7 @@ inline constexpr auto finding_kinds = std::to_array<FindingKind>({
     {"worker_key_refused",   Severity::warning,  "Misconfigured"},
 
     {"lease_tight",          Severity::info,     ""},
+    {"paused",               Severity::info,     ""},
     {"preemption_waits",     Severity::info,     ""},
     {"stands_back",          Severity::info,     ""},
     {"handing_over",         Severity::info,     ""},

@@ -106,6 +106,7 @@ void status_fields(auto& map, MaybeConst<ElectionStatus> auto& election) {
     map.field("keeps_failing", election.keeps_failing);
     map.field("timeout_follows_grace", election.timeout_follows_grace);
     map.time("handover_time_ms", election.handover_time, 1ms);
+    map.field("paused", election.is_paused);
     if (!map.has_workers()) return;
     map.field("ready_workers", election.ready_workers);
     map.nodes("successors", election.successors);
@@ -205,6 +206,19 @@ void status_fields(auto& map, MaybeConst<JobStatus> auto& job) {
     map.field("make_up_run", job.make_up_run);
     map.field("make_up_missed", job.make_up_missed);
     map.field("make_up_overdue", job.make_up_overdue);
+    map.field("failures_in_a_row", job.failures_in_a_row);
+    map.field("failed_slot_text", job.failed_slot_text);
+    map.field("failed_host", job.failed_host);
+    map.field("standing_back", job.standing_back);
+}
+
+void status_fields(auto& map, MaybeConst<PauseStatus> auto& pause) {
+    map.field("name", pause.name);
+    map.field("user", pause.user);
+    map.field("host", pause.host);
+    map.field("reason", pause.reason);
+    map.field("since", pause.since);
+    map.field("until", pause.until);
 }
 
 void status_fields(auto& map, MaybeConst<WorkerStatus> auto& worker) {
@@ -275,6 +289,8 @@ void status_fields(auto& map, MaybeConst<Status> auto& status) {
     map.parts("elections", status.elections);
     map.parts("peers", status.peers);
     map.parts("jobs", status.jobs);
+    map.parts("pauses", status.pauses);
+    map.field("forgotten", status.forgotten);
     map.field("counters", status.counters);
     if (!map.has_workers()) return;
     map.field("worker", status.is_worker);

@@ -65,6 +65,7 @@ std::set<ElectionName> never_begun(const Status& status) {
         names.insert(peer.hindered_jobs.begin(), peer.hindered_jobs.end());
     }
     for (const ElectionStatus& election : status.elections) names.erase(election.name);
+    for (const PauseStatus& pause : status.pauses) names.erase(pause.name);
     return names;
 }
 
@@ -122,7 +123,7 @@ Finding hung_shards(const Status& status, const ElectionGroup& shards) {
     for (const ElectionName& name : shards.elections) {
         const ElectionStatus& shard = *status.find(name);
         for (const NodeId host : shard.standing_back) names.insert(status.name_of(host));
-        is_unworked |= shard.leader == nobody && shard.candidates.empty();
+        is_unworked |= shard.leader == nobody && shard.candidates.empty() && !shard.is_paused;
     }
     const std::string hosts = joined({names.begin(), names.end()});
     return Finding{"job_failed",
@@ -184,10 +185,11 @@ void look_at_leaders(Findings& found, const Status& status) {
 void look_at_successors(Findings& found, const Status& status) {
     const auto forecast = forecast_of(status);
     if (!forecast) return;
-    // Scheduled jobs, work whose candidates come and go, and work that must not spread.
+    // Scheduled jobs, paused work, work whose candidates come and go, and work that must not spread.
     std::set<std::string> exempt;
     for (const ElectionStatus& election : status.elections) {
-        if (status.is_scheduled(election) || election.is_retried) exempt.insert(election.name.str());
+        if (status.is_scheduled(election) || election.is_retried || election.is_paused)
+            exempt.insert(election.name.str());
     }
     for (const Finding& finding : found) {
         if (finding.code != "name_misspelt") continue;

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <chrono>
 #include <optional>
 #include <span>
@@ -44,21 +45,49 @@ MakeUp make_up_for_overdue(const Status& status, const JobStatus& job) {
     return is_next && job.result == "succeeded" ? MakeUp{""} : std::nullopt;
 }
 
+// Then this node hears neither of the run nor of its end.
+bool is_heard_only_by_others(const Status& status, const std::string& host) {
+    const auto runner = std::ranges::find(status.peers, host, &PeerStatus::name);
+    if (runner == status.peers.end() || status.hears(*runner)) return false;
+    return std::ranges::any_of(status.peers, [&](const PeerStatus& peer) {
+        return peer.voter && status.hears(peer) && peer.acknowledges(runner->id);
+    });
+}
+
+struct RunFault {
+    std::string how;
+    std::string first_step;
+};
+
 // An observer learns of an end only after some seconds, and a node that cannot ask the others may never.
-void look_at_last_run(Findings& found, const Status& status, const JobStatus& job) {
-    const auto add = [&](const std::string& how, const std::string& first_step) {
-        found.push_back(of_job(job, "last_run_failed",
-                               "the run of " + job.election.str() + " for " + job.slot_text + how + " on " + job.host,
-                               first_step, slot_or_again(job.make_up_run)));
-    };
+std::optional<RunFault> fault_of_last_run(const Status& status, const JobStatus& job) {
     const std::string look_there = "see on " + job.host + " how much of its work is done";
-    if (job.is_out_of_memory) return add(" was killed for lack of memory", "give it more memory");
-    if (job.was_stuck) return add(" was stuck", "its output shows where it hung");
-    if (job.result == "failed") add(" ended with status " + std::to_string(job.exit_status), "its output says why");
-    if (job.result == "interrupted") add(" was interrupted", look_there);
-    if (!status.voter || job.is_uncertain) return;
-    if (job.result == "unknown") add(" has lost its process or daemon", look_there);
-    if (job.result == "claimed") add(" was claimed, and is not known to have started", look_there);
+    if (job.is_out_of_memory) return RunFault{" was killed for lack of memory", "give it more memory"};
+    if (job.was_stuck) return RunFault{" was stuck", "its output shows where it hung"};
+    if (job.result == "failed")
+        return RunFault{" ended with status " + std::to_string(job.exit_status), "its output says why"};
+    if (job.result == "interrupted") return RunFault{" was interrupted", look_there};
+    if (!status.voter || job.is_uncertain || is_heard_only_by_others(status, job.host)) return std::nullopt;
+    if (job.result == "unknown") return RunFault{" has lost its process or daemon", look_there};
+    if (job.result == "claimed") return RunFault{" was claimed, and is not known to have started", look_there};
+    return std::nullopt;
+}
+
+void look_at_last_run(Findings& found, const Status& status, const JobStatus& job) {
+    const auto run_of = [&](const std::string& slot) { return "the run of " + job.election.str() + " for " + slot; };
+    const auto in_a_row = [](std::uint64_t runs) {
+        return runs < 2 ? "" : "; " + text(runs) + " runs in a row failed";
+    };
+    if (const auto fault = fault_of_last_run(status, job)) {
+        const bool is_lost = job.result == "unknown" || job.result == "claimed";
+        const std::string sentence = run_of(job.slot_text) + fault->how + " on " + job.host +
+                                     in_a_row(job.failures_in_a_row + (is_lost ? 1 : 0));
+        found.push_back(of_job(job, "last_run_failed", sentence, fault->first_step, slot_or_again(job.make_up_run)));
+    } else if (job.failures_in_a_row > 0 && job.result != "succeeded") {
+        const std::string sentence = run_of(job.failed_slot_text) + " failed on " + job.failed_host +
+                                     in_a_row(job.failures_in_a_row) + "; the next one has begun on " + job.host;
+        found.push_back(of_job(job, "last_run_failed", sentence, "its output says why", std::nullopt));
+    }
 }
 
 Finding of_missed_run(const Status& status, const JobStatus& job) {
@@ -115,6 +144,13 @@ void look_at_callers(Findings& found, const Status& status, const JobStatus& job
         add_to(found, {"job_on_one_host",
                        "only " + job.callers.front() + " calls the job " + name + ", which stops if that host fails",
                        "put the same line into the crontab of the other hosts"});
+    }
+    if (!job.standing_back.empty() && job.callers.size() != 1) {
+        const std::string hosts = joined(job.standing_back);
+        add_to(found, {"stands_back",
+                       hosts + (job.standing_back.size() == 1 ? " stands" : " stand") + " back from " + name +
+                           ": its last two runs failed there, so other hosts go first",
+                       "repair what made it fail on " + hosts + "; this ends a day after the last failure"});
     }
     if (job.disagreement.empty()) return;
     add_to(found, {"job_schedules_differ", "the job " + name + " is called " + job.disagreement,

@@ -191,23 +191,24 @@ void look_at_services(Findings& found, const Status& status) {
     std::vector<ElectionName> idle;
     for (const ElectionStatus& election : status.elections) {
         const bool may_come_back = election.is_retried || has_just_been_let_go(election) || hangs_somewhere(election);
-        if (election.service != Service::no && status.is_idle(election) && !may_come_back)
+        if (election.service != Service::no && status.is_idle(election) && !may_come_back && !election.is_paused)
             idle.push_back(election.name);
     }
     for (const ElectionGroup& service : status.grouped(idle)) {
         const ElectionStatus& first = *status.find(service.elections.front());
         const std::string lack =
             (service.elections.size() == 1 ? "the service " : "the service of ") + service.label + " runs nowhere";
+        const std::string work = first.set.empty() ? first.name.str() : first.set;
         if (first.service == Service::stopped) {
             add_to(found, {"service_stopped", lack + ": its last process was stopped cleanly",
-                           "start it again; if it is retired, this ends after " + text(forget_after)});
+                           "start it again; if it is retired, `bellwether forget " + work + "` ends this"});
             if (first.was_on_worker) found.back().severity = Severity::info;  // The group has scaled to zero.
         } else {
             add_to(found, {"service_gone", lack + ": its last process is gone",
                            remedy_for_gone(status, service, "start it again")});
         }
         found.back().elections = service.elections;
-        found.back().election = first.set.empty() ? first.name.str() : first.set;
+        found.back().election = work;
     }
 }
 

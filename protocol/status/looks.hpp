@@ -34,6 +34,9 @@ void look_at_losses(Findings& found, const Status& status);
 // look_at_schedules.cpp: whether scheduled jobs run when they are due.
 void look_at_schedules(Findings& found, const Status& status);
 
+// look_at_pauses.cpp: work that an operator keeps from running.
+void look_at_pauses(Findings& found, const Status& status);
+
 // look_at_safety.cpp: slips of a deployment after which there may be two leaders.
 void look_at_safety(Findings& found, const Status& status);
 

@@ -70,7 +70,14 @@ bool is_loss_within(Duration memory, const Change& change, std::uint64_t unix_ms
     return loss_by(change) && std::cmp_less(std::max(at, unix_ms) - std::min(at, unix_ms), memory / 1ms);
 }
 
+bool is_forgotten(const Status& status, const Change& change) {
+    return std::ranges::any_of(status.forgotten, [&](const ElectionName& name) {
+        return name == change.election || (change.shards != 0 && name.view() == set_of(change));
+    });
+}
+
 bool still_counts(const Status& status, const Change& change, std::uint64_t unix_ms) {
+    if (is_forgotten(status, change)) return false;
     if (is_loss_within(loss_memory, change, unix_ms)) return true;
     const ElectionStatus* election = change.cause == Cause::job_failed ? status.find(change.election) : nullptr;
     return election != nullptr && status.name_of(election->waiting_node) == change.previous &&
@@ -195,7 +202,8 @@ void add_losses(Status& status, const std::vector<Change>& changes, std::uint64_
     for (ElectionStatus& election : status.elections) {
         for (const LossKind kind : {LossKind::job_failed, LossKind::job_died}) {
             const auto series = all.find({election.name, kind, false});
-            if (series != all.end() && !status.is_scheduled(election)) judge_series(election, series->second, unix_ms);
+            if (series != all.end() && !status.is_scheduled(election) && !election.is_paused)
+                judge_series(election, series->second, unix_ms);
         }
     }
 }

@@ -28,7 +28,47 @@ std::string why_worker_is_not_ready(const Status& status) {
     return "it is linked to no majority: " + amount(status.linked, "voter") + " of " + text(status.voters);
 }
 
+// As that voter would say it itself, as far as the heartbeats tell.
+std::string why_peer_is_not_ready(const Status& status, const PeerStatus& peer) {
+    if (!status.hears(peer)) return status.name + " does not hear it";
+    if (peer.leaving) return "it is shutting down";
+    if (!peer.votes) return "it does not vote yet";
+    if (!peer.same_membership || peer.other_mesh) return "it goes by another list of voters";
+    if (!status.can_vote_for(peer.id, peer.id)) return "its disk cannot store a vote in time";
+    if (status.voter && !status.can_vote_for(peer.id, status.self))
+        return "its vote port is not reached by " + status.name;
+    for (const PeerStatus& other : status.peers) {
+        if (!other.voter || other.id == peer.id || !status.hears(other)) continue;
+        if (!other.acknowledges(peer.id)) return "it is not heard by " + other.name;
+        if (!status.can_vote_for(peer.id, other.id)) return "its vote port is not reached by " + other.name;
+    }
+    return "";
+}
+
 }  // namespace
+
+std::vector<std::string> what_is_missing(const Status& status) {
+    std::vector<std::string> missing;
+    const auto add_voter = [&](const std::string& name, const std::string& why) {
+        if (!why.empty()) missing.push_back(name + " is not ready: " + why);
+    };
+    add_voter(status.name, why_not_ready(status));
+    for (const PeerStatus& peer : status.peers) {
+        if (peer.voter) add_voter(peer.name, why_peer_is_not_ready(status, peer));
+    }
+    std::vector<ElectionName> stopped;
+    for (const ElectionStatus& election : status.elections) {
+        const bool is_taken = !election.set.empty() && election.shards == 0;
+        const bool runs = election.leader != nobody && !election.keeps_failing && !is_taken;
+        if (election.required && !election.is_paused && !runs) stopped.push_back(election.name);
+    }
+    for (const ElectionGroup& work : status.grouped(stopped)) {
+        missing.push_back(work.label +
+                          (work.elections.size() == 1 ? " is required, and does" : " are required, and do") +
+                          " not run");
+    }
+    return missing;
+}
 
 std::string why_not_ready(const Status& status) {
     const auto& wanted = status.wanted_voters;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "protocol/status.hpp"
 
@@ -10,5 +11,9 @@ namespace bellwether::protocol {
 
 // A sentence; "" if the node is ready.
 [[nodiscard]] std::string why_not_ready(const Status& status);
+
+// One sentence for each voter that is not ready, and for the required work that is not paused and does not run. Past
+// faults do not count.
+[[nodiscard]] std::vector<std::string> what_is_missing(const Status& status);
 
 }  // namespace bellwether::protocol

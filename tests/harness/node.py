@@ -193,6 +193,10 @@ class Node:
     def leads(self, election: str = "default") -> bool:
         return self.election(election).get("leader") == self.name
 
+    def until_ready(self) -> None:
+        self.status()
+        until(lambda: self.http("/ready").status == 200, f"{self} is ready")
+
     def until_finding(self, code: str) -> dict[str, Any]:
         """Waits until `bellwether status` reports it."""
         def found() -> list[dict[str, Any]]:

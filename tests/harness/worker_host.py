@@ -8,7 +8,6 @@ from lab.process import Command
 
 from .node import CLUSTER, Node
 from .places import need
-from .waiting import until
 
 
 class WorkerHost(Node):
@@ -31,10 +30,6 @@ class WorkerHost(Node):
         key.parent.mkdir(mode=0o700, exist_ok=True)
         key.touch(mode=0o600)
         key.write_bytes(secret.strip() + b"\n")
-
-    def until_ready(self) -> None:
-        self.status()
-        until(lambda: self.http("/ready").status == 200, f"{self} is linked to a majority")
 
     def _daemon_command(self, file: str | None) -> Command:
         if file is not None:

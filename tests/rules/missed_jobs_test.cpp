@@ -260,7 +260,7 @@ TEST(ARepetition, MakesUpForASlotThatAnotherDurationHasKeptFromRunning) {
     EXPECT_EQ(mesh.end_of(mesh.call(1, {.per = 24h * 7})), "ran");
     mesh.suspend_all(24h);
     EXPECT_EQ(mesh.end_of(mesh.call(1, {.per = 24h})), "overlap");
-    EXPECT_THAT(mesh.warnings(3), HasSubstr("--once-per 1d --slot"));
+    EXPECT_THAT(mesh.warnings(3), HasSubstr("--once-per 1d --again"));
     EXPECT_EQ(mesh.end_of(mesh.call(1, {.per = 24h, .again = true})), "ran");
     EXPECT_EQ(mesh.warnings(3), "");
 }

@@ -29,8 +29,8 @@ public:
         EXPECT_EQ(end_of(call(1, {.per = 24h, .exit_status = exit_status})), "ran");
         next_day();
     }
-    const Process& make_up(Id node, int day, std::uint8_t exit_status = 0) {
-        return call(node, {.per = 24h, .exit_status = exit_status, .slot = new_year + day * 24h + 2h});
+    const Process& make_up(Id node, int number, std::uint8_t exit_status = 0) {
+        return call(node, {.per = 24h, .exit_status = exit_status, .slot = new_year + number * 24h + 2h});
     }
     // "01-03 failed n1"
     [[nodiscard]] std::vector<std::string> rows(Id node) {
@@ -157,11 +157,11 @@ TEST(MakingUp, RunsASlotThatFailedOrNeverStartedAndLeavesThePresentOneAlone) {
     mesh.run_today(3);
     mesh.end_of(mesh.call(2, {.per = 24h, .obstacle = "no volume"}));
     mesh.next_day(2);
-    for (int day = 0; day < 3; ++day) mesh.run_today();
-    for (int day = 0; day < 3; ++day) {
-        const Process& call = mesh.make_up(2, day);
+    for (int number = 0; number < 3; ++number) mesh.run_today();
+    for (int number = 0; number < 3; ++number) {
+        const Process& call = mesh.make_up(2, number);
         EXPECT_EQ(mesh.end_of(call), "ran") << call.text;
-        EXPECT_EQ(call.slot.begin, new_year + day * 24h);
+        EXPECT_EQ(call.slot.begin, new_year + number * 24h);
     }
     EXPECT_EQ(mesh.end_of(mesh.call(3, {.per = 24h})), "ran");
     EXPECT_EQ(mesh.warnings(1), "");
@@ -171,7 +171,7 @@ TEST(MakingUp, IsRefusedForASlotThatHasSucceeded) {
     DailyJob mesh;
     mesh.run_today();
     mesh.run_today(3);
-    for (int day = 0; day < 3; ++day) mesh.run_today();
+    for (int number = 0; number < 3; ++number) mesh.run_today();
     EXPECT_EQ(mesh.end_of(mesh.make_up(2, 0)), "succeeded");
     EXPECT_EQ(mesh.end_of(mesh.make_up(2, 1, 4)), "ran");
     EXPECT_EQ(mesh.end_of(mesh.make_up(3, 1)), "ran");

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "protocol/status/findings.hpp"
 #include "tests/support/worker_mesh.hpp"
 
 namespace bellwether::tests {
@@ -61,6 +62,24 @@ TEST_F(Pauses, TheWorkGetsItsGraceAndHasStoppedWhenThePauseIsDone) {
     mesh.elapse_without(any_works(), 5s);
     EXPECT_EQ(mesh.status(2).pauses.at(0).reason, "migration");
     EXPECT_TRUE(mesh.election(2).is_paused);
+}
+
+TEST_F(Pauses, PausedWorkLacksNoLeaderHasNoCandidateAndIsOnlyANote) {
+    run_on_voters();
+    const Id worker = mesh.add_worker("w");
+    run_on(worker);
+    mesh.elapse(3s);
+    pause(2);
+    mesh.elapse(1s);
+    for (const Id host : {Id{1}, Id{3}, worker}) {
+        const Status status = mesh.status(host);
+        EXPECT_FALSE(status.lacks_leader(mesh.election(host)));
+        EXPECT_THAT(mesh.election(host).candidates, ::testing::IsEmpty());
+        const Findings found = findings(status);
+        ASSERT_EQ(found.size(), 1U) << found.front().sentence;
+        EXPECT_EQ(found.front().severity, Severity::info);
+        EXPECT_THAT(found.front().sentence, HasSubstr(host == worker ? "is paused" : "paused by ann on n2"));
+    }
 }
 
 TEST_F(Pauses, AfterAResumeTheBestHostStartsTheWorkOnce) {

@@ -112,7 +112,7 @@ class Stops(harness.TestCase):
         run = self.start(a)
         guardian = guardian_of(run)
         for number in (signal.SIGSTOP, signal.SIGKILL):
-            for pid in (run.pid, guardian):
+            for pid in (guardian, run.pid):  # After the end of `run`, the kernel would let a stopped guardian go on.
                 os.kill(pid, number)
         until(lambda: not run.session(), "no process is left")
 

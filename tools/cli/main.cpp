@@ -84,6 +84,9 @@ void add_subcommands(CLI::App& app, std::vector<std::string> command, std::span<
     add_transfer(app, exit_status);
     add_drain(app, exit_status);
     add_undrain(app, exit_status);
+    add_pause(app, exit_status);
+    add_resume(app, exit_status);
+    add_forget(app, exit_status);
     add_reload(app, exit_status);
     add_check(app, exit_status);
     add_init(app, exit_status);

@@ -151,14 +151,14 @@ TEST(Requests, EachErrorIsASentence) {
     EXPECT_EQ(complaint(tests::bytes_of("81 a1 76 02")), "v must be 1, the version of this protocol");
     EXPECT_EQ(complaint(tests::bytes_of("82 a1 76 01 a4 74 79 70 65 05")),
               "type must be a text, one of status, history, stepdown, transfer, drain, undrain, reload, workers, "
-              "drain_worker, undrain_worker, runs");
+              "drain_worker, undrain_worker, runs, pause, await_stop, resume, forget");
     EXPECT_EQ(complaint(tests::bytes_of("82 a1 76 01 a4 74 79 70 65 a2 22 0a")),
               "\"??\" is no known type, these are: status, history, stepdown, transfer, drain, undrain, reload, "
-              "workers, drain_worker, undrain_worker, runs; "
+              "workers, drain_worker, undrain_worker, runs, pause, await_stop, resume, forget; "
               "and of sessions: campaign, answer, alive, holds, revoked, resign");
     EXPECT_EQ(complaint(tests::bytes_of("81 a1 76 01")),
               "\"\" is no known type, these are: status, history, stepdown, transfer, drain, undrain, reload, workers, "
-              "drain_worker, undrain_worker, runs; "
+              "drain_worker, undrain_worker, runs, pause, await_stop, resume, forget; "
               "and of sessions: campaign, answer, alive, holds, revoked, resign");
     EXPECT_EQ(complaint(status_with("a2 69 64 a1 78")), "id must be an unsigned integer");
     EXPECT_EQ(complaint(status_with("a8 65 6c 65 63 74 69 6f 6e a3 61 20 62")),

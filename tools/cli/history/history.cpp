@@ -11,6 +11,7 @@
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/history/history_events.hpp"
 #include "tools/cli/history/history_reply.hpp"
+#include "tools/cli/history/history_runs.hpp"
 #include "tools/cli/history/history_tables.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/subcommands.hpp"
@@ -67,7 +68,9 @@ void print_for_people(const HistoryReply& reply, const HistoryOptions& options) 
 }
 
 int show_history(const HistoryOptions& options) {
-    HistoryReply reply = ask_history(locate_any_daemon(options.daemon), chosen_election(options));
+    const std::filesystem::path run_dir = locate_any_daemon(options.daemon);
+    HistoryReply reply = ask_history(run_dir, chosen_election(options));
+    if (!options.json) reply.changes = with_runs(std::move(reply.changes), run_dir);
     if (options.since) drop_older_than(*options.since, reply.changes);
     if (options.json) {
         for (const Json& change : reply.changes) {
@@ -96,7 +99,7 @@ void add_history(CLI::App& app, int& exit_status) {
     history->add_flag("--json", options->json, "Print each change as one JSON object and line, the oldest first");
     history->footer(
         "`bellwether why TERM` explains one of them. Shards that one cause has moved are one line, with the longest "
-        "gap,\nand so is work that fails again and again.\n"
+        "gap,\nand so is work that fails again and again. A line of a scheduled job is one run, with its result.\n"
         "Example:\n"
         "  bellwether history --since 1d");
     history->callback([options, election, &exit_status] {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "protocol/wording.hpp"
+#include "tools/cli/history/history_runs.hpp"
 #include "tools/cli/text/table.hpp"
 
 namespace bellwether::cli {
@@ -59,8 +60,12 @@ std::string votes(const Json& change, const Screen& screen) {
 
 // As in the log, only what no node and no person wanted stands out.
 Colour colour_of(const Json& change) {
-    static const std::set<std::string> wanted{"first",    "stepdown",  "transfer", "drain",
-                                              "shutdown", "preempted", "removed",  "session_ended"};
+    if (is_run(change)) {
+        const std::string result = text_of(change, "run");
+        return result == "succeeded" || result == "running" || result == "starting" ? Colour::none : Colour::doubtful;
+    }
+    static const std::set<std::string> wanted{"first",     "stepdown", "transfer",      "drain",      "shutdown",
+                                              "preempted", "removed",  "session_ended", "work_paused"};
     return wanted.contains(text_of(change, "cause")) && !was_work_killed(change) ? Colour::none : Colour::doubtful;
 }
 

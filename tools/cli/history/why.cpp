@@ -6,11 +6,14 @@
 #include <string>
 #include <variant>
 
+#include "node/config/config_error.hpp"
+#include "protocol/jobs/pauses.hpp"
 #include "protocol/status/workers.hpp"
 #include "protocol/types.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/history/history_events.hpp"
 #include "tools/cli/history/history_reply.hpp"
+#include "tools/cli/history/history_runs.hpp"
 #include "tools/cli/history/history_tables.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/status/shard_table.hpp"
@@ -52,6 +55,8 @@ std::string why_none_follows(const std::filesystem::path& run_dir, const protoco
     const auto* reply = std::get_if<StatusReply>(&answer);
     const protocol::ElectionStatus* election = reply == nullptr ? nullptr : reply->status.find(name);
     if (election == nullptr || election->leader != protocol::nobody) return "";
+    if (const protocol::PauseStatus* pause = reply->status.pause_of(*election))
+        return node::printable(protocol::jobs::pause_text(*pause));
     if (reply->status.is_scheduled(*election)) {
         return name.str() + " is a scheduled job, and needs no leader between its runs: `bellwether status` shows " +
                "how the last one ended";
@@ -84,8 +89,32 @@ void explain_set(const std::vector<Json>& changes, const WhyOptions& options) {
     (void)print_shown(text);
 }
 
+// Of a scheduled job: the run of that term, or the last one. Returns whether there is one.
+bool explain_run(const std::filesystem::path& run_dir, const WhyOptions& options) {
+    const auto answer = read_status(run_dir, answer_timeout);
+    const auto* reply = std::get_if<StatusReply>(&answer);
+    if (reply == nullptr ||
+        std::ranges::count(reply->status.jobs, options.election, &protocol::JobStatus::election) == 0)
+        return false;
+    std::vector<Json> runs = with_runs(ask_history(run_dir, options.election).changes, run_dir);
+    std::erase_if(runs, [&](const Json& run) {
+        return !is_run(run) || (options.term != 0 && number_of(run, "term") != options.term);
+    });
+    if (runs.empty()) return false;
+    (void)print_shown(explanation(runs.back(), Screen::of_output()));
+    if (options.term != 0) return true;
+    const auto& pauses = reply->status.pauses;
+    const auto pause = std::ranges::find(pauses, options.election, &protocol::PauseStatus::name);
+    if (pause != pauses.end()) (void)print_line(node::printable(protocol::jobs::pause_text(*pause)));
+    (void)print_line(options.election.str() +
+                     " is a scheduled job, and needs no leader between its runs: `bellwether jobs " +
+                     options.election.str() + "` lists them");
+    return true;
+}
+
 int explain(const WhyOptions& options) {
     const auto run_dir = locate_any_daemon(options.daemon);
+    if (!options.json && explain_run(run_dir, options)) return exit_done;
     // The name of a set may have been led without shards before.
     HistoryReply reply = names_a_set(run_dir, options.election)
                              ? HistoryReply{}

@@ -11,6 +11,7 @@
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/options/duration_option.hpp"
 #include "tools/cli/status/job_table.hpp"
+#include "tools/cli/status/run_list.hpp"
 #include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/status/worker_line.hpp"
 #include "tools/cli/subcommands.hpp"
@@ -29,20 +30,6 @@ struct JobsOptions {
     std::string name;
     bool json{};
 };
-
-Cell outcome_of_run(const Json& run) {
-    const std::string result = text_of(run, "result");
-    if (result == "not_called") {
-        const std::uint64_t slots = number_of(run, "slots");
-        return slots == 1 ? "not called" : "not called, nor in the next " + protocol::amount(slots - 1, "slot");
-    }
-    std::string cause = text_of(run, "cause");
-    if (result == "missed") return {"missed: " + cause, Colour::bad};
-    Cell cell = result_cell(result, number_of(run, "exit_status"));
-    std::ranges::replace(cause, '_', ' ');
-    if (!cause.empty()) cell.text += ": " + cause;
-    return cell;
-}
 
 // The newest run is next to the prompt.
 std::string run_table(const Json& runs, const Screen& screen) {
@@ -72,17 +59,11 @@ protocol::ElectionName job_named(const std::string& name, const protocol::Status
 }
 
 void print_runs(const std::filesystem::path& run_dir, const protocol::ElectionName& job, const JobsOptions& options) {
-    const auto answer = client::ask(run_dir, {.id = 1, .type = "runs", .election = job}, options.timeout);
-    if (const auto* none = std::get_if<client::NoReply>(&answer)) throw Failure{exit_no_daemon, none->text};
-    const auto text = protocol::to_json(std::get<protocol::Frame>(answer));
-    Json reply = Json::parse(text.value_or(""), nullptr, /*allow_exceptions=*/false);
-    if (!reply.contains("runs")) {
-        throw Failure{exit_no, "the daemon is an older version that keeps no runs: upgrade and restart it"};
-    }
-    for (const char* key : {"v", "type", "id"}) reply.erase(key);
-    const Json& runs = list_of(reply, "runs");
+    const auto reply = ask_runs(run_dir, job, options.timeout);
+    if (!reply) throw Failure{exit_no, "the daemon is an older version that keeps no runs: upgrade and restart it"};
+    const Json& runs = list_of(*reply, "runs");
     if (options.json) {
-        (void)print_value(json_line(reply));
+        (void)print_value(json_line(*reply));
     } else {
         (void)print_shown(runs.empty() ? job.str() + " has not run yet\n" : run_table(runs, Screen::of_output()));
     }

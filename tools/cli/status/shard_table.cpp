@@ -19,15 +19,21 @@ Cell owners_cell(const protocol::Status& status, const protocol::ShardSet& set) 
     });
     const bool has_owner =
         std::any_of(set.owners.begin(), set.owners.end(), [](protocol::NodeId id) { return id != protocol::nobody; });
-    if (!has_owner && !lacks_owner) return "no candidate";
-    return {shares_text(status.names_of(set.owners), status.names_of(set.hosts), names_of_workers(status)),
-            lacks_owner ? Colour::bad : Colour::none};
+    std::vector<std::size_t> paused;
+    for (const protocol::ElectionStatus& election : status.elections) {
+        const bool is_of_set = election.set == set.name.view() && election.shard < set.shards;
+        if (is_of_set && election.is_paused) paused.push_back(election.shard);
+    }
+    if (!has_owner && !lacks_owner) return paused.size() == set.shards ? "paused" : "no candidate";
+    const std::string shares =
+        shares_text(status.names_of(set.owners), status.names_of(set.hosts), names_of_workers(status), paused);
+    return {shares, lacks_owner ? Colour::bad : Colour::none};
 }
 
 }  // namespace
 
 std::string shares_text(const std::vector<std::string>& owners, const std::vector<std::string>& hosts,
-                        const std::set<std::string>& workers) {
+                        const std::set<std::string>& workers, const std::vector<std::size_t>& paused) {
     std::map<std::string, std::size_t> shares;
     std::vector<std::size_t> unowned;
     for (std::size_t shard = 0; shard < owners.size(); ++shard) {
@@ -45,6 +51,8 @@ std::string shares_text(const std::vector<std::string>& owners, const std::vecto
         std::erase_if(shares, [&](const auto& each) { return workers.contains(each.first); });
     }
     for (const auto& [host, share] : shares) text += (text.empty() ? "" : ", ") + host + " " + std::to_string(share);
+    std::erase_if(unowned, [&](std::size_t shard) { return std::ranges::count(paused, shard) > 0; });
+    if (!paused.empty()) text += "; " + protocol::shard_numbers(paused) + " paused";
     return unowned.empty() ? text : text + "; no owner for " + protocol::shard_numbers(unowned);
 }
 

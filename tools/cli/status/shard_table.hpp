@@ -14,7 +14,8 @@ namespace bellwether::cli {
 // Those of `hosts` that own none are named with 0. Many of `workers` are counted: "20 workers with 12 or 13 each".
 [[nodiscard]] std::string shares_text(const std::vector<std::string>& owners,
                                       const std::vector<std::string>& hosts = {},
-                                      const std::set<std::string>& workers = {});
+                                      const std::set<std::string>& workers = {},
+                                      const std::vector<std::size_t>& paused = {});
 
 [[nodiscard]] std::set<std::string> names_of_workers(const protocol::Status& status);
 

@@ -8,9 +8,13 @@
 #include <variant>
 #include <vector>
 
+#include <poll.h>
+
+#include "client/clock.hpp"
 #include "client/locate.hpp"
 #include "node/config/config_error.hpp"
 #include "protocol/status/readiness.hpp"
+#include "protocol/wording.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/options/duration_option.hpp"
@@ -30,6 +34,8 @@ namespace bellwether::cli {
 
 namespace {
 
+constexpr int look_every_ms = 100;  // With --wait.
+
 struct StatusOptions : ElectionOptions {
     std::chrono::milliseconds timeout{2000};
     bool has_election{};  // It was given.
@@ -38,6 +44,7 @@ struct StatusOptions : ElectionOptions {
     bool json{};
     bool check{};
     bool ready{};
+    std::optional<protocol::Duration> wait;
 };
 
 // Prints the sentence on stderr, unless it is empty.
@@ -203,6 +210,40 @@ int run_ready(const std::vector<Account>& accounts) {
     return are_all_ready ? exit_done : exit_no;
 }
 
+// Throws Failure if no daemon answers.
+std::vector<std::string> what_is_missing(const StatusOptions& options) {
+    const std::vector<Account> accounts = accounts_of(options);
+    const protocol::Status* best = best_status(accounts);
+    if (best == nullptr) {
+        const auto& none = std::get<client::NoReply>(accounts.front().answer);
+        if (none.why == client::NoReply::Why::forbidden) throw NoAccess{none.text};
+        throw Failure{exit_no_daemon, none.text};
+    }
+    if (best->is_worker) throw Failure{exit_no, ask_a_voter(*best, "does not know which work is required")};
+    return what_is_missing(*best);
+}
+
+// The daemon of this host may be starting, too.
+int run_wait(const StatusOptions& options, protocol::Duration limit) {
+    for (const protocol::Time give_up_at = client::now() + limit;; (void)::poll(nullptr, 0, look_every_ms)) {
+        const bool is_last_look = client::now() >= give_up_at;
+        try {
+            const std::vector<std::string> missing = what_is_missing(options);
+            if (missing.empty()) {
+                (void)print_line("all voters are ready, and all required work runs or is paused");
+                return exit_done;
+            }
+            if (!is_last_look) continue;
+            for (const std::string& sentence : missing) run::say("after " + protocol::text(limit) + ", " + sentence);
+            return exit_no;
+        } catch (const Failure& failure) {
+            const bool may_come =
+                failure.status == exit_no_daemon && dynamic_cast<const NoAccess*>(&failure) == nullptr;
+            if (is_last_look || !may_come) throw;
+        }
+    }
+}
+
 }  // namespace
 
 void add_status(CLI::App& app, int& exit_status) {
@@ -221,6 +262,9 @@ void add_status(CLI::App& app, int& exit_status) {
                    "Tell whether this node votes, hears a majority and is heard by the voters; on a worker, whether it "
                    "is linked to a majority")
         ->excludes(json, "--check");
+    add_duration(*status, "--wait", options->wait,
+                 "Wait up to this long until all voters are ready, and all required work that is not paused runs")
+        ->excludes(json, "--check", "--ready");
     status->footer(
         "Asks the node of this host, or all nodes of one mesh that run here, below --run-dir or as --config names "
         "them.\n"
@@ -232,12 +276,15 @@ void add_status(CLI::App& app, int& exit_status) {
         "critical or no daemon answers, 3 if this user may not ask.\n"
         "With --ready: 0 if the node is ready, 1 if not, 4 if no daemon answered. Restart a host only when all other "
         "voters are ready.\n"
+        "With --wait: 0 as soon as nothing is missing, whatever happened before; 1 if something still is, 4 if no "
+        "daemon answered.\n"
         "Examples:\n"
         "  bellwether status --run-dir /run/bellwether/demo/alpha\n"
         "  bellwether status --config configs/five-nodes.toml");
     status->callback([options, status, &exit_status] {
         options->has_election = status->count("--election") > 0;
         exit_status = options->check   ? run_check(*options)
+                      : options->wait  ? run_wait(*options, *options->wait)
                       : options->ready ? run_ready(accounts_of(*options))
                                        : show(accounts_of(*options), *options);
     });

@@ -32,6 +32,7 @@ std::string in_milliseconds(Duration duration) {
 }
 
 std::string how_it_is_led(const Status& status, const ElectionStatus& election) {
+    if (election.is_paused) return election.leader == protocol::nobody ? "paused" : "stops for a pause";
     if (election.leader == protocol::nobody && !status.has_applicant(election)) return "no candidate";
     if (const auto heir = status.name_of(election.heir); !heir.empty()) return "hands over to " + heir;
     const auto hold = election.hold_left;

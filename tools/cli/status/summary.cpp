@@ -98,11 +98,22 @@ std::string owners_of_shards(const Status& status) {
     return std::to_string(without) + " of " + all + (without == 1 ? " has" : " have") + " no owner";
 }
 
+// "" if there is none.
+std::string paused_work(const Status& status) {
+    std::set<std::string> names;
+    for (const protocol::PauseStatus& pause : status.pauses) names.insert(pause.name.str());
+    if (names.empty()) return "";
+    return protocol::joined({names.begin(), names.end()}) + (names.size() == 1 ? " is" : " are") + " paused";
+}
+
 std::string leadership(const Status& status) {
-    std::string shards = owners_of_shards(status);
-    std::string elections = leaders_of_elections(status, !shards.empty());
-    if (shards.empty()) return elections.empty() ? "no election has a candidate" : elections;
-    return elections.empty() ? shards : elections + ", " + shards;
+    const std::string shards = owners_of_shards(status);
+    const std::string elections = leaders_of_elections(status, !shards.empty());
+    std::string all;
+    for (const std::string& part : {elections, shards, paused_work(status)}) {
+        if (!part.empty()) all += (all.empty() ? "" : ", ") + part;
+    }
+    return all.empty() ? "no election has a candidate" : all;
 }
 
 std::string facts_of(const Status& status, const MeshForecast* forecast) {
@@ -160,7 +171,7 @@ Summary summary_of(const std::vector<Account>& accounts, const MeshForecast* for
     summary.is_of_worker = best.is_worker;
     std::vector<protocol::ElectionName> idle;
     for (const ElectionStatus& election : best.elections) {
-        if (!is_unwanted(best, election) || best.is_scheduled(election)) continue;
+        if (!is_unwanted(best, election) || best.is_scheduled(election) || election.is_paused) continue;
         // Neither the name of a set nor what is left of an earlier count wants a candidate.
         const protocol::ShardSet* set = best.set_of(election.name);
         if (is_meant_by(best, set == nullptr ? election.name : set->name, election)) idle.push_back(election.name);

@@ -37,7 +37,7 @@ TEST(AChangeOfLeader, HasNoLeaderWhileNoneLeads) {
 }
 
 TEST(AChangeOfLeader, HasAWordForEachCause) {
-    EXPECT_EQ(to_string(static_cast<Cause>(cause_count - 1)), "job_failed");
+    EXPECT_EQ(to_string(static_cast<Cause>(cause_count - 1)), "work_paused");
     EXPECT_EQ(to_string(Cause::session_ended), "session_ended");
 }
 

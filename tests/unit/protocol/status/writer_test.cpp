@@ -93,7 +93,8 @@ TEST(StatusCodec, ANodeIsShownWithUnitsInItsNames) {
               R"("wanted_voters_ids":[],"change":"","first_boot_waits_for":[],"first_boot_waits_for_ids":[],)"
               R"("lease_used_ms":null,"lease_used_paused_ms":0,"lease_used_ago_ms":0,)"
               R"("unreached":[],"unreached_ids":[],"troubles":[],"unix_s":0,"job_records":0,"shard_sets":[],)"
-              R"("losses":[],"elections":[],"peers":[],"jobs":[],"counters":{"frames_refused":3}}})");
+              R"("losses":[],"elections":[],"peers":[],"jobs":[],"pauses":[],"forgotten":[],)"
+              R"("counters":{"frames_refused":3}}})");
 }
 
 TEST(StatusCodec, NodesAreShownByNameAndById) {
@@ -112,7 +113,7 @@ TEST(StatusCodec, NodesAreShownByNameAndById) {
                          R"("waiting_node":null,"waiting_node_id":0,"preemption_wait_ms":0,"service":"no",)"
                          R"("shards":0,"waits_for_count":false,"standing_back":[],"set":"","shard":0,"declared":false,)"
                          R"("unchanged_for_ms":null,"let_go":false,"retried":false,"keeps_failing":false,)"
-                         R"("timeout_follows_grace":false,"handover_time_ms":0})"))
+                         R"("timeout_follows_grace":false,"handover_time_ms":0,"paused":false})"))
         << shown(status);
 }
 

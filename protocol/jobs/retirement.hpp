@@ -1,0 +1,22 @@
+// Work that an operator has retired with `forget` is left out of the status until it runs again. Nothing is deleted.
+// docs/internals/rules.md 24.9.
+#pragma once
+
+#include <optional>
+
+#include "protocol/action.hpp"
+#include "protocol/event.hpp"
+#include "protocol/jobs/ledger.hpp"
+#include "protocol/status.hpp"
+
+namespace bellwether::protocol::jobs {
+
+// Nothing if no host runs the work, waits to run it, or demands it.
+[[nodiscard]] std::optional<Answer> objection_to_forgetting(const Command& command, const Status& status);
+
+// The retirements that have not ended, of this name and of the set that it may be a shard of.
+[[nodiscard]] Records open_retirements(const Ledger& ledger, const ElectionName& name);
+
+void hide_retired(Status& status, const Ledger& ledger);
+
+}  // namespace bellwether::protocol::jobs

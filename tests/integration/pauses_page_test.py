@@ -1,0 +1,228 @@
+"""`pause`, `resume`, `forget` and `status --wait`, with the commands of docs/operations.md. They are judged by what the
+work has written, and by the alerts of a real Prometheus."""
+
+import json
+import signal
+import urllib.parse
+import urllib.request
+from contextlib import suppress
+
+import harness
+import manual
+from alerts_page_test import MONITORING
+from browser import Browser
+from drill.prometheus import ALERTS, OF_A_BUSY_MACHINE, alerts_if_it_lasts, scrape
+from harness import holds, now, until
+from harness.clock import clock_ahead
+from system.once_test import NOON, UNTIL_TOLD, codes, job_of, line
+
+REQUIRED = """
+[elections.indexer]
+candidate = "session"
+required = true
+
+[elections.orders]
+candidate = "session"
+required = true
+"""
+NOTE = "echo $BELLWETHER_SLOT >>../ran"
+DAY = 86400
+
+
+def printed(section, start):
+    lines = "".join(manual.blocks("docs/operations.md", "sh", section)).splitlines()
+    return ["sh", "-c", next(each for each in lines if each.startswith(start))]
+
+
+def warnings(node):
+    return [each for each in node.http("/mesh").json["findings"] if each["severity"] != "info"]
+
+
+class Prometheus:
+    """It has the alerts of this version and of 0.4.0."""
+
+    def __init__(self, mesh):
+        program = str(MONITORING / "usr/bin/prometheus")
+        harness.need(program)
+        old = harness.run("git", "-C", harness.ROOT, "show", "d66b8d2:configs/alerts.yml", status=None)
+        (mesh.folder / "old.yml").write_text(old.out if old.status == 0 else "groups: []")
+        targets = [f"127.0.0.1:{node.http_port}" for node in mesh]
+        (mesh.folder / "prometheus.yml").write_text(json.dumps({
+            "global": {"scrape_interval": "1s", "evaluation_interval": "1s"}, "rule_files": [str(ALERTS), "old.yml"],
+            "scrape_configs": [{"job_name": "demo", "static_configs": [{"targets": targets}]}]}))
+        self.address = f"127.0.0.1:{harness.free_port()}"
+        mesh["monitor"].spawn(program, f"--config.file={mesh.folder}/prometheus.yml",
+                              f"--web.listen-address={self.address}", "--storage.tsdb.path=data")
+
+    def ask(self, query):
+        with suppress(OSError), urllib.request.urlopen(
+                f"http://{self.address}/api/v1/query?query={urllib.parse.quote(query)}", timeout=10) as reply:
+            return json.load(reply)["data"]["result"]
+        return None
+
+
+class FromOneHost(harness.TestCase):
+    def test_a_service_a_job_and_one_shard_rest_until_they_are_resumed_and_no_alert_fires(self):
+        a, b, c = mesh = self.mesh(config=REQUIRED, http=True)
+        indexer, orders = mesh.job("indexer").run_on(*mesh), harness.ShardSet(12, mesh.folder)
+        orders.run_on(*mesh)
+        a.run(*line(NOTE, per="1s"))
+        orders.until_even(*mesh)
+        b.run(*printed("Waiting for the mesh", "bellwether status"))
+        prometheus = Prometheus(mesh)
+        until(lambda: len(prometheus.ask("bellwether_node_info") or []) == 3, "Prometheus scrapes all nodes")
+
+        for name in ("indexer", "backups", "orders-7"):
+            b.run(*printed("Pausing work", f"bellwether pause {name}"))
+        paused_at = now()
+        self.assertEqual([job.lines()[-1].word for job in (indexer, orders.jobs[7])], ["stop"] * 2, "no kill")
+        self.assertEqual([bool(owner) for owner in orders.owners(0)], [shard != 7 for shard in range(12)])
+
+        indexer.runs["a"].stop()  # The host reboots.
+        orders.runs["a"].stop()
+        a.restart()
+        indexer.run_on(a)
+        orders.run_on(a)
+        c.cli("status", "--wait", "1m")
+        for node in mesh:
+            self.assertEqual(node.run(*line(NOTE, per="1s")).text, "")
+            until(lambda: not warnings(node), f"{node} has no warning")
+        text = a.cli("status").text
+        self.assertRegex(text, r"indexer is paused by \S+ on b since .*: schema migration")
+        self.assertRegex(text, r"backups is paused by \S+ on b since .* until ")
+        self.assertRegex(text, r"orders +12 shards .*; shard 7 paused")
+        self.assertIn("an operator paused the work", c.cli("why", "--election", "indexer").text)
+        until(lambda: prometheus.ask("min(bellwether_paused_seconds) > 18"), "BellwetherNoLeader would have fired")
+        self.assertEqual([job.acts()[-1].end < paused_at for job in (indexer, orders.jobs[7])], [True] * 2)
+        self.assertEqual(len((mesh.folder / "ran").read_text().split()), 1)
+
+        c.run(*printed("Pausing work", "bellwether resume indexer"))
+        c.cli("resume", "backups")
+        c.cli("resume", "orders")
+        c.cli("status", "--wait", "1m")
+        first = indexer.working()
+        orders.jobs[7].working()
+        a.run(*line(NOTE, per="1s"))
+        self.assertEqual(len((mesh.folder / "ran").read_text().split()), 2)
+        self.assertIn("paused, also in the next", a.cli("jobs", "backups").out)
+        a.run("sh", "-c", "bellwether pause indexer && bellwether resume indexer")
+        indexer.working(after=first)
+        fired = prometheus.ask('count_over_time(ALERTS{alertstate="firing"}[1h])')
+        self.assertLessEqual({each["metric"]["alertname"] for each in fired}, OF_A_BUSY_MACHINE)
+        orders.judge()
+
+    def test_pause_waits_for_a_run_and_stays_after_a_timeout_and_after_ctrl_c(self):
+        a, = mesh = self.mesh("a")
+        run = a.spawn(*line(UNTIL_TOLD), env=NOON)
+        job_of(a, "running")
+        self.assertIn("The pause stays", a.cli("pause", "backups", "--timeout", "200ms", status=1).text)
+        a.cli("resume", "backups")
+        interrupted = a.spawn("env", "--default-signal=INT", "bellwether", "pause", "backups")
+        interrupted.until_says("waiting for the end of the run of backups on a")
+        interrupted.stop(signal.SIGINT)
+        self.assertEqual(len(a.status()["pauses"]), 1)
+        waiting = a.spawn("bellwether", "pause", "backups")
+        waiting.until_says("waiting for")
+        (mesh.folder / "end").touch()
+        self.assertEqual((run.wait(), waiting.wait()), (0, 0))
+
+    def test_after_a_holiday_the_job_is_not_overdue_and_a_pause_without_an_end_is_an_alert(self):
+        harness.need("promtool")
+        a, = mesh = self.mesh("a", '[elections.backups]\ncandidate = "session"\noverdue_after = "26h"')
+        a.run(*line(NOTE), env=NOON)
+        a.run(*printed("Pausing work", "bellwether pause backups"))
+        a.cli("pause", "later", "--force")
+        self.assertEqual(alerts_if_it_lasts(scrape(mesh)), set())
+        for days, runs in ((2, 1), (4, 2)):
+            clock = NOON | clock_ahead(days * DAY - 3600)
+            a.stop()
+            a.start(env=clock)
+            a.until_ready()
+            until(lambda: len(a.status()["pauses"]) == 3 - runs, "only --for ends a pause")
+            until(lambda: alerts_if_it_lasts(scrape(mesh)) == {"BellwetherPausedForLong"}, "one alert reminds")
+            a.run(*line(NOTE), env=clock)
+            self.assertEqual(len((mesh.folder / "ran").read_text().split()), runs)
+
+    def test_retired_work_leaves_the_status_and_the_alerts_and_a_set_stays_one_row(self):
+        harness.need("promtool")
+        a, b, c = mesh = self.mesh()
+        orders = harness.ShardSet(3, mesh.folder)
+        orders.run_on(a)
+        orders.until_even(a)
+        a.run(*line(f"{NOTE}; exit 3"), env=NOON, status=3)
+        job_of(b, "failed")
+        self.assertRegex(b.cli("history", "--election", "backups").out, r"a ran backups .*: failed \(3\)")
+        until(lambda: "runs on a" in b.cli("forget", "orders", status=1).text, "b knows the owner")
+        orders.runs["a"].stop()
+        mesh.stop()
+        mesh.start()
+        b.cli("status", "--wait", "1m")
+        self.assertEqual([row.split()[:2] for row in b.cli("status").out.splitlines() if row.startswith("orders")],
+                         [["orders", "3"]])
+
+        b.run(*printed("Retiring work", "bellwether forget"))
+        b.cli("forget", "orders")
+        for node in mesh:
+            until(lambda: not any(name in node.cli("status").out for name in ("orders", "backups")), "all hide them")
+        until(lambda: not alerts_if_it_lasts(scrape(mesh)), "no alert remains")
+        c.run(*line(NOTE), env=NOON)
+        self.assertEqual(len((mesh.folder / "ran").read_text().split()), 1)
+        orders.run_on(c)
+        orders.until_even(c)
+        orders.runs["c"].stop()
+        until(lambda: "service_stopped" in codes(a), "work that has run again is shown again")
+        orders.judge()
+
+    def test_each_refusal_says_what_would_be_right(self):
+        a, b, c = mesh = self.mesh(config=REQUIRED, workers=4, lease=1)
+        self.assertIn('did you mean "indexer"', a.cli("pause", "indexr", status=1).text)
+        self.assertIn("has no work", a.cli("pause", "default", status=1).text)
+        self.assertIn("from 1s to", a.cli("pause", "indexer", "--for", "400d", status=2).text)
+        self.assertIn("take `required` out", a.cli("forget", "indexer", status=1).text)
+        self.assertIn("was not paused", a.cli("resume", "indexer").out)
+        self.assertIn("indexer is required, and does not run", a.cli("status", "--wait", "200ms", status=1).text)
+        worker = mesh.worker("w")
+        worker.start()
+        self.assertIn("on a voter", worker.cli("pause", "indexer", status=1).text)
+        mesh.kill([b, c])
+        self.assertRegex(a.cli("pause", "indexer", status=1).text, "nothing was changed.*missing: b and c")
+        self.assertIn("b is not ready", a.cli("status", "--wait", "200ms", status=1).text)
+
+    def test_the_reason_stays_text_on_the_terminal_in_the_log_and_on_the_page(self):
+        harness.need("chromium")
+        a, = self.mesh("a", '[elections.indexer]\ncandidate = "session"\nrequired = true', http=True)
+        markup = "<img src=x onerror=document.title='owned'>"
+        said = a.cli("pause", "indexer", "--reason", f"{markup}\x1b[2J\nforged").text
+        until(lambda: "forged" in a.log(), "the log has the pause")
+        for text in (said, a.cli("status").text, a.log()):
+            self.assertNotRegex(text, "\x1b|\nforged")
+        with Browser() as browser:
+            browser.open(f"http://127.0.0.1:{a.http_port}/")
+            browser.wait_for(f"document.querySelector('.findings')?.innerText.includes({json.dumps(markup)})")
+            self.assertIn("indexer\tpaused", browser.run("document.querySelector('.leaders tbody').innerText"))
+            self.assertEqual(browser.run("document.querySelector('h1').className"), "good")
+
+
+class BesideTheLastRelease(harness.TestCase):
+    def test_an_old_voter_is_named_and_an_old_run_rests_and_goes_on(self):
+        a, b, c = mesh = self.mesh(start=False)
+        old = c.bin = harness.release("d66b8d2")
+        mesh.boot()
+        indexer = mesh.job("indexer")
+        a.spawn(old / "bellwether", "run", "--election", "indexer", "--restart", "--", *indexer.command)
+        first = indexer.working()
+        until(lambda: b.election("indexer"), "b knows the service")
+        self.assertIn("upgrade c", b.cli("pause", "indexer", status=1).text)
+        c.bin = harness.BIN
+        c.restart()
+        b.cli("status", "--wait", "1m")
+        b.cli("pause", "indexer")
+        b.cli("pause", "backups", "--force")
+        a.run(old / "bellwether", *line(NOTE, per="1s")[1:])
+        holds(lambda: indexer.lines()[-1].word == "stop" and not (mesh.folder / "ran").exists(), "nothing runs", 2)
+        b.cli("resume", "indexer")
+        indexer.working(after=first)
+
+
+if __name__ == "__main__":
+    harness.main()

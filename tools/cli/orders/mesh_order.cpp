@@ -1,0 +1,98 @@
+#include "tools/cli/orders/mesh_order.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdlib>
+#include <string_view>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include <pwd.h>
+#include <unistd.h>
+
+#include "client/control.hpp"
+#include "node/config/config_error.hpp"
+#include "protocol/local_codec.hpp"
+#include "tools/cli/exit_status.hpp"
+#include "tools/cli/status/status_reply.hpp"
+#include "tools/cli/text/terminal.hpp"
+#include "tools/run/say.hpp"
+
+namespace bellwether::cli {
+
+void add_mesh_order_options(CLI::App& app, MeshOrderOptions& options) {
+    const auto take_name = [&options](const std::string& text) {
+        const auto name = protocol::ElectionName::parse(text);
+        if (!name) throw CLI::ValidationError{"NAME", "it must have 1 to 64 letters, digits, - or _"};
+        options.name = *name;
+    };
+    app.add_option_function<std::string>("name", take_name, "The name that its line has after --election")
+        ->type_name("NAME")
+        ->required();
+    add_daemon_options(app, options.daemon);
+    app.add_flag("--json", options.json, "Print the reply as one JSON object");
+}
+
+MeshOrder::MeshOrder(const MeshOrderOptions& options)
+    : options_{options}, run_dir_{locate_any_daemon(options.daemon)} {}
+
+protocol::Status MeshOrder::status() const {
+    auto answer = read_status(run_dir_, answer_timeout);
+    if (const auto* none = std::get_if<client::NoReply>(&answer)) throw Failure{exit_no_daemon, none->text};
+    return std::move(std::get<StatusReply>(answer).status);
+}
+
+// The daemon gives up on a majority by itself, within four leases.
+protocol::ControlReply MeshOrder::ask(protocol::ControlRequest request) const {
+    request.id = 1;
+    request.election = options_.name;
+    const auto answer =
+        client::ask(run_dir_, request, std::chrono::ceil<std::chrono::seconds>(5 * protocol::max_lease));
+    if (const auto* none = std::get_if<client::NoReply>(&answer)) {
+        const std::string doubt =
+            none->was_asked() ? "; `bellwether status` shows whether the order has taken effect" : "";
+        throw Failure{none->was_asked() ? exit_no : exit_no_daemon, none->text + doubt};
+    }
+    auto reply = protocol::decode_reply(std::get<protocol::Frame>(answer));
+    if (!reply) throw Failure{exit_no, "cannot read the daemon's reply: use the bellwether of its version"};
+    if (reply->text.find("is no known type") != std::string::npos) {
+        return {.reason = "old_voters", .text = "the daemon of this host is too old for this order: upgrade it"};
+    }
+    return *std::move(reply);
+}
+
+int MeshOrder::report(const protocol::ControlReply& reply) const {
+    if (options_.json) {
+        (void)print_value(protocol::to_json(protocol::encode_reply(reply)).value_or("{}"));
+    } else if (reply.done) {
+        (void)print_line(node::printable(reply.text));
+    } else {
+        run::say(reply.reason + ": " + reply.text);
+    }
+    return reply.done ? exit_done : exit_no;
+}
+
+std::optional<protocol::ControlReply> refusal_of_unknown(const protocol::Status& status,
+                                                         const protocol::ElectionName& name) {
+    std::vector<std::string_view> known;
+    for (const protocol::ElectionStatus& election : status.elections) known.push_back(election.name.view());
+    for (const protocol::ShardSet& set : status.shard_sets) known.push_back(set.name.view());
+    for (const protocol::JobStatus& job : status.jobs) known.push_back(job.election.view());
+    for (const protocol::PauseStatus& pause : status.pauses) known.push_back(pause.name.view());
+    for (const protocol::ElectionName& hidden : status.forgotten) known.push_back(hidden.view());
+    if (status.is_worker || std::ranges::count(known, name.view()) > 0) return std::nullopt;  // A worker refuses all.
+    const auto meant = node::nearest(name.view(), known);
+    return protocol::ControlReply{.reason = "unknown_election",
+                                  .text = "neither the mesh nor its file knows " + node::quote(name.view()) +
+                                          (meant ? "; did you mean " + node::quote(*meant) + "?" : ".")};
+}
+
+std::string name_of_user() {
+    const char* before_sudo = ::geteuid() == 0 ? std::getenv("SUDO_USER") : nullptr;
+    if (before_sudo != nullptr && *before_sudo != '\0') return before_sudo;
+    const passwd* entry = ::getpwuid(::geteuid());
+    return entry != nullptr ? entry->pw_name : "user " + std::to_string(::geteuid());
+}
+
+}  // namespace bellwether::cli

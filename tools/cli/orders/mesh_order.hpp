@@ -1,0 +1,47 @@
+// Shared by the subcommands whose order holds for the whole mesh, and names a service, a set, a shard or a job.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+
+#include <CLI/CLI.hpp>
+
+#include "protocol/local_messages.hpp"
+#include "protocol/status.hpp"
+#include "tools/cli/options/daemon_options.hpp"
+
+namespace bellwether::cli {
+
+struct MeshOrderOptions {
+    DaemonOptions daemon;
+    protocol::ElectionName name;
+    bool json{};
+};
+
+// Adds NAME, the options that choose a daemon, and --json.
+void add_mesh_order_options(CLI::App& app, MeshOrderOptions& options);
+
+// Each function throws Failure if the daemon is not reached, or does not answer.
+class MeshOrder {
+public:
+    explicit MeshOrder(const MeshOrderOptions& options);
+
+    [[nodiscard]] const protocol::ElectionName& name() const { return options_.name; }
+    [[nodiscard]] protocol::Status status() const;
+    [[nodiscard]] protocol::ControlReply ask(protocol::ControlRequest request) const;  // It adds the name.
+    [[nodiscard]] int report(const protocol::ControlReply& reply) const;  // Returns the exit status.
+
+private:
+    MeshOrderOptions options_;
+    std::filesystem::path run_dir_;
+};
+
+// With the nearest name; nothing if the mesh or the file knows this one.
+[[nodiscard]] std::optional<protocol::ControlReply> refusal_of_unknown(const protocol::Status& status,
+                                                                       const protocol::ElectionName& name);
+
+// The person at the keyboard, also behind sudo. It is only a label.
+[[nodiscard]] std::string name_of_user();
+
+}  // namespace bellwether::cli

@@ -1,0 +1,21 @@
+// A daemon's answer to `runs`, as its JSON: docs/control.md lists the fields.
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <optional>
+
+#include "protocol/types.hpp"
+#include "tools/cli/text/json_fields.hpp"
+#include "tools/cli/text/table.hpp"
+
+namespace bellwether::cli {
+
+// Nothing if the daemon is of a version that keeps no runs. Throws Failure if it does not answer.
+[[nodiscard]] std::optional<Json> ask_runs(const std::filesystem::path& run_dir, const protocol::ElectionName& job,
+                                           std::chrono::milliseconds timeout);
+
+// "succeeded", "failed (3): out of memory", "not called, nor in the next 2 slots"
+[[nodiscard]] Cell outcome_of_run(const Json& run);
+
+}  // namespace bellwether::cli
