@@ -299,6 +299,7 @@ Time Archive::keep_deadlines(Time now) {
     if (unsettled_ > 0 && tidy_at_ == protocol::never) tidy_at_ = now + settled_after;
     if (tidy_at_ <= now || unsettled_ > most_unsettled) {
         use([](AccountFile& file) { file.tidy(); });
+        shown_.compact();
         unsettled_ = 0;
         tidy_at_ = protocol::never;
     }
