@@ -37,6 +37,7 @@ constexpr const char* history_tables = R"(
         UNIQUE(node, election, previous_term));
     CREATE INDEX IF NOT EXISTS account_position ON account(node, position);
     CREATE INDEX IF NOT EXISTS account_election ON account(election);
+    CREATE TABLE IF NOT EXISTS name(node INTEGER PRIMARY KEY, name TEXT);
     PRAGMA user_version = 1;
 )";
 
@@ -124,6 +125,17 @@ void AccountFile::add(const std::vector<Account>& accounts, std::uint64_t positi
         }
         throw;
     }
+}
+
+AccountFile::Names AccountFile::keep_names(const Names& present) {
+    Names all;
+    for (Statement rows{*database_, "SELECT node, name FROM name"}; rows.next();)
+        all[{static_cast<std::uint16_t>(rows.number(0))}] = rows.text(1);
+    for (const auto& [node, name] : present) {
+        if (std::exchange(all[node], name) == name) continue;
+        Statement{*database_, "INSERT OR REPLACE INTO name VALUES(?, ?)"}.bind(node.value).bind(name).run();
+    }
+    return all;
 }
 
 std::uint64_t AccountFile::last_position(NodeId node) {

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -55,6 +56,10 @@ public:
     // Of each node, the accounts of the last two leaderships that ended before this term, and of its last replacement.
     [[nodiscard]] std::vector<protocol::Account> last_before(const protocol::ElectionName& election,
                                                              protocol::Term term);
+
+    // The accounts have only the ids of nodes. Adds these names, and returns them with all earlier ones.
+    using Names = std::map<protocol::NodeId, std::string>;
+    [[nodiscard]] Names keep_names(const Names& present);
 
     // Call this when nothing has happened for a while: moves what was written into the main file.
     void tidy();

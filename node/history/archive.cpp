@@ -62,6 +62,7 @@ Archive::Archive(const std::filesystem::path& file, protocol::Setup setup, proto
     } catch (const DatabaseError& error) {
         lose_file(error);
     }
+    change(setup_);
     use([this](AccountFile& known) { position_ = known.last_position(setup_.self); });
     have_shards_moved_ = has_shards(last_accounts());
 }
@@ -86,10 +87,13 @@ void Archive::use(const std::function<void(AccountFile&)>& job) {
 }
 
 void Archive::change(protocol::Setup setup) {
-    for (const protocol::Member& member : setup_.members) {
-        if (setup.find(member.id) != nullptr) continue;
-        setup.members.push_back(member);
-        setup.members.back().voter = false;
+    AccountFile::Names names;
+    for (const auto* known : {&setup_, &setup}) {
+        for (const protocol::Member& member : known->members) names[member.id] = member.name;
+    }
+    use([&](AccountFile& file) { names = file.keep_names(names); });
+    for (auto& [id, name] : names) {
+        if (setup.find(id) == nullptr) setup.members.push_back({.id = id, .name = std::move(name), .voter = false});
     }
     setup_ = std::move(setup);
 }

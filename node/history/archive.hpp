@@ -41,7 +41,7 @@ public:
     Archive(const Archive&) = delete;
     Archive& operator=(const Archive&) = delete;
 
-    // After a reload: other nodes. Those that are gone keep their names here.
+    // After a reload: other nodes. Those that are gone keep their names here, also over a restart.
     void change(protocol::Setup setup);
 
     // The last account of this node of each election.

@@ -190,5 +190,16 @@ TEST_F(AnArchive, LivesOnInMemoryWithoutADisk) {
     EXPECT_EQ(node.archive.last_accounts().size(), 1U);
 }
 
+TEST(AnArchiveAfterARestart, KnowsTheNameOfANodeThatTheFileHasNoMore) {
+    const tests::TemporaryDirectory directory;
+    ArchiveOfNode{first_node, directory.path() / "a"}.archive.add({account(Cause::removed)});
+    protocol::Setup without_charlie = setup_for(first_node);
+    without_charlie.members.pop_back();
+    RecentChanges shown;
+    Archive archive{directory.path() / "a", without_charlie, archive_life, shown, {}};
+    (void)archive.keep_deadlines({});
+    EXPECT_EQ(shown.newest().at(0).previous, "charlie");
+}
+
 }  // namespace
 }  // namespace bellwether::node
