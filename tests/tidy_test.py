@@ -223,6 +223,16 @@ def refusals():
             yield f"docs/sessions.md does not explain the refusal {reason}"
 
 
+def finding_codes():
+    """docs/findings.md explains each code, and a test names it in a string."""
+    tests = "\n".join(read(path) for path in files(".cpp", ".py", folders=("tests",)) if "_test." in path)
+    for code in re.findall(r'\{"(\w+)", +Severity::', read("protocol/status/codes.hpp")):
+        if f"`{code}`" not in read("docs/findings.md"):
+            yield f"docs/findings.md does not explain the finding {code}"
+        if not re.search(rf'("|(info|warning|critical) ){code}[":,]', tests):
+            yield f"no test expects the finding {code}"
+
+
 def banned_calls():
     for path in files(".hpp", ".cpp"):
         code = code_of(read(path))
@@ -446,6 +456,7 @@ def main():
         "layers": layers(),
         "parts of protocol/": parts_of_protocol(),
         "refusals": refusals(),
+        "finding codes": finding_codes(),
         "banned calls": banned_calls(),
         "one test per source": one_test_per_source(),
         "README": readme(build),
