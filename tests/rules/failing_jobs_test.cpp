@@ -79,6 +79,17 @@ TEST_F(FailingJob, IsNotCalledLostWhileAnotherVoterHearsItsHost) {
     EXPECT_THAT(mesh.warnings(1), HasSubstr("has lost its process or daemon on n2"));
 }
 
+TEST(AJobThatHangs, HasTwoFindingsThatAdviseTheSameCommand) {
+    JobCluster mesh{3, /*keeps_story=*/false};
+    mesh.declare({.overdue_after = 12s});
+    mesh.elapse_until(has_started(mesh.call(1, {.per = 10s, .takes = 1h})), 5s);
+    mesh.elapse(8s);
+    mesh.end_of(mesh.call(2, {.per = 10s, .wait = 2s}));
+    mesh.elapse(3s);
+    const std::string command = "--once-per 10s --slot 2026-01-01T00:00:10Z -- COMMAND`\n";
+    EXPECT_THAT(mesh.warnings(3), AllOf(HasSubstr(command + "job_overdue"), ::testing::EndsWith(command)));
+}
+
 TEST(AWorkerOnWhichAJobKeepsFailing, LetsAnotherOneGoFirst) {
     CallingWorkers mesh;
     const Id broken = mesh.worker("broken");

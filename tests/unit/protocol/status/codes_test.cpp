@@ -15,6 +15,7 @@ std::string codes_after(const std::function<void(Status&)>& change, const std::v
 }
 
 TEST(TheCodeOfAFinding, OfAnotherNode) {
+    EXPECT_EQ(codes_after([](Status& status) { status.peers[0].hears = {{1}}; }), "warning link_down");
     EXPECT_EQ(codes_after([](Status& status) { status.peers[0].same_membership = false; }), "warning voters_differ");
     EXPECT_EQ(codes_after([](Status& status) { status.peers[0].leaving = true; }), "warning shutting_down");
     EXPECT_EQ(codes_after([](Status& status) { status.peers[0].round_trip = 280ms; }), "warning slow_network");
