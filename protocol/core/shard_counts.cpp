@@ -9,10 +9,14 @@ namespace bellwether::protocol {
 
 namespace {
 
+std::string_view name_of_set(const ElectionName& election, std::uint16_t count) {
+    const auto shard = split_shard_name(election, count);
+    return shard ? shard->set : election.view();
+}
+
 // Null for a name without shards, as long as none are known.
 auto* set_of(auto& sets, const ElectionName& election, std::uint16_t count) {
-    const auto shard = split_shard_name(election, count);
-    const auto place = sets.find(shard ? shard->set : election.view());
+    const auto place = sets.find(name_of_set(election, count));
     return place == sets.end() ? nullptr : &place->second;
 }
 
@@ -45,7 +49,7 @@ bool ShardCounts::may_support(const ElectionName& election, std::uint16_t count,
     const Set* set = set_of(sets_, election, count);
     if (set == nullptr) return true;
     const bool has_voted_for_other = set->voted.count != count && now < set->voted.until;
-    return !has_voted_for_other && !rival(election, count, now);
+    return !has_voted_for_other && !rival_of(election, count, now);
 }
 
 void ShardCounts::note_vote(const ElectionName& election, std::uint16_t count, Time until) {
@@ -66,12 +70,16 @@ void ShardCounts::keep_only(const std::function<bool(std::string_view set)>& is_
     std::erase_if(sets_, [&](const auto& set) { return !is_in_use(set.first); });
 }
 
-std::optional<ShardCounts::Rival> ShardCounts::rival(const ElectionName& election, std::uint16_t count,
-                                                     Time now) const {
-    const Set* set = set_of(sets_, election, count);
-    if (set == nullptr) return std::nullopt;
+std::optional<ShardCounts::Rival> ShardCounts::rival_of(const ElectionName& election, std::uint16_t count,
+                                                        Time now) const {
+    return rival(name_of_set(election, count), count, now);
+}
+
+std::optional<ShardCounts::Rival> ShardCounts::rival(std::string_view set, std::uint16_t count, Time now) const {
+    const auto known = sets_.find(set);
+    if (known == sets_.end()) return std::nullopt;
     std::optional<Rival> found;
-    for (const auto& [other, until] : set->led_until) {
+    for (const auto& [other, until] : known->second.led_until) {
         if (other == count || until <= now) continue;
         found = Rival{found ? found->count : other, found ? std::max(found->until, until) : until};
     }

@@ -46,7 +46,8 @@ public:
 
     void keep_only(const std::function<bool(std::string_view set)>& is_in_use);
 
-    [[nodiscard]] std::optional<Rival> rival(const ElectionName& election, std::uint16_t count, Time now) const;
+    [[nodiscard]] std::optional<Rival> rival(std::string_view set, std::uint16_t count, Time now) const;
+    [[nodiscard]] std::optional<Rival> rival_of(const ElectionName& election, std::uint16_t count, Time now) const;
     // The first moment after now at which a count stops being a rival.
     [[nodiscard]] Time next_deadline(Time now) const;
 

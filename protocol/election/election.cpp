@@ -226,7 +226,7 @@ void Election::on_request(const VoteRequest& request, Route route) {
         others_.note_vote(request.sender);  // For itself; its heartbeat that says so is still on its way.
         yield_to(request.sender, Stands::campaigning, request.term, request.priority);
     }
-    const Verdict verdict = voter_.judge(context(), others_, request);
+    const Verdict verdict = voter_.judge(host_, others_, request);
     if (!request.probe) {
         highest_term_ = std::max(highest_term_, request.term);
         last_event_ = host_.now;

@@ -38,7 +38,7 @@ bool Election::is_drained() const { return host_.draining() && name_ != voters_e
 std::optional<ShardCounts::Rival> Election::rival_count() const {
     const Session* first = sessions_.front();
     if (first == nullptr) return std::nullopt;
-    return host_.shard_counts.rival(name_, first->shards, host_.now);
+    return host_.shard_counts.rival_of(name_, first->shards, host_.now);
 }
 
 // Of the process that would lead.

@@ -117,8 +117,7 @@ void Voter::catch_up_with(Host& host, Instance leader, Term term) {
 
 // The table of 8.1, in its order. No voter vetoes a worse-ranked candidate: a node that hears all others and reaches
 // none must not be able to block the mesh.
-Verdict Voter::judge(const Context& context, const Others& others, const VoteRequest& request) const {
-    const Host& host = context.host;
+Verdict Voter::judge(const Host& host, const Others& others, const VoteRequest& request) const {
     const Instance candidate{request.sender, request.incarnation};
     const Peer* peer = host.peer_of(candidate);
     if (peer == nullptr || !host.is_possible_leader(candidate.node)) {
@@ -137,10 +136,10 @@ Verdict Voter::judge(const Context& context, const Others& others, const VoteReq
     if (!is_newest || host.now >= host.promised_until(candidate)) {
         return Verdict::not_standing;  // An earlier life is heard no more, though the promise to it may run.
     }
-    if (!host.shard_counts.may_grant(context.election, request.shards, host.now)) {
+    if (!host.shard_counts.may_grant(request.election, request.shards, host.now)) {
         return Verdict::bound;  // To another count of shards.
     }
-    if (holds_for(host.pause_of(context.election), request.shards)) {
+    if (holds_for(host.pause_of(request.election), request.shards)) {
         return Verdict::bound;  // 24.2. Older candidates know no other word for it.
     }
     if (request.probe) {

@@ -56,7 +56,7 @@ public:
     void catch_up_with(Host& host, Instance leader, Term term);
 
     // The first rule that stands in the way of the vote names the verdict.
-    [[nodiscard]] Verdict judge(const Context& context, const Others& others, const VoteRequest& request) const;
+    [[nodiscard]] Verdict judge(const Host& host, const Others& others, const VoteRequest& request) const;
     // Sends the verdict, or, of a vote, the grant once it is on disk.
     void answer(const Context& context, const VoteRequest& request, Route route, Verdict verdict);
     void on_stored(const Context& context);

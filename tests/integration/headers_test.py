@@ -11,7 +11,7 @@ from public_names import broken, uses_of_c, uses_of_cpp
 # Regular expressions for the uses that may fail, without their namespace. The page must name each.
 LISTED = (
     "&Session::ended", "visit (Event|Message|FromNode)", r"Circumstances\{\}",
-    "(Voter::judge|Liveness::hear_request|Recovery::be_refused|ShardCounts::rival)",
+    "(Voter::judge|Liveness::hear_request|Recovery::be_refused)",
     r"(OtherNode|NodeState|ElectionState)(::\w+|\{\})",
 )
 NAMESPACES = re.compile(r"bellwether::(client|protocol)::(session::)?")

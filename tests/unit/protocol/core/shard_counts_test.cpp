@@ -17,9 +17,9 @@ TEST(CountsOfShards, AreRivalsForTheLongerOfTheTwoLeases) {
     ShardCounts counts;
     EXPECT_TRUE(counts.hear(claim("orders-3", 12), Time{}, 1s));
     EXPECT_FALSE(counts.hear(claim("orders-4", 12), Time{1s}, 1s));
-    EXPECT_FALSE(counts.rival(named("orders-0"), 12, Time{1s}));
-    EXPECT_EQ(counts.rival(named("orders-0"), 16, Time{1s}).value().until, Time{3s});
-    EXPECT_FALSE(counts.rival(named("orders"), 0, Time{3s}));
+    EXPECT_FALSE(counts.rival_of(named("orders-0"), 12, Time{1s}));
+    EXPECT_EQ(counts.rival_of(named("orders-0"), 16, Time{1s}).value().until, Time{3s});
+    EXPECT_FALSE(counts.rival_of(named("orders"), 0, Time{3s}));
 }
 
 TEST(CountsOfShards, KeepNothingOfElectionsThatHaveNoShards) {
@@ -27,7 +27,7 @@ TEST(CountsOfShards, KeepNothingOfElectionsThatHaveNoShards) {
     EXPECT_FALSE(counts.hear(claim("orders", 0), Time{}, 1s));
     counts.watch("orders", long_ago);
     EXPECT_TRUE(counts.hear(claim("orders", 0), Time{}, 1s));
-    EXPECT_EQ(counts.rival(named("orders-0"), 12, Time{}).value().count, 0);
+    EXPECT_EQ(counts.rival_of(named("orders-0"), 12, Time{}).value().count, 0);
 }
 
 TEST(CountsOfShards, GetTheVoteOfANodeOneAtATime) {

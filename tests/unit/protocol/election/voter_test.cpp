@@ -14,7 +14,7 @@ struct AVoter : testing::Test {
     std::vector<VoteReply> ask(std::uint16_t id, Term term) {
         const VoteRequest request{
             .sender = {id}, .incarnation = {std::uint64_t{id} * 100}, .sent = {1000}, .term = term};
-        voter.answer(lone.context(), request, {}, voter.judge(lone.context(), others, request));
+        voter.answer(lone.context(), request, {}, voter.judge(lone.context().host, others, request));
         return lone.sent<VoteReply>();
     }
     void write() {
