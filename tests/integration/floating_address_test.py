@@ -107,8 +107,8 @@ class OneHost(harness.TestCase):
 
 class Docs(harness.TestCase):
     def test_the_manual_has_the_same_line(self):
-        manual = (harness.ROOT / "docs/operations.md").read_text()
-        self.assertTrue(LINE in re.sub(r"\\\n *", "", manual), f"docs/operations.md lacks: {LINE}")
+        manual = (harness.ROOT / "docs/recipes.md").read_text()
+        self.assertTrue(LINE in re.sub(r"\\\n *", "", manual), f"docs/recipes.md lacks: {LINE}")
 
 
 if __name__ == "__main__":

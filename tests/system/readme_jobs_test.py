@@ -14,7 +14,8 @@ README = (harness.ROOT / "README.md").read_text()
 class Service(harness.TestCase):
     def test_it_runs_on_one_host_and_is_started_again_whenever_it_ends(self):
         line = re.search(r"^(bellwether run --election (\S+) .*--restart.* --) ", README, re.MULTILINE)
-        mesh = self.mesh("a b c", re.search(rf"(?s)```toml\n(\[elections.{line[2]}].*?)```", README)[1])
+        table = re.search(r"(?s)```toml\n(\[elections.indexer].*?)```", (harness.ROOT / "docs/jobs.md").read_text())[1]
+        mesh = self.mesh("a b c", table.replace("indexer", line[2]))
         service = mesh.job(line[2])
         runs = [node.spawn(*shlex.split(line[1]), *service.command) for node in mesh]
         first = service.working(on=mesh["a"])
