@@ -70,7 +70,7 @@ void print_for_people(const HistoryReply& reply, const HistoryOptions& options) 
 int show_history(const HistoryOptions& options) {
     const std::filesystem::path run_dir = locate_any_daemon(options.daemon);
     HistoryReply reply = ask_history(run_dir, chosen_election(options));
-    if (!options.json) reply.changes = with_runs(std::move(reply.changes), run_dir);
+    if (!options.json) reply.changes = with_runs(reply.changes, run_dir);
     if (options.since) drop_older_than(*options.since, reply.changes);
     if (options.json) {
         for (const Json& change : reply.changes) {

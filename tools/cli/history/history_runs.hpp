@@ -11,7 +11,7 @@ namespace bellwether::cli {
 
 // Gives each change of a job the result of the run that it began, and drops those that began none. It keeps the changes
 // of other work, and all of a daemon that keeps no runs.
-[[nodiscard]] std::vector<Json> with_runs(std::vector<Json> changes, const std::filesystem::path& run_dir);
+[[nodiscard]] std::vector<Json> with_runs(const std::vector<Json>& changes, const std::filesystem::path& run_dir);
 
 [[nodiscard]] bool is_run(const Json& change);
 
