@@ -27,7 +27,7 @@ Slot as_it_was_called(const Slot& slot, const Records& records) {
 }  // namespace
 
 Past Jobs::past_of(const ElectionName& election, TimeOfDay now) const {
-    return {ledger_.of(election), ledger_.dropped_until(election), leading(election), now,
+    return {without_paused_calls(ledger_, election), ledger_.dropped_until(election), leading(election), now,
             all_pauses(ledger_, election)};
 }
 

@@ -106,7 +106,9 @@ void Jobs::add_to(Status& status, Moment now) const {
     for (const ElectionName& election : ledger_.shown_jobs(now.time_of_day, declared_)) {
         const auto declared = declared_.find(election);
         const Duration overdue_after = declared == declared_.end() ? Duration{} : declared->second;
-        auto job = summarize(ledger_.of(election), leading(election), setup_, now.time_of_day, overdue_after);
+        const Records records = without_paused_calls(ledger_, election);
+        if (records.empty()) continue;
+        auto job = summarize(records, leading(election), setup_, now.time_of_day, overdue_after);
         if (!job) continue;
         job->is_uncertain = is_uncertain;
         if (const auto resumed = resumed_at(ledger_, election)) {  // 24.5

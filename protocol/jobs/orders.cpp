@@ -178,7 +178,7 @@ std::optional<Answer> Jobs::objection_to(const Command& command) const {
         return Answer{.reason = "paused",
                       .text = pause_text(*own.front()) + ". Remove it from all hosts, and resume it"};
     }
-    for (const Record* pause : command.kind == CommandKind::resume && own.empty() ? open_pauses(ledger_) : Records{}) {
+    for (const Record* pause : command.kind == CommandKind::resume ? open_pauses(ledger_) : Records{}) {
         if (!command.is_shard || !is_of_set(command.election, pause->election)) continue;
         return Answer{.reason = "paused", .text = pause_text(*pause) + ". Resume the whole set"};
     }

@@ -22,6 +22,8 @@ std::optional<Hindrance> objection_by_runs(const Records& runs, const Slot& slot
             return final_refusal("running", of_run(*run, " still runs on "));
         if (run->stage < Stage::interrupted)
             return final_refusal("not_known", of_run(*run, " may have succeeded: no end of it is known from "));
+        if (run->stage == Stage::interrupted)  // It may have finished its work within its grace.
+            return final_refusal("not_known", of_run(*run, " may have succeeded: it was interrupted on "));
         if (run->slot.period != slot.period)
             return final_refusal("overlap",
                                  of_run(*run, " has run as once per " + period_text(run->slot.period) + " on "));

@@ -34,6 +34,18 @@ Records open_pauses(const Ledger& ledger, const ElectionName& name) { return ope
 
 Records all_pauses(const Ledger& ledger, const ElectionName& name) { return pauses_among(ledger.marks_of(name)); }
 
+Records without_paused_calls(const Ledger& ledger, const ElectionName& job) {
+    Records records = ledger.of(job);
+    for (const Record* pause : all_pauses(ledger, job)) {
+        std::erase_if(records, [&](const Record* note) {
+            const bool is_in_pause =
+                note->since > pause->mark.made_at && (pause->is_open_pause() || note->since < pause->since);
+            return note->is_note() && !note->is_declaration() && is_in_pause;
+        });
+    }
+    return records;
+}
+
 std::optional<TimeOfDay> resumed_at(const Ledger& ledger, const ElectionName& name) {
     std::optional<TimeOfDay> last;
     for (const Record* mark : ledger.marks_of(name)) {

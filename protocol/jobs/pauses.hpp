@@ -17,6 +17,9 @@ inline constexpr std::size_t max_open_pauses = 256;
 [[nodiscard]] Records open_pauses(const Ledger& ledger);
 [[nodiscard]] Records open_pauses(const Ledger& ledger, const ElectionName& name);
 [[nodiscard]] Records all_pauses(const Ledger& ledger, const ElectionName& name);  // Also those that have ended.
+// The records of a job, without the notes of calls during a pause. A host may have had another obstacle then, or may
+// not have known of the pause.
+[[nodiscard]] Records without_paused_calls(const Ledger& ledger, const ElectionName& job);
 // When the last pause of this name was ended; nothing if none was.
 [[nodiscard]] std::optional<TimeOfDay> resumed_at(const Ledger& ledger, const ElectionName& name);
 

@@ -25,6 +25,8 @@ std::string sign_of_use(const Status& status, const ElectionName& name) {
         if (election.leader != nobody) return "runs on " + status.name_of(election.leader) + ": stop it on all hosts";
         if (election.is_paused) return "is paused: remove it from all hosts, and resume it";
         if (election.required) return "is required: take `required` out of its table, and reload";
+        if (election.is_retried)
+            return "has just failed, and starts again: stop it on all hosts, and wait half a minute";
         if (status.has_applicant(election)) return "has a process that waits to run it: stop it on all hosts";
     }
     const auto job = std::ranges::find(status.jobs, name, &JobStatus::election);

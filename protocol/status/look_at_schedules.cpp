@@ -31,7 +31,9 @@ Finding of_job(const JobStatus& job, FindingCode code, const std::string& senten
         finding.sentence += " (as far as this node knows: it cannot ask a majority)";
         finding.remedy = "look again when there is a majority: another host may have done the work";
     } else if (job.period_s != 0 && how) {
-        finding.remedy += "; to make up for it now: " + line_for(job, *how + "-- COMMAND");
+        const char* when = how->empty() ? "; only if its regular call in the present slot is past, use that slot: "
+                                        : "; to make up for it now: ";
+        finding.remedy += when + line_for(job, *how + "-- COMMAND");
     }
     return finding;
 }

@@ -128,6 +128,18 @@ class Remedies(_Job):
         self.assert_succeeded_once(mesh, [slot])
 
 
+class Interrupted(_Job):
+    def test_a_run_that_may_have_finished_in_its_grace_is_not_made_up_for(self):
+        a, = mesh = self.mesh("a")
+        run = a.spawn(*line(f"trap '{NOTE}; exit 0' TERM; echo STARTED; while :; do sleep 0.1; done"), env=NOON)
+        run.until_says("STARTED")
+        slot = job_of(a, "running")["slot"]
+        a.restart()
+        run.wait()
+        self.assertIn("may have succeeded", a.run(*line(NOTE, "--slot", str(slot)), env=NOON, status=124).text)
+        self.assert_succeeded_once(mesh, [slot])
+
+
 class Mistakes(harness.TestCase):
     def test_each_says_what_would_be_right(self):
         a, = self.mesh("a")

@@ -79,6 +79,17 @@ TEST_F(FailingJob, IsNotCalledLostWhileAnotherVoterHearsItsHost) {
     EXPECT_THAT(mesh.warnings(1), HasSubstr("has lost its process or daemon on n2"));
 }
 
+TEST_F(FailingJob, IsNotMissedByACallThatMeetsAnObstacleDuringAPause) {
+    run_days(1, {});
+    EXPECT_TRUE(mesh.command(2, {.kind = protocol::CommandKind::pause}).done);
+    mesh.elapse(2s);
+    mesh.end_of(mesh.call(1, {.per = 24h, .obstacle = "no such command"}));
+    mesh.elapse(2s);
+    EXPECT_EQ(mesh.warnings(3), "");
+    EXPECT_TRUE(mesh.command(2, {.kind = protocol::CommandKind::resume}).done);
+    EXPECT_EQ(mesh.warnings(3), "");
+}
+
 TEST(AJobThatHangs, HasTwoFindingsThatAdviseTheSameCommand) {
     JobCluster mesh{3, /*keeps_story=*/false};
     mesh.declare({.overdue_after = 12s});

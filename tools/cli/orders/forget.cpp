@@ -1,10 +1,25 @@
 // bellwether forget: takes retired work out of the status and the alerts.
 #include <memory>
+#include <utility>
 
+#include "protocol/jobs/retirement.hpp"
 #include "tools/cli/orders/mesh_order.hpp"
 #include "tools/cli/subcommands.hpp"
 
 namespace bellwether::cli {
+
+namespace {
+
+// The core objects, too, but it does not know of the failures in the history.
+protocol::ControlReply try_to_forget(const MeshOrder& order) {
+    const protocol::Status status = order.status();
+    if (auto unknown = refusal_of_unknown(status, order.name())) return *std::move(unknown);
+    if (const auto objection = protocol::jobs::objection_to_forgetting({.election = order.name()}, status))
+        return {.reason = objection->reason, .text = objection->text};
+    return order.ask({.type = "forget", .user = name_of_user()});
+}
+
+}  // namespace
 
 void add_forget(CLI::App& app, int& exit_status) {
     auto options = std::make_shared<MeshOrderOptions>();
@@ -18,8 +33,7 @@ void add_forget(CLI::App& app, int& exit_status) {
         "  bellwether forget old-report");
     forget->callback([options, &exit_status] {
         const MeshOrder order{*options};
-        const auto unknown = refusal_of_unknown(order.status(), order.name());
-        exit_status = order.report(unknown ? *unknown : order.ask({.type = "forget", .user = name_of_user()}));
+        exit_status = order.report(try_to_forget(order));
     });
 }
 

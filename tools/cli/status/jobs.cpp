@@ -49,6 +49,8 @@ std::string run_table(const Json& runs, const Screen& screen) {
 }
 
 protocol::ElectionName job_named(const std::string& name, const protocol::Status& status) {
+    if (std::ranges::count(status.forgotten, name, &protocol::ElectionName::view) > 0)
+        throw Failure{exit_no, name + " was retired with `bellwether forget`, and is shown when a host runs it again"};
     std::vector<std::string> names;
     for (const protocol::JobStatus& job : status.jobs) {
         if (job.election.view() == name) return job.election;
