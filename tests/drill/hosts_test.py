@@ -254,7 +254,8 @@ class Clocks(Integration):
         stage.dials(c).move_clock(3600)
         yield
         until(lambda: c.status()["jobs"][0]["missed_slot"], "a call of c has failed")
-        until(lambda: "make up for it" not in c.cli("status", status=None).text, "c has no run repeated that has succeeded")
+        until(lambda: "make up for it" not in c.cli("status", status=None).text,
+              "c has no run repeated that has succeeded")
         stage.dials(c).move_clock(-3600)
 
     @fault("time_differs", "the clock of a is 10 min behind", "set the clock", "HostAtRisk", asked="b c")

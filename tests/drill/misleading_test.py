@@ -78,14 +78,14 @@ class Names(Integration):
 
 
 class ScheduledJobs(Integration):
-    @fault("job_overdue", "the job bills is overdue", f"--once-per {PERIOD}s -- COMMAND", "JobOverdue", work="",
-           config=f'[elections.bills]\ncandidate = "session"\noverdue_after = "{5 * PERIOD}s"')
+    @fault("job_overdue", "the job bills is overdue", rf"--once-per {PERIOD}s --slot \S+ -- COMMAND", "JobOverdue",
+           work="", config=f'[elections.bills]\ncandidate = "session"\noverdue_after = "{5 * PERIOD}s"')
     def test_cron_dies_after_a_success(stage, a, b, c):
         stage.install("bill", "echo $BELLWETHER_SLOT >>../billed")
         a.cli("run", "--election", "bills", "--once-per", f"{PERIOD}s", "--", "./bill")
         b.run(*quoted((yield), "bellwether run").replace("COMMAND", "./bill").split())
         first, second = map(int, (stage.mesh.folder / "billed").read_text().split())
-        assert second >= first + 5 * PERIOD, "the remedy runs the slot that is due"
+        assert second >= first + 4 * PERIOD, "the remedy runs the last slot that is over"
 
     @fault("lease_lost", "the leader of .*orders.* lost its lease .*took over from a",
            "repair the network", "WorkInterrupted", asked="b c", follows="a has been silent", work="service", lan=True)
@@ -136,7 +136,8 @@ class WhatIsNoFault(Integration):
         before = a.file.read_text()
         stage.mesh.reload(stage.mesh.file("d e f", observers="a b c", top="established = true"))
         a.cli("run", "--election", "nightly", "--once-per", "1d", "--", "true")
-        stage.why(a, "the process that led through a has ended", "nightly")
+        stage.why(a, "a ran nightly .*: succeeded", "nightly")
+        assert a.cli("why", "--election", "nightly", "--json").json["planned"]
         assert "lease_lost" not in codes(a)
         stage.mesh.reload(before)
         yield

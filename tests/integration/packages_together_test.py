@@ -86,8 +86,9 @@ class OfTheLastRelease(_Together):
                        for node in mesh for words in (("work", jobs[0].journal), ("share", mesh.folder))]
             for old, new in ((a, b), (b, a)):
                 until(lambda: all(new.name in old.election(job.election).get("candidates", []) for job in jobs),
-                      f"{new} could take both")
-                old.cli("drain")
+                      f"{new} has both processes")
+                # A candidate may still have to wait, and then the drain is refused and changes nothing.
+                until(lambda: old.cli("drain", status=None).status == 0, f"{new} takes both")
                 for job in jobs:
                     job.working(on=new)
                 old.cli("undrain")

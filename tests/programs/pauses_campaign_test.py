@@ -27,7 +27,8 @@ class Campaign(harness.TestCase):
     def test_no_command_works_during_a_pause(self):
         self.hosts = mesh = self.mesh(lan=True, lease=LEASE, workers=16)
         self.dice = random.Random(SEED)
-        self.indexer, self.report, self.orders = mesh.job("indexer"), mesh.job("report"), harness.ShardSet(3, mesh.folder)
+        self.indexer, self.report = mesh.job("indexer"), mesh.job("report")
+        self.orders = harness.ShardSet(3, mesh.folder)
         self.work = {"indexer": [self.indexer], "report": [self.report], "orders": self.orders.jobs}
         self.pauses = {name: [] for name in self.work}  # From the end of a `pause` to the beginning of a `resume`.
         self.outcomes, self.calls, self.born = Counter(), {}, 1
