@@ -8,6 +8,7 @@
 #include <spdlog/spdlog.h>
 
 #include "node/os/clock.hpp"
+#include "node/os/heap.hpp"
 #include "protocol/history/history_codec.hpp"
 #include "protocol/history/sentence.hpp"
 #include "protocol/history/shard_events.hpp"
@@ -304,6 +305,7 @@ Time Archive::keep_deadlines(Time now) {
     if (tidy_at_ <= now || unsettled_ > most_unsettled) {
         use([](AccountFile& file) { file.tidy(); });
         shown_.compact();
+        return_free_memory();
         unsettled_ = 0;
         tidy_at_ = protocol::never;
     }

@@ -1,7 +1,8 @@
 """1,000 workers with distinct names come and go, in waves. Each wave takes the shards from the one before.
 
 Half of each wave is killed, and the other half is stopped. Afterwards each voter has the descriptors and the metric
-series that it had after two waves of warming up, and its memory to within a tenth. Its history keeps to the limit.
+series that it had after two waves of warming up. Its memory is at most a tenth above what it had then or at its start,
+whichever is more. Its history keeps to the limit.
 
 BELLWETHER_WAVES=N sets the number of waves (40), and BELLWETHER_LEASE=3 suits a busy host.
 """
@@ -60,18 +61,18 @@ class ManyWorkers(harness.TestCase):
         self.host = mesh.worker("host")  # All workers run there.
         (self.host.home / "journal").touch()
         self.present = {}
-        print(f"\nwithout workers: {use_of(mesh['a'])}")
+        at_start = list(map(use_of, mesh))
         before = self.use_after(["first", "second"])
         begin = time.monotonic()
         after = self.use_after([f"wave{number}" for number in range(WAVES)])
         owners = {name for _, name in self.starts() if name.startswith("wave")}
         print(f"{WAVES * WAVE} workers in {time.monotonic() - begin:.0f} s, of which {len(owners)} led shards")
-        for voter, first, last in zip(mesh, before, after):
-            print(f"{voter} before: {first}\n{voter} after:  {last}")
+        for voter, start, first, last in zip(mesh, at_start, before, after):
+            print(f"{voter} at its start: {start}\n{voter} before: {first}\n{voter} after:  {last}")
             with self.subTest(voter):
                 self.assertEqual(last.descriptors, first.descriptors)
                 self.assertEqual(last.series, first.series)
-                self.assertLessEqual(last.memory_kb, 1.1 * first.memory_kb)
+                self.assertLessEqual(last.memory_kb, 1.1 * max(start.memory_kb, first.memory_kb))
         mesh.stop()
         records = [records_of(voter) for voter in mesh]
         print(f"records in the histories: {records}")

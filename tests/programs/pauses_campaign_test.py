@@ -1,7 +1,7 @@
 """A service, a set and a scheduled job are paused and resumed, while voters and workers fail.
 
 By what the commands write, none works between a `pause` that succeeded and the next `resume`, and each works again
-after a resume. Most orders are given during a fault, so some of them fail.
+after a resume. The orders are given during the faults.
 
 BELLWETHER_FAULTS=N sets the number of faults (100), BELLWETHER_SEED=N chooses others, and BELLWETHER_LEASE=3 suits a
 busy host.
