@@ -95,6 +95,8 @@ public:
     bool written(const ElectionName& election, const Instance& leader, Token token);
 
     [[nodiscard]] const std::vector<Leadership>& leaderships() const { return leaderships_; }
+    // By a lease, or by a deadline of a process that has not stopped.
+    [[nodiscard]] std::vector<ElectionName> believed_to_be_led(TrueTime now) const;
 
 private:
     // How long somebody may believe that this node leads; by its own clock, and what that is in true time.

@@ -41,6 +41,15 @@ void Invariants::session_stopped(const Instance& self, const ElectionName& elect
     own.until = clock.when(latest(own));
 }
 
+std::vector<ElectionName> Invariants::believed_to_be_led(TrueTime now) const {
+    std::vector<ElectionName> names;
+    const auto lasts = [now](const Belief& one) { return one.until > now; };
+    for (const auto& [name, watched] : elections_) {
+        if (std::ranges::any_of(watched.beliefs, lasts)) names.push_back(name);
+    }
+    return names;
+}
+
 bool Invariants::written(const ElectionName& election, const Instance& leader, Token token) {
     Watched& watched = elections_[election];
     if (token < watched.highest_written) return false;

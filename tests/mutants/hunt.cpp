@@ -46,6 +46,7 @@ std::optional<sim::Options> hunting_ground(std::string_view name) {
     options.has_workers = takes("workers-");
     options.has_shards = takes("shards-");
     options.has_calls = takes("calls-");
+    options.has_pauses = takes("pauses-");
     if (const auto mix = sim::mix_named(rest)) {
         options.mix = *mix;
         return options;
@@ -67,7 +68,7 @@ std::vector<std::string_view> all_hunting_grounds() {
         names.push_back(mix.name);
     }
     names.insert(names.end(), {"calls", "shards-restarts", "shards-links", "shards-members", "workers-links",
-                               "workers-members", "workers-shards-links", "workers-calls-wiped"});
+                               "workers-members", "workers-shards-links", "workers-calls-wiped", "pauses-sessions"});
     return names;
 }
 

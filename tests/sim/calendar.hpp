@@ -31,6 +31,7 @@ struct Entry {
         roll,          // The rolling restart may go on.
         quiet,         // From now on something is expected.
         look,          // Whether it has come to pass.
+        order,         // The operator asks whether the work of the pause `number` has stopped.
     };
     protocol::TrueTime when{};
     std::uint64_t order{};

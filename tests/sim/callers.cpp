@@ -16,17 +16,18 @@ const ElectionName& Callers::election() {
 // Short slots bring many claims. A long one is called again after many faults.
 Callers::Callers(const Plan& plan, Processes::World world, Slots& slots)
     : world_{std::move(world)}, slots_{slots}, dice_{Random::stream(plan.options.seed, 2)} {
+    may_be_paused_ = std::ranges::any_of(plan.faults, [](const Fault& fault) { return fault.work == election(); });
     for (const CallPlan& one : plan.calls) {
         after(one.at, [this, &call = calls_.emplace_back(Call{.node = one.node, .per = one.per, .wait = one.wait})] {
             begin(call);
         });
     }
     if (!plan.options.has_calls) return;
-    const std::chrono::seconds per = dice_.one_of(std::vector<std::chrono::seconds>{1s, 2s, 5s, 10s, 1h});
+    per_ = dice_.one_of(std::vector<std::chrono::seconds>{1s, 2s, 5s, 10s, 1h});
     // Then the mesh is to come to rest, and terms are to stand still.
     const Duration last = std::min<Duration>(plan.expectation.since.time_since_epoch(), 5min);
     for (Duration at = dice_.between(Duration{}, 2s); at < last; at += dice_.between(last / 100, last / 6)) {
-        plan_burst(plan, at, per);
+        plan_burst(plan, at, per_);
     }
 }
 
@@ -44,6 +45,10 @@ void Callers::plan_burst(const Plan& plan, Duration at, std::chrono::seconds per
                                               .is_due = !again});
         after(at + dice_.between(Duration{}, apart), [this, &call] { begin(call); });
     }
+}
+
+void Callers::call_after_resume(NodeId host) {
+    begin(calls_.emplace_back(Call{.node = host, .per = per_, .follows_resume = true}));
 }
 
 void Callers::after(Duration span, std::function<void()> errand) {
@@ -148,6 +153,9 @@ void Callers::told(Daemon& daemon, const TellSession& tell) {
         end(call, SessionResign{});
     } else if (const auto* refused = std::get_if<session::Refused>(&tell.message)) {
         world_.tell(call.node, "the call is refused: " + refused->reason);
+        if (call.follows_resume && refused->text.find(" is paused") != std::string::npos) {
+            world_.violate("L15", "a call after the last resume is refused: " + refused->text);
+        }
         call.is_due &= refused->reason != "observer";
         end(call, SessionGone{});
     }
@@ -155,7 +163,7 @@ void Callers::told(Daemon& daemon, const TellSession& tell) {
 
 void Callers::told(const SessionOver& over) {
     Call& call = calls_[over.session.value - first_session];
-    if (!call.was_granted && call.is_due) call.missed_at = world_.now;
+    if (!call.was_granted && call.is_due && (call.follows_resume || !may_be_paused_)) call.missed_at = world_.now;
 }
 
 }  // namespace bellwether::sim

@@ -23,6 +23,7 @@ public:
     void told(const protocol::SessionOver& over);
     // The daemon has had the time to tell a majority of each call that ended before then.
     void reached_majority(const Daemon& daemon, protocol::TrueTime then);
+    void call_after_resume(NodeId host);  // L15: no pause may hinder this one.
 
 private:
     static constexpr std::uint64_t first_session = std::uint64_t{1} << 32U;
@@ -34,6 +35,7 @@ private:
         bool is_plain = true;  // It waits so long, starts with its token, and succeeds.
         bool again{};
         bool is_due = true;  // If it starts nothing, and no other call does, a run is missed.
+        bool follows_resume{};
         protocol::SessionId session{};
         protocol::Instance daemon{};
         protocol::jobs::Slot slot{};
@@ -56,6 +58,8 @@ private:
     Processes::World world_;
     protocol::Slots& slots_;
     Random dice_;
+    std::chrono::seconds per_ = 1h;
+    bool may_be_paused_{};  // A paused call leaves no note.
     std::deque<Call> calls_;  // By their session.
     std::deque<std::function<void()>> errands_;
 };

@@ -36,6 +36,8 @@ struct Totals {
     std::uint64_t moves_judged = 0;  // Runs.
     std::uint64_t tokens_of_workers = 0;
     std::uint64_t services_judged = 0;  // Runs.
+    std::uint64_t pauses_judged = 0;
+    std::uint64_t resumes_judged = 0;  // Runs.
     std::uint64_t rolled = 0;  // Restarts in turn.
     std::uint64_t short_heartbeats = 0;
     std::uint64_t lists_asked_for = 0;  // By a node that could not read a short heartbeat.

@@ -128,6 +128,7 @@ void add_options(CLI::App& app, Call& call, Words& words) {
     app.add_flag("--shards", call.options.has_shards, "Every host runs a set of shards, whose count changes");
     app.add_flag("--workers", call.options.has_workers,
                  "Workers come and go. They run a service, and take part in --calls and --shards");
+    app.add_flag("--pauses", call.options.has_pauses, "An operator pauses and resumes services, shards and the job");
     app.add_flag("--no-rest", call.options.lets_none_rest, "No election sleeps; the run must have the same hash");
     app.add_flag("--ask-early", call.options.asks_early, "Check that no node acts before the deadline that it gave");
     auto* only =
@@ -227,6 +228,8 @@ std::string summary(const Totals& totals) {
         if_any(totals.moves_judged, " runs with a join and a leave judged") +
         if_any(totals.tokens_of_workers, " tokens of workers") +
         if_any(totals.services_judged, " runs with their service judged") + if_any(totals.rolled, " restarts in turn") +
+        if_any(totals.pauses_judged, " pauses judged") +
+        if_any(totals.resumes_judged, " runs judged after their last pause") +
         if_any(totals.short_heartbeats, " short heartbeats");
     const auto& waits = totals.waits;
     return std::to_string(totals.seeds) + " seeds, " + shown(totals.simulated_s, 0) + " s simulated in " +

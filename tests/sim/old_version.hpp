@@ -13,4 +13,13 @@ inline void drop_new_remarks(protocol::Heartbeat& heartbeat) {
     }
 }
 
+// It keeps no pause, and passes none on.
+inline void drop_marks(protocol::Message& message) {
+    if (auto* request = std::get_if<protocol::JobsRequest>(&message)) request->marks.clear();
+    if (auto* reply = std::get_if<protocol::JobsReply>(&message)) {
+        reply->marks.clear();
+        reply->keeps_marks = false;
+    }
+}
+
 }  // namespace bellwether::sim

@@ -58,6 +58,8 @@ enum class FaultKind : std::uint8_t {
     worker_limit,  // The file of a admits only `rate` workers, and a reloads it. 0: their key is revoked.
     // When the voter of the last such fault is ready, a shuts down or loses `power`, and starts after `amount`.
     roll,
+    pause_work,   // The operator pauses `work` on a, for `amount` unless that is 0, and waits until it has stopped.
+    resume_work,  // `holds`: as a set.
     // The line of a stops, and at the end one with `rate` shards starts; 0: for the whole. `power`: it is killed.
     // `holds`: the new line starts first, and the old one stops at the end.
     shards,
@@ -80,6 +82,7 @@ struct Fault {
     bool holds = false;       // What a cut link was given waits in it, and comes when it is whole.
     bool heartbeats = true;   // Of the channels, the ones that are meant.
     bool votes = true;
+    protocol::ElectionName work{};
 
     [[nodiscard]] TrueTime end() const { return at + lasts; }
     [[nodiscard]] bool is_about_shards() const { return kind >= FaultKind::shards; }
@@ -195,6 +198,9 @@ struct Plan {
     // It touches neither a node nor a link between nodes.
     [[nodiscard]] bool is_about_workers(const Fault& fault) const { return is_worker(fault.a) || is_worker(fault.b); }
 
+    [[nodiscard]] bool has_spare_worker() const { return !workers.empty() && workers.back().is_spare; }
+
+    void allow_overtime();
     void sort_faults();  // And numbers them.
 };
 

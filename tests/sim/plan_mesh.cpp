@@ -1,6 +1,7 @@
 // How large a mesh is, its numbers, its wires.
 #include <algorithm>
 
+#include "tests/sim/plan_pauses.hpp"
 #include "tests/sim/plan_shards.hpp"
 #include "tests/sim/plan_workers.hpp"
 #include "tests/sim/planner.hpp"
@@ -35,6 +36,14 @@ std::size_t Plan::elections_of_set() const {
 
 bool Plan::has_old_version() const { return std::ranges::count(faults, FaultKind::old_version, &Fault::kind) > 0; }
 
+void Plan::allow_overtime() {
+    if (overtime > Duration{}) return;
+    overtime = 300 * nodes.front().setup.params.lease + 60s;
+    for (Fault& fault : faults) {
+        if (fault.end() >= end) fault.lasts += overtime + 1s;
+    }
+}
+
 void Plan::sort_faults() {
     std::stable_sort(faults.begin(), faults.end(), [](const Fault& a, const Fault& b) { return a.at < b.at; });
     for (std::size_t i = 0; i < faults.size(); ++i) faults[i].index = i;
@@ -44,6 +53,7 @@ Plan make_plan(const Options& options) {
     Plan plan = plan_for(options);
     if (options.has_workers || options.mix == Mix::rolling) add_workers(plan);
     if (options.has_shards) add_shards(plan);
+    if (options.has_pauses) add_pauses(plan);
     // Voters of 0.2.0 serve no workers, so those lose their majority sooner.
     if (plan.has_old_version() && !options.story) plan.keeps_lease_from.reset();
     for (NodePlan& node : plan.nodes) node.setup.dynamic.candidate = Candidacy::session;  // As in every real node.

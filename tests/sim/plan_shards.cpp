@@ -93,10 +93,7 @@ private:
     void add_spare_worker() {
         plan_.workers.push_back(plain_worker(dice_.once_in(2) ? "web" : "spare", plan_.voters()));
         plan_.workers.back().is_spare = true;
-        plan_.overtime = 300 * lease_ + 60s;
-        for (Fault& fault : plan_.faults) {
-            if (fault.end() >= plan_.end) fault.lasts += plan_.overtime + 1s;
-        }
+        plan_.allow_overtime();
     }
 
     void add(Fault fault) {

@@ -78,6 +78,11 @@ std::string deed(const Fault& fault) {
         case FaultKind::replay: return "replay " + std::to_string(fault.rate) + " frames at " + of(fault.a);
         case FaultKind::worker_limit: return "at most " + std::to_string(fault.rate) + " workers on " + of(fault.a);
         case FaultKind::roll: return "restart " + of(fault.a) + " in its turn, after " + ms(fault.amount);
+        case FaultKind::pause_work:
+            return "order on " + of(fault.a) + " to pause " + fault.work.str() +
+                   (fault.amount == Duration{} ? "" : " for " + ms(fault.amount));
+        case FaultKind::resume_work:
+            return "order on " + of(fault.a) + " to resume " + (fault.holds ? "the set " : "") + fault.work.str();
         case FaultKind::shards: return new_line(fault);
         case FaultKind::fail_shard: return "shard " + std::to_string(fault.rate) + " fails on " + of(fault.a);
         case FaultKind::old_version: return of(fault.a) + " starts as 0.2.0";

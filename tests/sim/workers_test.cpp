@@ -99,6 +99,15 @@ TEST(AWorkerThatStays, IsMissedIfTwoVotersAreDown) {
     EXPECT_EQ(broken_by(service + "1.5s 1s kill 3\n1.5s 1s kill 2\n"), "L12");
 }
 
+TEST(AChangeOfTheVoters, IsMissedIfTheRunEndsBeforeIt) {
+    const auto drop_3_at = [](const std::string& time) {
+        return "duration 3s\n" + time + " 0s voters 1 1 2\n" + time + " 0s voters 2 1 2\n" + time +
+               " 0s voters 3 1 2\n";
+    };
+    EXPECT_EQ(broken_by(drop_3_at("1s")), "");
+    EXPECT_EQ(broken_by(drop_3_at("2.999s")), "L9");
+}
+
 TEST(ASetAtRest, IsMissedIfAShardMovesOrAWorkerHasNone) {
     const std::string set = "duration 5s\nworker 4\nworker 5\n0s 0s shards 4 count 4\nexpect 4s shards_rest\n";
     EXPECT_EQ(broken_by(set + "0s 0s shards 5 count 4\n"), "");

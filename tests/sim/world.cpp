@@ -33,7 +33,9 @@ World::World(const Plan& plan, Teller teller)
       shares_{sets_, [this](std::string_view number, const std::string& what) { violate(number, what); }},
       processes_{plan, for_processes()},
       slots_{[this](std::string_view number, const std::string& what) { violate(number, what); }},
-      callers_{plan, for_processes(), slots_} {
+      callers_{plan, for_processes(), slots_},
+      paused_work_{invariants_, [this](std::string_view number, const std::string& what) { violate(number, what); }},
+      operator_{plan, for_processes(), paused_work_} {
     // A story says by itself what it expects of its service.
     const auto is_service = [&plan](const ElectionName& election) {
         return election == service_election() && !plan.options.story;
@@ -175,6 +177,7 @@ Outcome World::run() {
         look();
         if (const std::string why = why_list_is_unfinished(); !why.empty()) violate("L9", why);
         look_at_missed_slots();
+        if (is_quiet_ && operator_.is_busy()) violate("L15", "the orders of the operator do not succeed");
     }
     outcome_.hash = digest_.value();
     outcome_.simulated = now_.time_since_epoch();
@@ -183,6 +186,7 @@ Outcome World::run() {
     outcome_.slots_run = slots_.runs();
     outcome_.changes_of_count = sets_.changes_of_count();
     outcome_.has_judged_shares = sets_.has_judged_shares();
+    outcome_.pauses_judged = paused_work_.promises();
     outcome_.busiest_second = progress_.busiest_span();
     outcome_.leader_changes = progress_.leader_changes();
     outcome_.terms_grown = progress_.terms_grown();
@@ -225,6 +229,7 @@ void World::handle(const Entry& entry) {
         }
         case Entry::What::errand: return processes_.happens(entry.number);
         case Entry::What::call: return callers_.happens(entry.number);
+        case Entry::What::order: return operator_.happens(entry.number);
         case Entry::What::recorded:
             if (entry.life == daemon(entry.at).life) recorded(daemon(entry.at));
             return;
@@ -274,6 +279,7 @@ void World::hear(Daemon& daemon, NodeId from, FrameId frame, bool is_heartbeat) 
     if (auto* request = std::get_if<VoteRequest>(&received.message); request != nullptr && daemon.is_old) {
         request->shards = 0;
     }
+    if (daemon.is_old && plan_.options.has_pauses) drop_marks(received.message);
     step(daemon, event);
 }
 
@@ -323,7 +329,7 @@ void World::violate(std::string_view number, const std::string& what) {
         const Membership& list = daemon.disk.content.membership;
         return daemon.disk.content.new_state && list.phase == just_made && list.lists.front().size() == 2;
     });
-    const bool needs_leader = number == "L1" || number == "L9" || number == "L10" || number == "L11" || number == "L13";
+    const bool needs_leader = std::set<std::string_view>{"L1", "L9", "L10", "L11", "L13", "L15"}.contains(number);
     if (needs_leader && waits_for_operator && !plan_.expects_at_once) return;
     if (plan_.has_random_advice && number.starts_with('L') && number != "L6") return;
     if (outcome_.violation) return;

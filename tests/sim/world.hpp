@@ -24,6 +24,7 @@
 #include "tests/sim/digest.hpp"
 #include "tests/sim/frames.hpp"
 #include "tests/sim/network.hpp"
+#include "tests/sim/operator.hpp"
 #include "tests/sim/outcome.hpp"
 #include "tests/sim/plan.hpp"
 #include "tests/sim/processes.hpp"
@@ -122,6 +123,9 @@ private:
     [[nodiscard]] bool needs_overtime() const;
     [[nodiscard]] bool is_intact(NodeId node) const { return std::ranges::count(intact_, node) > 0; }
 
+    // world_pauses.cpp: the end of the operator's pauses.
+    void look_at_operator();
+
     // world_shards.cpp: the set of shards.
     void touch_line(const Fault& fault, bool begins);
     void look_at_shards();
@@ -209,6 +213,8 @@ private:
     Processes processes_;
     protocol::Slots slots_;
     Callers callers_;
+    protocol::PausedWork paused_work_;
+    Operator operator_;
 
     protocol::Event heartbeat_event_{protocol::Received{}};
     protocol::Event letter_event_{protocol::Received{}};
@@ -223,6 +229,7 @@ private:
     bool is_quiet_ = false;
     std::vector<NodeId> intact_;  // Once it is quiet: a majority, and the nodes linked with it, that no fault disturbs.
     TrueTime slowed_records_end_{};  // A write of records that a fault has slowed down outlasts that fault.
+    TrueTime resumed_at_{};  // The last pause is over.
     Duration records_within_{};
     Duration owners_within_{};
     std::optional<Duration> even_within_;

@@ -92,6 +92,8 @@ void World::inflict(const Fault& fault) {
         case FaultKind::time_of_day: daemon(fault.a).time_of_day_off += fault.amount; return;
         case FaultKind::worker_limit: return touch_limit(fault, true);
         case FaultKind::roll: return queue_restart(fault);
+        case FaultKind::pause_work:
+        case FaultKind::resume_work: return operator_.give(fault);
         case FaultKind::shards:
         case FaultKind::fail_shard: return touch_line(fault, true);
         case FaultKind::old_version: ++daemon(fault.a).old_versions; return;
@@ -156,6 +158,8 @@ void World::lift(const Fault& fault) {
         case FaultKind::undrain:
         case FaultKind::new_lease:
         case FaultKind::roll:
+        case FaultKind::pause_work:
+        case FaultKind::resume_work:
         case FaultKind::replay: return;
     }
 }

@@ -16,7 +16,7 @@ constexpr Duration time_between_asks = 200ms;
 }  // namespace
 
 void World::publish(Daemon& daemon, Heartbeat heartbeat) {
-    if (!plan_.has_calls()) heartbeat = tests::without_jobs(std::move(heartbeat));
+    if (!plan_.has_calls() && !plan_.options.has_pauses) heartbeat = tests::without_jobs(std::move(heartbeat));
     daemon.is_old ? drop_new_remarks(heartbeat) : sets_.heard(now_, daemon.instance(), heartbeat);
     check_shown(daemon, heartbeat);
     HeartbeatWriter& writer = daemon.publisher.writer;

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "tests/explore/inspector.hpp"
 #include "tests/sim/world.hpp"
 
 namespace bellwether::sim {
@@ -103,6 +104,7 @@ void World::end_process(Daemon& daemon, bool is_noticed) {
     disk.done_in_stall = false;
     if (!daemon.machine) return;
     processes_.daemon_ended(daemon);
+    operator_.daemon_ended(daemon);
     daemon.machine.reset();
     daemon.deadline = end_of_time;
     daemon.shown.clear();

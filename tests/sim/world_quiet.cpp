@@ -23,7 +23,7 @@ void World::begin_quiet() {
     renew_files_of_workers();
     processes_.calm();
     find_intact();
-    expect();
+    if (operator_.is_done() || plan_.expects_at_once) expect();
     calendar_.plan(now_, {.what = Entry::What::look});
 }
 
@@ -43,6 +43,7 @@ void World::find_intact() {
 // case each.
 void World::expect() {
     Expectation expectation = plan_.expectation;
+    expectation.since = now_;
     expectation.until = plan_.end;  // The processes of the plan need not last through its overtime.
     Duration lease{};
     Duration timeout{};
@@ -102,15 +103,18 @@ void World::expect() {
 }
 
 void World::look() {
+    if (is_quiet_) look_at_operator();
     progress_.look(now_);
     service_.look(now_);
     look_at_lease_of_worker();
+    if (is_quiet_ && !operator_.is_done()) return;
     if (is_quiet_) look_at_shards();
-    if (plan_.overtime > Duration{} || plan_.shards_rest_from) look_at_shares();
+    if (plan_.has_spare_worker() || plan_.shards_rest_from) look_at_shares();
 }
 
 bool World::have_records_had_their_time() const {
-    return is_quiet_ && now_ >= std::max(plan_.expectation.since, slowed_records_end_) + records_within_;
+    const TrueTime since = std::max({plan_.expectation.since, slowed_records_end_, resumed_at_});
+    return is_quiet_ && operator_.is_done() && now_ >= since + records_within_;
 }
 
 // S14, also if the job never runs again.
@@ -148,8 +152,10 @@ std::string World::why_list_is_unfinished() const {
 // While something is under way that is judged at the end.
 bool World::needs_overtime() const {
     if (plan_.overtime == Duration{} || !is_quiet_ || now_ >= plan_.end + plan_.overtime) return false;
-    return sharing_ != Sharing::over || (plan_.has_calls() && !have_records_had_their_time()) ||
-           !why_list_is_unfinished().empty();
+    if (operator_.is_busy() || !why_list_is_unfinished().empty()) return true;
+    if (!operator_.is_done()) return false;
+    return (plan_.has_spare_worker() && sharing_ != Sharing::over) ||
+           (plan_.has_calls() && !have_records_had_their_time());
 }
 
 }  // namespace bellwether::sim

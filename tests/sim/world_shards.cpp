@@ -20,7 +20,7 @@ void World::touch_line(const Fault& fault, bool begins) {
 // count, as the others would wait for it again and again. Even shares of voters are promised if at most one takes none,
 // and no worker runs the set.
 void World::look_at_shards() {
-    Sets::Goal goal{.since = std::max(plan_.expectation.since, lines_rest_from_) + patience_of_shards,
+    Sets::Goal goal{.since = std::max({plan_.expectation.since, lines_rest_from_, resumed_at_}) + patience_of_shards,
                     .owners_within = owners_within_};
     std::set<std::uint16_t> counts;
     std::size_t absent = 0;

@@ -34,7 +34,7 @@ bool World::is_network_sound() const {
 
 // After the last fault that ends. A process whose shard has failed asks for it again with its next sign of life.
 TrueTime World::last_change_of_lines() const {
-    TrueTime last = plan_.expectation.since;
+    TrueTime last = std::max(plan_.expectation.since, resumed_at_);
     for (const Fault& fault : plan_.faults) {
         if (!is_inflicted(fault) || fault.end() >= plan_.end) continue;
         const bool stands_back = fault.kind == FaultKind::fail_shard;

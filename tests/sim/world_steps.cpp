@@ -6,6 +6,7 @@
 
 #include "tests/checker/overloaded.hpp"
 #include "tests/explore/inspector.hpp"
+#include "tests/sim/old_version.hpp"
 
 namespace bellwether::sim {
 
@@ -50,6 +51,7 @@ void World::perform(Daemon& daemon, const Core::Effects& effects) {
         if (const auto* action = std::get_if<Action>(&effect)) perform(daemon, *action);
         if (const auto* write = std::get_if<jobs::Write>(&effect)) write_records(daemon, *write);
     }
+    paused_work_.look(now_);
     if (std::exchange(daemon.dying, false)) {
         end_process(daemon, true);
         if (std::exchange(daemon.begins_anew, false)) boot(daemon);
@@ -87,7 +89,9 @@ void World::perform(Daemon& daemon, const Action& action) {
             daemon.hidden.push_back({hide.election, hide.valid_until, daemon.shown[hide.election]});
         },
         [&](const Answer& answer) {
-            if (teller_) {
+            if (Operator::owns(answer)) {
+                operator_.told(answer);
+            } else if (teller_) {
                 tell(daemon.id(),
                      "command " + std::to_string(answer.id) + (answer.done ? " done" : " refused: ") + answer.reason);
             }
@@ -129,7 +133,13 @@ void World::send(Daemon& daemon, const Send& send) {
     if (is_refused(daemon.id(), send)) return;
     const FrameId frame = frames_.make();
     frames_.hold(frame);
-    codec_.encode(send.message, frames_.bytes(frame));
+    if (daemon.is_old && plan_.options.has_pauses) {
+        Message without_marks = send.message;
+        drop_marks(without_marks);
+        codec_.encode(without_marks, frames_.bytes(frame));
+    } else {
+        codec_.encode(send.message, frames_.bytes(frame));
+    }
     digest_.add_frame(frames_.bytes(frame));
     network_.send(now_, daemon.id(), send.to, Channel::votes, frame);
     if (!is_of_jobs(send.message)) progress_.spoke(now_, daemon.id(), 1);
