@@ -116,6 +116,15 @@ class Remedies(_Job):
         a.run("sh", "-c", self.remedy(a, "job_overdue"), env=NOON)
         self.assert_succeeded_once(mesh, [first, first + DAY])
 
+    def test_that_of_a_second_command_in_a_slot_ends_the_finding_and_repeats_no_work(self):
+        a, = mesh = self.mesh("a")
+        a.run(*line(NOTE), env=NOON)
+        slot = job_of(a, "succeeded")["slot"]
+        a.run(*line("echo other"), env=NOON, status=124)
+        a.run("sh", "-c", self.remedy(a, "job_missed"), env=NOON)
+        until(lambda: "job_missed" not in codes(a), "the finding ends")
+        self.assert_succeeded_once(mesh, [slot])
+
     def test_that_of_a_run_without_a_known_end_repeats_it(self):
         a, = mesh = self.mesh("a")
         lost = a.spawn(*line("sleep 600"), env=NOON)
