@@ -30,7 +30,7 @@ constexpr const char* mark_table = R"(
 )";
 
 bool has_table(Database& database, const std::string& name) {
-    return database.number(("SELECT count(*) FROM sqlite_master WHERE name = '" + name + "'").c_str()) != 0;
+    return database.number(("SELECT count(*) FROM sqlite_master WHERE name = '" + name + "'")) != 0;
 }
 
 Statement& bind_claim(Statement& statement, const protocol::jobs::ClaimId& claim) {
@@ -39,11 +39,11 @@ Statement& bind_claim(Statement& statement, const protocol::jobs::ClaimId& claim
 
 void write_rows(Database& database, const protocol::jobs::Write& changes, bool of_marks) {
     const std::string table = of_marks ? "marks" : "records";
-    Statement remove{database, ("DELETE FROM " + table + " WHERE node = ? AND incarnation = ? AND number = ?").c_str()};
+    Statement remove{database, ("DELETE FROM " + table + " WHERE node = ? AND incarnation = ? AND number = ?")};
     for (const auto& record : changes.forgotten) {
         if (record.is_mark() == of_marks) bind_claim(remove, record.claim).run();
     }
-    Statement insert{database, ("INSERT OR REPLACE INTO " + table + " VALUES (?, ?, ?, ?)").c_str()};
+    Statement insert{database, ("INSERT OR REPLACE INTO " + table + " VALUES (?, ?, ?, ?)")};
     for (const auto& record : changes.changed) {
         if (record.is_mark() != of_marks) continue;
         const std::vector<std::uint8_t> bytes = protocol::jobs::encode_records({record});

@@ -76,6 +76,7 @@ int MeshOrder::report(const protocol::ControlReply& reply) const {
 std::optional<protocol::ControlReply> refusal_of_unknown(const protocol::Status& status,
                                                          const protocol::ElectionName& name) {
     std::vector<std::string_view> known;
+    known.reserve(status.elections.size());
     for (const protocol::ElectionStatus& election : status.elections) known.push_back(election.name.view());
     for (const protocol::ShardSet& set : status.shard_sets) known.push_back(set.name.view());
     for (const protocol::JobStatus& job : status.jobs) known.push_back(job.election.view());
