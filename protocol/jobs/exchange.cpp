@@ -78,8 +78,12 @@ std::optional<ElectionName> Exchange::follow(const ElectionName& election, Time 
     if (followed_.size() <= max_followed_jobs) return std::nullopt;
     const auto last_call = [](const auto& job) { return job.second; };
     const ElectionName oldest = followed_.extract(std::ranges::min_element(followed_, {}, last_call)).key();
-    for (auto& [node, partner] : partners_) partner.read_of_jobs.erase(oldest);
+    read_anew(oldest);
     return oldest;
+}
+
+void Exchange::read_anew(const ElectionName& election) {
+    for (auto& [node, partner] : partners_) partner.read_of_jobs.erase(election);
 }
 
 // 23.1. Returns whether the reply goes on, for each job that is followed now, from a position that this worker has.

@@ -71,6 +71,7 @@ public:
 
     // On a worker. If those are too many jobs, it returns the one that it follows no more: that of the oldest call.
     [[nodiscard]] std::optional<ElectionName> follow(const ElectionName& election, Time now);
+    void read_anew(const ElectionName& election);  // On a worker: all records of that job.
 
     // Only what nodes answer from this time on counts as copied. With `never`, nothing does.
     void copy_anew(Time since);

@@ -113,6 +113,15 @@ void Ledger::drop(const ElectionName& election) {
     std::erase_if(open_pauses_, [&](const auto& pause) { return pause.first == election; });
 }
 
+bool Ledger::drop_open_pauses(const ElectionName& election) {
+    const auto dropped = std::erase_if(open_pauses_, [&](const auto& pause) {
+        if (pause.first != election) return false;
+        erase(marks_.at(election).extract(pause.second).mapped());
+        return true;
+    });
+    return dropped > 0;
+}
+
 void Ledger::erase(std::uint64_t place) {
     forgotten_.push_back(std::move(log_.extract(place).mapped().record));
     of_workers_.erase(forgotten_.back().claim);

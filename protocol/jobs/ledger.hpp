@@ -61,6 +61,7 @@ public:
     // newest results.
     void forget(Moment now, const Declared& declared = {});
     void drop(const ElectionName& election);  // Only a worker may.
+    bool drop_open_pauses(const ElectionName& election);  // Likewise. Returns whether it had any.
 
     // Without the records that only tell of past runs: those count for no limit but their own.
     [[nodiscard]] std::size_t size() const { return log_.size() - past_.size(); }

@@ -235,6 +235,25 @@ TEST_F(Pauses, ACallIsDoneAndLeavesNoNoteWhileAJobThatHasBegunFinishes) {
     EXPECT_EQ(mesh.job(1).missed_slot, 0U);
 }
 
+TEST_F(Pauses, AWorkerDoesNotKeepOneThatNoVoterHasAnyMore) {
+    const Id worker = mesh.add_worker("web");
+    for (const Id voter : {Id{2}, Id{3}}) mesh.delay(voter, 1, 40ms);
+    mesh.elapse(500ms);
+    (void)mesh.command(1, {.kind = CommandKind::pause, .election = *ElectionName::parse("backups")});
+    mesh.elapse(20ms);
+    for (const Id voter : {Id{2}, Id{3}}) mesh.cut_one_way(1, voter);
+    mesh.elapse(100ms);
+    EXPECT_EQ(mesh.end_of(mesh.call(worker)), "done");
+    ASSERT_EQ(mesh.starts(), 0U);
+    mesh.kill(1);
+    mesh.wipe(1);
+    mesh.heal();
+    mesh.start(1);
+    mesh.elapse(2s);
+    (void)mesh.end_of(mesh.call(worker));
+    EXPECT_EQ(mesh.starts(), 1U);
+}
+
 TEST_F(Pauses, AreRefusedWhileAVoterIsTooOld) {
     mesh.on_wire([](Id from, Id, Message& message) {
         if (auto* reply = std::get_if<JobsReply>(&message); reply != nullptr && from == 2) reply->keeps_marks = false;
