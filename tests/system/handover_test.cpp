@@ -133,13 +133,22 @@ std::string words_of_handover(const RealMesh& mesh, const std::string& node) {
     return words;
 }
 
+// When an order is answered, the listener may not have read any announcement that followed from it.
+Leadership await_successor(RealMesh& mesh, const Leadership& old) {
+    const auto has_heard_of_one = [&](const Record& record) {
+        return std::ranges::any_of(record.heard, [&](const Heard& heard) { return heard.said.token > old.token; });
+    };
+    EXPECT_TRUE(mesh.listener().await(has_heard_of_one, patience));
+    return mesh.await_any_leader();
+}
+
 TEST(HandOverInRealTime, ASubscriberOfTheLeaderTopicDelaysItUntilItsLastDeadlineHasPassed) {
     RealMesh mesh{slow_pulse(client::Topic::leader)};
     mesh.start_all();
     mesh.await_whole();
     const Leadership first = mesh.await_any_leader();
     ASSERT_EQ(mesh.order(first.leader, {"stepdown"}).status, 0);
-    const Leadership second = mesh.await_any_leader();
+    const Leadership second = await_successor(mesh, first);
     EXPECT_NE(second.leader, first.leader);
     EXPECT_NE(words_of_handover(mesh, first.leader), "0 us");
 
@@ -160,7 +169,7 @@ TEST(HandOverInRealTime, ASubscriberOfTheViewDelaysNothing) {
     mesh.await_whole();
     const Leadership first = mesh.await_any_leader();
     ASSERT_EQ(mesh.order(first.leader, {"stepdown"}).status, 0);
-    EXPECT_NE(mesh.await_any_leader().leader, first.leader);
+    EXPECT_NE(await_successor(mesh, first).leader, first.leader);
     EXPECT_EQ(words_of_handover(mesh, first.leader), "0 us");
     const Record record = mesh.listener().record();
     EXPECT_TRUE(std::none_of(record.heard.begin(), record.heard.end(),
