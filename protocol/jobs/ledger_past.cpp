@@ -11,7 +11,7 @@ namespace bellwether::protocol::jobs {
 
 namespace {
 
-// The most that each job may keep, so that all fit. What a rare job leaves goes to the frequent ones.
+// The most that each job may keep, so that all fit. Frequent jobs get the room that rare ones leave.
 std::size_t share_of_past(std::vector<std::size_t> counts) {
     std::ranges::sort(counts);
     std::size_t room = max_past;
