@@ -8,7 +8,6 @@
 #include <spdlog/spdlog.h>
 
 #include "node/os/clock.hpp"
-#include "node/os/heap.hpp"
 #include "protocol/history/history_codec.hpp"
 #include "protocol/history/sentence.hpp"
 #include "protocol/history/shard_events.hpp"
@@ -304,8 +303,6 @@ Time Archive::keep_deadlines(Time now) {
     if (unsettled_ > 0 && tidy_at_ == protocol::never) tidy_at_ = now + settled_after;
     if (tidy_at_ <= now || unsettled_ > most_unsettled) {
         use([](AccountFile& file) { file.tidy(); });
-        shown_.compact();
-        return_free_memory();
         unsettled_ = 0;
         tidy_at_ = protocol::never;
     }

@@ -57,14 +57,6 @@ public:
         events_.swap(next);
     }
 
-    // What is shown was allocated while the history was being read, so its small pieces lie all over that memory, and
-    // keep it from going back to the system. Their copies lie close together. Only for the thread that shows them.
-    void compact() {
-        show(*shown());
-        show_losses(*losses());
-        show_shard_events(*shard_events());
-    }
-
 private:
     [[nodiscard]] Shown shown() const {
         const std::lock_guard lock{mutex_};

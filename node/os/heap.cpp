@@ -23,8 +23,6 @@ std::size_t bytes_faulted_in() {
 
 }  // namespace
 
-void return_free_memory() { (void)malloc_trim(0); }
-
 bool Heap::tidy() {
     if (returning_.valid() && returning_.wait_for(std::chrono::seconds{0}) != std::future_status::ready) return false;
     const std::size_t free = mallinfo2().fordblks;
@@ -34,7 +32,7 @@ bool Heap::tidy() {
     const std::size_t used_again = std::min(returned_, faulted_in - faulted_in_);
     if (free - returned_ + used_again < worth_returning) return false;
     try {
-        returning_ = std::async(std::launch::async, return_free_memory);
+        returning_ = std::async(std::launch::async, [] { (void)malloc_trim(0); });
     } catch (const std::system_error&) {
         return false;  // No thread can start now. The next call tries again.
     }

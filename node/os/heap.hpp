@@ -6,9 +6,6 @@
 
 namespace bellwether::node {
 
-// At once, on this thread. It may take some milliseconds.
-void return_free_memory();
-
 class Heap {
 public:
     // Returns the memory once more than a MiB is free. A short-lived thread does it, because it takes
