@@ -10,7 +10,6 @@ namespace bellwether::node {
 namespace {
 
 constexpr protocol::Duration runs_are_fresh_for = std::chrono::seconds{1};
-constexpr protocol::Duration patience_for_runs = std::chrono::seconds{2};
 constexpr std::size_t most_jobs_a_second = 16;
 
 }  // namespace
@@ -22,29 +21,14 @@ HttpServer::Answer JobRuns::tell(const protocol::ElectionName& job, protocol::Ti
     if (seen_.size() >= most_jobs_a_second) {
         return error(503, "limit", "the runs of too many jobs were asked for: ask again in a second");
     }
-    if (asked_at_ && now - *asked_at_ > patience_for_runs) {
-        end_pauses();
-        return error(503, "hangs", "the node does not answer: its main loop hangs");
-    }
-    const auto pause = waiting_.emplace_back(std::make_shared<HttpPause>());
-    if (!asked_at_) {
-        asked_at_ = now;
-        lock.unlock();
-        ask_(job);
-    }
-    return pause;
+    return question_.wait(now, lock, [&] { ask_(job); });
 }
 
 void JobRuns::show(const protocol::ElectionName& job, const protocol::Frame& reply, protocol::Time now) {
     auto text = std::make_shared<const std::string>(protocol::to_json(reply).value_or("{}") + "\n");
     const std::lock_guard lock{mutex_};
     seen_[job] = {std::move(text), now};
-    asked_at_.reset();
-    end_pauses();
-}
-
-void JobRuns::end_pauses() {
-    for (const auto& pause : std::exchange(waiting_, {})) pause->end();
+    question_.close();
 }
 
 }  // namespace bellwether::node

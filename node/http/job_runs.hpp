@@ -6,11 +6,10 @@
 #include <map>
 #include <memory>
 #include <mutex>
-#include <optional>
 #include <string>
 #include <utility>
-#include <vector>
 
+#include "node/http/loop_question.hpp"
 #include "node/http/server.hpp"
 #include "protocol/local_codec.hpp"
 #include "protocol/time.hpp"
@@ -35,13 +34,10 @@ private:
         protocol::Time at{};
     };
 
-    void end_pauses();  // With the lock.
-
     const Ask ask_;
     std::mutex mutex_;
     std::map<protocol::ElectionName, Seen> seen_;
-    std::optional<protocol::Time> asked_at_;  // The loop has not answered yet.
-    std::vector<std::shared_ptr<HttpPause>> waiting_;
+    LoopQuestion question_;
 };
 
 }  // namespace bellwether::node

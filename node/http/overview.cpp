@@ -16,7 +16,6 @@ using namespace std::chrono_literals;
 namespace {
 
 constexpr protocol::Duration fresh_for = 1s;
-constexpr protocol::Duration status_patience = 2s;
 
 }  // namespace
 
@@ -32,21 +31,12 @@ struct Overview::Seen {
 
 HttpServer::Answer Overview::tell(Form form, protocol::Time now, bool has_waited) {
     std::unique_lock lock{mutex_};
-    if (const auto seen = seen_; seen != nullptr && (now - seen->at < fresh_for || (has_waited && !asked_at_))) {
+    if (const auto seen = seen_;
+        seen != nullptr && (now - seen->at < fresh_for || (has_waited && !question_.is_open()))) {
         lock.unlock();
         return reply(form, *seen);
     }
-    if (asked_at_ && now - *asked_at_ > status_patience) {
-        end_pauses();
-        return error(503, "hangs", "the node does not answer: its main loop hangs");
-    }
-    const auto pause = waiting_.emplace_back(std::make_shared<HttpPause>());
-    if (!asked_at_) {
-        asked_at_ = now;
-        lock.unlock();
-        ask_();
-    }
-    return pause;
+    return question_.wait(now, lock, ask_);
 }
 
 HttpReply Overview::reply(Form form, Seen& seen) const {
@@ -75,18 +65,13 @@ void Overview::show(protocol::Status status, std::vector<protocol::Counter> coun
     seen->leader_changes = leader_changes_;
     seen->metadata = metadata_.of(seen->status);
     seen_ = std::move(seen);
-    asked_at_.reset();
-    end_pauses();
+    question_.close();
 }
 
 void Overview::hear(const protocol::Announcement& announcement) {
     const std::lock_guard lock{mutex_};
     leader_changes_.hear(announcement);
     metadata_.hear(announcement);
-}
-
-void Overview::end_pauses() {
-    for (const auto& pause : std::exchange(waiting_, {})) pause->end();
 }
 
 }  // namespace bellwether::node

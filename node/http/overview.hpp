@@ -6,7 +6,6 @@
 #include <functional>
 #include <memory>
 #include <mutex>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -14,6 +13,7 @@
 #include "node/history/recent_changes.hpp"
 #include "node/http/leader_changes.hpp"
 #include "node/http/leader_metadata.hpp"
+#include "node/http/loop_question.hpp"
 #include "node/http/server.hpp"
 #include "protocol/local_codec.hpp"
 #include "protocol/local_messages.hpp"
@@ -41,14 +41,12 @@ private:
     struct Seen;
     [[nodiscard]] HttpReply reply(Form form, Seen& seen) const;
     [[nodiscard]] std::string write(Form form, const Seen& seen) const;
-    void end_pauses();  // With the lock.
 
     const RecentChanges& changes_;
     const std::function<void()> ask_;
     std::mutex mutex_;
     std::shared_ptr<Seen> seen_;
-    std::optional<protocol::Time> asked_at_;  // The loop has not answered yet.
-    std::vector<std::shared_ptr<HttpPause>> waiting_;
+    LoopQuestion question_;
     LeaderChanges leader_changes_;
     LeaderMetadata metadata_;
 };
