@@ -142,8 +142,10 @@ endforeach()
 set(python /usr/bin/python3 -B)
 add_test(NAME python_client_tests COMMAND ${python} -m unittest discover tests
          WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/client/python)
-add_test(NAME tidy_test COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/tidy_test.py ${PROJECT_BINARY_DIR})
-set_tests_properties(python_client_tests tidy_test PROPERTIES LABELS unit TIMEOUT 120)
+foreach(name IN ITEMS tidy_test docs_test)
+    add_test(NAME ${name} COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py ${PROJECT_BINARY_DIR})
+endforeach()
+set_tests_properties(python_client_tests tidy_test docs_test PROPERTIES LABELS unit TIMEOUT 120)
 
 # Each class of these files is a test, unless its name begins with an underscore. They take longest, so they start first.
 # The folder is its kind; in the drill, its base class is.
