@@ -18,8 +18,6 @@ VERSION = harness.run("dpkg-deb", "--field", SHARE / "new.deb", "Version").out.s
 LEASE = 1.0  # Seconds, as `bellwether init` writes it.
 PATIENCE = 600
 
-needs_old_package = unittest.skipUnless((SHARE / "old.deb").exists(), "run.sh got no --old-package")
-
 
 def printed(page, words):
     """The one block of commands on that page that has these words."""
@@ -44,10 +42,10 @@ class Box:
         self.sh(f"until {condition}; do ((SECONDS < 180)); sleep 1; done")
 
 
-def acts():
+def acts(journal=JOURNAL):
     """One for each start of the job."""
     found = {}
-    for line in JOURNAL.read_text().split("\n")[:-1]:
+    for line in journal.read_text().split("\n")[:-1]:
         assert line != "taken", "UNSAFE: two copies of the job ran at once"
         microseconds, token, node = line.split()
         at = 1000 * int(microseconds)

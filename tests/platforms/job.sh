@@ -1,7 +1,7 @@
 #!/bin/bash
 # The job of these tests. It writes "MICROSECONDS TOKEN NODE" to the journal that all boxes share, or "taken" if
-# another copy holds the lock. Its arguments are a service to run beside it.
-exec >>/share/journal
+# another copy holds the lock. JOURNAL names another journal. Its arguments are a service to run beside it.
+exec >>"${JOURNAL:-/share/journal}"
 flock --nonblock 1 || echo taken
 (($# == 0)) || "$@" >&2 &
 exec {silence}<> <(exec >&-)

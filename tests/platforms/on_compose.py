@@ -65,7 +65,6 @@ class Compose(boxes.TestCase):
         self.host.until(f"docker inspect {act.node} | jq -e '.[0].RestartCount > 0'")
         self.until_even(3)
 
-    @boxes.needs_old_package
     def test_an_upgrade(self):
         self.tag(boxes.VERSION, "new")
         self.tag("old", boxes.VERSION)

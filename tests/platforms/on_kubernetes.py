@@ -69,7 +69,6 @@ class Kubernetes(Cluster):
             self.assertEqual(sorted(pods.split()), [f"{name}-{number}" for number in range(3)])
             self.node.until(f"kubectl get pdb/{name} --output jsonpath={{.status.expectedPods}} | grep -x 3")
 
-    @boxes.needs_old_package
     def test_an_upgrade(self):
         manifest = harness.run("git", "-C", harness.ROOT, "show", "2b569dc:packaging/container/kubernetes.yaml").out
         (boxes.SHARE / "old.yaml").write_text(manifest)

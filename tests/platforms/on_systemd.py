@@ -39,7 +39,6 @@ class Systemd(Hosts):
         self.assertEqual(a.sh("bellwether status --json | jq -r .node"), "a")
         self.check_worker_is_upgraded(a, "bellwetherd@a-worker")
 
-    @boxes.needs_old_package
     def test_an_upgrade(self):
         hosts = self.install("apt install /share/old.deb")
         for host in hosts:

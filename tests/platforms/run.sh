@@ -6,16 +6,18 @@ root=$here/../..
 
 usage() {
     cat <<'EOT'
-Usage: tests/platforms/run.sh [OPTIONS] [archive] [systemd] [compose] [kubernetes] [deployment]
+Usage: tests/platforms/run.sh [OPTIONS] [archive] [upgrade] [systemd] [compose] [kubernetes] [deployment]
 
   --archive FILE      test this archive; default: build one with tools/release.sh
   --package FILE      test this package; default: build one with tools/package.sh
-  --old-package FILE  from tools/package.sh in a checkout of 2b569dc; without it, the upgrades are skipped
+  --old-archive FILE  upgrade from this archive, and go back to it; default: build that of 0.4.0
+  --old-package FILE  upgrade from this package; default: build that of 2b569dc
   --lab DIR           keep the Debian root in this directory for the next run, and the logs
 
 Runs the commands of docs/install.md and docs/containers.md on these platforms, or on all: `archive` and `systemd` are
-hosts with the archive and with the package, and `deployment` is a consumer of shards that scales on Kubernetes. Needs
-root on Debian 12, 4 GB of disk and about 40 minutes. The engines were tried only on a host with cgroups version 1.
+hosts with the archive and with the package, `upgrade` follows docs/versions.md from 0.4.0 to workers and back, and
+`deployment` is a consumer of shards that scales on Kubernetes. Needs root on Debian 12, 4 GB of disk and about an hour.
+The engines were tried only on a host with cgroups version 1.
 
 Compose and Kubernetes come from conda-forge. Add DIR/bin to the end of PATH after:
   micromamba create -p DIR -c conda-forge kubernetes-{server,client}=1.34 etcd coredns docker-compose
@@ -27,12 +29,13 @@ fail() {
     exit 2
 }
 
-archive='' package='' old_package='' kept_lab='' platforms=()
+archive='' package='' old_archive='' old_package='' kept_lab='' platforms=()
 while (($# > 0)); do
     case $1 in
-        archive | systemd | compose | kubernetes | deployment) platforms+=("$1") ;;
+        archive | upgrade | systemd | compose | kubernetes | deployment) platforms+=("$1") ;;
         --archive) archive=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
         --package) package=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
+        --old-archive) old_archive=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
         --old-package) old_package=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
         --lab) kept_lab=$(realpath -m "${2:?$1 needs a directory}") && shift ;;
         -h | --help) usage && exit 0 ;;
@@ -40,7 +43,7 @@ while (($# > 0)); do
     esac
     shift
 done
-((${#platforms[@]} > 0)) || platforms=(archive systemd compose kubernetes deployment)
+((${#platforms[@]} > 0)) || platforms=(archive upgrade systemd compose kubernetes deployment)
 
 ((EUID == 0)) || fail "only root can create the namespaces"
 lent=() # The boxes get a copy of these programs.
@@ -53,8 +56,19 @@ done
 for program in "${lent[@]}"; do
     command -v "$program" >/dev/null || fail "$program is missing: --help says how to get it from conda-forge"
 done
+
+# earlier COMMIT SCRIPT: runs that script of an earlier release, and prints the paths of what it has built.
+earlier() {
+    local folder=$root/build/earlier/$1
+    [[ -d $folder ]] || git clone --quiet --no-checkout "$root" "$folder"
+    git -C "$folder" checkout --quiet --detach "$1" && "$folder/$2" | sed "s|^|$folder/|"
+}
+
 [[ $package ]] || package=$root/$("$root/tools/package.sh" | grep /bellwether_)
 [[ $archive ]] || archive=$root/$("$root/tools/release.sh")
+[[ $old_archive || ${platforms[*]} != *upgrade* ]] || old_archive=$(earlier d66b8d2 tools/release.sh)
+[[ $old_package || ! ${platforms[*]} =~ systemd|compose|kubernetes ]] ||
+    old_package=$(earlier 2b569dc tools/package.sh | grep /bellwether_)
 
 # Runs a command in a PID namespace, so that all its processes end with this script, even after SIGKILL.
 confined() {
@@ -79,7 +93,7 @@ clean_up() {
 # What the boxes need of the repository. Its package.sh and release.sh have nothing left to do.
 share() {
     local share=$lab/share
-    rm -rf "${share:?}"/{source,bin,old.deb}
+    rm -rf "${share:?}"/{source,bin,old.*}
     mkdir -p "$share"/{bin,source/{tools,build/{archives,package}}}
     tar -C "$root" --exclude mesh.toml --exclude keys -c packaging client/{examples,python} tests/platforms |
         tar -C "$share/source" -x
@@ -87,6 +101,7 @@ share() {
     (cd "$share/source/build/archives" && cp "$archive" . && sha256sum ./*.tar.gz >SHA256SUMS)
     cp "$package" "$share/source/build/package/bellwether_new.deb"
     cp "$package" "$share/new.deb"
+    [[ -z $old_archive ]] || cp "$old_archive" "$share/old.tar.gz"
     [[ -z $old_package ]] || cp "$old_package" "$share/old.deb"
     cp "$here/docker.sh" "$share/bin/docker"
     for program in "${lent[@]}"; do cp "$(command -v "$program")" "$share/bin/"; done
