@@ -166,7 +166,7 @@ touch begun-$1; sleep 1000 & wait
     def start(self, node):
         (node.home / "worker").write_text(self.WORKER)
         (node.home / "worker").chmod(0o755)
-        return self.spawn_line(node, "a worker below a shell")
+        return self.spawn_line(node, "a program below a shell")
 
     def begin_work(self, node):
         until((node.home / "begun-0").exists)
