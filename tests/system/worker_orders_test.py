@@ -18,6 +18,7 @@ class _Orders(harness.TestCase):
             self.job.working()
         for voter in self.hosts:
             until(lambda: voter.election("indexer").get("ready_workers") == len(names) - 1, "the others wait")
+        until(lambda: workers[0].election("indexer")["ready_workers"], "the leader knows that")
         return workers
 
     def listed(self):
@@ -68,7 +69,7 @@ class Interruptions(_Orders):
                                "sh", "-c", "trap '' TERM; echo ignores $((7 + 8)); exec sleep 600")
             if worker is workers[0]:
                 run.until_says("ignores 15")
-        until(lambda: a.election("slow")["ready_workers"], "the second waits")
+        until(lambda: all(host.election("slow")["ready_workers"] for host in (a, workers[0])), "the second waits")
         name, = (name for name, worker in self.listed().items() if worker["leads"])
         self.assertIn(name, a.cli("drain", "web", status=1).err)
 

@@ -58,6 +58,7 @@ class Workers(harness.TestCase):
         for command, status in (("history", 1), ("why", 1), ("forecast", 3)):
             self.assertIn("run this command on a voter", second.cli(command, status=status).text)
 
+        until(lambda: first.election("indexer")["ready_workers"], "the leader knows of its successor")
         first.cli("stepdown", "--election", "indexer")
         self.until_leads(second, 1)  # The first would still lead if no other could.
         self.assertEqual(faults(self.a), [])
