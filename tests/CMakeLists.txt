@@ -87,7 +87,7 @@ bellwether_test_program(scenario_tests SOURCES ${sources})
 
 # The rules of the protocol page, and the attacks on them.
 bellwether_sources(sources tests/rules/*_test.cpp)
-bellwether_test_program(rule_tests SOURCES ${sources})
+bellwether_test_program(rule_tests SOURCES ${sources} PROPERTIES COST 5)  # The slowest unit tests start first.
 
 # The simulator and the explorer: a library each, its tests, its programs
 # (tests/sim/simulate_main.cpp is bin/simulate).
@@ -145,11 +145,11 @@ add_test(NAME python_client_tests COMMAND ${python} -m unittest discover tests
 foreach(name IN ITEMS tidy_test docs_test)
     add_test(NAME ${name} COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py ${PROJECT_BINARY_DIR})
 endforeach()
-set_tests_properties(python_client_tests tidy_test docs_test PROPERTIES LABELS unit TIMEOUT 120)
+set_tests_properties(python_client_tests tidy_test docs_test PROPERTIES LABELS unit TIMEOUT 120 COST 10)
 
-# Each class of these files is a test, unless its name begins with an underscore. They take longest, so they start first.
-# The folder is its kind; in the drill, its base class is.
-foreach(folder IN ITEMS system integration drill)
+# Each class of these files is a test, unless its name begins with an underscore. They take longest, so they start first,
+# and of them the drill. The folder is its kind; in the drill, its base class is.
+foreach(folder IN ITEMS drill system integration)
     bellwether_sources(files tests/${folder}/*_test.py)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${files})
     foreach(file IN LISTS files)
