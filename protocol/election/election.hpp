@@ -107,11 +107,6 @@ struct ElectionState {
 
     Sessions sessions_{};
 
-    // What this voter says of workers, and the life whose claim that is.
-    WorkerRemarks relayed_{};
-    Incarnation claimant_{};
-    NamedWorker named_{};
-
     // What was last said.
     LeaderView leader_view_;
     TokenWatch tokens_{};
@@ -125,6 +120,11 @@ struct ElectionState {
     bool has_listeners_ = true;  // On this host: else no deadline is announced.
     bool is_awake_ = true;  // This step looks at it.
     Sleep sleep_{};
+
+    // What this voter says of workers, and the life whose claim that is.
+    WorkerRemarks relayed_{};
+    Incarnation claimant_{};
+    NamedWorker named_{};
 };
 
 class Election : ElectionState {

@@ -8,12 +8,13 @@ import harness
 from harness import ROOT, run
 from public_names import broken, uses_of_c, uses_of_cpp
 
-# Regular expressions for the uses that may fail, without their namespace. The page must name each.
-LISTED = (
-    "&Session::ended", "visit (Event|Message|FromNode)", r"Circumstances\{\}",
-    "(Voter::judge|Liveness::hear_request|Recovery::be_refused)",
-    r"(OtherNode|NodeState|ElectionState)(::\w+|\{\})",
-)
+# Regular expressions for uses without their namespace, by the last release that allowed them. The page must name each.
+LISTED = {
+    "2b569dc": r"visit FromNode|Voter::judge|Liveness::hear_request|Recovery::be_refused|(OtherNode|NodeState)\W.*",
+    "903320c": r"&Session::ended|visit Event|Circumstances\{\}",
+    "46381d2": r"ElectionState\W.*",
+    "d66b8d2": r"visit Message",
+}
 NAMESPACES = re.compile(r"bellwether::(client|protocol)::(session::)?")
 WITH_OTHER_PATHS = "70c10ed"  # The first build of 0.1.0.
 C_HEADER = "#include <bellwether.h>\n"
@@ -23,6 +24,13 @@ def install_headers(source, include):
     """Returns a line that includes each of those for C++."""
     run("cmake", f"-DFROM={source}", f"-DTO={include}", "-P", source / "client/cmake/headers.cmake")
     return {f"#include <{path.relative_to(include)}>\n" for path in include.rglob("*.hpp")}
+
+
+def is_listed(use, release):
+    """A break excuses only the releases before it."""
+    order = list(LISTED)
+    later = order[order.index(release):] if release in order else []
+    return any(re.fullmatch(LISTED[each], NAMESPACES.sub("", use.name)) for each in later)
 
 
 class Headers(harness.TestCase):
@@ -42,18 +50,16 @@ class Headers(harness.TestCase):
             own = install_headers(old, old / "include")
             found = uses_of_cpp("".join(sorted(own)), old / "include") + uses_of_c(C_HEADER, old / "include")
             self.assertLessEqual({"bellwether::client::Guard::may_act", "bw_event::token"}, {use.name for use in found})
-            uses |= set(found)
+            uses |= {use for use in found if not is_listed(use, release)}
             includes |= own
         include = self.folder() / "include"
         install_headers(ROOT, include)
         errors = broken(sorted(uses), "".join(sorted(includes)), include)
-        unlisted = [f"{name}: {error}" for name, error in errors.items()
-                    if not re.fullmatch("|".join(LISTED), NAMESPACES.sub("", name))]
-        self.assertFalse(unlisted, "\n".join(["", *unlisted]))
+        self.assertFalse(errors, "".join(f"\n{name}: {error}" for name, error in errors.items()))
 
     def test_the_page_names_each_break(self):
         table = (ROOT / "docs/versions.md").read_text().partition("| what no longer compiles |")[2].split("\n\n")[0]
-        for name in re.findall(r"[A-Z][\w:]+", " ".join(LISTED)):
+        for name in re.findall(r"[A-Z][\w:]+", " ".join(LISTED.values())):
             self.assertIn(name, table)
 
     def test_the_page_of_the_client_names_the_headers_that_its_own_reach(self):
@@ -87,6 +93,14 @@ class Headers(harness.TestCase):
         self.assertCountEqual([name.replace("bellwether::", "") for name in broken(uses, "#include <pen.hpp>", folder)],
                               ["Colour::green", "Point::x", "Point{}", "visit Shape", "Box", "Pen::Pen", "&Pen::lift",
                                "Pen::draw", "Pen::width"])
+
+    def test_a_constant_of_c_keeps_its_number(self):
+        folder, include = self.folder(), "#include <pen.h>"
+        header = 'extern "C" { typedef enum { BW_RED = -2, BW_GREEN, %s BW_BLUE, BW_BLACK = 7 } bw_colour; }'
+        (folder / "pen.h").write_text(header % "")
+        uses = uses_of_c(include, folder)
+        (folder / "pen.h").write_text(header % "BW_NEW,")
+        self.assertEqual(list(broken(uses, include, folder)), ["bw_colour::BW_BLUE"])
 
 
 if __name__ == "__main__":

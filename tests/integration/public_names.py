@@ -2,7 +2,7 @@
 
 A function is called with its arguments, with and without those that have a default, and its address is taken unless it
 has overloads. A member has its type, an aggregate takes its members in their order, and a variant has its number of
-alternatives. Of a template only the name is used.
+alternatives. Of a template only the name is used. A constant of C has its number, which built programs contain.
 """
 
 import json
@@ -93,9 +93,7 @@ def _of(node, scope, owner, is_overloaded):
     if kind == "CXXRecordDecl" and node.get("completeDefinition"):
         yield from _of_class(node, name)
     elif kind == "EnumDecl":
-        for each in node.get("inner", []):
-            if each["kind"] == "EnumConstantDecl":
-                yield f"{name}::{each['name']}", f"auto used = ::{name}::{each['name']};"
+        yield from _of_enum(node, name, keeps_numbers=not scope)
     elif kind == "TypeAliasDecl" and type_.startswith("std::variant<"):
         yield f"visit {name}", f"static_assert(std::variant_size_v<::{name}> == std::variant_size_v<{type_}>);"
     elif kind in ("FieldDecl", "VarDecl"):
@@ -106,6 +104,18 @@ def _of(node, scope, owner, is_overloaded):
         yield name, f"using ::{name};"
     elif kind in TEMPLATES and not owner.endswith(f"::{node['name']}"):
         yield name, f"struct Used : ::{owner} {{ using ::{name}; }};"
+
+
+def _of_enum(node, name, keeps_numbers):
+    number = -1
+    for each in node.get("inner", []):
+        if each["kind"] == "EnumConstantDecl":
+            constant = f"{name}::{each['name']}"
+            yield constant, f"auto used = ::{constant};"
+            if keeps_numbers:
+                given = re.search(r'"value": "(-?\d+)"', json.dumps(each))
+                number = int(given[1]) if given else number + 1
+                yield constant, f"static_assert(::{constant} == {number});"
 
 
 def _of_class(node, name):
