@@ -46,6 +46,7 @@ class Upgrade(Hosts):
             bellwether keygen --mesh mesh.toml --workers; tar -cf /share/mesh.tar mesh.toml workers.toml keys""")
         for host in voters:
             host.sh(f"tar -xf /share/mesh.tar; install -m 644 mesh.toml {CONFIG}; bellwether reload")
+            host.sh("sed -i 's/--restart/& --grace 30s/' /etc/systemd/system/orders.service; systemctl daemon-reload")
         with self.step("the work moves to workers"):
             workers = [self.start_worker(name, address) for name, address in WORKERS.items()]
             self.until_work_is_on(workers, callers=voters + workers)
@@ -61,7 +62,8 @@ class Upgrade(Hosts):
                 self.power_off(host)
             self.until_work_is_on(voters)
         for host in voters:
-            host.sh(f"install -m 644 /share/without-workers.toml {CONFIG}; bellwether reload")
+            host.sh(f"""install -m 644 /share/without-workers.toml {CONFIG}
+                printf '[election]\\nhandover_timeout = "32s"\\n' >>{CONFIG}; bellwether reload""")
         self.install_on_each(INSTALL_OLD, "0.4.0")
 
         for journal in SHARDS:
