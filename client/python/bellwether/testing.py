@@ -196,6 +196,10 @@ class FakeNode:
         request.await_end('{"event": "alive"}\n')
         self._forget(request, self._candidates)
 
+    def _tell(self, request: _Request) -> None:
+        with self._changed:  # A process that was just granted the lead must find itself announced.
+            request.reply(_line(**self._news[self._shard_of(request)]))
+
     def _follow(self, request: _Request) -> None:
         with self._changed:
             if request.server is not self._server:
@@ -262,7 +266,7 @@ class _Request(BaseHTTPRequestHandler):
         if self.path.startswith("/events/"):
             self.server.node._follow(self)
         else:
-            self.reply(_line(**self.server.node._news[self.server.node._shard_of(self)]))
+            self.server.node._tell(self)
 
     def do_POST(self) -> None:
         url = urlsplit(self.path)
