@@ -21,8 +21,8 @@ from xml.etree import ElementTree
 PROCESSORS = len(os.sched_getaffinity(0))
 # How many tests of a kind run at a time. Real daemons mostly wait for each other, and all share one disk.
 AT_A_TIME = {
-    "unit": 2 * PROCESSORS,
-    "system": min(8 * PROCESSORS, 20),
+    "unit": 3 * PROCESSORS,
+    "system": min(10 * PROCESSORS, 20),
     "integration": min(5 * PROCESSORS, 20),
     "long": PROCESSORS,
     "flood": 1,
