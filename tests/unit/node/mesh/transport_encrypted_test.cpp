@@ -140,9 +140,35 @@ TEST_F(EncryptedMeshInRealTime, NobodyIsSpokenToInPlainText) {
     Node first = start(one);
     config.security.mode = SecurityMode::off;
     Node plain = start(two);
-    EXPECT_TRUE(says(first, two, "takes connections in plain text only"));
-    EXPECT_TRUE(says(plain, one, "takes encrypted connections only"));
+    EXPECT_TRUE(eventually([&] {
+        (void)tests::take(*first.transport);
+        (void)tests::take(*plain.transport);
+        return value_of(first.transport->counters(), "handshakes_failed") > 0 &&
+               value_of(plain.transport->counters(), "handshakes_failed") > 0;
+    }));
     EXPECT_EQ(first.transport->safety_of(two)->security, "none");
+    EXPECT_EQ(plain.transport->safety_of(one)->security, "none");
+}
+
+// On a busy host, libzmq often hangs up before its greeting has named its mechanism. This peer sends all of it at once.
+TEST_F(EncryptedMeshInRealTime, APeerThatGreetsInTheOtherModeIsNamed) {
+    const auto says_after_greeting = [&](const std::string& mechanism) {
+        zmq::socket_t port{stranger, zmq::socket_type::stream};
+        port.set(zmq::sockopt::linger, 0);
+        port.bind(config.nodes[1].heartbeat.str());
+        Node node = start(one);
+        std::string greeting = "\xff" + std::string(8, '\0') + "\x7f\x03\x01" + mechanism;
+        greeting.resize(64);
+        zmq::message_t caller;
+        EXPECT_TRUE(eventually([&] { return port.recv(caller, zmq::recv_flags::dontwait).has_value(); }));
+        port.send(caller, zmq::send_flags::sndmore);
+        port.send(zmq::buffer(greeting));
+        EXPECT_TRUE(says(node, two, " only"));
+        return node.transport->safety_of(two)->hindrance;
+    };
+    EXPECT_EQ(says_after_greeting("NULL"), "takes connections in plain text only");
+    config = tests::mesh_of(3);
+    EXPECT_EQ(says_after_greeting("CURVE"), "takes encrypted connections only");
 }
 
 TEST_F(EncryptedMeshInRealTime, TheKeysOfAPeerAreTriedInTurn) {
