@@ -147,8 +147,8 @@ foreach(name IN ITEMS tidy_test docs_test)
 endforeach()
 set_tests_properties(python_client_tests tidy_test docs_test PROPERTIES LABELS unit TIMEOUT 120 COST 10)
 
-# Each class of these files is a test, unless its name begins with an underscore. They take longest, so they start first,
-# and of them the drill. The folder is its kind; in the drill, its base class is.
+# Each class of these files is a test, unless its name begins with an underscore. They take longest, so they start first.
+# The drill is the slowest, so it leads. The folder is its kind; in the drill, its base class is.
 foreach(folder IN ITEMS drill system integration)
     bellwether_sources(files tests/${folder}/*_test.py)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${files})
