@@ -26,11 +26,13 @@ std::string remedy_for_running(const Status& status, const PeerStatus& peer) {
                "write the present public_key of " + name +
                " into the file of all hosts, and run `bellwether reload` on each";
     };
+    constexpr const char* match_modes = "give all hosts the same security.mode, and restart what differs";
     switch (peer.link_fault) {
-        case LinkFault::wrong_key: return match_keys_of(peer.name);
+        case LinkFault::wrong_key:  // A daemon without keys often hangs up in the same way.
+            return match_keys_of(peer.name) + ". If " + peer.name + " runs without keys, " + match_modes;
         case LinkFault::refuses_key: return match_keys_of(status.name);
         case LinkFault::hangs: return "let the daemon of " + peer.name + " go on, or restart it";
-        case LinkFault::other_mode: return "give all hosts the same security.mode, and restart what differs";
+        case LinkFault::other_mode: return match_modes;
         default: return "";
     }
 }

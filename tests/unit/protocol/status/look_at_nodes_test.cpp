@@ -34,5 +34,13 @@ TEST(LookingAtNodes, AsksForTheDaemonOnlyIfTheHostAnswers) {
               "see that the host of charlie is up, and that no firewall closes its two ports");
 }
 
+TEST(LookingAtNodes, NamesTheModeAsASecondCauseOfAWrongKey) {
+    Status status = seen_mesh();
+    status.peers[1].heard_ago = 5s;
+    status.peers[1].link_fault = LinkFault::wrong_key;
+    EXPECT_THAT(findings(status).at(0).remedy,
+                ::testing::ContainsRegex("^give charlie the secret key.*If charlie runs without keys.*security.mode"));
+}
+
 }  // namespace
 }  // namespace bellwether::protocol
