@@ -88,6 +88,7 @@ int show_history(const HistoryOptions& options) {
 void add_history(CLI::App& app, int& exit_status) {
     auto options = std::make_shared<HistoryOptions>();
     CLI::App* history = app.add_subcommand("history", "List the changes of leader, as all nodes that answer know them");
+    // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): it loses track of the copy that CLI11 owns.
     history
         ->add_option_function<std::string>(
             "--since", [options](const std::string& text) { options->since = parse_since(text); },

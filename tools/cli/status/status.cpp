@@ -201,8 +201,10 @@ int run_ready(const std::vector<Account>& accounts) {
     for (const Account& account : accounts) {
         const auto* none = std::get_if<client::NoReply>(&account.answer);
         if (none != nullptr && none->why == client::NoReply::Why::no_daemon) continue;
-        const std::string why = none != nullptr ? none->text : why_not_ready(*account.status());
-        const std::string& name = none != nullptr ? account.node : account.status()->name;
+        const protocol::Status* status = account.status();
+        const std::string why =
+            status != nullptr ? why_not_ready(*status) : std::get<client::NoReply>(account.answer).text;
+        const std::string& name = status != nullptr ? status->name : account.node;
         const std::string readiness = why.empty() ? " is ready" : " is not ready: " + why;
         (void)print_line(node::printable(name + readiness));
         are_all_ready = are_all_ready && why.empty();
