@@ -22,6 +22,10 @@ def until_all_shards_work(stage):
     until(lambda: started.exists() and set(started.read_text().split()) == {"0", "1", "2"}, "all have started")
 
 
+def owners(node):
+    return {owner for shards in node.status()["shard_sets"] for owner in shards["owners"]}
+
+
 def codes(node):
     return {each["code"] for each in findings(node)}
 
@@ -92,7 +96,7 @@ class ScheduledJobs(Integration):
     def test_a_host_dies_during_a_run(stage, a, b, c):
         run_shards(a, b, c)
         until_all_shards_work(stage)
-        until(lambda: "a" in b.status()["shard_sets"][0]["owners"], "a has its share")
+        until(lambda: "a" in owners(b), "a has its share")
         a.spawn("bellwether", "run", "--election", "nightly", "--once-per", "1d", "--", "sleep", "3600")
         until(lambda: [job["result"] for job in b.status()["jobs"]] == ["running"], "the job runs")
         a.unplug()
@@ -146,10 +150,10 @@ class WhatIsNoFault(Integration):
     def test_the_work_is_handed_over_and_returns(stage, a, b, c):
         run_shards(a, b, c)
         until_all_shards_work(stage)
-        until(lambda: set(b.status()["shard_sets"][0]["owners"]) == {"a", "b", "c"}, "each host has its share")
+        until(lambda: owners(a) == owners(b) == {"a", "b", "c"}, "a and b see that each host has its share")
         drain = c.spawn("bellwether", "drain")
         while drain.poll() is None:
-            found = a.http("/mesh").json["findings"] + b.cli("status", "--json", status=None).json["findings"]
+            found = a.findings() + b.findings()
             assert all(each["severity"] != "critical" for each in found), found
         assert " c 0" in b.cli("status").text
         c.cli("undrain")

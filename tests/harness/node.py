@@ -197,12 +197,12 @@ class Node:
         self.status()
         until(lambda: self.http("/ready").status == 200, f"{self} is ready")
 
-    def until_finding(self, code: str) -> dict[str, Any]:
-        """Waits until `bellwether status` reports it."""
-        def found() -> list[dict[str, Any]]:
-            return [each for each in self.cli("status", "--json", status=None).json["findings"] if each["code"] == code]
+    def findings(self) -> list[dict[str, Any]]:
+        """Those of this moment. /mesh and /metrics may tell what was true a second ago."""
+        return list(self.cli("status", "--json", status=None).json["findings"])
 
-        return until(found, f"{self} reports {code}")[0]
+    def until_finding(self, code: str) -> dict[str, Any]:
+        return until(lambda: [each for each in self.findings() if each["code"] == code], f"{self} reports {code}")[0]
 
     def http(self, path: str, method: str = "GET", body: str | None = None, headers: Headers = None) -> Response:
         return request(self.run_dir / "http.sock", path, method, body, headers)

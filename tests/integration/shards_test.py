@@ -82,7 +82,7 @@ class TheSameLineOnAllHosts(_Shards):
         self.assertEqual(runs[c].stop(), -signal.SIGTERM)
         self.until_shares(a=6, b=6)
         self.assertEqual(len(self.starts()), at_first + 4 + 4 + 4)
-        self.assertEqual([each for each in b.http("/mesh").json["findings"] if each["severity"] != "info"], [])
+        self.assertEqual([each for each in b.findings() if each["severity"] != "info"], [])
 
     def test_a_host_whose_check_fails_gets_none(self):
         a, b, _ = self.begin()
