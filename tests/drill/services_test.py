@@ -112,7 +112,7 @@ class UsersText(System):
         text = "no\u202edisk\x1b[2J\nforged"
         (c.home / "broken").write_text("no\u202edisk")
         yield
-        assert "no\u202edisk" in str(c.cli("status", "--json", status=None).json["findings"][0]["sentence"])
+        assert "no\u202edisk" in str(c.findings()[0]["sentence"])
         assert b.cli("run", "--election", "echo", "--", "echo", text).out == text + "\n"
         b.cli("run", "--election", "report", "--once-per", "1d", "--", text, env=NOON, status=127)
         a.until_finding("job_missed")

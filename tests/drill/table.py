@@ -88,7 +88,7 @@ def status_agrees(node, row):
 
     samples = re.findall(r'(?m)^bellwether_finding{code="(\w+)",severity="(\w+)".*} 1$', node.http("/metrics").text)
     assert set(samples) == kinds(found), samples
-    printed = node.cli("status", "--json", status=None).json["findings"]
+    printed = node.findings()
     assert kinds(printed) == kinds(found), printed
 
     exit_status = EXIT_STATUS[row.severity] if row.code else 0

@@ -28,7 +28,7 @@ class CleanStops(harness.TestCase):
 
     def until_stops_are_named(self, node):
         until(lambda: STOPS in node.until_finding("lease_lost")["sentence"], f"{node} names the stops")
-        found = node.cli("status", "--json", status=None).json["findings"]
+        found = node.findings()
         self.assertNotRegex(" ".join(each["remedy"] or "" for each in found), "lease|load")
         return node.until_finding("lease_lost")
 

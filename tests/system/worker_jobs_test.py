@@ -7,8 +7,7 @@ from workers_test import make_old
 
 
 def findings(node):
-    all_of_them = node.cli("status", "--json", status=None).json["findings"]
-    return [(finding["code"], finding["sentence"]) for finding in all_of_them if finding["severity"] != "info"]
+    return [(finding["code"], finding["sentence"]) for finding in node.findings() if finding["severity"] != "info"]
 
 
 class _Callers(harness.TestCase):

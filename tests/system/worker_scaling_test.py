@@ -53,7 +53,7 @@ class Scaling(harness.TestCase):
 
     def notes(self):
         def codes(voter):
-            findings = voter.cli("status", "--json", status=None).json["findings"]
+            findings = voter.findings()
             return {(each["severity"], each["code"]) for each in findings
                     if each["severity"] != "info" or each["code"] in ("worker_lost", "service_stopped")}
 

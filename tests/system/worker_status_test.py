@@ -9,7 +9,7 @@ from harness import until
 
 
 def faults(node):
-    findings = node.cli("status", "--json", status=None).json["findings"]
+    findings = node.findings()
     return [each["code"] for each in findings if each["severity"] != "info"]
 
 

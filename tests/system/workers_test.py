@@ -107,7 +107,7 @@ class Names(_Workers):
         self.assertLess(successor.begin - stopped.at, 1e9 * self.hosts.lease / 2, "the next waited for the lease")
         watch.until_says("two")
         until(lambda: a.status()["workers"]["count"] == 1, "the voter has forgotten the worker that left")
-        self.assertNotRegex(str(a.cli("status", "--json", status=None).json["findings"]), r"\bone\b")
+        self.assertNotRegex(str(a.findings()), r"\bone\b")
 
     def test_two_workers_of_one_name_both_work(self):
         self.begin(lease=2)

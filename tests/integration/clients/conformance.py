@@ -190,7 +190,7 @@ class Conformance(Once, Shards, Stuck):
             service.until_says("with token")
             self.assertEqual(service.stop(), self.after_sigterm)
         self.assertNotIn("died", a.cli("history", "--election", "jobs").text)
-        self.assertNotIn("job_", str(a.cli("status", "--json", status=None).json["findings"]))
+        self.assertNotIn("job_", str(a.findings()))
 
     def test_work_goes_on_after_a_pause_that_is_longer_than_the_lease(self):
         mesh = self.mesh("a", '[local]\nsession_timeout = "60s"')

@@ -46,7 +46,7 @@ class Shards:
         until(lambda: "owner a a" in c.run(*self.driver, "owner", shard).text, "c knows the owner")
         self.assertEqual(workers[a].stop(), self.after_sigterm)
         until_shares(jobs, b=3, c=3)
-        self.assertNotIn("job_", str(b.cli("status", "--json", status=None).json["findings"]))
+        self.assertNotIn("job_", str(b.findings()))
         b.kill()
         b.start()
         faults.drain(c)
