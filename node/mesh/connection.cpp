@@ -231,7 +231,7 @@ Connection::Hindrance Connection::reason_of(const MonitorEvent& failure) const {
         return elsewhere.empty() ? Hindrance{LinkFault::wrong_key, protocol::has_wrong_key}
                                  : Hindrance{LinkFault::other, elsewhere};
     }
-    return {LinkFault::other, "does not speak the protocol of a node"};
+    return {LinkFault::other, protocol::speaks_no_protocol};
 }
 
 // Tries each way once without delay, then one after each pause.

@@ -4,11 +4,14 @@
 #include <vector>
 
 #include "protocol/status/looks.hpp"
+#include "protocol/status/older_daemons.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
 
 namespace {
+
+constexpr const char* match_modes = "give all hosts the same security.mode, and restart what differs";
 
 std::string after_colon(const std::string& detail) { return detail.empty() ? "" : ": " + detail; }
 
@@ -26,7 +29,6 @@ std::string remedy_for_running(const Status& status, const PeerStatus& peer) {
                "write the present public_key of " + name +
                " into the file of all hosts, and run `bellwether reload` on each";
     };
-    constexpr const char* match_modes = "give all hosts the same security.mode, and restart what differs";
     switch (peer.link_fault) {
         case LinkFault::wrong_key:  // A daemon without keys often hangs up in the same way.
             return match_keys_of(peer.name) + ". If " + peer.name + " runs without keys, " + match_modes;
@@ -40,6 +42,9 @@ std::string remedy_for_running(const Status& status, const PeerStatus& peer) {
 // A host that is up refuses the connection if its daemon does not run.
 std::string remedy_for_silent(const Status& status, const PeerStatus& peer, bool runs) {
     if (peer.link_fault == LinkFault::unresolved) return "make that name resolve again, in DNS or /etc/hosts";
+    if (peer.hindrance == speaks_no_protocol) {  // So a daemon with keys often hangs up on one without.
+        return "see that the daemon of " + peer.name + " runs at its address in the file. If it does, " + match_modes;
+    }
     if (runs) return "repair the connection from " + status.name + " to " + peer.name;
     if (peer.link_fault == LinkFault::no_answer && !peer.leaving) {
         return "see that the host of " + peer.name + " is up, and that no firewall closes its two ports";

@@ -7,7 +7,7 @@ import socket
 import harness
 from drill.hosts_test import STAYING
 from drill.table import Integration, fault, quoted
-from harness import until
+from harness import holds, until
 
 USER = 61234
 AS_USER = {"work": "", "start": "", "keys": False, "lease": 2}
@@ -76,6 +76,18 @@ class KeysAndNames(Integration):
     def test_a_host_has_a_wrong_key_for_another(stage, a, b, c):
         c.restart(file=stage.mesh.file(b={"public_key": stage.mesh["stranger"].settings["public_key"]}))
         reload_all(stage, (yield))
+
+    @fault("node_silent", "c runs, and is not heard", "give all hosts the same security.mode", "LinkDown", asked="a b",
+           work="")
+    def test_a_host_runs_without_keys(stage, a, b, c):
+        def remedies_on_c():
+            return [each["remedy"] for each in c.findings() if each["code"] == "node_silent"]
+
+        c.restart(file=stage.mesh.file().replace('mode = "enforce"', 'mode = "off"'))
+        yield
+        until(lambda: len(remedies_on_c()) == 2, "c misses a and b")
+        holds(lambda: all("security.mode" in each for each in remedies_on_c()), "c names the mode, too", 3)
+        c.restart(file=stage.mesh.file())
 
     @fault("node_silent", "the host name host-c cannot be resolved", "make that name resolve again", "LinkDown",
            asked="b", lan=True, names=True)

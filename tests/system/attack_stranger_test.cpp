@@ -267,7 +267,7 @@ protected:
 
 TEST_F(AnImpostorInRealTime, InPlainTextIsNotSpokenTo) {
     take_the_place_of_bravo([](zmq::socket_t&) {});
-    // On a busy host, libzmq often hangs up before its greeting has named its mechanism.
+    // libzmq often hangs up before its greeting has named its mechanism.
     await_hindrance("^takes connections in plain text only|^wrong key");
 }
 

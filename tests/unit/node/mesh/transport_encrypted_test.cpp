@@ -150,7 +150,7 @@ TEST_F(EncryptedMeshInRealTime, NobodyIsSpokenToInPlainText) {
     EXPECT_EQ(plain.transport->safety_of(one)->security, "none");
 }
 
-// On a busy host, libzmq often hangs up before its greeting has named its mechanism. This peer sends all of it at once.
+// libzmq often hangs up before its greeting has named its mechanism. This peer sends all of it at once.
 TEST_F(EncryptedMeshInRealTime, APeerThatGreetsInTheOtherModeIsNamed) {
     const auto says_after_greeting = [&](const std::string& mechanism) {
         zmq::socket_t port{stranger, zmq::socket_type::stream};

@@ -42,5 +42,14 @@ TEST(LookingAtNodes, NamesTheModeAsASecondCauseOfAWrongKey) {
                 ::testing::ContainsRegex("^give charlie the secret key.*If charlie runs without keys.*security.mode"));
 }
 
+TEST(LookingAtNodes, NamesTheModeIfAHandshakeFailsForNoKnownReason) {
+    Status status = seen_mesh();
+    status.peers[1].heard_ago = 5s;
+    status.peers[1].link_fault = LinkFault::other;
+    status.peers[1].hindrance = "does not speak the protocol of a node";
+    EXPECT_THAT(findings(status).at(0).remedy,
+                ::testing::ContainsRegex("^see that the daemon of charlie runs.*If it does.*security.mode"));
+}
+
 }  // namespace
 }  // namespace bellwether::protocol
