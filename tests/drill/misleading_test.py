@@ -4,7 +4,7 @@ import signal
 
 import harness
 from drill.stage import PERIOD
-from drill.table import Integration, fault, findings, quoted
+from drill.table import Integration, fault, page_findings, quoted
 from harness import holds, until
 
 ORDERS = '[elections.orders]\ncandidate = "session"\n'
@@ -27,7 +27,7 @@ def owners(node):
 
 
 def codes(node):
-    return {each["code"] for each in findings(node)}
+    return {each["code"] for each in page_findings(node)}
 
 
 class Names(Integration):
@@ -100,10 +100,10 @@ class ScheduledJobs(Integration):
         a.spawn("bellwether", "run", "--election", "nightly", "--once-per", "1d", "--", "sleep", "3600")
         until(lambda: [job["result"] for job in b.status()["jobs"]] == ["running"], "the job runs")
         a.unplug()
-        until(lambda: any("knows no leader" in each["sentence"] for each in findings(b)), "b misses the job")
+        until(lambda: any("knows no leader" in each["sentence"] for each in page_findings(b)), "b misses the job")
         yield
-        leaderless = [each["elections"] for each in findings(b) if "knows no leader" in each["sentence"]]
-        assert leaderless == [["nightly"]], findings(b)
+        leaderless = [each["elections"] for each in page_findings(b) if "knows no leader" in each["sentence"]]
+        assert leaderless == [["nightly"]], page_findings(b)
         a.plug()
         until(lambda: b.cli("run", "--election", "nightly", "--once-per", "1d", "--again", "--", "true",
                             status=None).status == 0, "the job is repeated")

@@ -67,7 +67,7 @@ def has_promtool():
     return shutil.which("promtool") or print("SKIPPED the alerts of these faults: promtool is not installed")
 
 
-def findings(node):
+def page_findings(node):
     node.living_daemon()
     return node.http("/mesh").json["findings"]
 
@@ -78,7 +78,7 @@ def kinds(found):
 
 def status_agrees(node, row):
     """Asserts what each surface says, the cheap ones first. Returns the remedy."""
-    found = findings(node)
+    found = page_findings(node)
     named = [each for each in found if each["code"] == row.code and re.search(row.cause, each["sentence"])]
     others = [each for each in found if each["code"] not in (row.besides, OF_A_PAUSED_HOST)]
     assert kinds(named) == {(row.code, row.severity)} if row.code else not others, f"{node} finds {found}"
@@ -113,7 +113,7 @@ def why_agrees(node, row):
 
 def check_what_is_told(stage, row, before):
     """Returns the remedy."""
-    if row.may_heal and (row.code, "info") in kinds(findings(stage.mesh["a"])):
+    if row.may_heal and (row.code, "info") in kinds(page_findings(stage.mesh["a"])):
         row = replace(row, severity="info", alert=None)
     remedies = []
     for node in stage.mesh.nodes(row.asked, stage.mesh.running()):
@@ -133,7 +133,7 @@ def check_what_is_told(stage, row, before):
 
 def all_is_well(stage, row):
     """Returns a scrape of that state. What the history tells ends after five minutes, which pass at once here."""
-    found = [each for node in stage.mesh.running() for each in findings(node)
+    found = [each for node in stage.mesh.running() for each in page_findings(node)
              if each["severity"] != "info" or each["code"] == row.code]
     if found and all(each["code"] in FROM_THE_HISTORY for each in found):
         if not stage.let_minutes_pass(5):

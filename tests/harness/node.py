@@ -198,7 +198,7 @@ class Node:
         until(lambda: self.http("/ready").status == 200, f"{self} is ready")
 
     def findings(self) -> list[dict[str, Any]]:
-        """Those of this moment. /mesh and /metrics may tell what was true a second ago."""
+        """Those of this moment. /mesh, /metrics and /ready may tell what was true a second ago."""
         return list(self.cli("status", "--json", status=None).json["findings"])
 
     def until_finding(self, code: str) -> dict[str, Any]:

@@ -28,6 +28,7 @@ class MissedRuns(harness.TestCase):
 
         (mesh.folder / "end").touch()
         self.assertEqual(hanging.wait(), 0)
+        job_of(c, "succeeded")
         self.assertIn("job_missed", codes(c))
         c.run(*line("true", per="1s"))
         until_no_finding(mesh, "job_missed")

@@ -132,6 +132,7 @@ class FromOneHost(harness.TestCase):
         a.run(*line(NOTE), env=NOON)
         a.run(*printed("Pausing work", "bellwether pause backups"))
         a.cli("pause", "later", "--force")
+        until(lambda: 'paused_seconds{election="later"' in a.http("/metrics").text, "the metrics have both pauses")
         self.assertEqual(alerts_if_it_lasts(scrape(mesh)), set())
         for days, runs in ((2, 1), (4, 2)):
             clock = NOON | clock_ahead(days * DAY - 3600)

@@ -25,7 +25,7 @@ def job_of(node, result):
 
 
 def codes(node):
-    return [finding["code"] for finding in node.http("/mesh").json["findings"]]
+    return [finding["code"] for finding in node.findings()]
 
 
 class TheSameLineOnAllHosts(harness.TestCase):
