@@ -1,6 +1,7 @@
 // Finds the daemon of this host, by the same rules as the command `bellwether`.
 'use strict';
 
+const { existsSync, readFileSync } = require('node:fs');
 const fs = require('node:fs/promises');
 const net = require('node:net');
 const path = require('node:path');
@@ -61,9 +62,10 @@ async function answering(nodes) {
   return nodes.filter((_, index) => answers[index]);
 }
 
-async function findFake(runDir) {
-  const port = runDir && await fs.readFile(path.join(runDir, PORT_FILE), 'utf8').catch(() => '');
-  if (port) return { host: '127.0.0.1', port };
+// Reads without waiting, so that the fake of this process cannot write or remove the file meanwhile.
+function findFake(runDir) {
+  const file = runDir && path.join(runDir, PORT_FILE);
+  if (file && existsSync(file)) return { host: '127.0.0.1', port: readFileSync(file, 'utf8') };
   throw new BellwetherError('forbidden', `bellwether needs Linux, and this is ${process.platform}: run the program ` +
     'in a container beside bellwetherd, or test it with the FakeNode of bellwether-client/testing.js');
 }

@@ -3,6 +3,7 @@
 const assert = require('node:assert/strict');
 const events = require('node:events');
 const { test } = require('node:test');
+const pbkdf2 = require('node:util').promisify(require('node:crypto').pbkdf2);
 const bellwether = require('..');
 const { FakeNode } = require('../testing');
 
@@ -42,6 +43,14 @@ test('a service leads again after a revoke and a restart, until its deadline', a
   node.extend(token, 1);
   await node.stopped(token);
   assert.equal(lead.signal.reason.code, 'expired');
+});
+
+test('a call that is aborted ends well if its node closes at once', async (context) => {
+  const { node, stopping, options, work } = await setUp(context);
+  const busy = Array.from({ length: 64 }, () => pbkdf2('', '', 1000, 64, 'sha512')); // Reads of files wait for these.
+  const calls = [bellwether.lead('jobs', work, options), bellwether.leadShards('orders', 2, work, options)];
+  stopping.abort();
+  await Promise.all([node.close(), ...calls, ...busy]);
 });
 
 test('a job is skipped, or tells how it ended', async (context) => {
