@@ -33,14 +33,17 @@ TEST_F(AControlServer, AsksTheLoopForTheStatusOnceForAllThatWait) {
     start();
     ask(1, "status");
     ASSERT_TRUE(told<StatusAsked>());
-    for (std::uint64_t id = 2; id <= 20; ++id) ask(id, "status");
-    ask(21, "reload");
-    EXPECT_TRUE(told<Asking>()) << "the first thing that the loop hears after that";
+    for (std::uint64_t id = 2; id <= 20; ++id) {
+        ask(id, "status");
+        // Only one connection keeps the order, so this shows that the server has the request before it.
+        clients.back().send(zmq::buffer(protocol::encode_request({.id = 21, .type = "reload"})));
+        ASSERT_TRUE(told<Asking>()) << "the first thing that the loop hears after that";
+    }
     api->reply({Interface::control}, protocol::Status{}, {});
     EXPECT_TRUE(is_answered(0));
     ASSERT_TRUE(told<StatusAsked>());
     api->reply({Interface::control}, protocol::Status{}, {});
-    EXPECT_TRUE(is_answered(1));
+    for (std::size_t client = 1; client < clients.size(); ++client) ASSERT_TRUE(is_answered(client)) << client;
 }
 
 TEST_F(AControlServer, TakesACommandToTheLoopAndItsAnswerToTheClient) {
