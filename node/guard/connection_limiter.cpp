@@ -260,8 +260,8 @@ void ConnectionLimiter::drain(Listener& listener) {
             if (event->what == ZMQ_EVENT_ACCEPTED) {
                 admit(listener, fd);
                 catch_up(listener, fd);
-            } else {
-                early_.erase(fd);
+            } else if (const auto told = early_.find(fd); told != early_.end() && told->second.ends != ends_of(fd)) {
+                early_.erase(told);  // Otherwise it may be about the next connection with this descriptor.
             }
         }
     }

@@ -187,6 +187,7 @@ TEST_F(EncryptedMeshInRealTime, ANodeSpeaksOnlyAsItself) {
     Node first = start(one);
     for (const NodeId claimed : {one, three, NodeId{9}}) {
         const auto before = value_of(first.transport->counters(), "sender_forged");
+        const auto shut = value_of(first.transport->counters(), "connections_shut");
         zmq::socket_t second = asker(stranger, keys[1]);
         const std::vector<std::byte> frame = frame_of(request_of(claimed));
         (void)second.send(zmq::buffer(frame), zmq::send_flags::none);
@@ -194,8 +195,9 @@ TEST_F(EncryptedMeshInRealTime, ANodeSpeaksOnlyAsItself) {
             EXPECT_FALSE(find<VoteRequest>(tests::take(*first.transport)));
             return value_of(first.transport->counters(), "sender_forged") > before;
         }));
+        // Before `second` closes: the node does not count a connection that has ended by itself.
+        EXPECT_TRUE(eventually([&] { return value_of(first.transport->counters(), "connections_shut") > shut; }));
     }
-    EXPECT_TRUE(eventually([&] { return value_of(first.transport->counters(), "connections_shut") >= 3; }));
 }
 
 TEST_F(EncryptedMeshInRealTime, WhoHasNoKeyIsNotHeardAndHearsNothing) {
