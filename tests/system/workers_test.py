@@ -98,6 +98,7 @@ class Names(_Workers):
             news = self.announcement(host)
             self.assertEqual((news["leader"], news["token"], news["is_leader"]), ("one", act.token, host is one))
         self.until_waiting(1)
+        until(lambda: "2 workers" in a.cli("status", status=None).out, "two has reached a, too")
         self.assertRegex(a.cli("status", status=None).out, "2 workers .*: one leads indexer")
         watch.until_says("one")
 
