@@ -261,7 +261,7 @@ void ConnectionLimiter::drain(Listener& listener) {
                 admit(listener, fd);
                 catch_up(listener, fd);
             } else if (const auto told = early_.find(fd); told != early_.end() && told->second.ends != ends_of(fd)) {
-                early_.erase(told);  // Otherwise it may be about the next connection with this descriptor.
+                early_.erase(told);  // If the ends match, a newer connection may have this descriptor.
             }
         }
     }

@@ -42,7 +42,7 @@ std::string remedy_for_running(const Status& status, const PeerStatus& peer) {
 // A host that is up refuses the connection if its daemon does not run.
 std::string remedy_for_silent(const Status& status, const PeerStatus& peer, bool runs) {
     if (peer.link_fault == LinkFault::unresolved) return "make that name resolve again, in DNS or /etc/hosts";
-    if (peer.hindrance == speaks_no_protocol) {  // So a daemon with keys often hangs up on one without.
+    if (peer.hindrance == speaks_no_protocol) {  // To a node without keys, a peer with keys often looks like this.
         return "see that the daemon of " + peer.name + " runs at its address in the file. If it does, " + match_modes;
     }
     if (runs) return "repair the connection from " + status.name + " to " + peer.name;
