@@ -44,9 +44,12 @@ class Result:
         return [f"{self.name}: {reason}" for reason in reasons or (["no reason given"] if self.skipped else [])]
 
     def cause(self) -> str:
-        """The first complaint of GoogleTest or unittest."""
-        found = re.search(r"(?m)[^/\n]*: Failure\n.*|^[\w.]+(Error|Expired): .*", self.output)
-        return " ".join(found[0].split())[:300] if found else "see its output above"
+        """The first complaint of GoogleTest or unittest, with its place. Of a long run, only the summary may be kept."""
+        found = re.search(r"(?m)([^/\n]*: Failure|^[\w.]+(Error|Expired): .*)(\n[^\[\n].*)*", self.output)
+        if not found:
+            return "see its output above"
+        frames = re.findall(r'File ".*/(\w+_test.py)", line (\d+)', self.output[:found.start()])
+        return " ".join([*(f"{file}:{line}:" for file, line in frames[-1:]), *found[0].split()])[:600]
 
     def only_missed_a_time_limit(self) -> bool:
         """GoogleTest came to its regular end, and its one failure was a MissedTimeLimit."""

@@ -150,10 +150,11 @@ class TestCommand(_SmallProject):
                 self.script(f"tests/{kind}", "true")
 
     def test_the_summary_repeats_why_a_test_failed(self):
-        self.script("tests/unit", r"printf '/src/x.cpp:1: Failure\nalpha crashed\n'; " + FAILED)
-        self.script("tests/system", "python3 -c 'assert False, 42'")
-        self.expect(1, "tools/test.sh", "FAILED: node_tests.unit: x.cpp:1: Failure alpha crashed",
-                    "FAILED: node_tests.system: AssertionError: 42")
+        self.script("tests/unit", r"printf '/src/x.cpp:1: Failure\nValue of: up\n  Actual: false\n\n'; " + FAILED)
+        self.write("sets_test.py", "import unittest\nunittest.TestCase().assertEqual({42}, set())\n")
+        self.script("tests/system", f"python3 {self.root}/sets_test.py")
+        self.expect(1, "tools/test.sh", "FAILED: node_tests.unit: x.cpp:1: Failure Value of: up Actual: false\n",
+                    "FAILED: node_tests.system: sets_test.py:2: AssertionError: Items in the first set .*: 42\n")
 
     def test_skips_are_counted_and_named(self):
         self.script("tests/unit", "exit 77")
