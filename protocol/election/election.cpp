@@ -135,8 +135,10 @@ void Election::hear(const Heartbeat& news, const ElectionView& view) {
 ServiceWatch Election::service_after(NodeId sender, const ElectionView& view) const {
     ServiceWatch service = service_;
     // A voter that relays the newest claim of a worker speaks for it, unless this one has heard the worker itself.
+    // And that worker knows better than its echo, which may be from before its process stopped.
     const Token relayed = view.remarks.workers.token;
-    if (relayed > relayed_.token && relayed >= leader_view_.highest_claim() && !is_leading()) {
+    const bool is_echo = host_.is_worker() && view.supports == host_.self;
+    if (relayed > relayed_.token && relayed >= leader_view_.highest_claim() && !is_leading() && !is_echo) {
         const KnownLeader known = known_leader();
         if (known.told_by == sender || known.node == nobody) service.hear(view, false, true);
     } else if (takes_sessions() && !is_leading()) {
