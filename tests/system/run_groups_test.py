@@ -47,6 +47,7 @@ class _Groups(harness.TestCase):
     def stop_run_and_guardian(self):
         for pid in (self.guardian, self.runner.pid):
             os.kill(pid, signal.SIGSTOP)
+        for pid in (self.runner.pid, self.guardian):  # The last goes on first: `run` would end a guardian that is late.
             self.addCleanup(os.kill, pid, signal.SIGCONT)
 
     def until_dead(self, workers):
