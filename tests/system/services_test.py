@@ -40,13 +40,13 @@ class Checks(harness.TestCase):
 
     def test_pgrep_finds_the_service_and_not_the_check(self):
         harness.need("pgrep")
-        name = uuid.uuid4().hex
-        check = f"pgrep -f {name} || ! echo absent"
-        a, = self.mesh("a", f"[health]\ncommand = '{check}'\ninterval = '1s'", start=False)
+        names = uuid.uuid4().hex, uuid.uuid4().hex  # With one name, each check could find the pgrep of the other.
+        of_host, of_job = (f"pgrep -f {name} || ! echo absent" for name in names)
+        a, = self.mesh("a", f"[health]\ncommand = '{of_host}'\ninterval = '1s'", start=False)
         a.start()
-        run = a.spawn(*RUN, *checking(check), *SERVICE)
-        harness.until(lambda: a.election("jobs") and "absent" in a.status()["check"] and "absent" in run.output())
-        a.spawn("sh", "-c", "sleep 600; true", name)
+        run = a.spawn(*RUN, *checking(of_job), *SERVICE)
+        harness.until(lambda: "absent" in str(a.election("jobs")) and "absent" in a.status()["check"])
+        a.spawn("sh", "-c", "sleep 600; true", *names)
         run.until_says("the check passes")
         harness.until(lambda: a.status()["health"] == "passes")
 
