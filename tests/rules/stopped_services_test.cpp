@@ -1,5 +1,5 @@
-// docs/internals/rules.md 16.5: a service whose processes are all stopped cleanly has not failed, however their ends
-// fall between the messages of the mesh.
+// docs/internals/rules.md 16.5: a service whose processes are stopped cleanly, one host soon after the other, has not
+// failed.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
