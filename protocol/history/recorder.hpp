@@ -37,8 +37,10 @@ public:
     void see(Time now, const Announce& announce);
     // The list by which this node goes. While the voters change, it is not that of the file.
     void see_voters(const std::vector<NodeId>& listed);
-    // This process did not run, until now.
-    void see_pause(Time now, Duration span, Cause why) { pause_ = {now, span, why}; }
+    // This process did not run, until now. A busy host has short pauses all the time, and they end no lease.
+    void see_pause(Time now, Duration span, Cause why) {
+        if (span >= setup_.params.lease / 6) pause_ = {now, span, why};
+    }
 
     // The accounts since the last call. If no node leads for long, the first one says so, and another one follows when
     // one does.

@@ -179,6 +179,20 @@ TEST_F(History, KnowsAtOnceThatCleanStopsTookTheMajority) {
     EXPECT_TRUE(recorders.newest().by_stops);
 }
 
+TEST(HistoryOfALongLease, BlamesTheStopsAndNotAShortPauseOfTheLeader) {
+    Cluster cluster{{.params = {.lease = 3s}}};
+    Recorders recorders{cluster};
+    cluster.elapse_until(all_follow(3));
+    cluster.shutdown(1);
+    cluster.shutdown(2);
+    cluster.elapse(2s);
+    cluster.pause(3);
+    cluster.elapse(200ms);
+    cluster.resume(3);
+    cluster.elapse(10s);
+    EXPECT_TRUE(recorders.newest(3).by_stops) << recorders.newest(3).sentence;
+}
+
 TEST_F(History, BlamesAStopWhileAnotherVoterIsDown) {
     cluster.kill(1);
     cluster.elapse(3s);
