@@ -206,8 +206,10 @@ class FakeNode {
       }
       Object.assign(grant, { hasStopped: true, status: status && Number(status), failure });
       this.announce({ leader: null, reason: 'session_ended' }, grant);
-      if (!token || !grant.holder.shards) this.drop(grant.holder);
+      if (!grant.holder.shards) this.drop(grant.holder);
     }
+    // Its session ends, also if it has given back each shard before.
+    if (!token) this.grants.forEach((grant) => this.drop(grant.holder));
     return !token || held.length > 0;
   }
 }

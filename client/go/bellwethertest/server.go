@@ -153,6 +153,9 @@ func (n *Node) hear(s *stream, query url.Values) {
 	token, status := query.Get("token"), query.Get("status")
 	isKnown := token == ""
 	for each, g := range n.grants {
+		if token == "" {
+			n.drop(g.holder) // Its session ends, also if it has given back each shard before.
+		}
 		if g.hasStopped || token != "" && token != fmt.Sprint(each) {
 			continue
 		}
@@ -166,7 +169,7 @@ func (n *Node) hear(s *stream, query url.Values) {
 		}
 		g.wasStuck = query.Get("failure") == "stuck"
 		n.announce(g.shard, bellwether.Announcement{Reason: "session_ended"})
-		if g.shard == noShard || token == "" {
+		if g.shard == noShard {
 			n.drop(g.holder) // At once, so that the next Grant waits for a new session.
 		}
 	}

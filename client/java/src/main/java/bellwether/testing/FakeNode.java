@@ -357,7 +357,9 @@ public final class FakeNode implements AutoCloseable {
             if (!report.path.endsWith("/stopped")) continue;
             grant.stop = report.query;
             announceShard(grant.shard, null, Map.of());
-            if (token == 0 || grant.shard == NO_SHARD) drop(grant.holder);
+            if (grant.shard == NO_SHARD) drop(grant.holder);
         }
+        // Its session ends, also if it has given back each shard before.
+        if (token == 0 && report.path.endsWith("/stopped")) grants.values().forEach(grant -> drop(grant.holder));
     }
 }
