@@ -117,10 +117,10 @@ TEST_F(OtherUsersInRealTime, ThatMayWatchCommandNothing) {
     }
     EXPECT_EQ(refused(), commands.size());
     // Told once: whoever is refused again and again must not fill the log.
+    const std::string words = "user 65534 may only watch";
+    ASSERT_TRUE(eventually([&] { return content_of(mesh->log("alpha")).find(words) != std::string::npos; }));
     const std::string log = content_of(mesh->log("alpha"));
-    const std::size_t told = log.find("user 65534 may only watch");
-    ASSERT_NE(told, std::string::npos);
-    EXPECT_EQ(log.find("user 65534 may only watch", told + 1), std::string::npos);
+    EXPECT_EQ(log.find(words), log.rfind(words));
     steady->expect_kept();
 }
 

@@ -122,15 +122,18 @@ TEST_F(ClientExampleInRealTime, TheWriteOfAPausedExLeaderIsRefusedByItsToken) {
                                 ' ' + counter_.string() + " $0";
     const auto paused = start(Installation::get().program("worker"), {run_dir_, "work", "sh", "-c", pausing});
     ASSERT_TRUE(node_.await<session::Campaign>());
-    node_.grant({1001}, 1s);
+    node_.grant({1001}, 3s);
     ASSERT_TRUE(await([&] { return !content_of(pid_file).empty(); }));
+    const pid_t shell = std::stoi(content_of(pid_file));
+    const fs::path state = "/proc/" + std::to_string(shell) + "/status";
+    ASSERT_TRUE(await([&] { return content_of(state).find("(stopped)") != std::string::npos; }));
 
     const auto next = start(Installation::get().program("worker"), {other_run_dir_, "work", python, counter, counter_});
     ASSERT_TRUE(other_.await<session::Campaign>());
     other_.grant({2001}, 1h);
     ASSERT_TRUE(await([&] { return content_of(counter_).starts_with("2001 "); }));
 
-    ::kill(std::stoi(content_of(pid_file)), SIGCONT);
+    ::kill(shell, SIGCONT);
     EXPECT_TRUE(await_output("refused: token 1001 is older than 2001"));
 }
 
@@ -147,7 +150,7 @@ TEST_F(ClientExampleInRealTime, AServiceInPythonStandsActsAndStops) {
     EXPECT_TRUE(node_.await<session::Alive>());
     EXPECT_EQ(content_of(output_), printed);
 
-    node_.grant({2001}, 500ms);
+    node_.grant({2001}, 3s);
     EXPECT_TRUE(await_output("2001 "));
     node_.refuse("unknown");
     EXPECT_TRUE(node_.await<session::Campaign>());

@@ -50,12 +50,18 @@ std::size_t number_from(const char* variable, std::size_t otherwise) {
 
 double ms(Duration span) { return std::chrono::duration<double, std::milli>{span}.count(); }
 
-// When the process is dead, be it ours or not.
+// Waits for the end of a process, be it ours or not. Returns when it was last seen alive, as this one may wake up late.
 Time await_death(pid_t pid) {
     const node::Descriptor pidfd{static_cast<int>(::syscall(SYS_pidfd_open, pid, 0))};
     pollfd item{.fd = pidfd.get(), .events = POLLIN, .revents = 0};
-    if (pidfd && ::poll(&item, 1, 20'000) == 0) ADD_FAILURE() << "process " << pid << " does not end";
-    return client::now();
+    Time seen{};
+    for (const Time deadline = client::now() + 20s; client::now() < deadline;) {
+        const Time before = client::now();
+        if (!pidfd || ::poll(&item, 1, 1) > 0) return seen;
+        seen = before;
+    }
+    ADD_FAILURE() << "process " << pid << " does not end";
+    return seen;
 }
 
 class RunOnFiveHosts : public ::testing::Test {

@@ -168,11 +168,11 @@ TEST_F(RunInRealTime, IsGoneBeforeALeaseThatNobodyExtendsIsOver) {
 
 TEST_F(RunInRealTime, LeadsOnForAsLongAsItIsExtended) {
     start(print_and_stay);
-    grant(first_token, 1s);
+    grant(first_token, 3s);
     const pid_t command = std::stoi(await_lines(1).front());
-    for (int i = 0; i < 8; ++i) {
+    for (int i = 0; i < 16; ++i) {
         std::this_thread::sleep_for(250ms);
-        node_->extend(first_token, 1s);
+        node_->extend(first_token, 3s);
     }
     EXPECT_TRUE(is_alive(command));
 }
@@ -320,7 +320,7 @@ TEST_F(RunInRealTime, RestartedWithANewGuardianItMeetsSignalsAsBefore) {
 
 TEST_F(RunInRealTime, RestartsAcrossARestartOfTheDaemon) {
     start({"--restart"}, {"sh", "-c", "echo $BELLWETHER_TOKEN; exec sleep 1000"});
-    grant(first_token, 1s);
+    grant(first_token, 3s);
     await_lines(1);
     node_.reset();
     node_.emplace(run_dir_, protocol::Incarnation{2});

@@ -44,7 +44,8 @@ TEST(AnEncryptedMeshInRealTime, ElectsAndFailsOverLikeAnyOther) {
     mesh.start_all();
     const Leadership first = mesh.await_leader("alpha");
     mesh.await_whole();
-    for (const cli::Json& peer : mesh.status("alpha").at("peers")) EXPECT_EQ(peer.at("security"), "curve");
+    const cli::Json status = mesh.status("alpha");
+    for (const cli::Json& peer : status.at("peers")) EXPECT_EQ(peer.at("security"), "curve");
     mesh.kill("alpha");
     const Leadership second = mesh.await_leader("bravo");
     EXPECT_GT(second.token, first.token);
@@ -241,7 +242,8 @@ TEST(AMeshInPlainTextInRealTime, BecomesAnEncryptedOneStepByStep) {
         leadership = next;
     }
     for (const std::string& name : mesh.names()) {
-        for (const cli::Json& peer : mesh.status(name).at("peers")) EXPECT_EQ(peer.at("security"), "curve");
+        const cli::Json status = mesh.status(name);
+        for (const cli::Json& peer : status.at("peers")) EXPECT_EQ(peer.at("security"), "curve");
     }
 }
 

@@ -43,7 +43,7 @@ TEST_F(WatchExecInRealTime, RunsTheCommandForThePresentStateAndForEachChange) {
     ChildProcess watching{watch("echo \"$BELLWETHER_ELECTION:$BELLWETHER_LEADER:$BELLWETHER_IS_LEADER\"")};
     await_lines(1);
     EXPECT_EQ(mesh.order("alpha", {"transfer", "charlie"}).status, 0);
-    await_lines(2);
+    ASSERT_TRUE(eventually([&] { return lines().back() == "default:charlie:true"; }, patience)) << content_of(output);
     mesh.kill("alpha");  // This changes nothing.
     (void)mesh.order("charlie", {"stepdown"});
     (void)mesh.await_leader("bravo");

@@ -111,7 +111,7 @@ TEST_F(SessionInRealTime, AnExtensionMovesTheDeadline) {
 }
 
 TEST_F(SessionInRealTime, IsLostAtTheDeadlineByItself) {
-    lead(first, 100ms);
+    lead(first, 2s);
     const auto until = *session_->valid_until();
     EXPECT_EQ(await<Lost>(), Lost{first});
     EXPECT_GE(now(), until);
@@ -324,7 +324,7 @@ TEST_F(SessionInRealTime, OneDescriptorIsAllThatAnEventLoopNeeds) {
         return [](const SessionEvent& event) { return std::holds_alternative<Event>(event); };
     };
     EXPECT_TRUE(await_by_fd(is(std::in_place_type<Joined>)));
-    node_->grant(first, 200ms);
+    node_->grant(first, 2s);
     EXPECT_TRUE(await_by_fd(is(std::in_place_type<Granted>)));
     // The descriptor became readable only because time has passed.
     EXPECT_TRUE(await_by_fd(is(std::in_place_type<Lost>)));

@@ -81,7 +81,7 @@ TEST_F(WatchInRealTime, KnowsNoLeaderOncePastTheDeadline) {
     daemon_->await_subscriber();
     Announcement leading = news_of(1, "alpha");
     leading.is_leader = true;
-    leading.valid_until = now() + 200ms;
+    leading.valid_until = now() + 2s;
     tell(leading);
     const auto heard = watch.next(10s);
     EXPECT_EQ(heard->kind, Kind::changed);

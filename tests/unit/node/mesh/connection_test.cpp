@@ -170,12 +170,14 @@ TEST_F(ConnectionInRealTime, APeerThatIsAnotherOneIsTriedAgainUntilItIsTheRightO
     Connection connection = connect("127.0.0.1");
     connection.connect();
     EXPECT_EQ(connection.deadline(), protocol::never);
+    protocol::Time last_look{};
     ASSERT_TRUE(eventually([&] {
+        last_look = clock_now();
         (void)connection.observe();
         return refusals.of("handshakes_failed") == 1;
     }));
     EXPECT_NE(connection.hindrance().text, "");
-    EXPECT_GT(connection.deadline(), clock_now());
+    EXPECT_GE(connection.deadline(), last_look + 50ms);
     EXPECT_LE(connection.deadline(), clock_now() + 100ms);
     peer = zmq::socket_t{context, zmq::socket_type::dealer};
     bind_tcp_soon(peer);
@@ -193,6 +195,10 @@ TEST_F(ConnectionInRealTime, AWayThatIsNoneAnyMoreIsLeft) {
     Connection connection = connect("127.0.0.1");
     connection.connect();
     ASSERT_TRUE(hears(connection));
+    ASSERT_TRUE(eventually([&] {
+        (void)connection.observe();
+        return connection.is_up();
+    }));
     connection.change_ways({Way{}, Way{"another"}}, true);
     EXPECT_TRUE(connection.is_up());
     connection.change_ways({}, false);

@@ -156,6 +156,7 @@ TEST_F(EncryptedMeshInRealTime, APeerThatGreetsInTheOtherModeIsNamed) {
         zmq::socket_t port{stranger, zmq::socket_type::stream};
         port.set(zmq::sockopt::linger, 0);
         port.bind(config.nodes[1].heartbeat.str());
+        config.params.lease = std::chrono::seconds{5};  // A greeting that takes most of a lease counts as none.
         Node node = start(one);
         std::string greeting = "\xff" + std::string(8, '\0') + "\x7f\x03\x01" + mechanism;
         greeting.resize(64);
@@ -256,7 +257,7 @@ TEST_F(EncryptedMeshInRealTime, WhoseKeyIsTakenAwayIsCutOff) {
     EXPECT_TRUE(says(first, two, "wrong key"));
     EXPECT_EQ(first.transport->safety_of(two)->security, "none");
     EXPECT_EQ(second.transport->safety_of(one)->security, "none");
-    EXPECT_GE(value_of(first.transport->counters(), "connections_shut"), 2U);
+    EXPECT_TRUE(eventually([&] { return value_of(first.transport->counters(), "connections_shut") >= 2; }));
     EXPECT_TRUE(speak_both_ways(first, third));
 }
 
@@ -282,7 +283,7 @@ TEST_F(EncryptedMeshInRealTime, AConnectionThatSubscribesAfterItsKeyWasTakenAway
     late.set(zmq::sockopt::subscribe, "");
     EXPECT_TRUE(sees(ZMQ_EVENT_DISCONNECTED));
     EXPECT_EQ(value_of(first.transport->counters(), "keys_refused"), 1U);
-    EXPECT_EQ(value_of(first.transport->counters(), "connections_shut"), 1U);
+    EXPECT_TRUE(eventually([&] { return value_of(first.transport->counters(), "connections_shut") == 1; }));
 }
 
 // As an observer that a reload admits while the mesh runs, and a voter that comes later.

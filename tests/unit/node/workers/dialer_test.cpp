@@ -14,6 +14,8 @@ using protocol::LinkFault;
 
 class DialerInRealTime : public tests::ServedPort {
 protected:
+    DialerInRealTime() { config.params.lease = 2s; }  // An answer may take two leases, also on a busy host.
+
     [[nodiscard]] protocol::RosterVoter place() {
         return {first, "n1", {}, "127.0.0.1", self().workers.port, self().public_keys};
     }

@@ -31,7 +31,8 @@ TEST(ObserverInRealTime, HearsEveryNodeBelowItsDirectories) {
                   protocol::encode_announcement(leads("alpha", 1000, client::now() + 10s), /*with_deadline=*/true));
     bravo.publish("leader/default/", protocol::encode_announcement(follows("bravo", "alpha", 1000), true));
     bravo.publish("leader/default/", {std::byte{0xc1}});
-    observer.run(client::now() + 2s, marks, [&] { return observer.refused() > 0; });
+    observer.run(client::now() + 20s, marks,
+                 [&] { return observer.refused() > 0 && observer.history().announcements() >= 2; });
     observer.run(client::now() + 20ms, marks, [] { return false; });
 
     EXPECT_EQ(observer.nodes(), 2U);
