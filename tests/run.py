@@ -44,7 +44,7 @@ class Result:
         return [f"{self.name}: {reason}" for reason in reasons or (["no reason given"] if self.skipped else [])]
 
     def cause(self) -> str:
-        """The first complaint of GoogleTest or unittest, with its place. Of a long run, only the summary may be kept."""
+        """The first complaint of GoogleTest or unittest, and its place. Often only the summary of a run is kept."""
         found = re.search(r"(?m)([^/\n]*: Failure|^[\w.]+(Error|Expired): .*)(\n[^\[\n].*)*", self.output)
         if not found:
             return "see its output above"

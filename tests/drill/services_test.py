@@ -20,7 +20,7 @@ class Stopped(System):
     @fault(cause="a leads", work="")
     def test_one_ends_with_an_error_when_it_is_told_to_stop(stage, a, b, c):
         run = a.spawn("bellwether", "run", "--election", "jobs", "--", "sh", "-c",
-                      "trap 'exit 1' TERM; echo serving; sleep 3600 & wait")
+                      "sleep 3600 & trap 'exit 1' TERM; echo serving; wait")
         run.until_says("serving")
         run.stop()
         yield

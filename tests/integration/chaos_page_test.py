@@ -104,7 +104,7 @@ class Workers(_Page):
         sessions = {each.session for each in living_processes() if each.parent == script.pid}
         self.assertEqual(script.stop(signal.SIGINT), 130)
         self.assertGreater(len(sessions), 5)
-        self.assertEqual([each for each in living_processes() if each.session in sessions], [])
+        harness.until(lambda: not any(each.session in sessions for each in living_processes()), "all have ended")
         self.assertEqual(list(self.temporary.iterdir()), [])
 
 

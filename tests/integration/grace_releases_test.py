@@ -3,7 +3,7 @@
 import harness
 from harness import until
 
-WORK = "trap 'sleep $0; touch finished; exit' TERM; touch begun; sleep 1000 & wait"
+WORK = "sleep 1000 & trap 'sleep $0; touch finished; exit' TERM; touch begun; wait"
 
 
 class BesideTheLastRelease(harness.TestCase):

@@ -19,7 +19,7 @@ class MissedRuns(harness.TestCase):
         hanging = a.spawn(*line(UNTIL_TOLD, per="1s"))
         slot = job_of(b, "running")["slot"]
         harness.until(lambda: time.time() > slot + 1, "the next slot begins")
-        b.run(*line("true", "--wait", "1s", per="1s"), status=124)
+        b.run(*line("true", "--wait", "4s", per="1s"), status=124)
         for node in mesh:
             self.assertIn("still runs on a", node.until_finding("job_missed")["sentence"])
         self.assertIn('code="job_missed",severity="warning",election="backups"} 1', c.http("/metrics").text)
@@ -102,7 +102,7 @@ class Repetitions(harness.TestCase):
 class WhereItRuns(harness.TestCase):
     def test_the_best_fit_host_runs_it(self):
         """That it does so also if its call comes last is a matter of time, which tests/rules/ checks."""
-        a, b, c = mesh = self.mesh(config='[health]\ncommand = "test ! -e unfit"\ninterval = "100ms"\nfall = 1')
+        a, b, c = mesh = self.mesh(config='[health]\ncommand = "test ! -e unfit"\ninterval = "2s"\nfall = 1')
 
         def host_of(election, wait="1m"):
             calls = []
@@ -145,7 +145,7 @@ class UnusedTokens(harness.TestCase):
             self.assertEqual(a.http(f"/lead/backups/stopped?token={token}&secret={secret}{words}", "POST").status, 200)
             call.close()
             harness.until(lambda: a.status()["jobs"][0]["result"] == ("none" if is_free else "claimed"))
-        self.assertIn("no start is known", a.run(*line("true", "--wait", "1s"), env=NOON, status=124).text)
+        self.assertIn("no start is known", a.run(*line("true", "--wait", "4s"), env=NOON, status=124).text)
 
 
 if __name__ == "__main__":

@@ -65,7 +65,7 @@ class Beside903320c(harness.TestCase):
         mesh.boot()
         slots = []
         while len(slots) < 8:
-            calls = [node.spawn(*line("echo $BELLWETHER_SLOT", "--wait", "3s", per="1s")) for node in (c, b, a)]
+            calls = [node.spawn(*line("echo $BELLWETHER_SLOT", "--wait", "30s", per="1s")) for node in (c, b, a)]
             self.assertEqual([call.wait() for call in calls], [0] * 3)
             slots += "".join(call.output() for call in calls).split()
         self.assertEqual(len(set(slots)), len(slots), "UNSAFE: a slot ran twice")

@@ -216,7 +216,7 @@ class Shards(_Page):
         a.kill()
         event = "4 shards of orders: b and c took over from a after "
         self.browser.wait_for(f"document.querySelector('.close h2')?.innerText.startsWith('{event}')")
-        self.assertEqual(self.text(".sets details[open] summary"), "b 6, c 6")
+        self.browser.wait_for("document.querySelector('.sets details[open] summary')?.innerText === 'b 6, c 6'")
         self.assertEqual(self.browser.run("document.querySelectorAll('img').length"), 0)
         self.assertLessEqual(self.browser.run("document.documentElement.scrollWidth"), 360)
         self.assertIn(event, b.cli("history", "--election", "orders").text)

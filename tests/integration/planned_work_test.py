@@ -59,7 +59,7 @@ class PlannedWork(harness.TestCase):
     def test_no_alert_fires_and_no_warning_remains(self):
         harness.need("promtool")
         services = self.services()
-        a, b, c = mesh = self.hosts = self.mesh("a b c", 'first_boot = "all"', lease=2, keys=True, start=False)
+        a, b, c = mesh = self.hosts = self.mesh("a b c", 'first_boot = "all"', keys=True, start=False)
         self.replicas = {}
         recording = self.enterContext(closing(Recording(mesh)))
 

@@ -1,6 +1,7 @@
 """The recipe "Replacing each host" of docs/recipes.md. The test plays the cloud, and a script plays ssh."""
 
 import signal
+from pathlib import Path
 
 import faults
 import harness
@@ -87,6 +88,7 @@ class ReplaceHosts(_RollOut):
         for number in signal.SIGTERM, signal.SIGHUP:
             program = self.roll_out(f"exec env --default-signal=HUP {line}")  # This test may run under nohup.
             until(lambda: self.lines("ordered"), "it orders c")
+            until(lambda: "(sleeping)" in Path(f"/proc/{program.pid}/status").read_text(), "it waits for the command")
             program.stop(number)
             self.assertIn("Not done: c", program.output())
             harness.run("flock", "--wait", "30", self.home / "lock", "true")
@@ -105,7 +107,7 @@ class ReplaceHosts(_RollOut):
 class Waits(_RollOut):
     def work_on_c(self, grace):
         """After SIGTERM it works on until the test lets it finish."""
-        worker = "trap 'until test -e finish; do sleep 0.1; done; exit' TERM; touch begun; sleep 1000 & wait"
+        worker = "sleep 1000 & trap 'until test -e finish; do sleep 0.1; done; exit' TERM; touch begun; wait"
         a, b, c = self.hosts
         line = ("bellwether", "run", "--election", "tasks", "--restart", "--grace", grace)
         c.spawn(*line, "--", "sh", "-c", worker)

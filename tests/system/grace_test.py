@@ -94,7 +94,7 @@ class ShortGrace(_Work):
         until(lambda: all((a.home / f"begun-orders-{n}").exists() for n in range(4) if a.leads(f"orders-{n}")))
         self.assertIn(KILLED, a.cli("drain").out)
         until(lambda: re.search("2 shards of orders .* drain, work killed", b.cli("history").out))
-        self.assertIn("shards of orders", b.until_finding("grace_too_short")["sentence"])
+        until(lambda: "shards of orders" in b.until_finding("grace_too_short")["sentence"], "it tells of both")
 
 
 class Overruns(harness.TestCase):

@@ -49,8 +49,12 @@ def reporter(condition="True", connects_once=False):
     return PYTHON, "-IS", "-c", REPORTER.format(condition=condition, socket="first" if connects_once else "connect()")
 
 
+def state_of(pid):
+    return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0]
+
+
 def is_suspended(pid):
-    return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0] == "T"
+    return state_of(pid) == "T"
 
 
 class Signals(harness.TestCase):
@@ -121,6 +125,8 @@ class Signals(harness.TestCase):
             for suspend in (lambda: os.write(keyboard, b"\x1a"), lambda: os.kill(run, signal.SIGTSTP)):
                 suspend()
                 until(lambda: is_suspended(run), "it is suspended")
+                # A command that stopped only after `fg` would suspend it again.
+                until(lambda: {state_of(each.pid) for each in shell.session()} <= {"S", "T"}, "all have taken it")
                 os.write(keyboard, b"fg\n")
                 until(lambda: not any(is_suspended(each.pid) for each in shell.session()), "one fg continues all")
             os.write(keyboard, b"\x03")
@@ -128,7 +134,8 @@ class Signals(harness.TestCase):
 
 
 class FurtherGroups(harness.TestCase):
-    WORKER = """sh -c 'trap "echo FINISHED; exit" TERM; echo STARTED; sleep 1000 & wait'"""
+    # A child that is forked after the trap may lose a signal. And `timeout` repeats the one that it gets.
+    WORKER = """sh -c 'sleep 1000 & trap "trap : TERM; echo FINISHED; exit" TERM; echo STARTED; wait'"""
 
     def start(self, script, workers):
         self.a, = self.mesh("a")

@@ -171,7 +171,7 @@ class HungCommands(harness.TestCase):
         self.assertIn("no first sign of life within 1", never.err)
         self.assertFalse(Path(never.out.strip()).exists())
         run = a.spawn(*RUN, *flags, "--", "sh", "-c",
-                      "trap 'bellwether alive; sleep 1; exit 0' TERM; echo STARTED $WATCHDOG_USEC; sleep 99 & wait")
+                      "sleep 99 & trap 'bellwether alive; sleep 1; exit 0' TERM; echo STARTED $WATCHDOG_USEC; wait")
         run.until_says("STARTED 200000")
         harness.holds(lambda: run.poll() is None, "the start may take longer", 1)
         self.assertEqual(run.stop(), 0)
@@ -199,7 +199,7 @@ class HungCommands(harness.TestCase):
 class ManyCommands(harness.TestCase):
     def test_each_line_names_its_shard_also_the_last(self):
         a, = self.mesh("a")
-        install(a, "consumer", "#!/bin/sh\ntrap 'sleep 0.2; echo bye; exit 0' TERM; echo hello >&2; sleep 99 & wait\n")
+        install(a, "consumer", "#!/bin/sh\nsleep 99 & trap 'sleep 0.2; echo bye; exit 0' TERM; echo hello >&2; wait\n")
         run = spawn_line(a, "Many commands", ("--shards 4", "--shards 010"))
         until(lambda: run.output().count("hello") == 10, "ten shards run")
         run.stop()

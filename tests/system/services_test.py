@@ -21,8 +21,8 @@ while not os.path.exists("end"):
 """
 
 
-def checking(command):
-    return "--check", command, "--check-interval", "1s", "--check-timeout", "1s"
+def checking(command, every="1s"):
+    return "--check", command, "--check-interval", every, "--check-timeout", every
 
 
 class Checks(harness.TestCase):
@@ -42,9 +42,10 @@ class Checks(harness.TestCase):
         harness.need("pgrep")
         names = uuid.uuid4().hex, uuid.uuid4().hex  # With one name, each check could find the pgrep of the other.
         of_host, of_job = (f"pgrep -f {name} || ! echo absent" for name in names)
-        a, = self.mesh("a", f"[health]\ncommand = '{of_host}'\ninterval = '1s'", start=False)
+        every = "4s"  # pgrep reads each process of a busy host.
+        a, = self.mesh("a", f"[health]\ncommand = '{of_host}'\ninterval = '{every}'\ntimeout = '{every}'", start=False)
         a.start()
-        run = a.spawn(*RUN, *checking(of_job), *SERVICE)
+        run = a.spawn(*RUN, *checking(of_job, every), *SERVICE)
         harness.until(lambda: "absent" in str(a.election("jobs")) and "absent" in a.status()["check"])
         a.spawn("sh", "-c", "sleep 600; true", *names)
         run.until_says("the check passes")

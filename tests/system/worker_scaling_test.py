@@ -12,7 +12,7 @@ from harness import until
 class Scaling(harness.TestCase):
     def setUp(self):
         harness.need("promtool")
-        self.voters = self.mesh(workers=16, lease=2, judged=False)
+        self.voters = self.mesh(workers=16, judged=False)
         self.a = self.voters["a"]
         self.runs = {}
 
@@ -60,6 +60,10 @@ class Scaling(harness.TestCase):
         until(lambda: all("service_" in str(codes(voter)) for voter in self.voters), "the work runs nowhere")
         return set().union(*map(codes, self.voters))
 
+    def until_no_alert(self, state):
+        """The metrics may be a second old."""
+        until(lambda: not alerts_if_it_lasts(scrape(self.voters)), f"no alert fires {state}")
+
     def series(self):
         return set(re.findall(r"(?m)^(\w+(?:{.*})?) ", self.a.http("/metrics").text))
 
@@ -76,7 +80,7 @@ class Scaling(harness.TestCase):
         self.stop([w2], daemon_first=True)
         self.start("w4")
         self.stop([w3], daemon_first=False)
-        self.assertEqual(alerts_if_it_lasts(scrape(self.voters)), set(), "with one worker")
+        self.until_no_alert("with one worker")
         history = self.a.cli("history", "--election", "orders").text
         for line in (r"2 shards of orders +- +w2 and w3 +w1 .* silent", r"3 shards of orders +- +w3 +w2 .* shutdown",
                      r"3 shards of orders +- +w4 +w3 .* preempted", r"3 shards of orders +- +w4 +w3 .* session ended"):
@@ -87,7 +91,7 @@ class Scaling(harness.TestCase):
             self.stop(list(self.runs), daemon_first)
             self.assertEqual(self.notes(), {("info", "worker_lost"), ("info", "service_stopped")})
         self.assertEqual(recording.alerts() - OF_A_BUSY_MACHINE, set())
-        self.assertEqual(alerts_if_it_lasts(scrape(self.voters)), set(), "with none")
+        self.until_no_alert("with none")
         self.assertEqual([each for each in self.series() if re.search(r'"w\d', each)], [])
         until(lambda: re.search(r"(?s)joined_total 8\n.*left_total 7\n.*lost_total 1\n", self.a.http("/metrics").text),
               "the metrics count the workers")

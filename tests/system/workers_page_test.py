@@ -27,7 +27,7 @@ BLOCKS = re.findall(r"(?ms)^```sh\n(.*?)^```", PAGE)
 (KEYGEN,), (DAEMON, SERVICE), (SHARDS, JOB), (LIST, TRANSFER, DRAIN, UNDRAIN), ROTATION = map(commands_in, BLOCKS)
 VOTERS = ("alpha", "bravo", "charlie")
 INDEXER = '#!/bin/sh\necho "indexing with token $BELLWETHER_TOKEN"\nexec sleep 600\n'
-CONSUMER = '#!/bin/sh\ntrap "rm shard-$BELLWETHER_SHARD; exit" TERM\ntouch shard-$BELLWETHER_SHARD\nsleep 600 & wait\n'
+CONSUMER = '#!/bin/sh\nsleep 600 & trap "rm shard-$BELLWETHER_SHARD; exit" TERM\ntouch shard-$BELLWETHER_SHARD\nwait\n'
 BACKUP = "#!/bin/sh\necho backed up\n"
 
 

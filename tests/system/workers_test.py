@@ -86,7 +86,7 @@ class ThreeLines(harness.TestCase):
 
 class Names(_Workers):
     def test_each_interface_names_the_worker_that_leads(self):
-        one, two = self.begin("one", "two")
+        one, two = self.begin("one", "two", lease=6)
         a, act = self.hosts["a"], self.job.working(on=one)
         election = ("--election", "indexer")
         watch = two.spawn("bellwether", "watch", *election)
