@@ -1,5 +1,6 @@
 """Runs the commands of docs/workers.md as the page prints them, with the voters and each worker as another user."""
 
+import fcntl
 import itertools
 import re
 import shlex
@@ -18,8 +19,17 @@ def with_own_programs(line):
     return "sh", "-c", f'PATH="$PWD:$PATH" exec {shlex.join(line)}'
 
 
+def is_locked(path):
+    with path.open() as file:
+        try:
+            fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
+        except BlockingIOError:
+            return True
+    return False
+
+
 def shards_of(user):
-    return {int(file.name.removeprefix("shard-")) for file in user.home.glob("shard-*")}
+    return {int(file.name.removeprefix("shard-")) for file in user.home.glob("shard-*") if is_locked(file)}
 
 
 PAGE = (ROOT / "docs/workers.md").read_text()
@@ -27,7 +37,7 @@ BLOCKS = re.findall(r"(?ms)^```sh\n(.*?)^```", PAGE)
 (KEYGEN,), (DAEMON, SERVICE), (SHARDS, JOB), (LIST, TRANSFER, DRAIN, UNDRAIN), ROTATION = map(commands_in, BLOCKS)
 VOTERS = ("alpha", "bravo", "charlie")
 INDEXER = '#!/bin/sh\necho "indexing with token $BELLWETHER_TOKEN"\nexec sleep 600\n'
-CONSUMER = '#!/bin/sh\nsleep 600 & trap "rm shard-$BELLWETHER_SHARD; exit" TERM\ntouch shard-$BELLWETHER_SHARD\nwait\n'
+CONSUMER = "#!/bin/sh\nexec flock --no-fork shard-$BELLWETHER_SHARD sleep 600\n"
 BACKUP = "#!/bin/sh\necho backed up\n"
 
 
@@ -36,7 +46,7 @@ class Page(harness.TestCase):
         self.admin = NewUser(self)
         ports = itertools.count(harness.free_port(9))  # `keygen` chooses the last three.
         config = re.sub(r':\d+"', lambda _: f':{next(ports)}"', (ROOT / "configs/three-nodes.toml").read_text())
-        (self.admin.home / "mesh.toml").write_text(config + '[timing]\nlease = "1500ms"\n')
+        (self.admin.home / "mesh.toml").write_text(config + '[timing]\nlease = "3s"\n')
         self.admin.run("bellwether", "keygen", "--mesh", "mesh.toml")
         for name in VOTERS:
             self.admin.spawn("bellwetherd", "mesh.toml", "--node", name)

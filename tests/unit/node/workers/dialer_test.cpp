@@ -87,6 +87,7 @@ TEST_F(DialerInRealTime, ComesBackAfterARestartOfTheVoter) {
 }
 
 TEST_F(DialerInRealTime, ReplacesAConnectionOnWhichNoAnswerComes) {
+    config.params.lease = 300ms;  // It gives up before it asks for the roster again, which is answered.
     start();
     dial_at(place());
     ASSERT_TRUE(opens());
