@@ -28,6 +28,7 @@ class Workers(harness.TestCase):
         worker = self.voters.worker(name)
         worker.start()
         worker.until_ready()
+        until(lambda: worker.status()["linked"] == 3, f"{worker} has reached all voters, and not only a majority")
         worker.spawn(worker.bin / "bellwether", "run", "--election", "indexer", "--restart", "--", "sh", "-c",
                      'until rm "$0" 2>/dev/null; do sleep 0.05; done; exit 3', self.crash)
         until(lambda: worker.election("indexer").get("sessions"), f"{worker} has its process")
