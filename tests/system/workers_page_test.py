@@ -37,7 +37,10 @@ BLOCKS = re.findall(r"(?ms)^```sh\n(.*?)^```", PAGE)
 (KEYGEN,), (DAEMON, SERVICE), (SHARDS, JOB), (LIST, TRANSFER, DRAIN, UNDRAIN), ROTATION = map(commands_in, BLOCKS)
 VOTERS = ("alpha", "bravo", "charlie")
 INDEXER = '#!/bin/sh\necho "indexing with token $BELLWETHER_TOKEN"\nexec sleep 600\n'
-CONSUMER = "#!/bin/sh\nexec flock --no-fork shard-$BELLWETHER_SHARD sleep 600\n"
+CONSUMER = """#!/bin/sh
+sleep 600 & trap "touch told-$BELLWETHER_SHARD; exit" TERM
+exec 9>shard-$BELLWETHER_SHARD; flock 9; wait
+"""
 BACKUP = "#!/bin/sh\necho backed up\n"
 
 
@@ -100,8 +103,10 @@ class Page(harness.TestCase):
         self.assertRegex(self.admin.run(*LIST, *on_voter).out, r"(?s)web-1 .*orders.*web-2 .*orders")
         self.admin.run(*TRANSFER, *on_voter)
         until(lambda: 3 in shards_of(two), "web-2 has the shard")
+        held = shards_of(one)
         self.admin.run(*DRAIN, *on_voter)
         self.assertEqual(shards_of(one), set())
+        self.assertTrue(held and all((one.home / f"told-{shard}").exists() for shard in held), "each got SIGTERM")
         self.admin.run(*UNDRAIN, *on_voter)
         until(lambda: len(shards_of(one)) == 6, "web-1 has its share again")
 
