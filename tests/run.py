@@ -45,7 +45,7 @@ class Result:
 
     def cause(self) -> str:
         """The first complaint of GoogleTest or unittest, and its place. Often only the summary of a run is kept."""
-        found = re.search(r"(?m)([^/\n]*: Failure|^[\w.]+(Error|Expired): .*)(\n[^\[\n].*)*", self.output)
+        found = re.search(r"(?m)([^/\n]*: Failure|^[\w.]+(Error|Expired|Failure): .*)(\n[^\[\n].*)*", self.output)
         if not found:
             return "see its output above"
         frames = re.findall(r'File ".*/(\w+_test.py)", line (\d+)', self.output[:found.start()])

@@ -155,6 +155,8 @@ class TestCommand(_SmallProject):
         self.script("tests/system", f"python3 {self.root}/sets_test.py")
         self.expect(1, "tools/test.sh", "FAILED: node_tests.unit: x.cpp:1: Failure Value of: up Actual: false\n",
                     "FAILED: node_tests.system: sets_test.py:2: AssertionError: Items in the first set .*: 42\n")
+        self.script("tests/system", "echo 'lab.process.Failure: it ended with status 1'; exit 1")
+        self.expect(1, "tools/test.sh", "FAILED: node_tests.system: lab.process.Failure: it ended with status 1")
 
     def test_skips_are_counted_and_named(self):
         self.script("tests/unit", "exit 77")
