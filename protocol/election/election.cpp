@@ -135,7 +135,7 @@ void Election::hear(const Heartbeat& news, const ElectionView& view) {
 ServiceWatch Election::service_after(NodeId sender, const ElectionView& view) const {
     ServiceWatch service = service_;
     // A voter that relays the newest claim of a worker speaks for it, unless this one has heard the worker itself.
-    // And that worker knows better than its echo, which may be from before its process stopped.
+    // The worker does not go by the relay of its own claim: its process may have stopped since.
     const Token relayed = view.remarks.workers.token;
     const bool is_echo = host_.is_worker() && view.supports == host_.self;
     if (relayed > relayed_.token && relayed >= leader_view_.highest_claim() && !is_leading() && !is_echo) {

@@ -6,7 +6,6 @@
 #include <random>
 #include <set>
 
-#include "protocol/status/findings.hpp"
 #include "tests/support/worker_mesh.hpp"
 
 namespace bellwether::tests {
