@@ -5,18 +5,18 @@ mixes the mesh: two voters and an observer are of that release, and one more fau
 """
 
 import os
-import random
 import re
 import signal
-import time
-from collections import Counter
+from collections import Counter, defaultdict
+from contextlib import contextmanager
 
 import harness
 import manual
 import msgpack
 import zmq
 from drill.hardware import little_memory
-from harness import holds, until
+from harness import campaign, holds, until
+from harness import faults as f
 
 # The lock is the work: a second owner would find it taken.
 CONSUMER = """exec 9>../$BELLWETHER_ELECTION.lock
@@ -255,36 +255,56 @@ class AsManyAsAllowed(_Shards):
         self.assertEqual(done.out.split(), ["1024"] * 256)
 
 
+class _Owners(campaign.Work):
+    """64 shards: none has two owners, no token falls, and at last the shares are even."""
+
+    def __init__(self, test):
+        super().__init__(test.hosts)
+        self.test = test
+        for node in self.mesh:
+            self.start_on(node)
+        self.until_even(harness.PATIENCE)
+
+    def start_on(self, host):
+        self.processes[host] = [self.test.run_on(host, 64)]
+
+    def leader(self):
+        return self.mesh[self.dice.choice(until(self.test.living, "a shard works"))[2]]
+
+    def until_it_shows(self, victims):
+        until(lambda: sum(self.mesh[start[2]] not in victims for start in self.test.living()) == 64,
+              "the other hosts own all shards")
+
+    def finish(self, patience):
+        self.mesh.until_linked()
+        until(lambda: len(self.test.living()) == 64, "each shard works")
+        self.until_even(patience)
+        acts = defaultdict(list)
+        for order, (shard, _, host, token, _) in enumerate(self.test.starts()):
+            acts[shard].append(harness.Act(order, order, int(token), host))
+        for shard, starts in acts.items():
+            harness.assert_never_two(starts, f"shard {shard}")
+
+    def until_even(self, seconds):
+        until(lambda: sorted(Counter(start[2] for start in self.test.living()).values()) == [12, 13, 13, 13, 13],
+              "the shares are even", seconds)
+
+
 class Campaign(_Shards):
     def test_five_hosts_share_64_shards_through_faults(self):
-        self.begin("a b c d e", lan=True, lease=1, start=False)
+        self.begin("a b c d e", lan=f.has_cables(), lease=1, start=False, synced=False)
         self.older = os.environ.get("BELLWETHER_OLDER")
         if self.older:
             self.boot_mixed()
         else:
             self.hosts.boot()
-        self.dice = random.Random(int(os.environ.get("BELLWETHER_SEED", 1)))
-        self.runs = {node: self.run_on(node, 64) for node in self.hosts}
-        self.until_even(harness.PATIENCE)
-        faults = self.dice.choices([self.lose_power, self.kill_daemon, self.kill_run, self.deploy, self.pause_daemon,
-                                    self.cut_off, self.cut_off_two, self.drain,
-                                    *[self.change_versions] * bool(self.older)],
-                                   k=int(os.environ.get("BELLWETHER_FAULTS", 2)))
-        for fault in faults:
-            fault(self.dice.choice(list(self.hosts)))
-            self.linger()
-        self.hosts.until_linked()
-        until(lambda: len(self.living()) == 64, "each shard works")
-        self.until_even(min(90 * len(faults), 900))  # With the usual faults, that ends before ctest's own limit.
+        ending = f.lose_power, f.kill_daemon, f.pause_daemon, f.cut_off, f.kill_work, f.stop_work
+        campaign.Campaign(_Owners(self), [
+            *f.each(*ending, of=f.the_leader, until_it_shows=True),
+            *f.each(*ending, f.drain, *[self.change_versions] * bool(self.older), of=f.a_voter) * 2,
+            *f.each(f.cut_off, of=f.two_voters) * 2]).play(3)
         if self.older:
             self.ask_the_older_observer()
-        tokens = {}
-        for shard, _, _, token, _ in self.starts():
-            self.assertGreaterEqual(int(token), tokens.get(shard, 0), f"UNSAFE: the token of shard {shard} fell")
-            tokens[shard] = int(token)
-        owners = {(shard, token, host) for shard, _, host, token, _ in self.starts()}
-        self.assertEqual(len(owners), len({owner[:2] for owner in owners}), "UNSAFE: two hosts had one token")
-        print(dict(Counter(fault.__name__ for fault in faults)), len(self.starts()), "starts")
 
     def boot_mixed(self):
         watcher = self.hosts["watcher"]
@@ -295,10 +315,12 @@ class Campaign(_Shards):
         self.hosts.boot()
         watcher.start()
 
-    def change_versions(self, _):
+    @contextmanager
+    def change_versions(self, *_):
         for node in self.changing:
             node.bin = harness.release(self.older) if node.bin == harness.BIN else harness.BIN
             node.restart()
+        yield
 
     def ask_the_older_observer(self):
         watcher = self.hosts["watcher"]
@@ -313,54 +335,6 @@ class Campaign(_Shards):
         until(knows_the_owners, "the observer knows the owner of each shard")
         for node in self.changing:
             self.assertNotIn("sent a frame that is refused", node.log())
-
-    def until_even(self, seconds):
-        """A host that has failed again and again waits for minutes before it takes its shards back (rule 11.9)."""
-        until(lambda: sorted(Counter(start[2] for start in self.living()).values()) == [12, 13, 13, 13, 13],
-              "the shares are even", seconds)
-
-    def linger(self):
-        time.sleep(self.dice.uniform(0.1, 2.5))
-
-    def lose_power(self, node):
-        node.kill()
-        self.runs[node].close()
-        self.linger()
-        node.start()
-        self.runs[node] = self.run_on(node, 64)
-
-    def kill_daemon(self, node):
-        node.kill()
-        self.linger()
-        node.start()
-
-    def kill_run(self, node):
-        self.deploy(node, signal.SIGKILL)
-
-    def deploy(self, node, how=signal.SIGTERM):
-        self.runs[node].stop(how)
-        self.linger()
-        self.runs[node] = self.run_on(node, 64)
-
-    def pause_daemon(self, node):
-        node.pause()
-        self.linger()
-        node.resume()
-
-    def cut_off(self, *nodes):
-        for node in nodes:
-            node.unplug()
-        self.linger()
-        for node in nodes:
-            node.plug()
-
-    def cut_off_two(self, _):
-        self.cut_off(*self.dice.sample(list(self.hosts), 2))
-
-    def drain(self, node):
-        node.control("drain")
-        self.linger()
-        node.control("undrain")
 
 
 class BesideAnOlderVersion(_Shards):

@@ -1,0 +1,1 @@
+"""The kinds of work that a campaign can judge; see campaign.py."""
