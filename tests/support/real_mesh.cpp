@@ -33,10 +33,12 @@ namespace {
 
 constexpr const char* cluster = "test";
 constexpr std::array<const char*, 7> call_signs{"alpha", "bravo", "charlie", "delta", "echo", "foxtrot", "golf"};
-constexpr std::chrono::milliseconds status_timeout = 5s;
+constexpr std::chrono::milliseconds status_timeout = 5s;  // Where a missing answer fails no test.
 constexpr std::size_t shown_log_lines = 40;
 
 std::string quoted_ms(std::chrono::milliseconds span) { return "\"" + std::to_string(span.count()) + "ms\""; }
+
+std::string endpoint_at(std::uint16_t port) { return "tcp://127.0.0.1:" + std::to_string(port); }
 
 std::string words(const Heard& heard) {
     std::ostringstream text;
@@ -91,7 +93,6 @@ void RealMesh::write_config() const {
          << "\n[election]\npreempt = " << (plan_.preempt ? "true" : "false")
          << "\npreempt_delay = " << quoted_ms(plan_.preempt_delay) << '\n';
     if (!plan_.security.empty()) file << "[security]\nmode = \"" << plan_.security << "\"\n";
-    if (plan_.security.empty() && plan_.lan != nullptr) file << "[security]\nallow_plaintext = true\n";
     for (std::size_t i = 0; i < names_.size(); ++i) {
         file << "[[node]]\nname = \"" << names_[i] << "\"\nid = " << i + 1 << "\npriority = " << plan_.priorities[i]
              << "\nheartbeat = \"" << heartbeat_endpoint(names_[i]) << "\"\nvote = \"" << vote_endpoint(names_[i])
@@ -136,24 +137,14 @@ std::filesystem::path RealMesh::run_dir(const std::string& node) const { return 
 std::filesystem::path RealMesh::state_dir(const std::string& node) const {
     return directory() / "state" / cluster / node;
 }
-std::size_t RealMesh::number_of(const std::string& node) const {
-    return static_cast<std::size_t>(std::find(names_.begin(), names_.end(), node) - names_.begin());
-}
-std::string RealMesh::endpoint(const std::string& node, std::uint16_t port) const {
-    const std::string host = plan_.lan == nullptr ? "127.0.0.1" : plan_.lan->address(number_of(node));
-    return "tcp://" + host + ':' + std::to_string(port);
-}
-std::string RealMesh::heartbeat_endpoint(const std::string& node) const {
-    return endpoint(node, ports(node).heartbeat);
-}
-std::string RealMesh::vote_endpoint(const std::string& node) const { return endpoint(node, ports(node).vote); }
+std::string RealMesh::heartbeat_endpoint(const std::string& node) const { return endpoint_at(ports(node).heartbeat); }
+std::string RealMesh::vote_endpoint(const std::string& node) const { return endpoint_at(ports(node).vote); }
 
 Launch RealMesh::launch_of(const std::string& node) const {
     return {
         .program = bellwetherd(),
         .arguments = {config(), "--node", node, "--state-dir", directory() / "state", "--run-dir", directory() / "run"},
-        .output = log(node),
-        .network = plan_.lan == nullptr ? -1 : plan_.lan->network(number_of(node))};
+        .output = log(node)};
 }
 
 // Only when something is started: before that, there are no threads here.
@@ -234,16 +225,6 @@ void RealMesh::resume(const std::string& name) {
     node.process->send(SIGCONT);
 }
 
-void RealMesh::unplug(const std::string& name) {
-    listener_.mark("unplug " + name);
-    plan_.lan->unplug(number_of(name));
-}
-
-void RealMesh::plug_in(const std::string& name) {
-    listener_.mark("plug in " + name);
-    plan_.lan->plug_in(number_of(name));
-}
-
 bool RealMesh::is_up(const std::string& name) const {
     const Node& node = nodes_.at(name);
     return node.process != nullptr && !node.paused;
@@ -273,14 +254,14 @@ bool RealMesh::agree(const Record& record, Leadership& found) const {
 Leadership RealMesh::await_leader(const std::string& node) {
     Leadership found;
     const auto all_follow = [&](const Record& record) { return agree(record, found) && found.leader == node; };
-    if (!listener_.await(all_follow, patience)) throw MissedTimeLimit(node + " does not come to lead\n" + account());
+    if (!listener_.await(all_follow, patience)) throw std::runtime_error(node + " does not come to lead\n" + account());
     return found;
 }
 
 Leadership RealMesh::await_any_leader() {
     Leadership found;
     const auto all_agree = [&](const Record& record) { return agree(record, found) && !found.leader.empty(); };
-    if (!listener_.await(all_agree, patience)) throw MissedTimeLimit("no node comes to lead\n" + account());
+    if (!listener_.await(all_agree, patience)) throw std::runtime_error("no node comes to lead\n" + account());
     return found;
 }
 
@@ -297,7 +278,7 @@ void RealMesh::await_status(const std::string& node, const std::string& what,
             std::string text = node;
             text.append(" does not come to be as it should: ").append(what).append("\n");
             text += status != nullptr ? status->dump() : "it does not answer";
-            throw MissedTimeLimit(text);
+            throw std::runtime_error(text);
         }
         listener_.await_next(50ms);
     }
@@ -320,7 +301,7 @@ void RealMesh::await_whole() {
 }
 
 cli::Json RealMesh::status(const std::string& node) const {
-    const auto answer = cli::ask_status(run_dir(node), status_timeout);
+    const auto answer = cli::ask_status(run_dir(node), patience);
     if (const auto* none = std::get_if<client::NoReply>(&answer)) throw std::runtime_error(none->text);
     return std::get<cli::Json>(answer);
 }

@@ -19,14 +19,12 @@
 #include <memory>
 #include <ostream>
 #include <set>
-#include <stdexcept>
 #include <string>
 #include <vector>
 
 #include "client/watch.hpp"
 #include "protocol/types.hpp"
 #include "tests/support/child_process.hpp"
-#include "tests/support/lan.hpp"
 #include "tests/support/listener.hpp"
 #include "tests/support/mesh_keys.hpp"
 #include "tests/support/status_json.hpp"
@@ -34,14 +32,7 @@
 
 namespace bellwether::tests {
 
-// The default of the product, which a busy host can use up: only for tests that are about a lease that ends.
-inline constexpr std::chrono::milliseconds short_lease{300};
 inline constexpr std::chrono::milliseconds long_lease{2000};
-
-// A wait was in vain. tests/run.py knows it by these words.
-struct MissedTimeLimit : std::runtime_error {
-    explicit MissedTimeLimit(const std::string& text) : std::runtime_error{"missed a time limit: " + text} {}
-};
 
 struct MeshPlan {
     std::vector<unsigned> priorities{50, 40, 30, 20, 10};  // Of alpha, bravo, charlie ...
@@ -53,7 +44,6 @@ struct MeshPlan {
     std::string security = {};                    // security.mode; each node gets a key unless it is empty.
     client::Topic topic = client::Topic::leader;  // What is listened to.
     bool first_boot = false;  // Else the voters have old state, which saves a test three leases of quarantine.
-    const Lan* lan = nullptr;  // Each node a host of its own there; all on loopback where not given. Outlives the mesh.
 };
 
 struct Leadership {
@@ -109,11 +99,8 @@ public:
     [[nodiscard]] int await_end(const std::string& name);  // Waits until it ends by itself; its exit status.
     void pause(const std::string& name);  // SIGSTOP
     void resume(const std::string& name);
-    void unplug(const std::string& name);  // Only on a Lan.
-    void plug_in(const std::string& name);
     [[nodiscard]] ChildProcess& process(const std::string& node) { return *nodes_.at(node).process; }
     [[nodiscard]] bool is_up(const std::string& name) const;  // Started, and neither killed nor paused.
-    [[nodiscard]] bool is_paused(const std::string& node) const { return nodes_.at(node).paused; }
 
     // Until every node that is up says so.
     Leadership await_leader(const std::string& node);
@@ -148,8 +135,6 @@ private:
     void give_old_state(const std::string& node) const;
     void listen();
     void expect_no_own_end(const std::string& name);
-    [[nodiscard]] std::size_t number_of(const std::string& node) const;  // As on the Lan.
-    [[nodiscard]] std::string endpoint(const std::string& node, std::uint16_t port) const;
     [[nodiscard]] const Heard* newest_of(const Record& record, const std::string& name) const;
     [[nodiscard]] bool agree(const Record& record, Leadership& found) const;
     [[nodiscard]] std::string account() const;

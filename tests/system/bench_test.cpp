@@ -82,7 +82,7 @@ TEST_F(BenchInRealTime, MeasuresEverythingOnce) {
 }
 
 TEST_F(BenchInRealTime, MeasuresAMeshWhoseBestNodeTakesOverAgainAndAgain) {
-    const RealMesh mesh{{.priorities = {30, 20, 10}, .lease = short_lease}};  // For its file.
+    const RealMesh mesh{{.priorities = {30, 20, 10}, .lease = std::chrono::milliseconds{300}}};  // For its file.
     const Launch launch = bench({mesh.config(), "--only", "crash", "--rounds", "4", "--json"});
     ChildProcess process{launch};
     ASSERT_EQ(process.await_end(120s), 0) << content_of(launch.output);

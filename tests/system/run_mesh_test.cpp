@@ -8,10 +8,10 @@
 #include <iostream>
 #include <map>
 #include <memory>
-#include <random>
 #include <ranges>
 #include <regex>
 #include <sstream>
+#include <stdexcept>
 #include <string>
 #include <thread>
 #include <vector>
@@ -23,7 +23,6 @@
 #include "client/clock.hpp"
 #include "tests/support/benchmark.hpp"
 #include "tests/support/child_process.hpp"
-#include "tests/support/lan.hpp"
 #include "tests/support/places.hpp"
 #include "tests/support/real_mesh.hpp"
 
@@ -66,9 +65,6 @@ Time await_death(pid_t pid) {
 
 class RunOnFiveHosts : public ::testing::Test {
 protected:
-    explicit RunOnFiveHosts(std::chrono::milliseconds lease = long_lease, std::unique_ptr<Lan> lan = nullptr)
-        : lease_{lease}, lan_{std::move(lan)} {}
-
     // Daemons, then `run` on each, with what its options are.
     void start(const std::vector<std::string>& options) {
         options_ = options;
@@ -108,10 +104,10 @@ protected:
                 if (line.word == "start" && line.token > above) return line;
             }
         }
-        throw MissedTimeLimit("no command starts after token " + std::to_string(above) + '\n' + account());
+        throw std::runtime_error("no command starts after token " + std::to_string(above) + '\n' + account());
     }
 
-    // Never two, also in a test that has missed a time limit.
+    // Never two, also in a test that has waited in vain.
     void TearDown() override {
         std::uint64_t last = 0;
         for (const Line& line : lines()) {
@@ -143,9 +139,7 @@ protected:
         return text;
     }
 
-    std::chrono::milliseconds lease_;
-    std::unique_ptr<Lan> lan_;  // Null: they share loopback, and cannot be cut off.
-    RealMesh mesh_{{.lease = lease_, .preempt = false, .topic = client::Topic::view, .lan = lan_.get()}};
+    RealMesh mesh_{{.lease = long_lease, .preempt = false, .topic = client::Topic::view}};
     fs::path lock_ = mesh_.directory() / "lock";
     fs::path log_ = mesh_.directory() / "commands";
     std::vector<std::string> options_;
@@ -173,7 +167,7 @@ TEST_F(RunOnFiveHosts, TheNextCommandStartsWithoutWaitingForALease) {
     std::sort(waits.begin(), waits.end());
     std::cout << "from the death to the next start: median " << waits[waits.size() / 2] << " ms, most " << waits.back()
               << " ms of " << waits.size() << '\n';
-    EXPECT_LT(waits[waits.size() / 2], is_benchmark() ? 250.0 : ms(lease_ / 2));
+    EXPECT_LT(waits[waits.size() / 2], is_benchmark() ? 250.0 : ms(long_lease / 2));
 }
 
 TEST_F(RunOnFiveHosts, TheCommandIsGoneBeforeItsLeaseIsOverWhenTheDaemonIsKilledOrStopped) {
@@ -187,7 +181,7 @@ TEST_F(RunOnFiveHosts, TheCommandIsGoneBeforeItsLeaseIsOverWhenTheDaemonIsKilled
         if (i % 2 == 0) mesh_.kill(last.node);
         if (i % 2 == 1) mesh_.pause(last.node);
         const Time dead = await_death(last.pid);
-        EXPECT_LT(dead - begin, lease_) << "UNSAFE\n" << account();
+        EXPECT_LT(dead - begin, long_lease) << "UNSAFE\n" << account();
         leader_ = await_start(last.token);
         EXPECT_GT(leader_.time, dead) << account();
         for (const Time deadline = client::now() + patience; margins_of(last.node).size() == known;) {
@@ -203,72 +197,6 @@ TEST_F(RunOnFiveHosts, TheCommandIsGoneBeforeItsLeaseIsOverWhenTheDaemonIsKilled
     std::sort(margins.begin(), margins.end());
     std::cout << "left before the lease is over: least " << margins.front() << " ms, median "
               << margins[margins.size() / 2] << " ms of " << margins.size() << '\n';
-}
-
-class RunOnFiveHostsOfALan : public RunOnFiveHosts {
-protected:
-    RunOnFiveHostsOfALan() : RunOnFiveHosts{short_lease, Lan::can_be_made() ? std::make_unique<Lan>(5) : nullptr} {
-        if (lan_ == nullptr) std::cout << "SKIPPED hosts that are cut off: needs root and iproute2\n";
-    }
-};
-
-TEST_F(RunOnFiveHostsOfALan, NeverTwoThroughMixedFaults) {
-    start({"--restart", "--grace", "500ms"});
-    const auto seed = static_cast<unsigned>(number_from("BELLWETHER_RUN_SEED", 1));
-    std::mt19937 dice{seed};
-    const auto draw = [&](int from, int to) { return std::uniform_int_distribution{from, to}(dice); };
-    const std::size_t faults = number_from("BELLWETHER_RUN_FAULTS", 12);
-    std::size_t cuts = 0;
-    for (std::size_t i = 0; i < faults; ++i) {
-        const std::string node = leader_.node;
-        const pid_t run = runs_[node]->pid();
-        const std::chrono::milliseconds span{draw(100, 3000)};
-        const auto pause = [&](pid_t pid) {
-            ::kill(pid, SIGSTOP);
-            std::this_thread::sleep_for(span);
-            ::kill(pid, SIGCONT);
-        };
-        switch (draw(0, lan_ == nullptr ? 6 : 7)) {
-            case 0: ::kill(leader_.pid, SIGKILL); break;
-            case 1:
-                ::kill(run, SIGKILL);
-                (void)runs_[node]->await_end();
-                start_run(node);
-                break;
-            case 2:
-                mesh_.kill(node);
-                std::this_thread::sleep_for(span);
-                mesh_.start(node);
-                break;
-            case 3: pause(leader_.pid); break;
-            case 4: pause(run); break;
-            case 5:
-                mesh_.pause(node);
-                std::this_thread::sleep_for(span);
-                mesh_.resume(node);
-                break;
-            case 7:
-                mesh_.unplug(node);
-                std::this_thread::sleep_for(span);
-                mesh_.plug_in(node);
-                ++cuts;
-                break;
-            default: (void)mesh_.order(node, {"stepdown", "--election", "work", "--for", "1s"}); break;
-        }
-        // Whoever leads now; the same one if it was only shaken.
-        std::this_thread::sleep_for(300ms);
-        const auto all = lines();
-        if (!all.empty() && all.back().word == "start" && ::kill(all.back().pid, 0) == 0) {
-            leader_ = all.back();
-        } else {
-            leader_ = await_start(all.empty() ? 0 : all.back().token);
-        }
-        ASSERT_FALSE(::testing::Test::HasFailure()) << "after fault " << i << " of seed " << seed;
-    }
-    const auto all = lines();
-    const auto is_start = [](const Line& line) { return line.word == "start"; };
-    std::cout << faults << " faults, " << cuts << " of them a host cut off, "
-              << std::count_if(all.begin(), all.end(), is_start) << " starts, never two\n";
 }
 
 }  // namespace

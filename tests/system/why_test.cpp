@@ -1,9 +1,11 @@
-// `bellwether why` knows that a daemon got no processor. This needs the short lease; tests/drill/ has the other causes.
+// `bellwether why` knows that a daemon got no processor. tests/drill/ has the other causes.
 #include <gtest/gtest.h>
 
 #include <sched.h>
 
 #include <chrono>
+#include <stdexcept>
+#include <stop_token>
 #include <string>
 #include <thread>
 
@@ -15,51 +17,55 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Takes processor 0 from all usual processes for a while.
-class BusyProcessor {
-public:
-    explicit BusyProcessor(std::chrono::milliseconds span) : thread_{[this, span] { worked_ = spin(span); }} {}
-    [[nodiscard]] bool worked() {
-        thread_.join();
-        return worked_;
-    }
+// Real-time priorities. The kernel keeps a share of each processor for ordinary processes, but none for a real-time
+// process of a lower priority. So the daemon starves for as long as the test wants, and a busy host does not delay it.
+constexpr int of_the_daemon = 1;
+constexpr int of_the_hog = 2;
 
-private:
-    static bool spin(std::chrono::milliseconds span) {
-        cpu_set_t first;
-        CPU_ZERO(&first);
-        CPU_SET(0, &first);
-        const sched_param urgent{.sched_priority = 10};
-        if (::sched_setaffinity(0, sizeof first, &first) != 0) return false;
-        if (::sched_setscheduler(0, SCHED_FIFO, &urgent) != 0) return false;
-        const protocol::Time end = client::now() + span;
-        while (client::now() < end) {
-        }
-        return true;
-    }
+// Gives the calling thread this processor and priority. Returns false if it may not have them.
+bool claim_processor(int processor, int priority) {
+    cpu_set_t only;
+    CPU_ZERO(&only);
+    CPU_SET(static_cast<unsigned>(processor), &only);
+    const sched_param urgent{.sched_priority = priority};
+    return ::sched_setaffinity(0, sizeof only, &only) == 0 && ::sched_setscheduler(0, SCHED_FIFO, &urgent) == 0;
+}
 
-    bool worked_ = false;
-    std::thread thread_;
-};
+void hog_processor(const std::stop_token& stop, int processor) {
+    ASSERT_TRUE(claim_processor(processor, of_the_hog));
+    while (!stop.stop_requested()) {
+    }
+}
+
+void await_why(const RealMesh& mesh, const std::string& words) {
+    for (const protocol::Time deadline = client::now() + patience;; std::this_thread::sleep_for(20ms)) {
+        const std::string said = mesh.order("bravo", {"why"}).output;
+        if (said.find(words) < said.find('\n')) return;
+        if (client::now() > deadline) throw std::runtime_error("`why` still says: " + said);
+    }
+}
 
 TEST(WhyTheLeaderChanged, ItsDaemonGotNoProcessor) {
-    if (std::thread::hardware_concurrency() < 2) GTEST_SKIP() << "needs a processor for the other nodes";
-    // The kernel lets an urgent process keep a processor for less than a second.
-    RealMesh mesh{{.priorities = {30, 20, 10}, .lease = short_lease, .preempt = false}};
+    cpu_set_t allowed;
+    ASSERT_EQ(::sched_getaffinity(0, sizeof allowed, &allowed), 0);
+    if (CPU_COUNT(&allowed) < 2) GTEST_SKIP() << "needs a processor for the other nodes";
+    const int processor = ::sched_getcpu();
+    bool may_claim = false;
+    std::thread{[&] { may_claim = claim_processor(processor, of_the_hog); }}.join();
+    if (!may_claim) GTEST_SKIP() << "needs the right to use real-time priorities";
+
+    RealMesh mesh{{.priorities = {30, 20, 10}, .preempt = false}};
     Launch launch = mesh.launch_of("alpha");
-    launch.arguments.insert(launch.arguments.begin(), {"-c", "0", launch.program});
+    launch.arguments.insert(launch.arguments.begin(), {"--cpu-list", std::to_string(processor), "chrt", "--fifo",
+                                                       std::to_string(of_the_daemon), launch.program});
     launch.program = "/usr/bin/taskset";
     mesh.start("alpha", launch);
     (void)mesh.start_all_behind("alpha");
-    if (!BusyProcessor{700ms}.worked()) GTEST_SKIP() << "no process may be urgent here";
-
-    const protocol::Time deadline = client::now() + patience;
-    for (;;) {  // The word of alpha may still be on its way.
-        const std::string said = mesh.order("bravo", {"why"}).output;
-        if (said.find("the daemon of alpha got no processor for ") < said.find('\n')) return;
-        if (client::now() > deadline) throw MissedTimeLimit("`why` still says: " + said);
-        std::this_thread::sleep_for(20ms);
+    {
+        const std::jthread hog{hog_processor, processor};
+        await_why(mesh, "took over from alpha");
     }
+    await_why(mesh, "the daemon of alpha got no processor for ");
 }
 
 }  // namespace
