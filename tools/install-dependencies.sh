@@ -4,12 +4,14 @@ set -euo pipefail
 
 usage() {
     cat <<'EOF'
-Usage: tools/install-dependencies.sh [--test] [--ci] [--package] [--release=ARCH] [--list]
+Usage: tools/install-dependencies.sh [--test] [--ci] [--programs] [--package] [--release=ARCH] [--list]
 
   --test     also install what tools/test.sh needs
   --ci       also install what .ci/run needs: linters, a browser, other languages, and the servers HAProxy, nginx,
              PostgreSQL and PgBouncer, which Debian starts; cron, Prometheus and Alertmanager it only unpacks. With
              micromamba, it also installs the oldest Python, Node.js and Go that the clients promise, for the tests alone
+  --programs also install what the tests in tests/programs/ run: Celery, gunicorn, Sidekiq, and the server Redis, which
+             Debian starts. With --ci, that is all that `.ci/run --full` needs for them
   --package  also install what tools/package.sh needs
   --release=ARCH
              also install what tools/release.sh needs for amd64 or arm64
@@ -53,6 +55,7 @@ ci_packages=(
     busybox-static debootstrap groff-base help2man lintian     # Test the archive and the packages.
     systemd                                                    # Checks the unit files; it need not run.
 )
+program_packages=(celery gunicorn python3-redis redis-server ruby-sidekiq) # For the lines of docs/run.md.
 package_packages=(dpkg-dev file help2man) # For the dependencies of a package, the types of files, and the man pages.
 release_packages=(
     dpkg-dev make                                          # Unpack and build Debian's sources.
@@ -77,6 +80,7 @@ for argument in "$@"; do
             [[ -x /usr/sbin/cron || -x $cron ]] || unpacked+=(cron)
             [[ -x $oldest/bin/node ]] || ! command -v micromamba >/dev/null || unpacked+=(oldest-runtimes)
             ;;
+        --programs) packages+=("${program_packages[@]}") ;;
         --package) packages+=("${package_packages[@]}") ;;
         --release=amd64 | --release=arm64)
             packages+=("${release_packages[@]}")

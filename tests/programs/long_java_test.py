@@ -1,5 +1,9 @@
-"""The planned steps of tests/integration/java_test.py, with jobs and tasks of 20 s."""
+"""The planned steps of tests/integration/java_test.py, with work that outlasts the default hand-over of 10 s.
 
+Each job and task takes 12 s, and with BELLWETHER_LONG=1 20 s.
+"""
+
+import os
 import sys
 
 import harness
@@ -9,7 +13,7 @@ import java_test  # noqa: E402
 
 
 class LongWork(java_test.PlannedSteps):
-    seconds = 20
+    seconds = 20 if os.environ.get("BELLWETHER_LONG") else 12
 
 
 if __name__ == "__main__":

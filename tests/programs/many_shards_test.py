@@ -1,15 +1,18 @@
-"""A benchmark for a quiet host: 256 shards of an unprivileged user, whose commands need 0.1 s of a processor to start.
+"""Many shards of an unprivileged user, whose commands need 0.1 s of a processor to start.
 
-At a lease of 1 s none is killed. When the host is cut off, none acts after the lease.
+None is killed. When the host is cut off, none acts after the lease. BELLWETHER_LONG=1 makes it a benchmark for a quiet
+host, with 256 shards at a lease of 1 s.
 """
 
+import os
 import shutil
 import time
 
 import harness
 from harness import until
 
-SHARDS = 256
+SHARDS, LEASE = (256, 1) if os.environ.get("BELLWETHER_LONG") else (32, 3)
+GONE = "nothing of the command is left"
 SOURCE = r"""
 #include <fcntl.h>
 #include <stdio.h>
@@ -32,8 +35,10 @@ int main(void) {
 
 class ManyShards(harness.TestCase):
     def test_all_start_once_and_end_in_time(self):
-        a, _, _ = mesh = self.mesh(config="[local]\ngroup = 60001", lease=1, lan=True, judged=False, start=False)
-        mesh.timing = {"lease": "1s", "heartbeat": "50ms"}
+        harness.need("cc")
+        a, _, _ = mesh = self.mesh(config="[local]\ngroup = 60001", lease=LEASE, lan=True, judged=False, synced=False,
+                                   start=False)
+        mesh.timing = {"lease": f"{LEASE}s", "heartbeat": "50ms"}
         mesh.start(file=mesh.file())
         mesh.settle()
         a.run("cc", "-x", "c", "-o", "consumer", "-", input=SOURCE)
@@ -51,18 +56,20 @@ class ManyShards(harness.TestCase):
         for name, cut, mend in (("cut off", a.unplug, a.plug), ("its daemon stopped", a.pause, a.resume)):
             until(lambda: len(set(starts.read_text().split())) == SHARDS, "all have started")
             harness.holds(lambda: len(starts.read_text().split()) == SHARDS, "none is started again", 5)
-            self.assertEqual(run.output().count("nothing of the command is left") % SHARDS, 0, "some were killed")
+            gone = run.output().count(GONE)
+            self.assertEqual(gone % SHARDS, 0, "some were killed")
             witness = a.stream(f"/lead/{cut.__name__}?shards=1")  # It is told the same deadlines.
             witness.until("extended")
             cut()
-            time.sleep(3)
+            time.sleep(LEASE + 2)  # A command that has survived would act meanwhile.
+            until(lambda: run.output().count(GONE) >= gone + SHARDS, "`run` has ended all commands")
             last = max(int(file.read_text()) for file in a.home.glob("orders-*"))
             output = run.output()
             starts.write_text("")
             mend()
             end = witness.until("revoke")["deadline_ns"]
             margins = [float(words.split()[0]) * (1 if "before" in words else -1)
-                       for words in output.split("nothing of the command is left, ")[-SHARDS:]]
+                       for words in output.split(f"{GONE}, ")[-SHARDS:]]
             print(f"{name}: the last act {(end - last) / 1e6:.0f} ms before the end of the lease; nothing was left "
                   f"{min(margins):.0f} ms before it")
             with self.subTest(name):

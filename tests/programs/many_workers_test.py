@@ -1,10 +1,10 @@
-"""1,000 workers with distinct names come and go, in waves. Each wave takes the shards from the one before.
+"""Workers with distinct names come and go, in waves. Each wave takes the shards from the one before.
 
 Half of each wave is killed, and the other half is stopped. Afterwards each voter has the descriptors and the metric
 series that it had after two waves of warming up. Its memory is at most a tenth above what it had then or at its start,
 whichever is more. Its history keeps to the limit.
 
-BELLWETHER_WAVES=N sets the number of waves (40), and BELLWETHER_LEASE=3 suits a busy host.
+BELLWETHER_LONG=1 plays 1,000 workers in place of 100, and BELLWETHER_LEASE=1 suits a quiet host.
 """
 
 import os
@@ -20,8 +20,8 @@ import harness
 from harness import until
 from lab.mesh import worker_command
 
-WAVES = int(os.environ.get("BELLWETHER_WAVES", 40))
-LEASE = float(os.environ.get("BELLWETHER_LEASE", 1))
+WAVES = 40 if os.environ.get("BELLWETHER_LONG") else 4
+LEASE = float(os.environ.get("BELLWETHER_LEASE", 3))
 WAVE = 25
 SHARDS = 48
 HISTORY_LIMIT = 5000
@@ -57,7 +57,7 @@ def records_of(voter):
 class ManyWorkers(harness.TestCase):
     def test_they_leave_nothing_behind_but_history(self):
         config = '[elections.orders]\ncandidate = "session"'
-        self.hosts = mesh = self.mesh(config=config, workers=256, lease=LEASE, judged=False)
+        self.hosts = mesh = self.mesh(config=config, workers=256, lease=LEASE, judged=False, synced=False)
         self.host = mesh.worker("host")  # All workers run there.
         (self.host.home / "journal").touch()
         self.present = {}

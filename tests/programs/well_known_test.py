@@ -1,15 +1,20 @@
 """The lines of docs/run.md with the real programs: none loses its work at a planned step.
 
-It needs root, and Debian's celery, python3-redis, redis-server, nginx-light, gunicorn and ruby-sidekiq.
+`tools/install-dependencies.sh --programs` installs them. A task takes 12 s, which is more than the default hand-over,
+and with BELLWETHER_LONG=1 20 s.
 """
 
+import os
 import re
+import shlex
 import socket
 import time
 
 import harness
 from harness import ROOT, Systemd, until
 from integration import manual
+
+SECONDS = 20 if os.environ.get("BELLWETHER_LONG") else 12
 
 
 def line_for(program):
@@ -20,6 +25,10 @@ class _Program(harness.TestCase):
     """A subclass starts the line on a node, begins some work there, and knows whether that was finished."""
 
     election = ""
+    programs = ()
+
+    def setUp(self):
+        harness.need(*self.programs)
 
     def test_no_planned_step_loses_work(self):
         for step in ("stop", "transfer", "drain", "daemon"):
@@ -69,17 +78,23 @@ class _Program(harness.TestCase):
 
 class Celery(_Program):
     election = "tasks"
+    programs = "celery", "redis-server"
     APP = """import celery, pathlib, time
-app = celery.Celery("shop", broker="redis+socket://{}")
+app = celery.Celery("shop", broker="redis+socket://{0}")
 @app.task
 def ship():
     pathlib.Path("begun").touch()
-    time.sleep(20)
+    time.sleep({1})
     pathlib.Path("finished").touch()
 """
 
+    def setUp(self):
+        super().setUp()
+        if harness.run(harness.PYTHON, "-c", "import celery, redis", status=None).status != 0:
+            self.skipTest("python3-celery or python3-redis is not installed")
+
     def prepare(self):
-        self.app = self.APP.format(self.start_redis())
+        self.app = self.APP.format(self.start_redis(), SECONDS)
 
     def start(self, node):
         (node.home / "shop.py").write_text(self.app)
@@ -92,19 +107,28 @@ def ship():
 
 class Nginx(_Program):
     election = "web"
+    programs = "nginx",
     CONFIG = """user root; pid {0}/pid; error_log stderr; events {{}}
 http {{ access_log off; server {{ listen unix:{0}/web.sock; root {0}; limit_rate 20000; }} }}"""
+
+    def setUp(self):
+        super().setUp()
+        harness.need_root("for the temporary folders of Debian's nginx")
 
     def start(self, node):
         (node.home / "nginx.conf").write_text(self.CONFIG.format(node.home))
         (node.home / "file").write_text("x" * 60000)
-        return self.spawn_line(node, "nginx", f"-c {node.home}/nginx.conf")
+        return self.spawn_line(node, "nginx", shlex.join(["-c", f"{node.home}/nginx.conf"]))
 
     def begin_work(self, node):
         return self.download(node.home / "web.sock", 20000)
 
 
 class _InAUnit(_Program):
+    def setUp(self):
+        super().setUp()
+        harness.need_root("to run systemd")
+
     def start_unit(self, node, line, settings=""):
         unit, = manual.blocks("docs/run.md", "ini")
         unit = re.sub("ExecStart=.*", f"ExecStart=/usr/bin/{line}\nWorkingDirectory={node.home}\n{settings}", unit)
@@ -115,6 +139,7 @@ class _InAUnit(_Program):
 
 class Gunicorn(_InAUnit):
     election = "api"
+    programs = "gunicorn",
     APP = """import time
 def app(_, respond):
     respond("200 OK", [])
@@ -134,10 +159,11 @@ def app(_, respond):
 
 class Sidekiq(_InAUnit):
     election = "mail"
-    APP = """require "sidekiq"
+    programs = "sidekiq", "redis-server"
+    APP = f"""require "sidekiq"
 class Mail
   include Sidekiq::Worker
-  def perform = (File.write("begun", ""); sleep 20; File.write("finished", ""))
+  def perform = (File.write("begun", ""); sleep {SECONDS}; File.write("finished", ""))
 end
 """
 
