@@ -41,8 +41,9 @@ def uses_of_c(include, folder):
 
 def broken(uses, includes, folder):
     """The names whose use does not compile with the headers in `folder`, each with an error."""
-    lines = ["#include <utility>", "#include <variant>", *includes.splitlines(),
-             "template <class T> using Is = T; template <class T> T&& some();"]
+    lines = ["#include <concepts>", "#include <utility>", "#include <variant>", *includes.splitlines(),
+             "template <class T> T&& some();",
+             "template <class From, class To> concept Gives = std::same_as<From, To> || std::convertible_to<From, To>;"]
     first = len(lines) + 1
     lines += [f"namespace {use.namespace}{'::' * bool(use.namespace)}use{number} {{ {use.code} }}"
               for number, use in enumerate(uses)]
@@ -155,6 +156,7 @@ def _of_function(node, name, owner, is_overloaded):
     for count in {len(parameters), sum("init" not in each for each in parameters)}:
         call = f"{called}({', '.join('some<%s>()' % each['type']['qualType'] for each in parameters[:count])})"
         is_free = result.strip() == "void" or re.search(r"\bauto\b", result)
-        yield name, f"void used() {{ {call}; }}" if is_free else f"Is<{result}> used() {{ return {call}; }}"
+        # decltype makes no object, so a result may be a vector of a class that the headers only declare.
+        yield name, f"void used() {{ {call}; }}" if is_free else f"static_assert(Gives<decltype({call}), {result}>);"
     if not is_overloaded and node["kind"] != "CXXConstructorDecl" and not node["name"].startswith("operator"):
         yield f"&{name}", f"auto used = &::{name};"
