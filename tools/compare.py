@@ -24,11 +24,11 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from chaos import faults, side_by_side
-from lab.etcd import etcd_command
+from lab import etcd
+from lab.benchmark import argument_parser
 from lab.network import NETWORKS, Lan, Namespace, require_namespaces
 from lab.process import Command, Failure, Process, cleaning_up, run, temporary_folder, wait_for
 
-ROOT = Path(__file__).resolve().parent.parent
 NODES = 5
 PATIENCE_S = 30
 CALM_S = 5  # Until a restarted node follows.
@@ -117,14 +117,8 @@ def measure_bellwether(stack: ExitStack, folder: Path, options: argparse.Namespa
 
 def measure_etcd(stack: ExitStack, folder: Path, options: argparse.Namespace) -> dict[str, float]:
     host = Namespace(stack)
-    peers = {f"n{i}": f"http://127.0.0.1:{12380 + 2 * i}" for i in range(NODES)}
-    timing = (5, 25) if options.fast else (100, 1000)
-    nodes = []
-    for i, name in enumerate(peers):
-        client = f"http://127.0.0.1:{12379 + 2 * i}"
-        nodes.append(Node(stack, [*host.enter, *etcd_command(name, peers, folder, *timing),
-                                  f"--listen-client-urls={client}", f"--advertise-client-urls={client}"]))
-    return measure(nodes, options)
+    commands = etcd.loopback_commands(etcd.client_urls(NODES), folder, (5, 25) if options.fast else etcd.DEFAULT_TIMING)
+    return measure([Node(stack, [*host.enter, *command]) for command in commands], options)
 
 
 def measure_keepalived(stack: ExitStack, folder: Path, options: argparse.Namespace) -> dict[str, float]:
@@ -142,21 +136,18 @@ def measure_keepalived(stack: ExitStack, folder: Path, options: argparse.Namespa
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, epilog=faults.HELP,
-                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = argument_parser(__doc__, epilog=faults.HELP)
     parser.add_argument("--fast", action="store_true", help="with the shortest timing that stays quiet on a calm host")
     parser.add_argument("--rounds", type=int, default=10, help="how often the leader is killed (default 10)")
     parser.add_argument("--seconds", type=int, default=30, help="length of the idle time or of the faults (default 30)")
     parser.add_argument("--fault", action=faults.AddFaults, help="see below")
     parser.add_argument("--every", type=faults.seconds, default="5s", metavar="5s", help="time between two faults")
-    parser.add_argument("--bellwether", default=f"{ROOT}/build/release/bin/bellwether", metavar="PATH")
     options = parser.parse_args()
     if os.geteuid() != 0:
         parser.error("must run as root, for network namespaces")
     if options.fault:
-        tool = Path(shutil.which(options.bellwether) or options.bellwether).absolute()
         with cleaning_up("compare") as stack:
-            return side_by_side.compare(stack, tool, options.fault, options.seconds, options.every)
+            return side_by_side.compare(stack, options.bellwether, options.fault, options.seconds, options.every)
     measurements = {options.bellwether: measure_bellwether, "etcd": measure_etcd, "keepalived": measure_keepalived}
     print(f"{'':12}{'kill -9 of the leader':>24}{'an idle node':>16}{'its memory':>13}")
     for program, function in measurements.items():

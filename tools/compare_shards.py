@@ -18,25 +18,20 @@ import select
 import signal
 import statistics
 import subprocess
-import sys
 import time
-from collections.abc import Callable
-from contextlib import ExitStack, closing
+from collections.abc import Callable, Iterable
+from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from lab import etcd
-from lab.etcd import etcd_command
-from lab.mesh import daemon_command
-from lab.network import Namespace, require_namespaces
-from lab.process import Command, Failure, Process, cleaning_up, cpu_seconds, run, temporary_folder, wait_for
+from lab.benchmark import OWNERS, PATIENCE_S, VOTERS, Site, argument_parser
+from lab.fleet import Fleet
+from lab.network import require_namespaces
+from lab.process import Command, Failure, Process, cleaning_up, cpu_seconds, run, temporary_folder
 
-ROOT = Path(__file__).resolve().parent.parent
-OWNERS = ROOT / "tools/lab/shard_owners"
-NODES = ["alpha", "bravo", "charlie"]
 CALM_S = 4
-PATIENCE_S = 60
 CLIENTS = ("python", "run", "etcd")
 MOST_SHARDS_OF_RUN = 256
 
@@ -58,7 +53,7 @@ class Figures(NamedTuple):
     largest_share: float
 
 
-Start = Callable[[ExitStack, Namespace, Path, int], list[Host]]
+Start = Callable[[ExitStack, int], tuple[Site, list[Host]]]
 
 
 class Contender(NamedTuple):
@@ -67,43 +62,27 @@ class Contender(NamedTuple):
     start_hosts: Start
 
 
-def start(stack: ExitStack, network: Namespace, command: Command, **options: Any) -> Process:
-    return stack.enter_context(closing(Process([*network.enter, *command], **options)))
+def start_clients(site: Site, daemons: Iterable[Process], commands: list[Command]) -> list[Host]:
+    return [Host(daemon, site.start(f"{node}.client", command, stdout=subprocess.PIPE), set())
+            for node, daemon, command in zip(VOTERS, daemons, commands)]
 
 
-def python_owner(_: Path, count: int) -> Command:
-    return [f"PYTHONPATH={ROOT}/client/python", sys.executable, "-B", OWNERS / "owner.py", count]
-
-
-def run_owner(tool: Path, count: int) -> Command:
-    return [tool, "run", "--election", "orders", "--shards", count, "--restart", "--",
+def run_owner(fleet: Fleet, host: str, count: int) -> Command:
+    return [*fleet.cli("run", host), "--election", "orders", "--shards", count, "--restart", "--",
             "sh", "-c", "echo +$BELLWETHER_SHARD; exec sleep infinity"]
 
 
-def start_bellwether(tool: Path, owner: Callable[[Path, int], Command], stack: ExitStack, network: Namespace,
-                     folder: Path, count: int) -> list[Host]:
-    file = folder / "mesh.toml"
-    file.write_text(run(tool, "init", "--hosts", "localhost,localhost,localhost", "--network", "cloud").out)
-    run(tool, "keygen", "--mesh", file)
-    daemons = [start(stack, network, daemon_command(tool.parent, file, node, folder)) for node in NODES]
-    run(tool, "leader", "--run-dir", folder / "run/demo/alpha", "--wait", f"{PATIENCE_S}s")
-    return [Host(daemon, start(stack, network, ["env", f"BELLWETHER_RUN_DIR={folder}/run/demo/{node}",
-                                                *owner(tool, count)],
-                               log=folder / f"{node}.client.log", stdout=subprocess.PIPE), set())
-            for daemon, node in zip(daemons, NODES)]
+def start_bellwether(tool: Path, owner: Callable[[Fleet, str, int], Command], stack: ExitStack,
+                     count: int) -> tuple[Site, list[Host]]:
+    fleet = Fleet(stack, tool, for_workers=False)
+    run(*fleet.cli("leader", VOTERS[0]), "--wait", f"{PATIENCE_S}s")
+    return fleet, start_clients(fleet, fleet.voters.values(), [owner(fleet, node, count) for node in VOTERS])
 
 
-def start_etcd(owner: Path, stack: ExitStack, network: Namespace, folder: Path, count: int) -> list[Host]:
-    peers = {node: f"http://127.0.0.1:{12380 + 2 * i}" for i, node in enumerate(NODES)}
-    urls = [f"unix://{node}:0" for node in NODES]  # Files in the folder, so that only the peers make traffic.
-    daemons = [start(stack, network, [*etcd_command(node, peers, folder, 100, 1000), f"--listen-client-urls={url}",
-                                      f"--advertise-client-urls={url}"], log=folder / f"{node}.log", cwd=folder)
-               for node, url in zip(NODES, urls)]
-    if not wait_for(lambda: all("ready to serve" in daemon.output() for daemon in daemons), PATIENCE_S):
-        raise Failure(f"etcd does not start: {daemons[0].output()}")
-    return [Host(daemon, start(stack, network, [owner, url, count], log=folder / f"{node}.client.log",
-                               stdout=subprocess.PIPE, cwd=folder), set())
-            for daemon, node, url in zip(daemons, NODES, urls)]
+def start_etcd(owner: Path, stack: ExitStack, count: int) -> tuple[Site, list[Host]]:
+    site = Site(stack)
+    urls = [f"unix://{node}:0" for node in VOTERS]  # Files in the folder, so that only the peers make traffic.
+    return site, start_clients(site, etcd.start_servers(site, urls), [[owner, url, count] for url in urls])
 
 
 def await_owners(hosts: list[Host], count: int) -> float:
@@ -137,18 +116,13 @@ def memory_mb(process: Process) -> float:
     return sum(kilobytes(each.pid) for each in process.session()) * 1024 / 1e6
 
 
-def sent_bytes(network: Namespace) -> int:
-    return int(Path(f"/proc/{network.pid}/net/dev").read_text().partition(" lo:")[2].split()[8])
-
-
 def measure(stack: ExitStack, start_hosts: Start, count: int, seconds: int) -> Figures:
-    network = Namespace(stack)
-    hosts = start_hosts(stack, network, temporary_folder(stack), count)
+    site, hosts = start_hosts(stack, count)
     await_owners(hosts, count)
     daemons, clients = [host.daemon for host in hosts], [host.client for host in hosts]
 
     def counters() -> list[float]:
-        return [time.monotonic(), 100 * cpu_seconds(daemons), 100 * cpu_seconds(clients), sent_bytes(network) / 1000]
+        return [time.monotonic(), 100 * cpu_seconds(daemons), 100 * cpu_seconds(clients), site.sent_bytes() / 1000]
 
     before = counters()
     if select.select([client.stdout for client in clients if client.stdout], [], [], seconds)[0]:
@@ -189,7 +163,8 @@ def report(field: list[Contender], count: int, options: argparse.Namespace) -> N
 def contenders(stack: ExitStack, options: argparse.Namespace) -> list[Contender]:
     builds = {"": options.bellwether} | ({", beside": options.beside / "bellwether"} if options.beside else {})
     found = [Contender(client, client + suffix, partial(start_bellwether, tool.absolute(), owner))
-             for client, owner in (("python", python_owner), ("run", run_owner)) for suffix, tool in builds.items()]
+             for client, owner in (("python", Fleet.python_owner), ("run", run_owner))
+             for suffix, tool in builds.items()]
     if not any("etcd" in clients for clients, _ in options.shards):
         return found
     if etcd.is_installed():
@@ -213,13 +188,12 @@ def clients_and_count(word: str) -> tuple[list[str], int]:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = argument_parser(__doc__)
     parser.add_argument("shards", type=clients_and_count, nargs="*", metavar="[CLIENTS:]SHARDS",
                         default=[clients_and_count(word) for word in ("12", "240", "960")],
                         help="such as 240 for all clients, or python,etcd:960 for some (default: 12 240 960)")
     parser.add_argument("--rounds", type=int, default=3, help="default: 3")
     parser.add_argument("--seconds", type=int, default=10, help="length of the idle time (default 10)")
-    parser.add_argument("--bellwether", type=Path, default=ROOT / "build/release/bin/bellwether", metavar="PATH")
     parser.add_argument("--beside", type=Path, metavar="DIR", help="also measure the programs of another build")
     options = parser.parse_args()
     if min(options.rounds, options.seconds) < 1:

@@ -14,22 +14,17 @@ without Debian's packages etcd-server, golang-go and golang-etcd-server-dev.
 import argparse
 import math
 import signal
-import statistics
 import sys
 import time
 from collections import Counter
 from contextlib import ExitStack
-from pathlib import Path
 from typing import NamedTuple
 
 from lab import etcd
-from lab.benchmark import VOTERS, Report, Site, percent_of_a_core, until
+from lab.benchmark import OWNERS, VOTERS, Report, Site, argument_parser, percent_of_a_core, until
 from lab.fleet import LEASE_MS, Fleet
-from lab.network import require_namespaces
 from lab.process import Failure, Process, cleaning_up
 
-ROOT = Path(__file__).resolve().parent.parent
-OWNERS = ROOT / "tools/lab/shard_owners"
 CALM_S = 3  # Longer than `preempt_delay`.
 MOST_SHARDS = 256
 NICE_OF_VOTERS = -10  # As on hosts of their own, they do not wait for a processor behind all workers.
@@ -61,8 +56,7 @@ class Owners:
         self._all_clients: dict[str, Process] = {}
 
     def start_on(self, host: str) -> None:
-        command = ["env", f"BELLWETHER_RUN_DIR={self._fleet.run_dir(host)}", f"PYTHONPATH={ROOT}/client/python",
-                   sys.executable, "-B", str(OWNERS / "owner.py"), str(self._shards)]
+        command = self._fleet.python_owner(host, self._shards)
         self.clients[host] = self._all_clients[host] = self._fleet.start(f"{host}.client", command)
 
     def start_worker(self) -> str:
@@ -109,7 +103,7 @@ class Owners:
 
     def leave(self, how: signal.Signals) -> Step:
         """The oldest worker goes. With SIGKILL its client dies too, so the gaps begin with the signal."""
-        time.sleep(self._fleet.started * 0.037 % 0.5)  # Out of step with the heartbeats.
+        self._fleet.sleep_out_of_step()
         name = next(iter(self.clients))
         shards = {shard for shard, host in self.present().items() if host == name}
         processes = self.daemons.pop(name), self.clients.pop(name)
@@ -133,15 +127,9 @@ class Owners:
         return Step(len(moved), 1000 * max(gaps, default=0), len(gaps) - len(must_move))
 
 
-def report_gaps(report: Report, what: str, steps: list[Step], limit: int) -> None:
-    gaps = [step.longest_gap_ms for step in steps]
-    report.line(what, f"median {statistics.median(gaps):.0f} ms, worst {max(gaps):.0f} ms", max(gaps) <= limit,
-                f"{limit} ms")
-
-
 def measure_workers(stack: ExitStack, options: argparse.Namespace, report: Report) -> float:
     """Returns the processor time of a voter."""
-    fleet = Fleet(stack, options.bellwether.absolute(), nice=NICE_OF_VOTERS)
+    fleet = Fleet(stack, options.bellwether, nice=NICE_OF_VOTERS)
     for voter_name in VOTERS:
         fleet.until_ready(voter_name)
     owners, begin = Owners(fleet, options.shards), time.monotonic()
@@ -154,7 +142,7 @@ def measure_workers(stack: ExitStack, options: argparse.Namespace, report: Repor
 
     groups = [list(each.values()) for each in (fleet.voters, owners.daemons, owners.clients)]
     voter, worker, client = owners.idle_percent(groups, options.seconds)
-    report.line("a voter", f"{voter:.2f} % of a core")
+    report.load("a voter", voter)
     report.line("the daemon of a worker, and its client", f"{worker:.2f} + {client:.2f} % of a core")
 
     kills, stops, joins = [], [], []
@@ -163,9 +151,10 @@ def measure_workers(stack: ExitStack, options: argparse.Namespace, report: Repor
         joins.append(owners.join())
         kills.append(owners.leave(signal.SIGKILL))
         joins.append(owners.join())
-    report_gaps(report, "all shards of a worker have owners after kill -9", kills, LIMIT_AFTER_KILL_MS)
-    report_gaps(report, "the longest rest of a shard when its worker gets SIGTERM", stops, LIMIT_OF_A_GAP_MS)
-    report_gaps(report, "the longest rest of a shard when a worker joins", joins, LIMIT_OF_A_GAP_MS)
+    for what, steps, limit in (("all shards of a worker have owners after kill -9", kills, LIMIT_AFTER_KILL_MS),
+                               ("the longest rest of a shard when its worker gets SIGTERM", stops, LIMIT_OF_A_GAP_MS),
+                               ("the longest rest of a shard when a worker joins", joins, LIMIT_OF_A_GAP_MS)):
+        report.times(what, [step.longest_gap_ms for step in steps], limit)
     moved, share = max(step.moved for step in joins), math.ceil(options.shards / options.workers)
     report.line("shards that a join moves", f"at most {moved}", moved <= share, str(share))
     needless = sum(step.needless_starts for step in (*kills, *stops, *joins))
@@ -174,7 +163,7 @@ def measure_workers(stack: ExitStack, options: argparse.Namespace, report: Repor
 
 
 def measure_own_shards(stack: ExitStack, options: argparse.Namespace) -> float:
-    fleet = Fleet(stack, options.bellwether.absolute(), for_workers=False, nice=NICE_OF_VOTERS)
+    fleet = Fleet(stack, options.bellwether, for_workers=False, nice=NICE_OF_VOTERS)
     owners = Owners(fleet, options.shards)
     for name in VOTERS:
         fleet.until_ready(name)
@@ -185,11 +174,11 @@ def measure_own_shards(stack: ExitStack, options: argparse.Namespace) -> float:
 
 
 def measure_etcd(stack: ExitStack, options: argparse.Namespace) -> float:
-    site = Site(stack)
+    site, urls = Site(stack), etcd.client_urls()
     program = etcd.build_client(OWNERS / "etcd.go", site.folder)
-    servers, clients = etcd.start_servers(site), []
+    servers, clients = etcd.start_servers(site, urls), []
     for number in range(options.workers):  # All at once would lose their sessions.
-        url = etcd.URLS[number % len(etcd.URLS)]
+        url = urls[number % len(urls)]
         clients.append(site.start(f"client{number}", [*etcd.DIRECT, program, url, options.shards]))
         until(lambda: "campaigns for all" in clients[-1].output(), "a client of etcd campaigns for all shards")
     time.sleep(CALM_S)
@@ -200,29 +189,26 @@ def measure_etcd(stack: ExitStack, options: argparse.Namespace) -> float:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = argument_parser(__doc__)
     parser.add_argument("--shards", type=int, default=MOST_SHARDS, help=f"default: {MOST_SHARDS}")
     parser.add_argument("--workers", type=int, default=20, help="default: 20")
     parser.add_argument("--rounds", type=int, default=4, help="of SIGTERM, join, kill -9 and join (default 4)")
     parser.add_argument("--seconds", type=int, default=10, help="length of each idle time (default 10)")
-    parser.add_argument("--bellwether", type=Path, default=ROOT / "build/release/bin/bellwether", metavar="PATH")
     options = parser.parse_args()
     if min(options.rounds, options.seconds) < 1 or not 2 <= options.workers <= options.shards <= MOST_SHARDS:
         parser.error(f"rounds and seconds must be 1 or more, and 2 <= workers <= shards <= {MOST_SHARDS}")
     report = Report()
     with cleaning_up("compare_worker_shards", status=2) as stack:
-        require_namespaces()
         voter = measure_workers(stack, options, report)
     with cleaning_up("compare_worker_shards", status=2) as stack:
         own = measure_own_shards(stack, options)
-    report.line("a voter when the voters own the shards themselves", f"{own:.2f} % of a core")
-    report.line("the voter with workers beside it", f"{voter / own:.2f} times as much",
-                voter <= LIMIT_BESIDE_OWN_SHARDS * own, f"{LIMIT_BESIDE_OWN_SHARDS} times")
+    report.load("a voter when the voters own the shards themselves", own)
+    report.ratio("the voter with workers beside it", voter / own, LIMIT_BESIDE_OWN_SHARDS)
     if etcd.is_installed():
         with cleaning_up("compare_worker_shards", status=2) as stack:
             server = measure_etcd(stack, options)
-        report.line(f"an etcd server with {options.workers} clients", f"{server:.2f} % of a core")
-        report.line("the voter with workers beside it", f"{voter / server:.2f} times as much")
+        report.load(f"an etcd server with {options.workers} clients", server)
+        report.ratio("the voter with workers beside it", voter / server)
     else:
         print(etcd.LEFT_OUT)
     return 1 if report.misses else 0

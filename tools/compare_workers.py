@@ -11,7 +11,6 @@ without Debian's packages etcd-server, golang-go and golang-etcd-server-dev.
 
 import argparse
 import signal
-import statistics
 import sys
 import time
 from collections.abc import Callable
@@ -20,12 +19,10 @@ from pathlib import Path
 from typing import NamedTuple
 
 from lab import etcd
-from lab.benchmark import VOTERS, Report, Site, percent_of_a_core, until
+from lab.benchmark import ROOT, VOTERS, Report, Site, argument_parser, percent_of_a_core, until
 from lab.fleet import Fleet
-from lab.network import require_namespaces
 from lab.process import Failure, Process, cleaning_up, run
 
-ROOT = Path(__file__).resolve().parent.parent
 FEW = 3
 CALM_S = 2
 MOST_WORKERS = 250  # The voters serve 256, and keep a worker that was killed for a while.
@@ -63,7 +60,8 @@ class Mesh(Fleet):
     def fail_over(self, how: signal.Signals) -> float:
         """Returns the milliseconds from the kill, or from the end of the work, until the next start."""
         count = len(self.workers)
-        time.sleep(CALM_S / 2 + self.started * 0.037 % 0.5)  # Out of step with the heartbeats.
+        time.sleep(CALM_S / 2)
+        self.sleep_out_of_step()
         starts = self.notes("start")
         daemon, service = self.workers.pop(starts[-1].worker)
         begin = time.time()
@@ -88,9 +86,7 @@ class Mesh(Fleet):
 def measure_failovers(mesh: Mesh, rounds: int, report: Report) -> None:
     for how, what in ((signal.SIGKILL, "kill -9"), (signal.SIGTERM, "the end of the work on SIGTERM")):
         times = [mesh.fail_over(how) for _ in range(rounds)]
-        report.line(f"{len(mesh.workers)} workers: the next runs after {what}",
-                    f"median {statistics.median(times):.0f} ms, worst {max(times):.0f} ms",
-                    max(times) <= LIMITS_MS[how], f"{LIMITS_MS[how]} ms")
+        report.times(f"{len(mesh.workers)} workers: the next runs after {what}", times, LIMITS_MS[how])
 
 
 def count_stops(mesh: Mesh, what: str, step: Callable[[], None], report: Report) -> None:
@@ -104,27 +100,27 @@ def count_stops(mesh: Mesh, what: str, step: Callable[[], None], report: Report)
 
 def measure_bellwether(stack: ExitStack, options: argparse.Namespace, report: Report) -> float:
     """Returns the processor time of a voter with all workers."""
-    mesh = Mesh(stack, options.bellwether.absolute())
+    mesh = Mesh(stack, options.bellwether)
     mesh.fill(FEW)
     measure_failovers(mesh, options.rounds, report)
     quiet_voter, = percent_of_a_core([list(mesh.voters.values())], options.seconds / 2)
-    report.line(f"a voter with {FEW} workers", f"{quiet_voter:.2f} % of a core")
+    report.load(f"a voter with {FEW} workers", quiet_voter)
     count_stops(mesh, f"{options.workers} workers start", lambda: mesh.fill(options.workers + 1), report)
     leader = mesh.notes("start")[-1].worker
     waiting = [daemon for name, (daemon, _) in mesh.workers.items() if name != leader]
     voter, worker = percent_of_a_core([list(mesh.voters.values()), waiting], options.seconds)
-    report.line(f"a voter with {options.workers} waiting workers", f"{voter:.2f} % of a core")
-    report.line("the daemon of a waiting worker", f"{worker:.2f} % of a core", worker < quiet_voter, "a voter's")
+    report.load(f"a voter with {options.workers} waiting workers", voter)
+    report.load("the daemon of a waiting worker", worker, worker < quiet_voter, "a voter's")
     count_stops(mesh, "each voter restarts in turn", mesh.restart_each_voter, report)
     measure_failovers(mesh, options.rounds, report)
     return voter
 
 
 def measure_etcd(stack: ExitStack, options: argparse.Namespace) -> float:
-    site = Site(stack)
+    site, urls = Site(stack), etcd.client_urls()
     program = etcd.build_client(ROOT / "tools/lab/etcd_waiters.go", site.folder)
-    servers = etcd.start_servers(site)
-    clients = site.start("clients", [*etcd.DIRECT, program, options.workers + 1, *etcd.URLS])
+    servers = etcd.start_servers(site, urls)
+    clients = site.start("clients", [*etcd.DIRECT, program, options.workers + 1, *urls])
     until(lambda: "all wait" in clients.output(), "the clients of etcd wait")
     time.sleep(CALM_S)
     percent, = percent_of_a_core([servers], options.seconds)
@@ -134,24 +130,21 @@ def measure_etcd(stack: ExitStack, options: argparse.Namespace) -> float:
 
 
 def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = argument_parser(__doc__)
     parser.add_argument("--workers", type=int, default=200, help="how many wait (default 200)")
     parser.add_argument("--rounds", type=int, default=5, help="of each kind of failover (default 5)")
     parser.add_argument("--seconds", type=int, default=10, help="length of the idle time (default 10)")
-    parser.add_argument("--bellwether", type=Path, default=ROOT / "build/release/bin/bellwether", metavar="PATH")
     options = parser.parse_args()
     if min(options.rounds, options.seconds) < 1 or not FEW <= options.workers <= MOST_WORKERS:
         parser.error(f"rounds and seconds must be 1 or more, and workers {FEW} to {MOST_WORKERS}")
     report = Report()
     with cleaning_up("compare_workers", status=2) as stack:
-        require_namespaces()
         voter = measure_bellwether(stack, options, report)
     if etcd.is_installed():
         with cleaning_up("compare_workers", status=2) as stack:
             server = measure_etcd(stack, options)
-        report.line(f"an etcd server with {options.workers} waiting clients", f"{server:.2f} % of a core")
-        report.line("the voter beside it", f"{voter / server:.2f} times as much", voter <= LIMIT_BESIDE_ETCD * server,
-                    f"{LIMIT_BESIDE_ETCD} times")
+        report.load(f"an etcd server with {options.workers} waiting clients", server)
+        report.ratio("the voter beside it", voter / server, LIMIT_BESIDE_ETCD)
     else:
         print(etcd.LEFT_OUT)
     return 1 if report.misses else 0

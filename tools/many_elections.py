@@ -5,19 +5,16 @@ Each round has a new mesh on loopback, with keys. The times come from the histor
 failover.
 """
 
-import argparse
 import json
 import re
-import statistics
 import time
 from contextlib import ExitStack, closing
 from pathlib import Path
 
-from lab.mesh import daemon_command
+from lab.benchmark import VOTERS, argument_parser, median_and_worst
+from lab.mesh import daemon_command, init_local_mesh
 from lab.process import Failure, Process, cleaning_up, run, temporary_folder, wait_for
 
-ROOT = Path(__file__).resolve().parent.parent
-NODES = ["alpha", "bravo", "charlie"]
 CALM_S = 2
 PATIENCE_S = 20
 
@@ -29,11 +26,10 @@ def peak_megabytes(pid: int) -> float:
 def fail_over(stack: ExitStack, tool: Path, elections: int, port: int, network: str) -> tuple[float, float]:
     """Returns the milliseconds, and the memory of the largest daemon."""
     folder = temporary_folder(stack)
-    file = folder / "mesh.toml"
-    init = run(tool, "init", "--hosts", "localhost,localhost,localhost", "--base-port", port, "--network", network)
-    file.write_text(init.out + "".join(f"[elections.shard-{i}]\n" for i in range(1, elections)))
-    run(tool, "keygen", "--mesh", file)
-    daemons = [stack.enter_context(closing(Process(daemon_command(tool.parent, file, node, folder)))) for node in NODES]
+    file = init_local_mesh(tool, folder, "--base-port", port, "--network", network,
+                           more="".join(f"[elections.shard-{i}]\n" for i in range(1, elections)))
+    daemons = [stack.enter_context(closing(Process(daemon_command(tool.parent, file, node, folder))))
+               for node in VOTERS]
 
     def ask(*words: str) -> str:
         return run(tool, *words, "--json", "--run-dir", folder / "run/demo/bravo", status=None).out
@@ -49,12 +45,12 @@ def fail_over(stack: ExitStack, tool: Path, elections: int, port: int, network: 
         if not wait_for(lambda: lead_all(nodes), PATIENCE_S):
             raise Failure(f"{' and '.join(nodes)} did not come to lead all elections")
 
-    await_leaders(NODES[:1])
+    await_leaders(VOTERS[:1])
     time.sleep(CALM_S)
     memory = peak_megabytes(daemons[0].pid)
     killed_ms = 1000 * time.time()
     daemons[0].kill()
-    await_leaders(NODES[1:])
+    await_leaders(VOTERS[1:])
     memory = max(memory, *(peak_megabytes(daemon.pid) for daemon in daemons[1:]))
     history = map(json.loads, ask("history", "--since", "1h").splitlines())
     changes = [each for each in history if each["leader"] and each["unix_ms"] > killed_ms]
@@ -64,12 +60,11 @@ def fail_over(stack: ExitStack, tool: Path, elections: int, port: int, network: 
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = argument_parser(__doc__)
     parser.add_argument("elections", type=int, nargs="*", default=[1, 1000], help="default: 1 1000")
     parser.add_argument("--rounds", type=int, default=5, help="default: 5")
     parser.add_argument("--network", default="lan", help="the timing, as for `bellwether init` (default: lan)")
     parser.add_argument("--base-port", type=int, default=7701, help="the first of six ports (default 7701)")
-    parser.add_argument("--bellwether", type=Path, default=ROOT / "build/release/bin/bellwether", metavar="PATH")
     options = parser.parse_args()
     if min(options.rounds, *options.elections) < 1:
         parser.error("the numbers of rounds and elections must be 1 or more")
@@ -79,8 +74,7 @@ def main() -> None:
             with cleaning_up("many_elections") as stack:
                 rounds.append(fail_over(stack, options.bellwether, elections, options.base_port, options.network))
         times, memories = zip(*rounds)
-        print(f"{elections:5} elections: median {statistics.median(times):.0f} ms, worst {max(times):.0f} ms, "
-              f"at most {max(memories):.1f} MB", flush=True)
+        print(f"{elections:5} elections: {median_and_worst(times)}, at most {max(memories):.1f} MB", flush=True)
 
 
 if __name__ == "__main__":

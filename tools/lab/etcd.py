@@ -1,6 +1,7 @@
 """Servers of etcd, and clients with its package for Go."""
 
 import shutil
+from collections.abc import Sequence
 from pathlib import Path
 
 from .benchmark import VOTERS, Site, until
@@ -8,8 +9,12 @@ from .process import Command, Process, run
 
 LEFT_OUT = "etcd is left out: apt install etcd-server golang-go golang-etcd-server-dev"
 DIRECT = ["env", "NO_PROXY=*"]  # Put this before a server or a client.
-URLS = [f"http://127.0.0.1:{12379 + 2 * i}" for i in range(len(VOTERS))]
+DEFAULT_TIMING = (100, 1000)  # The heartbeat and the election timeout, in milliseconds.
 _GO_PATH = Path("/usr/share/gocode")
+
+
+def client_urls(servers: int = len(VOTERS)) -> list[str]:
+    return [f"http://127.0.0.1:{12379 + 2 * i}" for i in range(servers)]
 
 
 def is_installed() -> bool:
@@ -28,11 +33,14 @@ def etcd_command(name: str, peers: dict[str, str], folder: Path, heartbeat: int,
             f"--election-timeout={timeout}", f"--initial-cluster={','.join(map('='.join, peers.items()))}"]
 
 
-def start_servers(site: Site) -> list[Process]:
-    """They have the default timing, and serve at URLS."""
-    peers = {name: f"http://127.0.0.1:{12380 + 2 * i}" for i, name in enumerate(VOTERS)}
-    servers = [site.start(name, [*DIRECT, *etcd_command(name, peers, site.folder, 100, 1000),
-                                 f"--listen-client-urls={url}", f"--advertise-client-urls={url}"])
-               for name, url in zip(VOTERS, URLS)]
+def loopback_commands(urls: Sequence[str], folder: Path, timing: tuple[int, int] = DEFAULT_TIMING) -> list[Command]:
+    """The commands of one cluster, with a server for each URL at which clients connect."""
+    peers = {f"n{i}": f"http://127.0.0.1:{12380 + 2 * i}" for i in range(len(urls))}
+    return [[*DIRECT, *etcd_command(name, peers, folder, *timing), f"--listen-client-urls={url}",
+             f"--advertise-client-urls={url}"] for name, url in zip(peers, urls)]
+
+
+def start_servers(site: Site, urls: Sequence[str]) -> list[Process]:
+    servers = [site.start(f"etcd{i}", command) for i, command in enumerate(loopback_commands(urls, site.folder))]
     until(lambda: all("ready to serve" in server.output() for server in servers), "etcd serves")
     return servers

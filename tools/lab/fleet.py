@@ -1,10 +1,12 @@
 """Three voters with the timing `cloud`, and workers that come and go."""
 
+import sys
+import time
 from contextlib import ExitStack
 from pathlib import Path
 
-from .benchmark import VOTERS, Site, until
-from .mesh import daemon_command, worker_command
+from .benchmark import OWNERS, ROOT, VOTERS, Site, until
+from .mesh import daemon_command, init_local_mesh, worker_command
 from .process import Command, Process, run
 
 LEASE_MS = 1000
@@ -15,9 +17,8 @@ class Fleet(Site):
 
     def __init__(self, stack: ExitStack, tool: Path, for_workers: bool = True, nice: int = 0) -> None:
         super().__init__(stack)
-        self._tool, self._file, self._nice = tool, self.folder / "mesh.toml", nice
-        self._file.write_text(run(tool, "init", "--hosts", "localhost,localhost,localhost", "--network", "cloud").out)
-        run(tool, "keygen", "--mesh", self._file)
+        self._tool, self._nice = tool, nice
+        self._file = init_local_mesh(tool, self.folder, "--network", "cloud")
         if for_workers:
             run(tool, "keygen", "--mesh", self._file, "--workers")
         self.voters = {name: self._start_voter(name) for name in VOTERS}
@@ -39,6 +40,15 @@ class Fleet(Site):
             voter.wait()
             self.voters[name] = self._start_voter(name)
             self.until_ready(name)
+
+    def sleep_out_of_step(self) -> None:
+        """The time differs after each start of a worker, so that faults do not keep step with the heartbeats."""
+        time.sleep(self.started * 0.037 % 0.5)
+
+    def python_owner(self, host: str, shards: int) -> Command:
+        """The command of a client that owns shards through the Python package."""
+        return ["env", f"BELLWETHER_RUN_DIR={self.run_dir(host)}", f"PYTHONPATH={ROOT}/client/python",
+                sys.executable, "-B", OWNERS / "owner.py", shards]
 
     def run_dir(self, host: str) -> Path:
         return self.folder / "run/demo" / host

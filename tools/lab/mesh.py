@@ -5,7 +5,7 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-from .process import Command
+from .process import Command, Word, run
 
 Table = dict[str, Any]
 
@@ -27,6 +27,14 @@ def mesh_file(top: Table, nodes: Iterable[Table], *text: str, **tables: Table) -
     parts = [_lines(top).rstrip(), *text, *(f"[{name}]\n{_lines(keys)}" for name, keys in tables.items() if keys),
              *(f"[[node]]\n{_lines(node)}" for node in nodes)]
     return "\n".join(filter(None, parts))
+
+
+def init_local_mesh(tool: Path, folder: Path, *options: Word, more: str = "") -> Path:
+    """Writes the file and the keys of three nodes on localhost. `options` are for `init`; `more` follows its text."""
+    file = folder / "mesh.toml"
+    file.write_text(run(tool, "init", "--hosts", "localhost,localhost,localhost", *options).out + more)
+    run(tool, "keygen", "--mesh", file)
+    return file
 
 
 def endpoints(address: str, first_port: int) -> Table:
