@@ -13,6 +13,8 @@ CONFIG = '[election]\npreempt_delay = "200ms"'
 
 
 class _Mixed(harness.TestCase):
+    ROLES = [roles for roles in itertools.product(("old", "new"), repeat=3) if len(set(roles)) == 2]
+
     def until_all_could_lead(self, mesh):
         mesh.until_linked()
         until(lambda: all(node.election("jobs").get("eligible") == "yes" for node in mesh), "all are candidates")
@@ -40,15 +42,14 @@ class _Mixed(harness.TestCase):
 
     def test_each_version_plays_each_role(self):
         versions = {"old": harness.release(self.RELEASE), "new": harness.BIN}
-        for roles in itertools.product(versions, repeat=3):
-            if len(set(roles)) == 2:
-                with self.subTest(roles):
-                    mesh = self.mesh("a b c", CONFIG, lease=1.5, start=False)
-                    for node, role in zip(mesh, roles):
-                        node.bin = versions[role]
-                    mesh.boot()
-                    self.play(mesh)
-                    mesh.close()
+        for roles in self.ROLES:
+            with self.subTest(roles):
+                mesh = self.mesh("a b c", CONFIG, lease=1.5, start=False)
+                for node, role in zip(mesh, roles):
+                    node.bin = versions[role]
+                mesh.boot()
+                self.play(mesh)
+                mesh.close()
 
 
 class _State(harness.TestCase):
@@ -101,6 +102,11 @@ class MixedWith903320c(_Mixed):
     RELEASE = "903320c"
 
 
+class MixedWithb5445a6e(_Mixed):
+    RELEASE = "b5445a6e"
+    ROLES = [("old", "new", "new"), ("new", "old", "old")]  # Each version hands over to the other, and votes for it.
+
+
 class StateOf70c10ed(_State):
     RELEASE = "70c10ed"
 
@@ -131,8 +137,10 @@ class StateOf903320c(StateOf2b569dc):
 
 
 class StateOfd66b8d2(harness.TestCase):
+    RELEASE = "d66b8d2"
+
     def test_shards_jobs_and_history_open_whole_and_go_back(self):
-        old = harness.release("d66b8d2")
+        old = harness.release(self.RELEASE)
         a, b, c = mesh = self.mesh("a b c", start=False)
         a.bin = b.bin = c.bin = old
         mesh.boot()
@@ -178,6 +186,41 @@ class StateOfd66b8d2(harness.TestCase):
             until(lambda: changes <= history(), "the history has all changes")
             self.assertEqual(b.run(*line("echo again"), env=NOON).text, "")
         self.assertNotRegex(a.log() + b.log() + c.log(), r"\.sqlite3")
+
+
+class StateOfb5445a6e(StateOfd66b8d2):
+    RELEASE = "b5445a6e"
+
+
+class WorkersWithb5445a6e(harness.TestCase):
+    def test_workers_of_both_versions_work_while_the_voters_are_upgraded_and_rolled_back(self):
+        old = harness.release("b5445a6e")
+        mesh, shards = self.mesh(workers=8, lease=2, start=False), self.shard_set(4)
+        workers = older, newer = mesh.worker("older"), mesh.worker("newer")
+        for host in *mesh, older:
+            host.bin = old
+        mesh.boot()
+        for worker in workers:
+            worker.start()
+        service, paused = mesh.job("indexer").run_on(*workers), mesh.job("backup").run_on(newer)
+        shards.run_on(*workers)
+        paused.working()
+        mesh["a"].cli("pause", "backup")
+        starts = len(paused.acts())
+        for programs in harness.BIN, old:
+            shards.until_even(*workers)
+            act = service.working()
+            for node in mesh:
+                node.bin = programs
+                node.restart()
+                until(lambda: node.cli("status", "--ready", status=None).status == 0, f"{node} is ready")
+            self.assertEqual(service.working().token, act.token, "the service was stopped")
+            leader, other = workers if act.node == older.name else reversed(workers)
+            leader.stop()
+            service.working(on=other, after=act)
+            shards.until_even(other)
+            leader.start()
+        self.assertEqual(len(paused.acts()), starts, "the pause was lost")
 
 
 class HistoryWithAnOlderVersion(harness.TestCase):

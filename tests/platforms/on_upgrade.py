@@ -1,4 +1,4 @@
-"""docs/versions.md with the archives alone: a mesh of 0.4.0 is upgraded, moves its work to workers, and goes back."""
+"""docs/versions.md with the archives alone: an older mesh is upgraded, moves its work to workers, and goes back."""
 
 import time
 from collections import Counter
@@ -32,7 +32,7 @@ def owners(since):
 
 
 class Upgrade(Hosts):
-    def test_from_0_4_0_to_workers_and_back(self):
+    def test_from_an_older_release_to_workers_and_back(self):
         for file in SLOTS, *SHARDS:
             file.write_text("")
         a, b, c = voters = list(self.install(INSTALL_OLD))
@@ -40,6 +40,7 @@ class Upgrade(Hosts):
             host.sh(printed("--now bellwether-run@"))
             self.start_units(host)
         self.until_work_is_on(voters)
+        old_version = a.sh("bellwether status --json | jq -r .version")
 
         self.install_on_each(INSTALL_NEW, boxes.VERSION)
         a.sh(f"""cp {CONFIG} mesh.toml; cp mesh.toml /share/without-workers.toml
@@ -52,7 +53,7 @@ class Upgrade(Hosts):
             self.until_work_is_on(workers, callers=voters + workers)
         for host in voters:
             host.sh("systemctl stop report")
-        b.sh("bellwether pause report; bellwether resume report")  # 0.4.0 must bear these records, too.
+        b.sh("bellwether pause report; bellwether resume report")  # The older one must bear these records.
         self.until_work_is_on(workers)
 
         with self.step("the work moves back to the voters"):
@@ -64,7 +65,7 @@ class Upgrade(Hosts):
         for host in voters:
             host.sh(f"""install -m 644 /share/without-workers.toml {CONFIG}
                 printf '[election]\\nhandover_timeout = "32s"\\n' >>{CONFIG}; bellwether reload""")
-        self.install_on_each(INSTALL_OLD, "0.4.0")
+        self.install_on_each(INSTALL_OLD, old_version)
 
         for journal in SHARDS:
             harness.assert_never_two(boxes.acts(journal), journal.name)

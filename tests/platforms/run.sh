@@ -10,12 +10,12 @@ Usage: tests/platforms/run.sh [OPTIONS] [archive] [upgrade] [systemd] [compose] 
 
   --archive FILE      test this archive; default: build one with tools/release.sh
   --package FILE      test this package; default: build one with tools/package.sh
-  --old-archive FILE  upgrade from this archive, and go back to it; default: build that of 0.4.0
+  --old-archive FILE  upgrade from this archive, and go back to it; default: build that of 0.5.0
   --old-package FILE  upgrade from this package; default: build that of 2b569dc
   --lab DIR           keep the Debian root in this directory for the next run, and the logs
 
 Runs the commands of docs/install.md and docs/containers.md on these platforms, or on all: `archive` and `systemd` are
-hosts with the archive and with the package, `upgrade` follows docs/versions.md from 0.4.0 to workers and back, and
+hosts with the archive and with the package, `upgrade` follows docs/versions.md from 0.5.0 to workers and back, and
 `deployment` is a consumer of shards that scales on Kubernetes. Needs root on Debian 12, 4 GB of disk and about an hour.
 The engines were tried only on a host with cgroups version 1.
 
@@ -66,7 +66,7 @@ earlier() {
 
 [[ $package ]] || package=$root/$("$root/tools/package.sh" | grep /bellwether_)
 [[ $archive ]] || archive=$root/$("$root/tools/release.sh")
-[[ $old_archive || ${platforms[*]} != *upgrade* ]] || old_archive=$(earlier d66b8d2 tools/release.sh)
+[[ $old_archive || ${platforms[*]} != *upgrade* ]] || old_archive=$(earlier b5445a6e tools/release.sh)
 [[ $old_package || ! ${platforms[*]} =~ systemd|compose|kubernetes ]] ||
     old_package=$(earlier 2b569dc tools/package.sh | grep /bellwether_)
 
