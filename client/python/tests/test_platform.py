@@ -1,8 +1,10 @@
 import subprocess
 import sys
+import time
 import unittest
 from pathlib import Path
 
+from bellwether import _platform
 from tests import PATIENCE
 
 # Takes away what macOS or Windows lack. The standard library is loaded first, as it would look for their modules.
@@ -14,7 +16,7 @@ sys.platform = "win32"
 import bellwether
 from bellwether import testing
 
-testing.PATIENCE = 60
+import tests  # For its patience.
 with testing.FakeNode() as node:
     for _ in range(2):
         threading.Thread(target=node.grant).start()
@@ -29,6 +31,11 @@ with bellwether.lead("jobs"):
 
 
 class PlatformTest(unittest.TestCase):
+    @unittest.skipUnless(_platform.IS_LINUX, "only Linux has this clock")
+    def test_the_clock_goes_on_while_the_host_sleeps(self):
+        before = time.clock_gettime_ns(time.CLOCK_BOOTTIME)
+        self.assertTrue(before <= _platform.now_ns() <= time.clock_gettime_ns(time.CLOCK_BOOTTIME))
+
     def test_without_linux_the_fake_works_and_leading_names_linux(self):
         done = subprocess.run([sys.executable, "-B", "-c", PROGRAM], cwd=Path(__file__).resolve().parents[1],
                               capture_output=True, text=True, timeout=PATIENCE)

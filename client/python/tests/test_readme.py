@@ -11,7 +11,7 @@ FOLDER = Path(__file__).resolve().parents[1]
 
 class ReadmeTest(unittest.TestCase):
     def test_the_service_leads_again_after_a_revoke_and_a_restart(self):
-        program = (FOLDER / "README.md").read_text().split("```python\n")[1].split("```")[0]
+        program = (FOLDER / "README.md").read_text("utf-8").split("```python\n")[1].split("```")[0]
         with FakeNode() as node:
             environment = {**os.environ, "BELLWETHER_RUN_DIR": str(node.run_dir), "PYTHONPATH": str(FOLDER)}
             service = subprocess.Popen([sys.executable, "-u", "-c", program], env=environment, text=True,
