@@ -2,6 +2,7 @@
 
 #include <cerrno>
 
+#include "client/uninterrupted.hpp"
 #include "protocol/run_directory.hpp"
 
 namespace bellwether::client {
@@ -11,6 +12,10 @@ namespace {
 // Lets a last message reach the daemon without a noticeable delay at the end of the process.
 constexpr std::chrono::milliseconds linger{200};
 
+int events_of(const zmq::socket_t& socket) {
+    return uninterrupted([&] { return socket.get(zmq::sockopt::events); });
+}
+
 }  // namespace
 
 Connection::Connection(zmq::context_t& context, const std::filesystem::path& run_dir)
@@ -18,19 +23,19 @@ Connection::Connection(zmq::context_t& context, const std::filesystem::path& run
     socket_.set(zmq::sockopt::linger, static_cast<int>(linger.count()));
     // Without reconnecting, a lost connection leaves a socket that cannot send, and is_lost() detects that.
     socket_.set(zmq::sockopt::reconnect_ivl, -1);
-    socket_.connect("ipc://" + (run_dir / protocol::control_socket).string());
+    uninterrupted([&] { socket_.connect("ipc://" + (run_dir / protocol::control_socket).string()); });
 }
 
 void Connection::send(const protocol::Frame& frame) {
     // A failure is not reported here, because is_lost() detects it.
-    (void)socket_.send(zmq::buffer(frame), zmq::send_flags::dontwait);
+    uninterrupted([&] { (void)socket_.send(zmq::buffer(frame), zmq::send_flags::dontwait); });
 }
 
 std::optional<protocol::Frame> Connection::receive() {
     zmq::message_t part;
-    if (!socket_.recv(part, zmq::recv_flags::dontwait)) return std::nullopt;
-    // ZeroMQ delivers all parts of a message together.
-    while (part.more()) (void)socket_.recv(part);
+    if (!receive_part(socket_, part)) return std::nullopt;
+    while (part.more() && receive_part(socket_, part)) {
+    }
     const auto* bytes = static_cast<const std::byte*>(part.data());
     return protocol::Frame{bytes, bytes + part.size()};
 }
@@ -44,7 +49,7 @@ void Connection::wait(std::chrono::milliseconds span) {
     }
 }
 
-bool Connection::has_message() const { return (socket_.get(zmq::sockopt::events) & ZMQ_POLLIN) != 0; }
-bool Connection::is_lost() const { return (socket_.get(zmq::sockopt::events) & ZMQ_POLLOUT) == 0; }
+bool Connection::has_message() const { return (events_of(socket_) & ZMQ_POLLIN) != 0; }
+bool Connection::is_lost() const { return (events_of(socket_) & ZMQ_POLLOUT) == 0; }
 
 }  // namespace bellwether::client

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "client/clock.hpp"
+#include "client/uninterrupted.hpp"
 #include "protocol/params.hpp"
 #include "protocol/run_directory.hpp"
 
@@ -38,7 +39,7 @@ Watch::Watch(zmq::context_t& context, const std::filesystem::path& run_dir, Topi
     socket_.set(zmq::sockopt::reconnect_ivl, static_cast<int>(reconnect_interval.count()));
     socket_.set(zmq::sockopt::reconnect_ivl_max, static_cast<int>(longest_reconnect_interval.count()));
     socket_.set(zmq::sockopt::subscribe, subscription(topic, election));
-    socket_.connect("ipc://" + (run_dir / protocol::leader_socket).string());
+    uninterrupted([&] { socket_.connect("ipc://" + (run_dir / protocol::leader_socket).string()); });
 }
 
 std::optional<News> Watch::next(std::chrono::milliseconds timeout) {
@@ -64,12 +65,9 @@ void Watch::wait_until(Time deadline, bool& interrupted) {
 
 std::optional<News> Watch::receive() {
     zmq::message_t part;
-    while (socket_.recv(part, zmq::recv_flags::dontwait)) {
+    while (receive_part(socket_, part)) {
         std::size_t parts = 1;
-        for (; part.more(); ++parts) {
-            // ZeroMQ delivers all parts of a message together.
-            if (!socket_.recv(part)) break;
-        }
+        while (part.more() && receive_part(socket_, part)) ++parts;
         if (parts != 2) {
             ++refused_;
             continue;

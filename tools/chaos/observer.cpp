@@ -8,6 +8,7 @@
 
 #include "client/clock.hpp"
 #include "client/locate.hpp"
+#include "client/uninterrupted.hpp"
 #include "protocol/local_codec.hpp"
 #include "protocol/run_directory.hpp"
 
@@ -86,15 +87,15 @@ void Observer::look_for_nodes(Time now) {
         for (const auto& run_dir : client::nodes_below(base)) {
             // One connect() is enough: ZeroMQ reconnects to the same path after each restart.
             if (!connected_.insert(run_dir).second) continue;
-            socket_.connect("ipc://" + (run_dir / protocol::leader_socket).string());
+            client::uninterrupted([&] { socket_.connect("ipc://" + (run_dir / protocol::leader_socket).string()); });
         }
     }
 }
 
 void Observer::hear() {
     zmq::message_t part;
-    for (std::size_t count = 0; socket_.recv(part, zmq::recv_flags::dontwait); ++count) {
-        while (part.more() && socket_.recv(part)) {
+    for (std::size_t count = 0; client::receive_part(socket_, part); ++count) {
+        while (part.more() && client::receive_part(socket_, part)) {
         }
         const Time received = client::now();
         if (count > least_backlog && received - last_round_ > longest_backlog) {
