@@ -14,6 +14,7 @@
 #include "node/config/setup.hpp"
 #include "node/history/account_file.hpp"
 #include "node/os/clock.hpp"
+#include "node/state/crash_point.hpp"
 #include "node/state/life.hpp"
 #include "node/state/state_directory.hpp"
 #include "node/state/state_file.hpp"
@@ -80,7 +81,8 @@ zmq::context_t make_context() {
 // Call this when the state is locked. A quarantine that is skipped has begun so long ago that it is over.
 protocol::Time quarantine_begin(const Config& config, const StartOrders& orders) {
     const protocol::Recovery of_new_state{clock_now(), config.params.lease, true};
-    return clock_now() - (orders.skips_quarantine ? of_new_state.quarantine() : protocol::Duration{});
+    const bool skips = orders.skips_quarantine || test_skips_quarantine();
+    return clock_now() - (skips ? of_new_state.quarantine() : protocol::Duration{});
 }
 
 // Called before anything in the directory is read.

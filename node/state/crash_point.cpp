@@ -7,6 +7,7 @@
 #include <csignal>
 #include <cstdlib>
 #include <string_view>
+#include <utility>
 
 namespace bellwether::node {
 
@@ -42,6 +43,11 @@ void crash_point(CrashPoint point) {
     const std::string_view text{wanted};
     if (text.substr(0, text.find(':')) != name_of(point)) return;
     if (++passages[static_cast<std::size_t>(point)] == passage_in(text)) std::raise(SIGKILL);
+}
+
+bool test_skips_quarantine() {
+    static bool is_first_life = true;
+    return std::exchange(is_first_life, false) && std::getenv("BELLWETHER_SKIP_QUARANTINE") != nullptr;
 }
 
 }  // namespace bellwether::node

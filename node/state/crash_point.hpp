@@ -1,5 +1,5 @@
-// Places around a durable write at which a test build can kill itself, to test that the next start recovers. Other
-// builds contain no code for this.
+// Places around a durable write at which a test build can kill itself, to test that the next start recovers, and its
+// way to start at once. Other builds contain no code for this.
 #pragma once
 
 #include <cstdint>
@@ -17,8 +17,12 @@ enum class CrashPoint : std::uint8_t {
 // Kills the process with SIGKILL if BELLWETHER_CRASH_AT is "NAME" or, for the n-th time that this place is reached,
 // "NAME:n".
 void crash_point(CrashPoint point);
+// True if BELLWETHER_SKIP_QUARANTINE is set, for the first life of this process alone. A test sets it when it knows
+// that no promise of an earlier life still runs.
+[[nodiscard]] bool test_skips_quarantine();
 #else
 inline void crash_point(CrashPoint /*point*/) {}
+[[nodiscard]] inline bool test_skips_quarantine() { return false; }
 #endif
 
 }  // namespace bellwether::node

@@ -48,7 +48,23 @@ TEST(ADeath, AfterTheCommitLeavesWhatWasCommitted) {
     EXPECT_EQ(left_by_death("after_commit:2"), floor_of(2));
 }
 
+TEST(TheQuarantine, IsSkippedForATestInTheFirstLifeAlone) {
+    GTEST_FLAG_SET(death_test_style, "threadsafe");  // A new process, in which no life has begun.
+    const auto lives_that_skip = [] {
+        ::setenv("BELLWETHER_SKIP_QUARANTINE", "1", 1);
+        const bool first = test_skips_quarantine();
+        ::_exit((first ? 1 : 0) + (test_skips_quarantine() ? 2 : 0));
+    };
+    EXPECT_EXIT(lives_that_skip(), ::testing::ExitedWithCode(1), "");
+}
+
 #else
+
+TEST(TheQuarantine, IsNeverSkippedForATestInAnOrdinaryBuild) {
+    ::setenv("BELLWETHER_SKIP_QUARANTINE", "1", 1);
+    EXPECT_FALSE(test_skips_quarantine());
+    ::unsetenv("BELLWETHER_SKIP_QUARANTINE");
+}
 
 TEST(CrashPoints, KillNobodyInAnOrdinaryBuild) {
     const tests::TemporaryDirectory directory;
