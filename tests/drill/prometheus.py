@@ -9,6 +9,7 @@ from contextlib import suppress
 from http.client import HTTPException
 
 import harness
+from harness.waiting import polling
 
 ALERTS = harness.ROOT / "configs/alerts.yml"
 OF_A_BUSY_MACHINE = {"BellwetherHostPauses", "BellwetherSlowDisk"}  # Other tests may cause these, and they are true.
@@ -89,4 +90,5 @@ class Recording:
 
     def _record(self, nodes):
         while not self._done.wait(self._every - time.monotonic() % self._every):
-            self.scrapes.append(scrape(nodes))
+            with polling():
+                self.scrapes.append(scrape(nodes))

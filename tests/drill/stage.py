@@ -2,6 +2,7 @@
 
 import os
 import re
+import shlex
 import signal
 from contextlib import ExitStack, suppress
 from unittest import SkipTest
@@ -9,7 +10,7 @@ from unittest import SkipTest
 import harness
 from drill.hardware import Dials, Disk, mounted
 from harness import until
-from lab.process import wait_for
+from harness.waiting import poll
 
 PERIOD = 4  # Seconds from one call of the job to the next.
 CRON = f"while sleep $(({PERIOD} - EPOCHSECONDS % {PERIOD})); do sh crontab & done"
@@ -27,7 +28,7 @@ def eventually(check, pause=0.3):
             objections.append(objection)
         return results
 
-    if not wait_for(passes, harness.PATIENCE, pause):
+    if not poll(passes, pause=pause):
         raise objections[-1]
     return results[0]
 
@@ -60,7 +61,7 @@ class Stage:
         with suppress(SkipTest):
             self._dials = {node: Dials(node) for node in self.mesh}
         self.service = self.mesh.job("indexer")
-        self._programs = {"indexer": f"exec {' '.join(map(str, self.service.command))}", "backup": "true"}
+        self._programs = {"indexer": f"exec {shlex.join(map(str, self.service.command))}", "backup": "true"}
         self.service.command = ["./indexer"]
         self.call_job_on()
         for name in self._programs:

@@ -34,7 +34,7 @@ class Row:
 
 
 class System(harness.TestCase):
-    """Its rows run in tools/test.sh."""
+    """Its rows run in tools/test.sh --all."""
 
 
 class Integration(harness.TestCase):

@@ -4,7 +4,7 @@
 
     class Failover(harness.TestCase):
         def test_the_job_moves_when_its_daemon_is_killed(self):
-            mesh = self.mesh("a b c")
+            mesh = self.mesh("a b c", lease=3)
             job = mesh.job("backup").run_on(*mesh)
             first = job.working()
             mesh[first.node].kill()
@@ -15,11 +15,14 @@
 
 Run it with `PYTHONPATH=tests BELLWETHER_BIN=build/dev/bin /usr/bin/python3 FILE [CLASS[.TEST]]`.
 
+Before a test asks or orders another host than the last, the harness waits until all hosts have heard each other anew
+(barrier.py). `until` waits for all that takes longer, such as an election.
+
 Besides what it asserts, each test fails if two nodes or two jobs led at once, if a token fell, or if a daemon ended by
 itself. A test that fails prints the logs. BELLWETHER_KEEP=1 keeps all files.
 """
 
-from .places import BIN, PYTHON, ROOT, need, need_root, release  # First: it makes tools/lab importable.
+from .places import BIN, PYTHON, ROOT, need, need_root, plain, release  # First: it makes tools/lab importable.
 from lab.ports import free_port
 from .case import TestCase, main
 from .job import Job
@@ -35,4 +38,4 @@ from .worker_host import WorkerHost
 
 __all__ = ["Act", "BIN", "Job", "Leader", "Mesh", "Node", "PATIENCE", "PYTHON", "Process", "ROOT",
            "Response", "Result", "ShardSet", "Stream", "Systemd", "TestCase", "WorkerHost", "assert_never_two",
-           "free_port", "holds", "main", "need", "need_root", "now", "release", "request", "run", "until"]
+           "free_port", "holds", "main", "need", "need_root", "now", "plain", "release", "request", "run", "until"]

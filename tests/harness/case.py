@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any, NoReturn
 
-from .mesh import Mesh, open_meshes
-from .places import BIN
+from .mesh import LONG_LEASE, Mesh, open_meshes
+from .places import BIN, can_skip_quarantine
 from .shard_set import ShardSet
 from .supervisor import supervise
 
@@ -19,7 +19,13 @@ class TestCase(unittest.TestCase):
     maxDiff = None
 
     def mesh(self, nodes: str = "a b c", config: str = "", *, start: bool = True, **options: Any) -> Mesh:
-        """A mesh that has settled on a leader, unless `start` is False. It is judged when the test ends."""
+        """A mesh that has settled on a leader, unless `start` is False. It is judged when the test ends.
+
+        Its lease is long. A test that waits for a lease, after a kill or a restart, names a short one. The default is
+        short, too, where a lease is always waited for: with `start=False`, with workers, and without crash points.
+        """
+        if start and not options.get("workers") and can_skip_quarantine(BIN):
+            options.setdefault("lease", LONG_LEASE)
         mesh = Mesh(nodes, config, **options)
         self.addCleanup(mesh.close)
         if start:

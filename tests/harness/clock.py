@@ -3,10 +3,15 @@
 import functools
 import os
 import tempfile
+import time
 from pathlib import Path
 
 from .places import need, need_preloading
 from .process import run
+
+# A zone in which it is noon, so that no test meets the end of a day.
+OFFSET = 12 - time.gmtime().tm_hour
+NOON = {"TZ": f"ZZZ{-OFFSET}"}
 
 
 @functools.cache

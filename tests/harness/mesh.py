@@ -14,15 +14,19 @@ from lab.network import Lan, require_namespaces
 from lab.ports import free_port
 from lab.process import Failure
 
+from .barrier import Barrier
 from .job import Job
 from .judge import assert_never_two
 from .listener import Listener
-from .node import CLUSTER, Node
+from .node import CLUSTER, Node, Variables
+from .places import SKIP_QUARANTINE, can_skip_quarantine
 from .process import Word
-from .waiting import until
+from .waiting import polling, until, waits
 from .worker_host import WorkerHost
 
 Nodes = str | Iterable[Node]  # "a b c", or the nodes themselves.
+# Leases, in seconds. No pause of a busy host uses up the long one. The short one is for a test that waits for a lease.
+LONG_LEASE, SHORT_LEASE = 30, 3
 open_meshes: list["Mesh"] = []
 
 
@@ -35,16 +39,18 @@ class Mesh:
     """Hosts with a file each. Ids rise and priorities fall in the order in which the test first names the hosts.
 
     config:  lines for each file: top-level keys, then tables other than [timing] and [security]
-    lease:   in seconds; the default outlasts the pauses of a busy host
+    lease:   in seconds
     keys:    the mesh is encrypted
     workers: the voters serve so many workers; implies `keys`
     http:    each node also listens on its `http_port`
     lan:     each host is a network namespace; skips the test without root
     judged:  False for a test that makes two leaders on purpose, or that needs daemons without a subscriber
+    synced:  False for a test that measures time or has very many hosts: no question waits at the barrier
     """
 
-    def __init__(self, nodes: str = "a b c", config: str = "", *, lease: float = 3, keys: bool = False,
-                 http: bool = False, lan: bool = False, judged: bool = True, workers: int = 0) -> None:
+    def __init__(self, nodes: str = "a b c", config: str = "", *, lease: float = SHORT_LEASE, keys: bool = False,
+                 http: bool = False, lan: bool = False, judged: bool = True, synced: bool = True,
+                 workers: int = 0) -> None:
         try:
             if lan:
                 require_namespaces()
@@ -66,6 +72,7 @@ class Mesh:
         self._hosts: dict[str, Node] = {}
         self._workers: list[WorkerHost] = []
         self._jobs: dict[str, Job] = {}
+        self._barrier = Barrier(lambda: (*self._hosts.values(), *self._workers) if synced else ())
         self._founders = self.nodes(nodes)
         self.give(self.file())
         open_meshes.append(self)
@@ -73,7 +80,7 @@ class Mesh:
     def __getitem__(self, name: str) -> Node:
         """A new name makes a new host, which has no file yet."""
         if name not in self._hosts:
-            node = self._hosts[name] = Node(name, len(self._hosts) + 1, self.folder, self._lan)
+            node = self._hosts[name] = Node(name, len(self._hosts) + 1, self.folder, self._lan, self._barrier)
             self._cleanup.callback(node.close)
             if self._keys:
                 node.new_key()
@@ -97,7 +104,7 @@ class Mesh:
 
     def worker(self, name: str, label: str = "", nat: bool = False) -> WorkerHost:
         """A new host with the two files of a worker. It is not among `running()`."""
-        worker = WorkerHost(name, label or name, self.folder, self._lan, nat)
+        worker = WorkerHost(name, label or name, self.folder, self._lan, self._barrier, nat)
         self._cleanup.callback(worker.close)
         self._workers.append(worker)
         if self.workers_table:
@@ -125,34 +132,44 @@ class Mesh:
         for node in self.nodes(nodes, self):
             node.file.write_text(file)
 
-    def start(self, nodes: Nodes = "", *flags: Word, file: str | None = None) -> None:
+    def start(self, nodes: Nodes = "", *flags: Word, file: str | None = None, env: Variables = None) -> None:
         """Starts the daemons together, and waits until they answer."""
         chosen = self.nodes(nodes, self)
         for node in chosen:
-            node.start(*flags, file=file, wait=False)
+            node.start(*flags, file=file, env=env, wait=False)
         for node in chosen:
-            node.status()
+            node.until_answers()
 
     def boot(self) -> Leader:
         """Starts a new mesh with the files that its nodes have, and lets it settle.
 
-        A first boot takes four leases. So the nodes go through it with a short lease and without a candidate.
+        A first boot takes four leases. So the nodes go through it with a short lease and without a candidate. They have
+        promised nothing then, so a build with crash points may skip the quarantine of both starts.
         """
         files = {node: node.file.read_text() for node in self}
         quick = copy.copy(self)
         quick.config, quick.timing = '[election]\ncandidate = "session"', {"lease": "200ms"}
-        self.start(file=quick.file())
-        until(lambda: all((status := node.status())["votes"] or not status["voter"] for node in self), "all vote")
-        self.stop(self)
+        at_once = {SKIP_QUARANTINE: "1"}
+        with polling():
+            self.start(file=quick.file(), env=at_once)
+            until(lambda: all((status := node.status())["votes"] or not status["voter"] for node in self), "all vote")
+            self.stop(self)
         for node, file in files.items():
             node.processes.pop().log.unlink()
             node.file.write_text(file)
-        self.start()
+        if all(can_skip_quarantine(node.bin) for node in self):
+            for node in self:  # The best first, so that each majority has it.
+                node.start(env=at_once)
+                self.until_linked()
+        else:
+            self.start()
         return self.settle()
 
     def stop(self, nodes: Nodes = "") -> None:
-        for node in self.nodes(nodes, self.running()):
-            node.stop()
+        self.sync()
+        with polling():
+            for node in self.nodes(nodes, self.running()):
+                node.stop()
 
     def kill(self, nodes: Nodes = "") -> None:
         for node in self.nodes(nodes, self.running()):
@@ -164,9 +181,16 @@ class Mesh:
 
     # --- What the nodes say. Without `among`, all that run are asked ---
 
+    def sync(self) -> None:
+        """The barrier. The harness passes it by itself before it asks or orders another host than the last."""
+        if not waits.depth:
+            self._barrier.sync()
+
     def leaders(self, election: str = "default") -> list[Node]:
         """The nodes that say now that they lead."""
-        return [node for node in self.running() if node.leads(election)]
+        self.sync()
+        with polling():
+            return [node for node in self.running() if node.leads(election)]
 
     def leader(self, election: str = "default", among: Nodes = "", above: int = 0) -> Leader:
         """Waits until the nodes agree on a leader that runs, with a token above that one."""

@@ -13,17 +13,19 @@ from lab.network import Lan
 from lab.ports import free_port
 from lab.process import Command
 
+from .barrier import Barrier
 from .places import BIN, environment, need
 from .process import Process, Result, Word, run
-from .waiting import PATIENCE, until
+from .waiting import PATIENCE, now, polling, until, waits
 from .web import Headers, Response, Stream, request
 
 CLUSTER = "demo"
+COPIES = ("/mesh", "/metrics", "/ready")  # The daemon answers these from a copy that lasts for a second.
 Variables = dict[str, str] | None
 
 
 class Node:
-    def __init__(self, name: str, number: int, folder: Path, lan: Lan | None) -> None:
+    def __init__(self, name: str, number: int, folder: Path, lan: Lan | None, barrier: Barrier) -> None:
         self.name, self.number = name, number
         self.bin = BIN  # The version that this host has installed.
         self.home = folder / name  # The working directory of its daemon and commands.
@@ -38,7 +40,9 @@ class Node:
         self.paused = False
         self.processes: list[Process] = []
         self._streams: list[Stream] = []
-        self._lan = lan
+        self._lan, self._barrier = lan, barrier
+        self._answered: Process | None = None  # The last daemon that has given its status.
+        self._cuts: set[int | str] = set()  # The cables and ports that the test has cut.
         self.home.mkdir()
         self.new_endpoints()
 
@@ -70,13 +74,14 @@ class Node:
         assert self.daemon is None, f"{self} runs already"
         self.daemon = self.spawn(*through, *self._daemon_command(file), *flags, env=env)
         if wait:
-            self.status()
+            self.until_answers()
 
     def refused_start(self, *flags: Word, file: str | None = None, status: int = 2) -> str:
         """Returns what the daemon says when it refuses to start."""
         return self.run(*self._daemon_command(file), *flags, status=status).text
 
     def stop(self) -> None:
+        self._barrier.before_asking(self)  # It hands over to the hosts that it knows of.
         self.signal(signal.SIGTERM)
         self.until_exit(0)
 
@@ -104,6 +109,7 @@ class Node:
 
     def signal(self, number: int) -> None:
         self.living_daemon().send_signal(number)
+        self._barrier.after_change()
 
     def living_daemon(self) -> Process:
         assert self.daemon, f"{self} was not started"
@@ -129,10 +135,13 @@ class Node:
     def unplug(self, interface: str = "eth0") -> None:
         assert self._lan
         self._lan.set_cable(self.name, interface, plugged=False)
+        self._cuts.add(interface)
 
     def plug(self, interface: str = "eth0") -> None:
         assert self._lan
         self._lan.set_cable(self.name, interface, plugged=True)
+        self._cuts.discard(interface)
+        self._barrier.after_change()
 
     def block(self, port: int | str, blocked: bool = True) -> None:
         """Drops all that other hosts send to this TCP port, or to "heartbeat" or "vote". Skips without nftables."""
@@ -140,6 +149,8 @@ class Node:
         need("nft")
         number = int(self.settings[port].rpartition(":")[2]) if isinstance(port, str) else port
         self._lan.set_port(self.name, number, blocked)
+        self._cuts = self._cuts | {number} if blocked else self._cuts - {number}
+        self._barrier.after_change()
 
     def unblock(self, port: int | str) -> None:
         self.block(port, blocked=False)
@@ -151,6 +162,7 @@ class Node:
         self._enter = [*self._enter, *prefix]
 
     def run(self, *command: Word, env: Variables = None, **options: Any) -> Result:
+        self._barrier.before_asking(self)
         return run(*self._enter, *command, **(self._surroundings(env) | options))
 
     def cli(self, *words: Word, **options: Any) -> Result:
@@ -159,16 +171,35 @@ class Node:
     def spawn(self, *command: Word, env: Variables = None, **options: Any) -> Process:
         log = self.home / f"{len(self.processes)}-{Path(str(command[0])).name}.log"
         self.processes.append(Process([*self._enter, *command], log, **(self._surroundings(env) | options)))
+        self._barrier.after_change()
         return self.processes[-1]
 
     def _surroundings(self, env: Variables) -> dict[str, Any]:
         own = {"BELLWETHER_RUN_DIR": str(self.run_dir), "HOST": self.name}
         return {"cwd": self.home, "env": environment(self.bin) | own | (env or {})}
 
+    # --- For the barrier ---
+
+    def is_in_touch(self) -> bool:
+        """Its daemon has answered, and runs on a network that the test has not cut."""
+        daemon = self.daemon
+        return bool(daemon and daemon is self._answered and not (self.paused or self._cuts) and daemon.is_running())
+
+    def should_reach(self, peer: "Node") -> bool:
+        return self.file.read_bytes() == peer.file.read_bytes()
+
+    def glance(self, seconds: float = 1) -> dict[str, Any] | None:
+        """The status, if it comes in time."""
+        with polling():
+            status: dict[str, Any] | None = (self.control("status", seconds) or {}).get("status")
+        self._answered = self.daemon if status else self._answered
+        return status
+
     # --- Questions to its daemon ---
 
     def control(self, kind: str, seconds: float = PATIENCE, **fields: Any) -> Any:
         """The reply to a request on control.sock, or None if there is none in time."""
+        self._barrier.before_asking(self)
         with zmq.Context.instance().socket(zmq.REQ) as socket:
             socket.linger = 0
             socket.reconnect_ivl = 20
@@ -178,13 +209,15 @@ class Node:
 
     def status(self) -> dict[str, Any]:
         """The map of `status --json`. Cheap enough to poll, as it starts no process."""
+        if self._answered is not self.daemon:
+            self.until_answers()
+        self._barrier.before_asking(self)
+        return self.until_answers()
+
+    def until_answers(self) -> dict[str, Any]:
         seconds = itertools.count(1)  # Else the requests to a busy daemon pile up.
-
-        def answer() -> Any:
-            self.living_daemon()
-            return (self.control("status", seconds=next(seconds)) or {}).get("status")
-
-        return until(answer, f"{self} answers")
+        with polling():
+            return until(lambda: self.glance(next(seconds)) if self.living_daemon() else None, f"{self} answers")
 
     def election(self, name: str = "default") -> dict[str, Any]:
         """That part of the status; empty if this node does not know the election."""
@@ -194,20 +227,29 @@ class Node:
         return self.election(election).get("leader") == self.name
 
     def until_ready(self) -> None:
-        self.status()
+        self.until_answers()
         until(lambda: self.http("/ready").status == 200, f"{self} is ready")
 
     def findings(self) -> list[dict[str, Any]]:
-        """Those of this moment. /mesh, /metrics and /ready may tell what was true a second ago."""
         return list(self.cli("status", "--json", status=None).json["findings"])
 
     def until_finding(self, code: str) -> dict[str, Any]:
         return until(lambda: [each for each in self.findings() if each["code"] == code], f"{self} reports {code}")[0]
 
     def http(self, path: str, method: str = "GET", body: str | None = None, headers: Headers = None) -> Response:
+        self._barrier.before_asking(self)
+        if path in COPIES and waits.depth == 0:
+            self._until_copy_is_new()
         return request(self.run_dir / "http.sock", path, method, body, headers)
 
+    def _until_copy_is_new(self) -> None:
+        since = now()
+        with polling():
+            until(lambda: (copy := self.http("/mesh")).status != 200 or copy.json["status"]["clock_ns"] > since,
+                  f"{self} has a new copy of its status")
+
     def stream(self, path: str, method: str = "POST", body: str | None = None, headers: Headers = None) -> Stream:
+        self._barrier.before_asking(self)
         self._streams.append(Stream(self.run_dir / "http.sock", path, method, body, headers))
         return self._streams[-1]
 

@@ -1,14 +1,17 @@
 """Where the programs are. A test that lacks one is skipped, with the reason."""
 
+import functools
 import os
 import shutil
 import sys
+import tempfile
 from pathlib import Path
 from unittest import SkipTest
 
 ROOT = Path(__file__).resolve().parents[2]
 BIN = Path(os.environ.get("BELLWETHER_BIN", ROOT / "build/dev/bin")).resolve()
 PYTHON = sys.executable
+SKIP_QUARANTINE = "BELLWETHER_SKIP_QUARANTINE"
 sys.path.append(str(ROOT / "tools"))
 
 
@@ -28,6 +31,21 @@ def release(name: str) -> Path:
     programs = Path(folder, name, "bin").resolve()
     assert (programs / "bellwetherd").exists(), f"{programs} has no bellwetherd"
     return programs
+
+
+@functools.cache
+def plain(path: Path) -> Path:
+    """Another name of a file or folder of the checkout, which needs no quotes in a command, a crontab or a unit."""
+    link = Path(tempfile.mkdtemp(prefix=""), path.name)
+    link.parent.chmod(0o755)
+    link.symlink_to(path)
+    return link
+
+
+@functools.cache
+def can_skip_quarantine(programs: Path) -> bool:
+    """Only a build with crash points can."""
+    return SKIP_QUARANTINE.encode() in (programs / "bellwetherd").read_bytes()
 
 
 def need(*programs: str) -> None:

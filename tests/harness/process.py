@@ -4,6 +4,7 @@ They are not tied to the thread that starts them, which may end first. The super
 """
 
 import signal
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -25,6 +26,12 @@ class Process(process.Process):
     def __init__(self, command: Command, log: Path, **options: Any) -> None:
         options = {"env": environment(), **options}
         super().__init__(command, log, tied=False, **options)
+
+    def is_running(self) -> bool:
+        """It has neither ended nor been stopped."""
+        with suppress(OSError):
+            return self.poll() is None and ") T " not in Path(f"/proc/{self.pid}/stat").read_text(errors="replace")
+        return False
 
     def has_crashed(self) -> bool:
         return -(self.poll() or 0) in (signal.SIGABRT, signal.SIGBUS, signal.SIGFPE, signal.SIGILL, signal.SIGSEGV)

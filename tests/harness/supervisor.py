@@ -2,6 +2,7 @@
 
 import ctypes
 import os
+import re
 import shutil
 import signal
 import sys
@@ -20,8 +21,9 @@ _ENDINGS = {signal.SIGTERM, signal.SIGINT, signal.SIGHUP}
 def supervise() -> None:
     """Returns in a child process. The parent adopts all orphans, cleans up after the child, and exits as it did."""
     unblocked = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGCHLD, *_ENDINGS})
-    folder = tempfile.mkdtemp(prefix="bellwether-")
+    folder = tempfile.mkdtemp(prefix="bellwether-", dir=_plain_folder())
     os.chmod(folder, 0o755)  # Some tests run commands as another user.
+    os.umask(0o022)
     ctypes.CDLL(None).prctl(_PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
     if (child := os.fork()) == 0:
         tempfile.tempdir = os.environ["TMPDIR"] = folder
@@ -35,6 +37,15 @@ def supervise() -> None:
     else:
         shutil.rmtree(folder)
     sys.exit(status if status >= 0 else 128 - status)
+
+
+def _plain_folder() -> str:
+    """TMPDIR, if a socket fits below it, a shell needs no quotes for it, and programs may run in it."""
+    for folder in (tempfile.gettempdir(), "/tmp", "/var/tmp", "/dev/shm"):
+        is_plain = re.fullmatch(r"/[\w/.-]{,24}", folder, re.ASCII) and os.access(folder, os.W_OK)
+        if is_plain and not os.statvfs(folder).f_flag & os.ST_NOEXEC:
+            return folder
+    sys.exit("the tests need a folder with a short name in which programs may run: set TMPDIR to one")
 
 
 def _reap() -> dict[int, int]:

@@ -6,6 +6,7 @@ from lab.mesh import worker_command
 from lab.network import Lan
 from lab.process import Command
 
+from .barrier import Barrier
 from .node import CLUSTER, Node
 from .places import need
 
@@ -13,8 +14,8 @@ from .places import need
 class WorkerHost(Node):
     """`name` is unique in the test. The daemon gets `label` as its name, which other hosts may have, too."""
 
-    def __init__(self, name: str, label: str, folder: Path, lan: Lan | None, nat: bool) -> None:
-        super().__init__(name, 0, folder, lan)
+    def __init__(self, name: str, label: str, folder: Path, lan: Lan | None, barrier: Barrier, nat: bool) -> None:
+        super().__init__(name, 0, folder, lan, barrier)
         self.label = label
         self.file = self.home / "workers.toml"
         self._base = folder if label == name else self.home
@@ -30,6 +31,11 @@ class WorkerHost(Node):
         key.parent.mkdir(mode=0o700, exist_ok=True)
         key.touch(mode=0o600)
         key.write_bytes(secret.strip() + b"\n")
+
+    def should_reach(self, peer: Node) -> bool:
+        """Both files have the port at which that voter serves workers."""
+        port = peer.settings.get("workers")
+        return bool(port) and all(f'"{port}"' in host.file.read_text() for host in (self, peer))
 
     def _daemon_command(self, file: str | None) -> Command:
         if file is not None:

@@ -24,7 +24,7 @@ def install(node, before=""):
 class Moving(harness.TestCase):
     def boot(self, config=""):
         harness.need("arping", "curl")
-        self.hosts = self.mesh("a b c", config, lan=True)
+        self.hosts = self.mesh("a b c", config, lan=True, lease=3)
         self.caller = self.hosts["caller"]
         # It follows a move only if it is told, as it does not ask again by itself.
         self.caller.run("ip", "ntable", "change", "name", "arp_cache", "dev", "eth1", "base_reachable", 3600_000)

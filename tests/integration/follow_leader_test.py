@@ -25,7 +25,7 @@ class FollowLeader(harness.TestCase):
         harness.need("systemd-analyze")
         folder = self.folder()
         for name, text in UNITS.items():
-            (folder / name).write_text(text.replace("/usr/bin/bellwether", f"{harness.BIN}/bellwether"))
+            (folder / name).write_text(text.replace("/usr/bin/bellwether", f"{harness.plain(harness.BIN)}/bellwether"))
         self.assertEqual(harness.run("systemd-analyze", "verify", "--man=no", *folder.iterdir()).text, "")
 
     def test_the_units_follow_the_leader_and_end_with_a_clean_stop(self):

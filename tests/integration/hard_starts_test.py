@@ -27,7 +27,7 @@ class ChangesThatWait(harness.TestCase):
         mesh.until_voters("a b d")
 
     def test_the_old_voters_lead_on_through_restarts_while_the_new_hosts_are_not_up(self):
-        a, b, c = mesh = self.mesh()
+        a, b, c = mesh = self.mesh(lease=3)
         mesh.reload(mesh.file("d e f", observers="a b c", top="established = true", c={"priority": 0}))
         for node in (a, b, a):
             node.restart()

@@ -30,7 +30,7 @@ class Docs(harness.TestCase):
 
 class Leading(harness.TestCase):
     def play(self, *command):
-        mesh = self.mesh("a b c", CONFIG)
+        mesh = self.mesh("a b c", CONFIG, lease=3)
         steps = mesh.folder / "steps"
         with steps.open("a") as file:
             processes = {node: node.spawn(*command, node.run_dir / "http.sock", stdout=file)

@@ -185,7 +185,7 @@ class Troubles(_Java):
         self.assertEqual(server.stop(), 143)
 
     def test_a_heap_that_stays_full_ends_each_call(self):
-        a, = self.mesh("a", '[local]\nsession_timeout = "2s"')
+        a, = self.mesh("a", '[local]\nsession_timeout = "2s"', lease=3)
         for kind in ("lead", "shards", "once"):
             for trouble in ("full", "beside"):
                 jvm = self.start(a, "-Xmx8m", "Troubles", kind, trouble)
@@ -193,7 +193,7 @@ class Troubles(_Java):
                 self.assertIn("leads", jvm.output())
 
     def test_a_server_gives_up_the_lead_on_a_full_heap_and_hears_of_it_when_there_is_room(self):
-        a, = self.mesh("a", '[local]\nsession_timeout = "2s"')
+        a, = self.mesh("a", '[local]\nsession_timeout = "2s"', lease=3)
         server = self.start(a, "-Xmx8m", "Troubles", "server", "beside")
         server.until_says("leads")
         until(lambda: not a.leads("server-beside"), "it leads no more")

@@ -47,7 +47,7 @@ class Recipes(harness.TestCase):
         (self.home / name).chmod(0o755)
 
     def localized(self, text):
-        return text.replace("/usr/bin/", f"{BIN}/").replace("/usr/local/bin/", f"{self.home}/")
+        return text.replace("/usr/bin/", f"{harness.plain(BIN)}/").replace("/usr/local/bin/", f"{self.home}/")
 
     def command_of_units(self, *names):
         """systemd must accept the units without a warning."""
@@ -90,7 +90,7 @@ class Recipes(harness.TestCase):
 
     def test_the_timer_makes_one_backup_just_after_a_crash(self):
         command = self.command_of_units("backup.service", "backup.timer")
-        a, b, c = self.mesh("a b c")
+        a, b, c = self.mesh("a b c", lease=3)
         a.kill()
         self.assertIn(self.host_of_the_one_backup([b, c], *command), ("b", "c"))
 
@@ -181,7 +181,7 @@ class Fencing(harness.TestCase):
         until(lambda: self.sql(f"SELECT 1 FROM pg_stat_activity WHERE state = 'active' AND {condition}"), condition)
 
     def test_a_late_write_of_the_previous_leader_is_rejected(self):
-        mesh = self.mesh("a b c")
+        mesh = self.mesh("a b c", lease=3)
         tokens = []
         for node in mesh.nodes("a b"):
             run("bellwether", "run", "--run-dir", node.run_dir, "--election", "reports", "--",

@@ -47,7 +47,7 @@ class Metrics(harness.TestCase):
         self.assertEqual(said, explained, "docs/http.md lists them")
 
     def test_an_alert_fires_on_what_nodes_say_that_may_not_lead(self):
-        a, b, c = self.mesh("a b c", '[elections.idle]\ncandidate = "session"')
+        a, b, c = self.mesh("a b c", '[elections.idle]\ncandidate = "session"', lease=3)
         b.cli("drain")
         c.cli("drain")
         a.kill()

@@ -52,7 +52,7 @@ class Tcp(harness.TestCase):
 
 class Firewall(harness.TestCase):
     def test_it_drops_only_the_packets_to_one_port_of_one_host(self):
-        a, b = self.mesh("a b", lan=True)
+        a, b = self.mesh("a b", lan=True, lease=3)
         connect = "import socket, sys; socket.create_connection(sys.argv[1].removeprefix('tcp://').split(':'), 1)"
 
         def closed_ports():

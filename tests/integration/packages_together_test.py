@@ -28,7 +28,7 @@ class LongGrace(_Together):
     def lead_on_a(self, mesh, **variables):
         """A service and a set of one shard for each package. Returns their jobs, once b could take them."""
         a, b, _ = mesh
-        drivers = self.drivers_of(ROOT)
+        drivers = self.drivers_of(harness.plain(ROOT))
         jobs = [mesh.job(election) for name in drivers for election in (name, f"{name}s-0")]
 
         def serve(node, **more):
@@ -58,7 +58,7 @@ class OfTheLastRelease(_Together):
     def old_drivers(self):
         harness.release("d66b8d2")  # Where that was built, git has its commit.
         tree = self.folder()
-        shell(f"git -C {ROOT} archive d66b8d2 client tests/integration/clients | tar -x", tree)
+        shell(f"git -C {harness.plain(ROOT)} archive d66b8d2 client tests/integration/clients | tar -x", tree)
         return self.drivers_of(tree)
 
     def test_run_and_the_packages_of_0_4_0_share_one_set_on_workers(self):

@@ -138,7 +138,7 @@ class Live(_Page):
         self.browser.open("about:blank")  # The page of the last test would go on asking.
 
     def test_the_page_follows_the_mesh(self):
-        alpha, bravo, charlie = self.mesh("alpha bravo charlie", http=True)
+        alpha, bravo, charlie = self.mesh("alpha bravo charlie", http=True, lease=3)
         origin = f"http://127.0.0.1:{bravo.http_port}/"
         self.browser.open(origin)
         self.browser.wait_for("document.title === 'alpha leads'")
@@ -197,7 +197,7 @@ class Shards(_Page):
         return self.browser.wait_for(f"document.querySelector('{selector}')?.innerText")
 
     def test_a_set_is_one_line_and_a_failover_one_event(self):
-        a, b, c = self.mesh(http=True)
+        a, b, c = self.mesh(http=True, lease=3)
         for node in (a, b, c):
             node.stream("/lead/orders?shards=12", body=json.dumps({"at": f"{node}\u202e{MARKUP}"}))
         until(lambda: "orders  12 shards  a 4, b 4, c 4" in b.cli("status", status=None).text, "status has the shares")

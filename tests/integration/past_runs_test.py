@@ -126,7 +126,7 @@ class Remedies(_Job):
         self.assert_succeeded_once(mesh, [slot])
 
     def test_that_of_a_run_without_a_known_end_repeats_it(self):
-        a, = mesh = self.mesh("a")
+        a, = mesh = self.mesh("a", lease=3)
         lost = a.spawn(*line("sleep 600"), env=NOON)
         slot = job_of(a, "running")["slot"]
         a.kill()
@@ -139,7 +139,7 @@ class Remedies(_Job):
 
 class Interrupted(_Job):
     def test_a_run_that_may_have_finished_in_its_grace_is_not_made_up_for(self):
-        a, = mesh = self.mesh("a")
+        a, = mesh = self.mesh("a", lease=3)
         run = a.spawn(*line(f"trap '{NOTE}; exit 0' TERM; echo STARTED; while :; do sleep 0.1; done"), env=NOON)
         run.until_says("STARTED")
         slot = job_of(a, "running")["slot"]

@@ -63,7 +63,7 @@ class Prometheus:
 
 class FromOneHost(harness.TestCase):
     def test_a_service_a_job_and_one_shard_rest_until_they_are_resumed_and_no_alert_fires(self):
-        a, b, c = mesh = self.mesh(config=REQUIRED, http=True)
+        a, b, c = mesh = self.mesh(config=REQUIRED, http=True, lease=3)
         indexer, orders = mesh.job("indexer").run_on(*mesh), harness.ShardSet(12, mesh.folder)
         orders.run_on(*mesh)
         a.run(*line(NOTE, per="1s"))
@@ -128,7 +128,7 @@ class FromOneHost(harness.TestCase):
 
     def test_after_a_holiday_the_job_is_not_overdue_and_a_pause_without_an_end_is_an_alert(self):
         harness.need("promtool")
-        a, = mesh = self.mesh("a", '[elections.backups]\ncandidate = "session"\noverdue_after = "26h"')
+        a, = mesh = self.mesh("a", '[elections.backups]\ncandidate = "session"\noverdue_after = "26h"', lease=3)
         a.run(*line(NOTE), env=NOON)
         a.run(*printed("Pausing work", "bellwether pause backups"))
         a.cli("pause", "later", "--force")
@@ -146,7 +146,7 @@ class FromOneHost(harness.TestCase):
 
     def test_retired_work_leaves_the_status_and_the_alerts_and_a_set_stays_one_row(self):
         harness.need("promtool")
-        a, b, c = mesh = self.mesh()
+        a, b, c = mesh = self.mesh(lease=3)
         orders = harness.ShardSet(3, mesh.folder)
         orders.run_on(a)
         orders.until_even(a)

@@ -11,7 +11,7 @@ import faults
 import harness
 import manual
 from clients import java
-from harness import PYTHON, ROOT, until
+from harness import PYTHON, ROOT, plain, until
 from postgres import PROGRAMS, Postgres
 
 EXAMPLES = ROOT / "client/examples"
@@ -76,7 +76,7 @@ class SharingTheLoad(_WithDatabase):
         self.rounds = 0
 
     def start_on(self, node):
-        self.spawn_line(node, {"/opt/shop/.venv/bin/python": PYTHON, "/usr/local/bin": EXAMPLES,
+        self.spawn_line(node, {"/opt/shop/.venv/bin/python": PYTHON, "/usr/local/bin": plain(EXAMPLES),
                                "db1": self.db.address})
 
     def insert(self):
@@ -156,7 +156,7 @@ class Routing(_Recipe):
     KEYS = 30  # They reach all 12 shards.
 
     def start_on(self, node):
-        self.spawn_line(node, {"/opt/shop/.venv/bin/python": PYTHON, "/usr/local/bin": EXAMPLES,
+        self.spawn_line(node, {"/opt/shop/.venv/bin/python": PYTHON, "/usr/local/bin": plain(EXAMPLES),
                                "$(hostname)": node.address})
         until(lambda: node.run("ss", "-Hltn", "sport = 8080").out, f"{node} listens")
 
@@ -199,7 +199,7 @@ class ReplicatingData(_WithDatabase):
         self.written = []
 
     def start_on(self, node):
-        self.spawn_line(node, {"/usr/local/bin": EXAMPLES, "db1": self.db.address, "db2": self.db.address})
+        self.spawn_line(node, {"/usr/local/bin": plain(EXAMPLES), "db1": self.db.address, "db2": self.db.address})
 
     def insert(self, count=5):
         """The statement with which the application writes more rows."""
@@ -306,7 +306,7 @@ class TwoPrograms(_Recipe):
 
     def start_on(self, node):
         web = f"env JOURNAL={self.job.journal} {PYTHON} -IS {self.hosts.folder}/web.py"
-        self.spawn_line(node, {"/usr/local/bin/web": web, "/usr/local/bin": EXAMPLES / "follow", "eth0": "eth1"})
+        self.spawn_line(node, {"/usr/local/bin/web": web, "/usr/local/bin": plain(EXAMPLES) / "follow", "eth0": "eth1"})
 
     def has_address(self, node):
         return bool(node.run("ip", "-oneline", "address", "show", "to", self.ADDRESS).text)

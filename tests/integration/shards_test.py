@@ -33,8 +33,8 @@ def lock_of(pid):
 
 
 class _Shards(harness.TestCase):
-    def begin(self, nodes="a b c", config="", **options):
-        self.hosts = self.mesh(nodes, config, **options)
+    def begin(self, nodes="a b c", config="", lease=3, **options):
+        self.hosts = self.mesh(nodes, config, lease=lease, **options)
         self.addCleanup(lambda: self.assertFalse((self.hosts.folder / "twice").exists(), "UNSAFE: two owners"))
         (self.hosts.folder / "journal").touch()
         return self.hosts

@@ -27,7 +27,7 @@ class Ids(harness.TestCase):
         return said
 
     def test_a_second_init_gives_the_ids_of_running_hosts_to_new_ones(self):
-        mesh = self.mesh("a b c", keys=True)
+        mesh = self.mesh("a b c", keys=True, lease=3)
         file = mesh.file("a d e", top="established = true", d={"id": 2}, e={"id": 3})
         mesh.start("d e", file=file)
         self.assertRegex(self.refusal(mesh["a"], file), r"\bd has the id 2\b.*\bb\b")
@@ -52,7 +52,7 @@ class Ids(harness.TestCase):
         mesh.settle()
 
     def test_a_second_init_lists_the_hosts_in_another_order(self):
-        a, b, _ = mesh = self.mesh("a b c")
+        a, b, _ = mesh = self.mesh("a b c", lease=3)
         file = mesh.file(b={"id": 3}, c={"id": 2})
         for node in (a, b):
             self.assertRegex(self.refusal(node, file), r"\bid [23]\b")

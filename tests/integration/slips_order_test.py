@@ -10,7 +10,7 @@ HEALTH = '[health]\ncommand = "test ! -e broken"\ninterval = "1s"\nfall = 2'
 
 class Retiring(harness.TestCase):
     def test_a_retiring_leader_keeps_its_metadata_priority_and_check(self):
-        a, b, _ = mesh = self.mesh("a b c", HEALTH)
+        a, b, _ = mesh = self.mesh("a b c", HEALTH, lease=3)
         a.settings["metadata"] = {"api": "a:8080"}
         mesh.reload(mesh.file())
         leader = mesh.leader()

@@ -48,7 +48,7 @@ class LongGrace(_Work):
             self.assertTrue(b.leads(election))
 
     def test_a_daemon_that_stops_waits_and_asks_systemd_for_the_time(self):
-        mesh = a, b, _ = self.mesh()
+        mesh = a, b, _ = self.mesh(lease=3)
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
             systemd.bind(str(a.home / "notify"))
             systemd.settimeout(harness.PATIENCE)
@@ -116,7 +116,7 @@ while True:
 """
 
     def begin(self, kind):
-        mesh = a, b, _ = self.mesh(config='[election]\npreempt = false\nhandover_timeout = "2s"')
+        mesh = a, b, _ = self.mesh(config='[election]\npreempt = false\nhandover_timeout = "2s"', lease=3)
         self.election = "tasks-0" if kind == "shards" else "tasks"
         line = (harness.PYTHON, "-Bc", self.PROGRAM, kind)
         a.spawn(*line).until_says("works")

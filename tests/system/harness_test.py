@@ -1,6 +1,7 @@
 """The harness itself: each of its checks fails when a fault is planted, and it leaves nothing behind."""
 
 import os
+import re
 import signal
 import socket
 import textwrap
@@ -8,6 +9,7 @@ from pathlib import Path
 
 import harness
 from harness import Act, assert_never_two, until
+from harness.places import can_skip_quarantine
 
 
 class Judge(harness.TestCase):
@@ -83,14 +85,37 @@ class PlantedFaults(harness.TestCase):
         self.assertRaisesRegex(AssertionError, "status -9", harness.run, "sh", "-c", "kill -KILL $$", status=None)
 
 
+class Barrier(harness.TestCase):
+    def test_a_voter_has_heard_each_worker_that_has_started_and_its_metrics_are_new(self):
+        mesh = self.mesh(workers=4)
+        for count in (1, 2):
+            mesh.worker(f"w{count}").start()
+            for voter in mesh:
+                self.assertRegex(voter.http("/metrics").text, rf"joined_total {count}\n")
+
+    def test_each_voter_has_heard_what_another_has_done(self):
+        a, b, c = mesh = self.mesh(start=False, lease=30 if can_skip_quarantine(harness.BIN) else 4)
+        mesh.timing["heartbeat"] = "1s"
+        mesh.give(mesh.file())
+        mesh.boot()
+        for order, is_drained in (("drain", True), ("undrain", False)):
+            asked_at = harness.now()
+            c.cli(order)
+            for voter in (a, b):
+                status = voter.status()
+                self.assertEqual(status["peers"][-1]["draining"], is_drained)
+                for peer in status["peers"]:
+                    self.assertGreater(status["clock_ns"] - 10**6 * peer["heard_ago_ms"], asked_at)
+
+
 class Runner(harness.TestCase):
     def start(self, *bodies):
-        """Runs a file with a test for each body. Its temporary files are in self.tmp."""
-        file, self.tmp = self.folder() / "some_test.py", self.folder()
+        """Runs a file with a test for each body."""
+        file = self.folder() / "some_test.py"
         tests = "".join(f" def test_{number}(self):\n{textwrap.indent(body, '  ')}\n"
                         for number, body in enumerate(bodies))
         file.write_text(f"import harness, signal\nclass Some(harness.TestCase):\n pass\n{tests}harness.main()\n")
-        env = os.environ | {"TMPDIR": str(self.tmp), "BELLWETHER_KEEP": ""}
+        env = os.environ | {"BELLWETHER_KEEP": ""}
         return harness.Process([harness.PYTHON, "-B", file], file.with_suffix(".log"), env=env)
 
     def test_the_exit_status_tells_failures_and_skips(self):
@@ -100,18 +125,22 @@ class Runner(harness.TestCase):
             self.assertEqual(test.wait(), status, test.output())
             self.assertEqual("\nSKIPPED Some.test_0: no-such-program is not installed\n" in test.output(), bool(bodies))
 
+    def test_the_example_of_the_manual_passes(self):
+        example = re.search(r"(?ms)^```python\n(.*?)^```", (harness.ROOT / "docs/contributing.md").read_text())[1]
+        harness.run(harness.PYTHON, "-Bc", example, env=os.environ, timeout=5 * harness.PATIENCE)
+
     def test_nothing_is_left_after_sigterm(self):
         test = self.start(textwrap.dedent("""
             a, = self.mesh("a", start=False)
             a.start()
             orphan = a.run("sh", "-c", "setsid sleep 600 >/dev/null 2>&1 & echo $!").text
-            print("started", a.daemon.pid, orphan, "ready", flush=True)
+            print("started", f"/proc/{a.daemon.pid} /proc/{orphan}", self.folder().parent, "ready", flush=True)
             signal.pause()"""))
         test.until_says(" ready\n")
-        processes = [Path("/proc", pid) for pid in test.output().split()[-3:-1]]
-        self.assertTrue(all(each.exists() for each in processes))
+        traces = list(map(Path, test.output().split()[-4:-1]))
+        self.assertTrue(all(each.exists() for each in traces))
         self.assertEqual(test.stop(), 128 + signal.SIGTERM)
-        self.assertEqual([each for each in processes if each.exists()] + list(self.tmp.iterdir()), [])
+        self.assertEqual([each for each in traces if each.exists()], [])
 
     def test_a_port_stays_claimed(self):
         first = harness.free_port(2)

@@ -43,7 +43,7 @@ def freeze_leader(node):
 
 class WhyOfFrozenProcesses(harness.TestCase):
     def test_another_host_takes_over(self):
-        a, b, c = mesh = self.mesh(config=IMPATIENT)
+        a, b, c = mesh = self.mesh(config=IMPATIENT, lease=3)
         freeze_leader(a)
         b.stream("/lead/jobs").until("granted")
         until_known_unasked(mesh, "session_silent")
@@ -52,7 +52,7 @@ class WhyOfFrozenProcesses(harness.TestCase):
         self.assertRegex(change["sentence"], "without a leader, .* s after the old process was last heard: .* a froze")
 
     def test_another_process_of_the_same_host_takes_over(self):
-        a, b = mesh = self.mesh("a b", IMPATIENT)
+        a, b = mesh = self.mesh("a b", IMPATIENT, lease=3)
         freeze_leader(a)
         token = a.stream("/lead/jobs").until("granted")["token"]
         until_known_unasked(mesh, "session_silent")
@@ -66,7 +66,7 @@ class WhyOfFrozenProcesses(harness.TestCase):
 
 class WhyOfJobs(harness.TestCase):
     def test_a_job_was_killed_because_its_lease_was_late(self):
-        a, b = mesh = self.mesh("a b", '[local]\nsession_timeout = "1h"')
+        a, b = mesh = self.mesh("a b", '[local]\nsession_timeout = "1h"', lease=3)
         job = mesh.job().run_on(a, options=())
         worker = job.working().pid
         job.runs["a"].send_signal(signal.SIGSTOP)
@@ -76,7 +76,7 @@ class WhyOfJobs(harness.TestCase):
         self.assertIn("the job on a was killed", why(b, leader=None, cause="lease_late")["sentence"])
 
     def test_no_leader_is_promised_without_a_candidate(self):
-        a, b, _ = mesh = self.mesh()
+        a, b, _ = mesh = self.mesh(lease=3)
         mesh.job().run_on(a).working()
         mesh.until_leads(a, "jobs")
         a.kill()
@@ -87,7 +87,7 @@ class WhyOfJobs(harness.TestCase):
 class HistoryFile(harness.TestCase):
     def setUp(self):
         """The node has 4,998 accounts of three nodes, with the fields that the first version of the file had."""
-        [self.a] = self.mesh("a")
+        [self.a] = self.mesh("a", lease=3)
         self.a.stop()
         self.file = self.a.state_dir / "history.sqlite3"
         with closing(sqlite3.connect(self.file)) as database, database:

@@ -24,7 +24,7 @@ class Requests(harness.TestCase):
         def ask(host):
             return request(a.http_port, "/elections", headers={"Host": host})
 
-        [a] = self.mesh("a", '[http]\nnames = ["a.example.org", "leader_pool"]', http=True)
+        [a] = self.mesh("a", '[http]\nnames = ["a.example.org", "leader_pool"]', http=True, lease=3)
         for host in ("a", "a.", "A.Example.org.:7180", "leader_pool", "[::1]:7180"):
             self.assertEqual(ask(host).status, 200, host)
         refusal = ask('b".example.org:80')

@@ -15,7 +15,7 @@ STOPS = "the daemon of b was told to stop; the daemon of c was told to stop"
 class CleanStops(harness.TestCase):
     def setUp(self):
         super().setUp()
-        self.hosts = self.mesh("a b c")
+        self.hosts = self.mesh("a b c", lease=3)
         self.leading = self.start_work(self.hosts["a"])
         self.until_sign("started")
 
@@ -92,7 +92,7 @@ class Warnings(harness.TestCase):
         self.assertTrue(said.json)
 
     def test_the_check_is_not_ok_while_a_voter_cannot_vote(self):
-        mesh = self.mesh("a b c")
+        mesh = self.mesh("a b c", lease=3)
         a, _, c = mesh
         mesh.timing["lease"] = "60s"  # So long its next start lasts.
         c.restart(file=mesh.file())

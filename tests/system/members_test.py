@@ -128,7 +128,7 @@ class Files(harness.TestCase):
 
 class Moving(harness.TestCase):
     def test_the_steps_of_member_replace_the_leader_of_an_encrypted_mesh(self):
-        mesh = self.mesh("a b c", keys=True)
+        mesh = self.mesh("a b c", keys=True, lease=3)
         a, b, d = mesh["a"], mesh["b"], mesh["d"]
         b.cli("member", "add", f"d=127.0.0.1:{harness.free_port(2)}")
         mesh.reload(b.file.read_text())

@@ -7,11 +7,8 @@ import time
 from datetime import datetime
 
 import harness
-from harness.clock import clock_ahead
+from harness.clock import NOON, OFFSET, clock_ahead
 
-# A zone in which it is noon, so that no test meets the end of a day.
-OFFSET = 12 - time.gmtime().tm_hour
-NOON = {"TZ": f"ZZZ{-OFFSET}"}
 UNTIL_TOLD = "while [ ! -e ../end ]; do sleep 0.05; done"
 
 
@@ -30,7 +27,7 @@ def codes(node):
 
 class TheSameLineOnAllHosts(harness.TestCase):
     def test_runs_once_prints_nothing_else_and_is_remembered(self):
-        a, b, c = mesh = self.mesh(keys=True)
+        a, b, c = mesh = self.mesh(keys=True, lease=3)
         backup = line("echo $HOST $BELLWETHER_SLOT")
         calls = [node.spawn(*backup, env=NOON) for node in (a, a, b, c)]
         self.assertEqual([call.wait() for call in calls], [0] * 4)
@@ -106,7 +103,7 @@ class AJobThatRuns(harness.TestCase):
         self.assertEqual([each.wait() for each in (job, *orders)], [0] * 4)
 
     def test_ends_with_123_when_its_daemon_stops_or_loses_the_majority(self):
-        a, b, c = self.mesh()
+        a, b, c = self.mesh(lease=3)
         for host, fault in ((a, a.stop), (b, c.kill)):
             job = host.spawn(*line(UNTIL_TOLD, per="1s"))
             slot = job_of(b, "running")["slot"]
@@ -128,7 +125,7 @@ class AJobThatRuns(harness.TestCase):
 
 class Clocks(harness.TestCase):
     def test_a_host_that_is_an_hour_off_fails_loudly_and_blocks_nothing(self):
-        a, b, _ = mesh = self.mesh()
+        a, b, _ = mesh = self.mesh(lease=3)
         for wrong in (clock_ahead(3600), clock_ahead(-3600)):
             a.stop()
             a.start(env=wrong)
@@ -138,7 +135,7 @@ class Clocks(harness.TestCase):
             self.assertEqual(b.run(*line("echo ran", per="1s")).text, "ran")
 
     def test_an_hourly_call_from_a_host_that_is_an_hour_behind_fails_loudly(self):
-        a, b, c = mesh = self.mesh()
+        a, b, c = mesh = self.mesh(lease=3)
         to_next_hour = 3601 - int(time.time()) % 3600
         right, behind = clock_ahead(to_next_hour), clock_ahead(to_next_hour - 3600)
         mesh.stop()

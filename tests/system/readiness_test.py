@@ -14,7 +14,7 @@ class _Probes(harness.TestCase):
 
 class Readiness(_Probes):
     def test_it_lasts_while_the_leader_is_down_and_ends_with_the_majority(self):
-        mesh = self.mesh("a b c")
+        mesh = self.mesh("a b c", lease=3)
         a, b, c = mesh
         observer = mesh["d"]
         mesh.reload(mesh.file(observers="d"))
@@ -31,7 +31,7 @@ class Readiness(_Probes):
 
 class RollingRestart(_Probes):
     def test_readiness_paces_restarts_with_empty_disks(self):
-        mesh = self.mesh("a b c")
+        mesh = self.mesh("a b c", lease=3)
         before = mesh.leader()
         for node in mesh.nodes("c b"):
             node.stop()
@@ -41,7 +41,7 @@ class RollingRestart(_Probes):
         self.assertEqual(mesh.leader(), before)
 
     def test_a_node_that_the_others_seek_at_its_old_address_is_not_ready(self):
-        mesh = self.mesh("a b c")
+        mesh = self.mesh("a b c", lease=3)
         a, _, c = mesh
         c.new_endpoints()
         c.restart(file=mesh.file())

@@ -15,7 +15,7 @@ class Service(harness.TestCase):
     def test_it_runs_on_one_host_and_is_started_again_whenever_it_ends(self):
         line = re.search(r"^(bellwether run --election (\S+) .*--restart.* --) ", README, re.MULTILINE)
         table = re.search(r"(?s)```toml\n(\[elections.indexer].*?)```", (harness.ROOT / "docs/jobs.md").read_text())[1]
-        mesh = self.mesh("a b c", table.replace("indexer", line[2]))
+        mesh = self.mesh("a b c", table.replace("indexer", line[2]), lease=3)
         service = mesh.job(line[2])
         runs = [node.spawn(*shlex.split(line[1]), *service.command) for node in mesh]
         first = service.working(on=mesh["a"])
@@ -41,18 +41,18 @@ class CronGuard(harness.TestCase):
         holds(runs_there_alone, f"the report runs on {name} alone", 1)
 
     def test_one_host_says_yes_also_while_the_best_one_is_drained(self):
-        mesh = self.mesh("a b c")
+        mesh = self.mesh("a b c", lease=3)
         self.expect_report_on(mesh, "a")
         mesh["a"].cli("drain", "--keep")
         self.expect_report_on(mesh, "b")
 
     def test_one_host_says_yes_while_the_best_one_has_stepped_down(self):
-        mesh = self.mesh("a b c")
+        mesh = self.mesh("a b c", lease=3)
         mesh["a"].cli("stepdown", "--for", "10m")
         self.expect_report_on(mesh, "b")
 
     def test_one_host_says_yes_while_the_best_one_is_unhealthy(self):
-        mesh = self.mesh("a b c", '[health]\ncommand = "test ! -e broken"\ninterval = "1s"')
+        mesh = self.mesh("a b c", '[health]\ncommand = "test ! -e broken"\ninterval = "1s"', lease=3)
         (mesh["a"].home / "broken").touch()
         self.expect_report_on(mesh, "b")
 

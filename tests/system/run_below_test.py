@@ -221,7 +221,7 @@ class Watchdog(harness.TestCase):
         self.assertIn("needs --stuck-after", a.run(*RUN, "--watchdog-pid", "--", "true", status=125).err)
 
     def test_run_and_the_daemon_say_why_they_do_not_feed_it(self):
-        a, = self.mesh("a")
+        a, = self.mesh("a", lease=3)
         unit = {"NOTIFY_SOCKET": str(a.home / "notify"), "WATCHDOG_USEC": "60000000"}
         with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
             systemd.bind(unit["NOTIFY_SOCKET"])

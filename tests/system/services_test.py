@@ -111,7 +111,7 @@ class Stops(harness.TestCase):
             job.runs["a"].stop()
 
     def test_a_run_that_has_missed_its_daemon_says_when_it_is_back(self):
-        a, = self.mesh("a")
+        a, = self.mesh("a", lease=3)
         run = a.spawn(*RUN, "--restart", *SERVICE)
         run.until_says("STARTED")
         a.kill()

@@ -29,7 +29,7 @@ class _Leading(harness.TestCase):
 class Stopped(_Leading):
     def setUp(self):
         harness.need("curl")
-        self.lead_on_both(self.mesh("a b"))
+        self.lead_on_both(self.mesh("a b", lease=3))
 
     def post_from_another_process(self, path):
         return json.loads(self.a.run("curl", "--fail", "--silent", "--request", "POST", "--unix-socket",
@@ -84,7 +84,7 @@ class InAnotherPidNamespace(_Leading):
         harness.need_root("for a pid namespace")
         if (trial := harness.run("unshare", "--pid", "--kill-child", "--mount-proc", "true", status=None)).status != 0:
             self.skipTest(f"this host makes no pid namespaces: {trial.text}")
-        self.hosts = self.mesh("a b", '[local]\nsession_timeout = "1h"')
+        self.hosts = self.mesh("a b", '[local]\nsession_timeout = "1h"', lease=3)
         a = self.hosts["a"]
         a.stop()
         a.daemon = a.spawn("unshare", "--pid", "--kill-child", "--mount-proc", "bellwetherd", a.file, "--node", "a",

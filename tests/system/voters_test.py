@@ -9,7 +9,8 @@ from harness import until
 
 class _Hosts(harness.TestCase):
     def boot(self):
-        mesh = self.mesh("a b c", '[election]\npreempt = false\n[elections.work]\ncandidate = "session"', keys=True)
+        mesh = self.mesh("a b c", '[election]\npreempt = false\n[elections.work]\ncandidate = "session"',
+                         keys=True, lease=3)
         return mesh, mesh.leader()
 
 

@@ -91,7 +91,7 @@ class KeyOfTheWorkers(_Shards):
 
 class KeysOfTheVoters(_Shards):
     def test_the_script_stops_no_work_and_new_workers_can_start_with_each_file_that_it_hands_out(self):
-        script, work = ROOT / "tools/rotate_keys.sh", self.work()
+        script, work = harness.plain(ROOT) / "tools/rotate_keys.sh", self.work()
         before = (self.copy / "mesh.toml").read_text()
         self.assertIn("docs/workers.md", self.in_copy(f"{script} mesh.toml --node workers", status=2).err)
         self.assertEqual((self.copy / "mesh.toml").read_text(), before)

@@ -193,7 +193,7 @@ class Conformance(Once, Shards, Stuck):
         self.assertNotIn("job_", str(a.findings()))
 
     def test_work_goes_on_after_a_pause_that_is_longer_than_the_lease(self):
-        mesh = self.mesh("a", '[local]\nsession_timeout = "60s"')
+        mesh = self.mesh("a", '[local]\nsession_timeout = "60s"', lease=3)
         job = mesh.job()
         worker = self.start(mesh["a"], "work", job.journal)
         before = job.working()
