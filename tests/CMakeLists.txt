@@ -45,14 +45,13 @@ target_compile_options(bellwether_precompiled PRIVATE ${flags_of_tests})
 target_precompile_headers(bellwether_precompiled PRIVATE <gmock/gmock.h> <gtest/gtest.h> <nlohmann/json.hpp> <zmq.hpp>
                           <chrono> <filesystem> <fstream> <future> <random> <regex>)
 
-set(seconds_a_test 120)
-if(BELLWETHER_SANITIZE)
-    set(seconds_a_test 600)
-endif()
+# It only ends a test that hangs. So it is above the sum of the waits of any test, also on a busy host.
+set(seconds_a_test 1200)
 
-# bellwether_test_program(NAME SOURCES... LINK... PROPERTIES...), the properties those of each of its tests.
+# bellwether_test_program(NAME SOURCES... LINK... OPTIMISED... PROPERTIES...), the properties those of each of its tests.
+# The linker takes the first copy of a template, so the objects of the OPTIMISED libraries come before those of the tests.
 function(bellwether_test_program name)
-    cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;LINK;PROPERTIES")
+    cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;LINK;OPTIMISED;PROPERTIES")
     if(NOT arg_SOURCES)
         return()
     endif()
@@ -64,6 +63,9 @@ function(bellwether_test_program name)
     set_target_properties(${name} PROPERTIES UNITY_BUILD ${BELLWETHER_UNITY})
     target_compile_options(${name} PRIVATE ${flags_of_tests})
     target_precompile_headers(${name} REUSE_FROM bellwether_precompiled)
+    foreach(library IN LISTS arg_OPTIMISED)
+        target_link_options(${name} PRIVATE $<TARGET_OBJECTS:bellwether_${library}>)
+    endforeach()
     # Before the tests, not after the build: only there do the sanitizers have their options.
     gtest_discover_tests(
         ${name}
@@ -76,18 +78,20 @@ function(bellwether_test_program name)
     set_property(GLOBAL APPEND PROPERTY bellwether_test_programs ${name})
 endfunction()
 
+set(virtual_mesh protocol checker test_support)
 set(link_of_tools LINK bellwether_cli bellwether_chaos)
 foreach(folder IN ITEMS protocol node client tools checker)
     bellwether_sources(sources tests/unit/${folder}/*_test.cpp tests/unit/${folder}/*/*_test.cpp)
-    bellwether_test_program(${folder}_tests SOURCES ${sources} ${link_of_${folder}})
+    bellwether_test_program(${folder}_tests SOURCES ${sources} ${link_of_${folder}} OPTIMISED ${virtual_mesh})
 endforeach()
 
 bellwether_sources(sources tests/scenarios/*.cpp)
-bellwether_test_program(scenario_tests SOURCES ${sources})
+bellwether_test_program(scenario_tests SOURCES ${sources} OPTIMISED ${virtual_mesh})
 
 # The rules of the protocol page, and the attacks on them.
 bellwether_sources(sources tests/rules/*_test.cpp)
-bellwether_test_program(rule_tests SOURCES ${sources} PROPERTIES COST 5)  # The slowest unit tests start first.
+# The slowest unit tests start first.
+bellwether_test_program(rule_tests SOURCES ${sources} OPTIMISED ${virtual_mesh} PROPERTIES COST 5)
 
 # The simulator and the explorer: a library each, its tests, its programs
 # (tests/sim/simulate_main.cpp is bin/simulate).
@@ -100,7 +104,8 @@ foreach(folder IN ITEMS sim explore)
     bellwether_programs(
         tests/${folder} "" LINK bellwether_${folder} bellwether_protocol CLI11::CLI11 nlohmann_json::nlohmann_json)
     bellwether_sources(sources tests/${folder}/*_test.cpp)
-    bellwether_test_program(${folder}_tests SOURCES ${sources} LINK bellwether_${folder} PROPERTIES TIMEOUT 600)
+    bellwether_test_program(
+        ${folder}_tests SOURCES ${sources} LINK bellwether_${folder} OPTIMISED protocol checker ${folder})
 endforeach()
 target_compile_options(bellwether_sim PRIVATE ${flags_of_simulation})
 target_compile_options(bellwether_explore PRIVATE ${flags_of_simulation})
@@ -117,13 +122,13 @@ if(NOT BELLWETHER_SANITIZE)
     target_link_options(only-one PRIVATE -static)
 endif()
 bellwether_sources(sources tests/system/*_test.cpp)
-bellwether_test_program(system_tests SOURCES ${sources} LINK bellwether_real_mesh PROPERTIES TIMEOUT 300)
+bellwether_test_program(system_tests SOURCES ${sources} LINK bellwether_real_mesh)
 add_dependencies(system_tests bellwetherd bellwether bellwether-observe bellwether_c candidate-process only-one)
 
-# All that the unit tests and the system tests need.
+# All that the kinds `unit` and `uses` need.
 add_custom_target(quick_tests)
 add_dependencies(quick_tests protocol_tests node_tests client_tests tools_tests checker_tests scenario_tests rule_tests
-                 system_tests canary)
+                 canary bellwetherd bellwether bellwether-observe bellwether_c)
 
 get_property(programs GLOBAL PROPERTY bellwether_test_programs)
 file(CONFIGURE OUTPUT programs.cmake CONTENT "set(programs ${programs})")
@@ -142,14 +147,11 @@ endforeach()
 set(python /usr/bin/python3 -B)
 add_test(NAME python_client_tests COMMAND ${python} -m unittest discover tests
          WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/client/python)
-foreach(name IN ITEMS tidy_test docs_test)
-    add_test(NAME ${name} COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py ${PROJECT_BINARY_DIR})
-endforeach()
-set_tests_properties(python_client_tests tidy_test docs_test PROPERTIES LABELS unit TIMEOUT 120 COST 10)
+set_tests_properties(python_client_tests PROPERTIES LABELS unit TIMEOUT ${seconds_a_test} COST 10)
 
 # Each class of these files is a test, unless its name begins with an underscore. They take longest, so they start first.
 # The drill is the slowest, so it leads. The folder is its kind; in the drill, its base class is.
-foreach(folder IN ITEMS drill system integration)
+foreach(folder IN ITEMS drill uses system integration programs)
     bellwether_sources(files tests/${folder}/*_test.py)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${files})
     foreach(file IN LISTS files)
@@ -170,7 +172,7 @@ foreach(folder IN ITEMS drill system integration)
             add_test(NAME ${test} COMMAND ${python} ${file} ${class} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
             set_tests_properties(
                 ${test}
-                PROPERTIES LABELS ${kind} TIMEOUT 400 COST 30 SKIP_RETURN_CODE 77 ENVIRONMENT
+                PROPERTIES LABELS ${kind} TIMEOUT ${seconds_a_test} COST 30 SKIP_RETURN_CODE 77 ENVIRONMENT
                            "PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR};BELLWETHER_BIN=${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
             if(kind STREQUAL "flood")
                 set_tests_properties(${test} PROPERTIES RUN_SERIAL ON)
@@ -179,9 +181,8 @@ foreach(folder IN ITEMS drill system integration)
     endforeach()
 endforeach()
 # Each has over forty tests, one after the other.
-set_tests_properties(clients_test.Python clients_test.Go clients_test.NodeJs clients_test.Java
-                     PROPERTIES TIMEOUT 900 COST 60)
+set_tests_properties(clients_test.Python clients_test.Go clients_test.NodeJs clients_test.Java PROPERTIES COST 60)
 # Its tests share one archive, so they run one after the other, too.
-set_tests_properties(archive_test.Archive PROPERTIES TIMEOUT 900 COST 60)
+set_tests_properties(archive_test.Archive PROPERTIES COST 60)
 # These start hundreds of processes.
 set_tests_properties(shards_test.AsManyAsAllowed shards_test.Campaign PROPERTIES LABELS flood RUN_SERIAL ON)

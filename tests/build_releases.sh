@@ -13,7 +13,9 @@ trap 'rm -rf "$work"' EXIT
 for commit in "${@:2}"; do
     [[ ! -d $directory/$commit/bin ]] || continue
     echo "building release $commit"
-    mkdir -p "$work/$commit" "$directory/$commit"
+    git cat-file -e "$commit^{commit}" 2>/dev/null ||
+        { echo "build_releases: this clone lacks $commit; run git fetch --unshallow" >&2 && exit 1; }
+    mkdir -p "$work/$commit"
     git archive "$commit" | tar -x -C "$work/$commit"
     # With clang and without optimisation, which takes a third of the time.
     {
@@ -21,5 +23,6 @@ for commit in "${@:2}"; do
             -DBELLWETHER_UNITY=ON -DCMAKE_CXX_COMPILER=clang++-16 -DCMAKE_CXX_FLAGS=-w &&
             cmake --build "$work/$commit/build" --parallel "$(nproc)" --target bellwetherd bellwether
     } >"$work/log" 2>&1 || { cat "$work/log" && exit 1; }
+    mkdir -p "$directory/$commit"
     mv "$work/$commit/build/bin" "$directory/$commit/"
 done

@@ -1,7 +1,9 @@
 # ctest reads this after it has asked each GoogleTest program of `programs` for its tests. Each test gets one kind:
 #
-#   unit, system              tools/test.sh runs them; system tests have real daemons
+#   unit, uses                tools/test.sh runs them; `uses` has a test with real daemons for each use of the README
+#   system                    the other tests with real daemons alone; tools/test.sh --all runs them, too
 #   long, flood, integration  .ci/run runs them, too
+#   programs                  only .ci/run --full runs them
 #
 # The lists hold regular expressions for the names of tests.
 
@@ -20,17 +22,11 @@ set(integration IsOneThatSystemdTakes "ClientExampleInRealTime\\.(AWorker|AProgr
 set(system "^system_tests")
 set(unit ".")
 
-# With these labels beside their kind:
-
-# They have limits for speed, which count only with `tests/run.py PRESET benchmark`.
+# They have limits for speed, which count only with `tests/run.py PRESET benchmark`. They keep their kind, too.
 set(benchmark
     "/FloodInRealTime" "\\.(ConnectionLimiter|Http|LocalProcesses|OtherUsers|AStranger|AMember|AnImpostor|ThievesOfRoutingIds)InRealTime"
     AThousandComeAndGo TheNextHostDoesNotWaitForTheLease TheNextCommandStartsWithoutWaitingForALease
     AnswersAboutAsFastAsTheClock ThatNobodyReadsStallsNobody)
-
-# They need the short lease, which a busy host can use up again and again. tests/run.py runs them once more if they only
-# missed a time limit.
-set(second_try FaultInjectionInRealTime NeverTwoThroughMixedFaults ItsDaemonGotNoProcessor)
 
 foreach(program IN LISTS programs)
     # A program that was not built has one test, which fails.
@@ -44,10 +40,7 @@ foreach(kind IN ITEMS flood long integration system unit)
     list(FILTER without_kind EXCLUDE REGEX "${pattern}")
     set_tests_properties(${${kind}_tests} PROPERTIES LABELS ${kind})
 endforeach()
-foreach(label IN ITEMS benchmark second_try)
-    list(JOIN ${label} "|" pattern)
-    set(tests ${all})
-    list(FILTER tests INCLUDE REGEX "${pattern}")
-    set_tests_properties(${tests} PROPERTIES LABELS ${label})
-endforeach()
+list(JOIN benchmark "|" pattern)
+list(FILTER all INCLUDE REGEX "${pattern}")
+set_tests_properties(${all} PROPERTIES LABELS benchmark)
 set_tests_properties(${flood_tests} PROPERTIES RUN_SERIAL ON)

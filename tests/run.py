@@ -1,30 +1,44 @@
 #!/usr/bin/env python3
-"""Runs kinds of tests with ctest. The summary names each test that failed, was skipped, or had a second try.
+"""Runs kinds of tests with ctest. The summary names each test that failed or was skipped. No test gets a second try.
 
-A test gets a second try only if tests/labels.cmake lists it for that, and if it did nothing wrong but miss a time
-limit.
-
-Example: tests/run.py dev unit system
+Example: tests/run.py dev unit uses
 """
 
 import argparse
-import json
+import math
 import os
 import re
 import subprocess
 import sys
 import tempfile
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
 from xml.etree import ElementTree
 
-PROCESSORS = len(os.sched_getaffinity(0))
+
+def quotas(cgroups: Path = Path("/sys/fs/cgroup"), own: Path = Path("/proc/self/cgroup")) -> Iterator[float]:
+    """The processors that each cgroup of this process allows, and each one above it, in version 1 or 2."""
+    for line in own.read_text().splitlines() if own.exists() else []:
+        _, controllers, name = line.split(":", 2)
+        files = ["cpu.cfs_quota_us", "cpu.cfs_period_us"] if controllers else ["cpu.max"]
+        for cgroup in (Path(name), *Path(name).parents):
+            folder = cgroups / controllers / cgroup.relative_to("/")
+            if (folder / files[0]).exists():
+                quota, period = " ".join((folder / file).read_text() for file in files).split()
+                if quota.isdigit():
+                    yield int(quota) / int(period)
+
+
+PROCESSORS = math.ceil(min(len(os.sched_getaffinity(0)), *quotas(), math.inf))
 # How many tests of a kind run at a time. Real daemons mostly wait for each other, and all share one disk.
 AT_A_TIME = {
     "unit": 3 * PROCESSORS,
+    "uses": min(10 * PROCESSORS, 20),
     "system": min(10 * PROCESSORS, 20),
     "integration": min(5 * PROCESSORS, 20),
     "long": PROCESSORS,
+    "programs": PROCESSORS,
     "flood": 1,
     "benchmark": 1,
 }
@@ -51,19 +65,11 @@ class Result:
         frames = re.findall(r'File ".*/(\w+_test.py)", line (\d+)', self.output[:found.start()])
         return " ".join([*(f"{file}:{line}:" for file, line in frames[-1:]), *found[0].split()])[:600]
 
-    def only_missed_a_time_limit(self) -> bool:
-        """GoogleTest came to its regular end, and its one failure was a MissedTimeLimit."""
-        failures = re.findall(r"(?m): Failure\n(.*)$", self.output)
-        return (len(failures) == 1 and failures[0].startswith('C++ exception with description "missed a time limit')
-                and self.output.rstrip().endswith("1 FAILED TEST")
-                and not re.search("UNSAFE|Assertion|Sanitizer|runtime error:", self.output))
-
 
 @dataclass
 class Summary:
     left_out: str
     results: list[Result] = field(default_factory=list)
-    second_tries: list[str] = field(default_factory=list)
 
     def failures(self) -> list[str]:
         return [f"{result.name}: {result.cause()}" for result in self.results if result.failed]
@@ -74,7 +80,6 @@ class Summary:
         return "\n".join([
             *([f"left out: the tests that match {self.left_out}"] if self.left_out else []),
             *(f"skipped: {skip}" for skip in skips),
-            *(f"second try: {name}" for name in self.second_tries),
             *(f"FAILED: {failure}" for failure in self.failures()),
             f"{passed} passed, {len(self.failures())} failed, {len(skips)} skipped"])
 
@@ -104,30 +109,28 @@ def run(preset: str, kind: str, names: str, left_out: str = "") -> list[Result]:
     return results
 
 
-def listed_for_second_try(preset: str) -> set[str]:
-    listing = subprocess.check_output(["ctest", "--preset", preset, "-L", "^second_try$", "--show-only=json-v1"])
-    return {test["name"] for test in json.loads(listing)["tests"]}
-
-
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("preset", help="of CMakePresets.json; it must be built")
     parser.add_argument("kinds", nargs="+", choices=AT_A_TIME)
     parser.add_argument("--only", default=".", metavar="REGEX", help="only tests with such a name")
     parser.add_argument("--without", default="", metavar="REGEX", help="no tests with such a name")
-    parser.add_argument("--no-second-try", action="store_true")
+    parser.add_argument("--skipped", action="store_true", help="only tests of which the last run has skipped a part")
     options = parser.parse_args()
     os.chdir(Path(__file__).resolve().parents[1])
 
     summary = Summary(options.without)
+    record = Path("build", options.preset, "skipped.txt")  # A line has a kind and a name.
+    skipped_before = [line.split(" ", 1) for line in record.read_text().splitlines()] if options.skipped else []
+    skipped = []
     for kind in options.kinds:
-        for result in run(options.preset, kind, options.only, options.without):
-            if (result.failed and not options.no_second_try and result.only_missed_a_time_limit()
-                    and result.name in listed_for_second_try(options.preset)):
-                summary.second_tries.append(result.name)
-                summary.results += run(options.preset, kind, f"^{re.escape(result.name)}$")
-            else:
-                summary.results.append(result)
+        again = "|".join(f"^{re.escape(name)}$" for its_kind, name in skipped_before if its_kind == kind)
+        if names := again if options.skipped else options.only:
+            results = run(options.preset, kind, names, options.without)
+            summary.results += results
+            skipped += [f"{kind} {result.name}\n" for result in results if result.skips()]
+    if record.parent.exists():
+        record.write_text("".join(skipped))
     print(summary)
     if path := os.environ.get("BELLWETHER_SUMMARY"):  # For .ci/run, which repeats all summaries at its end.
         with open(path, "a", encoding="utf-8") as file:

@@ -38,7 +38,7 @@ foreach(source IN LISTS fuzzers)
         set(count ${mutations})
     endif()
     add_test(NAME fuzz_smoke.${name} COMMAND ${program} ${corpus} ${dictionary} ${count})
-    set_tests_properties(fuzz_smoke.${name} PROPERTIES TIMEOUT 120 LABELS long)
+    set_tests_properties(fuzz_smoke.${name} PROPERTIES TIMEOUT ${seconds_a_test} LABELS long)
 endforeach()
 
 # The canary passes by being caught.

@@ -9,12 +9,14 @@ import unittest
 from pathlib import Path
 
 import harness
+from run import quotas
 
 ROOT = Path(__file__).resolve().parents[2]
 BORROWED = (".ci/run", ".clang-format", ".clang-tidy", ".gitignore", "CMakePresets.json", "tests/run.py",
             "tools/lint/run.sh", "tools/lint/tidy.py", "tools/steps.sh", "tools/test.sh")
 NOT_NEEDED = ("tools/install-dependencies.sh", "tools/lint/clients.sh", "tests/build_releases.sh",
               "tests/host_project_test.sh")
+KINDS = ("unit", "uses", "system", "long", "flood", "integration", "programs")
 PROJECT = """
 cmake_minimum_required(VERSION 3.25)
 project(small CXX)
@@ -23,15 +25,14 @@ add_compile_options(-Wall)
 include_directories(.)
 add_library(quick_tests node/one.cpp node/two.cpp)
 add_custom_target(canary)
+add_custom_target(system_tests)
 add_custom_target(client_tests)
 add_custom_target(node_tests)
-foreach(kind unit system long flood integration)
+foreach(kind unit uses system long flood integration programs)
     add_test(NAME node_tests.${kind} COMMAND ${PROJECT_SOURCE_DIR}/tests/${kind})
     set_tests_properties(node_tests.${kind} PROPERTIES LABELS ${kind} SKIP_RETURN_CODE 77)
 endforeach()
-set_property(TEST node_tests.system APPEND PROPERTY LABELS second_try)
 """
-LATE = r"""printf 'unknown file: Failure\nC++ exception with description "missed a time limit: x" thrown\n'; """
 FAILED = "echo ' 1 FAILED TEST'; exit 1"
 
 
@@ -41,8 +42,10 @@ class _SmallProject(unittest.TestCase):
         for name in BORROWED:
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(ROOT / name, self.root / name)
-        for name in (*NOT_NEEDED, "tests/unit", "tests/system", "tests/long", "tests/flood", "tests/integration"):
+        for name in (*NOT_NEEDED, *(f"tests/{kind}" for kind in KINDS)):
             self.script(name, "true")
+        for name in ("layout", "manual"):
+            self.script(f"tools/lint/{name}.py", "", "/usr/bin/python3")
         self.write("CMakeLists.txt", PROJECT)
         self.write("node/shared.hpp", "#pragma once\n")
         self.write("node/one.cpp", "int one() { return 1; }\n")
@@ -52,8 +55,8 @@ class _SmallProject(unittest.TestCase):
         (self.root / name).parent.mkdir(parents=True, exist_ok=True)
         (self.root / name).write_text(text)
 
-    def script(self, name, text):
-        self.write(name, f"#!/bin/sh\n{text}\n")
+    def script(self, name, text, interpreter="/bin/sh"):
+        self.write(name, f"#!{interpreter}\n{text}".strip() + "\n")
         (self.root / name).chmod(0o755)
 
     def expect(self, status, command, *words):
@@ -128,41 +131,38 @@ class TestCommand(_SmallProject):
         self.write("node/one.cpp", "mistake\n")
         self.expect(1, "tools/test.sh", "build +FAILED")
 
-    def test_a_listed_test_that_was_late_gets_a_second_try_and_is_named(self):
-        self.only_at_first("system", LATE + FAILED)
-        self.expect(0, "tools/test.sh", "second try: node_tests.system")
-        self.only_at_first("system", LATE + FAILED)
-        self.expect(1, "tests/run.py dev system --no-second-try")
-        self.script("tests/system", LATE + FAILED)
-        self.expect(1, "tools/test.sh", "second try: node_tests.system", "FAILED: node_tests.system")
+    def test_no_failure_gets_a_second_try(self):
+        for kind, option in (("unit", ""), ("uses", ""), ("system", "--all")):
+            for fault in (FAILED, "kill -SEGV $$"):
+                with self.subTest(kind=kind, fault=fault):
+                    self.only_at_first(kind, fault)
+                    self.expect(1, f"tools/test.sh {option}", f"FAILED: node_tests.{kind}")
 
-    def test_nothing_else_is_forgiven(self):
-        for kind, fault in (("unit", LATE + FAILED),
-                            ("system", "kill -SEGV $$"),
-                            ("system", LATE + "kill -SEGV $$"),
-                            ("system", LATE + "echo 'Assertion failed: ok (src/mailbox.cpp:99)'; " + FAILED),
-                            ("system", LATE + "echo UNSAFE; " + FAILED),
-                            ("system", LATE + r"printf 'x.cpp:1: Failure\nalpha crashed\n'; " + FAILED),
-                            ("system", r"printf 'x.cpp:1: Failure\nExpected: a < b\n'; " + FAILED)):
-            with self.subTest(fault):
-                self.only_at_first(kind, fault)
-                self.assertNotIn("second try", self.expect(1, "tools/test.sh", f"FAILED: node_tests.{kind}"))
-                self.script(f"tests/{kind}", "true")
+    def test_as_many_tests_run_at_a_time_as_the_quota_allows(self):
+        self.write("own", "3:cpu,cpuacct:/old\n2:memory:/old\n0::/slice/job\n")
+        for name, text in {"cpu.max": "max 100000", "slice/cpu.max": "150000 100000", "slice/job/cpu.max": "max 100000",
+                           "cpu,cpuacct/cpu.cfs_quota_us": "-1", "cpu,cpuacct/cpu.cfs_period_us": "100000",
+                           "cpu,cpuacct/old/cpu.cfs_quota_us": "25000",
+                           "cpu,cpuacct/old/cpu.cfs_period_us": "50000"}.items():
+            self.write(f"cgroups/{name}", text + "\n")
+        self.assertEqual(list(quotas(self.root / "cgroups", self.root / "own")), [0.5, 1.5])
 
     def test_the_summary_repeats_why_a_test_failed(self):
         self.script("tests/unit", r"printf '/src/x.cpp:1: Failure\nValue of: up\n  Actual: false\n\n'; " + FAILED)
         self.write("sets_test.py", "import unittest\nunittest.TestCase().assertEqual({42}, set())\n")
-        self.script("tests/system", f"python3 {self.root}/sets_test.py")
+        self.script("tests/uses", f"python3 {self.root}/sets_test.py")
         self.expect(1, "tools/test.sh", "FAILED: node_tests.unit: x.cpp:1: Failure Value of: up Actual: false\n",
-                    "FAILED: node_tests.system: sets_test.py:2: AssertionError: Items in the first set .*: 42\n")
-        self.script("tests/system", "echo 'lab.process.Failure: it ended with status 1'; exit 1")
-        self.expect(1, "tools/test.sh", "FAILED: node_tests.system: lab.process.Failure: it ended with status 1")
+                    "FAILED: node_tests.uses: sets_test.py:2: AssertionError: Items in the first set .*: 42\n")
+        self.script("tests/uses", "echo 'lab.process.Failure: it ended with status 1'; exit 1")
+        self.expect(1, "tools/test.sh", "FAILED: node_tests.uses: lab.process.Failure: it ended with status 1")
 
     def test_skips_are_counted_and_named(self):
         self.script("tests/unit", "exit 77")
-        self.script("tests/system", "seq 10000; echo 'SKIPPED the Go example: go is missing'")
-        self.expect(0, "tools/test.sh", "skipped: node_tests.unit", "skipped: node_tests.system: the Go example",
+        self.script("tests/uses", "seq 10000; echo 'SKIPPED the Go example: go is missing'")
+        self.expect(0, "tools/test.sh", "skipped: node_tests.unit", "skipped: node_tests.uses: the Go example",
                     "1 passed, 0 failed, 2 skipped")
+        self.script("tests/uses", "true")
+        self.expect(0, "tests/run.py dev unit uses system --skipped", "1 passed, 0 failed, 1 skipped")
 
     def test_a_missing_program_and_no_tests_at_all_are_failures(self):
         (self.root / "tests/unit").unlink()
@@ -172,9 +172,14 @@ class TestCommand(_SmallProject):
 
 class WholeRun(_SmallProject):
     def test_each_step_that_fails_makes_it_fail(self):
+        harness.need_root("to run the tests as another user")
         self.script("tools/lint/run.sh", "true")
         self.expect(0, ".ci/run", "left out: .*sim_tests")
-        for step, name, fault in (("tests", "tests/system", "false"),
+        for step, name, fault in (("tests", "tests/uses", "false"),
+                                  ("tests", "tests/uses", 'case $0 in *" "*) false ;; esac'),
+                                  ("tests", "tests/uses", "test $(id -u) = 0"),
+                                  ("skipped", "tests/uses", "test $(id -u) = 0 || exit 77; false"),
+                                  ("more tests", "tests/system", "false"),
                                   ("releases", "tests/build_releases.sh", "false"),
                                   ("more tests", "tests/long", "false"),
                                   ("floods", "tests/flood", "false"),
@@ -187,10 +192,11 @@ class WholeRun(_SmallProject):
                 self.expect(1, ".ci/run", f"(?m)^{step} +FAILED")
                 self.script(name, "true")
         self.script("tests/unit", "pwd -P | grep -v /tsan$")
-        self.write("tests/tidy_test.py", "exit(1)")
+        self.script("tools/lint/layout.py", "false")
+        self.script("tests/programs", "false")
         self.script("tests/package_test.sh", "false")
         said = self.expect(1, ".ci/run --full", "(?m)^asan +passed", "(?m)^tsan +FAILED", "(?m)^headers +FAILED",
-                           "(?m)^packages +FAILED")
+                           "(?m)^programs +FAILED", "(?m)^packages +FAILED")
         self.assertNotIn("left out", said)
 
 
@@ -202,7 +208,7 @@ class Kinds(_SmallProject):
         self.assertGreater(len(tests), 2000)
         for test in tests:
             labels = next((each["value"] for each in test["properties"] if each["name"] == "LABELS"), [])
-            self.assertEqual(len({"unit", "system", "long", "flood", "integration"} & set(labels)), 1, test["name"])
+            self.assertEqual(len(set(KINDS) & set(labels)), 1, test["name"])
 
 
 if __name__ == "__main__":

@@ -22,16 +22,18 @@ target_compile_options(bellwether_planted PRIVATE ${flags_of_simulation})
 set_target_properties(bellwether_planted PROPERTIES UNITY_BUILD ${BELLWETHER_UNITY})
 
 get_target_property(libraries rule_tests LINK_LIBRARIES)
-add_executable(planted_rule_tests $<TARGET_OBJECTS:rule_tests>)
+# The optimised objects come first, as in rule_tests.
+add_executable(planted_rule_tests $<TARGET_OBJECTS:bellwether_planted> $<TARGET_OBJECTS:bellwether_checker>
+                                  $<TARGET_OBJECTS:bellwether_test_support> $<TARGET_OBJECTS:rule_tests>)
 target_link_libraries(planted_rule_tests PRIVATE bellwether_planted ${libraries})
 add_dependencies(planted_rule_tests rule_tests)
 
 bellwether_library(bellwether_mutants SOURCES directed.cpp hunt.cpp LINK bellwether_sim)
 bellwether_test_program(
-    mutants_tests SOURCES mutants_test.cpp LINK bellwether_planted bellwether_mutants PROPERTIES TIMEOUT 600 LABELS long)
+    mutants_tests SOURCES mutants_test.cpp LINK bellwether_planted bellwether_mutants PROPERTIES LABELS long)
 bellwether_program(mutants SOURCES mutants_main.cpp LINK bellwether_planted bellwether_mutants CLI11::CLI11)
 add_dependencies(mutants planted_rule_tests mutants_tests)
 
 # Every bug is caught where it was caught before.
 add_test(NAME mutants COMMAND mutants)
-set_tests_properties(mutants PROPERTIES TIMEOUT 900 LABELS long)
+set_tests_properties(mutants PROPERTIES TIMEOUT ${seconds_a_test} LABELS long)

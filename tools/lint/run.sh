@@ -6,7 +6,7 @@ source tools/steps.sh
 
 usage() {
     cat <<'END'
-Usage: tools/lint/run.sh [--full] [format] [shell] [python] [types] [clients] [tidy]
+Usage: tools/lint/run.sh [--full] [layout] [manual] [format] [shell] [python] [types] [clients] [tidy]
 
 Runs the checks that are named, or all. Each reads all files, but for tidy: see tools/lint/tidy.py --help, also for
 --full. tools/install-dependencies.sh --ci installs the programs.
@@ -20,6 +20,8 @@ sources() {
     find . \( -path ./build -o -name .git -o -name node_modules \) -prune -o -type f \( "$@" \) -printf '%P\0'
 }
 
+lint_layout() { /usr/bin/python3 -B tools/lint/layout.py; }
+lint_manual() { /usr/bin/python3 -B tools/lint/manual.py; }
 lint_format() { sources -name '*.[ch]pp' | xargs -0 clang-format-16 --dry-run --Werror; }
 lint_shell() {
     sources -name '*.sh' -o -path ./.ci/run -o -name postinst -o -name prerm -o -name postrm |
@@ -42,13 +44,13 @@ lint_tidy() {
 checks=() full=()
 for argument in "$@"; do
     case $argument in
-        format | shell | python | types | clients | tidy) checks+=("$argument") ;;
+        layout | manual | format | shell | python | types | clients | tidy) checks+=("$argument") ;;
         --full) full=(--full) ;;
         -h | --help) usage && exit 0 ;;
         *) usage >&2 && exit 2 ;;
     esac
 done
-((${#checks[@]} > 0)) || checks=(format shell python types clients tidy)
+((${#checks[@]} > 0)) || checks=(layout manual format shell python types clients tidy)
 for check in "${checks[@]}"; do
     step "$check" "lint_$check"
 done

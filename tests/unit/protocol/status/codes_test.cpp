@@ -1,4 +1,4 @@
-// The codes of findings that are hard to bring about with real daemons. tests/tidy_test.py wants a test for each code.
+// The codes of findings that are hard to bring about with real daemons. tools/lint/layout.py wants a test for each.
 #include <gtest/gtest.h>
 
 #include <functional>

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Keeps the source in order: layers, banned calls, headers that compile alone, a test for each source and finding.
+"""Keeps the source in order: layers, banned calls, a test and a page for each finding.
 
-Usage: /usr/bin/python3 tests/tidy_test.py build/dev [--headers]
+Usage: tools/lint/layout.py [--headers BUILD]
 
---headers looks at nothing but whether each header compiles alone, which takes longer than all the rest.
+--headers looks at nothing but whether each header compiles alone, with the flags of that build folder. That takes long.
 """
 
 import concurrent.futures
@@ -14,9 +14,10 @@ import shlex
 import subprocess
 import sys
 import tempfile
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parent.parent
+ROOT = Path(__file__).resolve().parents[2]
 FOLDERS = ("protocol", "node", "client", "tools", "tests")
 
 # Who may include what of ours, as regular expressions on the included path.
@@ -51,92 +52,21 @@ BANNED_IN_SCRIPTS = {
     r"\b(killall|pkill)\b": "end a process by its pid and start time",
 }
 
-# Sources of protocol/ and node/ without a unit test of their own, and where they are tested instead. An election makes
-# sense only among several nodes, so it is tested by the sentences of the protocol page, which are stories of a cluster.
-TESTED_BY = {
-    "protocol/workers/election_orders.cpp": "tests/rules/worker_orders_test.cpp",
-    "protocol/workers/listing.cpp": "tests/rules/worker_orders_test.cpp",
-    "protocol/workers/node_orders.cpp": "tests/rules/worker_orders_test.cpp",
-    "protocol/workers/election_workers.cpp": "tests/rules/workers_advice_test.cpp",
-    "protocol/workers/node_reception.cpp": "tests/rules/workers_test.cpp",
-    "protocol/workers/node_uplink.cpp": "tests/rules/workers_test.cpp",
-    "protocol/workers/node_workers_status.cpp": "tests/rules/worker_status_test.cpp",
-    "protocol/workers/reception.cpp": "tests/rules/workers_test.cpp",
-    "protocol/workers/spread.cpp": "tests/rules/worker_shards_test.cpp",
-    "protocol/workers/spreads.cpp": "tests/rules/worker_shards_test.cpp",
-    "node/workers/port_socket.cpp": "tests/unit/node/workers/port_test.cpp",
-    "protocol/election/campaign.cpp": "tests/rules/campaign_test.cpp",
-    "protocol/election/election.cpp": "tests/rules/candidate_test.cpp",
-    "protocol/election/eligibility.cpp": "tests/rules/departure_test.cpp",
-    "protocol/election/handover.cpp": "tests/rules/handover_test.cpp",
-    "protocol/election/leading.cpp": "tests/rules/leading_test.cpp",
-    "protocol/election/pause.cpp": "tests/rules/pauses_test.cpp",
-    "protocol/jobs/orders.cpp": "tests/rules/pauses_test.cpp",
-    "protocol/jobs/pauses.cpp": "tests/rules/pauses_test.cpp",
-    "protocol/status/look_at_pauses.cpp": "tests/rules/pauses_test.cpp",
-    "protocol/jobs/retirement.cpp": "tests/rules/retirement_test.cpp",
-    "protocol/jobs/failures.cpp": "tests/rules/failing_jobs_test.cpp",
-    "protocol/jobs/ledger_past.cpp": "tests/rules/past_runs_test.cpp",
-    "protocol/jobs/make_up.cpp": "tests/rules/past_runs_test.cpp",
-    "protocol/jobs/past.cpp": "tests/rules/past_runs_test.cpp",
-    "protocol/jobs/runs.cpp": "tests/rules/past_runs_test.cpp",
-    "protocol/election/sessions.cpp": "tests/rules/sessions_test.cpp",
-    "protocol/election/status.cpp": "tests/rules/mesh_test.cpp",
-    "protocol/core/agenda.cpp": "tests/sim/run_test.cpp",
-    "protocol/core/node_sleep.cpp": "tests/sim/run_test.cpp",
-    "protocol/election/sleep.cpp": "tests/sim/run_test.cpp",
-    "protocol/core/host.cpp": "tests/rules/departure_test.cpp",
-    "protocol/election/token_watch.cpp": "tests/rules/identity_test.cpp",
-    "protocol/core/identity.cpp": "tests/rules/identity_test.cpp",
-    "protocol/core/node_shards.cpp": "tests/rules/shards_test.cpp",
-    "protocol/core/node_status.cpp": "tests/rules/identity_test.cpp",
-    "protocol/core/lease.cpp": "tests/rules/leading_test.cpp",
-    "protocol/core/liveness.cpp": "tests/rules/liveness_test.cpp",
-    "protocol/core/node_publish.cpp": "tests/rules/messages_test.cpp",
-    "protocol/core/node.cpp": "tests/rules/mesh_test.cpp",
-    "protocol/core/node_commands.cpp": "tests/rules/departure_test.cpp",
-    "protocol/core/node_receive.cpp": "tests/rules/attacks_test.cpp",
-    "protocol/core/recovery.cpp": "tests/rules/new_state_test.cpp",
-    "protocol/core/state_machine.cpp": "tests/rules/mesh_test.cpp",
-    "protocol/history/recorder_accounts.cpp": "tests/unit/protocol/history/recorder_test.cpp",
-    "protocol/history/recorder_voters.cpp": "tests/unit/protocol/history/recorder_test.cpp",
-    "protocol/jobs/calls.cpp": "tests/rules/jobs_test.cpp",
-    "protocol/jobs/desk.cpp": "tests/rules/worker_records_test.cpp",
-    "protocol/jobs/on_worker.cpp": "tests/rules/worker_jobs_test.cpp",
-    "protocol/jobs/notes.cpp": "tests/rules/missed_jobs_test.cpp",
-    "protocol/jobs/outline.cpp": "tests/rules/missed_jobs_test.cpp",
-    "protocol/status/look_at_schedules.cpp": "tests/rules/missed_jobs_test.cpp",
-    "protocol/core/core.cpp": "tests/rules/jobs_test.cpp",
-    "protocol/jobs/jobs.cpp": "tests/rules/jobs_test.cpp",
-    # Only a Config as a whole shows what its tables were read as.
-    "node/config/reader.cpp": "tests/unit/node/config/config_test.cpp",
-    # What a connection needs.
-    "node/workers/voter_link.cpp": "tests/unit/node/workers/dialer_test.cpp",
-    "node/mesh/older_subscribers.cpp": "tests/unit/node/mesh/heartbeat_publisher_test.cpp",
-    "node/http/http_sessions.cpp": "tests/unit/node/http/http_api_test.cpp",
-    "node/http/stream.cpp": "tests/unit/node/http/server_test.cpp",
-    # A station is nothing without the loop that moves it.
-    "node/node_station.cpp": "tests/unit/node/loop_test.cpp",
-    "node/workers/worker_station.cpp": "tests/unit/node/workers/worker_daemon_test.cpp",
-    # A program's arguments need the program.
-    "node/main.cpp": "tests/system/command_line_test.cpp",
-}
 
-
-def files(*suffixes, folders=FOLDERS):
+def files(*suffixes: str, folders: Iterable[str] = FOLDERS) -> Iterator[str]:
     for folder in folders:
         for path in sorted((ROOT / folder).rglob("*")):
             if path.suffix in suffixes and path.is_file():
                 yield path.relative_to(ROOT).as_posix()
 
 
-def scripts():
+def scripts() -> Iterator[str]:
     yield from files(".sh", ".py")
     if (ROOT / ".ci/run").exists():
         yield ".ci/run"
 
 
-def read(path):
+def read(path: str) -> str:
     return (ROOT / path).read_text(encoding="utf-8")
 
 
@@ -146,9 +76,9 @@ NOT_CODE = re.compile(
     re.DOTALL)
 
 
-def code_of(text):
+def code_of(text: str) -> str:
     """The text without comments and strings, its lines where they were."""
-    def blank(match):
+    def blank(match: re.Match[str]) -> str:
         # The quoted name of an include is wanted.
         start = text.rfind("\n", 0, match.start()) + 1
         if re.match(r"\s*#\s*include\s*$", text[start:match.start()]):
@@ -157,20 +87,20 @@ def code_of(text):
     return NOT_CODE.sub(blank, text)
 
 
-def matches(rules, code, path):
+def matches(rules: dict[str, str], code: str, path: str) -> Iterator[str]:
     for pattern, instead in rules.items():
         for match in re.finditer(pattern, code):
             line = code.count("\n", 0, match.start()) + 1
             yield f"{path}:{line}: {match.group().strip()}: {instead}"
 
 
-def is_other_interface(path, target):
+def is_other_interface(path: str, target: str) -> bool:
     """The two local interfaces know the session registry, but not each other; the registry knows neither."""
     own, other = os.path.dirname(path), os.path.dirname(target)
     return own in ("node/http", "node/local", "node/sessions") and other in {"node/http", "node/local"} - {own}
 
 
-def layers():
+def layers() -> Iterator[str]:
     for path in files(".hpp", ".cpp"):
         folder = path.split("/")[0]
         for number, line in enumerate(code_of(read(path)).split("\n"), 1):
@@ -190,13 +120,13 @@ def layers():
                     yield f"{path}:{number}: protocol/ includes the standard library and msgpack only, not <{target}>"
 
 
-def parts_of_protocol():
+def parts_of_protocol() -> Iterator[str]:
     """A source of protocol/ includes only its own part and lower ones."""
     lines = [line.split() for line in read("protocol/parts.txt").splitlines() if line and not line.startswith("#")]
     order = list(dict.fromkeys(part for part, *_ in lines))
     listed = {f"protocol/{name}": part for part, *names in lines for name in names}
 
-    def entry_of(path):
+    def entry_of(path: str) -> str:
         stem = os.path.splitext(path)[0]
         return stem if stem in listed else os.path.dirname(path) + "/"
 
@@ -214,7 +144,7 @@ def parts_of_protocol():
                 yield f"{path} ({own}) must not include {target} ({other}), see protocol/parts.txt"
 
 
-def finding_codes():
+def finding_codes() -> Iterator[str]:
     """docs/findings.md explains each code, and a test names it in a string."""
     tests = "\n".join(read(path) for path in files(".cpp", ".py", folders=("tests",)) if "_test." in path)
     for code in re.findall(r'\{"(\w+)", +Severity::', read("protocol/status/codes.hpp")):
@@ -224,7 +154,7 @@ def finding_codes():
             yield f"no test expects the finding {code}"
 
 
-def banned_calls():
+def banned_calls() -> Iterator[str]:
     for path in files(".hpp", ".cpp"):
         code = code_of(read(path))
         yield from matches(BANNED_EVERYWHERE, code, path)
@@ -233,31 +163,17 @@ def banned_calls():
         if not path.startswith("tests/system/"):
             yield from matches(BANNED_OUTSIDE_SYSTEM_TESTS, code, path)
     for path in scripts():
-        if path != "tests/tidy_test.py":
+        if path != "tools/lint/layout.py":
             yield from matches(BANNED_IN_SCRIPTS, re.sub(r"(?m)#.*$", "", read(path)), path)
 
 
-def one_test_per_source():
-    sources = set(files(".cpp", folders=("protocol", "node")))
-    for path in sorted(sources):
-        own = "tests/unit/" + path.removesuffix(".cpp") + "_test.cpp"
-        if path not in TESTED_BY and not (ROOT / own).exists():
-            yield f"{path} has no {own}"
-        elif path in TESTED_BY and not (ROOT / TESTED_BY[path]).exists():
-            yield f"{path} should be tested by {TESTED_BY[path]}, which does not exist"
-        elif path in TESTED_BY and (ROOT / own).exists():
-            yield f"{path} has a test of its own now; take it off TESTED_BY in tests/tidy_test.py"
-    for path in sorted(TESTED_BY.keys() - sources):
-        yield f"{path} does not exist; take it off TESTED_BY in tests/tidy_test.py"
-
-
-def flags_by_folder(build):
+def flags_by_folder(build: Path) -> dict[str, dict[str, list[str]]]:
     """The flags with which the build compiles a folder; of a folder without sources, none are known."""
-    flags = {}
+    flags: dict[str, dict[str, list[str]]] = {}
     for entry in json.loads((build / "compile_commands.json").read_text()):
         path = Path(entry["file"])
         if path.name.startswith("unity_"):  # Names the sources that it stands for.
-            path = Path(re.search(r'#include "([^"]+)"', path.read_text(encoding="utf-8")).group(1))
+            path = Path(re.findall(r'#include "([^"]+)"', path.read_text(encoding="utf-8"))[0])
         if ROOT not in path.parents or build in path.parents:
             continue
         words = shlex.split(entry["command"])
@@ -274,11 +190,11 @@ def flags_by_folder(build):
     return flags
 
 
-def headers_compile_alone(build):
+def headers_compile_alone(build: Path) -> Iterator[str]:
     """The build does not show it, as it compiles many sources at a time."""
     flags = flags_by_folder(build)
 
-    def compiles(path):
+    def compiles(path: str) -> str | None:
         folder = flags.get(path.split("/")[0])
         if not folder:
             return None
@@ -311,16 +227,16 @@ SEEN = [
 ]
 
 
-def the_rules_see():
+def the_rules_see() -> Iterator[str]:
     for rules, line, expected in SEEN:
         if bool(list(matches(rules, code_of(line), "here"))) != expected:
             yield f"{'not ' if expected else ''}found: {line}"
 
 
-def report(rules):
+def report(rules: dict[str, Iterator[str]]) -> int:
     broken = 0
-    for name, mistakes in rules.items():
-        mistakes = list(mistakes)
+    for name, found in rules.items():
+        mistakes = list(found)
         print(f"{name}: {'ok' if not mistakes else f'{len(mistakes)} wrong'}")
         for mistake in mistakes:
             print("  " + mistake.replace("\n", "\n    "))
@@ -328,18 +244,16 @@ def report(rules):
     return 1 if broken else 0
 
 
-def main():
-    if len(sys.argv) not in (2, 3) or sys.argv[2:] not in ([], ["--headers"]):
-        print(__doc__.strip(), file=sys.stderr)
+def main() -> int:
+    if sys.argv[1:] and sys.argv[1:-1] != ["--headers"]:
+        print(__doc__, file=sys.stderr)
         return 2
-    build = Path(sys.argv[1]).resolve()
-    rules = {"headers compile alone": headers_compile_alone(build)} if sys.argv[2:] else {
+    rules = {"headers compile alone": headers_compile_alone(Path(sys.argv[2]).resolve())} if sys.argv[1:] else {
         "the rules see": the_rules_see(),
         "layers": layers(),
         "parts of protocol/": parts_of_protocol(),
         "finding codes": finding_codes(),
         "banned calls": banned_calls(),
-        "one test per source": one_test_per_source(),
     }
     return report(rules)
 

@@ -1,12 +1,12 @@
 """The three uses at the top of the README, run as they are printed, but for their ports and folder."""
 
 import re
+import shlex
 import subprocess
 
 import harness
 from harness import ROOT, until
-
-README = (ROOT / "README.md").read_text()
+from uses import README
 
 
 def section(heading):
@@ -19,7 +19,7 @@ def code_in(heading):
     return re.search(r"(?ms)^```(?:sh|python)\n(.*?)^```", section(heading))[1]
 
 
-class Uses(harness.TestCase):
+class _Uses(harness.TestCase):
     def shell(self):
         """In a copy of the repository whose meshes have free ports, and a lease that outlasts a busy host."""
         self.home = self.folder()
@@ -38,10 +38,8 @@ class Uses(harness.TestCase):
     def type_into(self, process, text):
         print(text.replace("/tmp/three", str(self.home)), file=process.stdin, flush=True)
 
-    def test_the_opening_says_how_it_works(self):
-        for word in ("ZeroMQ", "PUB/SUB", "DEALER/ROUTER", "msgpack", "bully", "quorum", "lease", "subscribe"):
-            self.assertIn(word, README.partition("```")[0])
 
+class FileAndTopic(_Uses):
     def test_nodes_start_from_a_file_and_a_subscriber_sees_a_failover(self):
         shell = self.shell()
         self.type_into(shell, code_in("Start nodes from a config file"))
@@ -58,12 +56,29 @@ class Uses(harness.TestCase):
         self.type_into(shell, f"{stop}; wait; exit")
         self.assertEqual(shell.wait(), 0, shell.output())
 
+
+class Chaos(_Uses):
     def test_a_chaos_script_kills_leaders_and_judges_the_mesh(self):
         shell = self.shell()
         self.type_into(shell, code_in("Kill nodes with a chaos script") + "exit")
         self.assertEqual(shell.wait(120), 0, shell.output())
         verdict = re.search(r"ends with `(.*?)`", section("Kill nodes with a chaos script"))[1]
         self.assertRegex(shell.output(), rf"(?s)kill \w+.* leads, elected.*{verdict}")
+
+
+class Commands(harness.TestCase):
+    def test_each_that_the_readme_prints_exists_and_knows_its_options(self):
+        blocks = "".join(re.findall(r"(?ms)^```\w*\n(.*?)^```", README))
+        lines = re.findall(r"(?m)^ *((?:tools/|bellwetherd? ).*?)(?: -- .*| \| .*)?$", blocks)
+        self.assertGreater(len(lines), 10)
+        for line in lines:
+            with self.subTest(line):
+                program, *words = shlex.split(line, comments=True)
+                known = harness.run(program, *words[:program == "bellwether"], "--help", cwd=ROOT).out
+                for word in words:
+                    if word.startswith("--"):
+                        self.assertIn(word, known)
+                    self.assertTrue(not word.startswith("configs/") or (ROOT / word).exists(), word)
 
 
 if __name__ == "__main__":

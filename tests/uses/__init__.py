@@ -1,0 +1,20 @@
+"""One test with real daemons for each use that the README names. tools/test.sh runs them.
+
+A busy host cannot fail them: they ask only for what must come, and for what must never be. What must stay as it is, and
+all details, belong in tests/system/.
+"""
+
+import re
+import shlex
+
+from harness import ROOT
+
+README = (ROOT / "README.md").read_text()
+PATIENT = '[local]\nsession_timeout = "1h"'
+
+
+def line_with(option: str) -> tuple[list[str], str]:
+    """The README's first line of `run` that has this option, up to its command, and the name of its election."""
+    found = re.search(rf"(bellwether run --election (\S+) {option}\b.*? --) ", README)
+    assert found, f"the README has lost the line with {option}"
+    return shlex.split(found[1]), found[2]
