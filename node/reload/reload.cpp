@@ -1,9 +1,6 @@
 #include "node/reload/reload.hpp"
 
 #include <algorithm>
-#include <cstddef>
-#include <filesystem>
-#include <system_error>
 #include <tuple>
 #include <utility>
 
@@ -11,7 +8,6 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <spdlog/spdlog.h>
 
 #include "node/config/setup.hpp"
 #include "node/mesh/tcp_port.hpp"
@@ -19,27 +15,6 @@
 
 namespace bellwether::node {
 namespace {
-
-constexpr std::size_t max_waiting_clients = 64;
-
-// Clients accept texts of up to 4 KiB.
-constexpr std::size_t most_told = 20;
-constexpr std::size_t most_bytes_told = 3000;
-
-// Keeps the first lines and the number of the others, so that the text fits into a reply.
-std::vector<std::string> first_of(const std::vector<std::string>& all) {
-    std::vector<std::string> first;
-    std::size_t bytes = 0;
-    for (const std::string& each : all) {
-        bytes += each.size();
-        if (first.size() == most_told || (!first.empty() && bytes > most_bytes_told)) break;
-        first.push_back(each);
-    }
-    if (first.size() < all.size()) first.push_back(fmt::format("and {} more", all.size() - first.size()));
-    return first;
-}
-
-std::string lines_of(const std::vector<std::string>& lines) { return fmt::format("{}", fmt::join(lines, "\n")); }
 
 // A file with security.mode = "off" may omit the keys. A daemon that uses encryption would take that for removed keys.
 std::optional<std::string> missing_key(const Config& running, const Config& read) {
@@ -75,31 +50,11 @@ Reload::Reload(Config running, StartedNode self, std::string own, std::vector<pr
       self_{std::move(self)},
       own_{std::move(own)},
       voters_{std::move(voters)},
-      ids_{ids} {
+      ids_{ids},
+      queue_{running_.file,
+             [this] { return [this, mesh = present()](Config file) { return check(std::move(file), mesh); }; }} {
     for (const NodeConfig* voter : voters_.empty() ? running_.voters() : std::vector<const NodeConfig*>{}) {
         voters_.push_back(voter->id);
-    }
-}
-
-Reload::~Reload() {
-    if (thread_.joinable()) thread_.join();
-}
-
-bool Reload::ask(std::optional<Asking> asking) {
-    if (waiting_.size() >= max_waiting_clients) return false;
-    if (asking) waiting_.push_back(*asking);
-    again_ = true;
-    if (!thread_.joinable() && results_.size() == 0) begin();
-    return true;
-}
-
-void Reload::begin() {
-    again_ = false;
-    served_ = std::exchange(waiting_, {});
-    try {
-        thread_ = std::thread{[this, mesh = present()] { results_.post(read(mesh)); }};
-    } catch (const std::system_error& error) {
-        results_.post(std::vector{fmt::format("{}: cannot be read now: {}", running_.file.string(), error.what())});
     }
 }
 
@@ -111,21 +66,9 @@ PresentMesh Reload::present() const {
 }
 
 // Runs on its own thread. The members that it reads do not change until it has finished.
-Reload::Result Reload::read(const PresentMesh& mesh) const {
-    // Reading a pipe could block forever, and the daemon would wait for it when it exits.
-    if (std::error_code ignored;
-        std::filesystem::exists(running_.file, ignored) && !std::filesystem::is_regular_file(running_.file, ignored)) {
-        return std::vector{
-            fmt::format("{}: is not a regular file, so it cannot be read again", running_.file.string())};
-    }
-    auto loaded = load(running_.file);
-    if (const auto* errors = std::get_if<ConfigErrors>(&loaded)) {
-        std::vector<std::string> lines;
-        for (const ConfigError& error : *errors) lines.push_back(to_line(running_.file, error));
-        return first_of(lines);
-    }
+Reload::Queue::Result Reload::check(Config file, const PresentMesh& mesh) const {
     Reading reading;
-    reading.file = std::get<Config>(std::move(loaded));
+    reading.file = std::move(file);
     const NodeConfig* self = reading.file.find(self_.name);
     if (self == nullptr) {
         return std::vector{fmt::format(
@@ -179,33 +122,16 @@ void Reload::describe_changes(Reading& reading) const {
     if (!reading.after_restart.empty()) {
         lines.push_back(fmt::format("in effect after a restart: {}", fmt::join(reading.after_restart, ", ")));
     }
-    if (lines.empty()) lines.emplace_back("nothing has changed");
 }
 
 void Reload::take(const Hands& hands) {
-    std::vector<Result> results = results_.take();
-    if (results.empty()) return;
-    if (thread_.joinable()) thread_.join();
-    protocol::ControlReply reply = finish(results.front(), hands);
-    unseen_refusal_ = !reply.done && served_.empty() ? reply.text.substr(0, reply.text.find('\n')) : "";
-    for (const Asking& asking : std::exchange(served_, {})) {
-        reply.id = asking.request;
-        hands.answer(asking.caller, reply);
-    }
-    if (again_) begin();
+    queue_.take([&](Reading& reading) { return apply(reading, hands); }, hands.answer);
 }
 
-protocol::ControlReply Reload::refuse(const std::vector<std::string>& errors) const {
-    for (const std::string& line : errors) spdlog::error("{}", line);
-    spdlog::error("the configuration was read again and is refused, so nothing was changed");
-    return {.id = 0, .done = false, .reason = "bad_config", .text = lines_of(errors)};
-}
-
-protocol::ControlReply Reload::finish(Result& result, const Hands& hands) {
-    if (const auto* errors = std::get_if<std::vector<std::string>>(&result)) return refuse(*errors);
-    auto& [file, next, own, changes, after_restart] = std::get<Reading>(result);
+protocol::ControlReply Reload::apply(Reading& reading, const Hands& hands) {
+    auto& [file, next, own, changes, after_restart] = reading;
     if (!after_restart.empty()) changes.push_back(how_to_restart(next, file, hands.restart_order()));
-    for (const std::string& line : changes) spdlog::info("the configuration was read again: {}", line);
+    protocol::ControlReply reply = accept_reload(std::move(changes));
     gone_.insert(gone_.begin(), running_.nodes.begin(), running_.nodes.end());
     running_ = std::move(next);
     waiting_for_restart_ = std::move(after_restart);
@@ -216,7 +142,7 @@ protocol::ControlReply Reload::finish(Result& result, const Hands& hands) {
                  .self = *config.find(self_.name),
                  .own = own ? &*own : nullptr,
                  .after_restart = file.find(self_.name)});
-    return {.id = 0, .done = true, .reason = "", .text = lines_of(changes)};
+    return reply;
 }
 
 bool Reload::note_voters(std::vector<protocol::NodeId> voters) {

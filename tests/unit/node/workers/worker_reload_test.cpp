@@ -68,5 +68,13 @@ TEST_F(AWorkerReload, ChangesNothingAfterAMistake) {
     EXPECT_EQ(applied_key, "");
 }
 
+TEST_F(AWorkerReload, TellsTheFirstTwentyMistakesAndTheNumberOfTheOthers) {
+    std::string mistakes;
+    for (int i = 10; i < 35; ++i) mistakes += "colour" + std::to_string(i) + " = 1\n";
+    const std::string text = reply_after(mistakes + mesh_file::of_workers()).text;
+    EXPECT_THAT(text, HasSubstr("colour29"));
+    EXPECT_THAT(text, ::testing::EndsWith("\nand 5 more"));
+}
+
 }  // namespace
 }  // namespace bellwether::node

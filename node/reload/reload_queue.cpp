@@ -1,0 +1,54 @@
+#include "node/reload/reload_queue.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <spdlog/spdlog.h>
+
+namespace bellwether::node {
+namespace {
+
+// Clients accept texts of up to 4 KiB.
+constexpr std::size_t most_told = 20;
+constexpr std::size_t most_bytes_told = 3000;
+
+std::string lines_of(const std::vector<std::string>& lines) { return fmt::format("{}", fmt::join(lines, "\n")); }
+
+}  // namespace
+
+std::vector<std::string> first_of(const std::vector<std::string>& all) {
+    std::vector<std::string> first;
+    std::size_t bytes = 0;
+    for (const std::string& each : all) {
+        bytes += each.size();
+        if (first.size() == most_told || (!first.empty() && bytes > most_bytes_told)) break;
+        first.push_back(each);
+    }
+    if (first.size() < all.size()) first.push_back(fmt::format("and {} more", all.size() - first.size()));
+    return first;
+}
+
+std::variant<Config, Mistakes> load_again(const std::filesystem::path& file) {
+    // Reading a pipe could block forever, and the daemon would wait for it when it exits.
+    if (std::error_code ignored; std::filesystem::exists(file, ignored) && !is_regular_file(file, ignored)) {
+        return Mistakes{file.string() + ": is not a regular file, so it cannot be read again"};
+    }
+    auto loaded = load(file);
+    if (auto* config = std::get_if<Config>(&loaded)) return std::move(*config);
+    Mistakes mistakes;
+    for (const ConfigError& error : std::get<ConfigErrors>(loaded)) mistakes.push_back(to_line(file, error));
+    return first_of(mistakes);
+}
+
+protocol::ControlReply accept_reload(std::vector<std::string> changes) {
+    if (changes.empty()) changes.emplace_back("nothing has changed");
+    for (const std::string& line : changes) spdlog::info("the configuration was read again: {}", line);
+    return {.id = 0, .done = true, .reason = "", .text = lines_of(changes)};
+}
+
+protocol::ControlReply refuse_reload(const Mistakes& mistakes) {
+    for (const std::string& line : mistakes) spdlog::error("{}", line);
+    spdlog::error("the configuration was read again and is refused, so nothing was changed");
+    return {.id = 0, .done = false, .reason = "bad_config", .text = lines_of(mistakes)};
+}
+
+}  // namespace bellwether::node
