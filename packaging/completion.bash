@@ -11,7 +11,7 @@ _bellwether() {
             if [[ $word == -* ]]; then
                 words=$(grep -oE '^  (-., ?)?--[a-z-]+' <<<"$help" | grep -oE -- '--[a-z-]+')
             else
-                words=$(sed -n '/^Subcommands:/,/^$/s/^  \([a-z-]\+\) .*/\1/p' <<<"$help")
+                words=$(sed -n '/^Subcommands.*:$/,/^$/s/^  \([a-z-]\+\) .*/\1/p' <<<"$help")
             fi
             ;;
     esac

@@ -28,7 +28,7 @@ pages() {
         examples <<<"$help"
         printf '.SH "SEE ALSO"\n.BR bellwether (1),\n.BR mesh.toml (5),\n.BR bellwetherd (8)\n'
     } | gzip -9n >"$folder/man$section/$name.$section.gz"
-    sed -n '/^Subcommands:/I,/^$/s/^  \([a-z-]\+\) .*/\1/p' <<<"$help" | while read -r subcommand; do
+    sed -n '/^Subcommands.*:$/I,/^$/s/^  \([a-z-]\+\) .*/\1/p' <<<"$help" | while read -r subcommand; do
         pages "$@" "$subcommand"
     done
 }

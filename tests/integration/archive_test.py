@@ -91,8 +91,15 @@ class Archive(harness.TestCase):
             examples = re.split(r"(?m)^Examples?:", run(self.files / "bellwether", *command.split(), "--help").out)[1]
             self.assertLessEqual(*({line.strip() for line in text.splitlines()} for text in (examples, shown)))
 
+    def subcommands(self):
+        """Of all groups, whatever their headings are."""
+        names = re.findall(r"(?m)^  ([a-z][a-z-]*)  ", run(self.files / "bellwether", "--help").out)
+        self.assertIn("run", names)
+        return names
+
     def test_completion_offers_subcommands_and_their_options(self):
         offers = {"dr": "drain", "drain --k": "--keep", "member r": "remove", "member remove --l": "--lost"}
+        offers["''"] = " ".join(self.subcommands())
         for words, offered in offers.items():
             said = run("bash", "-c", f"""source completion.bash; PATH=$PWD:$PATH COMP_WORDS=(bellwether {words})
                 COMP_CWORD={len(words.split())} _bellwether; echo "${{COMPREPLY[*]}}" """, cwd=self.files)
@@ -100,9 +107,8 @@ class Archive(harness.TestCase):
 
     def test_each_command_and_each_key_has_its_page(self):
         harness.need("groff")
-        commands = re.findall(r"(?m)^  ([a-z][a-z-]*)  ", run(self.files / "bellwether", "--help").out)
-        self.assertIn("run", commands)
-        for command in "bellwether", "bellwetherd", "bellwether-observe", *(f"bellwether {name}" for name in commands):
+        commands = [f"bellwether {name}" for name in self.subcommands()]
+        for command in "bellwether", "bellwetherd", "bellwether-observe", *commands:
             page, = self.files.glob(f"man/man[18]/{command.replace(' ', '-')}.?.gz")
             source = gzip.decompress(page.read_bytes()).decode().replace("\\-", "-")
             self.assertIn("--help", source, page)

@@ -58,9 +58,17 @@ class Help(harness.TestCase):
         for command in commands:
             text = harness.run(*command, "--help").out
             self.assertLessEqual(max(map(len, text.splitlines())), 80, text)
-            listed = text.lower().partition("subcommands:")[2].partition("\n\n")[0]
+            listed = "".join(re.findall(r"(?im)^subcommands.*:\n((?:.+\n)+)", text))
             commands += [[*command, name] for name in re.findall(r"(?m)^  ([a-z-]+) ", listed)]
         self.assertIn(["bellwether", "member", "add"], commands)
+
+    def test_it_groups_the_subcommands_of_the_manual_by_task_with_run_first(self):
+        groups = re.findall(r"(?m)^Subcommands that .*:\n((?:.+\n)+)", harness.run("bellwether", "--help").out)
+        names = [re.findall(r"(?m)^  ([a-z-]+) ", group) for group in groups]
+        self.assertEqual([group[0] for group in names[:3]], ["run", "status", "init"])
+        rows = (harness.ROOT / "docs/programs.md").read_text().partition("| subcommand |")[2].partition("\n\n")[0]
+        cells = " ".join(re.findall(r"(?m)^\| (.*?) \|", rows))
+        self.assertCountEqual(sum(names, []), set(re.findall(r"`([a-z][a-z-]*)[a-z ]*`", cells)))
 
     def test_a_default_follows_the_options_that_were_given(self):
         node = self.mesh("a", '[election]\nhandover_timeout = "3s"')["a"]

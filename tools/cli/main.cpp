@@ -1,6 +1,8 @@
 // The program bellwether, with which people and scripts query and control a mesh.
 #include <algorithm>
 #include <exception>
+#include <functional>
+#include <initializer_list>
 #include <iostream>
 #include <sstream>
 #include <string>
@@ -69,32 +71,24 @@ void refuse_empty_values(CLI::App& app) {
     for (CLI::App* subcommand : app.get_subcommands(nullptr)) refuse_empty_values(*subcommand);
 }
 
+// completion.bash and man_pages.sh find the subcommands below the headings that begin with "Subcommands".
 void add_subcommands(CLI::App& app, std::vector<std::string> command, std::span<char*> arguments, int& exit_status) {
     using namespace bellwether::cli;
-    add_watch(app, exit_status);
-    add_status(app, exit_status);
-    add_workers(app, exit_status);
-    add_forecast(app, exit_status);
-    add_history(app, exit_status);
-    add_why(app, exit_status);
-    add_jobs(app, exit_status);
-    add_leader(app, exit_status);
-    add_is_leader(app, exit_status);
-    add_stepdown(app, exit_status);
-    add_transfer(app, exit_status);
-    add_drain(app, exit_status);
-    add_undrain(app, exit_status);
-    add_pause(app, exit_status);
-    add_resume(app, exit_status);
-    add_forget(app, exit_status);
-    add_reload(app, exit_status);
-    add_check(app, exit_status);
-    add_init(app, exit_status);
-    add_keygen(app, exit_status);
-    add_member(app, exit_status);
-    add_bench(app, exit_status);
-    add_run(app, std::move(command), arguments, exit_status);
-    add_alive(app, exit_status);
+    using Add = std::function<void(CLI::App&, int&)>;
+    const auto group = [&](const std::string& task, std::initializer_list<Add> subcommands) {
+        for (const Add& add : subcommands) {
+            add(app, exit_status);
+            app.get_subcommands(nullptr).back()->group("Subcommands that " + task);
+        }
+    };
+    const auto add_run_with_command = [&](CLI::App& parent, int& status) {
+        add_run(parent, std::move(command), arguments, status);
+    };
+    group("run work", {add_run_with_command, add_alive});
+    group("show the mesh", {add_status, add_workers, add_jobs, add_why, add_history, add_forecast});
+    group("set up a mesh", {add_init, add_keygen, add_member, add_check, add_reload, add_bench});
+    group("move or stop work", {add_transfer, add_stepdown, add_drain, add_undrain, add_pause, add_resume, add_forget});
+    group("name the leader", {add_leader, add_is_leader, add_watch});
     refuse_empty_values(app);
     bellwether::node::read_values_strictly(app);
 }
