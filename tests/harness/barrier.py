@@ -6,6 +6,7 @@ from typing import Any, Protocol
 from .waiting import polling, until, waits
 
 Status = dict[str, Any]
+Pair = frozenset[str]
 # What a daemon says of a peer to which no link will come up.
 _OBJECTIONS = ("other_mesh", "rival_list", "knows_later_life", "namesakes")
 
@@ -48,7 +49,8 @@ class Barrier:
     @staticmethod
     def _round(listeners: list[Host], hosts: list[Host]) -> list[Host]:
         """Returns those of the listeners that are workers."""
-        rounds = [_Round(listener, hosts) for listener in listeners]
+        refused: set[Pair] = set()
+        rounds = [_Round(listener, hosts, refused) for listener in listeners]
         try:
             until(lambda: not [each for each in rounds if each.look()], pause=0.03)
         except AssertionError:
@@ -60,8 +62,9 @@ class Barrier:
 class _Round:
     """One host waits until each peer echoes a heartbeat that the host has sent since its first status."""
 
-    def __init__(self, host: Host, hosts: list[Host]) -> None:
+    def __init__(self, host: Host, hosts: list[Host], refused: set[Pair]) -> None:
         self.host, self.is_worker = host, False
+        self._refused = refused  # Often only one of the two hosts knows that.
         self.missing = {peer.name: peer for peer in hosts if peer is not host}
         self._begin_ns = 0
         self._before: Status | None = None
@@ -79,11 +82,13 @@ class _Round:
         return bool(self.missing)
 
     def _is_awaited(self, status: Status, peer: Status) -> bool:
-        """The link is up, or neither the test nor the daemon knows a reason against it."""
-        is_refused = (any(map(peer.get, _OBJECTIONS)) or peer.get("link_fault") not in ("none", "no_answer")
-                      or (peer["heard_ago_ms"] is not None and not peer["same_membership"])
-                      or peer["name"] in status.get("workers", {}).get("full_voters", ()))
-        may_link = peer["voter"] and (status["voter"] or self.is_worker) and not is_refused
+        """The link is up, or neither the test nor one of the two daemons knows a reason against it."""
+        pair = frozenset((self.host.name, peer["name"]))
+        if (any(map(peer.get, _OBJECTIONS)) or peer.get("link_fault") not in ("none", "no_answer")
+                or (peer["heard_ago_ms"] is not None and not peer["same_membership"])
+                or peer["name"] in status.get("workers", {}).get("full_voters", ())):
+            self._refused.add(pair)
+        may_link = peer["voter"] and (status["voter"] or self.is_worker) and pair not in self._refused
         return bool(peer["link_up"] or (may_link and self.host.should_reach(self.missing[peer["name"]])))
 
     def _has_echoed(self, peer: Status) -> bool:

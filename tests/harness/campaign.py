@@ -1,6 +1,6 @@
 """The campaign: it draws faults for a real mesh, while some work runs there and is judged.
 
-    mesh = self.mesh("a b c", lease=1, synced=False)
+    mesh = self.mesh("a b c", lease=3, synced=False)
     Campaign(Services(mesh, "indexer"), [
         *each(kill_daemon, pause_daemon, of=the_leader, until_it_shows=True),
         *each(kill_daemon, stop_daemon, of=a_majority)]).play(12)
@@ -25,6 +25,8 @@ from .process import Process
 from .waiting import PATIENCE, now
 
 SEED = int(os.environ.get("BELLWETHER_SEED", 1))
+# Seconds. A host that has failed again and again waits for up to ten minutes before it preempts a leader (rule 11.13).
+AT_LAST = 600 + PATIENCE
 
 Injection = Callable[["Campaign", Node], AbstractContextManager[None]]  # Its exit repairs the host.
 Target = Callable[["Campaign"], Sequence[Node]]
@@ -80,7 +82,7 @@ class Work:
         """The campaign goes on beyond that number of faults until the work has had enough cases to judge."""
         return True
 
-    def finish(self, patience: float) -> None:
+    def finish(self) -> None:
         """The faults have stopped: waits for what must come at last, and judges all that has happened."""
         raise NotImplementedError
 
@@ -99,8 +101,7 @@ class Campaign:
         while len(self.strikes) < faults or not self.work.has_seen_enough(faults):
             assert len(self.strikes) < 10 * faults + 50, "the work has too few cases to judge"
             self.strike()
-        # A host that has failed again and again waits for up to ten minutes before it leads again (rule 11.13).
-        self.work.finish(PATIENCE + min(60 * faults, 600))
+        self.work.finish()
         print(dict(Counter(strike.fault.inject.__name__ for strike in self.strikes)))
 
     def strike(self) -> None:

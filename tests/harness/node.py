@@ -37,6 +37,7 @@ class Node:
         self.http_port = free_port()  # In use if the mesh was made with `http=True`.
         self.settings: dict[str, Any] = {"name": name, "id": number, "priority": max(100 - 5 * number, 1)}
         self.daemon: Process | None = None  # While the test expects it to run.
+        self.loaded = b""  # Its file at the last start() or reload().
         self.paused = False
         self.processes: list[Process] = []
         self._streams: list[Stream] = []
@@ -73,6 +74,7 @@ class Node:
               through: Command = ()) -> None:
         assert self.daemon is None, f"{self} runs already"
         self.daemon = self.spawn(*through, *self._daemon_command(file), *flags, env=env)
+        self.loaded = self.file.read_bytes() if self.file.exists() else b""
         if wait:
             self.until_answers()
 
@@ -119,7 +121,9 @@ class Node:
 
     def reload(self, file: str, status: int | None = 0) -> str:
         self.file.write_text(file)
-        return self.cli("reload", status=status).text
+        result = self.cli("reload", status=status)
+        self.loaded = self.file.read_bytes() if result.status == 0 else self.loaded
+        return result.text
 
     def log(self) -> str:
         """What its daemons have printed, through all restarts."""
@@ -186,7 +190,7 @@ class Node:
         return bool(daemon and daemon is self._answered and not (self.paused or self._cuts) and daemon.is_running())
 
     def should_reach(self, peer: "Node") -> bool:
-        return self.file.read_bytes() == peer.file.read_bytes()
+        return bool(self.loaded) and self.loaded == peer.loaded
 
     def glance(self, seconds: float = 1) -> dict[str, Any] | None:
         """The status, if it comes in time."""
@@ -249,7 +253,7 @@ class Node:
                   f"{self} has a new copy of its status")
 
     def stream(self, path: str, method: str = "POST", body: str | None = None, headers: Headers = None) -> Stream:
-        self._barrier.before_asking(self)
+        self._barrier.after_change()  # As with spawn(), several may begin at once.
         self._streams.append(Stream(self.run_dir / "http.sock", path, method, body, headers))
         return self._streams[-1]
 

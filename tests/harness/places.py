@@ -36,7 +36,7 @@ def release(name: str) -> Path:
 @functools.cache
 def plain(path: Path) -> Path:
     """Another name of a file or folder of the checkout, which needs no quotes in a command, a crontab or a unit."""
-    link = Path(tempfile.mkdtemp(prefix=""), path.name)
+    link = Path(tempfile.mkdtemp(prefix=""), "link")
     link.parent.chmod(0o755)
     link.symlink_to(path)
     return link

@@ -35,7 +35,7 @@ class WorkerHost(Node):
     def should_reach(self, peer: Node) -> bool:
         """Both files have the port at which that voter serves workers."""
         port = peer.settings.get("workers")
-        return bool(port) and all(f'"{port}"' in host.file.read_text() for host in (self, peer))
+        return bool(port) and all(f'"{port}"'.encode() in host.loaded for host in (self, peer))
 
     def _daemon_command(self, file: str | None) -> Command:
         if file is not None:

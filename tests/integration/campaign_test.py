@@ -21,18 +21,18 @@ class Leaders(harness.TestCase):
 
 class AService(harness.TestCase):
     def test_it_never_runs_twice_and_works_again(self):
-        mesh = self.mesh("a b c d e", "[election]\npreempt = false", lease=1, lan=has_cables(), synced=False)
+        mesh = self.mesh("a b c d e", "[election]\npreempt = false", lease=3, lan=has_cables(), synced=False)
         ending = f.kill_command, f.kill_work, f.kill_daemon, f.pause_daemon, f.cut_off
         Campaign(Services(mesh, "work", options=["--grace", "500ms"]), [
             *each(*ending, of=the_leader, until_it_shows=True),
-            *each(*ending, f.pause_command, f.pause_work, f.step_down, of=the_leader)]).play(13)
+            *each(*ending, f.pause_command, f.pause_work, f.step_down, of=the_leader)], longest=3).play(13)
 
 
 class AllInterfaces(harness.TestCase):
     def test_work_goes_on_and_is_never_done_by_two(self):
         # No fault here may make the next leader wait for a timeout. With these, work would not go on.
         timeouts = '[election]\nhandover_timeout = "1h"\n[local]\nsession_timeout = "1h"'
-        mesh = self.mesh("a b c", timeouts, lease=1, synced=False)
+        mesh = self.mesh("a b c", timeouts, lease=3, synced=False)
         ending = f.kill_daemon, f.stop_daemon, f.pause_daemon, f.kill_work, f.stop_work, f.lose_power, f.shut_down
         others = f.pause_work, f.pause_host, f.flood, f.step_down
         Campaign(Interfaces(mesh), [

@@ -51,7 +51,7 @@ class PlannedSteps(_Java):
     seconds = 3  # Of each job and task.
 
     def work_through(self, step):
-        mesh = a, b, _ = self.mesh("a b c", "[election]\npreempt = false")
+        mesh = a, b, _ = self.mesh("a b c", "[election]\npreempt = false", lease=3)
         worker = self.start(a, "Tasks", "lead", "shards", SECONDS=str(self.seconds))
         until(lambda: a.leads("tasks") and a.leads("orders-0"))
         self.start(b, "Tasks", "lead", "shards", SECONDS="1")

@@ -116,7 +116,7 @@ class Crontab(harness.TestCase):
         self.assertEqual(self.ran(), ["backup --all"])
 
     def test_each_other_line_runs_on_one_host(self):
-        lines, mesh = cron_lines(), self.mesh("a b c")
+        lines, mesh = cron_lines(), self.mesh("a b c", lease=3)
         del lines["backups"]
         results = self.call_on_all(mesh, lines.values(), report=self.NOTE, invoices=self.NOTE,
                                    pg_dump=f"{self.NOTE}; echo the dump", **{"import": f"{self.NOTE}; {self.HANG}"})

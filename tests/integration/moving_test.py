@@ -72,7 +72,7 @@ class Moving(harness.TestCase):
         self.move("a b c d e")
         self.move("f g h i j", observers="a b c d e")
         self.move("f g h", observers="i j")
-        self.work.finish(harness.PATIENCE)
+        self.work.finish()
         self.expect_reasons()
 
 

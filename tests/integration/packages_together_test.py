@@ -44,7 +44,7 @@ class LongGrace(_Together):
         return jobs
 
     def test_work_that_needs_longer_than_10_s_to_stop_loses_nothing_at_a_drain(self):
-        mesh = self.mesh(config="[election]\npreempt = false")
+        mesh = self.mesh(config="[election]\npreempt = false", lease=3)
         a, b, _ = mesh
         jobs = self.lead_on_a(mesh, GRACE="60", STOPS_IN="13", STUCK_AFTER="6", EXIT_WHEN_STUCK="1")
         self.assertNotIn("killed", a.cli("drain").text)

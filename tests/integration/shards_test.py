@@ -263,7 +263,7 @@ class _Owners(campaign.Work):
         self.test = test
         for node in self.mesh:
             self.start_on(node)
-        self.until_even(harness.PATIENCE)
+        self.until_even()
 
     def start_on(self, host):
         self.processes[host] = [self.test.run_on(host, 64)]
@@ -275,24 +275,24 @@ class _Owners(campaign.Work):
         until(lambda: sum(self.mesh[start[2]] not in victims for start in self.test.living()) == 64,
               "the other hosts own all shards")
 
-    def finish(self, patience):
+    def finish(self):
         self.mesh.until_linked()
         until(lambda: len(self.test.living()) == 64, "each shard works")
-        self.until_even(patience)
+        self.until_even()
         acts = defaultdict(list)
         for order, (shard, _, host, token, _) in enumerate(self.test.starts()):
             acts[shard].append(harness.Act(order, order, int(token), host))
         for shard, starts in acts.items():
             harness.assert_never_two(starts, f"shard {shard}")
 
-    def until_even(self, seconds):
+    def until_even(self):
         until(lambda: sorted(Counter(start[2] for start in self.test.living()).values()) == [12, 13, 13, 13, 13],
-              "the shares are even", seconds)
+              "the shares are even", campaign.AT_LAST)
 
 
 class Campaign(_Shards):
     def test_five_hosts_share_64_shards_through_faults(self):
-        self.begin("a b c d e", lan=f.has_cables(), lease=1, start=False, synced=False)
+        self.begin("a b c d e", lan=f.has_cables(), lease=3, start=False, synced=False)
         self.older = os.environ.get("BELLWETHER_OLDER")
         if self.older:
             self.boot_mixed()
@@ -302,7 +302,7 @@ class Campaign(_Shards):
         campaign.Campaign(_Owners(self), [
             *f.each(*ending, of=f.the_leader, until_it_shows=True),
             *f.each(*ending, f.drain, *[self.change_versions] * bool(self.older), of=f.a_voter) * 2,
-            *f.each(f.cut_off, of=f.two_voters) * 2]).play(3)
+            *f.each(f.cut_off, of=f.two_voters) * 2], longest=2).play(3)
         if self.older:
             self.ask_the_older_observer()
 

@@ -77,7 +77,7 @@ class Spring(harness.TestCase):
         return node.spawn(*java.JAVA, "-cp", self.path, "Application", env=noon(), stdin=subprocess.PIPE)
 
     def test_one_host_runs_the_job_and_finishes_it_after_sigterm(self):
-        mesh = self.mesh("a b")
+        mesh = self.mesh("a b", lease=3)
         jvms = [self.start(node) for node in mesh]
         runner, = until(lambda: [each for each in jvms if "begun" in each.output()], "one begins")
         other, = set(jvms) - {runner}

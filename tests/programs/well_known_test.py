@@ -33,7 +33,7 @@ class _Program(harness.TestCase):
     def test_no_planned_step_loses_work(self):
         for step in ("stop", "transfer", "drain", "daemon"):
             with self.subTest(step):
-                a, b, _ = self.hosts = self.mesh("a b c", "[election]\npreempt = false")
+                a, b, _ = self.hosts = self.mesh("a b c", "[election]\npreempt = false", lease=3)
                 self.prepare()
                 stop = self.start(a)
                 until(lambda: a.leads(self.election))

@@ -33,7 +33,7 @@ class LongGrace(_Work):
     """13 s are more than handover_timeout, and than an order waits for a daemon."""
 
     def test_each_order_waits_for_the_work_and_says_so(self):
-        a, b, c = self.mesh(config="[election]\npreempt = false")
+        a, b, c = self.mesh(config="[election]\npreempt = false", lease=3)
         for node, election in ((a, "stepdown"), (a, "transfer"), (c, "drain")):
             self.lead(node, b, election, "1m", 13)
         until(lambda: b.election("transfer")["handover_time_ms"] == 62000, "the others know how long it may take")

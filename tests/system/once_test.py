@@ -84,7 +84,7 @@ class TheSameLineOnAllHosts(harness.TestCase):
 
 class AJobThatRuns(harness.TestCase):
     def test_is_waited_for_by_operators_and_later_slots(self):
-        a, b, c = mesh = self.mesh()
+        a, b, c = mesh = self.mesh(lease=3)
         job = c.spawn(*line(UNTIL_TOLD, per="1s"))
         slot = job_of(a, "running")["slot"]
         self.assertNotIn("no_successor", codes(a))

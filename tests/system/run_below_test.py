@@ -69,7 +69,7 @@ class Signals(harness.TestCase):
             self.assertEqual(run.output().count("got"), commands * len(MESSAGES))
 
     def test_none_harms_a_standby_even_if_all_its_processes_get_it(self):
-        a, = self.mesh("a")
+        a, = self.mesh("a", lease=3)
         a.stop()
         standby = a.spawn(*RUN, "--wait", "10m", "--", "echo", "RAN")
         standby.until_says("; waiting")
@@ -170,7 +170,7 @@ class Sockets(harness.TestCase):
 
     def test_each_start_and_each_shard_gets_them(self):
         harness.need("systemd-socket-activate")
-        a, = self.mesh("a")
+        a, = self.mesh("a", lease=3)
         for name, flags, expected in (("web", ["--restart"], ["web"] * 3),
                                       ("set", ["--shards", 2], ["set-0", "set-1"])):
             a.spawn("systemd-socket-activate", "-l", a.home / name, "-E", "BELLWETHER_RUN_DIR",

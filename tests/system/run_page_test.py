@@ -52,7 +52,7 @@ class Stops(harness.TestCase):
         return run
 
     def test_a_worker_below_a_shell_has_the_whole_grace(self):
-        a, b = self.mesh("a b", PATIENT)
+        a, b = self.mesh("a b", PATIENT, lease=3)
         for is_drained in (False, True):
             run = self.start(a, "--grace", "1m")
             standby = b.spawn(*RUN, "--", "echo", "NEXT")
@@ -179,7 +179,7 @@ class HungCommands(harness.TestCase):
         a.cli("alive")
 
     def test_the_watch_outlasts_a_sigquit_and_the_removal_of_its_socket(self):
-        a, = self.mesh("a")
+        a, = self.mesh("a", lease=3)
         run = a.spawn(*RUN, "--restart", "--stuck-after", "2s", "--grace", "100ms", "--", "sh", "-c",
                       "trap '' QUIT; bellwether alive && rm $NOTIFY_SOCKET && echo REPORTED; exec sleep 99")
         run.until_says("REPORTED")
@@ -207,7 +207,7 @@ class ManyCommands(harness.TestCase):
                               [f"orders-{shard}: {word}" for shard in range(10) for word in ("hello", "bye")])
 
     def test_none_waits_for_a_reader_of_stderr_or_for_a_stuck_neighbour(self):
-        a, = self.mesh("a")
+        a, = self.mesh("a", lease=3)
         script = """echo $BELLWETHER_SHARD >>starts
             case $BELLWETHER_SHARD in
                 0) exec sleep 1000 ;;

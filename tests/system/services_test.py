@@ -75,7 +75,7 @@ class Checks(harness.TestCase):
 
 class Failures(harness.TestCase):
     def test_a_host_where_the_command_fails_leaves_a_working_one_alone(self):
-        mesh = self.mesh("a b c", '[election]\npreempt_delay = "200ms"')
+        mesh = self.mesh("a b c", '[election]\npreempt_delay = "200ms"', lease=3)
         a, b, _ = mesh
         broken = a.spawn(*RUN, "--restart", "--", "sh", "-c", "test -e repaired && echo STARTED && exec sleep 600")
         broken.until_says("keeps failing")

@@ -64,7 +64,7 @@ class Calls(Work):
         self.mesh.until_linked()
         self._faults.append((time.time() - (now() - strike.begin) / 1e9, time.time()))
 
-    def finish(self, patience: float) -> None:
+    def finish(self) -> None:
         end = self._faults[-1][1]
         until(lambda: max(self._starts(), default=0) > end + _PERIOD, "a slot runs after the faults")
         self._done.set()

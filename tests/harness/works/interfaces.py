@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 from pathlib import Path
 
-from ..campaign import Work
+from ..campaign import AT_LAST, Work
 from ..job import Job
 from ..judge import assert_never_two
 from ..mesh import Mesh
@@ -34,9 +34,9 @@ class Beliefs(Work):
     def until_it_shows(self, victims: Sequence[Node]) -> None:
         self._beliefs.working(after=self._last_seen)
 
-    def finish(self, patience: float) -> None:
+    def finish(self) -> None:
         best, *_ = self.mesh
-        until(lambda: self.mesh.leader().node == best, f"{best} leads", patience)
+        until(lambda: self.mesh.leader().node == best, f"{best} leads", AT_LAST)
         print(f"{len({act.token for act in self._beliefs.acts()})} tokens")
 
 
@@ -58,7 +58,7 @@ class Interfaces(Services):
         under_run = ["bellwether", "run", "--election", "jobs", "--restart", "--", *_actor("command", "jobs", job)]
         self.processes[host] = [host.spawn(*self.dice.choice([under_run, _actor("library", "jobs", job)]))]
 
-    def finish(self, patience: float) -> None:
+    def finish(self) -> None:
         """Compares the two journals. The mesh judges each by itself."""
         self.jobs[0].working()
         self._following.working()

@@ -72,7 +72,7 @@ class Pauses(Work):
     def has_seen_enough(self, faults: int) -> bool:
         return self._outcomes["pause: done"] > faults / 10
 
-    def finish(self, patience: float) -> None:
+    def finish(self) -> None:
         self._resume_all()
         self._judge()
         self._set.judge()

@@ -44,7 +44,7 @@ class Services(Work):
     def until_it_shows(self, victims: Sequence[Node]) -> None:
         self._watched.working(after=self.last_seen)
 
-    def finish(self, patience: float) -> None:
+    def finish(self) -> None:
         for job in self.jobs:
             job.working()
             for old, new in pairwise(job.acts()):

@@ -82,7 +82,7 @@ class WorkerCalls(Work):
         judged = self._outcomes.total() - self._outcomes[_LATE]
         return judged >= faults and self._outcomes["succeeded"] > faults / 4 and self._runs_cut_short > 0
 
-    def finish(self, patience: float) -> None:
+    def finish(self) -> None:
         print(f"{dict(self._outcomes.most_common())}\n{len(self._calls)} calls, {len(self._notes('start'))} starts")
 
     def _call(self, worker: Node) -> None:
