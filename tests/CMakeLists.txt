@@ -12,7 +12,7 @@ bellwether_link(
     nlohmann_json::nlohmann_json GTest::gmock GTest::gtest Threads::Threads)
 target_include_directories(bellwether_testing INTERFACE ${PROJECT_SOURCE_DIR})
 
-set(of_real_meshes "/(steady_mesh|lan|listener|real_mesh|attacked_mesh)\\.cpp$")
+set(of_real_meshes "/(steady_mesh|listener|real_mesh|attacked_mesh)\\.cpp$")
 bellwether_sources(sources tests/support/*.cpp EXCEPT ${of_real_meshes})
 set_source_files_properties(
     ${PROJECT_SOURCE_DIR}/tests/support/places.cpp
