@@ -44,7 +44,8 @@ void Election::consider_campaign() {
         return;
     }
     may_since_ = may_since_.value_or(host_.now);
-    if (host_.now >= turn() && is_sure_to_win()) {
+    const Time own_turn = host_.is_worker() ? turn_of_worker() : turn();
+    if (host_.now >= own_turn && is_sure_to_win()) {
         const std::vector<NodeId>& voters = host_.listed_voters();
         const auto free = std::count_if(voters.begin(), voters.end(), [&](NodeId voter) { return shows_free(voter); });
         decide({.rule = host_.is_worker() ? Rule::campaign_advised : Rule::campaign,
@@ -75,15 +76,8 @@ bool Election::awaits_better_host() const {
 // first. A chosen successor goes before all. Nodes that lead only as a last resort do not hear that another one is
 // eligible, so each has its own moment (11.16).
 Time Election::turn() const {
-    std::size_t better = is_last_resort() ? host_.setup.better_voters() : others_.better_ranked(host_, rank());
-    if (host_.is_worker()) {
-        // The voters have compared the ranks. But their plans may differ, and that of the first one counts (22.4).
-        const std::vector<NodeId>& voters = host_.listed_voters();
-        const auto first = std::ranges::find_if(
-            voters, [&](NodeId voter) { return host_.is_linked(voter) && host_.liveness.find(voter)->last.votes; });
-        better = own_count() != 0 && first != voters.end() && !shows_free(*first) ? 1 : 0;
-    }
-    const Duration patience = is_last_resort() ? 3 * host_.params().lease : Duration{};
+    const std::size_t better = is_last_resort() ? host_.setup.better_voters() : others_.better_ranked(host_, rank());
+    const Duration patience = is_last_resort() ? leases_before_last_resort * host_.params().lease : Duration{};
     const auto turns = static_cast<std::int64_t>(better);
     return std::max(heir_wait_until_, *may_since_ + patience + turns * host_.campaign_timeout());
 }

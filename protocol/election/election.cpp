@@ -4,6 +4,7 @@
 #include <cassert>
 
 #include "protocol/election/passed_on_lease.hpp"
+#include "protocol/election/worker_advice.hpp"
 
 namespace bellwether::protocol {
 
@@ -76,7 +77,9 @@ ElectionView Election::view() const {
 
 // It counts down by itself.
 std::uint32_t Election::hold_ms() const {
-    if (!is_leading() && !departure_) return hold_ms_for_workers();
+    if (!is_leading() && !departure_) {
+        return voter_.is_free() ? hold_ms_for_worker(relayed_, named_, hold_until_, host_.now) : 0;
+    }
     const Time until = is_leading() ? hold_until_ : departure_->hold_until;
     return until > host_.now ? static_cast<std::uint32_t>((until - host_.now) / 1ms) : 0;
 }
@@ -165,7 +168,7 @@ void Election::hear_departure(const Heartbeat& news, const ElectionView& view, c
     const Incarnation named = view.remarks.workers.heir;
     if (has_departed && view.heir != before.heir && host_.means_workers(view.heir) && named != Incarnation{} &&
         !host_.is_worker()) {
-        expect_worker(named, view.hold_ms * 1ms);
+        heir_wait_until_ = adviser().expect(named, view.hold_ms * 1ms);
     }
     if (has_departed && view.heir != nobody && view.heir != before.heir && !host_.means_workers(view.heir)) {
         if (view.heir == host_.self.node) {
@@ -307,8 +310,7 @@ void Election::settle() {
         drive_leading(*leader);
     }
     consider_campaign();
-    relayed_.heir = departure_ ? departure_->requester.named_life : named_worker();
-    if (host_.reception != nullptr) advise();
+    advise_workers();
     tokens_.note(leader_view_.highest_claim(), host_.last_sent());
 
     const ElectionView shows = view();
@@ -341,7 +343,7 @@ void Election::let_go(Reason reason) {
 bool Election::is_idle_for(Duration span) const {
     return !declared_ && std::holds_alternative<Follower>(role_) && voter_.is_free() && !voter_.has_grants_to_send() &&
            !departure_ && !successor_.is_asked() && sessions_.empty() && voter_.is_on_disk(host_) &&
-           !others_.is_any_standing(host_) && !has_applicants() && host_.now >= last_event() + span;
+           !others_.is_any_standing(host_) && !has_applicants(context()) && host_.now >= last_event() + span;
 }
 
 bool Election::is_settled() const { return !is_leading() && !departure_ && sessions_.holder() == nullptr; }

@@ -33,6 +33,7 @@
 
 namespace bellwether::protocol {
 
+class Adviser;
 struct Applicant;
 struct Life;
 
@@ -235,6 +236,8 @@ public:
     void announce();
 
 private:
+    static constexpr int leases_before_last_resort = 3;  // So long it leaves to an eligible host (11.16).
+
     [[nodiscard]] Context context() const { return {host_, name_}; }
     void decide(const Decision& decision) const { context().decide(decision); }
     [[nodiscard]] RoleName role_name() const { return static_cast<RoleName>(role_.index()); }
@@ -345,25 +348,18 @@ private:
     void relay_claim(const Life& life, const ElectionView& view);
     void relay_letting_go(const Life& life, const ElectionView& view);
     void drop_old_relay();
-    [[nodiscard]] Incarnation worker_to_advise() const;
-    void advise();
-    [[nodiscard]] bool could_take_over(const Applicant& worker) const;
-    [[nodiscard]] bool has_applicants() const;
-    [[nodiscard]] std::size_t ready_workers() const;
+    [[nodiscard]] Adviser adviser();
     void look_at_workers();
+    void advise_workers();
+    [[nodiscard]] Time turn_of_worker() const;
+    void campaign_as_advised(Reason reason);
     void hear_relay(const ElectionView& view, const ElectionView& before);
     void note_claim_of_worker(Token token, const std::string& name, Incarnation life);
     [[nodiscard]] KnownLeader leading_worker() const;
-    [[nodiscard]] bool is_advised_to_let_go() const;
-    [[nodiscard]] bool keeps_workers_from_shard() const;
 
     // Orders that involve workers: ../workers/election_orders.cpp.
-    void expect_worker(Incarnation life, Duration hold);
     void hear_heir_of_worker(const ElectionView& view);
     void hear_hold_of_worker(const ElectionView& view);
-    [[nodiscard]] Incarnation named_worker() const;  // 0 if there is none, or none any more.
-    [[nodiscard]] std::uint32_t hold_ms_for_workers() const;
-    void campaign_as_advised(Reason reason);
     [[nodiscard]] Duration handover_time_of_worker() const;
 
     // Saying.

@@ -6,6 +6,7 @@
 
 #include "protocol/election/election.hpp"
 #include "protocol/election/kill_text.hpp"
+#include "protocol/election/worker_advice.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
@@ -213,7 +214,7 @@ void Election::depart(Leader& leader, NodeId heir, Reason reason) {
     }
     if (!involves_worker) heir_wait_until_ = host_.now + patience;
     if (const Incarnation named = departure_->requester.named_life; named != Incarnation{} && !host_.is_worker()) {
-        expect_worker(named, std::max(host_.now, departure_->hold_until) - host_.now);
+        heir_wait_until_ = adviser().expect(named, std::max(host_.now, departure_->hold_until) - host_.now);
     }
     leader.handover.reset();
     let_go(reason);

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "protocol/election/election.hpp"
+#include "protocol/election/worker_advice.hpp"
 
 namespace bellwether::protocol {
 
@@ -85,7 +86,8 @@ void Election::drive_leading(Leader& leader) {
         if (const NodeId heir = relief(); heir != nobody) {
             begin_handover(heir, *reason, std::max(Duration{}, stepped_down_until_ - host_.now), true, {});
         }
-    } else if (is_advised_to_let_go()) {
+    } else if (host_.is_worker() && own_count() != 0 && host_.now >= hold_until_ &&
+               is_advised_to_let_go(host_, others_)) {
         begin_handover(worker_id, Reason::preempted, {}, false, {});
     } else {
         consider_preemption();

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "protocol/election/election.hpp"
+#include "protocol/election/worker_advice.hpp"
 
 namespace bellwether::protocol {
 
@@ -140,9 +141,9 @@ Time Election::deadline() const {
         consider(others_.end_of_waits(host_.now));
         consider(others_.workers_well_from(host_));
     }
-    if (has_applicants()) consider(others_.end_of_waits(host_.now));  // A node may go first again.
+    if (has_applicants(context())) consider(others_.end_of_waits(host_.now));  // A node may go first again.
     if (may_since_) {
-        consider(turn());
+        consider(host_.is_worker() ? turn_of_worker() : turn());
     }
     consider(backoff_.cools_down_until());
     consider(backoff_.cools_down_until() - host_.params().campaign_timeout);  // From then on it says `soon`.

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "protocol/election/election.hpp"
+#include "protocol/election/worker_advice.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
@@ -244,7 +245,7 @@ ElectionStatus Election::status(Time now) const {
     status.handover_time = handover_time();
     status.service = service();
     status.shards = service_.shards();
-    status.ready_workers = ready_workers();
+    status.ready_workers = ready_workers(context(), others_, takes_sessions(), known.node != nobody);
     status.was_on_worker = host_.means_workers(leader_view_.last_leader());
     status.is_paused = is_paused();
     status.waits_for_count = remarks().waits_for_count;

@@ -3,10 +3,15 @@
 #include <algorithm>
 
 #include "protocol/election/election.hpp"
+#include "protocol/election/worker_advice.hpp"
 #include "protocol/workers/names.hpp"
 #include "protocol/workers/reception.hpp"
 
 namespace bellwether::protocol {
+
+Adviser Election::adviser() {
+    return {context(), {voter_, others_, takes_sessions(), leader_view_.highest_claim()}, named_, relayed_};
+}
 
 // --- On a voter that serves workers ---
 
@@ -86,88 +91,25 @@ void Election::drop_old_relay() {
     claimant_ = {};
 }
 
-// 22.1 and 22.5. Workers in a crash loop get the shard only if no node can take it.
-bool Election::keeps_workers_from_shard() const {
-    const ShardAdvice planned = host_.reception->spreads.advice(name_);
-    if (planned.is_gathering || !planned.is_suspect) return planned.is_gathering;
-    const auto is_able_node = [&](const auto& node) {
-        return !host_.means_workers(node.first) && others_.is_able(host_, node.first);
-    };
-    const bool is_led_by_worker = relayed_.token != Token{} && !relayed_.has_let_go;
-    return !is_led_by_worker && (eligible() == Eligible::yes || std::ranges::any_of(others_.all(), is_able_node));
-}
-
-// 21.8 and 22.4. A node goes first if it outranks that worker, or if the worker leads only as a last resort.
-Incarnation Election::worker_to_advise() const {
-    const Reception::Queue& queue = host_.reception->queue(name_);
-    if (queue.empty() || !host_.serves_workers() || !host_.votes() || !takes_sessions()) return {};
-    if (relayed_.heir != Incarnation{} && named_worker() == relayed_.heir) {
-        return shows_free(host_.self.node) ? relayed_.heir : Incarnation{};  // 21.16
-    }
-    ShardAdvice best = host_.reception->spreads.advice(name_);
-    if (best.owner != Incarnation{} && supported() == Instance{worker_id, best.owner}) return best.life;
-    if (!shows_free(host_.self.node) || host_.now < heir_wait_until_ || keeps_workers_from_shard()) return {};
-    if (best.life == Incarnation{}) {
-        const auto first = std::ranges::find(queue, false, &Applicant::is_for_shard);
-        if (first == queue.end()) return {};
-        best = {.life = first->life, .priority = first->eligible == Eligible::yes ? first->priority : Priority{}};
-    }
-    const Rank of_worker{best.priority, worker_id};
-    const bool goes_first = eligible() != Eligible::no && rank() > of_worker;
-    return goes_first || others_.better_ranked(host_, of_worker) > 0 ? Incarnation{} : best.life;
-}
-
-// The advised worker hears of it as soon as this voter is free. All others learn it with their next answer.
-void Election::advise() {
-    const Incarnation advised = worker_to_advise();
-    const bool is_free = shows_free(host_.self.node);
-    const bool was_free = shown_.supports == Instance{} && !shown_.pending;
-    if (advised != Incarnation{} && (advised != relayed_.advised || (is_free && !was_free))) {
-        const Life& life = *host_.reception->find(advised);
-        decide({.rule = is_free ? Rule::worker_advised : Rule::shard_to_move,
-                .peer = worker_id,
-                .have = host_.reception->queue(name_).size(),
-                .worker = life.name});
-        if (is_free) host_.reception->owe_answer({.life = advised, .route = life.route});
-    }
-    relayed_.advised = advised;
-}
-
-bool Election::could_take_over(const Applicant& worker) const {
-    return takes_sessions() && host_.serves_workers() && worker.eligible == Eligible::yes && !worker.stands &&
-           supported() != Instance{worker_id, worker.life};
-}
-
-bool Election::has_applicants() const { return host_.reception != nullptr && !host_.reception->queue(name_).empty(); }
-
-// Also those that lead only as a last resort. A node that hears none of them itself only learns whether there is one.
-std::size_t Election::ready_workers() const {
-    const std::size_t told = others_.is_able(host_, worker_id) && host_.means_workers(worker_id) ? 1 : 0;
-    if (host_.reception == nullptr || !host_.serves_workers() || !takes_sessions()) return told;
-    const bool has_leader = known_leader().node != nobody;
-    const auto waits = [&](const Applicant& worker) { return !worker.stands || !has_leader; };
-    return std::max(told, static_cast<std::size_t>(std::ranges::count_if(host_.reception->queue(name_), waits)));
-}
-
 // --- On every node ---
 
 // In each step, before the rules that choose a leader. To those, all workers that wait are one more node (21.14).
 void Election::look_at_workers() {
     if (host_.reception != nullptr) {
         drop_old_relay();
-        const Reception::Queue& queue = host_.reception->queue(name_);
-        const auto best = std::ranges::find_if(queue, [&](const Applicant& one) { return could_take_over(one); });
-        relayed_.ready = best == queue.end() || keeps_workers_from_shard() ? Priority{} : best->priority;
+        adviser().note_ready_worker(eligible());
     }
-    Priority ready = relayed_.ready;
-    for (const auto& [id, node] : others_.all()) {
-        // A voter that does not support this worker may count it among those that wait.
-        const bool may_mean_self = host_.is_worker() && is_leading() && node.view.supports != host_.self;
-        const Priority theirs = node.view.remarks.workers.ready;
-        if (theirs > ready && !may_mean_self && host_.liveness.hears({id, node.incarnation}, host_.now)) ready = theirs;
-    }
+    const Priority ready = std::max(relayed_.ready, best_ready_priority(host_, others_, is_leading()));
     const bool has_any = ready > Priority{} || others_.find(worker_id) != nullptr;
     if (has_any && host_.means_workers(worker_id)) others_.note_workers(ready, host_.now);
+}
+
+// In each step, after the rules that choose a leader.
+void Election::advise_workers() {
+    relayed_.heir = departure_ ? departure_->requester.named_life : adviser().named_worker();
+    if (host_.reception == nullptr) return;
+    const bool has_shown_free = shown_.supports == Instance{} && !shown_.pending;
+    adviser().advise({.eligible = eligible(), .rank = rank(), .heir_wait_until = heir_wait_until_}, has_shown_free);
 }
 
 void Election::hear_relay(const ElectionView& view, const ElectionView& before) {
@@ -242,27 +184,19 @@ ElectionView Election::shown_by_worker() const {
     return view;
 }
 
-// 21.8. The voters may hear different workers, and so differ. Then the first one that gives advice decides.
-bool Election::is_advised() const {
-    for (const NodeId voter : host_.listed_voters()) {
-        const Incarnation advised =
-            others_.shows_free(host_, voter) ? others_.find(voter)->view.remarks.workers.advised : Incarnation{};
-        if (advised != Incarnation{}) return advised == host_.self.incarnation;
-    }
-    return false;
+bool Election::is_advised() const { return is_advised_to_campaign(host_, others_); }
+
+// The voters have compared the ranks, so it waits for no better host.
+Time Election::turn_of_worker() const {
+    const Duration patience = is_last_resort() ? leases_before_last_resort * host_.params().lease : Duration{};
+    const Duration for_plan = own_count() != 0 ? wait_for_first_voter(host_, others_) : Duration{};
+    return std::max(heir_wait_until_, *may_since_ + patience + for_plan);
 }
 
-// 22.4. Two plans may move different shards, so only one counts: that of the first voter that supports this leader.
-bool Election::is_advised_to_let_go() const {
-    if (!host_.is_worker() || own_count() == 0 || host_.now < hold_until_) return false;
-    if (!others_.is_able(host_, worker_id) || others_.is_paused(worker_id, host_.now)) return false;
-    for (const NodeId voter : host_.listed_voters()) {
-        const OtherNode* node = host_.is_linked(voter) ? others_.find(voter) : nullptr;
-        if (node == nullptr || node->view.supports != host_.self || !host_.liveness.find(voter)->last.votes) continue;
-        const Incarnation advised = node->view.remarks.workers.advised;
-        return advised != Incarnation{} && advised != host_.self.incarnation;
-    }
-    return false;
+void Election::campaign_as_advised(Reason reason) {
+    const AdvisedCampaign advised = advised_campaign(host_, others_, reason);
+    hold_until_ = long_ago;
+    campaign(false, advised.reason, advised.hold);
 }
 
 Token Election::token_of_frozen_session() const {
