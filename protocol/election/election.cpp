@@ -192,14 +192,18 @@ void Election::hear_claim(const Heartbeat& news, const ElectionView& view, const
         host_.publish_within(host_.params().publish_patience());
     }
     leader_view_.note_claim(claim_of(view));
-    if (claim_of(view) == leader_view_.highest_claim()) {
-        hold_until_ = view.hold_ms > 0 ? host_.now + view.hold_ms * 1ms : long_ago;  // The next leader inherits it.
-    }
+    inherit_hold(view);
     note_leader();
     if (departure_) {
         end_departure(news.sender);
     }
     voter_.hear_claim(context(), news, view);
+}
+
+// 11.12: the next leader keeps the hold of the newest claim.
+void Election::inherit_hold(const ElectionView& claim) {
+    if (claim_of(claim) != leader_view_.highest_claim()) return;
+    hold_until_ = claim.hold_ms > 0 ? host_.now + claim.hold_ms * 1ms : long_ago;
 }
 
 // Another host leads, so what this one has tried is over.

@@ -6,7 +6,7 @@
 //
 // eligibility.cpp has whether this node may lead, campaign.cpp when it campaigns, leading.cpp the lease and preemption,
 // handover.cpp letting go in favour of another node, sessions.cpp the processes, status.cpp what people are told,
-// sleep.cpp the time between steps, pause.cpp an operator's pause, and ../workers/election_workers.cpp the workers.
+// sleep.cpp the time between steps, pause.cpp an operator's pause, and workers.cpp the workers.
 #pragma once
 
 #include <compare>
@@ -254,6 +254,7 @@ private:
     [[nodiscard]] ServiceWatch service_after(NodeId sender, const ElectionView& view) const;
     void hear_departure(const Heartbeat& news, const ElectionView& view, const ElectionView& before);
     void hear_claim(const Heartbeat& news, const ElectionView& view, const ElectionView& before);
+    void inherit_hold(const ElectionView& claim);
     void note_leader();
     void count_support(const Heartbeat& news, const ElectionView& view, const Ack* ack);
     // Back to following, bound to no node. The caller's line in the log says why.
@@ -345,22 +346,15 @@ private:
     [[nodiscard]] Time next_session_deadline() const;
 
     // Workers.
-    void relay_claim(const Life& life, const ElectionView& view);
-    void relay_letting_go(const Life& life, const ElectionView& view);
-    void drop_old_relay();
     [[nodiscard]] Adviser adviser();
+    void hear_departure_of_worker(const Life& life, const ElectionView& view);
+    void hear_heir_of_worker(const ElectionView& view);
     void look_at_workers();
     void advise_workers();
-    [[nodiscard]] Time turn_of_worker() const;
-    void campaign_as_advised(Reason reason);
     void hear_relay(const ElectionView& view, const ElectionView& before);
     void note_claim_of_worker(Token token, const std::string& name, Incarnation life);
-    [[nodiscard]] KnownLeader leading_worker() const;
-
-    // Orders that involve workers: ../workers/election_orders.cpp.
-    void hear_heir_of_worker(const ElectionView& view);
-    void hear_hold_of_worker(const ElectionView& view);
-    [[nodiscard]] Duration handover_time_of_worker() const;
+    [[nodiscard]] Time turn_of_worker() const;
+    void campaign_as_advised(Reason reason);
 
     // Saying.
     [[nodiscard]] std::string name_of(const KnownLeader& leader) const;

@@ -330,10 +330,16 @@ Duration Election::handover_time() const {
         const Session* speaker = sessions_.speaker();
         return time_to_stop(settings_, speaker == nullptr ? Duration{} : speaker->grace);
     }
-    if (host_.means_workers(known_leader().node)) return handover_time_of_worker();
-    const OtherNode* leader = others_.find(known_leader().node);
-    return std::max<Duration>(settings_.handover_timeout,
-                              leader == nullptr ? 0s : leader->view.remarks.handover_s * 1s);
+    // 17.8, by the word of the leader, if this node hears it.
+    const KnownLeader leader = known_leader();
+    const ElectionView* view = nullptr;
+    if (host_.means_workers(leader.node)) {
+        const Peer* worker = host_.peer_of({leader.node, leader.life});
+        if (worker != nullptr) view = find_view(worker->last, name_);
+    } else if (const OtherNode* node = others_.find(leader.node)) {
+        view = &node->view;
+    }
+    return std::max<Duration>(settings_.handover_timeout, view == nullptr ? 0s : view->remarks.handover_s * 1s);
 }
 
 // A hand-over is about to let go: no process of this host may still act. One that does not stop in time keeps

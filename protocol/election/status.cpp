@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "protocol/election/claim_relay.hpp"
 #include "protocol/election/election.hpp"
 #include "protocol/election/worker_advice.hpp"
 #include "protocol/wording.hpp"
@@ -21,7 +22,7 @@ KnownLeader Election::known_leader() const {
         return own;
     }
     KnownLeader node = leader_view_.heard_of(host_, others_);
-    KnownLeader worker = leading_worker();
+    KnownLeader worker = leading_worker(host_, others_, relayed_, claimant_, leader_view_.highest_claim());
     return worker.token > node.token ? std::move(worker) : std::move(node);
 }
 

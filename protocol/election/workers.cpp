@@ -1,10 +1,11 @@
-// Workers in one election: how a voter hears them and advises one, and how every node learns which of them leads.
-// docs/internals/rules.md, "Workers". The vote itself is judged as any other, in election/voter.cpp.
+// Where workers enter an election: what a voter hears of them, and what a worker does differently from a node.
+// docs/internals/rules.md, "Workers". worker_advice chooses a worker, and claim_relay tells which one leads. The vote
+// itself is judged as any other, in voter.cpp.
 #include <algorithm>
 
+#include "protocol/election/claim_relay.hpp"
 #include "protocol/election/election.hpp"
 #include "protocol/election/worker_advice.hpp"
-#include "protocol/workers/names.hpp"
 #include "protocol/workers/reception.hpp"
 
 namespace bellwether::protocol {
@@ -27,10 +28,13 @@ void Election::hear_worker(const Life& life, const ElectionView& view) {
     } else if (view.stands == Stands::campaigning) {
         voter_.hear_candidacy(context(), news);
     }
-    if (view.stands == Stands::leading && voter_.shown_support(host_) == life.peer.instance()) {
-        relay_claim(life, view);
-    } else if (view.stands != Stands::leading && claimant_ == news.incarnation && !relayed_.has_let_go) {
-        relay_letting_go(life, view);
+    const WorkerNews heard = ClaimRelay{relayed_, claimant_}.hear(life, view, voter_.shown_support(host_));
+    if (heard == WorkerNews::letting_go) {
+        hear_departure_of_worker(life, view);
+    } else if (heard != WorkerNews::none) {
+        if (heard == WorkerNews::new_claim) note_claim_of_worker(claim_of(view), life.name, news.incarnation);
+        inherit_hold(view);
+        service_.hear(view, true, true);
     } else if (view.remarks.shards != 0 && known_leader().node == nobody) {
         service_.hear(view, false, false);  // A new set is one row of the status from the start.
     }
@@ -47,24 +51,8 @@ bool Election::hear_worker_again(const Life& life, const ElectionView& view) con
     return relayed_.token == claim_of(view) && (view.term <= voter_.term() || !host_.votes());
 }
 
-// 21.11
-void Election::relay_claim(const Life& life, const ElectionView& view) {
-    if (claim_of(view) != relayed_.token) note_claim_of_worker(claim_of(view), life.name, life.peer.last.incarnation);
-    hear_hold_of_worker(view);
-    claimant_ = life.peer.last.incarnation;
-    relayed_.token = claim_of(view);
-    relayed_.name = life.name;
-    relayed_.reason = view.reason;
-    relayed_.metadata_version = view.metadata_version;
-    relayed_.shards = view.remarks.shards;
-    relayed_.has_let_go = false;
-    service_.hear(view, true, true);
-}
-
 // A service has not failed if the last worker that runs it is shut down.
-void Election::relay_letting_go(const Life& life, const ElectionView& view) {
-    relayed_.has_let_go = true;
-    relayed_.reason = view.reason;
+void Election::hear_departure_of_worker(const Life& life, const ElectionView& view) {
     if (term_of(relayed_.token) < term_of(leader_view_.highest_claim())) return;
     leader_view_.note_parting(view.reason);
     service_.hear(view, false, true);
@@ -81,14 +69,21 @@ void Election::relay_letting_go(const Life& life, const ElectionView& view) {
     }
 }
 
-// A claim is relayed while this voter shows its support, which alone tells the life. A letting go is relayed until
-// there is another leader.
-void Election::drop_old_relay() {
-    const bool is_old = relayed_.has_let_go ? term_of(relayed_.token) < term_of(leader_view_.highest_claim())
-                                            : voter_.shown_support(host_) != Instance{worker_id, claimant_};
-    if (!is_old) return;
-    relayed_ = {.ready = relayed_.ready, .advised = relayed_.advised};
-    claimant_ = {};
+// 21.16. Only a worker that follows an order chooses its successor.
+void Election::hear_heir_of_worker(const ElectionView& view) {
+    if (view.reason != Reason::transfer || view.heir == nobody) return;
+    if (host_.means_workers(view.heir)) {
+        heir_wait_until_ = adviser().expect(view.remarks.workers.heir, view.hold_ms * 1ms);
+        return;
+    }
+    heir_wait_until_ = host_.now + host_.params().lease / 2;
+    if (view.heir == host_.self.node) {
+        successor_.nominate({.leader = worker_id, .reason = view.reason, .hold = view.hold_ms * 1ms});
+    } else {
+        decide({.rule = Rule::heir_wait, .peer = worker_id, .span = host_.params().lease / 2, .other = view.heir});
+    }
+    // The heir's request was faster than this heartbeat.
+    if (const auto early = voter_.take_early_question(view.heir, others_)) on_request(early->request, early->route);
 }
 
 // --- On every node ---
@@ -96,7 +91,7 @@ void Election::drop_old_relay() {
 // In each step, before the rules that choose a leader. To those, all workers that wait are one more node (21.14).
 void Election::look_at_workers() {
     if (host_.reception != nullptr) {
-        drop_old_relay();
+        ClaimRelay{relayed_, claimant_}.drop_if_old(voter_.shown_support(host_), leader_view_.highest_claim());
         adviser().note_ready_worker(eligible());
     }
     const Priority ready = std::max(relayed_.ready, best_ready_priority(host_, others_, is_leading()));
@@ -117,10 +112,8 @@ void Election::hear_relay(const ElectionView& view, const ElectionView& before) 
     if (relays_claim(view)) last_event_ = host_.now;
     const bool is_called = host_.is_worker() && said.advised == host_.self.incarnation && view != before;
     if (is_called) host_.publish_within(host_.params().publish_patience());  // The answers tell which voters are free.
-    const bool is_news =
-        said.token != before.remarks.workers.token || said.has_let_go != before.remarks.workers.has_let_go;
-    if (said.token == Token{} || !is_news || !host_.means_workers(worker_id)) return;
-    if (said.has_let_go) {
+    const WorkerNews heard = relayed_news(host_, view, before);
+    if (heard == WorkerNews::letting_go) {
         leader_view_.note_claim(said.token);
         if (term_of(said.token) != term_of(leader_view_.highest_claim())) return;
         leader_view_.note_parting(said.reason);
@@ -128,7 +121,7 @@ void Election::hear_relay(const ElectionView& view, const ElectionView& before) 
         const bool has_successor =
             said.reason == Reason::transfer && relayed_.token != said.token && !host_.is_worker();
         if (has_successor) heir_wait_until_ = host_.now + host_.params().lease / 2;
-    } else if (view.supports != host_.self) {
+    } else if (heard == WorkerNews::new_claim) {
         yield_to(worker_id, Stands::leading, term_of(said.token), {});
         note_claim_of_worker(said.token, said.name, view.supports.incarnation);
     }
@@ -140,28 +133,6 @@ void Election::note_claim_of_worker(Token token, const std::string& name, Incarn
     leader_view_.note_claim(token);
     note_leader();
     if (departure_) end_departure(worker_id, name, life);
-}
-
-// 21.11. One voter that has heard the worker let go outweighs those that have not yet.
-KnownLeader Election::leading_worker() const {
-    KnownLeader best;
-    Term given_up{};
-    const auto consider = [&](NodeId voter, const WorkerRemarks& said, Instance life) {
-        if (said.has_let_go) given_up = std::max(given_up, term_of(said.token));
-        if (said.has_let_go || said.token <= best.token || life == host_.self) return;
-        best = {worker_id, said.token, said.reason, said.metadata_version, said.name, life.incarnation, voter};
-    };
-    consider(host_.self.node, relayed_, {worker_id, claimant_});
-    for (const auto& [id, node] : others_.all()) {
-        const WorkerRemarks& said = node.view.remarks.workers;
-        if (said.token != Token{} && host_.liveness.hears({id, node.incarnation}, host_.now)) {
-            consider(id, said, node.view.supports);
-        }
-    }
-    if (best.node == nobody || best.token < leader_view_.highest_claim() || term_of(best.token) <= given_up) return {};
-    const bool has_namesake = std::ranges::count(host_.setup.members, best.worker, &Member::name) > 0;
-    if (has_namesake) best.worker = with_suffix(best.worker, best.life);
-    return host_.means_workers(worker_id) ? best : KnownLeader{};
 }
 
 const std::vector<std::uint8_t>* Election::metadata_of_worker(std::uint32_t version) const {
