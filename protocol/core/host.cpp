@@ -7,6 +7,16 @@
 
 namespace bellwether::protocol {
 
+namespace {
+
+// Null unless the candidate is a worker in the table of this voter.
+const Life* find_worker(const Host& host, Instance candidate) {
+    const bool may_be_known = host.reception != nullptr && host.means_workers(candidate.node);
+    return may_be_known ? host.reception->find(candidate.incarnation) : nullptr;
+}
+
+}  // namespace
+
 Host::Host(Setup given, const Durable& stored, Time start)
     : setup(std::move(given)),
       wanted_voters(setup.voters()),
@@ -83,7 +93,7 @@ Duration Host::with_round_trip(Duration timeout) const {
 
 const Peer* Host::peer_of(Instance candidate) const {
     if (!means_workers(candidate.node)) return liveness.find(candidate.node);
-    const Life* life = reception == nullptr ? nullptr : reception->find(candidate.incarnation);
+    const Life* life = find_worker(*this, candidate);
     return life == nullptr ? nullptr : &life->peer;
 }
 
@@ -93,8 +103,21 @@ Time Host::promised_until(Instance candidate) const {
     return worker == nullptr ? long_ago : worker->heard_until;
 }
 
+void Host::promise_with_grant(Instance candidate, const ElectionName& election) {
+    if (means_workers(candidate.node)) {
+        reception->hear_request(candidate.incarnation, election, now + params().lease);
+    } else {
+        liveness.hear_request(now, candidate);
+    }
+}
+
 std::string Host::name_of(NodeId node) const {
     return means_workers(node) ? "a worker" : std::string{setup.name_of(node)};
+}
+
+std::string Host::worker_name(Instance candidate) const {
+    const Life* life = find_worker(*this, candidate);
+    return life == nullptr ? "" : life->name;
 }
 
 bool Host::votes() const { return is_voter && !recovery.in_quarantine() && !recovery.is_new(); }

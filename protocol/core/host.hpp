@@ -78,7 +78,9 @@ public:
     // What is known of a node, in its newest life, or of a life of a worker. Null if it is not known.
     [[nodiscard]] const Peer* peer_of(Instance candidate) const;
     [[nodiscard]] Time promised_until(Instance candidate) const;  // long_ago if it never promised.
+    void promise_with_grant(Instance candidate, const ElectionName& election);  // 8.3
     [[nodiscard]] std::string name_of(NodeId node) const;  // For a sentence.
+    [[nodiscard]] std::string worker_name(Instance candidate) const;  // "" unless it is a worker that this voter knows.
 
     [[nodiscard]] const Params& params() const { return setup.params; }
     // The shortest D of all nodes heard, the own included: a lease that they carry lasts no longer.

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "protocol/election/passed_on_lease.hpp"
-#include "protocol/workers/reception.hpp"
 
 namespace bellwether::protocol {
 
@@ -163,14 +162,13 @@ Verdict Voter::judge(const Host& host, const Others& others, const VoteRequest& 
 
 void Voter::answer(const Context& context, const VoteRequest& request, Route route, Verdict verdict) {
     Host& host = context.host;
+    const Instance candidate{request.sender, request.incarnation};
     Duration left{};
     if (verdict == Verdict::bound && binding_ && binding_->to != host.self) {
         left = host.promised_until(binding_->to) - host.now;
     } else if (verdict == Verdict::quarantine) {
         left = host.recovery.quarantine_until() - host.now;
     }
-    const bool is_of_worker = host.reception != nullptr && host.means_workers(request.sender);
-    const Life* worker = is_of_worker ? host.reception->find(request.incarnation) : nullptr;
     context.decide({.rule = request.probe ? Rule::probe_judged : Rule::vote_judged,
                     .peer = request.sender,
                     .term = request.term,
@@ -178,7 +176,7 @@ void Voter::answer(const Context& context, const VoteRequest& request, Route rou
                     .span = left,
                     .verdict = verdict,
                     .other = binding_ ? binding_->to.node : nobody,
-                    .worker = worker == nullptr ? "" : worker->name});
+                    .worker = host.worker_name(candidate)});
     if (verdict == Verdict::granted && request.probe && !is_on_disk(host)) {
         // 8.4: a voter whose disk hangs cannot vote. Of each candidate only the newest probe is answered.
         std::erase_if(waiting_,
@@ -194,12 +192,7 @@ void Voter::answer(const Context& context, const VoteRequest& request, Route rou
         return;
     }
     // 4.3: bound in memory at once. The reply waits for the disk, and is sent only if this voter is still bound so.
-    const Instance candidate{request.sender, request.incarnation};
-    if (host.means_workers(candidate.node)) {
-        host.reception->hear_request(candidate.incarnation, context.election, host.now + host.params().lease);
-    } else {
-        host.liveness.hear_request(host.now, candidate);
-    }
+    host.promise_with_grant(candidate, context.election);
     if (term_ != request.term || vote_ != candidate) {
         term_ = request.term;
         vote_ = candidate;
