@@ -1,5 +1,5 @@
 // The processes of one host that stand for one election, and what the one that leads may believe.
-// docs/internals/rules.md, "Sessions". This only keeps the list: protocol/election/sessions.cpp has the rules.
+// docs/internals/rules.md, "Sessions". This only keeps the list: protocol/election/holding.cpp has the rules.
 #pragma once
 
 #include <cstddef>
@@ -14,6 +14,10 @@
 #include "protocol/types.hpp"
 
 namespace bellwether::protocol {
+
+// Why a session may not join an election of hosts.
+inline constexpr const char* hosts_stand_text =
+    "this election chooses a host, not a process: choose another one, or declare it with candidate = \"session\"";
 
 struct Session {
     SessionId id{};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cassert>
 
+#include "protocol/election/holding.hpp"
 #include "protocol/election/passed_on_lease.hpp"
 #include "protocol/election/worker_advice.hpp"
 
@@ -306,7 +307,7 @@ void Election::settle() {
     if (auto* candidate = std::get_if<Candidate>(&role_)) {
         drive_campaign(*candidate);
     }
-    drive_sessions();
+    if (!sessions_.empty()) holding().drive(lease_until());
     if (rank().priority != shown_.priority) {
         others_.begin_delay_anew(host_.now);
     }
@@ -335,9 +336,7 @@ void Election::let_go(Reason reason) {
             answer(context(), leader->handover->requester, false, "lease_lost",
                    "the leadership was lost before it was handed over");
         }
-        if (Holder* holder = sessions_.holder(); holder != nullptr && holds(*holder)) {
-            revoke(*holder, Reason::lease_lost, holder->valid_until);
-        }
+        holding().lose_lease();
     }
     role_ = Follower{};
     voter_.let_go();

@@ -2,11 +2,13 @@
 //
 // This class has the role of the node and the order of a step. Each part below it owns its state: `Voter` the vote,
 // `Others` what the other nodes say, `Candidate` a campaign, `Backoff` its failures, `Successor` the word of a leader
-// that wants to hand over, `Sessions` the processes that stand through this host, and `LeaderView` what is announced.
+// that wants to hand over, and `LeaderView` what is announced. `Holding` has the rules for sessions, and `Adviser` and
+// `ClaimRelay` those for workers. No part calls this class.
 //
-// eligibility.cpp has whether this node may lead, campaign.cpp when it campaigns, leading.cpp the lease and preemption,
-// handover.cpp letting go in favour of another node, sessions.cpp the processes, status.cpp what people are told,
-// sleep.cpp the time between steps, pause.cpp an operator's pause, and workers.cpp the workers.
+// The bully election is in election.cpp (what a heartbeat shows and tells, and the order of a step), campaign.cpp,
+// leading.cpp (the lease and preemption) and handover.cpp. eligibility.cpp has whether this node may lead, status.cpp
+// what people are told, and sleep.cpp the time between steps. sessions.cpp, workers.cpp and pause.cpp add what their
+// names say, and a first reading can skip them.
 #pragma once
 
 #include <compare>
@@ -34,6 +36,7 @@
 namespace bellwether::protocol {
 
 class Adviser;
+class Holding;
 struct Applicant;
 struct Life;
 
@@ -130,8 +133,7 @@ struct ElectionState {
 
 class Election : ElectionState {
 public:
-    static constexpr const char* hosts_stand_text =
-        "this election chooses a host, not a process: choose another one, or declare it with candidate = \"session\"";
+    static constexpr const char* hosts_stand_text = protocol::hosts_stand_text;
 
     Election(Host& host, const ElectionName& name, const ElectionSettings& settings, bool declared);
     // The same election in a copy of its node.
@@ -312,38 +314,16 @@ private:
     void hand_over_to_leave(Leader& leader);
     void begin_handover(NodeId heir, Reason reason, Duration hold, bool any_heir, Requester requester);
     void prepare(HandOver& handover, NodeId heir);
-    // The heir has D for its rehearsal; its answer travels.
-    [[nodiscard]] Duration patience_for_heir() const { return host_.params().lease + host_.params().campaign_timeout; }
     void drive_handover(Leader& leader);
     void handover_failed(Leader& leader, Rule why);
     void lead_on(Leader& leader, const std::string& why);
     void depart(Leader& leader, NodeId heir, Reason reason);
     void end_departure(NodeId claimant, const std::string& worker = {}, Incarnation life = {});
-    [[nodiscard]] std::string with_kill(std::string outcome) const;
 
     // Sessions.
-    void drive_sessions();
-    void end_silent_sessions();
-    [[nodiscard]] Time next_extension(const Holder& holder) const;
-    void drive_holder(Holder& holder);
-    void extend(Holder& holder, Time until);
+    [[nodiscard]] Holding holding();
     [[nodiscard]] bool has_work() const;
     void drive_holding(Leader& leader);
-    [[nodiscard]] bool holds(const Holder& holder) const;
-    [[nodiscard]] bool may_be_extended(const Holder& holder) const;
-    [[nodiscard]] bool publishes_deadlines(const Leader& leader) const;
-    [[nodiscard]] bool may_be_believed(Leader& leader);
-    [[nodiscard]] bool holder_has_stopped(Leader& leader);
-    void grant(Leader& leader);
-    void revoke(Holder& holder, Reason reason, Time stop_by);
-    void note_resignation(const Session& session, const SessionResign& resign);
-    void release_holder(const char* end);
-    void note_kill(const Holder& holder, Duration reported_after, Overrun reported);
-    void end_holder(Holder& holder, const SessionEvent& event);
-    void kill_held(Holder& holder);
-    void tell(SessionId session, session::FromNode message);
-    void session_ends(SessionId session, const char* word);
-    [[nodiscard]] Time next_session_deadline() const;
 
     // Workers.
     [[nodiscard]] Adviser adviser();

@@ -5,11 +5,25 @@
 #include <utility>
 
 #include "protocol/election/election.hpp"
+#include "protocol/election/holding.hpp"
 #include "protocol/election/kill_text.hpp"
 #include "protocol/election/worker_advice.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
+
+namespace {
+
+// The heir has D for its rehearsal; its answer travels.
+Duration patience_for_heir(const Params& params) { return params.lease + params.campaign_timeout; }
+
+std::string with_kill(const Election& election, std::string outcome) {
+    if (election.killed_after() == Duration{}) return outcome;
+    const std::string work = "the work of " + election.name().str();
+    return outcome + "; but " + kill_text(work, election.killed_after(), election.overrun()) + ": " + remedy_for_kill;
+}
+
+}  // namespace
 
 std::string Election::job_text() const {
     return "the scheduled job " + name_.str() + " runs on " + host_.setup.own().name + ", and is not interrupted";
@@ -24,12 +38,6 @@ std::string Election::ignored_revoke_text() const {
     const std::uint32_t pid = sessions_.holder()->session.pid;
     return "the process" + (pid == 0 ? "" : " " + std::to_string(pid)) + " that leads " + name_.str() + " on " +
            host_.setup.own().name + " did not stop within " + text(handover_time());
-}
-
-std::string Election::with_kill(std::string outcome) const {
-    if (killed_after() == Duration{}) return outcome;
-    return outcome + "; but " + kill_text("the work of " + name_.str(), killed_after(), overrun()) + ": " +
-           remedy_for_kill;
 }
 
 void Election::step_down(NodeId target, Duration hold, Requester requester) {
@@ -106,7 +114,7 @@ void Election::prepare(HandOver& handover, NodeId heir) {
     handover.tried.push_back(heir);
     handover.phase = HandOver::Phase::probing;
     handover.request = host_.next_request();
-    handover.deadline = host_.now + patience_for_heir();
+    handover.deadline = host_.now + patience_for_heir(host_.params());
     decide({.rule = Rule::handover_prepare, .peer = heir, .reason = handover.reason});
     if (host_.is_worker() || host_.means_workers(heir)) {
         handover.phase = HandOver::Phase::expiring;  // 21.14: the links that the heir reports answer the question.
@@ -160,24 +168,30 @@ void Election::drive_handover(Leader& leader) {
         }
         handover.heir = others_.best_heir_without_wait(host_);
     }
-    if (may_be_believed(leader)) {
+    if (leader.may_be_believed(context())) {
         return;
     }
     if (handover.heir != nobody && !others_.is_able(host_, handover.heir)) {
         handover_failed(leader, Rule::handover_refused);
         return;
     }
-    if (!holder_has_stopped(leader)) {
-        return;
+    // If it is people's wish alone that the leader goes, a process that does not stop in time keeps leading.
+    const bool must_go =
+        host_.leaving || handover.heir == nobody || handover.reason == Reason::session_ended || is_paused();
+    switch (holding().stop(handover.reason, must_go)) {
+        case Holding::Stop::done: return depart(leader, handover.heir, handover.reason);
+        case Holding::Stop::awaited: return;
+        case Holding::Stop::ignored:
+            others_.pause_longer_for(context(), handover.heir);
+            return lead_on(leader, ignored_revoke_text() + "; it leads on");
     }
-    depart(leader, handover.heir, handover.reason);
 }
 
 // The leader leads on. A hand-over for which any heir will do asks the next best one; a shutdown does without in the
 // end.
 void Election::handover_failed(Leader& leader, Rule why) {
     HandOver& handover = *leader.handover;
-    decide({.rule = why, .peer = handover.heir, .span = patience_for_heir()});
+    decide({.rule = why, .peer = handover.heir, .span = patience_for_heir(host_.params())});
     const Peer* heir = host_.liveness.find(handover.heir);  // Null for workers, of which the last one has just gone.
     if (heir != nullptr && !heir->last.leaving && !heir->last.draining) {
         others_.pause_longer_for(context(), handover.heir);
@@ -192,7 +206,7 @@ void Election::handover_failed(Leader& leader, Rule why) {
 }
 
 void Election::lead_on(Leader& leader, const std::string& why) {
-    answer(context(), leader.handover->requester, false, "unable", with_kill(why));
+    answer(context(), leader.handover->requester, false, "unable", with_kill(*this, why));
     leader.handover.reset();
 }
 
@@ -239,10 +253,10 @@ void Election::end_departure(NodeId claimant, const std::string& worker, Incarna
     const bool as_asked = is_heir || (claimant != nobody && departed.reason != Reason::transfer);
     if (claimant == nobody) {
         stepped_down_until_ = long_ago;  // It stepped down for an heir, and there is none.
-        answer(context(), departed.requester, false, "unable", with_kill("the chosen node did not win"));
+        answer(context(), departed.requester, false, "unable", with_kill(*this, "the chosen node did not win"));
     } else {
         answer(context(), departed.requester, as_asked, as_asked ? "" : "unable",
-               with_kill((worker.empty() ? host_.name_of(claimant) : worker) + " leads"));
+               with_kill(*this, (worker.empty() ? host_.name_of(claimant) : worker) + " leads"));
     }
 }
 

@@ -38,6 +38,16 @@ struct Leader {
     [[nodiscard]] Token token() const { return token_of(term, holder); }
     // A process of this host may act on a deadline until then.
     [[nodiscard]] Time believed_until() const { return shown_until.value_or(valid_until); }
+    // 11.3. Whether a process of this host may still act on a deadline that it was shown. It asks to hide the last one
+    // announced, which counts until the answer comes.
+    [[nodiscard]] bool may_be_believed(const Context& context) {
+        const bool may = context.host.now < believed_until();
+        if (may && !is_hidden) {
+            is_hidden = true;
+            context.host.actions.emplace_back(HideDeadline{context.election, valid_until});
+        }
+        return may;
+    }
 };
 
 // The node leads no more. It names its heir until it hears a claim or the heir has had its time.

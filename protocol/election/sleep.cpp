@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "protocol/election/election.hpp"
+#include "protocol/election/holding.hpp"
 #include "protocol/election/worker_advice.hpp"
 
 namespace bellwether::protocol {
@@ -73,15 +74,15 @@ bool Election::is_supported_by_all_links() const {
 // 17.3, for a shard whose process just goes on working.
 std::optional<Extension> Election::shared_extension() const {
     const Holder* holder = sessions_.holder();
-    const bool works_on = holder != nullptr && may_be_extended(*holder) && !holder->killed;
-    if (!sleep_.is_lease_shared || !works_on || holder->session.shards == 0) return std::nullopt;
+    if (!sleep_.is_lease_shared || holder == nullptr || holder->session.shards == 0) return std::nullopt;
+    if (!may_be_extended(*holder, std::get_if<Leader>(&role_), host_.now) || holder->killed) return std::nullopt;
     return Extension{.kill_at = holder->valid_until - host_.kill_margin(),
                      .valid_until = holder->valid_until,
-                     .due = next_extension(*holder)};
+                     .due = next_extension(*holder, host_)};
 }
 
 void Election::extend_in_sleep(Time until) {
-    extend(*sessions_.holder(), until);
+    holding().extend(until);
     sleep_.extension = shared_extension();
 }
 
@@ -94,8 +95,9 @@ bool Election::is_steady() const {
     }
     if (const auto* leader = std::get_if<Leader>(&role_)) {
         const Holder* holder = sessions_.holder();
-        const bool waits_for_lease = takes_sessions() && !sleep_.extension &&
-                                     (holder == nullptr || holder->killed || host_.now >= next_extension(*holder));
+        const bool waits_for_lease =
+            takes_sessions() && !sleep_.extension &&
+            (holder == nullptr || holder->killed || host_.now >= next_extension(*holder, host_));
         return sleep_.is_lease_shared && !leader->handover && !waits_for_lease && preemptor() == nobody;
     }
     if (voter_.is_free()) {
@@ -157,7 +159,7 @@ Time Election::deadline() const {
     consider(rehearsal_.next_one());
     consider(successor_.deadline());
     consider(forwarded_.next_deadline(host_.now));
-    consider(next_session_deadline());
+    consider(next_session_deadline(host_, sessions_, std::get_if<Leader>(&role_), sleep_.extension.has_value()));
     consider(leader_view_.next_deadline(host_.now, announcement_interval()));
     if (!declared_ || service_.service() != Service::no) {
         consider(forgotten_from());

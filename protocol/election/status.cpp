@@ -7,6 +7,7 @@
 
 #include "protocol/election/claim_relay.hpp"
 #include "protocol/election/election.hpp"
+#include "protocol/election/holding.hpp"
 #include "protocol/election/worker_advice.hpp"
 #include "protocol/wording.hpp"
 
@@ -60,7 +61,11 @@ void Election::announce() {
         return;
     }
     if (auto* leader = std::get_if<Leader>(&role_)) {
-        if (publishes_deadlines(*leader)) {
+        // While no session acts, a leader of a session election gives no new deadline; nor does any that is not heard.
+        const bool is_expiring = leader->handover && leader->handover->phase == HandOver::Phase::expiring;
+        const Holder* holder = sessions_.holder();
+        const bool acts = !takes_sessions() || (holder != nullptr && works_on(*holder, *leader));
+        if (has_listeners_ && !is_expiring && acts) {
             // Never beyond the lease: no local announcement of leadership outlives what backs it.
             leader->valid_until = std::min(lease_until(), host_.now + 3 * host_.params().heartbeat);
             leader->is_hidden = false;

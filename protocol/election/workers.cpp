@@ -170,14 +170,4 @@ void Election::campaign_as_advised(Reason reason) {
     campaign(false, advised.reason, advised.hold);
 }
 
-Token Election::token_of_frozen_session() const {
-    const Holder* holder = sessions_.holder();
-    return holder != nullptr && holder->end == SessionEnd::silent ? holder->token : Token{};
-}
-
-Token Election::token_of_session(SessionId session) const {
-    const Holder* holder = sessions_.holder();
-    return holder != nullptr && holder->session.id == session ? holder->token : Token{};
-}
-
 }  // namespace bellwether::protocol

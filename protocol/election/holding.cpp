@@ -1,0 +1,338 @@
+#include "protocol/election/holding.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace bellwether::protocol {
+
+namespace {
+
+// It is the holder of the present leadership.
+bool holds(const Holder& holder, const Leader* leader) { return leader != nullptr && holder.token == leader->token(); }
+
+}  // namespace
+
+bool works_on(const Holder& holder, const Leader& leader) {
+    return holds(holder, &leader) && holder.end == SessionEnd::none && holder.stop_by == never;
+}
+
+bool may_be_extended(const Holder& holder, const Leader* leader, Time now) {
+    return holds(holder, leader) && holder.end == SessionEnd::none && now < holder.stop_by;
+}
+
+// All shards of a host are extended at the same moments, so that one wake-up and one message serve them all.
+Time next_extension(const Holder& holder, const Host& host) {
+    const Duration early =
+        holder.session.shards == 0 ? Duration{} : holder.told_at.time_since_epoch() % host.interval();
+    return holder.told_at - early + host.interval();
+}
+
+void Holding::tell(SessionId session, session::FromNode message) {
+    host_.actions.emplace_back(TellSession{session, std::move(message)});
+}
+
+void Holding::session_ends(SessionId session, const char* word) {
+    decide({.rule = Rule::session_left, .session = session, .word = word});
+    host_.end_session(session);
+}
+
+// --- What becomes of a session ---
+
+void Holding::join(SessionId id, const SessionJoin& wish, bool is_led) {
+    const Session joining{.id = id,
+                          .priority = wish.priority.value_or(Priority{max_priority}),
+                          .forks = wish.forks,
+                          .metadata = wish.metadata,
+                          .metadata_version = metadata_version(wish.metadata),
+                          .heard_at = host_.now,
+                          .condition = wish.condition,
+                          .is_job = wish.once.has_value(),
+                          .patient_until = host_.now + (wish.shards == 0 ? wish.patience : patience_of_shards),
+                          .is_service = wish.is_service,
+                          .shards = wish.shards,
+                          .stands_back = wish.stands_back,
+                          .pid = wish.pid,
+                          .grace = wish.grace};
+    sessions_.join(joining);
+    if ((wish.is_service || wish.shards != 0) && !is_led) service_.note(joining);
+    tell(id, session::Joined{.session = id.value, .shards = wish.shards, .grace = wish.grace});
+    decide({.rule = Rule::session_joined, .have = sessions_.size(), .session = id});
+}
+
+void Holding::hear(const SessionEvent& event) {
+    Holder* holder = sessions_.holder();
+    const bool is_holder = holder != nullptr && holder->session.id == event.session;
+    const auto* alive = std::get_if<SessionAlive>(&event.news);
+    const auto* revoked = std::get_if<SessionRevoked>(&event.news);
+    const bool resigns = std::holds_alternative<SessionResign>(event.news);
+    if (alive != nullptr) {
+        sessions_.hear(event.session, host_.now, alive->condition, alive->priority);
+    } else if (revoked != nullptr) {
+        sessions_.hear(event.session, host_.now);
+        if (is_holder) holder->session.has_ignored_revoke = false;
+        if (is_holder && revoked->token == holder->token) {
+            decide({.rule = Rule::session_stopped, .session = event.session, .token = holder->token});
+            note_kill(*holder, revoked->killed_after, revoked->overrun);
+            release_holder("acts no more");
+        }
+    } else if (is_holder && !resigns) {
+        end_holder(*holder, event);
+    } else if (is_holder) {
+        const auto& resign = std::get<SessionResign>(event.news);
+        note_resignation(holder->session, resign);
+        note_kill(*holder, resign.killed_after, resign.overrun);
+        holder->end = SessionEnd::gone;  // By its own word.
+        release_holder("resigned");
+    } else if (sessions_.leave(event.session)) {
+        // 11.14. A host that has to wait holds no token, and is restarted after a repair all the same.
+        if (resigns && holder == nullptr && std::get<SessionResign>(event.news).was_stopped()) sessions_.note_stop();
+        session_ends(event.session, resigns ? "resigned" : "is dead or out of sight");
+    }
+}
+
+// A service that is stopped cleanly says so, or resigns without an end of its work to report.
+void Holding::note_resignation(const Session& session, const SessionResign& resign) {
+    if (resign.was_stopped()) sessions_.note_stop();
+    const bool is_clean = resign.was_stopped() || (!resign.exit_status && !resign.late);
+    if (session.is_service && is_clean) service_.note_stop();
+}
+
+// 17.13. The process reports a kill or an interrupt of its own. Otherwise, work that outlasts its hand-over runs on.
+void Holding::note_kill(const Holder& holder, Duration reported_after, Overrun reported) {
+    if (!holds(holder, leader_)) return;
+    if (reported_after > Duration{}) {
+        sessions_.note_kill(std::max<Duration>(reported_after, 1ms), reported);
+    } else if (host_.now >= holder.stop_by) {
+        sessions_.note_kill(std::max<Duration>(holder.stop_by - holder.revoked_at, 1ms), Overrun::ran_on);
+    } else if (holder.session.has_ignored_revoke) {
+        sessions_.note_kill(time_to_stop(settings_, holder.session.grace), Overrun::ran_on);
+    } else {
+        return;
+    }
+    decide({.rule = Rule::work_killed,
+            .peer = host_.self.node,
+            .term = term_of(holder.token),
+            .span = sessions_.killed_after(),
+            .overrun = sessions_.overrun()});
+}
+
+// Its process is dead; those that it named may live.
+void Holding::end_holder(Holder& holder, const SessionEvent& event) {
+    const bool is_gone = std::holds_alternative<SessionGone>(event.news);
+    if (is_gone && !holder.session.forks) {
+        holder.end = SessionEnd::gone;
+        release_holder("is dead");
+        return;
+    }
+    if (holder.end < SessionEnd::lost) {
+        decide({.rule = Rule::session_lost, .session = holder.session.id});
+    }
+    if (!is_gone) {
+        host_.actions.emplace_back(KillHeld{holder.session.id});
+        holder.killed = true;
+    }
+    holder.end = is_gone ? SessionEnd::gone : SessionEnd::lost;
+}
+
+// No process here acts with its token any more.
+void Holding::release_holder(const char* end) {
+    const Holder holder = *sessions_.holder();
+    sessions_.release();
+    if (holder.end != SessionEnd::none) {
+        session_ends(holder.session.id, end);
+    }
+}
+
+// --- What time makes true ---
+
+void Holding::drive(Time lease_until) {
+    end_silent_sessions();
+    if (host_.is_worker() && settings_.candidate != Candidacy::session) {
+        // They have joined before it had the voters' settings.
+        for (const SessionId session : sessions_.leave_silent(never)) {
+            tell(session, session::Refused{.reason = "node_stands", .text = hosts_stand_text});
+            session_ends(session, "may not stand here");
+        }
+    }
+    if (Holder* holder = sessions_.holder()) {
+        drive_holder(*holder, lease_until);
+    }
+}
+
+// While this node itself stood still, no session counts as silent.
+void Holding::end_silent_sessions() {
+    const Duration timeout = host_.setup.session_timeout;
+    const auto is_silent = [&](Time heard) { return host_.now >= std::max(heard, host_.awake_since) + timeout; };
+    const auto refuse = [&](SessionId session) {
+        decide({.rule = Rule::session_silent, .span = timeout, .session = session});
+        tell(session, session::Refused{.reason = "silent", .text = "nothing was heard of it for too long"});
+    };
+    Holder* holder = sessions_.holder();
+    if (holder != nullptr && holder->end == SessionEnd::none && is_silent(holder->session.heard_at)) {
+        holder->end = SessionEnd::silent;
+        refuse(holder->session.id);
+    }
+    if (!is_silent(sessions_.heard_since())) {
+        return;
+    }
+    for (const SessionId session : sessions_.leave_silent(host_.now - timeout)) {
+        refuse(session);
+        session_ends(session, "was silent");
+    }
+}
+
+void Holding::drive_holder(Holder& holder, Time lease_until) {
+    const Duration margin = host_.kill_margin();
+    const bool is_extended = may_be_extended(holder, leader_, host_.now);
+    if (is_extended) {
+        const Time due = std::min(next_extension(holder, host_), holder.valid_until - margin);
+        if (host_.now >= due && lease_until > holder.valid_until) extend(lease_until);
+    }
+    if (!holder.killed && host_.now >= holder.valid_until - margin) {
+        kill_held(holder);
+    }
+    if (!is_extended && host_.now >= holder.valid_until) {
+        decide({.rule = Rule::session_ran_out, .session = holder.session.id, .token = holder.token});
+        note_kill(holder, {}, {});
+        release_holder("ran out of time");
+    }
+}
+
+void Holding::extend(Time until) {
+    Holder& holder = *sessions_.holder();
+    holder.valid_until = until;
+    holder.told_at = host_.now;
+    holder.killed = false;
+    tell(holder.session.id, session::Extended{holder.token, until, host_.now});
+}
+
+void Holding::kill_held(Holder& holder) {
+    decide({.rule = Rule::session_killed,
+            .span = std::max(holder.valid_until - host_.now, Duration{}),
+            .session = holder.session.id,
+            .token = holder.token});
+    host_.actions.emplace_back(KillHeld{holder.session.id});
+    holder.killed = true;
+}
+
+// --- Leading through a session ---
+
+// A token names one holder and one time of holding. A session that is granted the leadership again, because a hand-over
+// has failed, gets a new token: its answer for the old one may be on its way, and must not take the new one back.
+Holding::Grant Holding::grant(Time lease_until) {
+    Leader& leader = *leader_;
+    if (const Holder* last = sessions_.holder()) {
+        const bool is_present = holds(*last, leader_) && last->end == SessionEnd::none;
+        if (is_present && last->stop_by == never) {
+            return Grant::none;
+        }
+        if (!is_present) {
+            return Grant::none;  // It may act until its time is over.
+        }
+    }
+    // Nothing is begun that would have to be killed at once.
+    const bool has_time = host_.now < lease_until - host_.kill_margin();
+    if (!has_time || leader.may_be_believed(context_)) {
+        return Grant::none;
+    }
+    if (leader.has_held && leader.holder == max_holder) {
+        return Grant::no_token_left;
+    }
+    if (leader.has_held) {
+        ++leader.holder;
+    }
+    leader.has_held = true;
+    leader.valid_until = long_ago;
+    leader.shown_until.reset();
+    const Token token = leader.token();
+    const Holder& holder = sessions_.grant(token, lease_until, host_.now);
+    service_.note(holder.session);
+    decide({.rule = Rule::session_granted,
+            .span = holder.valid_until - host_.now,
+            .session = holder.session.id,
+            .token = token});
+    tell(holder.session.id, session::Granted{token, holder.valid_until, host_.now});
+    return Grant::given;
+}
+
+void Holding::revoke(Holder& holder, Reason reason, Time stop_by) {
+    if (holder.end != SessionEnd::none) {
+        return;  // Its process is gone.
+    }
+    holder.stop_by = stop_by;
+    holder.revoked_at = host_.now;
+    decide({.rule = Rule::session_revoked,
+            .span = std::max(Duration{}, stop_by - host_.now),
+            .reason = reason,
+            .session = holder.session.id,
+            .token = holder.token});
+    tell(holder.session.id, session::Revoke{holder.token, reason, stop_by});
+}
+
+Holding::Stop Holding::stop(Reason reason, bool must_go) {
+    Holder* holder = sessions_.holder();
+    if (holder == nullptr) {
+        return Stop::done;
+    }
+    if (holder->end != SessionEnd::none) {
+        return Stop::awaited;
+    }
+    const Duration allowed = time_to_stop(settings_, holder->session.grace);
+    const Time stop_by = host_.now + (host_.leaving_at_once ? Duration{} : allowed);
+    if (holder->stop_by == never) {
+        revoke(*holder, reason, stop_by);
+    } else if (host_.now >= holder->stop_by && !must_go) {
+        decide({.rule = Rule::session_late,
+                .term = leader_->term,
+                .span = allowed,
+                .reason = reason,
+                .session = holder->session.id,
+                .overrun = Overrun::ran_on});
+        holder->session.has_ignored_revoke = true;
+        return Stop::ignored;
+    } else {
+        holder->stop_by = std::min(holder->stop_by, stop_by);
+    }
+    return Stop::awaited;
+}
+
+void Holding::lose_lease() {
+    if (Holder* holder = sessions_.holder(); holder != nullptr && holds(*holder, leader_)) {
+        revoke(*holder, Reason::lease_lost, holder->valid_until);
+    }
+}
+
+Time next_session_deadline(const Host& host, const Sessions& sessions, const Leader* leader, bool agenda_extends) {
+    Time next = never;
+    const auto consider = [&](Time time) { next = time > host.now ? std::min(next, time) : next; };
+    const auto silent_at = [&](Time heard) { return std::max(heard, host.awake_since) + host.setup.session_timeout; };
+    if (sessions.empty()) {
+        return next;
+    }
+    consider(silent_at(sessions.heard_since()));
+    if (const Session* first = sessions.front()) consider(first->patient_until);
+    const Holder* holder = sessions.holder();
+    if (leader != nullptr && !leader->handover) {
+        consider(leader->believed_until());  // Then the next one may be granted.
+    }
+    if (holder == nullptr) {
+        return next;
+    }
+    if (holder->end == SessionEnd::none) {
+        consider(silent_at(holder->session.heard_at));
+        consider(holder->stop_by);
+    }
+    if (agenda_extends) {
+        return next;  // The agenda has the rest.
+    }
+    if (may_be_extended(*holder, leader, host.now)) {
+        consider(next_extension(*holder, host));
+    }
+    if (!holder->killed) {
+        consider(holder->valid_until - host.kill_margin());
+    }
+    consider(holder->valid_until);
+    return next;
+}
+
+}  // namespace bellwether::protocol
