@@ -83,6 +83,12 @@ std::string loss_of(const GivenOrder& order, const Host& host) {
     return " does not hear this voter: ask on another one";
 }
 
+// Whether the sentence of its outcome may say "this node".
+bool may_speak_of_itself(const GivenOrder& order, const Response& outcome) {
+    return order.request.kind != RequestKind::transfer || outcome.reason == "not_leader" ||
+           outcome.reason == "not_eligible" || outcome.reason == "unable";
+}
+
 }  // namespace
 
 // --- On a voter ---
@@ -163,10 +169,9 @@ void Node::hear_outcome(const Response& response, Route route) {
     std::erase_if(orders_->given, [&](const GivenOrder& order) {
         const Life* life = reception_->find(order.life);
         if (order.request.request != response.request || life == nullptr || life->route != route) return false;
-        const bool speaks_of_itself =
-            response.text.find("this ") != std::string::npos || order.request.kind != RequestKind::transfer;
-        host_.actions.emplace_back(Answer{order.command, response.done, response.reason,
-                                          (speaks_of_itself ? order.name + ": " : "") + response.text});
+        host_.actions.emplace_back(
+            Answer{order.command, response.done, response.reason,
+                   (may_speak_of_itself(order, response) ? order.name + ": " : "") + response.text});
         return true;
     });
 }
