@@ -164,8 +164,9 @@ bool tells_of_crowd(const Decision& decision) {
 }
 
 std::string likeness_of(const Decision& decision) {
-    return fmt::format("{} {} {} {} {}", to_string(decision.rule), decision.peer.value, to_string(decision.verdict),
-                       to_string(decision.reason), decision.word);
+    return fmt::format("{} {} {} {} {} {} {}", to_string(decision.rule), decision.peer.value,
+                       to_string(decision.verdict), to_string(decision.reason), decision.word, decision.is_disk_slow,
+                       decision.has_left);
 }
 
 std::string likeness_of(const RoleChange& change) {

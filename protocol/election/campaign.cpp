@@ -175,7 +175,7 @@ void Election::drive_campaign(Candidate& candidate) {
             decide({.rule = Rule::campaign_late,
                     .term = candidate.term,
                     .span = is_disk_slow ? host_.params().lease : time_for_votes(host_, backoff_),
-                    .word = is_disk_slow ? "the disk is slower than the lease" : ""});
+                    .is_disk_slow = is_disk_slow});
             backoff_.lengthen_timeout(host_.params(), candidate.tally.answers() < host_.quorum.voters());
             break;
         }

@@ -31,7 +31,7 @@ void Successor::answer(const Context& context, bool is_ready) {
                     .peer = leader_,
                     .have = rehearsal_.grants(),
                     .need = rehearsal_.is_under_way() ? host.quorum.voters() : 0,
-                    .word = is_disk_late ? "the disk is slower than the lease" : ""});
+                    .is_disk_slow = is_disk_late});
     host.send(leader_, Transfer{.sender = host.self.node,
                                 .incarnation = host.self.incarnation,
                                 .request = transfer_,

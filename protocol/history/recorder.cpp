@@ -83,7 +83,7 @@ void Recorder::see(Time now, const Decision& d) {
             note_campaign(tracks_[d.election], {d.peer, d.term, now});
             return note_ballot(now, tracks_[d.election], {setup_.self, d.peer, d.term, d.verdict, {}, d.worker});
         case Rule::campaign_late:
-            if (!d.word.empty()) tracks_[d.election].slow_disk = d.span;
+            if (d.is_disk_slow) tracks_[d.election].slow_disk = d.span;
             return;
         case Rule::lease_lost: return end_own(now, d.span, tracks_[d.election]);
         case Rule::deposed: return end_own(now, {}, tracks_[d.election]);
@@ -92,7 +92,7 @@ void Recorder::see(Time now, const Decision& d) {
             tracks_[d.election].own_end = Cause::clock;
             return;
         case Rule::worker_joined: ++workers_.joined; return;
-        case Rule::worker_gone: ++(d.word == "has left" ? workers_.left : workers_.lost); return;
+        case Rule::worker_gone: ++(d.has_left ? workers_.left : workers_.lost); return;
         // Most elections come again, and then their last leader is worth knowing.
         case Rule::forgotten:
             if (tracks_.size() > 2 * max_elections) tracks_.erase(d.election);

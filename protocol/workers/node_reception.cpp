@@ -168,10 +168,8 @@ void Node::on_vote_request_of_worker(const VoteRequest& request, Route route) {
 // At the beginning of a step, before the elections compare their promises with the clock.
 void Node::forget_silent_workers(Time now) {
     for (const Life& life : reception_->expire(now)) {
-        host_.decide({.rule = Rule::worker_gone,
-                      .peer = worker_id,
-                      .word = life.peer.last.leaving ? "has left" : "is silent",
-                      .worker = life.name});
+        host_.decide(
+            {.rule = Rule::worker_gone, .peer = worker_id, .worker = life.name, .has_left = life.peer.last.leaving});
         for (const ElectionName& name : life.concerns) (void)find(name);
     }
 }
