@@ -5,6 +5,7 @@
 #include "protocol/core/node.hpp"
 #include "protocol/core/voter_steps.hpp"
 #include "protocol/election/kill_text.hpp"
+#include "protocol/shards.hpp"
 #include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
@@ -182,6 +183,25 @@ void Node::on(const Changed& changed) {
             created->change(settings, true);
         }
     }
+}
+
+// 24.4. In quarantine or with new state, it may have forgotten a promise.
+std::vector<ElectionName> Node::stopped_by_pauses() const {
+    std::vector<ElectionName> stopped;
+    if (!host_.copied || !host_.votes()) return stopped;
+    for (const ElectionName& name : host_.copied->paused) {
+        bool is_led = false;
+        // The names of its shards begin with its own, and so follow it.
+        for (auto next = elections_.lower_bound(name); next != elections_.end() && !is_led; ++next) {
+            const auto& [other, election] = *next;
+            if (!other.view().starts_with(name.view())) break;
+            const auto shard = split_shard_name(other);
+            is_led = other == name ? election.is_bound()
+                                   : shard && shard->set == name.view() && election.is_bound_to_shard();
+        }
+        if (!is_led) stopped.push_back(name);
+    }
+    return stopped;
 }
 
 }  // namespace bellwether::protocol

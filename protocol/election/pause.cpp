@@ -2,8 +2,8 @@
 // and ../jobs/orders.cpp makes and ends a pause.
 #include <algorithm>
 
-#include "protocol/core/node.hpp"
 #include "protocol/core/voter_steps.hpp"
+#include "protocol/election/election.hpp"
 #include "protocol/shards.hpp"
 
 namespace bellwether::protocol {
@@ -33,25 +33,6 @@ bool Election::is_bound_to_shard() const {
     if (voter_.is_free()) return false;
     const bool is_own = voter_.binding()->to == host_.self;
     return is_own ? own_count() != 0 || service_.shards() != 0 : voter_.binding()->shards != 0;
-}
-
-// 24.4. In quarantine or with new state, it may have forgotten a promise.
-std::vector<ElectionName> Node::stopped_by_pauses() const {
-    std::vector<ElectionName> stopped;
-    if (!host_.copied || !host_.votes()) return stopped;
-    for (const ElectionName& name : host_.copied->paused) {
-        bool is_led = false;
-        // The names of its shards begin with its own, and so follow it.
-        for (auto next = elections_.lower_bound(name); next != elections_.end() && !is_led; ++next) {
-            const auto& [other, election] = *next;
-            if (!other.view().starts_with(name.view())) break;
-            const auto shard = split_shard_name(other);
-            is_led = other == name ? election.is_bound()
-                                   : shard && shard->set == name.view() && election.is_bound_to_shard();
-        }
-        if (!is_led) stopped.push_back(name);
-    }
-    return stopped;
 }
 
 }  // namespace bellwether::protocol
