@@ -1,19 +1,35 @@
 # cmake -DFROM=source -DTO=include -P headers.cmake: copies the public headers. In the source they include each other by
 # their path from its root; the copies use relative paths, so they never find protocol/ or client/ of another project.
+#
+# A line of headers.txt has the path under which a header is installed, and then its source, if that has another path.
+# A header that a release has installed stays on this list, and keeps its installed path.
 cmake_minimum_required(VERSION 3.25)
 file(REMOVE_RECURSE ${TO})
-file(STRINGS ${FROM}/client/cmake/headers.txt headers)  # A header that a release has installed stays on this list.
-foreach(header IN LISTS headers)
-    file(READ ${FROM}/${header} text)
-    string(REGEX MATCHALL "#include \"[^\"]+" missing "${text}")
-    list(TRANSFORM missing REPLACE "#include \"" "")
-    list(REMOVE_ITEM missing ${headers})
-    if(missing)
-        message(SEND_ERROR "${header} is installed and includes ${missing}: add that to client/cmake/headers.txt")
-    endif()
+file(STRINGS ${FROM}/client/cmake/headers.txt lines)
+list(TRANSFORM lines REPLACE " .*" "" OUTPUT_VARIABLE headers)
+list(TRANSFORM lines REPLACE ".* " "" OUTPUT_VARIABLE sources)
+foreach(header source IN ZIP_LISTS headers sources)
+    set(installed_${source} ${header})
+endforeach()
+
+foreach(header source IN ZIP_LISTS headers sources)
+    file(READ ${FROM}/${source} text)
     get_filename_component(folder /${header} DIRECTORY)
     file(RELATIVE_PATH root ${folder} /)
-    string(REGEX REPLACE "(#include \")((client|protocol)/)" "\\1${root}\\2" text "${text}")
+    string(REGEX MATCHALL "(#include \"[^\n]+\n)+" blocks "${text}")
+    foreach(block IN LISTS blocks)
+        string(REGEX MATCHALL "(client|protocol)/[^\"]+" included "${block}")
+        set(includes "")
+        foreach(name IN LISTS included)
+            if(NOT DEFINED installed_${name})
+                message(SEND_ERROR "${source} is installed and includes ${name}: add that to client/cmake/headers.txt")
+            endif()
+            list(APPEND includes "#include \"${root}${installed_${name}}\"\n")
+        endforeach()
+        list(SORT includes)
+        list(JOIN includes "" includes)
+        string(REPLACE "${block}" "${includes}" text "${text}")
+    endforeach()
     file(WRITE ${TO}/bellwether/${header} "${text}")
 endforeach()
 # Written last, because the build takes this file as the sign that all headers are there.

@@ -48,6 +48,7 @@ set_target_properties(${libraries} PROPERTIES POSITION_INDEPENDENT_CODE ON UNITY
 set(bellwether_include ${PROJECT_BINARY_DIR}/include)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS client/cmake/headers.txt)
 file(STRINGS ${PROJECT_SOURCE_DIR}/client/cmake/headers.txt headers)
+list(TRANSFORM headers REPLACE ".* " "")  # Their sources.
 add_custom_command(
     OUTPUT ${bellwether_include}/bellwether.h
     COMMAND ${CMAKE_COMMAND} -DFROM=${PROJECT_SOURCE_DIR} -DTO=${bellwether_include}
