@@ -81,8 +81,14 @@ zmq::context_t make_context() {
 // Call this when the state is locked. A quarantine that is skipped has begun so long ago that it is over.
 protocol::Time quarantine_begin(const Config& config, const StartOrders& orders) {
     const protocol::Recovery of_new_state{clock_now(), config.params.lease, true};
-    const bool skips = orders.skips_quarantine || test_skips_quarantine();
-    return clock_now() - (skips ? of_new_state.quarantine() : protocol::Duration{});
+    return clock_now() - (orders.skips_quarantine ? of_new_state.quarantine() : protocol::Duration{});
+}
+
+// Only in a build with crash points is this ever earlier than `begin`.
+protocol::Time shortened_for_test(protocol::Time begin, const Config& config, const protocol::Durable& record) {
+    const protocol::Duration whole = protocol::Recovery{begin, config.params.lease, record.new_state}.quarantine();
+    const auto wanted = quarantine_of_test();
+    return wanted && *wanted < whole ? begin - (whole - *wanted) : begin;
 }
 
 // Called before anything in the directory is read.
@@ -123,7 +129,8 @@ Daemon::Daemon(const Config& config, const NodeConfig& self, const Directories& 
       history_(directories.state, setup_, record_.incarnation, local_api_.changes(),
                [this](std::uint64_t caller, const protocol::Frame& frame) { local_api_.reply(caller, frame); }),
       core_(setup_of(reload_.config(), self, version),
-            {record_, job_records_.read(), history_.last_tokens(), history_.last_counts()}, quarantine_from_),
+            {record_, job_records_.read(), history_.last_tokens(), history_.last_counts()},
+            shortened_for_test(quarantine_from_, config, record_)),
       station_({.setup = setup_,
                 .core = core_,
                 .records = job_records_,

@@ -45,9 +45,14 @@ void crash_point(CrashPoint point) {
     if (++passages[static_cast<std::size_t>(point)] == passage_in(text)) std::raise(SIGKILL);
 }
 
-bool test_skips_quarantine() {
+std::optional<std::chrono::milliseconds> quarantine_of_test() {
     static bool is_first_life = true;
-    return std::exchange(is_first_life, false) && std::getenv("BELLWETHER_SKIP_QUARANTINE") != nullptr;
+    const char* wanted = std::getenv("BELLWETHER_QUARANTINE_MS");
+    if (!std::exchange(is_first_life, false) || wanted == nullptr) return std::nullopt;
+    const std::string_view text{wanted};
+    unsigned milliseconds = 0;
+    if (std::from_chars(text.data(), text.data() + text.size(), milliseconds).ec != std::errc{}) return std::nullopt;
+    return std::chrono::milliseconds{milliseconds};
 }
 
 }  // namespace bellwether::node

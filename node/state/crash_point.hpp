@@ -2,7 +2,9 @@
 // way to start at once. Other builds contain no code for this.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
+#include <optional>
 
 namespace bellwether::node {
 
@@ -17,12 +19,12 @@ enum class CrashPoint : std::uint8_t {
 // Kills the process with SIGKILL if BELLWETHER_CRASH_AT is "NAME" or, for the n-th time that this place is reached,
 // "NAME:n".
 void crash_point(CrashPoint point);
-// True if BELLWETHER_SKIP_QUARANTINE is set, for the first life of this process alone. A test sets it when it knows
-// that no promise of an earlier life still runs.
-[[nodiscard]] bool test_skips_quarantine();
+// How long the quarantine lasts if BELLWETHER_QUARANTINE_MS is set, for the first life of this process alone. A test
+// sets it when it knows that no promise of an earlier life still runs.
+[[nodiscard]] std::optional<std::chrono::milliseconds> quarantine_of_test();
 #else
 inline void crash_point(CrashPoint /*point*/) {}
-[[nodiscard]] inline bool test_skips_quarantine() { return false; }
+[[nodiscard]] inline std::optional<std::chrono::milliseconds> quarantine_of_test() { return std::nullopt; }
 #endif
 
 }  // namespace bellwether::node

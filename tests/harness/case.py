@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any, NoReturn
 
 from .mesh import LONG_LEASE, Mesh, open_meshes
-from .places import BIN, can_skip_quarantine
+from .places import BIN, can_shorten_quarantine
 from .shard_set import ShardSet
 from .supervisor import supervise
 
@@ -24,7 +24,7 @@ class TestCase(unittest.TestCase):
         Its lease is long. A test that waits for a lease, after a kill or a restart, names a short one. The default is
         short, too, where a lease is always waited for: with `start=False`, with workers, and without crash points.
         """
-        if start and not options.get("workers") and can_skip_quarantine(BIN):
+        if start and not options.get("workers") and can_shorten_quarantine(BIN):
             options.setdefault("lease", LONG_LEASE)
         mesh = Mesh(nodes, config, **options)
         self.addCleanup(mesh.close)

@@ -19,7 +19,7 @@ from .job import Job
 from .judge import assert_never_two
 from .listener import Listener
 from .node import CLUSTER, Node, Variables
-from .places import SKIP_QUARANTINE, can_skip_quarantine
+from .places import QUARANTINE_MS, can_shorten_quarantine
 from .process import Word
 from .waiting import polling, until, waits
 from .worker_host import WorkerHost
@@ -144,12 +144,12 @@ class Mesh:
         """Starts a new mesh with the files that its nodes have, and lets it settle.
 
         A first boot takes four leases. So the nodes go through it with a short lease and without a candidate. They have
-        promised nothing then, so a build with crash points may skip the quarantine of both starts.
+        promised nothing then, so a build with crash points may shorten the quarantine of both starts.
         """
         files = {node: node.file.read_text() for node in self}
         quick = copy.copy(self)
         quick.config, quick.timing = '[election]\ncandidate = "session"', {"lease": "200ms"}
-        at_once = {SKIP_QUARANTINE: "1"}
+        at_once = {QUARANTINE_MS: "0"}
         with polling():
             self.start(file=quick.file(), env=at_once)
             until(lambda: all((status := node.status())["votes"] or not status["voter"] for node in self), "all vote")
@@ -157,10 +157,10 @@ class Mesh:
         for node, file in files.items():
             node.processes.pop().log.unlink()
             node.file.write_text(file)
-        if all(can_skip_quarantine(node.bin) for node in self):
-            for node in self:  # The best first, so that each majority has it.
-                node.start(env=at_once)
-                self.until_linked()
+        best, *others = self
+        if can_shorten_quarantine(best.bin):
+            best.start(env=at_once)
+            self.start(others, env={QUARANTINE_MS: "1000"})  # Meanwhile they link, and learn that it goes first (7.14).
         else:
             self.start()
         return self.settle()

@@ -11,7 +11,7 @@ from unittest import SkipTest
 ROOT = Path(__file__).resolve().parents[2]
 BIN = Path(os.environ.get("BELLWETHER_BIN", ROOT / "build/dev/bin")).resolve()
 PYTHON = sys.executable
-SKIP_QUARANTINE = "BELLWETHER_SKIP_QUARANTINE"
+QUARANTINE_MS = "BELLWETHER_QUARANTINE_MS"
 sys.path.append(str(ROOT / "tools"))
 
 
@@ -43,9 +43,9 @@ def plain(path: Path) -> Path:
 
 
 @functools.cache
-def can_skip_quarantine(programs: Path) -> bool:
+def can_shorten_quarantine(programs: Path) -> bool:
     """Only a build with crash points can."""
-    return SKIP_QUARANTINE.encode() in (programs / "bellwetherd").read_bytes()
+    return QUARANTINE_MS.encode() in (programs / "bellwetherd").read_bytes()
 
 
 def need(*programs: str) -> None:

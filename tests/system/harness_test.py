@@ -9,7 +9,7 @@ from pathlib import Path
 
 import harness
 from harness import Act, assert_never_two, until
-from harness.places import can_skip_quarantine
+from harness.places import can_shorten_quarantine
 
 
 class Judge(harness.TestCase):
@@ -94,7 +94,7 @@ class Barrier(harness.TestCase):
                 self.assertRegex(voter.http("/metrics").text, rf"joined_total {count}\n")
 
     def test_each_voter_has_heard_what_another_has_done(self):
-        a, b, c = mesh = self.mesh(start=False, lease=30 if can_skip_quarantine(harness.BIN) else 4)
+        a, b, c = mesh = self.mesh(start=False, lease=30 if can_shorten_quarantine(harness.BIN) else 4)
         mesh.timing["heartbeat"] = "1s"
         mesh.give(mesh.file())
         mesh.boot()

@@ -5,7 +5,7 @@ import shutil
 import harness
 from harness import until
 from harness.clock import NOON
-from harness.places import SKIP_QUARANTINE
+from harness.places import QUARANTINE_MS
 from uses import PATIENT
 
 
@@ -18,7 +18,7 @@ class OwnMesh(harness.TestCase):
         for node in mesh.nodes("b c"):
             (node.home / "keys").mkdir(mode=0o700)
             shutil.move(a.home / f"keys/{node}.secret", node.home / "keys")
-        mesh.start(file=a.file.read_text(), env={SKIP_QUARANTINE: "1"})
+        mesh.start(file=a.file.read_text(), env={QUARANTINE_MS: "1000"})
         mesh.until_leads(a)
         until(lambda: b.cli("status", status=None).out.startswith("demo is well"), "the mesh is well")
         self.assertEqual({peer["security"] for peer in b.status()["peers"]}, {"curve"})

@@ -48,22 +48,22 @@ TEST(ADeath, AfterTheCommitLeavesWhatWasCommitted) {
     EXPECT_EQ(left_by_death("after_commit:2"), floor_of(2));
 }
 
-TEST(TheQuarantine, IsSkippedForATestInTheFirstLifeAlone) {
+TEST(TheQuarantine, IsShortenedForATestInTheFirstLifeAlone) {
     GTEST_FLAG_SET(death_test_style, "threadsafe");  // A new process, in which no life has begun.
-    const auto lives_that_skip = [] {
-        ::setenv("BELLWETHER_SKIP_QUARANTINE", "1", 1);
-        const bool first = test_skips_quarantine();
-        ::_exit((first ? 1 : 0) + (test_skips_quarantine() ? 2 : 0));
+    const auto two_lives = [] {
+        ::setenv("BELLWETHER_QUARANTINE_MS", "250", 1);
+        const bool is_first_short = quarantine_of_test() == std::chrono::milliseconds{250};
+        ::_exit(is_first_short && !quarantine_of_test() ? 0 : 1);
     };
-    EXPECT_EXIT(lives_that_skip(), ::testing::ExitedWithCode(1), "");
+    EXPECT_EXIT(two_lives(), ::testing::ExitedWithCode(0), "");
 }
 
 #else
 
-TEST(TheQuarantine, IsNeverSkippedForATestInAnOrdinaryBuild) {
-    ::setenv("BELLWETHER_SKIP_QUARANTINE", "1", 1);
-    EXPECT_FALSE(test_skips_quarantine());
-    ::unsetenv("BELLWETHER_SKIP_QUARANTINE");
+TEST(TheQuarantine, IsNeverShortenedForATestInAnOrdinaryBuild) {
+    ::setenv("BELLWETHER_QUARANTINE_MS", "1", 1);
+    EXPECT_FALSE(quarantine_of_test());
+    ::unsetenv("BELLWETHER_QUARANTINE_MS");
 }
 
 TEST(CrashPoints, KillNobodyInAnOrdinaryBuild) {
