@@ -60,7 +60,7 @@ class Mesh:
         self.folder.chmod(0o755)
         self.config, self.lease = config, lease
         self.timing = {"lease": f"{1000 * lease:.0f}ms", "heartbeat": f"{min(1000 * lease / 6, 200):.0f}ms",
-                       "campaign_timeout": f"{1000 * lease / 3:.0f}ms"}
+                       "campaign_timeout": f"{min(1000 * lease / 3, 2000):.0f}ms"}
         keys = keys or workers > 0
         self._keys, self._http = keys, http
         public, self.workers_secret = zmq.curve_keypair()
