@@ -11,11 +11,9 @@
 #include <vector>
 
 #include "node/os/descriptor.hpp"
+#include "tests/support/patience.hpp"
 
 namespace bellwether::tests {
-
-// More than anything here takes, on a machine that stands still now and then.
-inline constexpr std::chrono::seconds patience{60};
 
 struct Launch {
     std::filesystem::path program;
@@ -24,7 +22,6 @@ struct Launch {
     std::filesystem::path output = "/dev/null";  // Appended to.
     std::filesystem::path errors = {};  // The same as `output` where not given.
     std::optional<uid_t> user = {};  // Ours where not given; another one only root may choose.
-    int network = -1;  // A network namespace to live in, as a descriptor; ours where not given.
 };
 
 struct Memory {

@@ -1,6 +1,7 @@
 #include "tests/support/flooder.hpp"
 
 #include <csignal>
+#include <stdexcept>
 
 #include <sys/wait.h>
 #include <unistd.h>
@@ -13,6 +14,7 @@ constexpr int million = 1'000'000;
 }  // namespace
 
 Flooder::Flooder(const std::function<void()>& flood) : pid_{fork()} {
+    if (pid_ < 0) throw std::runtime_error{"cannot fork"};
     if (pid_ != 0) return;
     flood();
     _exit(0);

@@ -6,6 +6,8 @@
 #include <stdexcept>
 #include <string>
 
+#include "tests/support/surroundings.hpp"
+
 namespace bellwether::tests {
 
 // The permission bits of a file.
@@ -16,7 +18,7 @@ inline unsigned mode_of(const std::filesystem::path& path) {
 class TemporaryDirectory {
 public:
     TemporaryDirectory() {
-        std::string name = (std::filesystem::temp_directory_path() / "bellwether-test.XXXXXX").string();
+        std::string name = (temporary_base() / "bellwether-test.XXXXXX").string();
         if (::mkdtemp(name.data()) == nullptr) throw std::runtime_error("cannot make " + name);
         path_ = name;
     }

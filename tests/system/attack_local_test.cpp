@@ -17,6 +17,7 @@
 #include "tests/support/raw_peer.hpp"
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/steady_mesh.hpp"
+#include "tests/support/surroundings.hpp"
 
 namespace bellwether::tests {
 namespace {
@@ -29,7 +30,7 @@ constexpr int too_many_connections = 1500;
 constexpr int most_local = 256;  // Half of the descriptors that alpha may have.
 
 TEST(LocalProcessesInRealTime, ThatConnectMoreOftenThanThereAreDescriptorsEndNoDaemon) {
-    raise_descriptor_limit();
+    if (!may_open(4096)) GTEST_SKIP() << "needs 4,096 descriptors (ulimit -Hn)";
     RealMesh mesh{{.priorities = {30, 20, 10}, .heartbeat = 100ms, .security = "enforce"}};
     Launch few = mesh.launch_of("alpha");
     few.arguments.insert(few.arguments.begin(), {"--nofile=512:512", few.program});
@@ -65,6 +66,7 @@ class OtherUsersInRealTime : public ::testing::Test {
 protected:
     void SetUp() override {
         if (::geteuid() != 0) GTEST_SKIP() << "needs root, to become other users";
+        if (!may_execute_temporary_files()) GTEST_SKIP() << "the temporary directory is mounted with noexec";
     }
 
     // Copies of the programs, which may lie where no other user may go.

@@ -10,6 +10,7 @@
 #include "node/guard/monitor.hpp"
 #include "tests/support/attacked_mesh.hpp"
 #include "tests/support/mesh_sockets.hpp"
+#include "tests/support/surroundings.hpp"
 #include "tests/support/wire_messages.hpp"
 
 namespace bellwether::tests {
@@ -54,7 +55,7 @@ TEST_F(AMemberInRealTime, GainsNothingByARoutingIdOfItsChoice) {
 
 TEST_F(AMemberInRealTime, IsNotVotedForWhileTheLeaderLives) {
     for (int i = 0; i < 1000; ++i) send(charlie, frame_in_cluster(grab(3)));
-    EXPECT_TRUE(hears(charlie, 10s));  // And is told so.
+    EXPECT_TRUE(hears(charlie, patience));  // And is told so.
 }
 
 TEST_F(AMemberInRealTime, OfAnotherClusterIsRefused) {
@@ -76,17 +77,18 @@ TEST_F(AMemberInRealTime, ThatSaysWhatIsNoMessageIsRefused) {
 TEST_F(AMemberInRealTime, ThatSendsAFrameBeyondTheLimitIsHungUpOn) {
     node::Monitor monitor{context, charlie, ZMQ_EVENT_DISCONNECTED};
     send(charlie, frame_in_cluster(grab(3)));
-    ASSERT_TRUE(hears(charlie, 10s));
+    ASSERT_TRUE(hears(charlie, patience));
     ASSERT_FALSE(monitor.next());
     send(charlie, std::string(300 << 10, 'x'));
     EXPECT_TRUE(eventually([&] { return monitor.next().has_value(); }, patience));
 }
 
 TEST_F(AMemberInRealTime, ThatConnectsThreeHundredTimesChangesNothing) {
+    if (!may_open(1024)) GTEST_SKIP() << "needs 1,024 descriptors (ulimit -Hn)";
     std::vector<zmq::socket_t> sockets;
     for (int i = 0; i < 300; ++i)
         send(sockets.emplace_back(dealer_as(mesh.keys("charlie"))), frame_in_cluster(grab(3)));
-    EXPECT_TRUE(hears(sockets.back(), 10s));
+    EXPECT_TRUE(hears(sockets.back(), patience));
 }
 
 TEST_F(AMemberInRealTime, ThatNeverReadsItsHeartbeatsCostsNoMemory) {
@@ -98,13 +100,13 @@ TEST_F(AMemberInRealTime, ThatNeverReadsItsHeartbeatsCostsNoMemory) {
         socket.set(zmq::sockopt::subscribe, "");
         speak_as(socket, mesh.keys("charlie"), mesh.keys("alpha").public_key);
         socket.connect(mesh.heartbeat_endpoint("alpha"));
+        ASSERT_TRUE(hears(socket, patience));  // One handshake at a time, as the daemon gives each only two seconds.
     }
-    for (zmq::socket_t& socket : lazy) EXPECT_TRUE(hears(socket, 10s));
 }
 
 TEST_F(AMemberInRealTime, WhoseKeyIsTakenAwayIsCutOffInTheMiddleOfASentence) {
     send(charlie, frame_in_cluster(grab(3)));
-    ASSERT_TRUE(hears(charlie, 10s));
+    ASSERT_TRUE(hears(charlie, patience));
     mesh.list_keys("charlie", {new_keys().public_key});
     (void)mesh.reload("alpha");
     expect_links(2);

@@ -53,7 +53,7 @@ protected:
             RawPeer& thief = thieves.emplace_back(connect());
             thief.say(zmtp_greeting() + zmtp_ready("DEALER", zmtp_property("Identity", id)));
         }
-        for (RawPeer& thief : thieves) ASSERT_TRUE(thief.is_hung_up_on_within(5s));
+        for (RawPeer& thief : thieves) ASSERT_TRUE(thief.is_hung_up_on_within(patience));
     }
 
     void await_all_counted(const std::string& counter) {
@@ -83,7 +83,7 @@ TEST_F(ThievesOfRoutingIdsInRealTime, AtAVotePortInPlainTextAreHungUpOnAndTheNex
         const std::string question = frame_in_cluster(grab(3));
         honest.send(zmq::buffer(question));
         zmq::pollitem_t item{honest.handle(), 0, ZMQ_POLLIN, 0};
-        EXPECT_GT(zmq::poll(&item, 1, 5s), 0);
+        EXPECT_GT(zmq::poll(&item, 1, patience), 0);
     }
     await_all_counted("handshakes_refused");
 }

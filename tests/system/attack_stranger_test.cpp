@@ -16,6 +16,7 @@
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/raw_peer.hpp"
 #include "tests/support/relay.hpp"
+#include "tests/support/surroundings.hpp"
 
 namespace bellwether::tests {
 namespace {
@@ -149,7 +150,7 @@ TEST_F(AStrangerInRealTime, ThatShakesHandsByteByByteIsHungUpOn) {
 }
 
 TEST_F(AStrangerInRealTime, WithFifteenHundredHalfOpenConnectionsKeepsNobodyOut) {
-    raise_descriptor_limit();
+    if (!may_open(4096)) GTEST_SKIP() << "needs 4,096 descriptors (ulimit -Hn)";
     std::vector<RawPeer> silent;
     for (int i = 0; i < 1500; ++i) {
         RawPeer& peer = silent.emplace_back(RawPeer::at_port(mesh.ports("alpha").vote));
@@ -162,7 +163,7 @@ TEST_F(AStrangerInRealTime, WithFifteenHundredHalfOpenConnectionsKeepsNobodyOut)
 }
 
 TEST_F(AStrangerInRealTime, WithMoreConnectionsThanThereMayBeDoesNotKeepAMemberOut) {
-    raise_descriptor_limit();
+    if (!may_open(4096)) GTEST_SKIP() << "needs 4,096 descriptors (ulimit -Hn)";
     // Renewed all the time, as each is given up after a while.
     std::vector<RawPeer> silent;
     silent.reserve(2200);
@@ -189,7 +190,7 @@ TEST_F(AStrangerInRealTime, ThatRecordsAConnectionLearnsNothingOfItAndCannotPlay
     zmq::socket_t member = dealer_at(relay.endpoint(), mesh.keys("charlie"));
     const std::string question = frame_in_cluster(grab(3));
     send(member, question);
-    ASSERT_TRUE(hears(member, 10s));  // It is answered: alpha is bound to itself.
+    ASSERT_TRUE(hears(member, patience));  // It is answered: alpha is bound to itself.
     const std::string recorded = relay.said();
     EXPECT_THAT(recorded, Not(HasSubstr(question.substr(0, 8))));
     EXPECT_THAT(recorded, Not(HasSubstr(mesh.keys("charlie").public_key)));
@@ -209,7 +210,7 @@ TEST_F(AStrangerInRealTime, ThatChangesABitOfAMessageEndsTheConnectionAndNoMore)
                       }};
     zmq::socket_t member = dealer_at(relay.endpoint(), mesh.keys("charlie"));
     send(member, frame_in_cluster(grab(3)));
-    ASSERT_TRUE(hears(member, 10s));
+    ASSERT_TRUE(hears(member, patience));
     zmq::message_t answer;
     (void)member.recv(answer);
     flips = true;

@@ -11,10 +11,11 @@
 #include <vector>
 
 #include "client/clock.hpp"
-#include "client/fake_node.hpp"
 #include "tests/support/child_process.hpp"
+#include "tests/support/patient_node.hpp"
 #include "tests/support/places.hpp"
 #include "tests/support/real_mesh.hpp"
+#include "tests/support/surroundings.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::tests {
@@ -81,11 +82,12 @@ protected:
     fs::path other_run_dir_ = directory_.path() / "bravo";
     fs::path output_ = directory_.path() / "output";
     fs::path counter_ = directory_.path() / "counter";
-    client::FakeNode node_{run_dir_};
-    client::FakeNode other_{other_run_dir_};
+    PatientNode node_{run_dir_};
+    PatientNode other_{other_run_dir_};
 };
 
 TEST_F(ClientExampleInRealTime, AProgramInCSaysWhoLeads) {
+    if (!may_execute_temporary_files()) GTEST_SKIP() << "the temporary directory is mounted with noexec";
     protocol::Announcement announcement;
     announcement.leader = "bravo";
     announcement.token = {2001};
@@ -97,6 +99,7 @@ TEST_F(ClientExampleInRealTime, AProgramInCSaysWhoLeads) {
 }
 
 TEST_F(ClientExampleInRealTime, AWorkerActsFromTheGrantToTheRevocation) {
+    if (!may_execute_temporary_files()) GTEST_SKIP() << "the temporary directory is mounted with noexec";
     const auto worker = start(Installation::get().program("worker"),
                               {run_dir_, "work", python, examples() / "fenced_counter.py", counter_});
     const auto campaign = node_.await<session::Campaign>();
@@ -105,7 +108,7 @@ TEST_F(ClientExampleInRealTime, AWorkerActsFromTheGrantToTheRevocation) {
     EXPECT_FALSE(fs::exists(counter_));
     node_.grant({1001}, 1h);
     EXPECT_TRUE(await([&] { return content_of(counter_).starts_with("1001 2"); }));
-    node_.revoke({1001}, protocol::Reason::drain, 10s);
+    node_.revoke({1001}, protocol::Reason::drain, 1h);
     EXPECT_TRUE(node_.await<session::Revoked>());
     const std::string count = content_of(counter_);
     EXPECT_TRUE(await_output("asked to stop"));
@@ -116,11 +119,13 @@ TEST_F(ClientExampleInRealTime, AWorkerActsFromTheGrantToTheRevocation) {
 
 // It begins while it leads, stands still in the middle of its act, and goes on when another leads.
 TEST_F(ClientExampleInRealTime, TheWriteOfAPausedExLeaderIsRefusedByItsToken) {
+    if (!may_execute_temporary_files()) GTEST_SKIP() << "the temporary directory is mounted with noexec";
     const fs::path pid_file = directory_.path() / "pid";
     const std::string counter = examples() / "fenced_counter.py";
-    const std::string pausing = "echo $$ > " + pid_file.string() + "; kill -STOP $$; exec " + python + ' ' + counter +
-                                ' ' + counter_.string() + " $0";
-    const auto paused = start(Installation::get().program("worker"), {run_dir_, "work", "sh", "-c", pausing});
+    // The worker adds the token as the last argument.
+    const std::string pausing = R"(echo $$ >"$0"; kill -STOP $$; exec "$@")";
+    const auto paused = start(Installation::get().program("worker"),
+                              {run_dir_, "work", "sh", "-c", pausing, pid_file, python, counter, counter_});
     ASSERT_TRUE(node_.await<session::Campaign>());
     node_.grant({1001}, 3s);
     ASSERT_TRUE(await([&] { return !content_of(pid_file).empty(); }));
@@ -142,7 +147,7 @@ TEST_F(ClientExampleInRealTime, AServiceInPythonStandsActsAndStops) {
     ASSERT_EQ(node_.await<session::Campaign>()->election.view(), "work");
     node_.grant({1001}, 1h);
     EXPECT_TRUE(await_output("1001 " + std::to_string(service->pid()) + '\n'));
-    node_.revoke({1001}, protocol::Reason::drain, 10s);
+    node_.revoke({1001}, protocol::Reason::drain, 1h);
     EXPECT_EQ(node_.await<session::Revoked>()->token.value, 1001U);
     const std::string printed = content_of(output_);
     node_.extend({1001}, 1h);  // It was under way, and is for a token that it has given up.
@@ -150,7 +155,7 @@ TEST_F(ClientExampleInRealTime, AServiceInPythonStandsActsAndStops) {
     EXPECT_TRUE(node_.await<session::Alive>());
     EXPECT_EQ(content_of(output_), printed);
 
-    node_.grant({2001}, 3s);
+    node_.grant({2001}, 1h);
     EXPECT_TRUE(await_output("2001 "));
     node_.refuse("unknown");
     EXPECT_TRUE(node_.await<session::Campaign>());

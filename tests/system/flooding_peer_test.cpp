@@ -60,9 +60,9 @@ TEST_F(AFloodingPeerInRealTime, WithAKeyEndsNoDaemonEither) {
         zmq::socket_t charlie{context, zmq::socket_type::dealer};
         charlie.set(zmq::sockopt::linger, 0);
         charlie.set(zmq::sockopt::sndhwm, 0);
-        charlie.set(zmq::sockopt::sndtimeo, 10'000);
+        charlie.set(zmq::sockopt::sndtimeo, patience_ms);
         charlie.set(zmq::sockopt::heartbeat_ivl, 1);  // Many a PING in between, as above.
-        charlie.set(zmq::sockopt::heartbeat_timeout, 10'000);
+        charlie.set(zmq::sockopt::heartbeat_timeout, patience_ms);
         charlie.set(zmq::sockopt::curve_server, true);
         charlie.set(zmq::sockopt::curve_secretkey, mesh.keys("charlie").secret);
         charlie.bind(mesh.vote_endpoint("charlie"));
@@ -82,7 +82,7 @@ TEST_F(AFloodingPeerInRealTime, WithAMessageWithoutEndIsShutOut) {
         RawPeer peer = charlie.accept();
         while (!peer.shake_hands("ROUTER")) peer = charlie.accept();  // They have tried before, and given up.
         for (int k = 0; k < 10 && !peer.is_hung_up_on_within(0ms); ++k) peer.say(parts);
-        EXPECT_TRUE(peer.is_hung_up_on_within(5s));
+        EXPECT_TRUE(peer.is_hung_up_on_within(patience));
     }
     mesh.await_status("alpha", "its connection to be shut", [](const cli::Json& status) {
         return cli::number_of(status.at("counters"), "connections_shut") > 0;

@@ -13,6 +13,7 @@
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/steady_mesh.hpp"
+#include "tests/support/surroundings.hpp"
 
 namespace bellwether::tests {
 namespace {
@@ -23,8 +24,8 @@ class HttpInRealTime : public ::testing::Test {
 protected:
     using Clients = std::vector<std::unique_ptr<HttpClient>>;
 
-    HttpInRealTime() {
-        raise_descriptor_limit();
+    void SetUp() override {
+        if (!may_open(5000)) GTEST_SKIP() << "needs 5,000 descriptors (ulimit -Hn)";
         mesh.start_all();
         steady.emplace(mesh);
         worker.emplace(mesh, "alpha", "jobs");

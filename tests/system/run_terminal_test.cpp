@@ -3,6 +3,8 @@
 
 #include <array>
 #include <csignal>
+#include <filesystem>
+#include <stdexcept>
 #include <string>
 
 #include <poll.h>
@@ -11,9 +13,9 @@
 #include <unistd.h>
 
 #include "client/clock.hpp"
-#include "client/fake_node.hpp"
 #include "node/os/descriptor.hpp"
 #include "tests/support/child_process.hpp"
+#include "tests/support/patient_node.hpp"
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/temporary_directory.hpp"
 
@@ -29,8 +31,11 @@ const std::string ctrl_z = "\x1a";
 class RunUnderATerminalInRealTime : public ::testing::Test {
 protected:
     RunUnderATerminalInRealTime() {
+        // The path of the checkout may have characters that the shell reads.
+        std::filesystem::create_symlink(bellwether(), program_);
         int master = -1;
         shell_ = ::forkpty(&master, nullptr, nullptr, nullptr);
+        if (shell_ < 0) throw std::runtime_error{"cannot start a shell on a terminal"};
         if (shell_ == 0) {
             ::execl("/bin/bash", "bash", "--norc", "--noprofile", "-i", static_cast<char*>(nullptr));
             ::_exit(127);
@@ -66,8 +71,7 @@ protected:
     }
 
     [[nodiscard]] std::string run_of(const std::string& command) const {
-        return bellwether().string() + " run --run-dir " + directory_.path().string() + " --election work -- " +
-               command;
+        return program_.string() + " run --run-dir " + directory_.path().string() + " --election work -- " + command;
     }
 
     void lead(const std::string& command) { lead_in(run_of(command)); }
@@ -91,7 +95,8 @@ protected:
     std::string screen_;
     std::size_t read_{};
     TemporaryDirectory directory_;
-    client::FakeNode node_{directory_.path()};
+    std::filesystem::path program_ = directory_.path() / "bellwether";
+    PatientNode node_{directory_.path()};
 };
 
 TEST_F(RunUnderATerminalInRealTime, TheCommandReadsWhatIsTyped) {

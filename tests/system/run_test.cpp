@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "client/clock.hpp"
-#include "client/fake_node.hpp"
 #include "tests/support/child_process.hpp"
 #include "tests/support/children.hpp"
 #include "tests/support/mesh_sockets.hpp"
+#include "tests/support/patient_node.hpp"
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/temporary_directory.hpp"
 
@@ -88,7 +88,7 @@ protected:
     std::filesystem::path run_dir_ = directory_.path() / "alpha";
     std::filesystem::path output_ = directory_.path() / "output";
     std::filesystem::path errors_ = directory_.path() / "errors";
-    std::optional<client::FakeNode> node_{std::in_place, run_dir_};
+    std::optional<PatientNode> node_{std::in_place, run_dir_};
     Time valid_until_;
     std::unique_ptr<ChildProcess> process_;
 };
@@ -138,7 +138,7 @@ TEST_F(RunInRealTime, RevokedItAsksTheCommandToEndBeforeItAnswers) {
     start("trap 'echo bye; exit 0' TERM; echo $$; while :; do sleep 0.01; done");
     grant(first_token, 1h);
     const pid_t command = std::stoi(await_lines(1).front());
-    node_->revoke(first_token, protocol::Reason::drain, 8s);
+    node_->revoke(first_token, protocol::Reason::drain, 1h);
     EXPECT_EQ(node_->await<session::Revoked>()->token, first_token);
     EXPECT_FALSE(is_alive(command));
     EXPECT_EQ(await_lines(2)[1], "bye");
@@ -151,7 +151,7 @@ TEST_F(RunInRealTime, ACommandThatDoesNotEndWithinTheGraceIsKilled) {
     grant(first_token, 1h);
     const pid_t command = std::stoi(await_lines(1).front());
     const Time asked = client::now();
-    node_->revoke(first_token, protocol::Reason::drain, 8s);
+    node_->revoke(first_token, protocol::Reason::drain, 1h);
     EXPECT_EQ(node_->await<session::Revoked>()->token, first_token);
     EXPECT_GE(client::now() - asked, 300ms);
     EXPECT_FALSE(is_alive(command));

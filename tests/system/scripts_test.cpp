@@ -134,17 +134,18 @@ protected:
                                          const std::string& what) {
         fs::create_directories(base_.path() / "pid");
         std::ofstream{base_.path() / "pid/alpha"} << process.pid() << ' ' << record << '\n';
-        return run({.program = "/bin/bash",
-                    .arguments = {"-euc", "source " + (tests::source_dir() / "tools/chaos/nemesis.sh").string() +
-                                              "\nmesh=" + base_.path().string() + " signal=" + signal + " struck_pid=" +
-                                              std::to_string(process.pid()) + "\nexec {marks}>/dev/null\n" + what}});
+        return run(
+            {.program = "/bin/bash",
+             .arguments = {"-euc",
+                           "source \"$1\"\nmesh=" + base_.path().string() + " signal=" + signal +
+                               " struck_pid=" + std::to_string(process.pid()) + "\nexec {marks}>/dev/null\n" + what,
+                           "bash", tests::source_dir() / "tools/chaos/nemesis.sh"}});
     }
 
     [[nodiscard]] std::string start_time() const {
         return run({.program = "/bin/bash",
-                    .arguments = {"-euc", "source " + (tests::source_dir() / "tools/lib.sh").string() +
-                                              "\nfind_start_time " + std::to_string(process.pid()) +
-                                              "\necho \"$start_time\""}})
+                    .arguments = {"-euc", R"(source "$1"; find_start_time "$2"; echo "$start_time")", "bash",
+                                  tests::source_dir() / "tools/lib.sh", std::to_string(process.pid())}})
             .output;
     }
 

@@ -1,4 +1,6 @@
 // An encrypted mesh: it elects like any other, and a mesh in plain text becomes one without a leader change.
+#include <sys/resource.h>
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -19,6 +21,7 @@
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/places.hpp"
 #include "tests/support/real_mesh.hpp"
+#include "tests/support/surroundings.hpp"
 
 namespace bellwether::tests {
 namespace {
@@ -105,6 +108,10 @@ std::string limits_of(const ChildProcess& process, const std::string& what) {
 }
 
 TEST(ADaemonWithASecretInRealTime, LeavesNoCoreDumpAndRaisesItsDescriptors) {
+    if (!may_open(4096)) GTEST_SKIP() << "needs 4,096 descriptors (ulimit -Hn)";
+    rlimit core{};
+    ASSERT_EQ(::getrlimit(RLIMIT_CORE, &core), 0);
+    if (core.rlim_max < 1'000'000) GTEST_SKIP() << "this user may leave no core dump anyway (ulimit -Hc)";
     RealMesh mesh{encrypted({10})};
     Launch launch = mesh.launch_of("alpha");
     launch.arguments.insert(launch.arguments.begin(), {"--core=1000000:1000000", "--nofile=256:4096", launch.program});

@@ -16,6 +16,7 @@
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/places.hpp"
 #include "tests/support/real_mesh.hpp"
+#include "tests/support/surroundings.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::tests {
@@ -37,6 +38,7 @@ std::string replaced_all(std::string text, const std::string& what, const std::s
 class ServiceUnit : public ::testing::Test {
 protected:
     void SetUp() override {
+        if (!may_execute_temporary_files()) GTEST_SKIP() << "the temporary directory is mounted with noexec";
         fs::permissions(host.path(), fs::perms{0755});
         for (const char* each : {"usr/bin", "etc/bellwether", "var/lib/bellwether", "run/bellwether"}) {
             fs::create_directories(host.path() / each);

@@ -18,6 +18,7 @@
 #include "tests/support/candidate_process.hpp"
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/real_mesh.hpp"
+#include "tests/support/surroundings.hpp"
 
 namespace bellwether::tests {
 namespace {
@@ -135,7 +136,7 @@ TEST_F(SessionsInRealTime, WhoIsNotKnownIsToldSoAndGarbageHarmsNobody) {
 TEST_F(SessionsInRealTime, AThousandComeAndGoAndLeaveNothingBehind) {
     constexpr std::size_t many = 1000;
     constexpr std::size_t elections = 50;
-    raise_descriptor_limit();
+    if (!may_open(8192)) GTEST_SKIP() << "needs 8,192 descriptors (ulimit -Hn)";
     const pid_t daemon = mesh.process("alpha").pid();
     const std::size_t descriptors_before = open_descriptors(daemon);
     const std::size_t resident_before = mesh.process("alpha").memory().resident_mb;

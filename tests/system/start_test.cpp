@@ -16,6 +16,7 @@
 
 #include "client/clock.hpp"
 #include "tests/support/real_mesh.hpp"
+#include "tests/support/surroundings.hpp"
 
 namespace bellwether::tests {
 namespace {
@@ -180,6 +181,10 @@ protected:
             fs::copy_file(program, mesh.directory() / program.filename());
         }
         if (::geteuid() == 0) user = nobody;
+    }
+
+    void SetUp() override {
+        if (!may_execute_temporary_files()) GTEST_SKIP() << "the temporary directory is mounted with noexec";
     }
 
     Launch as_user(Launch launch) const {

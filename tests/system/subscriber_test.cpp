@@ -27,7 +27,7 @@ struct Said {
 class Subscriber {
 public:
     Subscriber(const RealMesh& mesh, const std::string& node, const std::string& prefix) {
-        socket_.set(zmq::sockopt::rcvtimeo, static_cast<int>(std::chrono::milliseconds{patience}.count()));
+        socket_.set(zmq::sockopt::rcvtimeo, patience_ms);
         socket_.set(zmq::sockopt::linger, 0);
         socket_.set(zmq::sockopt::subscribe, prefix);
         socket_.connect("ipc://" + (mesh.run_dir(node) / "leader.sock").string());

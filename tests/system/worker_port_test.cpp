@@ -18,6 +18,7 @@
 #include "tests/support/mock_worker.hpp"
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/steady_mesh.hpp"
+#include "tests/support/surroundings.hpp"
 
 namespace bellwether::tests {
 namespace {
@@ -57,8 +58,8 @@ private:
 
 class WorkersAtThePortInRealTime : public ::testing::Test {
 protected:
-    WorkersAtThePortInRealTime() {
-        raise_descriptor_limit();
+    void SetUp() override {
+        if (!may_open(2048)) GTEST_SKIP() << "needs 2,048 descriptors (ulimit -Hn)";
         for (const std::string& name : mesh.names()) endpoints[name] = {"127.0.0.1", free_port()};
     }
 

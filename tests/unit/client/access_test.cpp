@@ -28,6 +28,7 @@ protected:
 };
 
 TEST_F(Access, NamesTheClosedDirectoryWhomItIsOpenToAndWhatWouldBeRight) {
+    if (::getpwuid(::geteuid()) == nullptr) GTEST_SKIP() << "this user has no name";
     EXPECT_THAT(why_at_mode(0750),
                 AllOf(HasSubstr("Permission denied: " + directory_.path().string() + " is open to its owner " +
                                 ::getpwuid(::geteuid())->pw_name + " and the group "),

@@ -1,8 +1,6 @@
 // The two sockets of a daemon in a directory of its own. The test decides what they send.
 #pragma once
 
-#include <stdlib.h>
-
 #include <chrono>
 #include <filesystem>
 #include <optional>
@@ -12,27 +10,12 @@
 #include <zmq.hpp>
 
 #include "protocol/local_codec.hpp"
+#include "tests/support/patience.hpp"
+#include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::client {
 
-class TemporaryDirectory {
-public:
-    TemporaryDirectory() {
-        std::string pattern = "/tmp/bellwether-test.XXXXXX";
-        path_ = ::mkdtemp(pattern.data());
-    }
-    ~TemporaryDirectory() { std::filesystem::remove_all(path_); }
-    TemporaryDirectory(const TemporaryDirectory&) = delete;
-    TemporaryDirectory& operator=(const TemporaryDirectory&) = delete;
-
-    [[nodiscard]] const std::filesystem::path& path() const { return path_; }
-
-private:
-    std::filesystem::path path_;
-};
-
-// For tests in real time on a busy machine.
-inline constexpr int patience_ms = 10'000;
+using tests::TemporaryDirectory;
 
 class FakeDaemon {
 public:
@@ -46,7 +29,7 @@ public:
 
     // Returns the prefix of the next subscription; "" if none comes in time.
     std::string await_subscriber() {
-        leader_.set(zmq::sockopt::rcvtimeo, patience_ms);
+        leader_.set(zmq::sockopt::rcvtimeo, tests::patience_ms);
         zmq::message_t frame;
         while (leader_.recv(frame)) {
             const std::string text = frame.to_string();
@@ -63,7 +46,7 @@ public:
     // Takes the next request and sends the reply that `answer` returns for it.
     template <class Answer>
     bool serve_one(Answer answer) {
-        control_.set(zmq::sockopt::rcvtimeo, patience_ms);
+        control_.set(zmq::sockopt::rcvtimeo, tests::patience_ms);
         zmq::message_t caller;
         zmq::message_t body;
         if (!control_.recv(caller) || !control_.recv(body)) return false;
@@ -77,7 +60,7 @@ public:
 
     // Takes the next request and sends no reply.
     bool swallow_one() {
-        control_.set(zmq::sockopt::rcvtimeo, patience_ms);
+        control_.set(zmq::sockopt::rcvtimeo, tests::patience_ms);
         zmq::message_t part;
         return control_.recv(part) && control_.recv(part);
     }

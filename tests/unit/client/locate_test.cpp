@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "client/control.hpp"
+#include "protocol/run_directory.hpp"
 #include "tests/support/locked_out.hpp"
 #include "tests/unit/client/fake_daemon.hpp"
 
@@ -114,8 +115,11 @@ TEST_F(Locating, WhatMayBeLookedIntoIsFoundBesideWhatMayNot) {
 TEST_F(Locating, WithoutAPlaceOnlyADaemonThatRunsCounts) {
     ::setenv("XDG_RUNTIME_DIR", base().c_str(), 1);
     if (::geteuid() == 0) GTEST_SKIP() << "the default place of root is the system's";
+    if (fs::exists(protocol::system_run_base)) GTEST_SKIP() << "this host has a real daemon, which would be found";
     // If there is no daemon, the text says how to find one elsewhere.
-    EXPECT_NE(missing({}).text.find("; if it runs elsewhere, name its directory with --run-dir"), std::string::npos);
+    EXPECT_NE(missing({.run_dir = {}, .cluster = "of-no-trial", .node = {}})
+                  .text.find("; if it runs elsewhere, name its directory with --run-dir"),
+              std::string::npos);
     leave_behind("bellwether/demo/alpha");
     const fs::path bravo = base() / "bellwether/demo/bravo";
     const FakeDaemon daemon{bravo};

@@ -12,20 +12,18 @@
 namespace bellwether::node {
 namespace {
 
-using namespace std::chrono_literals;
-
 TEST(ASelfCheckInRealTime, ReportsAFileWithWhichTheDaemonWouldNotStartUntilItIsMended) {
     const tests::TemporaryDirectory directory;
     const auto file = directory.path() / "mesh.toml";
-    const std::string good =
-        "cluster = \"demo\"\n[[node]]\nname = \"a\"\nid = 1\n"
-        "heartbeat = \"tcp://127.0.0.1:1\"\nvote = \"tcp://127.0.0.1:2\"\n";
+    const std::string good = "cluster = \"demo\"\n[[node]]\nname = \"a\"\nid = 1\nheartbeat = \"tcp://127.0.0.1:" +
+                             std::to_string(tests::free_port()) +
+                             "\"\nvote = \"tcp://127.0.0.1:" + std::to_string(tests::free_port()) + "\"\n";
     std::ofstream{file} << good;
     std::ofstream{directory.path() / "state.sqlite3"} << "votes";
     const Config config = std::get<Config>(load(file));
     const SelfCheck check{config, config.nodes.front(), directory.path()};
     const auto await_troubles = [&](std::size_t count) {
-        EXPECT_TRUE(tests::eventually([&] { return check.troubles().size() == count; }, 60s));
+        EXPECT_TRUE(tests::eventually([&] { return check.troubles().size() == count; }));
         return check.troubles();
     };
 

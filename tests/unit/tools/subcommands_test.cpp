@@ -8,7 +8,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "tests/support/places.hpp"
+#include "tests/support/shipped_config.hpp"
 #include "tests/unit/client/fake_daemon.hpp"
 #include "tools/cli/exit_status.hpp"
 
@@ -53,7 +53,7 @@ protected:
         status.name = "alpha";
         status.elections.resize(1);
         status.elections[0].leader = leader;
-        auto exit_status = calling("status --json");
+        auto exit_status = calling("status --json --timeout 1h");
         EXPECT_TRUE(daemon_.serve_one([&](const protocol::ControlRequest& request) {
             EXPECT_EQ(request.type, "status");
             return protocol::encode_status(request.id, status, {}, "0.1.0");
@@ -70,7 +70,7 @@ private:
 
 TEST_F(Subcommand, LeaderPrintsTheNameOfTheLeader) {
     ::testing::internal::CaptureStdout();
-    auto exit_status = calling("leader");
+    auto exit_status = calling("leader --wait 1h");
     EXPECT_EQ(daemon_.await_subscriber(), "view/default/");
     tell("bravo");
     EXPECT_EQ(exit_status.get(), exit_done);
@@ -85,7 +85,7 @@ TEST_F(Subcommand, LeaderIsUnknownWhenNobodyLeads) {
 }
 
 TEST_F(Subcommand, LeaderWaitsForOneIfAsked) {
-    auto exit_status = calling("leader --wait 10s");
+    auto exit_status = calling("leader --wait 1h");
     daemon_.await_subscriber();
     tell("");
     tell("bravo");
@@ -152,12 +152,13 @@ TEST(SubcommandWithoutADaemon, EndsWithStatusFour) {
     const TemporaryDirectory directory;
     EXPECT_EQ(ask("leader --run-dir " + directory.path().string()), exit_no_daemon);
     EXPECT_EQ(ask("status --run-dir " + directory.path().string()), exit_no_daemon);
-    const std::string config = (tests::source_dir() / "configs/five-nodes.toml").string();
+    const std::string config = tests::copy_of_config("five-nodes.toml", directory);
     EXPECT_EQ(ask("status --config " + config + " --run-dir " + directory.path().string()), exit_no_daemon);
 }
 
 TEST(SubcommandWithABadCall, EndsWithStatusTwo) {
-    const std::string config = (tests::source_dir() / "configs/five-nodes.toml").string();
+    const TemporaryDirectory directory;
+    const std::string config = tests::copy_of_config("five-nodes.toml", directory);
     EXPECT_EQ(ask("watch --config " + config), exit_bad_call);
     EXPECT_EQ(ask("leader --node zulu --config " + config), exit_bad_call);
     EXPECT_EQ(ask("leader --node alpha --config /nowhere.toml"), exit_bad_call);

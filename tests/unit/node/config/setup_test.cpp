@@ -16,7 +16,7 @@ using namespace mesh_file;
 TEST(ErrorsOnThisHost, AreNoneWithoutAGroupOrWithOneThatExists) {
     EXPECT_TRUE(errors_on_this_host(parsed(with(""))).empty());
     const group* own = ::getgrgid(::getegid());
-    ASSERT_NE(own, nullptr);
+    if (own == nullptr) GTEST_SKIP() << "the group of this user has no name";
     const std::string name = own->gr_name;
     EXPECT_TRUE(errors_on_this_host(parsed(with("[local]\ngroup = \"" + name + "\"\n"))).empty());
     EXPECT_EQ(find_group(name), ::getegid());

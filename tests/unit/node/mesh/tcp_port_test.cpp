@@ -18,6 +18,7 @@
 #include "node/guard/monitor.hpp"
 #include "node/os/descriptor.hpp"
 #include "tests/support/mesh_sockets.hpp"
+#include "tests/support/surroundings.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -128,7 +129,7 @@ TEST(ATcpPortThatIsTaken, IsWaitedForAWhile) {
     await_port(endpoint, "votes", std::chrono::milliseconds{1});
     EXPECT_NE(complaint_about(endpoint), "");
     std::thread end{[&] { other.reset(); }};
-    await_port(endpoint, "votes", std::chrono::seconds{20});
+    await_port(endpoint, "votes", tests::patience);
     EXPECT_EQ(complaint_about(endpoint), "");
     end.join();
 }
@@ -150,6 +151,7 @@ TEST(ATcpPortForALongWay, AsksForSmallSegments) {
 }
 
 TEST(ATcpPortThatCannotBe, IsToldToBeTaken) {
+    if (!tests::has_ipv6()) GTEST_SKIP() << "this host lacks the address ::1";
     const Endpoint endpoint{"::1", tests::free_port()};
     const TcpPort first{endpoint, "heartbeats"};
     const std::string text = complaint_about(endpoint);

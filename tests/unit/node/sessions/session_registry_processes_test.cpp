@@ -29,12 +29,14 @@ public:
         std::array<int, 2> ends{};
         if (::pipe(ends.data()) != 0) throw std::runtime_error{"no pipe"};
         parent_ = ::fork();
+        if (parent_ < 0) throw std::runtime_error{"cannot fork"};
         if (parent_ == 0) {
             const pid_t child = ::fork();
             if (child != 0 && ::write(ends[1], &child, sizeof child) < 0) ::_exit(1);
             for (;;) ::pause();
         }
-        if (::read(ends[0], &child_, sizeof child_) != sizeof child_) throw std::runtime_error{"no child"};
+        if (::read(ends[0], &child_, sizeof child_) != sizeof child_ || child_ < 0)
+            throw std::runtime_error{"no child"};
         for (const int end : ends) ::close(end);
     }
     ~Family() {

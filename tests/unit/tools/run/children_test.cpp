@@ -7,11 +7,14 @@
 #include <vector>
 
 #include <poll.h>
+#include <sys/eventfd.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "node/os/descriptor.hpp"
 #include "tests/support/children.hpp"
+#include "tests/support/patience.hpp"
 #include "tools/run/reaper.hpp"
 
 namespace bellwether::run {
@@ -46,6 +49,7 @@ TEST(KillingChildrenInRealTime, FindsThoseWhoBecomeChildrenOnTheWay) {
     EXPECT_EQ(status_of_child([] {
                   adopt_orphans();
                   const pid_t first = ::fork();
+                  if (first < 0) return false;
                   if (first == 0) start_a_dynasty(3);
                   // All children exist before the first one is killed.
                   const pid_t last = only_child_of(only_child_of(only_child_of(first)));
@@ -64,6 +68,7 @@ TEST(AReaperInRealTime, KillsWhatALostGuardianLeavesAndNothingElse) {
     EXPECT_EQ(status_of_child([] {
                   const auto fork_dynasty = [](int generations) {
                       const pid_t first = ::fork();
+                      if (first < 0) ::_exit(1);
                       if (first == 0) start_a_dynasty(generations);
                       return first;
                   };
@@ -95,13 +100,21 @@ TEST(KillingChildrenInRealTime, EndsAtOnceWhereThereAreNone) {
 TEST(KillingChildrenInRealTime, OneThatMayNotBeKilledIsWaitedForWithoutHasteAndSaidOnce) {
     if (::geteuid() != 0) GTEST_SKIP() << "only root may have a child of another user";
     EXPECT_EQ(status_of_child([] {
+                  const node::Descriptor was_said{::eventfd(0, EFD_CLOEXEC)};
                   const pid_t child = ::fork();
-                  if (child == 0) ::_exit(::poll(nullptr, 0, 1000));
+                  if (child == 0) {
+                      pollfd item{.fd = was_said.get(), .events = POLLIN, .revents = 0};
+                      (void)::poll(&item, 1, tests::patience_ms);
+                      ::_exit(::poll(nullptr, 0, 1000));
+                  }
                   if (::setresuid(65534, 65534, 65534) != 0) return false;
                   pid_t last = 0;
                   std::vector<pid_t> said;
                   kill_children([&](pid_t pid, int status) { last = status == 0 ? pid : 0; },
-                                [&](pid_t pid) { said.push_back(pid); });
+                                [&](pid_t pid) {
+                                    said.push_back(pid);
+                                    ::eventfd_write(was_said.get(), 1);
+                                });
                   rusage used{};
                   ::getrusage(RUSAGE_SELF, &used);
                   // This many searches are normal; 1,000 would be a busy wait.

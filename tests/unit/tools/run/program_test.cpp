@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "tests/support/surroundings.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::run {
@@ -45,6 +46,7 @@ TEST(AProgramInRealTime, WaitsInAGroupOfItsOwnAndRunsWithItsToken) {
 
 // A script without #! is run by a shell, which gets a copy of the arguments.
 TEST(AProgramInRealTime, MayBeAScriptThatNamesNoShellWithThousandsOfWords) {
+    if (!tests::may_execute_temporary_files()) GTEST_SKIP() << "the temporary directory is mounted with noexec";
     const bellwether::tests::TemporaryDirectory directory;
     const std::filesystem::path file = directory.path() / "script";
     std::ofstream{file} << "test $# = 12000\n";

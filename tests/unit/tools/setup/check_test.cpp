@@ -15,7 +15,7 @@
 #include <nlohmann/json.hpp>
 
 #include "tests/support/mesh_file.hpp"
-#include "tests/support/places.hpp"
+#include "tests/support/shipped_config.hpp"
 #include "tests/support/temporary_directory.hpp"
 #include "tests/unit/tools/called.hpp"
 #include "tools/cli/keys/new_secrets.hpp"
@@ -26,8 +26,6 @@ namespace {
 
 Outcome check(const std::string& arguments) { return called(add_check, "check " + arguments); }
 
-const std::string configs = tests::source_dir().string() + "/configs/";
-
 class Check : public ::testing::Test {
 protected:
     void write(const std::string& text) { std::ofstream{file} << text; }
@@ -37,14 +35,14 @@ protected:
 };
 
 TEST_F(Check, OfAGoodFileIsOneLine) {
-    const Outcome outcome = check(configs + "five-nodes.toml");
+    const Outcome outcome = check(tests::copy_of_config("five-nodes.toml", directory));
     EXPECT_EQ(outcome.exit_status, 0);
     EXPECT_EQ(outcome.out, "five: 5 voters, quorum 3, survives 2 failures\n");
     EXPECT_EQ(outcome.err, "");
 }
 
 TEST_F(Check, TellsWitnessesFromThoseWhoMayLead) {
-    EXPECT_EQ(check(configs + "witness.toml").out,
+    EXPECT_EQ(check(tests::copy_of_config("witness.toml", directory)).out,
               "witnessed: 3 voters (1 of them never to lead), quorum 2, survives 1 failure\n");
 }
 
@@ -91,7 +89,7 @@ TEST_F(Check, OnlyWarnsOfAStateDirectoryWhereNothingCanBeWritten) {
                           ::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 &&
                           ::mount("tmpfs", disk.c_str(), "tmpfs", MS_RDONLY, nullptr) == 0;
     if (!is_there) GTEST_SKIP() << "may not mount a disk here";
-    const std::string five = configs + "five-nodes.toml";
+    const std::string five = tests::copy_of_config("five-nodes.toml", directory);
     const Outcome outcome = check(five + " --state-dir " + disk.string());
     ::umount2(disk.c_str(), MNT_DETACH);
     EXPECT_EQ(outcome.exit_status, 0);
@@ -144,7 +142,7 @@ role = "observer"
 }
 
 TEST_F(Check, ForProgramsIsOneObjectOnOneLine) {
-    const Outcome outcome = check(configs + "three-nodes.toml --json");
+    const Outcome outcome = check(tests::copy_of_config("three-nodes.toml", directory) + " --json");
     EXPECT_EQ(outcome.exit_status, 0);
     EXPECT_EQ(outcome.out,
               R"({"cluster":"three","voters":3,"quorum":2,"nodes":[)"
