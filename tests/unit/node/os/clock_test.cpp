@@ -4,6 +4,9 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/support/boot_clock.hpp"
+#include "tests/support/patience.hpp"
+
 namespace bellwether::node {
 namespace {
 
@@ -21,20 +24,28 @@ TEST(Clock, NeverGoesBack) {
     EXPECT_GT(before, Time{});
 }
 
+// With a clock that stands still meanwhile, a leader would wake up and count on a lease that is long over.
+TEST(Clock, GoesOnWhileTheHostSleeps) {
+    const Time before = tests::time_since_boot();
+    const Time read = clock_now();
+    EXPECT_LE(before, read);
+    EXPECT_LE(read, tests::time_since_boot());
+}
+
 TEST(Alarm, RingsAtItsMomentAndNotBefore) {
     Alarm alarm;
     const Time moment = clock_now() + 20ms;
     alarm.set(moment);
-    ASSERT_TRUE(rings_within(alarm, 5000));
+    ASSERT_TRUE(rings_within(alarm, tests::patience_ms));
     EXPECT_GE(clock_now(), moment);
 }
 
 TEST(Alarm, RingsAtOnceForAMomentThatHasPassed) {
     Alarm alarm;
     alarm.set(clock_now() - 1h);
-    EXPECT_TRUE(rings_within(alarm, 5000));
+    EXPECT_TRUE(rings_within(alarm, tests::patience_ms));
     alarm.set(protocol::long_ago);
-    EXPECT_TRUE(rings_within(alarm, 5000));
+    EXPECT_TRUE(rings_within(alarm, tests::patience_ms));
 }
 
 TEST(Alarm, IsSilentUntilItIsSetAndAfterNever) {
@@ -49,18 +60,18 @@ TEST(Alarm, RingsAgainForTheSameMomentOnceSilenced) {
     Alarm alarm;
     const Time past = clock_now() - 1ms;
     alarm.set(past);
-    ASSERT_TRUE(rings_within(alarm, 5000));
+    ASSERT_TRUE(rings_within(alarm, tests::patience_ms));
     alarm.silence();
     EXPECT_FALSE(rings_within(alarm, 0));
     alarm.set(past);
-    EXPECT_TRUE(rings_within(alarm, 5000));
+    EXPECT_TRUE(rings_within(alarm, tests::patience_ms));
 }
 
 TEST(Alarm, ThatHasNotRungKeepsItsMomentWhenSilenced) {
     Alarm alarm;
     alarm.set(clock_now() + 20ms);
     alarm.silence();
-    EXPECT_TRUE(rings_within(alarm, 5000));
+    EXPECT_TRUE(rings_within(alarm, tests::patience_ms));
 }
 
 }  // namespace

@@ -16,6 +16,7 @@
 #include "node/state/database.hpp"
 #include "protocol/core/quorum.hpp"
 #include "tests/support/temporary_directory.hpp"
+#include "tests/support/watched_disk.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -385,6 +386,23 @@ TEST_F(StateFiles, KeepTheIdentityOfTheMeshAndNoticeADamagedOne) {
     }
     Database{file()}.execute("PRAGMA application_id = 256");
     EXPECT_FALSE(StateFile{directory_.path()}.content());
+}
+
+// Otherwise a power cut could let a node vote twice in a term. With so many writes, the log is also moved into the
+// file.
+TEST_F(StateFiles, LeaveNothingUnsyncedWhenAWriteReturns) {
+    tests::WatchedDisk disk;
+    std::uint64_t term = 0;
+    for (const char* life : {"of a new file", "after a restart"}) {
+        StateFile state{directory_.path()};
+        for (int i = 0; i < 150; ++i) {
+            const std::size_t before = disk.writes();
+            state.write(record_of({voted("default", ++term, 2)}));
+            ASSERT_GT(disk.writes(), before);
+            ASSERT_THAT(disk.unsynced(), ::testing::IsEmpty()) << "the vote of term " << term << ", " << life;
+        }
+        state.close();
+    }
 }
 
 }  // namespace
