@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 
 #include "node/config/socket_address.hpp"
+#include "node/guard/connection_ends.hpp"
 #include "node/guard/read_limit.hpp"
 #include "node/mesh/socket_options.hpp"
 #include "node/os/clock.hpp"
@@ -18,6 +19,8 @@ namespace {
 
 // How long a new connection may take before status and log report it.
 constexpr std::chrono::seconds time_to_connect{2};
+// How long after its own timeouts ZeroMQ may report the end of an attempt.
+constexpr std::chrono::seconds time_to_report{1};
 
 // Checks this by binding a socket, which only works with an address of this host.
 bool is_of_this_host(const std::string& address) {
@@ -47,7 +50,9 @@ Connection::Connection(zmq::context_t& context, zmq::socket_type type, const End
 void Connection::set_timing(std::chrono::milliseconds retransmit) {
     retransmit_ = retransmit;
     if (fd_ >= 0 && up_) retransmit_early(fd_, retransmit);
-    attempts_ = Attempts{std::chrono::milliseconds{socket_.get(zmq::sockopt::connect_timeout)}};
+    const std::chrono::milliseconds connect_timeout{socket_.get(zmq::sockopt::connect_timeout)};
+    longest_attempt_ = connect_timeout + std::chrono::milliseconds{socket_.get(zmq::sockopt::handshake_ivl)};
+    attempts_ = Attempts{connect_timeout};
     attempts_.begin(clock_now());
 }
 
@@ -96,16 +101,31 @@ void Connection::resolved(const Resolved& answer) {
 void Connection::open() {
     retry_at_ = protocol::never;
     if (ways_.empty() || !addresses_.is_known()) return;
+    drop_events();
     choose_way(socket_, ways_[way_]);
     connect_tcp(socket_, addresses_.present());
     attempts_.begin(clock_now());
     open_ = addresses_.present().str();
+    expect_event();
 }
 
 void Connection::close() {
     if (!open_.empty()) socket_.disconnect(std::exchange(open_, ""));
-    up_ = false;
+    up_ = has_connected_ = false;
     fd_ = -1;
+}
+
+// An event does not name its attempt. Those that come before the next attempt begins are of a closed one.
+void Connection::drop_events() {
+    monitor_.readiness().touch();
+    while (const auto event = monitor_.next()) {
+        if (event->what == ZMQ_EVENT_CONNECT_RETRIED) will_return_ = false;
+    }
+}
+
+// ZeroMQ gives up on some failures, and a late event may hide that it has. So each attempt has a deadline.
+void Connection::expect_event(protocol::Duration delay) {
+    if (!up_) retry_at_ = clock_now() + delay + longest_attempt_ + time_to_report;
 }
 
 // After an orderly close, the kernel would go on trying to deliver what was sent.
@@ -133,28 +153,32 @@ void Connection::shut_if_full() {
 }
 
 bool Connection::observe() {
+    if (open_.empty()) {
+        drop_events();
+        return false;
+    }
     bool broke = false;
     bool gave_up = false;
     bool missed = false;
     while (const auto event = monitor_.next()) {
         if (event->what == ZMQ_EVENT_CONNECTED) {
-            retransmit_early(static_cast<int>(event->value), retransmit_);
-            if (max_unread_ == 0) continue;
-            fd_ = static_cast<int>(event->value);
-            watch_own_reads(fd_, max_unread_);
+            note_connected(static_cast<int>(event->value));
         } else if (event->what == ZMQ_EVENT_HANDSHAKE_SUCCEEDED) {
-            went_up();
+            if (has_connected_) went_up();
         } else if (event->what == ZMQ_EVENT_CONNECT_RETRIED) {
             missed = !std::exchange(will_return_, false);
             if (missed) hindrance_ = {};  // No process listens there now, so an earlier refusal is out of date.
             if (missed) attempts_.fail(clock_now());
             attempts_.begin(clock_now() + std::chrono::milliseconds{event->value});
-        } else if (is_handshake_failure(*event)) {
-            gave_up = note_failure(*event);
-            will_return_ = true;
-        } else if (up_) {
-            broke = true;
-            went_down();
+            expect_event(std::chrono::milliseconds{event->value});
+        } else {
+            // A failed handshake ends the connection, too: the success before it may have been of a closed attempt.
+            broke |= up_;
+            if (up_) went_down();
+            if (is_handshake_failure(*event)) {
+                gave_up = note_failure(*event);
+                will_return_ = true;
+            }
         }
     }
     shut_if_full();
@@ -256,7 +280,9 @@ void Connection::try_next_address() {
 }
 
 void Connection::keep_deadline(protocol::Time now) {
-    if (retry_at_ <= now) open();
+    if (now < retry_at_) return;
+    close();
+    open();
 }
 
 void Connection::change_ways(std::vector<Way> ways, bool own_key_changed) {
@@ -270,9 +296,21 @@ void Connection::change_ways(std::vector<Way> ways, bool own_key_changed) {
     open();
 }
 
+void Connection::note_connected(int fd) {
+    has_connected_ = true;
+    expect_event();
+    // The descriptor may be closed by now, and the next connection with its number would inherit the limit.
+    if (remote_port_of(fd) != addresses_.present().port) return;
+    retransmit_early(fd, retransmit_);
+    if (max_unread_ == 0) return;
+    fd_ = fd;
+    watch_own_reads(fd_, max_unread_);
+}
+
 void Connection::went_up() {
     if (was_up_) refusals_.count("reconnects");
     up_ = was_up_ = true;
+    retry_at_ = protocol::never;
     failures_ = 0;
     addresses_.confirm();
     unresolved_ = will_return_ = false;
@@ -285,6 +323,7 @@ void Connection::went_down() {
     fd_ = -1;
     will_return_ = true;
     down_since_ = clock_now();
+    expect_event();
     if (named_) resolver_.watch(asker_, endpoint_.host);
 }
 

@@ -68,7 +68,8 @@ public:
     // Closes the connection, drops what it has not delivered, and connects again at that time.
     void begin_anew(protocol::Time at);
 
-    // The time for the next attempt.
+    // The time for the next attempt. While ZeroMQ dials by itself, this is when its attempt is overdue. So a connection
+    // that is down always has a deadline, if it has an address and a way.
     [[nodiscard]] protocol::Time deadline() const { return retry_at_; }
     void keep_deadline(protocol::Time now);
 
@@ -95,6 +96,9 @@ private:
     void use(const std::vector<std::string>& hosts);
     void open();
     void close();
+    void drop_events();
+    void expect_event(protocol::Duration delay = {});
+    void note_connected(int fd);
     void went_up();
     void went_down();
     void shut_if_full();
@@ -123,11 +127,13 @@ private:
     protocol::Time retry_at_ = protocol::never;
     Attempts attempts_{std::chrono::seconds{1}};
     std::chrono::milliseconds retransmit_ = usual_retransmit;
+    protocol::Duration longest_attempt_{};  // To connect and to shake hands.
     protocol::Duration pace_ = std::chrono::milliseconds{100};
     Hindrance hindrance_;
     std::int64_t max_unread_ = 0;  // 0 means no limit.
     int fd_ = -1;  // The descriptor of a connection with a limit.
     std::string open_;  // To which address ZeroMQ is connected or tries to connect; empty: none.
+    bool has_connected_ = false;  // TCP has connected since open().
     bool up_ = false;
     bool was_up_ = false;
     bool refused_ = false;

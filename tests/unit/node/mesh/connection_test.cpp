@@ -11,8 +11,10 @@
 
 #include <gtest/gtest.h>
 
+#include "node/guard/read_limit.hpp"
 #include "node/mesh/tcp_port.hpp"
 #include "tests/support/mesh_sockets.hpp"
+#include "tests/support/raw_peer.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -27,6 +29,15 @@ protected:
         return eventually([&] {
             for (const Resolved& answer : resolver.take()) connection.resolved(answer);
             (void)connection.observe();
+            (void)peer.send(zmq::str_buffer("x"), zmq::send_flags::dontwait);
+            zmq::message_t frame;
+            return connection.socket().recv(frame, zmq::recv_flags::dontwait).has_value();
+        });
+    }
+
+    // The events of its handshake wait to be observed when this returns.
+    bool hears_unobserved(Connection& connection) {
+        return eventually([&] {
             (void)peer.send(zmq::str_buffer("x"), zmq::send_flags::dontwait);
             zmq::message_t frame;
             return connection.socket().recv(frame, zmq::recv_flags::dontwait).has_value();
@@ -169,7 +180,7 @@ TEST_F(ConnectionInRealTime, APeerThatIsAnotherOneIsTriedAgainUntilItIsTheRightO
     TcpPort{{"127.0.0.1", port}, "a test"}.serve(peer);
     Connection connection = connect("127.0.0.1");
     connection.connect();
-    EXPECT_EQ(connection.deadline(), protocol::never);
+    EXPECT_GT(connection.deadline(), clock_now() + 100ms);
     protocol::Time last_look{};
     ASSERT_TRUE(eventually([&] {
         last_look = clock_now();
@@ -205,6 +216,65 @@ TEST_F(ConnectionInRealTime, AWayThatIsNoneAnyMoreIsLeft) {
     EXPECT_FALSE(connection.is_up());
     connection.change_ways({Way{}}, false);
     EXPECT_TRUE(hears(connection));
+}
+
+TEST_F(ConnectionInRealTime, TheHandshakeOfAClosedAttemptDoesNotCount) {
+    TcpPort{{"127.0.0.1", port}, "a test"}.serve(peer);
+    Connection connection = connect("127.0.0.1");
+    connection.connect();
+    ASSERT_TRUE(hears_unobserved(connection));
+    const protocol::Time later = clock_now() + 1h;
+    connection.begin_anew(later);
+    EXPECT_FALSE(connection.observe());
+    EXPECT_FALSE(connection.is_up());
+    EXPECT_EQ(connection.deadline(), later);
+}
+
+TEST_F(ConnectionInRealTime, TheHandshakeOfAClosedAttemptDoesNotCountForTheNextOne) {
+    TcpPort{{"127.0.0.1", port}, "a test"}.serve(peer);
+    Connection connection = connect("127.0.0.1");
+    connection.connect();
+    ASSERT_TRUE(hears_unobserved(connection));
+    connection.move_to({"127.0.0.1", tests::free_port()});
+    (void)connection.observe();
+    EXPECT_FALSE(connection.is_up());
+    EXPECT_NE(connection.deadline(), protocol::never);
+}
+
+TEST_F(ConnectionInRealTime, DialsAgainAtItsDeadlineIfZeroMqHasGivenUp) {
+    const tests::RawListener listener{port};
+    Connection connection = connect("127.0.0.1");
+    connection.socket().set(zmq::sockopt::maxmsgsize, std::int64_t{1024});
+    connection.connect();
+    tests::RawPeer first = listener.accept();
+    ASSERT_TRUE(first.shake_hands("DEALER"));
+    const auto is_up = [&] {
+        (void)connection.observe();
+        return connection.is_up();
+    };
+    ASSERT_TRUE(eventually(is_up));
+    first.say(tests::zmtp_frame_head(2048));  // ZeroMQ hangs up, and does not dial again.
+    ASSERT_TRUE(eventually([&] { return connection.observe(); }));
+    ASSERT_NE(connection.deadline(), protocol::never);
+    connection.keep_deadline(connection.deadline());
+    tests::RawPeer second = listener.accept();
+    ASSERT_TRUE(second.shake_hands("DEALER"));
+    EXPECT_TRUE(eventually(is_up));
+}
+
+TEST_F(ConnectionInRealTime, PutsNoLimitOnADescriptorThatIsClosedByNow) {
+    const tests::RawListener listener{port};
+    Connection connection = connect("127.0.0.1");
+    connection.socket().set(zmq::sockopt::maxmsgsize, std::int64_t{1024});
+    connection.limit_unread(1024);
+    connection.connect();
+    tests::RawPeer other_end = listener.accept();
+    ASSERT_TRUE(other_end.shake_hands("DEALER"));
+    other_end.say(tests::zmtp_frame_head(2048));  // ZeroMQ hangs up.
+    ASSERT_TRUE(other_end.is_hung_up_on());
+    const std::size_t watched = watched_from(0);
+    (void)connection.observe();
+    EXPECT_EQ(watched_from(0), watched);
 }
 
 }  // namespace
