@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "protocol/time.hpp"
@@ -17,6 +18,8 @@ struct HealthCheck {
     std::uint16_t fall = 3;  // So many failures in a row.
     // Where `file` and the program of `command` are looked for, if they are not in the working directory.
     std::string directory{};
+    // How long a host fails before it makes room. No key sets it: by default it follows from interval and timeout.
+    std::optional<protocol::Duration> time_for_others{};
 
     [[nodiscard]] bool is_set() const { return !command.empty() || !file.empty(); }
     friend bool operator==(const HealthCheck&, const HealthCheck&) = default;

@@ -104,11 +104,11 @@ bool has_ended(pid_t pid) {
 
 enum class End : std::uint8_t { ended, late, stopped };
 
-End await(pid_t pid, int output_fd, int stop, Time deadline, std::string& output) {
+End await(pid_t pid, int output_fd, int stop, const CheckRun::Clock& clock, Time deadline, std::string& output) {
     std::array<pollfd, 2> items{
         {{.fd = output_fd, .events = POLLIN, .revents = 0}, {.fd = stop, .events = POLLIN, .revents = 0}}};
     for (;;) {
-        const Duration left = std::clamp<Duration>(deadline - clock_now(), 0ms, look_interval);
+        const Duration left = std::clamp<Duration>(deadline - clock(), 0ms, look_interval);
         (void)::poll(items.data(), items.size(),
                      static_cast<int>(std::chrono::ceil<std::chrono::milliseconds>(left).count()));
         const bool is_over = has_ended(pid);
@@ -118,7 +118,7 @@ End await(pid_t pid, int output_fd, int stop, Time deadline, std::string& output
             return End::ended;
         }
         if (items[1].revents != 0) return End::stopped;
-        if (clock_now() >= deadline) return End::late;
+        if (left == 0ms) return End::late;
     }
 }
 
@@ -175,7 +175,7 @@ bool CheckRun::is_stuck() {
 
 std::optional<CheckResult> CheckRun::run(const HealthCheck& check, int stop) {
     if (is_stuck()) return failure("the last check hangs in the kernel and cannot be ended");
-    const Time deadline = clock_now() + check.timeout;
+    const Time deadline = clock_() + check.timeout;
     Started started;
     try {
         started = start(check);
@@ -183,7 +183,7 @@ std::optional<CheckResult> CheckRun::run(const HealthCheck& check, int stop) {
         return failure(error.what());
     }
     std::string output;
-    const End end = await(started.pid, started.output.get(), stop, deadline, output);
+    const End end = await(started.pid, started.output.get(), stop, clock_, deadline, output);
     const auto status = end_group(started.pid);
     reap_adopted();
     if (!status) last_ = started.pid;

@@ -3,10 +3,13 @@
 
 #include <sys/types.h>
 
+#include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "node/config/health_check.hpp"
+#include "node/os/clock.hpp"
 
 namespace bellwether::node {
 
@@ -24,12 +27,18 @@ void leave_orphans_to_kernel();
 
 class CheckRun {
 public:
+    using Clock = std::function<protocol::Time()>;
+
+    // The timeout of a check counts on this clock.
+    explicit CheckRun(Clock clock = clock_now) : clock_{std::move(clock)} {}
+
     // Returns after the timeout at the latest, or with nothing as soon as `stop` is readable.
     [[nodiscard]] std::optional<CheckResult> run(const HealthCheck& check, int stop);
 
 private:
     [[nodiscard]] bool is_stuck();
 
+    Clock clock_;
     pid_t last_ = 0;  // Could not be ended, because the kernel does not let go of it; 0: there is none.
 };
 

@@ -17,7 +17,7 @@ constexpr protocol::Duration margin = std::chrono::milliseconds{100};
 // A failure that all hosts share must move no leader. So a host is not chosen from its first failure on, and a leader
 // makes room only when the others have had the time for one: the rest of an interval, and a check.
 Verdict::Verdict(const HealthCheck& check, Health health)
-    : time_for_others_(check.interval + check.timeout + margin),
+    : time_for_others_(check.time_for_others.value_or(check.interval + check.timeout + margin)),
       rise_(check.rise),
       fall_(check.fall),
       needed_(health == Health::unsure ? 1 : check.rise),

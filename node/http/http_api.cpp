@@ -20,8 +20,6 @@ using namespace std::chrono_literals;
 using protocol::Announcement;
 using protocol::ElectionName;
 
-// The node announces each election that it knows at least once a second.
-constexpr protocol::Duration longest_silence = 3 * protocol::idle_announcement / 2;
 constexpr protocol::Duration forgotten_after = 10 * protocol::idle_announcement;
 constexpr protocol::Duration look_every = 100ms;
 
@@ -75,13 +73,15 @@ SessionRoute take_session_route(std::string_view& path, const HttpRequest& reque
 }  // namespace
 
 HttpApi::HttpApi(Announcement blank, CommandAccess access, std::set<std::string> names, HttpSessions::Registry registry,
-                 const RecentChanges& changes, std::function<void()> ask_for_status, JobRuns::Ask ask_for_runs)
+                 const RecentChanges& changes, std::function<void()> ask_for_status, JobRuns::Ask ask_for_runs,
+                 const HttpWaits& waits)
     : blank_{std::move(blank)},
       names_{std::move(names)},
+      longest_silence_{waits.announcement},
       sessions_{std::move(access), std::move(registry)},
-      overview_{changes, std::move(ask_for_status)},
-      runs_{std::move(ask_for_runs)},
-      server_{[this](const HttpRequest& request) { return answer(request); }} {}
+      overview_{changes, std::move(ask_for_status), waits.answer},
+      runs_{std::move(ask_for_runs), waits.answer},
+      server_{[this](const HttpRequest& request) { return answer(request); }, waits.client} {}
 
 // /WORD/ELECTION, where the election may be left out.
 HttpServer::Answer HttpApi::answer(const HttpRequest& request) {
@@ -138,7 +138,7 @@ HttpServer::Answer HttpApi::tell_of_node(std::string_view word, bool has_waited)
     if (word == "mesh") return overview_.tell(Overview::Form::json, now, has_waited);
     if (word == "metrics") return overview_.tell(Overview::Form::metrics, now, has_waited);
     // The loop vouches in each turn, and makes one at least for each announcement.
-    const std::string_view trouble = now - longest_silence < vouched_until_.load() ? "" : "its main loop hangs";
+    const std::string_view trouble = now - longest_silence_ < vouched_until_.load() ? "" : "its main loop hangs";
     if (word == "live") return probe_reply("live", trouble);
     if (!trouble.empty()) return probe_reply("ready", trouble);
     return overview_.tell(Overview::Form::readiness, now, has_waited);
@@ -152,7 +152,7 @@ bool HttpApi::is_meant_for_us(const HttpRequest& request) const {
 
 // A deadline may have passed, or the node may have stood still, since it announced this.
 bool HttpApi::is_old(const Announcement& announcement, protocol::Time now) const {
-    return now - announcement.clock > longest_silence || (announcement.is_leader && now >= vouched_until_.load()) ||
+    return now - announcement.clock > longest_silence_ || (announcement.is_leader && now >= vouched_until_.load()) ||
            (announcement.valid_until && now >= *announcement.valid_until);
 }
 

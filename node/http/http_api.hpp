@@ -4,6 +4,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -27,14 +28,21 @@
 
 namespace bellwether::node {
 
+struct HttpWaits {
+    std::chrono::seconds client = usual_http_silence;  // Until a silent connection is closed.
+    protocol::Duration answer = LoopQuestion::usual_patience;  // Until a question to the loop counts as unanswered.
+    // Until an announcement is too old to be repeated. The node announces each election at least once a second.
+    protocol::Duration announcement = 3 * protocol::idle_announcement / 2;
+};
+
 class HttpApi {
 public:
     // `blank` has the names of the cluster and of this node, and no leader. `names` are the host names by which this
-    // host may be asked, beside addresses and "localhost"; "*" is any. The last two make the node call show()
-    // soon. `changes` must outlive this object.
+    // host may be asked, beside addresses and "localhost"; "*" is any. The two `ask` functions make the node call
+    // show() soon. `changes` must outlive this object.
     HttpApi(protocol::Announcement blank, CommandAccess access, std::set<std::string> names,
             HttpSessions::Registry registry, const RecentChanges& changes, std::function<void()> ask_for_status,
-            JobRuns::Ask ask_for_runs);
+            JobRuns::Ask ask_for_runs, const HttpWaits& waits = {});
 
     // Throws std::runtime_error.
     void serve(Descriptor listener, bool is_local) { server_.serve(std::move(listener), is_local); }
@@ -66,6 +74,7 @@ private:
 
     const protocol::Announcement blank_;
     const std::set<std::string> names_;
+    const protocol::Duration longest_silence_;  // Of the loop.
     HttpSessions sessions_;
     Overview overview_;
     JobRuns runs_;

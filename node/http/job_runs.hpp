@@ -21,7 +21,8 @@ public:
     // Makes the node call show() soon.
     using Ask = std::function<void(const protocol::ElectionName&)>;
 
-    explicit JobRuns(Ask ask) : ask_{std::move(ask)} {}
+    explicit JobRuns(Ask ask, protocol::Duration patience = LoopQuestion::usual_patience)
+        : ask_{std::move(ask)}, question_{patience} {}
 
     // Called on a thread of the server.
     HttpServer::Answer tell(const protocol::ElectionName& job, protocol::Time now);

@@ -17,9 +17,14 @@ namespace bellwether::node {
 
 class LoopQuestion {
 public:
+    static constexpr protocol::Duration usual_patience = std::chrono::seconds{2};
+
+    // If the loop has not answered within `patience`, requests are told that it hangs.
+    explicit LoopQuestion(protocol::Duration patience) : patience_{patience} {}
+
     // Lets a request wait. Unless the question is open already, releases the lock and calls `ask`.
     HttpServer::Answer wait(protocol::Time now, std::unique_lock<std::mutex>& lock, const std::function<void()>& ask) {
-        if (asked_at_ && now - *asked_at_ > patience) {
+        if (asked_at_ && now - *asked_at_ > patience_) {
             end_pauses();
             return error(503, "hangs", "the node does not answer: its main loop hangs");
         }
@@ -41,12 +46,11 @@ public:
     [[nodiscard]] bool is_open() const { return asked_at_.has_value(); }
 
 private:
-    static constexpr protocol::Duration patience = std::chrono::seconds{2};
-
     void end_pauses() {
         for (const auto& pause : std::exchange(waiting_, {})) pause->end();
     }
 
+    const protocol::Duration patience_;
     std::optional<protocol::Time> asked_at_;
     std::vector<std::shared_ptr<HttpPause>> waiting_;
 };

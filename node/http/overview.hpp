@@ -27,7 +27,9 @@ public:
     enum class Form : std::uint8_t { json, metrics, readiness };
 
     // `ask` makes the node call show() soon. `changes` must outlive this object.
-    Overview(const RecentChanges& changes, std::function<void()> ask) : changes_{changes}, ask_{std::move(ask)} {}
+    Overview(const RecentChanges& changes, std::function<void()> ask,
+             protocol::Duration patience = LoopQuestion::usual_patience)
+        : changes_{changes}, ask_{std::move(ask)}, question_{patience} {}
 
     // Called on a thread of the server. A request that has waited gets the status that came, however long the requests
     // before it have taken.

@@ -13,7 +13,6 @@
 namespace bellwether::node {
 namespace {
 
-constexpr unsigned seconds_of_silence = 10;  // Then a connection on which nothing happens is closed.
 constexpr std::size_t connection_memory = 16'384;  // For the headers of a request.
 constexpr std::size_t block = 4096;
 
@@ -234,10 +233,10 @@ void HttpServer::serve(Descriptor listener, bool is_local) {
     added.daemon = MHD_start_daemon(
         MHD_USE_POLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME, 0, nullptr, nullptr, &Callbacks::on_request, &added,
         MHD_OPTION_LISTEN_SOCKET, listener.get(), MHD_OPTION_NOTIFY_CONNECTION, &Callbacks::on_connection, &added,
-        MHD_OPTION_NOTIFY_COMPLETED, &Callbacks::on_end, &added, MHD_OPTION_CONNECTION_TIMEOUT, seconds_of_silence,
-        MHD_OPTION_CONNECTION_LIMIT, static_cast<unsigned>(2 * max_http_connections),
-        MHD_OPTION_CONNECTION_MEMORY_LIMIT, connection_memory, MHD_OPTION_UNESCAPE_CALLBACK, &unescape_unless_nul,
-        nullptr, MHD_OPTION_END);
+        MHD_OPTION_NOTIFY_COMPLETED, &Callbacks::on_end, &added, MHD_OPTION_CONNECTION_TIMEOUT,
+        static_cast<unsigned>(silence_.count()), MHD_OPTION_CONNECTION_LIMIT,
+        static_cast<unsigned>(2 * max_http_connections), MHD_OPTION_CONNECTION_MEMORY_LIMIT, connection_memory,
+        MHD_OPTION_UNESCAPE_CALLBACK, &unescape_unless_nul, nullptr, MHD_OPTION_END);
     if (added.daemon == nullptr) {
         listeners_.pop_back();
         throw std::runtime_error{"libmicrohttpd does not start"};

@@ -2,6 +2,7 @@
 // stream that goes on, or after a pause.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -24,6 +25,7 @@ namespace bellwether::node {
 
 inline constexpr std::size_t max_http_connections = 2048;  // Of one listener; more are closed at once.
 inline constexpr std::size_t max_http_body = 4096;
+inline constexpr std::chrono::seconds usual_http_silence{10};
 
 struct HttpRequest {
     std::string method;
@@ -52,7 +54,9 @@ public:
     using Answer = std::variant<HttpReply, std::shared_ptr<HttpStream>, std::shared_ptr<HttpPause>>;
     using Handler = std::function<Answer(const HttpRequest&)>;  // Called on the thread of the listener.
 
-    explicit HttpServer(Handler handler) : handler_{std::move(handler)} {}
+    // Closes a connection on which nothing happens for `silence`.
+    explicit HttpServer(Handler handler, std::chrono::seconds silence = usual_http_silence)
+        : handler_{std::move(handler)}, silence_{silence} {}
     ~HttpServer();
     HttpServer(const HttpServer&) = delete;
     HttpServer& operator=(const HttpServer&) = delete;
@@ -71,6 +75,7 @@ private:
     struct Callbacks;  // What libmicrohttpd calls.
 
     Handler handler_;
+    const std::chrono::seconds silence_;
     std::vector<std::unique_ptr<Listener>> listeners_;
     std::mutex mutex_;
     std::set<std::shared_ptr<HttpStream>> streams_;

@@ -12,10 +12,10 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#include "tests/support/patience.hpp"
+
 namespace bellwether::tests {
 namespace {
-
-constexpr int http_patience_ms = 10'000;
 
 node::Descriptor connected(int family, const sockaddr* address, socklen_t size) {
     node::Descriptor socket{::socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0)};
@@ -60,7 +60,7 @@ void HttpClient::ask(std::string_view method, std::string_view target, std::stri
 bool HttpClient::read_more() {
     pollfd item{.fd = connection_.get(), .events = POLLIN, .revents = 0};
     std::array<char, 4096> part{};
-    if (::poll(&item, 1, http_patience_ms) != 1) return false;
+    if (::poll(&item, 1, patience_ms) != 1) return false;
     const ssize_t size = ::recv(connection_.get(), part.data(), part.size(), 0);
     if (size <= 0) return false;
     heard_.append(part.data(), static_cast<std::size_t>(size));

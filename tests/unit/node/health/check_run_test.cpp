@@ -14,6 +14,7 @@
 
 #include "node/os/clock.hpp"
 #include "node/os/descriptor.hpp"
+#include "tests/support/patience.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::node {
@@ -24,7 +25,7 @@ using ::testing::StartsWith;
 
 class ACheck : public ::testing::Test {
 protected:
-    CheckResult result_of(const std::string& command, protocol::Duration timeout = 10s, const std::string& file = "") {
+    CheckResult result_of(const std::string& command, protocol::Duration timeout = 1h, const std::string& file = "") {
         const HealthCheck check{.command = command, .file = file, .interval = 1h, .timeout = timeout};
         return run.run(check, stop.get()).value_or(CheckResult{.passed = false, .text = "stopped"});
     }
@@ -34,7 +35,8 @@ protected:
         std::ifstream file{pids};
         bool any = false;
         for (pid_t pid = 0; file >> pid; any = true) {
-            for (const protocol::Time deadline = clock_now() + 10s; is_alive(pid); (void)::poll(nullptr, 0, 1)) {
+            for (const protocol::Time deadline = clock_now() + tests::patience; is_alive(pid);
+                 (void)::poll(nullptr, 0, 1)) {
                 if (clock_now() >= deadline) return false;
             }
         }
@@ -67,22 +69,28 @@ TEST_F(ACheck, ThatFailsTellsWhy) {
 
 TEST_F(ACheck, OfAFileFailsWhileItIsMissing) {
     const std::string file = directory.path() / "a 'b' $(c)";
-    EXPECT_EQ(result_of("", 10s, file).text, "there is no " + file);
+    EXPECT_EQ(result_of("", 1h, file).text, "there is no " + file);
     std::ofstream{file} << "";
-    EXPECT_TRUE(result_of("", 10s, file).passed);
-    EXPECT_FALSE(result_of("false", 10s, file).passed) << "both must hold";
+    EXPECT_TRUE(result_of("", 1h, file).passed);
+    EXPECT_FALSE(result_of("false", 1h, file).passed) << "both must hold";
 }
 
 TEST_F(ACheck, ThatHangsIsEndedWithAllThatItStarted) {
     const std::string pids = directory.path() / "pids";
-    const protocol::Time begin = clock_now();
+    const std::string hangs = directory.path() / "hangs";
+    // The time is over as soon as the check has started its children, and no sooner.
+    run = CheckRun{[&] { return protocol::Time{std::filesystem::exists(hangs) ? 300ms : 0ms}; }};
+    const std::string child = "trap \"\" TERM HUP; echo $$ >>" + pids + "; : >" + hangs + "; sleep 1000; sleep 1000";
     const CheckResult result =
-        result_of("echo connecting; echo $$ >>" + pids + "; sh -c 'trap \"\" TERM HUP; echo $$ >>" + pids +
-                      "; sleep 100; sleep 100' & echo $! >>" + pids + "; sleep 100",
-                  300ms);
-    EXPECT_LT(clock_now() - begin, 10s);
+        result_of("echo connecting; echo $$ >>" + pids + "; sh -c '" + child + "' & sleep 1000", 300ms);
     EXPECT_EQ(result.text, "no result within 300ms: connecting");
     EXPECT_TRUE(are_dead(pids));
+}
+
+TEST_F(ACheck, HasItsTimeoutInRealTime) {
+    const protocol::Time begin = clock_now();
+    EXPECT_EQ(result_of("sleep 1000", 50ms).text, "no result within 50ms");
+    EXPECT_GE(clock_now() - begin, 50ms);
 }
 
 TEST_F(ACheck, LeavesNothingInTheBackground) {

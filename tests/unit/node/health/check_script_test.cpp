@@ -12,7 +12,7 @@ namespace bellwether::node {
 namespace {
 
 CheckResult result_of_script(HealthCheck check) {
-    check.timeout = std::chrono::seconds{30};
+    check.timeout = std::chrono::hours{1};
     return *CheckRun{}.run(check, -1);
 }
 

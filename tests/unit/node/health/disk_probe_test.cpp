@@ -12,13 +12,12 @@ namespace {
 using namespace std::chrono_literals;
 
 bool comes_to_say(const DiskProbe& probe, const std::string& code) {
-    return tests::eventually([&] { return probe.trouble(clock_now()).value_or(protocol::Trouble{}).code == code; },
-                             60s);
+    return tests::eventually([&] { return probe.trouble(clock_now()).value_or(protocol::Trouble{}).code == code; });
 }
 
 TEST(ADiskProbeInRealTime, ReportsADirectoryThatCannotBeWrittenUntilItCan) {
     const tests::TemporaryDirectory directory;
-    const DiskProbe probe{directory.path() / "state", 1min};
+    const DiskProbe probe{directory.path() / "state", 1h};
     EXPECT_TRUE(comes_to_say(probe, "disk_fails"));
     std::filesystem::create_directory(directory.path() / "state");
     EXPECT_TRUE(comes_to_say(probe, ""));

@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 
+#include "tests/support/patience.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::node {
@@ -24,14 +25,16 @@ protected:
     static Condition await(HealthWatch& watch, Health health) {
         for (;;) {
             pollfd bell{.fd = watch.event_fd(), .events = POLLIN, .revents = 0};
-            if (::poll(&bell, 1, 20'000) != 1) return {.health = Health::unsure};
+            if (::poll(&bell, 1, tests::patience_ms) != 1) return {.health = Health::unsure};
             for (const Condition& condition : watch.take()) {
                 if (condition.health == health) return condition;
             }
         }
     }
 
-    [[nodiscard]] HealthCheck of_the_file() const { return {.file = file, .interval = 100ms, .timeout = 100ms}; }
+    [[nodiscard]] HealthCheck of_the_file() const {
+        return {.file = file, .interval = 100ms, .timeout = 1h, .time_for_others = 0s};
+    }
 
     tests::TemporaryDirectory directory;
     std::filesystem::path file = directory.path() / "mounted";

@@ -24,7 +24,7 @@ namespace session = protocol::session;
 
 class AnHttpApi : public ::testing::Test {
 protected:
-    AnHttpApi() {
+    explicit AnHttpApi(const HttpWaits& chosen = {.client = 1h, .answer = 1h, .announcement = 1h}) : waits{chosen} {
         server.serve(listen_at(path), true);
         server.serve(listen_at(Endpoint{"127.0.0.1", port}), false);
     }
@@ -60,11 +60,11 @@ protected:
     }
     void tell(std::uint64_t caller, const session::FromNode& message) { server.tell(caller, message); }
     void grant(std::uint64_t caller) {
-        tell(caller, session::Granted{.token = {1001}, .valid_until = clock_now() + 1s, .clock = clock_now()});
+        tell(caller, session::Granted{.token = {1001}, .valid_until = clock_now() + 1h, .clock = clock_now()});
     }
 
     void extend(std::uint64_t caller) {
-        tell(caller, session::Extended{.token = {1001}, .valid_until = clock_now() + 1s, .clock = clock_now()});
+        tell(caller, session::Extended{.token = {1001}, .valid_until = clock_now() + 1h, .clock = clock_now()});
     }
 
     std::mutex mutex;
@@ -76,6 +76,7 @@ protected:
     const std::filesystem::path path = temporary.path() / "http.sock";
     RecentChanges changes;
     std::atomic<int> asked{0};  // For the status.
+    const HttpWaits waits;
     HttpApi server{protocol::Announcement{.cluster = "test", .node = "n1"},
                    {::geteuid(), ::getegid(), ""},
                    {"n1"},
@@ -91,10 +92,17 @@ protected:
                         }},
                    changes,
                    [this] { ++asked; },
-                   [](const protocol::ElectionName& /*job*/) {}};
+                   [](const protocol::ElectionName& /*job*/) {},
+                   waits};
 };
 
-TEST_F(AnHttpApi, IsNeitherLiveNorReadyWhileTheLoopHangs) {
+// An announcement grows old as in a daemon.
+class AnHttpApiOfASilentLoop : public AnHttpApi {
+protected:
+    AnHttpApiOfASilentLoop() : AnHttpApi{{.client = 1h, .answer = 1h}} {}
+};
+
+TEST_F(AnHttpApiOfASilentLoop, IsNeitherLiveNorReadyWhileTheLoopHangs) {
     server.vouch_until(clock_now() + 1h);
     EXPECT_EQ(status_of("/live"), 200U);
     server.vouch_until(clock_now() - 2s);
@@ -111,7 +119,7 @@ TEST_F(AnHttpApi, TellsWhichNodeLeadsAndWhetherItIsThisOne) {
     EXPECT_EQ(status_of("/elections/default"), 200U);
 }
 
-TEST_F(AnHttpApi, SaysThatItDoesNotKnowRatherThanAnOldAnswer) {
+TEST_F(AnHttpApiOfASilentLoop, SaysThatItDoesNotKnowRatherThanAnOldAnswer) {
     announce("n1", 4s);
     const std::string answer = HttpClient{path}.get("/elections/default");
     EXPECT_EQ(status_in(answer), 503U);

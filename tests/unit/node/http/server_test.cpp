@@ -1,6 +1,7 @@
 #include "node/http/server.hpp"
 
 #include <atomic>
+#include <chrono>
 #include <memory>
 #include <vector>
 
@@ -9,6 +10,7 @@
 #include "node/http/listener.hpp"
 #include "tests/support/http_client.hpp"
 #include "tests/support/mesh_sockets.hpp"
+#include "tests/support/surroundings.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::node {
@@ -35,7 +37,7 @@ protected:
     const std::shared_ptr<HttpStream> stream = std::make_shared<HttpStream>("text/plain", [this] { ++ended; });
     std::atomic<bool> is_known{false};
     const std::shared_ptr<HttpPause> pause = std::make_shared<HttpPause>();
-    HttpServer server{[this](const HttpRequest& request) { return answer(request); }};
+    HttpServer server{[this](const HttpRequest& request) { return answer(request); }, std::chrono::hours{1}};
 };
 
 TEST_F(AnHttpServer, AnswersRequestsThatComeTogetherOnOneConnection) {
@@ -120,8 +122,15 @@ TEST_F(AnHttpServer, RefusesWhatIsTooLongOrNoHttp) {
     EXPECT_EQ(status_in(HttpClient{path}.get("/")), 200U) << "and others are answered";
 }
 
+TEST_F(AnHttpServer, ClosesAConnectionOnWhichNothingHappens) {
+    HttpServer hasty{[](const HttpRequest&) { return HttpReply{}; }, std::chrono::seconds{1}};
+    const auto place = temporary.path() / "hasty.sock";
+    hasty.serve(listen_at(place), true);
+    EXPECT_TRUE(HttpClient{place}.is_hung_up_on());
+}
+
 TEST_F(AnHttpServer, ClosesConnectionsThatAreTooMany) {
-    tests::raise_descriptor_limit();
+    if (!tests::may_open(5000)) GTEST_SKIP() << "needs 5,000 descriptors (ulimit -Hn)";
     std::vector<std::unique_ptr<HttpClient>> clients;
     for (std::size_t i = 0; i < max_http_connections; ++i) clients.push_back(std::make_unique<HttpClient>(path));
     EXPECT_EQ(status_in(clients.back()->get("/")), 200U);

@@ -6,6 +6,8 @@
 
 #include <string>
 
+#include "tests/support/patience.hpp"
+
 namespace bellwether::run {
 namespace {
 
@@ -14,11 +16,11 @@ using protocol::Condition;
 using protocol::Health;
 
 TEST(ACheckProcess, TellsWhetherTheCheckPasses) {
-    CheckProcess check{{.command = "echo no licence; false", .interval = 100ms, .timeout = 100ms}};
+    CheckProcess check{{.command = "echo no licence; false", .interval = 100ms, .timeout = 1h, .time_for_others = 0s}};
     EXPECT_EQ(check.condition(), Condition{.health = Health::unsure});
     while (check.condition().health != Health::fails) {
         pollfd bell{.fd = check.fd(), .events = POLLIN, .revents = 0};
-        ASSERT_EQ(::poll(&bell, 1, 20'000), 1);
+        ASSERT_EQ(::poll(&bell, 1, tests::patience_ms), 1);
         while (check.next()) {
         }
         ASSERT_FALSE(check.is_dead());
