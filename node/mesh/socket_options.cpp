@@ -54,7 +54,8 @@ LinkWaits link_waits(const protocol::Params& params) {
             .handshake = 2000ms,  // Longer than a busy host takes, or it would begin for ever anew.
             // TCP makes seven attempts at this pace before it doubles the wait, so they cover half of the lease. A
             // kernel may refuse less than 20 ms.
-            .retransmit = std::clamp(lease / 15, 20ms, usual_retransmit)};
+            .retransmit = std::clamp(lease / 15, 20ms, usual_retransmit),
+            .silence = std::max(3 * lease, 5000ms)};  // A worker sends a heartbeat at least every half lease.
 }
 
 void set_publisher_options(zmq::socket_t& publisher, const LinkWaits& waits) {

@@ -22,6 +22,7 @@ struct LinkWaits {
     std::chrono::milliseconds connect;  // Until TCP is connected.
     std::chrono::milliseconds handshake;  // From there until ZeroMQ's handshake is complete.
     std::chrono::milliseconds retransmit;  // Until TCP repeats a lost packet, on top of the round trip.
+    std::chrono::milliseconds silence;  // Until the connection of a silent worker is closed. Workers send no pings.
 };
 [[nodiscard]] LinkWaits link_waits(const protocol::Params& params);
 

@@ -36,13 +36,13 @@ constexpr std::chrono::milliseconds time_between_questions{100};  // To any peer
 class Transport::Impl {
 public:
     Impl(zmq::context_t& context, const Config& config, const NodeConfig& self, const KeyPair* own,
-         protocol::Incarnation life, bool votes)
+         protocol::Incarnation life, bool votes, const LinkWaits& waits)
         : context_{context},
-          waits_{link_waits(config.params)},
+          waits_{waits},
           keys_{config, self},
           own_key_{own == nullptr ? "" : own->public_key},
           codec_{config.cluster},
-          workers_{config},
+          workers_{config, waits},
           notes_{self.id, life, config.safety_settings()},
           next_questions_{life == protocol::Incarnation{} ? protocol::never : protocol::Time{}} {
         const SecurityMode mode = config.security.mode;
@@ -275,8 +275,9 @@ private:
 };
 
 Transport::Transport(zmq::context_t& context, const Config& config, const NodeConfig& self, const KeyPair* own,
-                     protocol::Incarnation life, bool votes)
-    : impl_{std::make_unique<Impl>(context, config, self, own, life, votes)} {}
+                     protocol::Incarnation life, bool votes, const std::optional<LinkWaits>& waits)
+    : impl_{
+          std::make_unique<Impl>(context, config, self, own, life, votes, waits.value_or(link_waits(config.params)))} {}
 Transport::~Transport() = default;
 
 void Transport::watch_with(Poller& poller) { impl_->watch_with(poller); }

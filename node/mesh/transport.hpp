@@ -16,6 +16,7 @@
 #include "node/guard/inbox.hpp"
 #include "node/mesh/peer_link.hpp"
 #include "node/mesh/peer_notes.hpp"
+#include "node/mesh/socket_options.hpp"
 #include "node/os/poller.hpp"
 #include "protocol/codec.hpp"
 #include "protocol/event.hpp"
@@ -27,9 +28,10 @@ class Transport {
 public:
     // Binds and connects to all nodes that have endpoints; throws std::runtime_error with a sentence that names the
     // endpoint if it cannot. An observer binds nothing, unless it still votes. `own` is required unless security.mode
-    // is off. Without `life`, the incarnation of this daemon, it exchanges no notes with its peers.
+    // is off. Without `life`, the incarnation of this daemon, it exchanges no notes with its peers. Without `waits`,
+    // the timeouts follow the timing of the mesh.
     Transport(zmq::context_t& context, const Config& config, const NodeConfig& self, const KeyPair* own = nullptr,
-              protocol::Incarnation life = {}, bool votes = false);
+              protocol::Incarnation life = {}, bool votes = false, const std::optional<LinkWaits>& waits = {});
     ~Transport();
     Transport(const Transport&) = delete;
     Transport& operator=(const Transport&) = delete;

@@ -24,8 +24,11 @@ constexpr protocol::Params timing_for_retired{.lease = protocol::max_lease};
 
 }  // namespace
 
-Dialer::Dialer(zmq::context_t& context, std::string cluster, KeyPair own, Rosters& rosters)
-    : shared_{.context = context, .cluster = std::move(cluster)}, own_{std::move(own)}, rosters_{rosters} {
+Dialer::Dialer(zmq::context_t& context, std::string cluster, KeyPair own, Rosters& rosters,
+               protocol::Duration ask_every)
+    : shared_{.context = context, .cluster = std::move(cluster), .ask_every = ask_every},
+      own_{std::move(own)},
+      rosters_{rosters} {
     follow_rosters();
 }
 

@@ -2,6 +2,7 @@
 // and logs once what keeps a voter from serving this worker. Used from the loop's thread only.
 #pragma once
 
+#include <chrono>
 #include <list>
 #include <map>
 #include <set>
@@ -17,8 +18,10 @@ namespace bellwether::node {
 
 class Dialer {
 public:
-    // Connects to the places of `rosters`, and gives it each roster that arrives. It must outlive the dialer.
-    Dialer(zmq::context_t& context, std::string cluster, KeyPair own, Rosters& rosters);
+    // Connects to the places of `rosters`, and gives it each roster that arrives. It must outlive the dialer. A
+    // heartbeat shows no change of addresses, keys or metadata, so it asks for the roster at least once in `ask_every`.
+    Dialer(zmq::context_t& context, std::string cluster, KeyPair own, Rosters& rosters,
+           protocol::Duration ask_every = std::chrono::seconds{10});
 
     void watch_with(Poller& poller);
 

@@ -27,11 +27,8 @@ namespace {
 // The lower half of a route is the routing id, as on the vote port.
 constexpr std::uint64_t route_of_a_worker = std::uint64_t{1} << 32U;
 
-// A worker sends a heartbeat at least every half lease.
 constexpr Duration silence_is_checked_every = 1s;
 constexpr Duration refused_key_is_told_for = std::chrono::minutes{1};  // A worker tries again sooner.
-constexpr Duration shortest_silence = 5s;
-constexpr int leases_of_silence = 3;
 
 // A turn of the loop costs more than a heartbeat does. So among many workers the port rests after each reading, and
 // the next turn takes several heartbeats. It does not rest while an election is under way.
@@ -53,7 +50,8 @@ std::optional<protocol::Incarnation> life_in(const protocol::Message& message, c
 
 }  // namespace
 
-WorkerPort::WorkerPort(const Config& config) : params_{config.params}, codec_{config.cluster} {}
+WorkerPort::WorkerPort(const Config& config, const LinkWaits& waits)
+    : params_{config.params}, waits_{waits}, codec_{config.cluster} {}
 
 void WorkerPort::apply(const Config& config, const NodeConfig& self, const KeyPair* own) {
     why_not_listening_.clear();
@@ -69,7 +67,7 @@ void WorkerPort::apply(const Config& config, const NodeConfig& self, const KeyPa
     try {
         if (!socket_) {
             if (own == nullptr) throw std::runtime_error{"the port for workers opens with the next reload"};
-            socket_.emplace(*own, link_waits(params_), refusals_);
+            socket_.emplace(*own, waits_, refusals_);
             connections_.emplace(socket_->limiter());
             if (poller_ != nullptr) poller_->watch(socket_->reader().readiness());
         }
@@ -234,9 +232,8 @@ void WorkerPort::wake() {
 void WorkerPort::look_for_silence(Time now) {
     if (now < next_look_) return;
     next_look_ = now + silence_is_checked_every;
-    const Duration longest = std::max(shortest_silence, leases_of_silence * params_.lease);
     refusals_.count("connections_silent",
-                    connections_->drop_silent(static_cast<std::size_t>(longest / silence_is_checked_every)));
+                    connections_->drop_silent(static_cast<std::size_t>(waits_.silence / silence_is_checked_every)));
     const std::uint64_t refused = refusals_.of("keys_refused");
     if (std::exchange(keys_refused_, refused) != refused) key_refused_at_ = now;
 }

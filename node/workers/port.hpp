@@ -16,6 +16,7 @@
 #include "node/config/secret.hpp"
 #include "node/guard/inbox.hpp"
 #include "node/guard/refusals.hpp"
+#include "node/mesh/socket_options.hpp"
 #include "node/os/poller.hpp"
 #include "node/workers/port_connections.hpp"
 #include "node/workers/port_socket.hpp"
@@ -35,7 +36,7 @@ public:
     static constexpr std::size_t messages_per_turn = 32;
     static constexpr std::size_t bytes_per_turn = std::size_t{16} << 10U;
 
-    explicit WorkerPort(const Config& config);
+    WorkerPort(const Config& config, const LinkWaits& waits);
 
     // Opens, moves or closes the port, and takes the keys, the limit and the roster. `own` may be null if it is the
     // same as before. Throws std::runtime_error with a sentence that names the endpoint if it cannot listen there; the
@@ -80,6 +81,7 @@ private:
          "messages_over_budget", "parts_refused", "sender_forged", "sends_dropped"},
         "worker_"};
     const protocol::Params params_;
+    const LinkWaits waits_;
     protocol::Codec codec_;
     std::optional<PortSocket> socket_;  // From the first opening on.
     std::optional<PortConnections> connections_;  // The same.

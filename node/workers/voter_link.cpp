@@ -19,8 +19,6 @@ using protocol::Time;
 namespace {
 
 constexpr int frames_of_a_voter_per_turn = protocol::max_elections;
-// A heartbeat shows no change of addresses, keys or metadata.
-constexpr Duration ask_every = 10s;
 constexpr Duration least_between_questions = 250ms;
 // A handshake costs a voter a millisecond, and all workers may have the wrong key.
 constexpr Duration first_pause = 100ms;
@@ -255,7 +253,7 @@ void VoterLink::ask(Time now) {
     protocol::write_question(shared_.cluster, {supplied_.digest}, question);
     asked_at_ = now;
     const bool is_sent = send(question, now);
-    ask_at_ = now + (!is_sent ? least_between_questions : is_open() ? ask_every : longest_pause);
+    ask_at_ = now + (!is_sent ? least_between_questions : is_open() ? shared_.ask_every : longest_pause);
 }
 
 bool VoterLink::send(std::span<const std::byte> frame, Time now) {

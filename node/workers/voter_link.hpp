@@ -32,6 +32,7 @@ public:
     struct Shared {
         zmq::context_t& context;
         const std::string cluster;
+        const protocol::Duration ask_every;  // For the roster.
         const protocol::Codec codec{cluster};
         Refusals refusals{"connections_shut",   "connections_silent", "handshakes_failed",
                           "messages_misplaced", "names_unresolved",   "parts_refused",

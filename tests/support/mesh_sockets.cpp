@@ -11,7 +11,6 @@
 
 #include <arpa/inet.h>
 #include <poll.h>
-#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -72,6 +71,12 @@ node::Config mesh_of(int voters) {
     return config;
 }
 
+std::unique_ptr<node::Transport> patient_transport(zmq::context_t& context, const node::Config& config,
+                                                   const node::NodeConfig& self, const node::KeyPair* own) {
+    return std::make_unique<node::Transport>(context, config, self, own, protocol::Incarnation{}, /*votes=*/false,
+                                             patient_waits);
+}
+
 bool eventually(const std::function<bool()>& condition, std::chrono::milliseconds span) {
     const auto end = std::chrono::steady_clock::now() + span;
     while (!condition()) {
@@ -84,13 +89,6 @@ bool eventually(const std::function<bool()>& condition, std::chrono::millisecond
 std::size_t open_descriptors(pid_t pid) {
     const std::filesystem::directory_iterator directory{"/proc/" + std::to_string(pid) + "/fd"};
     return static_cast<std::size_t>(std::distance(begin(directory), end(directory)));
-}
-
-void raise_descriptor_limit() {
-    rlimit limit{};
-    ::getrlimit(RLIMIT_NOFILE, &limit);
-    limit.rlim_cur = limit.rlim_max;
-    if (::setrlimit(RLIMIT_NOFILE, &limit) != 0) throw std::runtime_error("cannot raise the limit of descriptors");
 }
 
 std::size_t resident_mb() {

@@ -35,6 +35,7 @@ public:
         socket_.set(zmq::sockopt::sndhwm, 0);
         socket_.set(zmq::sockopt::rcvhwm, 16);
         socket_.set(zmq::sockopt::reconnect_ivl, -1);
+        socket_.set(zmq::sockopt::handshake_ivl, 0);  // No limit.
         speak_as(socket_, own, voters_key);
         socket_.connect(endpoint);
     }

@@ -16,22 +16,26 @@
 #include "tests/support/mesh_keys.hpp"
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/mock_worker.hpp"
+#include "tests/support/surroundings.hpp"
 
 namespace bellwether::tests {
 
 class ServedPort : public ::testing::Test {
 protected:
     ServedPort() {
-        raise_descriptor_limit();
         config.workers = node::Workers{.public_keys = {workers_key.public_key}, .max = 4};
         for (node::NodeConfig& node : config.nodes) node.workers = {"127.0.0.1", free_port()};
+    }
+
+    void SetUp() override {
+        if (!may_open(1024)) GTEST_SKIP() << "needs 1,024 descriptors (ulimit -Hn)";
     }
 
     [[nodiscard]] node::NodeConfig& self() { return config.nodes.front(); }
 
     void start() {
         const node::KeyPair own = pair_of(keys.front());
-        voter = std::make_unique<node::Transport>(voters_context, config, self(), &own);
+        voter = patient_transport(voters_context, config, self(), &own);
     }
     void reload() {
         const node::KeyPair own = pair_of(keys.front());

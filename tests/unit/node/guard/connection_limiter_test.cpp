@@ -85,15 +85,15 @@ protected:
         auto flooder = std::make_unique<tests::Flooder>(flood);
         before = resident_mb();
         zmq::context_t context;
-        Transport transport{context, config, config.nodes.front()};
-        EXPECT_TRUE(eventually([&] { return turn(transport) >= times; }, std::chrono::seconds{60}));
+        const auto transport = tests::patient_transport(context, config, config.nodes.front());
+        EXPECT_TRUE(eventually([&] { return turn(*transport) >= times; }));
         flooder.reset();
         EXPECT_LT(most - before, allowed_mb);
         if (tests::is_benchmark()) {
             EXPECT_LT(longest_turn, allowed_turn);
         }
         EXPECT_TRUE(eventually([&] {
-            (void)turn(transport);
+            (void)turn(*transport);
             malloc_trim(0);
             return resident_mb() < before + 16;
         }));

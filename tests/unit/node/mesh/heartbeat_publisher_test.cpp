@@ -66,7 +66,7 @@ protected:
     zmq::context_t context;
     Refusals refusals;
     const Endpoint endpoint{"127.0.0.1", tests::free_port()};
-    HeartbeatPublisher publisher{context, "test", link_waits({}), refusals};
+    HeartbeatPublisher publisher{context, "test", tests::patient_waits, refusals};
     ConnectionLimiter limiter{context, refusals};
 };
 
@@ -118,6 +118,7 @@ TEST_F(HeartbeatPublisherInRealTime, DropsWhatASubscriberDoesNotRead) {
     protocol::Heartbeat large = tests::heartbeat_of({1});
     large.report.troubles.assign(4, {.code = "full_disk", .text = std::string(protocol::max_trouble_text, 'x')});
     for (int i = 0; i < frames; ++i) publisher.publish(large);
+    EXPECT_TRUE(eventually([&] { return (slow.get(zmq::sockopt::events) & ZMQ_POLLIN) != 0; }));
     slow.set(zmq::sockopt::rcvtimeo, 1000);
     int kept = 0;
     zmq::message_t read;

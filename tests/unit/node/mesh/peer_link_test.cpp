@@ -69,7 +69,7 @@ protected:
     protocol::Codec codec{config.cluster};
     Resolver resolver;
     PeerLink link{
-        context,  config.cluster, peer, SecurityMode::off, nullptr, link_waits(config.params), Decoder{codec, refusals},
+        context,  config.cluster, peer, SecurityMode::off, nullptr, tests::patient_waits, Decoder{codec, refusals},
         resolver, refusals};
     Inbox inbox;
 };

@@ -25,6 +25,8 @@ TEST(LinkWaits, FollowTheLeaseWithinBounds) {
     EXPECT_EQ(waits_for(10ms).retransmit, 20ms);
     EXPECT_EQ(waits_for(1s).retransmit, 66ms);
     EXPECT_EQ(waits_for(60s).retransmit, 200ms);
+    EXPECT_EQ(waits_for(300ms).silence, 5s);
+    EXPECT_EQ(waits_for(60s).silence, 180s);
 }
 
 class SocketOptions : public ::testing::Test {

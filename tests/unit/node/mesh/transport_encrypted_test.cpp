@@ -41,7 +41,7 @@ using tests::value_of;
 struct Node {
     Node(const Config& config, NodeId id, const Keys& keys) : self{id} {
         const KeyPair own = tests::pair_of(keys);
-        transport = std::make_unique<Transport>(context, config, config.nodes.at(id.value - 1U), &own);
+        transport = tests::patient_transport(context, config, config.nodes.at(id.value - 1U), &own);
     }
 
     zmq::context_t context;
@@ -156,7 +156,6 @@ TEST_F(EncryptedMeshInRealTime, APeerThatGreetsInTheOtherModeIsNamed) {
         zmq::socket_t port{stranger, zmq::socket_type::stream};
         port.set(zmq::sockopt::linger, 0);
         port.bind(config.nodes[1].heartbeat.str());
-        config.params.lease = std::chrono::seconds{5};  // A greeting that takes most of a lease counts as none.
         Node node = start(one);
         std::string greeting = "\xff" + std::string(8, '\0') + "\x7f\x03\x01" + mechanism;
         greeting.resize(64);

@@ -31,7 +31,7 @@ using tests::value_of;
 class TransportInRealTime : public ::testing::Test {
 protected:
     std::unique_ptr<Transport> start(NodeId id) {
-        return std::make_unique<Transport>(context, config, config.nodes.at(id.value - 1U));
+        return tests::patient_transport(context, config, config.nodes.at(id.value - 1U));
     }
 
     std::optional<Received> request_from_two(Transport& first, Transport& second) {
@@ -139,19 +139,19 @@ TEST_F(TransportInRealTime, AnObserverHearsTheVotersAndListensNowhere) {
     observer.role = Role::observer;
     config.nodes.push_back(observer);
     const auto first = start(one);
-    Transport watching{context, config, config.nodes.back()};
+    const auto watching = tests::patient_transport(context, config, config.nodes.back());
     EXPECT_TRUE(eventually([&] {
         first->publish(heartbeat_of(one));
-        return find<Heartbeat>(tests::take(watching)).has_value();
+        return find<Heartbeat>(tests::take(*watching)).has_value();
     }));
-    watching.publish(heartbeat_of({9}));
+    watching->publish(heartbeat_of({9}));
 }
 
 // Its role in the file does not matter, only that the mesh has not removed it yet.
 TEST_F(TransportInRealTime, AnObserverThatStillVotesSpeaks) {
     config.nodes[1].role = Role::observer;
     const auto first = start(one);
-    Transport second{context, config, config.nodes[1], nullptr, {}, /*votes=*/true};
+    Transport second{context, config, config.nodes[1], nullptr, {}, /*votes=*/true, tests::patient_waits};
     EXPECT_TRUE(eventually([&] {
         second.publish(heartbeat_of(two));
         return find<Heartbeat>(tests::take(*first)).has_value();

@@ -64,7 +64,7 @@ protected:
     zmq::context_t context;
     Refusals refusals;
     protocol::Codec codec{config.cluster};
-    VoteListener listener{context, config, config.nodes.front(), link_waits(config.params), Decoder{codec, refusals},
+    VoteListener listener{context, config, config.nodes.front(), tests::patient_waits, Decoder{codec, refusals},
                           refusals};
     ConnectionLimiter limiter{context, refusals};
     Inbox inbox;
@@ -172,7 +172,7 @@ protected:
     protocol::Codec codec{config.cluster};
     KeyRing ring{config, config.nodes.front()};
     ZapHandler zap_handler{context, ring, refusals};
-    VoteListener listener{context, config, config.nodes.front(), link_waits(config.params), Decoder{codec, refusals},
+    VoteListener listener{context, config, config.nodes.front(), tests::patient_waits, Decoder{codec, refusals},
                           refusals};
     ConnectionLimiter limiter{context, refusals, Strangers::hosts,
                               [this](const Proof& proof) { return ring.holder_of(proof.key) == proof.sender; }};

@@ -14,7 +14,7 @@ using protocol::LinkFault;
 
 class DialerInRealTime : public tests::ServedPort {
 protected:
-    DialerInRealTime() { config.params.lease = 2s; }  // An answer may take two leases, also on a busy host.
+    DialerInRealTime() { config.params.lease = protocol::max_lease; }  // An answer may take two leases.
 
     [[nodiscard]] protocol::RosterVoter place() {
         return {first, "n1", {}, "127.0.0.1", self().workers.port, self().public_keys};
@@ -23,7 +23,7 @@ protected:
     void dial_at(const protocol::RosterVoter& entry) { dial_at(entry, workers_key, config.cluster); }
     void dial_at(const protocol::RosterVoter& entry, const tests::Keys& key, const std::string& cluster) {
         rosters.emplace(std::vector{entry}, std::vector<protocol::RosterVoter>{});
-        dialer.emplace(workers_context, cluster, tests::pair_of(key), *rosters);
+        dialer.emplace(workers_context, cluster, tests::pair_of(key), *rosters, /*ask_every=*/1h);
     }
 
     // Turns of both loops.
@@ -87,7 +87,7 @@ TEST_F(DialerInRealTime, ComesBackAfterARestartOfTheVoter) {
 }
 
 TEST_F(DialerInRealTime, ReplacesAConnectionOnWhichNoAnswerComes) {
-    config.params.lease = 300ms;  // It gives up before it asks for the roster again, which is answered.
+    config.params.lease = 300ms;
     start();
     dial_at(place());
     ASSERT_TRUE(opens());
@@ -106,10 +106,8 @@ TEST_F(DialerInRealTime, AsksAgainWhenAHeartbeatShowsAnotherFile) {
     config.election.preempt_delay = 7s;
     reload();
     ++answer.heartbeat.config_hash;
-    const protocol::Time changed = clock_now();
     exchange(answer);
     ASSERT_TRUE(until([&] { return rosters->followed().roster->elections.front().second.preempt_delay == 7s; }));
-    EXPECT_LT(clock_now() - changed, 8s);  // It asks anyway after 10 s.
 }
 
 TEST_F(DialerInRealTime, NamesAKeyThatIsRefusedAndTakesAnother) {

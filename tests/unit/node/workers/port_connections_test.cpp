@@ -88,7 +88,9 @@ TEST_F(PortConnectionsInRealTime, AnswersToAWorkerThatDoesNotReadAreDroppedAndRe
 
 TEST_F(PortConnectionsInRealTime, ASilentWorkerIsCutButNotBecauseTheVoterWasPaused) {
     using namespace std::chrono_literals;
-    WorkerPort port{config};
+    LinkWaits waits = tests::patient_waits;
+    waits.silence = 5s;
+    WorkerPort port{config, waits};
     const KeyPair own = tests::pair_of(keys.front());
     port.apply(config, self(), &own);
     const auto silent = dial();
@@ -124,7 +126,7 @@ TEST_F(PortConnectionsInRealTime, AmongManyWorkersThePortRestsAfterAHeartbeatBut
     const EventFd any;  // A poller needs a descriptor while the port rests.
     Poller poller;
     poller.watch(any.fd());
-    WorkerPort port{config};
+    WorkerPort port{config, tests::patient_waits};
     const KeyPair own = tests::pair_of(keys.front());
     port.apply(config, self(), &own);
     port.watch_with(poller);

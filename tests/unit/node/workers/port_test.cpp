@@ -227,7 +227,7 @@ TEST_F(WorkerPortInRealTime, APortThatIsTakenIsAnErrorAndLaterATrouble) {
     NodeConfig moved = self();
     moved.workers = taken.endpoint();
     const KeyPair own = tests::pair_of(keys.front());
-    EXPECT_THAT([&] { WorkerPort{config}.apply(config, moved, &own); },
+    EXPECT_THAT([&] { WorkerPort(config, tests::patient_waits).apply(config, moved, &own); },
                 ::testing::ThrowsMessage<std::runtime_error>(HasSubstr(complaint)));
 
     start();

@@ -11,6 +11,7 @@
 
 #include "tests/support/mesh_keys.hpp"
 #include "tests/support/mesh_sockets.hpp"
+#include "tests/support/patience.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::node {
@@ -39,7 +40,7 @@ protected:
         auto status = std::async(std::launch::async, [&] { return daemon.run(); });
         zmq::socket_t control{client, ZMQ_DEALER};
         control.set(zmq::sockopt::linger, 0);
-        control.set(zmq::sockopt::rcvtimeo, 20'000);
+        control.set(zmq::sockopt::rcvtimeo, tests::patience_ms);
         control.connect("ipc://" + (run / "control.sock").string());
         const protocol::Frame request = protocol::encode_request({.id = 1, .type = type});
         control.send(zmq::buffer(request.data(), request.size()), zmq::send_flags::none);
