@@ -67,8 +67,8 @@ protected:
 
     static std::optional<Heard> hear(zmq::socket_t& socket) {
         std::array<zmq::message_t, 2> parts;
-        const bool heard = tests::eventually(
-            [&] { return socket.recv(parts[0], zmq::recv_flags::dontwait).has_value(); }, std::chrono::seconds{5});
+        const bool heard =
+            tests::eventually([&] { return socket.recv(parts[0], zmq::recv_flags::dontwait).has_value(); });
         if (!heard || !parts[0].more() || !socket.recv(parts[1], zmq::recv_flags::dontwait)) return std::nullopt;
         return Heard{parts[0].to_string(),
                      protocol::decode_announcement({parts[1].data<std::byte>(), parts[1].size()})};

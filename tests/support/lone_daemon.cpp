@@ -4,12 +4,11 @@
 #include <variant>
 
 #include "tests/support/mesh_sockets.hpp"
+#include "tests/support/patience.hpp"
 
 namespace bellwether::tests {
 
 namespace {
-
-constexpr int patience_ms = 20'000;
 
 node::Config mesh_of_one() {
     const std::string text = R"(

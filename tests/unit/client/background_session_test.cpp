@@ -4,7 +4,7 @@
 
 #include <future>
 
-#include "client/fake_node.hpp"
+#include "tests/support/patient_node.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::client {
@@ -15,7 +15,7 @@ namespace session = protocol::session;
 
 TEST(ABackgroundSessionInRealTime, TellsInItsOwnThreadAndIsAnsweredFromAny) {
     const bellwether::tests::TemporaryDirectory directory;
-    FakeNode node{directory.path()};
+    tests::PatientNode node{directory.path()};
     std::promise<protocol::Token> granted;
     std::promise<void> asked_to_stop;
     BackgroundSession background{directory.path(), {}, [&](const SessionEvent& event) {
@@ -28,7 +28,7 @@ TEST(ABackgroundSessionInRealTime, TellsInItsOwnThreadAndIsAnsweredFromAny) {
     EXPECT_EQ(granted.get_future().get().value, 1001U);
     EXPECT_TRUE(background.guard().may_act());
 
-    node.revoke({1001}, protocol::Reason::drain, 10s);
+    node.revoke({1001}, protocol::Reason::drain, 1h);
     asked_to_stop.get_future().wait();
     EXPECT_FALSE(background.guard().may_act());
     background.revoked({1001});
@@ -39,7 +39,7 @@ TEST(ABackgroundSessionInRealTime, TellsInItsOwnThreadAndIsAnsweredFromAny) {
 
 TEST(ABackgroundSessionInRealTime, MayBeAnsweredFromItsCallback) {
     const bellwether::tests::TemporaryDirectory directory;
-    FakeNode node{directory.path()};
+    tests::PatientNode node{directory.path()};
     BackgroundSession* self = nullptr;
     std::promise<void> known;
     BackgroundSession background{
@@ -51,13 +51,13 @@ TEST(ABackgroundSessionInRealTime, MayBeAnsweredFromItsCallback) {
     known.set_value();
     ASSERT_TRUE(node.await<session::Campaign>());
     node.grant({1001}, 1h);
-    node.revoke({1001}, protocol::Reason::drain, 10s);
+    node.revoke({1001}, protocol::Reason::drain, 1h);
     EXPECT_TRUE(node.await<session::Revoked>());
 }
 
 TEST(ABackgroundSessionInRealTime, GivesUpNoTokenButTheOneThatItWasTold) {
     const bellwether::tests::TemporaryDirectory directory;
-    FakeNode node{directory.path()};
+    tests::PatientNode node{directory.path()};
     std::promise<void> granted;
     BackgroundSession background{directory.path(), {}, [&](const SessionEvent& event) {
                                      if (std::holds_alternative<Granted>(event)) granted.set_value();
@@ -80,7 +80,7 @@ TEST(ABackgroundSessionInRealTime, GivesUpNoTokenButTheOneThatItWasTold) {
 
 TEST(ABackgroundSessionInRealTime, ResignsWhenItGoes) {
     const bellwether::tests::TemporaryDirectory directory;
-    FakeNode node{directory.path()};
+    tests::PatientNode node{directory.path()};
     {
         const BackgroundSession background{directory.path(), {}, [](const SessionEvent&) {}};
         ASSERT_TRUE(node.await<session::Campaign>());

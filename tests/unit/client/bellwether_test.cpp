@@ -7,7 +7,7 @@
 #include <string>
 
 #include "client/clock.hpp"
-#include "client/fake_node.hpp"
+#include "tests/support/patient_node.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::client {
@@ -19,7 +19,7 @@ namespace session = protocol::session;
 class TheCInterfaceInRealTime : public ::testing::Test {
 protected:
     bw_event await(bw_session* session, bw_event_kind kind) {
-        for (const auto deadline = now() + 10s; now() < deadline;) {
+        for (const auto deadline = now() + tests::patience; now() < deadline;) {
             const bw_event event = bw_session_next(session, 1000);
             if (event.kind == kind) return event;
         }
@@ -29,7 +29,7 @@ protected:
 
     bellwether::tests::TemporaryDirectory directory_;
     std::string run_dir_ = directory_.path();
-    FakeNode node_{directory_.path()};
+    tests::PatientNode node_{directory_.path()};
 };
 
 TEST_F(TheCInterfaceInRealTime, StandsActsAndStops) {
@@ -48,7 +48,7 @@ TEST_F(TheCInterfaceInRealTime, StandsActsAndStops) {
     EXPECT_EQ(bw_session_hold(session, 7), 1);
     EXPECT_EQ(await(session, BW_HELD).token, 7U);
 
-    node_.revoke({1001}, protocol::Reason::drain, 10s);
+    node_.revoke({1001}, protocol::Reason::drain, 1h);
     EXPECT_STREQ(await(session, BW_REVOKE).text, "drain");
     EXPECT_EQ(bw_guard_may_act(guard), 0);
     bw_session_revoked(session);
@@ -78,7 +78,7 @@ TEST_F(TheCInterfaceInRealTime, Watches) {
     ASSERT_NE(watch, nullptr);
     EXPECT_GE(bw_watch_fd(watch), 0);
     bw_leader leader{};
-    ASSERT_EQ(bw_watch_next(watch, 10'000, &leader), 1);
+    ASSERT_EQ(bw_watch_next(watch, tests::patience_ms, &leader), 1);
     EXPECT_STREQ(leader.leader, "bravo");
     EXPECT_EQ(leader.token, 2001U);
     EXPECT_EQ(leader.is_leader, 0);
@@ -88,10 +88,10 @@ TEST_F(TheCInterfaceInRealTime, Watches) {
     node_.announce(announcement);
     announcement.token = {3001};
     node_.announce(announcement);
-    ASSERT_EQ(bw_watch_next(watch, 10'000, &leader), 1);
+    ASSERT_EQ(bw_watch_next(watch, tests::patience_ms, &leader), 1);
     EXPECT_EQ(leader.token, 3001U);
     // This takes three seconds of silence.
-    ASSERT_EQ(bw_watch_next(watch, 10'000, &leader), 1);
+    ASSERT_EQ(bw_watch_next(watch, tests::patience_ms, &leader), 1);
     EXPECT_STREQ(leader.leader, "");
     bw_watch_close(watch);
 }

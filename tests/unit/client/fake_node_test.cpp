@@ -12,6 +12,7 @@
 #include "client/control.hpp"
 #include "client/session.hpp"
 #include "client/watch.hpp"
+#include "tests/support/patience.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::client {
@@ -34,13 +35,13 @@ TEST(FakeNodeInRealTime, AnnouncesToWhoHasSubscribedAndWhoWill) {
     node.announce(announcement);
 
     Watch acting{context, directory.path(), Topic::leader, protocol::ElectionName{}};
-    EXPECT_EQ(acting.next(10s)->announcement.valid_until, announcement.valid_until);
+    EXPECT_EQ(acting.next(tests::patience)->announcement.valid_until, announcement.valid_until);
 
     Watch viewing{context, directory.path(), Topic::view, protocol::ElectionName{}};
-    EXPECT_FALSE(viewing.next(10s)->announcement.valid_until);
+    EXPECT_FALSE(viewing.next(tests::patience)->announcement.valid_until);
     announcement.leader = "charlie";
     node.announce(announcement);
-    EXPECT_EQ(viewing.next(10s)->announcement.leader, "charlie");
+    EXPECT_EQ(viewing.next(tests::patience)->announcement.leader, "charlie");
 }
 
 TEST(FakeNodeInRealTime, SaysWhenNothingCame) {
@@ -52,7 +53,7 @@ TEST(FakeNodeInRealTime, SaysWhenNothingCame) {
 
 // Returns the reply as JSON text.
 std::string status_of(const std::filesystem::path& directory) {
-    const auto answer = ask(directory, {.id = 7, .type = "status"}, 10s);
+    const auto answer = ask(directory, {.id = 7, .type = "status"}, tests::patience);
     const auto* frame = std::get_if<protocol::Frame>(&answer);
     return frame == nullptr ? std::get<NoReply>(answer).text : protocol::to_json(*frame).value_or("no msgpack");
 }
@@ -67,7 +68,7 @@ TEST(FakeNodeInRealTime, AnswersStatusByWhatItHasSaid) {
     zmq::context_t context;
     Session session{context, directory.path() / "alpha", {.election = *protocol::ElectionName::parse("jobs")}};
     const auto until = [&](auto wanted) {
-        for (const auto deadline = now() + 10s; now() < deadline;) {
+        for (const auto deadline = now() + tests::patience; now() < deadline;) {
             const auto event = session.next(100ms);
             if (event && std::holds_alternative<decltype(wanted)>(*event)) return true;
         }
@@ -83,14 +84,14 @@ TEST(FakeNodeInRealTime, AnswersStatusByWhatItHasSaid) {
     ASSERT_TRUE(until(Revoke{}));
     EXPECT_THAT(status_of(directory.path() / "alpha"), HasSubstr(R"("session":1,"revoking":true)"));
     session.revoked();
-    ASSERT_TRUE(node.await<protocol::session::Revoked>());
+    ASSERT_TRUE(node.await<protocol::session::Revoked>(tests::patience));
     EXPECT_THAT(status_of(directory.path() / "alpha"), HasSubstr(R"("role":"follower")"));
 }
 
 TEST(FakeNodeInRealTime, RefusesWhatItIsAskedBesides) {
     const bellwether::tests::TemporaryDirectory directory;
     FakeNode node{directory.path()};
-    const auto answer = ask(directory.path(), {.id = 8, .type = "drain"}, 10s);
+    const auto answer = ask(directory.path(), {.id = 8, .type = "drain"}, tests::patience);
     ASSERT_TRUE(std::holds_alternative<protocol::Frame>(answer));
     const auto reply = protocol::decode_reply(std::get<protocol::Frame>(answer));
     ASSERT_TRUE(reply);

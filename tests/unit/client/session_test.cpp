@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "client/clock.hpp"
-#include "client/fake_node.hpp"
+#include "tests/support/patient_node.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::client {
@@ -54,7 +54,7 @@ protected:
     // Returns the next event of this type, and drops those before it.
     template <class Event>
     std::optional<Event> await() {
-        for (const auto deadline = now() + 10s; now() < deadline;) {
+        for (const auto deadline = now() + tests::patience; now() < deadline;) {
             const auto event = session_->next(1s);
             if (event && std::holds_alternative<Event>(*event)) return std::get<Event>(*event);
         }
@@ -76,7 +76,7 @@ protected:
     bellwether::tests::TemporaryDirectory directory_;
     std::filesystem::path run_dir_ = directory_.path() / "alpha";
     protocol::ElectionName election_ = *protocol::ElectionName::parse("backups");
-    std::optional<FakeNode> node_{std::in_place, run_dir_};
+    std::optional<tests::PatientNode> node_{std::in_place, run_dir_};
     zmq::context_t context_;
     std::unique_ptr<Session> session_;
 };
@@ -124,7 +124,7 @@ TEST_F(SessionInRealTime, IsLostAtTheDeadlineByItself) {
 
 TEST_F(SessionInRealTime, StopsWhenAskedAndSaysSo) {
     lead(first, 1h);
-    node_->revoke(first, protocol::Reason::drain, 10s);
+    node_->revoke(first, protocol::Reason::drain, 1h);
     const auto revoke = await<Revoke>();
     ASSERT_TRUE(revoke);
     EXPECT_EQ(revoke->reason, protocol::Reason::drain);
@@ -139,7 +139,7 @@ TEST_F(SessionInRealTime, StopsWhenAskedAndSaysSo) {
 
 TEST_F(SessionInRealTime, WhoIsAskedToStopIsExtendedMeanwhileAndMayBeginNothing) {
     lead(first, 1h);
-    node_->revoke(first, protocol::Reason::drain, 10s);
+    node_->revoke(first, protocol::Reason::drain, 1h);
     node_->extend(first, 2h);
     const auto extended = await<Extended>();
     EXPECT_EQ(session_->valid_until(), extended->valid_until);
@@ -148,7 +148,7 @@ TEST_F(SessionInRealTime, WhoIsAskedToStopIsExtendedMeanwhileAndMayBeginNothing)
 
 TEST_F(SessionInRealTime, AHandOverThatWasGivenUpGrantsTheSameTokenAgain) {
     lead(first, 1h);
-    node_->revoke(first, protocol::Reason::drain, 10s);
+    node_->revoke(first, protocol::Reason::drain, 1h);
     ASSERT_TRUE(await<Revoke>());
     node_->grant(first, 1h);
     EXPECT_EQ(await<Granted>()->token, first);
@@ -157,7 +157,7 @@ TEST_F(SessionInRealTime, AHandOverThatWasGivenUpGrantsTheSameTokenAgain) {
 
 TEST_F(SessionInRealTime, ATokenThatIsNotHeldIsGivenBackAtOnce) {
     lead(second, 1h);
-    node_->revoke(first, protocol::Reason::drain, 10s);
+    node_->revoke(first, protocol::Reason::drain, 1h);
     node_->extend(second, 1h);
     ASSERT_TRUE(await<Extended>());
     EXPECT_EQ(node_->await<session::Revoked>()->token, first);
@@ -183,7 +183,7 @@ TEST_F(SessionInRealTime, TwoGrantsInARowWhoseTimeIsOverLeaveTheElectionToOthers
     // The same reason is not reported again. The attempts become rarer, even though each of them joins.
     std::vector<protocol::Time> tries;
     for (std::uint64_t token = 3001; tries.size() < 4; token += 1000) {
-        const auto event = session_->next(10s);
+        const auto event = session_->next(tests::patience);
         ASSERT_TRUE(event && std::holds_alternative<Joined>(*event));
         tries.push_back(now());
         node_->grant({token}, 0s);
@@ -197,7 +197,7 @@ TEST_F(SessionInRealTime, TwoGrantsInARowWhoseTimeIsOverLeaveTheElectionToOthers
 
 TEST_F(SessionInRealTime, AGrantWhoseTimeIsOverGivesNoTokenUpThatIsStillHeld) {
     lead(first, 1h);
-    node_->revoke(first, protocol::Reason::drain, 10s);
+    node_->revoke(first, protocol::Reason::drain, 1h);
     node_->grant(first, 0s);
     ASSERT_TRUE(await<Revoke>());
     session_->hold(7);
@@ -218,7 +218,7 @@ TEST_F(SessionInRealTime, ADeadlineOnAnotherClockEndsIt) {
 TEST_F(SessionInRealTime, SaysThatItIsAlive) {
     join();
     EXPECT_FALSE(session_->next(2s));
-    EXPECT_TRUE(node_->await<session::Alive>(0ms));
+    EXPECT_TRUE(node_->await<session::Alive>());
 }
 
 TEST_F(SessionInRealTime, NamesTheProcessesItWorksThrough) {
@@ -311,12 +311,12 @@ TEST_F(SessionInRealTime, PassesOnWhoLeads) {
 TEST_F(SessionInRealTime, OneDescriptorIsAllThatAnEventLoopNeeds) {
     session_ = new_session();
     const auto await_by_fd = [&](const std::function<bool(const SessionEvent&)>& wanted) {
-        for (const auto deadline = now() + 10s; now() < deadline;) {
+        for (const auto deadline = now() + tests::patience; now() < deadline;) {
             while (const auto event = session_->next(0ms)) {
                 if (wanted(*event)) return true;
             }
             pollfd item{.fd = session_->fd(), .events = POLLIN, .revents = 0};
-            if (::poll(&item, 1, 10'000) == 0) return false;
+            if (::poll(&item, 1, tests::patience_ms) == 0) return false;
         }
         return false;
     };
@@ -340,7 +340,7 @@ TEST_F(SessionInRealTime, SendingHidesNoMessageFromAnEventLoop) {
     }
     node_->grant(first, 1h);
     pollfd item{.fd = session_->fd(), .events = POLLIN, .revents = 0};
-    ASSERT_EQ(::poll(&item, 1, 10'000), 1);
+    ASSERT_EQ(::poll(&item, 1, tests::patience_ms), 1);
     (void)::poll(nullptr, 0, 10);  // A send takes ZeroMQ's signal only if the last look is a millisecond old.
     session_->started();
     EXPECT_EQ(::poll(&item, 1, 200), 1);  // Sooner than the next `alive` is due, which would wake it, too.

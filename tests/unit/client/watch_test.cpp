@@ -5,6 +5,8 @@
 #include <optional>
 
 #include "client/clock.hpp"
+#include "client/connection.hpp"
+#include "tests/support/signal_storm.hpp"
 #include "tests/unit/client/fake_daemon.hpp"
 
 namespace bellwether::client {
@@ -49,15 +51,25 @@ TEST_F(WatchInRealTime, SubscribesToOneElectionOnTheTopicAskedFor) {
     EXPECT_EQ(daemon_->await_subscriber(), "leader/");
 }
 
+TEST_F(WatchInRealTime, NoSignalHandlerMakesItOrAConnectionThrow) {
+    Watch watch{context_, directory_.path(), Topic::view, ElectionName{}};
+    Connection connection{context_, directory_.path()};
+    const tests::SignalStorm storm;
+    for (int call = 0; call < 20'000; ++call) {
+        ASSERT_FALSE(watch.next(0ms));
+        ASSERT_FALSE(connection.has_message() || connection.receive());
+    }
+}
+
 TEST_F(WatchInRealTime, TellsChangesFromRepetitions) {
     Watch watch{context_, directory_.path(), Topic::view, ElectionName{}};
     daemon_->await_subscriber();
     tell(news_of(1, "bravo"));
     tell(news_of(2, "bravo"));
     tell(news_of(3, "charlie"));
-    EXPECT_EQ(watch.next(10s)->kind, Kind::changed);
-    EXPECT_EQ(watch.next(10s)->kind, Kind::repeated);
-    const auto last = watch.next(10s);
+    EXPECT_EQ(watch.next(tests::patience)->kind, Kind::changed);
+    EXPECT_EQ(watch.next(tests::patience)->kind, Kind::repeated);
+    const auto last = watch.next(tests::patience);
     EXPECT_EQ(last->kind, Kind::changed);
     EXPECT_EQ(last->announcement.leader, "charlie");
     EXPECT_EQ(last->frame, protocol::encode_announcement(last->announcement, true));
@@ -71,8 +83,8 @@ TEST_F(WatchInRealTime, DropsWhatIsOlderAndWhatIsNoAnnouncement) {
     tell(news_of(4, "alpha"));
     daemon_->publish("view/default/", {std::byte{0xc1}});
     tell(news_of(6, "charlie"));
-    EXPECT_EQ(watch.next(10s)->announcement.leader, "bravo");
-    EXPECT_EQ(watch.next(10s)->announcement.leader, "charlie");
+    EXPECT_EQ(watch.next(tests::patience)->announcement.leader, "bravo");
+    EXPECT_EQ(watch.next(tests::patience)->announcement.leader, "charlie");
     EXPECT_EQ(watch.refused(), 1U);
 }
 
@@ -83,11 +95,11 @@ TEST_F(WatchInRealTime, KnowsNoLeaderOncePastTheDeadline) {
     leading.is_leader = true;
     leading.valid_until = now() + 2s;
     tell(leading);
-    const auto heard = watch.next(10s);
+    const auto heard = watch.next(tests::patience);
     EXPECT_EQ(heard->kind, Kind::changed);
     EXPECT_TRUE(heard->is_known());
     EXPECT_TRUE(watch.belief(ElectionName{})->may_act(now()));
-    const auto news = watch.next(10s);
+    const auto news = watch.next(tests::patience);
     EXPECT_EQ(news->kind, Kind::unknown);
     EXPECT_EQ(news->announcement.leader, "alpha");
     EXPECT_FALSE(news->is_known());
@@ -111,7 +123,7 @@ TEST_F(WatchInRealTime, FindsARestartedDaemonAgain) {
     daemon_.emplace(directory_.path());
     EXPECT_EQ(daemon_->await_subscriber(), "view/default/");
     tell(news_of(1, "bravo"));
-    EXPECT_EQ(watch.next(10s)->kind, Kind::changed);
+    EXPECT_EQ(watch.next(tests::patience)->kind, Kind::changed);
 }
 
 TEST_F(WatchInRealTime, KeepsElectionsApart) {
@@ -119,8 +131,8 @@ TEST_F(WatchInRealTime, KeepsElectionsApart) {
     daemon_->await_subscriber();
     tell(news_of(9, "bravo", "backups"));
     tell(news_of(1, "charlie", "default"));
-    EXPECT_EQ(watch.next(10s)->kind, Kind::changed);
-    EXPECT_EQ(watch.next(10s)->kind, Kind::changed);
+    EXPECT_EQ(watch.next(tests::patience)->kind, Kind::changed);
+    EXPECT_EQ(watch.next(tests::patience)->kind, Kind::changed);
     EXPECT_EQ(watch.belief(*ElectionName::parse("backups"))->last()->leader, "bravo");
     EXPECT_EQ(watch.belief(ElectionName{})->last()->leader, "charlie");
 }

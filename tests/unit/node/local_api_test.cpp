@@ -66,13 +66,11 @@ protected:
         const std::size_t before = tests::resident_mb();
         start();
         std::size_t most = before;
-        EXPECT_TRUE(eventually(
-            [&] {
-                announce("default");
-                most = std::max(most, tests::resident_mb());
-                return value_of(api->counters(), counter) > 0 && value_of(api->counters(), "local_topics") == 0;
-            },
-            std::chrono::seconds{60}));
+        EXPECT_TRUE(eventually([&] {
+            announce("default");
+            most = std::max(most, tests::resident_mb());
+            return value_of(api->counters(), counter) > 0 && value_of(api->counters(), "local_topics") == 0;
+        }));
         flooder.reset();
         EXPECT_LT(most - before, 300U);
         EXPECT_TRUE(eventually([&] {

@@ -13,6 +13,7 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/support/patience.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::node {
@@ -25,7 +26,7 @@ TEST(Signals, ComeAsSomethingToReadAndNotAsAnEnd) {
     EXPECT_FALSE(signals.take().has_value());
     ::kill(::getpid(), SIGTERM);
     pollfd item{.fd = signals.fd(), .events = POLLIN, .revents = 0};
-    ASSERT_EQ(::poll(&item, 1, 5000), 1);
+    ASSERT_EQ(::poll(&item, 1, tests::patience_ms), 1);
     EXPECT_EQ(signals.take(), SIGTERM);
     EXPECT_FALSE(signals.take().has_value());
 }

@@ -14,6 +14,7 @@
 
 #include "node/os/descriptor.hpp"
 #include "tests/support/accepted_connection.hpp"
+#include "tests/support/patience.hpp"
 #include "tests/support/raw_peer.hpp"
 #include "tests/support/temporary_directory.hpp"
 
@@ -120,7 +121,7 @@ TEST(ARouterOfLibzmq, HangsUpOnWhoClaimsAReservedIdAndServesTheOthers) {
         honest.set(zmq::sockopt::linger, 0);
         honest.connect(local ? "ipc://" + path.string() : endpoint);
         honest.send(zmq::str_buffer("hello"));
-        router.set(zmq::sockopt::rcvtimeo, 10'000);
+        router.set(zmq::sockopt::rcvtimeo, tests::patience_ms);
         zmq::message_t message;
         ASSERT_TRUE(router.recv(message));
         ASSERT_TRUE(router.recv(message));

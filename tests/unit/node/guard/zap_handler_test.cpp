@@ -40,7 +40,7 @@ protected:
 
     bool hears(zmq::message_t& payload) {
         zmq::pollitem_t item{listener.handle(), 0, ZMQ_POLLIN, 0};
-        if (zmq::poll(&item, 1, std::chrono::seconds{10}) == 0) return false;
+        if (zmq::poll(&item, 1, tests::patience) == 0) return false;
         do {
             (void)listener.recv(payload);
         } while (payload.more());

@@ -4,6 +4,7 @@
 
 #include <poll.h>
 
+#include "tests/support/patience.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::node {
@@ -52,7 +53,7 @@ TEST_F(AHistory, TakesTheMessagesThatAreForItAlone) {
     EXPECT_TRUE(history.see(now, protocol::Received{{2}, protocol::HistoryReply{}, {}}));
     EXPECT_TRUE(history.see(now, protocol::Received{{2}, protocol::HistoryRequest{.sender = {2}}, {5}}));
     pollfd answer{.fd = history.event_fd(), .events = POLLIN, .revents = 0};
-    ASSERT_EQ(::poll(&answer, 1, 10'000), 1);
+    ASSERT_EQ(::poll(&answer, 1, tests::patience_ms), 1);
     const auto sent = history.take();
     ASSERT_EQ(sent.size(), 1U);
     EXPECT_EQ(sent[0].route, protocol::Route{5});

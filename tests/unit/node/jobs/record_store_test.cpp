@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/support/job_records.hpp"
+#include "tests/support/patience.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::node {
@@ -15,7 +16,7 @@ bool store_a_record(const std::filesystem::path& directory) {
     EXPECT_FALSE(store.take_stored());
     store.begin_write({.changed{tests::job_record(0)}});
     pollfd item{.fd = store.event_fd(), .events = POLLIN, .revents = 0};
-    return ::poll(&item, 1, 60'000) == 1 && store.take_stored();
+    return ::poll(&item, 1, tests::patience_ms) == 1 && store.take_stored();
 }
 
 TEST(RecordStore, SaysWhenAWriteIsOnDisk) {
@@ -32,7 +33,7 @@ TEST(RecordStore, SaysWhyAWriteFailsAndRepeatsIt) {
     while (store.failure().empty()) ASSERT_EQ(::poll(&item, 1, 10), 0);
 
     std::filesystem::create_directory(directory.path() / "missing");
-    ASSERT_EQ(::poll(&item, 1, 60'000), 1);
+    ASSERT_EQ(::poll(&item, 1, tests::patience_ms), 1);
     EXPECT_TRUE(store.take_stored());
     EXPECT_EQ(store.failure(), "");
 }

@@ -5,6 +5,7 @@
 #include <poll.h>
 
 #include "tests/support/local_api.hpp"
+#include "tests/support/patience.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -65,7 +66,7 @@ TEST_F(AControlServer, SleepsWhileTheLoopHasEnoughToDo) {
     for (int i = 0; i < 64; ++i)
         clients.front().send(zmq::buffer(protocol::encode_request({.id = 2, .type = "drain"})));
     pollfd news{.fd = api->event_fd(), .events = POLLIN, .revents = 0};
-    ASSERT_EQ(::poll(&news, 1, 10'000), 1);
+    ASSERT_EQ(::poll(&news, 1, tests::patience_ms), 1);
     EXPECT_TRUE(eventually([] {
         const std::clock_t before = std::clock();
         (void)::poll(nullptr, 0, 200);

@@ -17,6 +17,7 @@
 #include "node/os/clock.hpp"
 #include "node/os/descriptor.hpp"
 #include "tests/support/benchmark.hpp"
+#include "tests/support/patience.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::node {
@@ -75,14 +76,15 @@ protected:
 TEST_F(ALog, HasTwoLinesForACrowdOfWorkersAndNamesTheOneThatLeads) {
     const auto written = lines(LogLevel::info, LogFormat::text, [] {
         DecisionLog log{{1}};
+        const Time now = clock_now();
         for (std::size_t i = 1; i <= 200; ++i) {
-            log.add(clock_now(), Decision{.rule = Rule::worker_joined,
-                                          .peer = protocol::worker_id,
-                                          .have = i,
-                                          .need = 256,
-                                          .worker = "web-" + std::to_string(i)});
+            log.add(now, Decision{.rule = Rule::worker_joined,
+                                  .peer = protocol::worker_id,
+                                  .have = i,
+                                  .need = 256,
+                                  .worker = "web-" + std::to_string(i)});
         }
-        log.add(clock_now(), protocol::RoleChange{.leader = protocol::worker_id, .worker = "web-7"});
+        log.add(now, protocol::RoleChange{.leader = protocol::worker_id, .worker = "web-7"});
     });
     EXPECT_THAT(written, ElementsAre(HasSubstr("web-1 is heard"), EndsWith(" leader_name=web-7"),
                                      EndsWith("(the last of 199 like it for the workers in 5 s)")));
@@ -195,10 +197,11 @@ TEST_F(ALog, CountsTheLikeLinesOfASetUnlessEachIsWanted) {
     const auto win_all = [] {
         DecisionLog decisions{{3}};
         Decision decision = win();
+        const Time now = clock_now();
         for (int shard = 0; shard < 64; ++shard) {
             decision.election = *protocol::ElectionName::parse("orders-" + std::to_string(shard));
             decisions.note_set({.announcement = {.election = decision.election}, .shards = 64});
-            decisions.add(clock_now(), decision);
+            decisions.add(now, decision);
         }
     };
     EXPECT_THAT(
@@ -254,9 +257,9 @@ TEST_F(ALog, ThatNobodyReadsStallsNobody) {
     {
         const Log log{{.level = LogLevel::info, .format = LogFormat::text, .fd = writer.get()}};
         for (int i = 0; i < 20'000; ++i) spdlog::info("line {} of many", i);
-        EXPECT_LT(std::chrono::steady_clock::now() - begin, tests::is_benchmark() ? 2s : 60s);
+        EXPECT_LT(std::chrono::steady_clock::now() - begin, tests::is_benchmark() ? 2s : tests::patience);
     }
-    EXPECT_LT(std::chrono::steady_clock::now() - begin, tests::is_benchmark() ? 5s : 60s);
+    EXPECT_LT(std::chrono::steady_clock::now() - begin, tests::is_benchmark() ? 5s : tests::patience);
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "tests/support/no_new_threads.hpp"
+#include "tests/support/patience.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -60,7 +61,7 @@ TEST(Heap, WhatASecondFloodHasTouchedAgainIsGivenBackToo) {
     Heap heap;
     const auto is_given_back = [&] { return resident_kib() < first.full - std::size_t{40} * 1024; };
     const auto tidies = [&] {
-        const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds{60};
+        const auto deadline = std::chrono::steady_clock::now() + tests::patience;
         while (!is_given_back() && std::chrono::steady_clock::now() < deadline) (void)heap.tidy();
         return is_given_back();
     };

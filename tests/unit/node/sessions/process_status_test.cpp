@@ -12,6 +12,7 @@
 #include <zmq.hpp>
 
 #include "tests/support/mesh_sockets.hpp"
+#include "tests/support/patience.hpp"
 #include "tests/support/sleeper.hpp"
 #include "tests/support/temporary_directory.hpp"
 
@@ -38,12 +39,12 @@ TEST(PeerAddress, ThatIsNoneNamesNobody) {
 class SenderOfAMessage : public ::testing::Test {
 protected:
     SenderOfAMessage() {
-        receiver.set(zmq::sockopt::rcvtimeo, 10'000);
+        receiver.set(zmq::sockopt::rcvtimeo, tests::patience_ms);
         receiver.bind(endpoint);
     }
 
     zmq::message_t received_from(zmq::socket_t& sender) {
-        sender.set(zmq::sockopt::linger, 10'000);
+        sender.set(zmq::sockopt::linger, tests::patience_ms);
         sender.connect(endpoint);
         sender.send(zmq::str_buffer("hello"));
         zmq::message_t message;

@@ -10,6 +10,7 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/support/patience.hpp"
 #include "tests/support/temporary_directory.hpp"
 #include "tests/unit/node/records.hpp"
 
@@ -19,7 +20,7 @@ namespace {
 // Waits as the loop does.
 std::optional<std::uint64_t> next_stored(Store& store) {
     pollfd item{.fd = store.event_fd(), .events = POLLIN, .revents = 0};
-    return ::poll(&item, 1, 10'000) == 1 ? store.take_stored() : std::nullopt;
+    return ::poll(&item, 1, tests::patience_ms) == 1 ? store.take_stored() : std::nullopt;
 }
 
 void await_stored(Store& store, std::uint64_t write) {

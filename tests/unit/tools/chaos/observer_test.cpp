@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "client/clock.hpp"
+#include "tests/support/signal_storm.hpp"
 #include "tests/unit/client/fake_daemon.hpp"
 #include "tests/unit/tools/chaos/saying.hpp"
 
@@ -28,10 +29,10 @@ TEST(ObserverInRealTime, HearsEveryNodeBelowItsDirectories) {
     EXPECT_EQ(bravo.await_subscriber(), "leader/");
 
     alpha.publish("leader/default/",
-                  protocol::encode_announcement(leads("alpha", 1000, client::now() + 10s), /*with_deadline=*/true));
+                  protocol::encode_announcement(leads("alpha", 1000, client::now() + 1h), /*with_deadline=*/true));
     bravo.publish("leader/default/", protocol::encode_announcement(follows("bravo", "alpha", 1000), true));
     bravo.publish("leader/default/", {std::byte{0xc1}});
-    observer.run(client::now() + 20s, marks,
+    observer.run(client::now() + tests::patience, marks,
                  [&] { return observer.refused() > 0 && observer.history().announcements() >= 2; });
     observer.run(client::now() + 20ms, marks, [] { return false; });
 
@@ -45,6 +46,16 @@ TEST(ObserverInRealTime, HearsEveryNodeBelowItsDirectories) {
         EXPECT_TRUE(nlohmann::json::parse(line).contains("received_ns")) << line;
     }
     EXPECT_EQ(count, 3U);
+}
+
+TEST(ObserverInRealTime, OutlastsSignalsAtAnyMoment) {
+    const client::TemporaryDirectory directory;
+    std::ofstream{directory.path() / "marks"} << "kill alpha\n";
+    MarkSource marks{directory.path() / "marks"};
+    Observer observer{{directory.path()}, nullptr};
+    const tests::SignalStorm storm;
+    int rounds = 0;
+    EXPECT_NO_THROW(observer.run(protocol::never, marks, [&] { return ++rounds == 3000; }));
 }
 
 }  // namespace

@@ -32,7 +32,7 @@ protected:
     // Runs the order and returns its exit status; `seen` becomes the request that the daemon received.
     int call_and_reply(const std::string& command_line, bool done) {
         // Without a timeout, it first asks for the status.
-        const std::string options = " --timeout 30s --run-dir " + directory_.path().string();
+        const std::string options = " --timeout 1h --run-dir " + directory_.path().string();
         auto status = std::async(std::launch::async, [&] { return order(command_line + options); });
         EXPECT_TRUE(daemon_.serve_one([&](const protocol::ControlRequest& request) {
             seen = request;

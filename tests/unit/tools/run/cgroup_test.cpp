@@ -14,13 +14,12 @@
 #include <unistd.h>
 
 #include "client/clock.hpp"
+#include "tests/support/patience.hpp"
 
 namespace bellwether::run {
 namespace {
 
 namespace fs = std::filesystem;
-
-using namespace std::chrono_literals;
 
 class ACgroupInRealTime : public ::testing::Test {
 protected:
@@ -34,7 +33,7 @@ protected:
         return std::distance(std::istream_iterator<pid_t>{file}, {});
     }
     [[nodiscard]] bool comes_to_have(std::ptrdiff_t count) const {
-        for (const auto deadline = client::now() + 10s; client::now() < deadline;) {
+        for (const auto deadline = client::now() + tests::patience; client::now() < deadline;) {
             if (members() == count) return true;
         }
         return false;

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <filesystem>
 #include <fstream>
 #include <functional>
 #include <optional>
@@ -16,6 +17,8 @@
 #include <unistd.h>
 
 #include "client/clock.hpp"
+#include "tests/support/patience.hpp"
+#include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::run {
 namespace {
@@ -24,7 +27,7 @@ using namespace std::chrono_literals;
 
 std::optional<Report> await(Guardian& guardian) {
     pollfd item{.fd = guardian.fd(), .events = POLLIN, .revents = 0};
-    (void)::poll(&item, 1, 10'000);
+    (void)::poll(&item, 1, tests::patience_ms);
     return guardian.next_report();
 }
 
@@ -67,7 +70,7 @@ TEST(AGuardianInRealTime, TellsWhenNothingWasLeftToWhoReadsItLate) {
             const auto begin = client::now();
             guardian.go({1}, protocol::never);
             pollfd item{.fd = guardian.fd(), .events = POLLIN, .revents = 0};
-            (void)::poll(&item, 1, 10'000);
+            (void)::poll(&item, 1, tests::patience_ms);
             const auto heard = client::now();
             (void)::poll(nullptr, 0, 100);
             const auto ended = guardian.next_report();
@@ -125,6 +128,8 @@ TEST(AGuardianInRealTime, ACgroupOfOneThatHadItsPidIsNotInItsWay) {
 // A service manager signals all processes of a service, so the command as well.
 TEST(AGuardianInRealTime, PassesASignalOnUnlessWhoeverSentItHasSentItToAll) {
     for (const bool sent_to_all : {false, true}) {
+        const tests::TemporaryDirectory directory;
+        const std::filesystem::path may_end = directory.path() / "may-end";
         expect_in_a_child(
             [&](Guardian& guardian) {
                 guardian.order(Order::Kind::prepare);
@@ -136,10 +141,12 @@ TEST(AGuardianInRealTime, PassesASignalOnUnlessWhoeverSentItHasSentItToAll) {
                 if (sent_to_all) ::kill(guardian.pid(), SIGTERM);
                 guardian.order(Order::Kind::pass_on, SIGTERM);
                 if (sent_to_all && await(guardian).value_or(Report{}).kind != Report::Kind::in_doubt) return false;
+                if (sent_to_all) std::filesystem::create_directory(may_end);
                 const auto ended = await(guardian);
                 return ended && WEXITSTATUS(int(ended->value)) == (sent_to_all ? 5 : 3);
             },
-            "trap 'exit 3' TERM; kill -STOP $$; for i in 1 2 3 4 5 6 7 8 9 10; do sleep 0.1; done; exit 5",
+            "trap 'exit 3' TERM; kill -STOP $$; until [ -e " + may_end.string() +
+                " ]; do sleep 0.1; done; sleep 1; exit 5",
             [](Program& program) { program.grace = 1h; });
     }
 }
@@ -196,7 +203,7 @@ TEST(AGuardianInRealTime, GivesTheOthersNoTimeBeyondADeadlineOrAnOrder) {
                 const node::Descriptor command{static_cast<int>(::syscall(SYS_pidfd_open, ready->value, 0))};
                 guardian.go({1}, kind == Order::Kind::go ? client::now() + 2s : protocol::never);
                 pollfd end{.fd = command.get(), .events = POLLIN, .revents = 0};
-                if (::poll(&end, 1, 10'000) != 1) return false;
+                if (::poll(&end, 1, tests::patience_ms) != 1) return false;
                 if (kind != Order::Kind::go) guardian.order(kind, (client::now() + 100ms).time_since_epoch().count());
                 const auto ended = await(guardian);
                 const auto wanted = kind == Order::Kind::stop ? Report::Kind::overdue : Report::Kind::expired;

@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "client/clock.hpp"
-#include "client/fake_node.hpp"
+#include "tests/support/patient_node.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::run {
@@ -24,7 +24,7 @@ namespace session = protocol::session;
 
 // Runs in a process of its own, because a guardian must be created while there is only one thread. `node` runs in
 // another thread and decides what happens.
-bool holds_of_attempt(const std::string& script, const std::function<void(client::FakeNode&)>& node_life,
+bool holds_of_attempt(const std::string& script, const std::function<void(tests::PatientNode&)>& node_life,
                       const std::function<bool(const Outcome&, const Signals&)>& holds) {
     const bellwether::tests::TemporaryDirectory directory;
     const pid_t child = ::fork();
@@ -33,7 +33,7 @@ bool holds_of_attempt(const std::string& script, const std::function<void(client
         const Signals signals;
         Unit unit;
         Supervisor supervisor{{{program, {.run_dir = directory.path(), .name = {}}}}, std::nullopt, unit, signals};
-        client::FakeNode node{directory.path()};
+        tests::PatientNode node{directory.path()};
         std::thread life{[&] { node_life(node); }};
         const Outcome outcome = supervisor.run();
         life.join();
@@ -49,11 +49,11 @@ bool holds_of_attempt(const std::string& script, const std::function<void(client
 }
 
 // The session names two processes, the guardian and the command.
-void await_both(client::FakeNode& node) {
+void await_both(tests::PatientNode& node) {
     for (int i = 0; i < 2; ++i) (void)node.await<session::Holds>();
 }
 
-void grant_at_once(client::FakeNode& node) {
+void grant_at_once(tests::PatientNode& node) {
     await_both(node);
     node.grant({1001}, 1h);
 }
@@ -62,7 +62,7 @@ TEST(AnAttemptInRealTime, TellsHowLongTheCommandRanAndNotHowLongItWaited) {
     const auto begin = client::now();
     EXPECT_TRUE(holds_of_attempt(
         "exit 7",
-        [](client::FakeNode& node) {
+        [](tests::PatientNode& node) {
             await_both(node);
             // Its first sign of life comes when it has stood for a second.
             (void)node.await<session::Alive>();
