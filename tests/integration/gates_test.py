@@ -137,6 +137,7 @@ class TestCommand(_SmallProject):
                 with self.subTest(kind=kind, fault=fault):
                     self.only_at_first(kind, fault)
                     self.expect(1, f"tools/test.sh {option}", f"FAILED: node_tests.{kind}")
+            self.script(f"tests/{kind}", "true")
 
     def test_as_many_tests_run_at_a_time_as_the_quota_allows(self):
         self.write("own", "3:cpu,cpuacct:/old\n2:memory:/old\n0::/slice/job\n")
