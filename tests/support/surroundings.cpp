@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 #include <csignal>
+#include <cstdio>
 #include <cstdlib>
 #include <stdexcept>
 #include <string>
@@ -104,6 +105,11 @@ bool may_open(std::size_t descriptors) {
     if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return false;
     limit.rlim_cur = limit.rlim_max;
     return ::setrlimit(RLIMIT_NOFILE, &limit) == 0 && limit.rlim_cur >= descriptors;
+}
+
+bool is_root_for(const char* part) {
+    if (::geteuid() != 0) std::printf("SKIPPED %s: it needs root\n", part);
+    return ::geteuid() == 0;
 }
 
 bool has_ipv6() {

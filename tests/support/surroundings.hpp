@@ -19,6 +19,9 @@ namespace bellwether::tests {
 // Raises the limit of this process as far as its user may. Returns whether it can then open so many descriptors.
 [[nodiscard]] bool may_open(std::size_t descriptors);
 
+// For a test that root takes further. For any other user, that part is named as skipped.
+[[nodiscard]] bool is_root_for(const char* part);
+
 // Whether this host has the address ::1.
 [[nodiscard]] bool has_ipv6();
 

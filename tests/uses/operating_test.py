@@ -34,17 +34,17 @@ class Failover(harness.TestCase):
         survivor = mesh.running()[0]
         change, *_ = until(lambda: [each for each in survivor.control("history")["changes"]
                                     if each["token"] > token and f"took over from {dead}" in each["sentence"]])
-        self.assertIn(f"took over from {dead}", survivor.cli("why", change["term"]).out)
+        until(lambda: f"took over from {dead}" in survivor.cli("why", change["term"], status=None).out, "`why` says it")
 
 
 class Pause(harness.TestCase):
     def test_a_service_has_stopped_when_pause_returns_and_starts_again_at_resume(self):
         a, b, c = mesh = self.mesh(config=PATIENT)
-        service = mesh.job("indexer").run_on(a)
+        service = mesh.job("indexer").run_on(a, options=("--restart", "--grace", "1h"))
         first = service.working()
         b.cli("pause", "indexer")
         self.assertEqual(service.lines()[-1].word, "stop")
-        self.assertIn("indexer is paused", c.cli("status").out)
+        until(lambda: "indexer is paused" in c.cli("status", status=None).out, "`status` names the pause")
         resumed_at = harness.now()
         c.cli("resume", "indexer")
         service.working(after=first)

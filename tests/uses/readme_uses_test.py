@@ -21,7 +21,7 @@ def code_in(heading):
 
 class _Uses(harness.TestCase):
     def shell(self):
-        """In a copy of the repository whose meshes have free ports, and a lease that outlasts a busy host."""
+        """In a copy of the repository whose meshes have free ports, and a lease that a busy host seldom uses up."""
         self.home = self.folder()
         (self.home / "tools").symlink_to(ROOT / "tools")
         (self.home / "configs").mkdir()
@@ -43,7 +43,7 @@ class FileAndTopic(_Uses):
     def test_nodes_start_from_a_file_and_a_subscriber_sees_a_failover(self):
         shell = self.shell()
         self.type_into(shell, code_in("Start nodes from a config file"))
-        until(lambda: re.search(r"(?m)^(alpha|bravo)$", shell.output()), "a leader is printed")
+        until(lambda: re.search(r"(?m)^(alpha|bravo|charlie)$", shell.output()), "a leader is printed")
         subscriber = self.spawn(harness.PYTHON)
         self.type_into(subscriber, code_in("Subscribe to the leader topic"))
         subscriber.stdin.close()

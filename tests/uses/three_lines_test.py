@@ -6,11 +6,11 @@ from uses import PATIENT, line_with
 
 
 class _Lines(harness.TestCase):
-    def serve(self, mesh, hosts):
+    def serve(self, mesh, hosts, *options):
         line, election = line_with("--restart")
         service = mesh.job(election)
         for host in hosts:
-            host.spawn(*line, *service.command)
+            host.spawn(*line[:-1], *options, "--", *service.command)
         return service
 
     def share(self, hosts):
@@ -48,7 +48,7 @@ class Service(_Lines):
 class HandOver(_Lines):
     def test_a_service_stops_before_it_starts_on_the_next_host(self):
         a, b, c = mesh = self.mesh(config=PATIENT)
-        service = self.serve(mesh, mesh)
+        service = self.serve(mesh, mesh, "--grace", "1h")
         service.working(on=a)
         harness.until(lambda: len(a.election(service.election)["candidates"]) == 3, "all hosts are candidates")
         b.cli("transfer", "c", "--election", service.election, "--for", "1h")

@@ -19,6 +19,7 @@
 
 #include "tests/support/locked_out.hpp"
 #include "tests/support/mesh_keys.hpp"
+#include "tests/support/surroundings.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::node {
@@ -73,7 +74,7 @@ TEST_F(ASecretFile, IsRefusedIfOthersMayReadOrWriteIt) {
 
 // As containers and service managers do it.
 TEST_F(ASecretFile, MayBeLentToAGroupByRootAlone) {
-    const bool is_root = ::geteuid() == 0;
+    const bool is_root = tests::is_root_for("a file that root lends");
     for (const mode_t mode : {0440U, 0640U}) {
         write(keys.secret + "\n", mode);
         EXPECT_EQ(refusal().empty(), is_root) << refusal();

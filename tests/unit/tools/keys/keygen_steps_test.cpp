@@ -15,6 +15,7 @@
 #include "node/config/secret.hpp"
 #include "tests/support/locked_out.hpp"
 #include "tests/support/mesh_file.hpp"
+#include "tests/support/surroundings.hpp"
 #include "tests/support/temporary_directory.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/keys/new_secrets.hpp"
@@ -160,7 +161,7 @@ TEST_F(KeygenSteps, GiveTheNewSecretToTheOwnerOfTheOldOne) {
     static_cast<void>(make_missing());
     KeyedMesh all = mesh();
     static_cast<void>(add_new_keys(all, {"alpha"}));
-    const uid_t owner = ::geteuid() == 0 ? 65534 : ::geteuid();
+    const uid_t owner = tests::is_root_for("a secret of another user") ? 65534 : ::geteuid();
     const gid_t group = ::geteuid() == 0 ? 65533 : ::getegid();
     ASSERT_EQ(::chown(secret("alpha").c_str(), owner, group), 0);
     EXPECT_TRUE(use_new_keys(all, {"alpha"}).is_changed);

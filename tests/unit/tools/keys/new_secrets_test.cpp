@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "node/config/secret.hpp"
+#include "tests/support/surroundings.hpp"
 #include "tests/support/temporary_directory.hpp"
 #include "tools/cli/exit_status.hpp"
 
@@ -77,7 +78,7 @@ TEST(ExpectedOwner, IsWhoAsksAndForRootWhoeverOwnsTheFile) {
     const std::filesystem::path file = directory.path() / std::string{"alpha.secret"};
     EXPECT_EQ(expected_owner(file), ::geteuid());
     static_cast<void>(create_secret(file));
-    const uid_t other = ::geteuid() == 0 ? 65534 : ::geteuid();
+    const uid_t other = tests::is_root_for("a secret of another user") ? 65534 : ::geteuid();
     ASSERT_EQ(::chown(file.c_str(), other, static_cast<gid_t>(-1)), 0);
     EXPECT_EQ(expected_owner(file), other);
 }

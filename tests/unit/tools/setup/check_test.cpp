@@ -16,6 +16,7 @@
 
 #include "tests/support/mesh_file.hpp"
 #include "tests/support/shipped_config.hpp"
+#include "tests/support/surroundings.hpp"
 #include "tests/support/temporary_directory.hpp"
 #include "tests/unit/tools/called.hpp"
 #include "tools/cli/keys/new_secrets.hpp"
@@ -198,7 +199,7 @@ TEST_F(CheckOfKeys, LooksAtTheSecretsThatAreHere) {
 
 // A daemon of any other user refuses the key. The check may be run by root, and the daemon by another user.
 TEST_F(CheckOfKeys, NamesTheUserToWhomTheSecretOfTheNodeBelongs) {
-    const uid_t owner = ::geteuid() == 0 ? 65534 : ::geteuid();
+    const uid_t owner = tests::is_root_for("a secret of another user") ? 65534 : ::geteuid();
     const passwd* user = ::getpwuid(owner);
     if (user == nullptr) GTEST_SKIP() << "this user has no name";
     ASSERT_EQ(::chown(secret.c_str(), owner, static_cast<gid_t>(-1)), 0);

@@ -14,6 +14,7 @@
 #include <string>
 
 #include "tests/support/mesh_file.hpp"
+#include "tests/support/surroundings.hpp"
 #include "tests/support/temporary_directory.hpp"
 #include "tools/cli/exit_status.hpp"
 
@@ -64,7 +65,7 @@ TEST_F(WholeFile, ThatIsPrivateTakesNobodysPlace) {
 }
 
 TEST_F(WholeFile, ThatRootMakesBelongsToTheOwnerOfItsDirectory) {
-    if (::geteuid() != 0) {
+    if (!tests::is_root_for("a directory of another user")) {
         create_private_file(file, "x");
         EXPECT_EQ(status_of(file).st_uid, ::geteuid());
         return;
@@ -78,7 +79,7 @@ TEST_F(WholeFile, ThatRootMakesBelongsToTheOwnerOfItsDirectory) {
 TEST_F(WholeFile, ThatReplacesAnotherKeepsItsModeAndItsOwner) {
     std::ofstream{file} << "old";
     std::filesystem::permissions(file, std::filesystem::perms{0640});
-    if (::geteuid() == 0) {
+    if (tests::is_root_for("a file of another user")) {
         ASSERT_EQ(::chown(file.c_str(), 65534, 65533), 0);
     }
     const struct stat before = status_of(file);
