@@ -58,8 +58,7 @@ private:
 
 class WorkersAtThePortInRealTime : public ::testing::Test {
 protected:
-    void SetUp() override {
-        if (!may_open(2048)) GTEST_SKIP() << "needs 2,048 descriptors (ulimit -Hn)";
+    WorkersAtThePortInRealTime() {
         for (const std::string& name : mesh.names()) endpoints[name] = {"127.0.0.1", free_port()};
     }
 
@@ -85,6 +84,7 @@ protected:
 };
 
 TEST_F(WorkersAtThePortInRealTime, AFloodOfThreeHundredJoinsAtOnceAndTheLeaderKeepsItsLease) {
+    if (!may_open(2048)) GTEST_SKIP() << "needs 2,048 descriptors (ulimit -Hn)";
     write_file_with_workers();
     mesh.start_all();
     const SteadyMesh steady{mesh};
