@@ -11,7 +11,8 @@
 set(flood
     Flood "\\.ConnectionLimiterInRealTime" "\\.HttpInRealTime" LocalProcessesInRealTime AThousandComeAndGo
     "(AStranger|AMember)InRealTime.*(Hundred|MoreConnections|WithoutEnd)"
-    "BenchInRealTime\\.(MeasuresEverything|DoesNotCallAMeshQuiet)" ACheckThatHangsOnAllHosts ItsDaemonGotNoProcessor)
+    "BenchInRealTime\\.(MeasuresEverything|DoesNotCallAMeshQuiet)" ACheckThatHangsOnAllHosts ItsDaemonGotNoProcessor
+    ThatNeverReadsItsHeartbeats)
 
 # They search through random or all histories.
 set(long AYearOf "^explore_tests" "^sim_tests")
