@@ -5,10 +5,8 @@
 // that wants to hand over, and `LeaderView` what is announced. `Holding` has the rules for sessions, and `Adviser` and
 // `ClaimRelay` those for workers. No part calls this class.
 //
-// The bully election is in election.cpp (what a heartbeat shows and tells, and the order of a step), campaign.cpp,
-// leading.cpp (the lease and preemption) and handover.cpp. eligibility.cpp has whether this node may lead, status.cpp
-// what people are told, and sleep.cpp the time between steps. sessions.cpp, workers.cpp and pause.cpp add what their
-// names say, and a first reading can skip them.
+// "Read the election" in docs/internals/architecture.md names the files in order. A first reading can skip
+// sessions.cpp, workers.cpp, pause.cpp and sleep.cpp.
 #pragma once
 
 #include <compare>
@@ -238,7 +236,8 @@ public:
     void announce();
 
 private:
-    static constexpr int leases_before_last_resort = 3;  // So long it leaves to an eligible host (11.16).
+    // A candidate of last resort waits so many leases for an eligible host (11.16).
+    static constexpr int leases_before_last_resort = 3;
 
     [[nodiscard]] Context context() const { return {host_, name_}; }
     void decide(const Decision& decision) const { context().decide(decision); }

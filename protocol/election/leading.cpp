@@ -1,4 +1,4 @@
-// Leading: the lease, deposition, preemption. docs/internals/protocol.md, "The lease", "Leading" and "Preemption".
+// Leading: the lease, deposition, preemption. docs/internals/protocol.md 9 and 10; rules.md 10 and 12.
 #include <algorithm>
 
 #include "protocol/election/election.hpp"

@@ -85,8 +85,10 @@ std::string loss_of(const GivenOrder& order, const Host& host) {
 
 // Whether the sentence of its outcome may say "this node".
 bool may_speak_of_itself(const GivenOrder& order, const Response& outcome) {
-    return order.request.kind != RequestKind::transfer || outcome.reason == "not_leader" ||
-           outcome.reason == "not_eligible" || outcome.reason == "unable";
+    if (order.request.kind != RequestKind::transfer) return true;
+    const bool is_for_node = order.request.target_life == Incarnation{};
+    return outcome.reason == "not_leader" || outcome.reason == "unable" ||
+           (outcome.reason == "not_eligible" && is_for_node);
 }
 
 }  // namespace
