@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <optional>
 
-#include "protocol/local_messages.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/messages/local_messages.hpp"
 
 namespace bellwether::client {
 

@@ -4,7 +4,7 @@
 
 #include <ctime>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::client {
 

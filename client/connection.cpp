@@ -3,7 +3,7 @@
 #include <cerrno>
 
 #include "client/uninterrupted.hpp"
-#include "protocol/run_directory.hpp"
+#include "protocol/base/run_directory.hpp"
 
 namespace bellwether::client {
 

@@ -7,7 +7,7 @@
 
 #include <zmq.hpp>
 
-#include "protocol/local_codec.hpp"
+#include "protocol/local/local_codec.hpp"
 
 namespace bellwether::client {
 

@@ -14,7 +14,7 @@
 #include "client/access.hpp"
 #include "client/clock.hpp"
 #include "client/connection.hpp"
-#include "protocol/run_directory.hpp"
+#include "protocol/base/run_directory.hpp"
 
 namespace bellwether::client {
 

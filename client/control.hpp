@@ -8,8 +8,8 @@
 #include <string>
 #include <variant>
 
-#include "protocol/local_codec.hpp"
-#include "protocol/local_messages.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/messages/local_messages.hpp"
 
 namespace bellwether::client {
 

@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "client/clock.hpp"
-#include "protocol/jobs/slot.hpp"
-#include "protocol/params.hpp"
-#include "protocol/run_directory.hpp"
-#include "protocol/session_codec.hpp"
+#include "protocol/base/params.hpp"
+#include "protocol/base/run_directory.hpp"
+#include "protocol/base/slot.hpp"
+#include "protocol/local/session_codec.hpp"
 
 namespace bellwether::client {
 

@@ -30,9 +30,9 @@
 #include <zmq.hpp>
 
 #include "client/bell.hpp"
-#include "protocol/local_codec.hpp"
-#include "protocol/session_messages.hpp"
-#include "protocol/status.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/messages/session_messages.hpp"
+#include "protocol/status/status.hpp"
 
 namespace bellwether::client {
 

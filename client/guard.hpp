@@ -12,8 +12,8 @@
 #include <cstdint>
 #include <memory>
 
-#include "protocol/time.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/base/types.hpp"
 
 namespace bellwether::client {
 

@@ -11,7 +11,7 @@
 
 #include "client/access.hpp"
 #include "client/control.hpp"
-#include "protocol/run_directory.hpp"
+#include "protocol/base/run_directory.hpp"
 
 namespace bellwether::client {
 

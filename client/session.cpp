@@ -16,8 +16,8 @@
 
 #include "client/clock.hpp"
 #include "client/control.hpp"
-#include "protocol/jobs/slot.hpp"
-#include "protocol/session_codec.hpp"
+#include "protocol/base/slot.hpp"
+#include "protocol/local/session_codec.hpp"
 
 namespace bellwether::client {
 

@@ -23,7 +23,7 @@
 
 #include "client/connection.hpp"
 #include "client/guard.hpp"
-#include "protocol/session_messages.hpp"
+#include "protocol/messages/session_messages.hpp"
 
 namespace bellwether::client {
 

@@ -12,8 +12,8 @@
 
 #include "client/connection.hpp"
 #include "client/session.hpp"
-#include "protocol/bundle.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/local/bundle.hpp"
 
 namespace bellwether::client {
 

@@ -7,8 +7,8 @@
 
 #include "client/clock.hpp"
 #include "client/uninterrupted.hpp"
-#include "protocol/params.hpp"
-#include "protocol/run_directory.hpp"
+#include "protocol/base/params.hpp"
+#include "protocol/base/run_directory.hpp"
 
 namespace bellwether::client {
 

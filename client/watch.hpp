@@ -13,8 +13,8 @@
 #include <zmq.hpp>
 
 #include "client/belief.hpp"
-#include "protocol/local_codec.hpp"
-#include "protocol/local_messages.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/messages/local_messages.hpp"
 
 namespace bellwether::client {
 

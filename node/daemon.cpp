@@ -18,8 +18,8 @@
 #include "node/state/life.hpp"
 #include "node/state/state_directory.hpp"
 #include "node/state/state_file.hpp"
-#include "protocol/codec.hpp"
-#include "protocol/core/recovery.hpp"
+#include "protocol/host/recovery.hpp"
+#include "protocol/wire/codec.hpp"
 
 namespace bellwether::node {
 

@@ -25,7 +25,7 @@
 #include "node/state/life.hpp"
 #include "node/state/store.hpp"
 #include "protocol/core/core.hpp"
-#include "protocol/setup.hpp"
+#include "protocol/step/setup.hpp"
 
 namespace bellwether::node {
 

@@ -12,7 +12,7 @@
 #include <fmt/format.h>
 
 #include "node/config/socket_address.hpp"
-#include "protocol/run_directory.hpp"
+#include "protocol/base/run_directory.hpp"
 
 namespace bellwether::node {
 

@@ -12,7 +12,7 @@
 
 #include "node/exit_status.hpp"
 #include "node/local/run_directory.hpp"
-#include "protocol/run_directory.hpp"
+#include "protocol/base/run_directory.hpp"
 
 namespace bellwether::node {
 

@@ -18,7 +18,7 @@
 #include "node/http/listener.hpp"
 #include "node/os/clock.hpp"
 #include "node/os/narrow_umask.hpp"
-#include "protocol/run_directory.hpp"
+#include "protocol/base/run_directory.hpp"
 
 namespace bellwether::node {
 namespace {

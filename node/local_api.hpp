@@ -24,11 +24,11 @@
 #include "node/sessions/kill_socket.hpp"
 #include "node/sessions/session_registry.hpp"
 #include "node/state/directory_lock.hpp"
-#include "protocol/action.hpp"
-#include "protocol/local_codec.hpp"
-#include "protocol/local_messages.hpp"
-#include "protocol/setup.hpp"
-#include "protocol/status.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/messages/local_messages.hpp"
+#include "protocol/status/status.hpp"
+#include "protocol/step/action.hpp"
+#include "protocol/step/setup.hpp"
 
 namespace bellwether::node {
 

@@ -6,7 +6,7 @@
 
 #include "node/reload/reload.hpp"
 #include "node/sessions/caller.hpp"
-#include "protocol/event.hpp"
+#include "protocol/step/event.hpp"
 
 namespace bellwether::node {
 

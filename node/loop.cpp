@@ -11,7 +11,7 @@
 
 #include "node/config/config_error.hpp"
 #include "node/state/database.hpp"
-#include "protocol/status/findings.hpp"
+#include "protocol/findings/findings.hpp"
 
 namespace bellwether::node {
 

@@ -41,7 +41,7 @@
 #include "node/state/state_file.hpp"
 #include "node/workers/worker_daemon.hpp"
 #include "node/workers/worker_identity.hpp"
-#include "protocol/messages.hpp"
+#include "protocol/messages/messages.hpp"
 
 namespace {
 

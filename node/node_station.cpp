@@ -11,8 +11,8 @@
 #include "node/config/setup.hpp"
 #include "node/os/clock.hpp"
 #include "node/reload/restart_order.hpp"
-#include "protocol/status/losses.hpp"
-#include "protocol/workers/listing.hpp"
+#include "protocol/core/listing.hpp"
+#include "protocol/findings/losses.hpp"
 
 namespace bellwether::node {
 

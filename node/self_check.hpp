@@ -12,7 +12,7 @@
 #include "node/config/config.hpp"
 #include "node/os/file_watch.hpp"
 #include "node/os/worker.hpp"
-#include "protocol/trouble.hpp"
+#include "protocol/base/trouble.hpp"
 
 namespace bellwether::node {
 

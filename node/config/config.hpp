@@ -15,9 +15,9 @@
 #include "node/config/config_error.hpp"
 #include "node/config/health_check.hpp"
 #include "node/config/values.hpp"
-#include "protocol/params.hpp"
-#include "protocol/setup.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/params.hpp"
+#include "protocol/base/types.hpp"
+#include "protocol/step/setup.hpp"
 
 namespace bellwether::node {
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::node {
 

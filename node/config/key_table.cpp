@@ -5,7 +5,7 @@
 #include <cassert>
 
 #include "node/config/key_types.hpp"
-#include "protocol/params.hpp"
+#include "protocol/base/params.hpp"
 
 namespace bellwether::node {
 

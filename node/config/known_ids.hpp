@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "node/config/config.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/types.hpp"
 
 namespace bellwether::node {
 

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "protocol/params.hpp"
+#include "protocol/base/params.hpp"
 
 namespace bellwether::node {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "protocol/core/quorum.hpp"
+#include "protocol/peers/quorum.hpp"
 
 namespace bellwether::node {
 

@@ -15,7 +15,7 @@
 #include "node/config/config_error.hpp"
 #include "node/config/document.hpp"
 #include "node/config/values.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::node {
 

@@ -6,8 +6,8 @@
 #include "node/config/key_table.hpp"
 #include "node/config/reader.hpp"
 #include "node/config/workers_file.hpp"
-#include "protocol/core/voter_steps.hpp"
-#include "protocol/params.hpp"
+#include "protocol/base/params.hpp"
+#include "protocol/peers/voter_steps.hpp"
 
 namespace bellwether::node {
 

@@ -9,7 +9,7 @@
 
 #include "node/config/config.hpp"
 #include "node/config/config_error.hpp"
-#include "protocol/setup.hpp"
+#include "protocol/step/setup.hpp"
 
 namespace bellwether::node {
 

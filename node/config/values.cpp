@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/jobs/slot.hpp"
+#include "protocol/base/slot.hpp"
 
 namespace bellwether::node {
 

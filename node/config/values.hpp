@@ -9,7 +9,7 @@
 #include <variant>
 
 #include "node/config/config_error.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::node {
 

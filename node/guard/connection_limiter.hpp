@@ -24,8 +24,8 @@
 #include "node/guard/refusals.hpp"
 #include "node/os/descriptor.hpp"
 #include "node/os/event_fd.hpp"
-#include "protocol/params.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/params.hpp"
+#include "protocol/base/types.hpp"
 
 namespace bellwether::node {
 

@@ -11,7 +11,7 @@
 
 #include "node/config/config.hpp"
 #include "node/config/secret.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/types.hpp"
 
 namespace bellwether::node {
 

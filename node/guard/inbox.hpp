@@ -11,8 +11,8 @@
 #include <zmq.hpp>
 
 #include "node/guard/refusals.hpp"
-#include "protocol/codec.hpp"
-#include "protocol/event.hpp"
+#include "protocol/step/event.hpp"
+#include "protocol/wire/codec.hpp"
 
 namespace bellwether::node {
 

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocol/local_codec.hpp"
+#include "protocol/local/local_codec.hpp"
 
 namespace bellwether::node {
 

@@ -22,7 +22,7 @@
 #include "node/os/child.hpp"
 #include "node/os/clock.hpp"
 #include "node/os/descriptor.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
 
 namespace bellwether::node {
 

@@ -10,7 +10,7 @@
 
 #include "node/os/clock.hpp"
 #include "node/os/descriptor.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
 
 namespace bellwether::node {
 

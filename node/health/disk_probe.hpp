@@ -8,7 +8,7 @@
 #include <optional>
 
 #include "node/os/worker.hpp"
-#include "protocol/trouble.hpp"
+#include "protocol/base/trouble.hpp"
 
 namespace bellwether::node {
 

@@ -8,7 +8,7 @@
 
 #include "node/config/health_check.hpp"
 #include "node/os/mailbox.hpp"
-#include "protocol/health.hpp"
+#include "protocol/base/health.hpp"
 
 namespace bellwether::node {
 

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "node/config/health_check.hpp"
-#include "protocol/health.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/health.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::node {
 

@@ -8,7 +8,7 @@
 
 #include <spdlog/spdlog.h>
 
-#include "protocol/codec.hpp"
+#include "protocol/wire/codec.hpp"
 
 namespace bellwether::node {
 

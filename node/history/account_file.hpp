@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "node/state/database.hpp"
+#include "protocol/base/types.hpp"
 #include "protocol/history/account.hpp"
-#include "protocol/types.hpp"
 
 namespace bellwether::node {
 

@@ -8,11 +8,11 @@
 #include <spdlog/spdlog.h>
 
 #include "node/os/clock.hpp"
+#include "protocol/findings/losses.hpp"
 #include "protocol/history/history_codec.hpp"
 #include "protocol/history/sentence.hpp"
 #include "protocol/history/shard_events.hpp"
 #include "protocol/history/telling.hpp"
-#include "protocol/status/losses.hpp"
 
 namespace bellwether::node {
 

@@ -15,14 +15,14 @@
 #include "node/history/account_file.hpp"
 #include "node/history/recent_changes.hpp"
 #include "node/local_news.hpp"
-#include "protocol/action.hpp"
-#include "protocol/event.hpp"
+#include "protocol/base/time.hpp"
 #include "protocol/history/account.hpp"
 #include "protocol/history/change.hpp"
 #include "protocol/history/recorder.hpp"
-#include "protocol/local_codec.hpp"
-#include "protocol/setup.hpp"
-#include "protocol/time.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/step/action.hpp"
+#include "protocol/step/event.hpp"
+#include "protocol/step/setup.hpp"
 
 namespace bellwether::node {
 

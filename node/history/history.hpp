@@ -15,10 +15,10 @@
 #include "node/local_news.hpp"
 #include "node/os/mailbox.hpp"
 #include "node/os/worker.hpp"
-#include "protocol/action.hpp"
-#include "protocol/event.hpp"
 #include "protocol/history/recorder.hpp"
-#include "protocol/setup.hpp"
+#include "protocol/step/action.hpp"
+#include "protocol/step/event.hpp"
+#include "protocol/step/setup.hpp"
 
 namespace bellwether::node {
 

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "node/os/descriptor.hpp"
+#include "protocol/base/time.hpp"
 #include "protocol/history/change.hpp"
-#include "protocol/time.hpp"
 
 namespace bellwether::node {
 

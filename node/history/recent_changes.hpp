@@ -31,7 +31,7 @@ public:
 
     using Shown = std::shared_ptr<const std::vector<protocol::Change>>;
 
-    // Those that the status counts (protocol/status/losses.hpp), however many other changes have followed.
+    // Those that the status counts (protocol/findings/losses.hpp), however many other changes have followed.
     [[nodiscard]] Shown losses() const {
         const std::lock_guard lock{mutex_};
         return losses_;

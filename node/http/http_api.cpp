@@ -11,7 +11,7 @@
 #include "node/http/lines.hpp"
 #include "node/os/clock.hpp"
 #include "page.hpp"
-#include "protocol/params.hpp"
+#include "protocol/base/params.hpp"
 
 namespace bellwether::node {
 namespace {

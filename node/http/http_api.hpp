@@ -22,9 +22,9 @@
 #include "node/http/server.hpp"
 #include "node/os/descriptor.hpp"
 #include "node/sessions/command_access.hpp"
-#include "protocol/local_codec.hpp"
-#include "protocol/local_messages.hpp"
-#include "protocol/status.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/messages/local_messages.hpp"
+#include "protocol/status/status.hpp"
 
 namespace bellwether::node {
 

@@ -16,8 +16,8 @@
 
 #include "node/http/lines.hpp"
 #include "node/os/clock.hpp"
-#include "protocol/params.hpp"
-#include "protocol/shards.hpp"
+#include "protocol/base/params.hpp"
+#include "protocol/base/shards.hpp"
 
 namespace bellwether::node {
 

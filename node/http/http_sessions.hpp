@@ -18,9 +18,9 @@
 #include "node/sessions/command_access.hpp"
 #include "node/sessions/process_status.hpp"
 #include "node/sessions/session_registry.hpp"
-#include "protocol/session_messages.hpp"
-#include "protocol/time.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/base/types.hpp"
+#include "protocol/messages/session_messages.hpp"
 
 namespace bellwether::node {
 

@@ -11,8 +11,8 @@
 
 #include "node/http/loop_question.hpp"
 #include "node/http/server.hpp"
-#include "protocol/local_codec.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/local/local_codec.hpp"
 
 namespace bellwether::node {
 

@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <set>
 
-#include "protocol/params.hpp"
+#include "protocol/base/params.hpp"
 
 namespace bellwether::node {
 

@@ -6,9 +6,9 @@
 #include <map>
 #include <vector>
 
-#include "protocol/local_messages.hpp"
-#include "protocol/status.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/types.hpp"
+#include "protocol/messages/local_messages.hpp"
+#include "protocol/status/status.hpp"
 
 namespace bellwether::node {
 

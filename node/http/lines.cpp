@@ -10,14 +10,14 @@
 
 #include "node/config/values.hpp"
 #include "node/os/clock.hpp"
-#include "protocol/jobs/slot.hpp"
-#include "protocol/metadata.hpp"
-#include "protocol/params.hpp"
-#include "protocol/refusals.hpp"
-#include "protocol/shards.hpp"
-#include "protocol/status/codec.hpp"
-#include "protocol/status/findings.hpp"
-#include "protocol/status/mesh_forecast.hpp"
+#include "protocol/base/params.hpp"
+#include "protocol/base/refusals.hpp"
+#include "protocol/base/shards.hpp"
+#include "protocol/base/slot.hpp"
+#include "protocol/findings/findings.hpp"
+#include "protocol/findings/mesh_forecast.hpp"
+#include "protocol/local/status_codec.hpp"
+#include "protocol/msgpack/metadata.hpp"
 
 namespace bellwether::node {
 namespace {

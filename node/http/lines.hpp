@@ -13,9 +13,9 @@
 #include "node/http/server.hpp"
 #include "protocol/history/change.hpp"
 #include "protocol/history/shard_events.hpp"
-#include "protocol/local_codec.hpp"
-#include "protocol/session_messages.hpp"
-#include "protocol/status.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/messages/session_messages.hpp"
+#include "protocol/status/status.hpp"
 
 namespace bellwether::node {
 

@@ -11,7 +11,7 @@
 
 #include "node/http/lines.hpp"
 #include "node/http/server.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::node {
 

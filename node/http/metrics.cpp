@@ -8,10 +8,10 @@
 
 #include <fmt/format.h>
 
-#include "protocol/forecast.hpp"
+#include "protocol/findings/findings.hpp"
+#include "protocol/findings/readiness.hpp"
 #include "protocol/history/sentence.hpp"
-#include "protocol/status/findings.hpp"
-#include "protocol/status/readiness.hpp"
+#include "protocol/status/forecast.hpp"
 #include "protocol/status/workers.hpp"
 
 namespace bellwether::node {

@@ -10,7 +10,7 @@
 
 #include "node/http/leader_changes.hpp"
 #include "protocol/history/change.hpp"
-#include "protocol/status.hpp"
+#include "protocol/status/status.hpp"
 
 namespace bellwether::node {
 

@@ -7,7 +7,7 @@
 #include "build_version.hpp"
 #include "node/http/lines.hpp"
 #include "node/http/metrics.hpp"
-#include "protocol/status/readiness.hpp"
+#include "protocol/findings/readiness.hpp"
 
 namespace bellwether::node {
 

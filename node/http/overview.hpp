@@ -15,10 +15,10 @@
 #include "node/http/leader_metadata.hpp"
 #include "node/http/loop_question.hpp"
 #include "node/http/server.hpp"
-#include "protocol/local_codec.hpp"
-#include "protocol/local_messages.hpp"
-#include "protocol/status.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/messages/local_messages.hpp"
+#include "protocol/status/status.hpp"
 
 namespace bellwether::node {
 

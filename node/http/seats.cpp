@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <utility>
 
-#include "protocol/shards.hpp"
+#include "protocol/base/shards.hpp"
 
 namespace bellwether::node {
 

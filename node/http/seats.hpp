@@ -8,9 +8,9 @@
 #include <variant>
 #include <vector>
 
-#include "protocol/session_messages.hpp"
-#include "protocol/time.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/base/types.hpp"
+#include "protocol/messages/session_messages.hpp"
 
 namespace bellwether::node {
 

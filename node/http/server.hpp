@@ -17,7 +17,7 @@
 
 #include "node/http/stream.hpp"
 #include "node/os/descriptor.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 struct MHD_Daemon;
 

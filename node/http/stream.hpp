@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 struct MHD_Connection;
 

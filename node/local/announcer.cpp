@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocol/params.hpp"
+#include "protocol/base/params.hpp"
 
 namespace bellwether::node {
 namespace {

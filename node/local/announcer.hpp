@@ -17,9 +17,9 @@
 #include "node/guard/connection_limiter.hpp"
 #include "node/guard/part_reader.hpp"
 #include "node/guard/refusals.hpp"
-#include "protocol/action.hpp"
-#include "protocol/event.hpp"
-#include "protocol/local_codec.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/step/action.hpp"
+#include "protocol/step/event.hpp"
 
 namespace bellwether::node {
 

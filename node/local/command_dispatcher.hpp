@@ -9,10 +9,10 @@
 #include <variant>
 #include <vector>
 
-#include "protocol/action.hpp"
-#include "protocol/event.hpp"
-#include "protocol/local_messages.hpp"
-#include "protocol/setup.hpp"
+#include "protocol/messages/local_messages.hpp"
+#include "protocol/step/action.hpp"
+#include "protocol/step/event.hpp"
+#include "protocol/step/setup.hpp"
 
 namespace bellwether::node {
 

@@ -8,7 +8,7 @@
 
 #include "build_version.hpp"
 #include "node/os/clock.hpp"
-#include "protocol/session_codec.hpp"
+#include "protocol/local/session_codec.hpp"
 
 namespace bellwether::node {
 namespace {

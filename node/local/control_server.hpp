@@ -16,11 +16,11 @@
 #include "node/os/mailbox.hpp"
 #include "node/sessions/command_access.hpp"
 #include "node/sessions/session_registry.hpp"
-#include "protocol/action.hpp"
-#include "protocol/local_codec.hpp"
-#include "protocol/local_messages.hpp"
-#include "protocol/setup.hpp"
-#include "protocol/status.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/messages/local_messages.hpp"
+#include "protocol/status/status.hpp"
+#include "protocol/step/action.hpp"
+#include "protocol/step/setup.hpp"
 
 namespace bellwether::node {
 

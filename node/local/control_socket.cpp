@@ -9,7 +9,7 @@
 #include <poll.h>
 
 #include "node/guard/routing_id.hpp"
-#include "protocol/session_codec.hpp"
+#include "protocol/local/session_codec.hpp"
 
 namespace bellwether::node {
 namespace {

@@ -22,10 +22,10 @@
 #include "node/sessions/command_access.hpp"
 #include "node/sessions/process_status.hpp"
 #include "node/sessions/session_registry.hpp"
-#include "protocol/bundle.hpp"
-#include "protocol/local_codec.hpp"
-#include "protocol/local_messages.hpp"
-#include "protocol/session_messages.hpp"
+#include "protocol/local/bundle.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/messages/local_messages.hpp"
+#include "protocol/messages/session_messages.hpp"
 
 namespace bellwether::node {
 

@@ -13,8 +13,8 @@
 #include "node/guard/refusals.hpp"
 #include "node/local/announcer.hpp"
 #include "node/os/worker.hpp"
-#include "protocol/action.hpp"
-#include "protocol/event.hpp"
+#include "protocol/step/action.hpp"
+#include "protocol/step/event.hpp"
 
 namespace bellwether::node {
 

@@ -12,7 +12,7 @@
 #include "node/config/setup.hpp"
 #include "node/exit_status.hpp"
 #include "node/state/other_owner.hpp"
-#include "protocol/run_directory.hpp"
+#include "protocol/base/run_directory.hpp"
 
 namespace bellwether::node {
 namespace {

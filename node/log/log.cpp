@@ -18,8 +18,8 @@
 
 #include "node/log/log_line.hpp"
 #include "node/os/clock.hpp"
-#include "protocol/shards.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/base/shards.hpp"
+#include "protocol/base/wording.hpp"
 
 namespace bellwether::node {
 

@@ -11,10 +11,10 @@
 #include <variant>
 #include <vector>
 
-#include "protocol/action.hpp"
-#include "protocol/setup.hpp"
-#include "protocol/time.hpp"
-#include "protocol/trace.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/messages/trace.hpp"
+#include "protocol/step/action.hpp"
+#include "protocol/step/setup.hpp"
 
 namespace bellwether::node {
 

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::node {
 

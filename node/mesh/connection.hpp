@@ -18,8 +18,8 @@
 #include "node/mesh/attempts.hpp"
 #include "node/mesh/resolver.hpp"
 #include "node/mesh/socket_options.hpp"
-#include "protocol/status.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/status/status.hpp"
 
 namespace bellwether::node {
 

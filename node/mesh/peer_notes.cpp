@@ -8,8 +8,8 @@
 #include <sstream>
 
 #include "node/config/comparison.hpp"
-#include "protocol/wire/map_writer.hpp"
-#include "protocol/wire/received_map.hpp"
+#include "protocol/msgpack/map_writer.hpp"
+#include "protocol/msgpack/received_map.hpp"
 
 namespace bellwether::node {
 namespace {

@@ -13,9 +13,9 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/messages.hpp"
-#include "protocol/time.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/base/types.hpp"
+#include "protocol/messages/messages.hpp"
 
 namespace bellwether::node {
 

@@ -9,7 +9,7 @@
 #include <zmq.hpp>
 
 #include "node/config/values.hpp"
-#include "protocol/params.hpp"
+#include "protocol/base/params.hpp"
 
 namespace bellwether::node {
 

@@ -18,9 +18,9 @@
 #include "node/mesh/peer_notes.hpp"
 #include "node/mesh/socket_options.hpp"
 #include "node/os/poller.hpp"
-#include "protocol/codec.hpp"
-#include "protocol/event.hpp"
-#include "protocol/local_codec.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/step/event.hpp"
+#include "protocol/wire/codec.hpp"
 
 namespace bellwether::node {
 

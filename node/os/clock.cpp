@@ -9,7 +9,7 @@
 #include <ctime>
 #include <system_error>
 
-#include "protocol/jobs/slot.hpp"
+#include "protocol/base/slot.hpp"
 
 namespace bellwether::node {
 

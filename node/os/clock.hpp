@@ -5,8 +5,8 @@
 #include <cstdint>
 
 #include "node/os/descriptor.hpp"
-#include "protocol/session_messages.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/messages/session_messages.hpp"
 
 namespace bellwether::node {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "node/os/descriptor.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::node {
 

@@ -7,7 +7,7 @@
 #include "node/os/clock.hpp"
 #include "node/os/mailbox.hpp"
 #include "node/os/poller.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::node {
 

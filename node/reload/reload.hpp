@@ -13,8 +13,8 @@
 #include "node/config/secret.hpp"
 #include "node/reload/reload_queue.hpp"
 #include "node/state/id_file.hpp"
-#include "protocol/local_messages.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/types.hpp"
+#include "protocol/messages/local_messages.hpp"
 
 namespace bellwether::node {
 

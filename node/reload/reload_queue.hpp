@@ -16,7 +16,7 @@
 
 #include "node/config/config.hpp"
 #include "node/os/mailbox.hpp"
-#include "protocol/local_messages.hpp"
+#include "protocol/messages/local_messages.hpp"
 
 namespace bellwether::node {
 

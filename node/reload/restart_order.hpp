@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "node/config/config.hpp"
-#include "protocol/status.hpp"
+#include "protocol/status/status.hpp"
 
 namespace bellwether::node {
 

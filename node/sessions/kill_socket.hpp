@@ -10,7 +10,7 @@
 
 #include "node/os/descriptor.hpp"
 #include "node/sessions/command_access.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/types.hpp"
 
 namespace bellwether::node {
 

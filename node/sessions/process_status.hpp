@@ -9,7 +9,7 @@
 #include <sys/types.h>
 #include <zmq.hpp>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::node {
 

@@ -1,4 +1,4 @@
-// The part of SessionRegistry that serves bundles: protocol/bundle.hpp.
+// The part of SessionRegistry that serves bundles: protocol/local/bundle.hpp.
 #include <algorithm>
 #include <utility>
 

@@ -9,7 +9,7 @@
 #include <sys/random.h>
 
 #include "node/os/clock.hpp"
-#include "protocol/shards.hpp"
+#include "protocol/base/shards.hpp"
 
 namespace bellwether::node {
 

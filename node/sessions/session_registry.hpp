@@ -19,11 +19,11 @@
 #include "node/sessions/kill_socket.hpp"
 #include "node/sessions/process_status.hpp"
 #include "node/sessions/process_watch.hpp"
-#include "protocol/action.hpp"
-#include "protocol/bundle.hpp"
-#include "protocol/event.hpp"
-#include "protocol/local_codec.hpp"
-#include "protocol/session_messages.hpp"
+#include "protocol/local/bundle.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/messages/session_messages.hpp"
+#include "protocol/step/action.hpp"
+#include "protocol/step/event.hpp"
 
 namespace bellwether::node {
 

@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <optional>
 
-#include "protocol/durable.hpp"
-#include "protocol/setup.hpp"
+#include "protocol/step/durable.hpp"
+#include "protocol/step/setup.hpp"
 
 namespace bellwether::node {
 

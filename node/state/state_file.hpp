@@ -8,7 +8,7 @@
 
 #include "node/state/database.hpp"
 #include "node/state/state_rows.hpp"
-#include "protocol/durable.hpp"
+#include "protocol/step/durable.hpp"
 
 namespace bellwether::node {
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "node/state/database.hpp"
-#include "protocol/durable.hpp"
+#include "protocol/step/durable.hpp"
 
 namespace bellwether::node {
 

@@ -11,8 +11,8 @@
 
 #include "node/os/event_fd.hpp"
 #include "node/state/state_file.hpp"
-#include "protocol/durable.hpp"
-#include "protocol/local_codec.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/step/durable.hpp"
 
 namespace bellwether::node {
 

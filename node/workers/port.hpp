@@ -20,9 +20,9 @@
 #include "node/os/poller.hpp"
 #include "node/workers/port_connections.hpp"
 #include "node/workers/port_socket.hpp"
-#include "protocol/codec.hpp"
-#include "protocol/event.hpp"
-#include "protocol/trouble.hpp"
+#include "protocol/base/trouble.hpp"
+#include "protocol/step/event.hpp"
+#include "protocol/wire/codec.hpp"
 #include "protocol/workers/roster.hpp"
 
 namespace bellwether::node {

@@ -5,8 +5,8 @@
 #include <chrono>
 #include <cstddef>
 
-#include "protocol/params.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/params.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::node {
 

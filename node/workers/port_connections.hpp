@@ -15,7 +15,7 @@
 #include "node/guard/connection_limiter.hpp"
 #include "node/workers/port_budget.hpp"
 #include "node/workers/port_socket.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/types.hpp"
 
 namespace bellwether::node {
 

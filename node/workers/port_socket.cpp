@@ -4,7 +4,7 @@
 
 #include "node/guard/curve.hpp"
 #include "node/guard/routing_id.hpp"
-#include "protocol/codec.hpp"
+#include "protocol/wire/codec.hpp"
 
 namespace bellwether::node {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "node/config/config.hpp"
-#include "protocol/setup.hpp"
+#include "protocol/step/setup.hpp"
 #include "protocol/workers/roster.hpp"
 
 namespace bellwether::node {

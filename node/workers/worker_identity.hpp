@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "protocol/types.hpp"
+#include "protocol/base/types.hpp"
 
 namespace bellwether::node {
 

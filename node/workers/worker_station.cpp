@@ -9,7 +9,7 @@
 
 #include "node/config/setup.hpp"
 #include "node/self_check.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
 
 namespace bellwether::node {
 

@@ -4,8 +4,8 @@
 #include <type_traits>
 #include <utility>
 
+#include "protocol/core/listing.hpp"
 #include "protocol/jobs/retirement.hpp"
-#include "protocol/workers/listing.hpp"
 
 namespace bellwether::protocol {
 

@@ -6,8 +6,8 @@
 #include <deque>
 #include <map>
 
-#include "protocol/messages.hpp"
-#include "protocol/status.hpp"
+#include "protocol/messages/messages.hpp"
+#include "protocol/status/status.hpp"
 
 namespace bellwether::protocol {
 

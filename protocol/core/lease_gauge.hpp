@@ -4,8 +4,8 @@
 
 #include <vector>
 
-#include "protocol/status.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/status/status.hpp"
 
 namespace bellwether::protocol {
 

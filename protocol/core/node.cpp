@@ -6,11 +6,11 @@
 #include <tuple>
 #include <utility>
 
-#include "protocol/core/identity.hpp"
-#include "protocol/core/voter_steps.hpp"
-#include "protocol/metadata.hpp"
-#include "protocol/shards.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/base/shards.hpp"
+#include "protocol/base/wording.hpp"
+#include "protocol/host/identity.hpp"
+#include "protocol/msgpack/metadata.hpp"
+#include "protocol/peers/voter_steps.hpp"
 #include "protocol/workers/limits.hpp"
 #include "protocol/workers/orders.hpp"
 #include "protocol/workers/reception.hpp"

@@ -6,13 +6,13 @@
 #include <optional>
 #include <vector>
 
-#include "protocol/action.hpp"
 #include "protocol/core/agenda.hpp"
-#include "protocol/core/host.hpp"
 #include "protocol/core/lease_gauge.hpp"
 #include "protocol/election/election.hpp"
-#include "protocol/event.hpp"
-#include "protocol/status.hpp"
+#include "protocol/host/host.hpp"
+#include "protocol/status/status.hpp"
+#include "protocol/step/action.hpp"
+#include "protocol/step/event.hpp"
 
 namespace bellwether::protocol {
 

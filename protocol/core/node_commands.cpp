@@ -2,11 +2,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocol/base/shards.hpp"
+#include "protocol/base/wording.hpp"
 #include "protocol/core/node.hpp"
-#include "protocol/core/voter_steps.hpp"
 #include "protocol/election/kill_text.hpp"
-#include "protocol/shards.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/peers/voter_steps.hpp"
 
 namespace bellwether::protocol {
 

@@ -1,8 +1,8 @@
 // What comes in from peers. Outside is refused, and counted; nothing of it is asserted.
 #include <algorithm>
 
-#include "protocol/codec.hpp"
 #include "protocol/core/node.hpp"
+#include "protocol/wire/codec.hpp"
 
 namespace bellwether::protocol {
 

@@ -4,8 +4,8 @@
 #include <map>
 #include <utility>
 
+#include "protocol/base/shards.hpp"
 #include "protocol/core/node.hpp"
-#include "protocol/shards.hpp"
 #include "protocol/status/sets.hpp"
 
 namespace bellwether::protocol {

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "protocol/core/node.hpp"
-#include "protocol/core/voter_steps.hpp"
+#include "protocol/peers/voter_steps.hpp"
 
 namespace bellwether::protocol {
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocol/core/identity.hpp"
 #include "protocol/core/node.hpp"
-#include "protocol/core/voter_steps.hpp"
+#include "protocol/host/identity.hpp"
+#include "protocol/peers/voter_steps.hpp"
 #include "protocol/workers/reception.hpp"
 
 namespace bellwether::protocol {

@@ -2,8 +2,8 @@
 
 #include <utility>
 
+#include "protocol/core/listing.hpp"
 #include "protocol/core/node.hpp"
-#include "protocol/workers/listing.hpp"
 
 namespace bellwether::protocol {
 

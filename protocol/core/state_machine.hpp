@@ -5,11 +5,11 @@
 #include <memory>
 #include <vector>
 
-#include "protocol/action.hpp"
-#include "protocol/durable.hpp"
-#include "protocol/event.hpp"
-#include "protocol/setup.hpp"
-#include "protocol/status.hpp"
+#include "protocol/status/status.hpp"
+#include "protocol/step/action.hpp"
+#include "protocol/step/durable.hpp"
+#include "protocol/step/event.hpp"
+#include "protocol/step/setup.hpp"
 
 namespace bellwether::protocol {
 

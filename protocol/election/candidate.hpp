@@ -3,8 +3,8 @@
 
 #include <cstdint>
 
-#include "protocol/core/lease.hpp"
 #include "protocol/election/context.hpp"
+#include "protocol/peers/lease.hpp"
 
 namespace bellwether::protocol {
 

@@ -1,7 +1,7 @@
 // What each part of an election is given: the host that all elections of a node share, and the election's name.
 #pragma once
 
-#include "protocol/core/host.hpp"
+#include "protocol/host/host.hpp"
 
 namespace bellwether::protocol {
 

@@ -24,12 +24,12 @@
 #include "protocol/election/others.hpp"
 #include "protocol/election/requester.hpp"
 #include "protocol/election/service_watch.hpp"
+#include "protocol/election/session.hpp"
 #include "protocol/election/successor.hpp"
 #include "protocol/election/token_watch.hpp"
 #include "protocol/election/voter.hpp"
-#include "protocol/event.hpp"
-#include "protocol/session.hpp"
-#include "protocol/status.hpp"
+#include "protocol/status/status.hpp"
+#include "protocol/step/event.hpp"
 
 namespace bellwether::protocol {
 

@@ -1,8 +1,8 @@
 // Whether this node may lead, and with which rank. docs/internals/rules.md 7.2, 7.14, 11.11 and 11.16.
 #include <algorithm>
 
-#include "protocol/core/voter_steps.hpp"
 #include "protocol/election/election.hpp"
+#include "protocol/peers/voter_steps.hpp"
 
 namespace bellwether::protocol {
 

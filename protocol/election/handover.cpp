@@ -4,11 +4,11 @@
 #include <string>
 #include <utility>
 
+#include "protocol/base/wording.hpp"
 #include "protocol/election/election.hpp"
 #include "protocol/election/holding.hpp"
 #include "protocol/election/kill_text.hpp"
 #include "protocol/election/worker_advice.hpp"
-#include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
 

@@ -9,8 +9,8 @@
 #include "protocol/election/context.hpp"
 #include "protocol/election/leader.hpp"
 #include "protocol/election/service_watch.hpp"
-#include "protocol/event.hpp"
-#include "protocol/session.hpp"
+#include "protocol/election/session.hpp"
+#include "protocol/step/event.hpp"
 
 namespace bellwether::protocol {
 

@@ -3,9 +3,9 @@
 
 #include <string>
 
-#include "protocol/time.hpp"
-#include "protocol/types.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/base/types.hpp"
+#include "protocol/base/wording.hpp"
 
 namespace bellwether::protocol {
 

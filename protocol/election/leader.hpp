@@ -5,8 +5,8 @@
 #include <optional>
 #include <vector>
 
-#include "protocol/core/lease.hpp"
 #include "protocol/election/requester.hpp"
+#include "protocol/peers/lease.hpp"
 
 namespace bellwether::protocol {
 

@@ -6,7 +6,7 @@
 // heir it takes the offer for a letting go: it is voted for before its process acts.
 #pragma once
 
-#include "protocol/messages.hpp"
+#include "protocol/messages/messages.hpp"
 
 namespace bellwether::protocol {
 

@@ -2,9 +2,9 @@
 // and ../jobs/orders.cpp makes and ends a pause.
 #include <algorithm>
 
-#include "protocol/core/voter_steps.hpp"
+#include "protocol/base/shards.hpp"
 #include "protocol/election/election.hpp"
-#include "protocol/shards.hpp"
+#include "protocol/peers/voter_steps.hpp"
 
 namespace bellwether::protocol {
 

@@ -5,8 +5,8 @@
 
 #include <cstdint>
 
-#include "protocol/messages.hpp"
-#include "protocol/session.hpp"
+#include "protocol/election/session.hpp"
+#include "protocol/messages/messages.hpp"
 
 namespace bellwether::protocol {
 

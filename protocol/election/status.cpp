@@ -5,11 +5,11 @@
 #include <utility>
 #include <vector>
 
+#include "protocol/base/wording.hpp"
 #include "protocol/election/claim_relay.hpp"
 #include "protocol/election/election.hpp"
 #include "protocol/election/holding.hpp"
 #include "protocol/election/worker_advice.hpp"
-#include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
 

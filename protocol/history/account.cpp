@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "protocol/params.hpp"
-#include "protocol/wire/msgpack_reader.hpp"
-#include "protocol/wire/msgpack_writer.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/base/params.hpp"
+#include "protocol/base/wording.hpp"
+#include "protocol/msgpack/msgpack_reader.hpp"
+#include "protocol/msgpack/msgpack_writer.hpp"
 
 namespace bellwether::protocol {
 

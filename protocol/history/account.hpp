@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
+#include "protocol/base/time.hpp"
+#include "protocol/base/types.hpp"
 #include "protocol/history/change.hpp"
-#include "protocol/messages.hpp"
-#include "protocol/session_messages.hpp"
-#include "protocol/time.hpp"
-#include "protocol/types.hpp"
+#include "protocol/messages/messages.hpp"
+#include "protocol/messages/session_messages.hpp"
 
 namespace bellwether::protocol {
 

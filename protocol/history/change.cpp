@@ -5,7 +5,7 @@
 #include <chrono>
 
 #include "protocol/history/sentence.hpp"
-#include "protocol/local_codec.hpp"
+#include "protocol/local/local_codec.hpp"
 
 namespace bellwether::protocol {
 

@@ -7,11 +7,11 @@
 #include <string_view>
 #include <vector>
 
-#include "protocol/messages.hpp"
-#include "protocol/session_messages.hpp"
-#include "protocol/time.hpp"
-#include "protocol/types.hpp"
-#include "protocol/wire/map_writer.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/base/types.hpp"
+#include "protocol/messages/messages.hpp"
+#include "protocol/messages/session_messages.hpp"
+#include "protocol/msgpack/map_writer.hpp"
 
 namespace bellwether::protocol {
 

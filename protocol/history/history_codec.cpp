@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-#include "protocol/wire/map_writer.hpp"
+#include "protocol/msgpack/map_writer.hpp"
 
 namespace bellwether::protocol {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "protocol/history/change.hpp"
-#include "protocol/local_codec.hpp"
+#include "protocol/local/local_codec.hpp"
 
 namespace bellwether::protocol {
 

@@ -10,13 +10,13 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/action.hpp"
-#include "protocol/event.hpp"
-#include "protocol/health.hpp"
+#include "protocol/base/health.hpp"
 #include "protocol/history/account.hpp"
 #include "protocol/history/session_witness.hpp"
-#include "protocol/setup.hpp"
-#include "protocol/status.hpp"
+#include "protocol/status/status.hpp"
+#include "protocol/step/action.hpp"
+#include "protocol/step/event.hpp"
+#include "protocol/step/setup.hpp"
 
 namespace bellwether::protocol {
 

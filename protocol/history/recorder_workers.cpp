@@ -2,9 +2,9 @@
 // its own last words count: if it has not let go, it fell silent, whatever reason its successor names.
 #include <utility>
 
+#include "protocol/base/shards.hpp"
 #include "protocol/history/recorder.hpp"
 #include "protocol/history/sentence.hpp"
-#include "protocol/shards.hpp"
 #include "protocol/workers/names.hpp"
 
 namespace bellwether::protocol {

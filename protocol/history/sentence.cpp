@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "protocol/base/wording.hpp"
 #include "protocol/election/kill_text.hpp"
-#include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
 

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "protocol/base/time.hpp"
 #include "protocol/history/change.hpp"
-#include "protocol/session_messages.hpp"
-#include "protocol/time.hpp"
+#include "protocol/messages/session_messages.hpp"
 
 namespace bellwether::protocol {
 

@@ -5,11 +5,11 @@
 #include <map>
 #include <optional>
 
-#include "protocol/event.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/base/types.hpp"
 #include "protocol/history/change.hpp"
-#include "protocol/time.hpp"
-#include "protocol/trace.hpp"
-#include "protocol/types.hpp"
+#include "protocol/messages/trace.hpp"
+#include "protocol/step/event.hpp"
 
 namespace bellwether::protocol {
 

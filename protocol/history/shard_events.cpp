@@ -7,9 +7,9 @@
 #include <set>
 #include <tuple>
 
+#include "protocol/base/shards.hpp"
+#include "protocol/base/wording.hpp"
 #include "protocol/history/sentence.hpp"
-#include "protocol/shards.hpp"
-#include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "protocol/history/change.hpp"
-#include "protocol/wire/map_writer.hpp"
+#include "protocol/msgpack/map_writer.hpp"
 
 namespace bellwether::protocol {
 

@@ -5,7 +5,7 @@
 
 #include "protocol/history/account.hpp"
 #include "protocol/history/change.hpp"
-#include "protocol/setup.hpp"
+#include "protocol/step/setup.hpp"
 
 namespace bellwether::protocol {
 

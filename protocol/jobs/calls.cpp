@@ -3,10 +3,10 @@
 #include <string>
 #include <utility>
 
+#include "protocol/base/wording.hpp"
 #include "protocol/jobs/failures.hpp"
 #include "protocol/jobs/jobs.hpp"
 #include "protocol/jobs/pauses.hpp"
-#include "protocol/wording.hpp"
 
 namespace bellwether::protocol::jobs {
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <utility>
 
-#include "protocol/core/voter_steps.hpp"
 #include "protocol/jobs/exchange.hpp"
+#include "protocol/peers/voter_steps.hpp"
 
 namespace bellwether::protocol::jobs {
 

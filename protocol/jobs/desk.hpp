@@ -7,9 +7,9 @@
 #include <map>
 #include <vector>
 
-#include "protocol/action.hpp"
 #include "protocol/jobs/ledger.hpp"
-#include "protocol/messages.hpp"
+#include "protocol/messages/messages.hpp"
+#include "protocol/step/action.hpp"
 
 namespace bellwether::protocol::jobs {
 

@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <utility>
 
-#include "protocol/codec.hpp"
+#include "protocol/wire/codec.hpp"
 
 namespace bellwether::protocol::jobs {
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocol/codec.hpp"
+#include "protocol/base/params.hpp"
+#include "protocol/base/wording.hpp"
 #include "protocol/jobs/pauses.hpp"
-#include "protocol/params.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/wire/codec.hpp"
 
 namespace bellwether::protocol::jobs {
 

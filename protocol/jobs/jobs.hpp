@@ -18,15 +18,15 @@
 #include <variant>
 #include <vector>
 
-#include "protocol/action.hpp"
-#include "protocol/event.hpp"
 #include "protocol/jobs/desk.hpp"
 #include "protocol/jobs/exchange.hpp"
 #include "protocol/jobs/ledger.hpp"
 #include "protocol/jobs/poll.hpp"
 #include "protocol/jobs/runs.hpp"
-#include "protocol/setup.hpp"
-#include "protocol/status.hpp"
+#include "protocol/status/status.hpp"
+#include "protocol/step/action.hpp"
+#include "protocol/step/event.hpp"
+#include "protocol/step/setup.hpp"
 
 namespace bellwether::protocol::jobs {
 

@@ -6,7 +6,7 @@
 #include <tuple>
 #include <utility>
 
-#include "protocol/codec.hpp"
+#include "protocol/wire/codec.hpp"
 
 namespace bellwether::protocol::jobs {
 

@@ -2,10 +2,10 @@
 #include <algorithm>
 #include <functional>
 
-#include "protocol/core/quorum.hpp"
 #include "protocol/jobs/jobs.hpp"
 #include "protocol/jobs/past.hpp"
 #include "protocol/jobs/pauses.hpp"
+#include "protocol/peers/quorum.hpp"
 
 namespace bellwether::protocol::jobs {
 

@@ -1,13 +1,13 @@
 // What is recorded for people: calls that started nothing, and jobs that must succeed. docs/internals/rules.md 19.10.
 #include <algorithm>
 
-#include "protocol/core/quorum.hpp"
+#include "protocol/base/refusals.hpp"
+#include "protocol/base/wording.hpp"
 #include "protocol/jobs/jobs.hpp"
 #include "protocol/jobs/pauses.hpp"
 #include "protocol/jobs/retirement.hpp"
 #include "protocol/jobs/summary.hpp"
-#include "protocol/refusals.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/peers/quorum.hpp"
 
 namespace bellwether::protocol::jobs {
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocol/core/quorum.hpp"
 #include "protocol/jobs/jobs.hpp"
+#include "protocol/peers/quorum.hpp"
 
 namespace bellwether::protocol::jobs {
 

@@ -5,14 +5,14 @@
 #include <string>
 #include <utility>
 
-#include "protocol/codec.hpp"
-#include "protocol/core/quorum.hpp"
-#include "protocol/core/voter_steps.hpp"
+#include "protocol/base/shards.hpp"
+#include "protocol/base/wording.hpp"
 #include "protocol/jobs/jobs.hpp"
 #include "protocol/jobs/pauses.hpp"
 #include "protocol/jobs/retirement.hpp"
-#include "protocol/shards.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/peers/quorum.hpp"
+#include "protocol/peers/voter_steps.hpp"
+#include "protocol/wire/codec.hpp"
 
 namespace bellwether::protocol::jobs {
 

@@ -6,7 +6,7 @@
 
 #include "protocol/jobs/ledger.hpp"
 #include "protocol/jobs/poll.hpp"
-#include "protocol/setup.hpp"
+#include "protocol/step/setup.hpp"
 
 namespace bellwether::protocol::jobs {
 

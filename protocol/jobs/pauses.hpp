@@ -7,7 +7,7 @@
 #include <string>
 
 #include "protocol/jobs/ledger.hpp"
-#include "protocol/status.hpp"
+#include "protocol/status/status.hpp"
 
 namespace bellwether::protocol::jobs {
 

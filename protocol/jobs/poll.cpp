@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "protocol/core/quorum.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
+#include "protocol/peers/quorum.hpp"
 #include "protocol/workers/names.hpp"
 
 namespace bellwether::protocol::jobs {

@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
+#include "protocol/base/slot.hpp"
 #include "protocol/jobs/exchange.hpp"
-#include "protocol/jobs/slot.hpp"
-#include "protocol/setup.hpp"
+#include "protocol/step/setup.hpp"
 
 namespace bellwether::protocol::jobs {
 

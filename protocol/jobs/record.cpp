@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <functional>
 
-#include "protocol/wire/msgpack_reader.hpp"
-#include "protocol/wire/msgpack_writer.hpp"
+#include "protocol/msgpack/msgpack_reader.hpp"
+#include "protocol/msgpack/msgpack_writer.hpp"
 #include "protocol/workers/names.hpp"
 
 namespace bellwether::protocol::jobs {

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "protocol/jobs/slot.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/slot.hpp"
+#include "protocol/base/types.hpp"
 
 namespace bellwether::protocol::jobs {
 

@@ -4,7 +4,7 @@
 #include <set>
 #include <string>
 
-#include "protocol/shards.hpp"
+#include "protocol/base/shards.hpp"
 
 namespace bellwether::protocol::jobs {
 

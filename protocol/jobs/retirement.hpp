@@ -4,10 +4,10 @@
 
 #include <optional>
 
-#include "protocol/action.hpp"
-#include "protocol/event.hpp"
 #include "protocol/jobs/ledger.hpp"
-#include "protocol/status.hpp"
+#include "protocol/status/status.hpp"
+#include "protocol/step/action.hpp"
+#include "protocol/step/event.hpp"
 
 namespace bellwether::protocol::jobs {
 

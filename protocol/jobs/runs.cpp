@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "protocol/jobs/summary.hpp"
-#include "protocol/wire/map_writer.hpp"
+#include "protocol/msgpack/map_writer.hpp"
 
 namespace bellwether::protocol::jobs {
 

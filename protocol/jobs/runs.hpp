@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "protocol/jobs/job_status.hpp"
 #include "protocol/jobs/past.hpp"
-#include "protocol/local_codec.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/status/job_status.hpp"
 
 namespace bellwether::protocol::jobs {
 

@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <string>
 
+#include "protocol/base/wording.hpp"
 #include "protocol/jobs/failures.hpp"
 #include "protocol/jobs/poll.hpp"
-#include "protocol/wording.hpp"
 
 namespace bellwether::protocol::jobs {
 

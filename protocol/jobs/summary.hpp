@@ -4,9 +4,9 @@
 #include <optional>
 #include <string>
 
-#include "protocol/jobs/job_status.hpp"
 #include "protocol/jobs/ledger.hpp"
-#include "protocol/setup.hpp"
+#include "protocol/status/job_status.hpp"
+#include "protocol/step/setup.hpp"
 
 namespace bellwether::protocol::jobs {
 

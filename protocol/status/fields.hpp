@@ -8,7 +8,7 @@
 #include <string_view>
 #include <type_traits>
 
-#include "protocol/status.hpp"
+#include "protocol/status/status.hpp"
 
 namespace bellwether::protocol {
 

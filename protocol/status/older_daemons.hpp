@@ -2,7 +2,7 @@
 // of those versions reads them, too, so the words stay as they are.
 #pragma once
 
-#include "protocol/status.hpp"
+#include "protocol/status/status.hpp"
 
 namespace bellwether::protocol {
 

@@ -5,9 +5,9 @@
 #include <set>
 #include <utility>
 
-#include "protocol/shards.hpp"
+#include "protocol/base/shards.hpp"
+#include "protocol/base/wording.hpp"
 #include "protocol/status/workers.hpp"
-#include "protocol/wording.hpp"
 
 namespace bellwether::protocol {
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "protocol/status.hpp"
+#include "protocol/status/status.hpp"
 
 namespace bellwether::protocol {
 

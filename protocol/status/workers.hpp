@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/status.hpp"
+#include "protocol/status/status.hpp"
 
 namespace bellwether::protocol {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "protocol/messages.hpp"
+#include "protocol/messages/messages.hpp"
 #include "protocol/wire/wire.hpp"
 
 namespace bellwether::protocol::wire {

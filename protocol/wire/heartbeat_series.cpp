@@ -4,7 +4,7 @@
 #include <cstring>
 #include <variant>
 
-#include "protocol/codec.hpp"
+#include "protocol/wire/codec.hpp"
 #include "protocol/wire/frame_parts.hpp"
 
 namespace bellwether::protocol {

@@ -11,9 +11,9 @@
 #include <string_view>
 #include <vector>
 
-#include "protocol/decode_error.hpp"
-#include "protocol/event.hpp"
-#include "protocol/messages.hpp"
+#include "protocol/base/decode_error.hpp"
+#include "protocol/messages/messages.hpp"
+#include "protocol/step/event.hpp"
 
 namespace bellwether::protocol {
 

@@ -5,9 +5,9 @@
 #include <span>
 #include <vector>
 
-#include "protocol/messages.hpp"
-#include "protocol/wire/msgpack_reader.hpp"
-#include "protocol/wire/msgpack_writer.hpp"
+#include "protocol/messages/messages.hpp"
+#include "protocol/msgpack/msgpack_reader.hpp"
+#include "protocol/msgpack/msgpack_writer.hpp"
 
 namespace bellwether::protocol::wire {
 

@@ -1,10 +1,10 @@
 #include <chrono>
 #include <cstdint>
 
-#include "protocol/codec.hpp"
-#include "protocol/metadata.hpp"
-#include "protocol/params.hpp"
-#include "protocol/shards.hpp"
+#include "protocol/base/params.hpp"
+#include "protocol/base/shards.hpp"
+#include "protocol/msgpack/metadata.hpp"
+#include "protocol/wire/codec.hpp"
 #include "protocol/wire/frame_parts.hpp"
 #include "protocol/wire/wire.hpp"
 #include "protocol/workers/names.hpp"

@@ -3,11 +3,11 @@
 #include <string_view>
 #include <type_traits>
 
-#include "protocol/codec.hpp"
-#include "protocol/params.hpp"
+#include "protocol/base/params.hpp"
+#include "protocol/base/wording.hpp"
+#include "protocol/wire/codec.hpp"
 #include "protocol/wire/frame_parts.hpp"
 #include "protocol/wire/wire.hpp"
-#include "protocol/wording.hpp"
 
 namespace bellwether::protocol::wire {
 

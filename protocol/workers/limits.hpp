@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "protocol/params.hpp"
+#include "protocol/base/params.hpp"
 
 namespace bellwether::protocol {
 

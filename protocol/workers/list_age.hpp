@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/core/liveness.hpp"
-#include "protocol/messages.hpp"
+#include "protocol/messages/messages.hpp"
+#include "protocol/peers/liveness.hpp"
 
 namespace bellwether::protocol {
 

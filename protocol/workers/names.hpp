@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "protocol/params.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/params.hpp"
+#include "protocol/base/types.hpp"
 
 namespace bellwether::protocol {
 

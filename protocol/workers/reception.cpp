@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "protocol/setup.hpp"
+#include "protocol/step/setup.hpp"
 
 namespace bellwether::protocol {
 

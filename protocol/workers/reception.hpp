@@ -16,8 +16,8 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/core/liveness.hpp"
-#include "protocol/event.hpp"
+#include "protocol/peers/liveness.hpp"
+#include "protocol/step/event.hpp"
 #include "protocol/workers/list_age.hpp"
 #include "protocol/workers/spreads.hpp"
 

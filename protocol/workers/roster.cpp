@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <set>
 
-#include "protocol/metadata.hpp"
-#include "protocol/wire/msgpack_reader.hpp"
-#include "protocol/wire/msgpack_writer.hpp"
+#include "protocol/msgpack/metadata.hpp"
+#include "protocol/msgpack/msgpack_reader.hpp"
+#include "protocol/msgpack/msgpack_writer.hpp"
 
 namespace bellwether::protocol {
 

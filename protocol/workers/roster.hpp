@@ -12,10 +12,10 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/decode_error.hpp"
-#include "protocol/messages.hpp"
-#include "protocol/params.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/decode_error.hpp"
+#include "protocol/base/params.hpp"
+#include "protocol/base/types.hpp"
+#include "protocol/messages/messages.hpp"
 
 namespace bellwether::protocol {
 

@@ -8,7 +8,7 @@
 #include <span>
 #include <vector>
 
-#include "protocol/messages.hpp"
+#include "protocol/messages/messages.hpp"
 
 namespace bellwether::protocol {
 

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/messages.hpp"
+#include "protocol/messages/messages.hpp"
 #include "protocol/workers/list_age.hpp"
 
 namespace bellwether::protocol {

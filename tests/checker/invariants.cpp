@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocol/core/quorum.hpp"
+#include "protocol/peers/quorum.hpp"
 
 namespace bellwether::protocol {
 

@@ -19,8 +19,8 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/action.hpp"
-#include "protocol/status.hpp"
+#include "protocol/status/status.hpp"
+#include "protocol/step/action.hpp"
 #include "tests/checker/true_time.hpp"
 
 namespace bellwether::protocol {

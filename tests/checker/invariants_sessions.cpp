@@ -2,7 +2,7 @@
 // and S4 is about their writes.
 #include <algorithm>
 
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
 #include "tests/checker/invariants.hpp"
 
 namespace bellwether::protocol {

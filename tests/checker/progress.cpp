@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "protocol/core/voter_steps.hpp"
+#include "protocol/peers/voter_steps.hpp"
 
 namespace bellwether::protocol {
 

@@ -20,8 +20,8 @@
 #include <string_view>
 #include <vector>
 
-#include "protocol/durable.hpp"
-#include "protocol/status.hpp"
+#include "protocol/status/status.hpp"
+#include "protocol/step/durable.hpp"
 #include "tests/checker/true_time.hpp"
 
 namespace bellwether::protocol {

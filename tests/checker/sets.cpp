@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
 
 namespace bellwether::protocol {
 

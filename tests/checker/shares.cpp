@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
 
 namespace bellwether::protocol {
 

@@ -2,7 +2,7 @@
 // a node's clock and the world's are never mixed up.
 #pragma once
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::protocol {
 

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/durable.hpp"
-#include "protocol/event.hpp"
+#include "protocol/step/durable.hpp"
+#include "protocol/step/event.hpp"
 #include "tests/explore/digest.hpp"
 #include "tests/explore/setting.hpp"
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "protocol/trace.hpp"
+#include "protocol/messages/trace.hpp"
 #include "tests/explore/bounds.hpp"
 #include "tests/explore/moves.hpp"
 

@@ -6,7 +6,7 @@
 #include <tuple>
 #include <utility>
 
-#include "protocol/messages.hpp"
+#include "protocol/messages/messages.hpp"
 
 namespace bellwether::explore {
 

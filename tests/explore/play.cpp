@@ -4,7 +4,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "protocol/core/voter_steps.hpp"
+#include "protocol/peers/voter_steps.hpp"
 #include "tests/checker/overloaded.hpp"
 #include "tests/explore/canon.hpp"
 #include "tests/explore/inspector.hpp"

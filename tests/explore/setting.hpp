@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "protocol/setup.hpp"
+#include "protocol/step/setup.hpp"
 #include "tests/checker/true_time.hpp"
 #include "tests/explore/bounds.hpp"
 #include "tests/support/true_time.hpp"

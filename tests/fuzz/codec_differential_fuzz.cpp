@@ -1,5 +1,5 @@
 // The decoder against the naive one: both take the frame and read the same message, or both refuse it.
-#include "protocol/codec.hpp"
+#include "protocol/wire/codec.hpp"
 #include "tests/fuzz/target.hpp"
 #include "tests/support/naive_codec.hpp"
 

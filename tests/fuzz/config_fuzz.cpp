@@ -6,10 +6,10 @@
 
 #include "node/config/config.hpp"
 #include "node/config/setup.hpp"
-#include "protocol/codec.hpp"
-#include "protocol/core/quorum.hpp"
 #include "protocol/core/state_machine.hpp"
-#include "protocol/metadata.hpp"
+#include "protocol/msgpack/metadata.hpp"
+#include "protocol/peers/quorum.hpp"
+#include "protocol/wire/codec.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace {

@@ -9,10 +9,10 @@
 
 #include "node/local/command_dispatcher.hpp"
 #include "node/sessions/session_registry.hpp"
-#include "protocol/bundle.hpp"
 #include "protocol/core/state_machine.hpp"
-#include "protocol/local_codec.hpp"
-#include "protocol/session_codec.hpp"
+#include "protocol/local/bundle.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/local/session_codec.hpp"
 #include "tests/fuzz/steering.hpp"
 #include "tests/fuzz/target.hpp"
 

@@ -15,9 +15,9 @@
 #include "node/guard/read_limit.hpp"
 #include "node/http/http_api.hpp"
 #include "node/os/clock.hpp"
-#include "protocol/core/quorum.hpp"
 #include "protocol/core/state_machine.hpp"
-#include "protocol/session_codec.hpp"
+#include "protocol/local/session_codec.hpp"
+#include "protocol/peers/quorum.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace {

@@ -5,9 +5,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "protocol/local_codec.hpp"
-#include "protocol/metadata.hpp"
-#include "protocol/session_codec.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/local/session_codec.hpp"
+#include "protocol/msgpack/metadata.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace {

@@ -4,8 +4,8 @@
 #include <string>
 #include <utility>
 
-#include "protocol/local_codec.hpp"
-#include "protocol/params.hpp"
+#include "protocol/base/params.hpp"
+#include "protocol/local/local_codec.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace bellwether::fuzz {

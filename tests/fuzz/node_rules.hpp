@@ -9,8 +9,8 @@
 #include <tuple>
 #include <vector>
 
-#include "protocol/codec.hpp"
 #include "protocol/core/state_machine.hpp"
+#include "protocol/wire/codec.hpp"
 
 namespace bellwether::fuzz {
 

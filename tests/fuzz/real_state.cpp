@@ -6,7 +6,7 @@
 #include <stdexcept>
 
 #include "node/state/state_file.hpp"
-#include "protocol/core/quorum.hpp"
+#include "protocol/peers/quorum.hpp"
 
 namespace bellwether::fuzz {
 

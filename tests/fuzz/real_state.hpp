@@ -3,7 +3,7 @@
 
 #include <filesystem>
 
-#include "protocol/durable.hpp"
+#include "protocol/step/durable.hpp"
 #include "tests/fuzz/mutator.hpp"
 
 namespace bellwether::fuzz {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocol/local_codec.hpp"
+#include "protocol/local/local_codec.hpp"
 #include "tests/fuzz/target.hpp"
 
 namespace bellwether::fuzz {

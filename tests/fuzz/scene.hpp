@@ -8,8 +8,8 @@
 #include <optional>
 #include <vector>
 
-#include "protocol/codec.hpp"
 #include "protocol/core/state_machine.hpp"
+#include "protocol/wire/codec.hpp"
 #include "tests/fuzz/node_rules.hpp"
 #include "tests/fuzz/steering.hpp"
 #include "tests/support/disk.hpp"

@@ -1,9 +1,9 @@
 #include <algorithm>
 #include <array>
 
-#include "protocol/codec.hpp"
-#include "protocol/local_codec.hpp"
-#include "protocol/session_codec.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/local/session_codec.hpp"
+#include "protocol/wire/codec.hpp"
 #include "protocol/wire/heartbeat_series.hpp"
 #include "tests/fuzz/seeds.hpp"
 #include "tests/support/mesh_messages.hpp"

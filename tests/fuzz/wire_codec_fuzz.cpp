@@ -2,9 +2,9 @@
  // way.
 #include <vector>
 
-#include "protocol/codec.hpp"
 #include "protocol/history/account.hpp"
 #include "protocol/jobs/record.hpp"
+#include "protocol/wire/codec.hpp"
 #include "protocol/wire/heartbeat_series.hpp"
 #include "tests/fuzz/target.hpp"
 #include "tests/support/mesh_messages.hpp"

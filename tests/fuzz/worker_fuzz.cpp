@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "protocol/local_codec.hpp"
+#include "protocol/local/local_codec.hpp"
 #include "tests/fuzz/target.hpp"
 #include "tests/fuzz/worker_scenes.hpp"
 

@@ -4,8 +4,8 @@
 #include <set>
 #include <string>
 
-#include "protocol/core/voter_steps.hpp"
-#include "protocol/local_codec.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/peers/voter_steps.hpp"
 #include "protocol/workers/limits.hpp"
 #include "tests/fuzz/target.hpp"
 #include "tests/fuzz/worker_scenes.hpp"

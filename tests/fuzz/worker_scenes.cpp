@@ -4,8 +4,8 @@
 #include <array>
 #include <string>
 
-#include "protocol/core/voter_steps.hpp"
-#include "protocol/shards.hpp"
+#include "protocol/base/shards.hpp"
+#include "protocol/peers/voter_steps.hpp"
 #include "tests/fuzz/target.hpp"
 #include "tests/support/wire_messages.hpp"
 

@@ -5,8 +5,8 @@
 #include <optional>
 #include <vector>
 
-#include "protocol/codec.hpp"
 #include "protocol/core/core.hpp"
+#include "protocol/wire/codec.hpp"
 #include "tests/fuzz/steering.hpp"
 
 namespace bellwether::fuzz {

@@ -62,7 +62,7 @@ class Metrics(harness.TestCase):
         self.try_alerts(series, firing)
 
     def test_each_finding_fires_the_alert_of_its_row(self):
-        rows = re.findall(r'{"(\w+)", +Severity::(\w+), +"(\w*)"}', (ROOT / "protocol/status/codes.hpp").read_text())
+        rows = re.findall(r'{"(\w+)", +Severity::(\w+), +"(\w*)"}', (ROOT / "protocol/findings/codes.hpp").read_text())
         page = (ROOT / "docs/findings.md").read_text()
         documented = {(code, part.split("`")[1]) for part in page.split("\n## ")[1:] if part.startswith("`")
                       for code in re.findall(r"(?m)^\| `(\w+)` \|", part)}

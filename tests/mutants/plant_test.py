@@ -20,11 +20,11 @@ class Planting(unittest.TestCase):
 
     def test_a_bug_that_does_not_fit_is_refused_and_nothing_is_written(self):
         for replacement, complaint in (
-                ("in protocol/params.cpp\n- no such text\n+ BUG", "0 times, not once"),
-                ("in protocol/params.cpp\n- namespace bellwether\n+ BUG", "2 times, not once"),
-                ("in protocol/params.hpp\n- struct Params\n+ BUG", "not a .cpp file"),
-                ("in protocol/params.cpp\n- Params::counted\n+ always", "does not ask for BUG"),
-                ("in protocol/params.cpp\n- Params::counted", "does not have the form")):
+                ("in protocol/base/params.cpp\n- no such text\n+ BUG", "0 times, not once"),
+                ("in protocol/base/params.cpp\n- namespace bellwether\n+ BUG", "2 times, not once"),
+                ("in protocol/base/params.hpp\n- struct Params\n+ BUG", "not a .cpp file"),
+                ("in protocol/base/params.cpp\n- Params::counted\n+ always", "does not ask for BUG"),
+                ("in protocol/base/params.cpp\n- Params::counted", "does not have the form")):
             with self.subTest(complaint), tempfile.TemporaryDirectory() as folder:
                 bugs = Path(folder, "bugs.txt")
                 bugs.write_text(f"\nbug one\nbreaks 1.1: A sentence.\ncaught in two, seed 1\n{replacement}")

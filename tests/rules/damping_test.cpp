@@ -1,7 +1,7 @@
 // docs/internals/rules.md 11.9, 11.13 and 11.14: waits are for nodes that fail.
 #include <gtest/gtest.h>
 
-#include "protocol/session.hpp"
+#include "protocol/election/session.hpp"
 #include "tests/support/cluster.hpp"
 
 namespace bellwether::tests {

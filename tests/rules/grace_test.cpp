@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "protocol/status/findings.hpp"
-#include "protocol/status/losses.hpp"
+#include "protocol/findings/findings.hpp"
+#include "protocol/findings/losses.hpp"
 #include "tests/support/cluster.hpp"
 #include "tests/support/recorders.hpp"
 

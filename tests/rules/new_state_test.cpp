@@ -1,7 +1,7 @@
 // docs/internals/protocol.md, "New state": a test a rule, in the order of the page.
 #include <gtest/gtest.h>
 
-#include "protocol/core/recovery.hpp"
+#include "protocol/host/recovery.hpp"
 #include "tests/support/leading.hpp"
 
 namespace bellwether::tests {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "protocol/status/findings.hpp"
+#include "protocol/findings/findings.hpp"
 #include "tests/support/worker_mesh.hpp"
 
 namespace bellwether::tests {

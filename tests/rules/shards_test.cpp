@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "protocol/status/findings.hpp"
+#include "protocol/findings/findings.hpp"
 #include "tests/support/cluster.hpp"
 #include "tests/support/stage.hpp"
 

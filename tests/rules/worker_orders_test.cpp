@@ -2,8 +2,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "protocol/local_codec.hpp"
-#include "protocol/workers/listing.hpp"
+#include "protocol/core/listing.hpp"
+#include "protocol/local/local_codec.hpp"
 #include "protocol/workers/names.hpp"
 #include "tests/support/worker_mesh.hpp"
 

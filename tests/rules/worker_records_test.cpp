@@ -2,9 +2,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "protocol/codec.hpp"
-#include "protocol/core/voter_steps.hpp"
 #include "protocol/jobs/desk.hpp"
+#include "protocol/peers/voter_steps.hpp"
+#include "protocol/wire/codec.hpp"
 #include "tests/support/calling_workers.hpp"
 #include "tests/support/job_records.hpp"
 

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "protocol/local_codec.hpp"
-#include "protocol/status/codec.hpp"
-#include "protocol/status/findings.hpp"
-#include "protocol/status/mesh_forecast.hpp"
+#include "protocol/findings/findings.hpp"
+#include "protocol/findings/mesh_forecast.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/local/status_codec.hpp"
 #include "tests/support/worker_mesh.hpp"
 
 namespace bellwether::tests {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "protocol/core/voter_steps.hpp"
+#include "protocol/peers/voter_steps.hpp"
 #include "protocol/workers/limits.hpp"
 #include "tests/support/worker_mesh.hpp"
 

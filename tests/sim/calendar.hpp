@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "protocol/types.hpp"
+#include "protocol/base/types.hpp"
 #include "tests/checker/true_time.hpp"
 
 namespace bellwether::sim {

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <span>
 
-#include "protocol/action.hpp"
+#include "protocol/step/action.hpp"
 
 namespace bellwether::sim {
 

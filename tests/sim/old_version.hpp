@@ -2,7 +2,7 @@
 // knows no count of shards. All else in which 0.2.0 differs is for the tests that run its real program.
 #pragma once
 
-#include "protocol/messages.hpp"
+#include "protocol/messages/messages.hpp"
 
 namespace bellwether::sim {
 

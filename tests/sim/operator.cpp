@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "protocol/core/quorum.hpp"
+#include "protocol/peers/quorum.hpp"
 
 namespace bellwether::sim {
 

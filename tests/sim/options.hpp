@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::sim {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "protocol/setup.hpp"
+#include "protocol/step/setup.hpp"
 #include "tests/checker/progress.hpp"
 #include "tests/checker/true_time.hpp"
 #include "tests/sim/options.hpp"

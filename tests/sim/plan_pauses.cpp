@@ -5,7 +5,7 @@
 #include <set>
 #include <vector>
 
-#include "protocol/shards.hpp"
+#include "protocol/base/shards.hpp"
 #include "tests/sim/callers.hpp"
 #include "tests/sim/random.hpp"
 

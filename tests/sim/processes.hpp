@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/action.hpp"
+#include "protocol/step/action.hpp"
 #include "tests/checker/invariants.hpp"
 #include "tests/checker/sets.hpp"
 #include "tests/sim/calendar.hpp"

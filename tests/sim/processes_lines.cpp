@@ -2,7 +2,7 @@
 // for each shard, which stands again whenever it has ended.
 #include <algorithm>
 
-#include "protocol/shards.hpp"
+#include "protocol/base/shards.hpp"
 #include "tests/sim/processes.hpp"
 
 namespace bellwether::sim {

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <iterator>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::sim {
 

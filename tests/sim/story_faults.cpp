@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "protocol/shards.hpp"
+#include "protocol/base/shards.hpp"
 
 namespace bellwether::sim {
 

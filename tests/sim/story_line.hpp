@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocol/types.hpp"
+#include "protocol/base/types.hpp"
 #include "tests/sim/options.hpp"
 
 namespace bellwether::sim {

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/codec.hpp"
+#include "protocol/wire/codec.hpp"
 #include "tests/checker/invariants.hpp"
 #include "tests/checker/progress.hpp"
 #include "tests/checker/sets.hpp"

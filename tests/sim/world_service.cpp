@@ -1,7 +1,7 @@
 // What is expected of the service that workers run (L11), and the rolling restart that it must not notice (L12).
 #include <algorithm>
 
-#include "protocol/status/readiness.hpp"
+#include "protocol/findings/readiness.hpp"
 #include "tests/sim/plan_workers.hpp"
 #include "tests/sim/world.hpp"
 

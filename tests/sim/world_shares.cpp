@@ -2,7 +2,7 @@
 // spare worker joins, and then one worker leaves.
 #include <algorithm>
 
-#include "protocol/shards.hpp"
+#include "protocol/base/shards.hpp"
 #include "tests/sim/world.hpp"
 
 namespace bellwether::sim {

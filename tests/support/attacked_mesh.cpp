@@ -1,7 +1,7 @@
 #include "tests/support/attacked_mesh.hpp"
 
 #include "client/clock.hpp"
-#include "protocol/codec.hpp"
+#include "protocol/wire/codec.hpp"
 #include "tests/support/mesh_sockets.hpp"
 
 namespace bellwether::tests {

@@ -12,7 +12,7 @@
 
 #include <zmq.hpp>
 
-#include "protocol/messages.hpp"
+#include "protocol/messages/messages.hpp"
 #include "tests/support/mesh_keys.hpp"
 #include "tests/support/real_mesh.hpp"
 #include "tests/support/steady_mesh.hpp"

@@ -5,7 +5,7 @@
 #include <chrono>
 #include <ctime>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::tests {
 

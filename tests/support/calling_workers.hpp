@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/status/findings.hpp"
+#include "protocol/findings/findings.hpp"
 #include "tests/support/worker_mesh.hpp"
 
 namespace bellwether::tests {

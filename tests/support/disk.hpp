@@ -5,7 +5,7 @@
 #include <optional>
 #include <utility>
 
-#include "protocol/action.hpp"
+#include "protocol/step/action.hpp"
 #include "tests/support/true_time.hpp"
 
 namespace bellwether::tests {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "protocol/status/findings.hpp"
+#include "protocol/findings/findings.hpp"
 #include "tests/support/cluster.hpp"
 
 namespace bellwether::tests {

@@ -17,8 +17,8 @@
 #include <zmq.hpp>
 
 #include "client/watch.hpp"
-#include "protocol/local_messages.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/messages/local_messages.hpp"
 #include "tools/chaos/history.hpp"
 
 namespace bellwether::tests {

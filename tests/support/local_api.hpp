@@ -14,7 +14,7 @@
 
 #include "node/config/setup.hpp"
 #include "node/local_api.hpp"
-#include "protocol/run_directory.hpp"
+#include "protocol/base/run_directory.hpp"
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/temporary_directory.hpp"
 

@@ -12,7 +12,7 @@
 #include "node/daemon.hpp"
 #include "node/directories.hpp"
 #include "node/service.hpp"
-#include "protocol/local_codec.hpp"
+#include "protocol/local/local_codec.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::tests {

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "protocol/codec.hpp"
-#include "protocol/event.hpp"
-#include "protocol/messages.hpp"
+#include "protocol/messages/messages.hpp"
+#include "protocol/step/event.hpp"
+#include "protocol/wire/codec.hpp"
 
 namespace bellwether::tests {
 

@@ -11,8 +11,8 @@
 #include <zmq.hpp>
 
 #include "node/guard/monitor.hpp"
-#include "protocol/codec.hpp"
-#include "protocol/messages.hpp"
+#include "protocol/messages/messages.hpp"
+#include "protocol/wire/codec.hpp"
 #include "tests/support/mesh_keys.hpp"
 #include "tests/support/mesh_messages.hpp"
 

@@ -7,7 +7,7 @@
 #include <span>
 #include <string_view>
 
-#include "protocol/messages.hpp"
+#include "protocol/messages/messages.hpp"
 
 namespace bellwether::tests {
 

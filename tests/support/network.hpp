@@ -7,7 +7,7 @@
 #include <map>
 #include <tuple>
 
-#include "protocol/event.hpp"
+#include "protocol/step/event.hpp"
 #include "tests/support/true_time.hpp"
 
 namespace bellwether::tests {

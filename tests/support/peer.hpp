@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <optional>
 
-#include "protocol/messages.hpp"
-#include "protocol/setup.hpp"
+#include "protocol/messages/messages.hpp"
+#include "protocol/step/setup.hpp"
 #include "tests/support/printing.hpp"
 
 namespace bellwether::tests {

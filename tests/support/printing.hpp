@@ -3,10 +3,10 @@
 
 #include <ostream>
 
-#include "protocol/messages.hpp"
-#include "protocol/time.hpp"
-#include "protocol/trace.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/base/types.hpp"
+#include "protocol/messages/messages.hpp"
+#include "protocol/messages/trace.hpp"
 
 namespace bellwether::protocol {
 

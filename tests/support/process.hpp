@@ -5,9 +5,9 @@
 #include <optional>
 #include <vector>
 
-#include "protocol/action.hpp"
-#include "protocol/event.hpp"
-#include "protocol/jobs/slot.hpp"
+#include "protocol/base/slot.hpp"
+#include "protocol/step/action.hpp"
+#include "protocol/step/event.hpp"
 #include "tests/support/true_time.hpp"
 
 namespace bellwether::tests {

@@ -23,7 +23,7 @@
 #include <vector>
 
 #include "client/watch.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/types.hpp"
 #include "tests/support/child_process.hpp"
 #include "tests/support/listener.hpp"
 #include "tests/support/mesh_keys.hpp"

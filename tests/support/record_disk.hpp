@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "protocol/jobs/ledger.hpp"
-#include "protocol/messages.hpp"
+#include "protocol/messages/messages.hpp"
 
 namespace bellwether::tests {
 

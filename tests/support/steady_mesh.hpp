@@ -12,7 +12,7 @@
 #include <set>
 #include <string>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 #include "tests/support/real_mesh.hpp"
 
 namespace bellwether::tests {

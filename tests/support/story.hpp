@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocol/trace.hpp"
+#include "protocol/messages/trace.hpp"
 #include "tests/support/true_time.hpp"
 
 namespace bellwether::tests {

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "protocol/codec.hpp"
-#include "protocol/messages.hpp"
+#include "protocol/messages/messages.hpp"
+#include "protocol/wire/codec.hpp"
 
 namespace bellwether::tests {
 

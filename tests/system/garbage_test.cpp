@@ -15,7 +15,7 @@
 
 #include "client/clock.hpp"
 #include "node/guard/monitor.hpp"
-#include "protocol/codec.hpp"
+#include "protocol/wire/codec.hpp"
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/raw_peer.hpp"
 #include "tests/support/real_mesh.hpp"

@@ -13,7 +13,7 @@
 
 #include "client/clock.hpp"
 #include "client/connection.hpp"
-#include "protocol/session_codec.hpp"
+#include "protocol/local/session_codec.hpp"
 #include "tests/support/benchmark.hpp"
 #include "tests/support/candidate_process.hpp"
 #include "tests/support/mesh_sockets.hpp"

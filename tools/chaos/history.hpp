@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/local_messages.hpp"
-#include "protocol/time.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/base/types.hpp"
+#include "protocol/messages/local_messages.hpp"
 
 namespace bellwether::chaos {
 

@@ -17,7 +17,7 @@
 #include "client/clock.hpp"
 #include "node/config/help_text.hpp"
 #include "node/config/values.hpp"
-#include "protocol/shards.hpp"
+#include "protocol/base/shards.hpp"
 #include "tools/chaos/mark_source.hpp"
 #include "tools/chaos/observer.hpp"
 #include "tools/chaos/picture.hpp"

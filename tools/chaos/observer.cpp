@@ -9,8 +9,8 @@
 #include "client/clock.hpp"
 #include "client/locate.hpp"
 #include "client/uninterrupted.hpp"
-#include "protocol/local_codec.hpp"
-#include "protocol/run_directory.hpp"
+#include "protocol/base/run_directory.hpp"
+#include "protocol/local/local_codec.hpp"
 
 namespace bellwether::chaos {
 

@@ -10,7 +10,7 @@
 
 #include <zmq.hpp>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 #include "tools/chaos/history.hpp"
 #include "tools/chaos/mark_source.hpp"
 

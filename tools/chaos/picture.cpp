@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "page.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
 #include "tools/chaos/report_text.hpp"
 
 namespace bellwether::chaos {

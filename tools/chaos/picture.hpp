@@ -8,7 +8,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 #include "tools/chaos/history.hpp"
 #include "tools/chaos/report.hpp"
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "protocol/time.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/base/types.hpp"
 #include "tools/chaos/history.hpp"
 
 namespace bellwether::chaos {

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
 #include "tools/chaos/set_text.hpp"
 
 namespace bellwether::chaos {

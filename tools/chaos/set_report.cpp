@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "protocol/shards.hpp"
+#include "protocol/base/shards.hpp"
 
 namespace bellwether::chaos {
 

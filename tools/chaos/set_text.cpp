@@ -6,8 +6,8 @@
 #include <span>
 #include <vector>
 
-#include "protocol/shards.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/base/shards.hpp"
+#include "protocol/base/wording.hpp"
 #include "tools/chaos/report_text.hpp"
 
 namespace bellwether::chaos {

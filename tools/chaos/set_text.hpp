@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 #include "tools/chaos/history.hpp"
 #include "tools/chaos/report.hpp"
 #include "tools/chaos/set_report.hpp"

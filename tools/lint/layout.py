@@ -147,7 +147,7 @@ def parts_of_protocol() -> Iterator[str]:
 def finding_codes() -> Iterator[str]:
     """docs/findings.md explains each code, and a test names it in a string."""
     tests = "\n".join(read(path) for path in files(".cpp", ".py", folders=("tests",)) if "_test." in path)
-    for code in re.findall(r'\{"(\w+)", +Severity::', read("protocol/status/codes.hpp")):
+    for code in re.findall(r'\{"(\w+)", +Severity::', read("protocol/findings/codes.hpp")):
         if f"`{code}`" not in read("docs/findings.md"):
             yield f"docs/findings.md does not explain the finding {code}"
         if not re.search(rf'("|(info|warning|critical) ){code}[":,]', tests):

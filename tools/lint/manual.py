@@ -12,7 +12,7 @@ from layout import FOLDERS, ROOT, files, read, report
 
 def refusals() -> Iterator[str]:
     """docs/sessions.md explains each reason of the table."""
-    for reason in re.findall(r'\{"(\w+)", RefusalKind::', read("protocol/refusals.hpp")):
+    for reason in re.findall(r'\{"(\w+)", RefusalKind::', read("protocol/base/refusals.hpp")):
         if f"`{reason}`" not in read("docs/sessions.md"):
             yield f"docs/sessions.md does not explain the refusal {reason}"
 

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <utility>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::run {
 

@@ -19,7 +19,7 @@
 #include <utility>
 
 #include "client/clock.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 #include "tools/run/pace.hpp"
 
 namespace bellwether::run {

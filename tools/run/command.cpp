@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "client/clock.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
 
 namespace bellwether::run {
 

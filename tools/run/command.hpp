@@ -12,8 +12,8 @@
 #include <set>
 #include <string>
 
-#include "protocol/session_messages.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/messages/session_messages.hpp"
 #include "tools/run/guardian.hpp"
 #include "tools/run/plan.hpp"
 #include "tools/run/surroundings.hpp"

@@ -6,7 +6,7 @@
 #include <cerrno>
 #include <system_error>
 
-#include "protocol/shards.hpp"
+#include "protocol/base/shards.hpp"
 
 namespace bellwether::run {
 

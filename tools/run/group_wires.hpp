@@ -15,7 +15,7 @@
 #include <vector>
 
 #include "node/os/descriptor.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 #include "tools/run/tripwire.hpp"
 
 namespace bellwether::run {

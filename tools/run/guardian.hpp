@@ -14,7 +14,7 @@
 #include <string>
 
 #include "node/os/descriptor.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 #include "tools/run/cgroup.hpp"
 #include "tools/run/notify_socket.hpp"
 #include "tools/run/program.hpp"

@@ -7,7 +7,7 @@
 #include <set>
 
 #include "node/os/descriptor.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 #include "tools/run/cgroup.hpp"
 #include "tools/run/group_wires.hpp"
 #include "tools/run/guardian.hpp"

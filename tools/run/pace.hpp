@@ -2,7 +2,7 @@
 // `run` and the daemon, so that the leases of the commands that already work would run out.
 #pragma once
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::run {
 

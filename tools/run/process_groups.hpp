@@ -6,7 +6,7 @@
 #include <optional>
 #include <set>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::run {
 

@@ -14,7 +14,7 @@
 #include <sys/types.h>
 
 #include "node/os/descriptor.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 #include "tools/run/signals.hpp"
 #include "tools/run/silence.hpp"
 #include "tools/run/tripwire.hpp"

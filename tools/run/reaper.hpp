@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <set>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::run {
 

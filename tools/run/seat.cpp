@@ -3,7 +3,7 @@
 #include <csignal>
 #include <utility>
 
-#include "protocol/refusals.hpp"
+#include "protocol/base/refusals.hpp"
 
 namespace bellwether::run {
 

@@ -8,7 +8,7 @@
 #include <new>
 #include <system_error>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::run {
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::run {
 

@@ -11,7 +11,7 @@
 #include <optional>
 #include <vector>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::run {
 

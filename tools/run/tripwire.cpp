@@ -11,7 +11,7 @@
 
 #include "node/os/descriptor_passing.hpp"
 #include "node/os/unix_address.hpp"
-#include "protocol/run_directory.hpp"
+#include "protocol/base/run_directory.hpp"
 
 namespace bellwether::run {
 

@@ -12,7 +12,7 @@
 #include <filesystem>
 
 #include "node/os/descriptor.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/types.hpp"
 
 namespace bellwether::run {
 

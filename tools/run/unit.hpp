@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "node/os/service_manager.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::run {
 

@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "client/clock.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
 #include "tools/run/say.hpp"
 
 namespace bellwether::run {

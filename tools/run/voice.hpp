@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::run {
 

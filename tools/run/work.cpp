@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "client/session.hpp"
-#include "protocol/jobs/slot.hpp"
-#include "protocol/shards.hpp"
+#include "protocol/base/shards.hpp"
+#include "protocol/base/slot.hpp"
 
 namespace bellwether::run {
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "protocol/core/quorum.hpp"
+#include "protocol/peers/quorum.hpp"
 #include "tests/support/true_time.hpp"
 #include "tests/unit/protocol/instances.hpp"
 

@@ -9,7 +9,7 @@
 
 #include <zmq.hpp>
 
-#include "protocol/local_codec.hpp"
+#include "protocol/local/local_codec.hpp"
 #include "tests/support/patience.hpp"
 #include "tests/support/temporary_directory.hpp"
 

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "client/control.hpp"
-#include "protocol/run_directory.hpp"
+#include "protocol/base/run_directory.hpp"
 #include "tests/support/locked_out.hpp"
 #include "tests/unit/client/fake_daemon.hpp"
 

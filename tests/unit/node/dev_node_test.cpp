@@ -7,7 +7,7 @@
 
 #include <gtest/gtest.h>
 
-#include "protocol/run_directory.hpp"
+#include "protocol/base/run_directory.hpp"
 
 namespace bellwether::node {
 namespace {

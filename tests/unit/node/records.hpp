@@ -3,8 +3,8 @@
 
 #include <cstdint>
 
-#include "protocol/core/quorum.hpp"
-#include "protocol/durable.hpp"
+#include "protocol/peers/quorum.hpp"
+#include "protocol/step/durable.hpp"
 
 namespace bellwether::node {
 

@@ -1,7 +1,7 @@
 // The nodes that a checker is told of.
 #pragma once
 
-#include "protocol/types.hpp"
+#include "protocol/base/types.hpp"
 
 namespace bellwether::tests {
 

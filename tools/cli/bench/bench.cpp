@@ -14,8 +14,8 @@
 #include <CLI/CLI.hpp>
 
 #include "node/config/values.hpp"
-#include "protocol/params.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/base/params.hpp"
+#include "protocol/base/wording.hpp"
 #include "tools/cli/bench/failover.hpp"
 #include "tools/cli/bench/figure.hpp"
 #include "tools/cli/bench/growth.hpp"

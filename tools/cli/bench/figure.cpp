@@ -6,7 +6,7 @@
 #include <cmath>
 #include <cstdio>
 
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
 #include "tools/cli/text/table.hpp"
 
 namespace bellwether::bench {

@@ -7,7 +7,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 #include "tools/cli/text/screen.hpp"
 
 namespace bellwether::bench {

@@ -13,7 +13,7 @@
 #include <sys/un.h>
 
 #include "client/clock.hpp"
-#include "protocol/run_directory.hpp"
+#include "protocol/base/run_directory.hpp"
 #include "tools/cli/bench/pause.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/daemon_options.hpp"

@@ -11,7 +11,7 @@
 #include <variant>
 #include <vector>
 
-#include "protocol/types.hpp"
+#include "protocol/base/types.hpp"
 #include "tools/cli/bench/plan.hpp"
 #include "tools/cli/bench/process.hpp"
 

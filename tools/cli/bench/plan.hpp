@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::bench {
 

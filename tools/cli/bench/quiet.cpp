@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "client/clock.hpp"
-#include "protocol/params.hpp"
+#include "protocol/base/params.hpp"
 #include "tools/cli/bench/follower.hpp"
 #include "tools/cli/bench/pause.hpp"
 #include "tools/cli/status/status_reply.hpp"

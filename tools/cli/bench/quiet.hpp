@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 #include "tools/cli/bench/figure.hpp"
 #include "tools/cli/bench/mesh.hpp"
 #include "tools/cli/bench/plan.hpp"

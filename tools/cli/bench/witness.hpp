@@ -7,7 +7,7 @@
 #include <stop_token>
 #include <thread>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::bench {
 

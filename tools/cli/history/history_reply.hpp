@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "client/control.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/types.hpp"
 #include "tools/cli/text/json_fields.hpp"
 
 namespace bellwether::cli {

@@ -7,7 +7,7 @@
 #include <utility>
 #include <variant>
 
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
 #include "tools/cli/status/run_list.hpp"
 #include "tools/cli/status/status_reply.hpp"
 

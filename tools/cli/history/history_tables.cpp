@@ -7,7 +7,7 @@
 #include <set>
 #include <utility>
 
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
 #include "tools/cli/history/history_runs.hpp"
 #include "tools/cli/text/table.hpp"
 

@@ -7,9 +7,9 @@
 #include <variant>
 
 #include "node/config/config_error.hpp"
+#include "protocol/base/types.hpp"
 #include "protocol/jobs/pauses.hpp"
 #include "protocol/status/workers.hpp"
-#include "protocol/types.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/history/history_events.hpp"
 #include "tools/cli/history/history_reply.hpp"

@@ -3,9 +3,9 @@
 
 #include <string>
 
-#include "protocol/status.hpp"
-#include "protocol/time.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/base/types.hpp"
+#include "protocol/status/status.hpp"
 
 namespace bellwether::cli {
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "client/belief.hpp"
-#include "protocol/local_codec.hpp"
+#include "protocol/local/local_codec.hpp"
 
 namespace bellwether::cli {
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "client/watch.hpp"
-#include "protocol/local_messages.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/messages/local_messages.hpp"
 
 namespace bellwether::cli {
 

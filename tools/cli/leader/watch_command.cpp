@@ -8,7 +8,7 @@
 
 #include "client/clock.hpp"
 #include "node/os/child.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
 #include "tools/run/say.hpp"
 
 namespace bellwether::cli {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::cli {
 

@@ -7,7 +7,7 @@
 #include <CLI/CLI.hpp>
 
 #include "node/config/config.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/types.hpp"
 
 namespace bellwether::cli {
 

@@ -1,7 +1,7 @@
 #include "tools/cli/options/duration_option.hpp"
 
 #include "node/config/values.hpp"
-#include "protocol/params.hpp"
+#include "protocol/base/params.hpp"
 
 namespace bellwether::cli {
 

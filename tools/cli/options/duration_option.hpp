@@ -7,7 +7,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 
 namespace bellwether::cli {
 

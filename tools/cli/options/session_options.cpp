@@ -11,9 +11,9 @@
 
 #include "client/session.hpp"
 #include "node/config/values.hpp"
-#include "protocol/jobs/slot.hpp"
-#include "protocol/metadata.hpp"
-#include "protocol/params.hpp"
+#include "protocol/base/params.hpp"
+#include "protocol/base/slot.hpp"
+#include "protocol/msgpack/metadata.hpp"
 #include "tools/run/say.hpp"
 
 namespace bellwether::cli {

@@ -7,9 +7,9 @@
 
 #include <CLI/CLI.hpp>
 
-#include "protocol/session_messages.hpp"
-#include "protocol/status.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/types.hpp"
+#include "protocol/messages/session_messages.hpp"
+#include "protocol/status/status.hpp"
 
 namespace bellwether::cli {
 

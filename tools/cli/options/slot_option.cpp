@@ -5,7 +5,7 @@
 #include <ctime>
 #include <string_view>
 
-#include "protocol/jobs/slot.hpp"
+#include "protocol/base/slot.hpp"
 
 namespace bellwether::cli {
 

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "node/config/values.hpp"
-#include "protocol/params.hpp"
-#include "protocol/status/mesh_forecast.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/base/params.hpp"
+#include "protocol/base/wording.hpp"
+#include "protocol/findings/mesh_forecast.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/duration_option.hpp"
 #include "tools/cli/orders/order.hpp"

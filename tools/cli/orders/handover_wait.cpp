@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "client/clock.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
 #include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/status/worker_list.hpp"
 #include "tools/run/say.hpp"

@@ -13,7 +13,7 @@
 
 #include "client/control.hpp"
 #include "node/config/config_error.hpp"
-#include "protocol/local_codec.hpp"
+#include "protocol/local/local_codec.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/text/terminal.hpp"

@@ -7,8 +7,8 @@
 
 #include <CLI/CLI.hpp>
 
-#include "protocol/local_messages.hpp"
-#include "protocol/status.hpp"
+#include "protocol/messages/local_messages.hpp"
+#include "protocol/status/status.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 
 namespace bellwether::cli {

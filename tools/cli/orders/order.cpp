@@ -10,7 +10,7 @@
 #include "client/clock.hpp"
 #include "client/control.hpp"
 #include "node/config/config_error.hpp"
-#include "protocol/local_codec.hpp"
+#include "protocol/local/local_codec.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/duration_option.hpp"
 #include "tools/cli/orders/handover_wait.hpp"

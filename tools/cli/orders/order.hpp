@@ -7,7 +7,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "protocol/local_messages.hpp"
+#include "protocol/messages/local_messages.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 
 namespace bellwether::cli {

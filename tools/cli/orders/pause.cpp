@@ -7,8 +7,8 @@
 
 #include "client/clock.hpp"
 #include "node/config/values.hpp"
-#include "protocol/params.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/base/params.hpp"
+#include "protocol/base/wording.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/duration_option.hpp"
 #include "tools/cli/orders/mesh_order.hpp"

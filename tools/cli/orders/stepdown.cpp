@@ -2,7 +2,7 @@
 #include <memory>
 
 #include "node/config/values.hpp"
-#include "protocol/params.hpp"
+#include "protocol/base/params.hpp"
 #include "tools/cli/options/duration_option.hpp"
 #include "tools/cli/orders/order.hpp"
 #include "tools/cli/subcommands.hpp"

@@ -1,6 +1,6 @@
 #include "tools/cli/run/run_options.hpp"
 
-#include "protocol/shards.hpp"
+#include "protocol/base/shards.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/duration_option.hpp"
 #include "tools/run/signals.hpp"

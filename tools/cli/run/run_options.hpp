@@ -11,7 +11,7 @@
 #include <CLI/CLI.hpp>
 
 #include "node/config/health_check.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/options/session_options.hpp"
 #include "tools/cli/options/slot_option.hpp"

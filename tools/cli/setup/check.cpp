@@ -24,7 +24,7 @@
 #include "node/config/known_ids.hpp"
 #include "node/config/secret.hpp"
 #include "node/config/setup.hpp"
-#include "protocol/status/findings.hpp"
+#include "protocol/findings/findings.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/keys/new_secrets.hpp"
 #include "tools/cli/options/daemon_options.hpp"

@@ -4,7 +4,7 @@
 #include <limits>
 #include <vector>
 
-#include "protocol/codec.hpp"
+#include "protocol/wire/codec.hpp"
 
 namespace bellwether::cli {
 

@@ -7,10 +7,10 @@
 #include <variant>
 #include <vector>
 
-#include "protocol/status/findings.hpp"
-#include "protocol/status/mesh_forecast.hpp"
+#include "protocol/base/wording.hpp"
+#include "protocol/findings/findings.hpp"
+#include "protocol/findings/mesh_forecast.hpp"
 #include "protocol/status/workers.hpp"
-#include "protocol/wording.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/options/duration_option.hpp"

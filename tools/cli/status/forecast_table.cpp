@@ -5,8 +5,8 @@
 #include <set>
 #include <vector>
 
+#include "protocol/base/wording.hpp"
 #include "protocol/status/workers.hpp"
-#include "protocol/wording.hpp"
 #include "tools/cli/status/shard_table.hpp"
 #include "tools/cli/text/table.hpp"
 

@@ -1,7 +1,7 @@
 #include "tools/cli/status/job_table.hpp"
 
-#include "protocol/jobs/slot.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/base/slot.hpp"
+#include "protocol/base/wording.hpp"
 #include "tools/cli/text/table.hpp"
 
 namespace bellwether::cli {

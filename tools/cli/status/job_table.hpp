@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "protocol/jobs/job_status.hpp"
+#include "protocol/status/job_status.hpp"
 #include "tools/cli/text/table.hpp"
 
 namespace bellwether::cli {

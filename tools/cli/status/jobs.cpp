@@ -5,8 +5,8 @@
 #include <variant>
 #include <vector>
 
-#include "protocol/local_fields.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
+#include "protocol/local/local_fields.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/options/duration_option.hpp"

@@ -6,9 +6,9 @@
 #include <set>
 #include <utility>
 
-#include "protocol/shards.hpp"
+#include "protocol/base/shards.hpp"
+#include "protocol/base/wording.hpp"
 #include "protocol/status/workers.hpp"
-#include "protocol/wording.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/text/table.hpp"
 

@@ -5,7 +5,7 @@
 #include <variant>
 #include <vector>
 
-#include "protocol/types.hpp"
+#include "protocol/base/types.hpp"
 #include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/text/screen.hpp"
 

@@ -5,8 +5,8 @@
 #include <variant>
 
 #include "client/control.hpp"
-#include "protocol/local_codec.hpp"
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
+#include "protocol/local/local_codec.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/status/job_table.hpp"
 

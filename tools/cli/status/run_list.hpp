@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <optional>
 
-#include "protocol/types.hpp"
+#include "protocol/base/types.hpp"
 #include "tools/cli/text/json_fields.hpp"
 #include "tools/cli/text/table.hpp"
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "protocol/base/wording.hpp"
 #include "protocol/status/sets.hpp"
-#include "protocol/wording.hpp"
 #include "tools/cli/text/table.hpp"
 
 namespace bellwether::cli {

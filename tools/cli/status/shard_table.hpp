@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "protocol/status.hpp"
+#include "protocol/status/status.hpp"
 #include "tools/cli/text/screen.hpp"
 
 namespace bellwether::cli {

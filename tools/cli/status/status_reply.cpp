@@ -3,8 +3,8 @@
 #include <set>
 #include <utility>
 
-#include "protocol/shards.hpp"
-#include "protocol/status/codec.hpp"
+#include "protocol/base/shards.hpp"
+#include "protocol/local/status_codec.hpp"
 #include "tools/cli/status/shard_table.hpp"
 
 namespace bellwether::cli {

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "client/control.hpp"
-#include "protocol/local_codec.hpp"
-#include "protocol/status.hpp"
-#include "protocol/types.hpp"
+#include "protocol/base/types.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/status/status.hpp"
 #include "tools/cli/text/json_fields.hpp"
 
 namespace bellwether::cli {

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
 #include "tools/cli/status/shard_table.hpp"
 #include "tools/cli/text/table.hpp"
 

@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
-#include "protocol/status.hpp"
-#include "protocol/status/mesh_forecast.hpp"
+#include "protocol/findings/mesh_forecast.hpp"
+#include "protocol/status/status.hpp"
 #include "tools/cli/text/screen.hpp"
 
 namespace bellwether::cli {

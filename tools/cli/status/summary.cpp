@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "node/config/config_error.hpp"
+#include "protocol/base/wording.hpp"
 #include "protocol/status/workers.hpp"
-#include "protocol/wording.hpp"
 #include "tools/cli/status/shard_table.hpp"
 
 namespace bellwether::cli {

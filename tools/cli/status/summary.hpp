@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "protocol/status/findings.hpp"
-#include "protocol/status/mesh_forecast.hpp"
+#include "protocol/findings/findings.hpp"
+#include "protocol/findings/mesh_forecast.hpp"
 #include "tools/cli/status/mesh_table.hpp"
 
 namespace bellwether::cli {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "protocol/base/wording.hpp"
 #include "protocol/status/workers.hpp"
-#include "protocol/wording.hpp"
 
 namespace bellwether::cli {
 

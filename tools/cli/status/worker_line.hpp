@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "protocol/status.hpp"
+#include "protocol/status/status.hpp"
 
 namespace bellwether::cli {
 

@@ -9,7 +9,7 @@
 #include <variant>
 #include <vector>
 
-#include "protocol/params.hpp"
+#include "protocol/base/params.hpp"
 
 namespace bellwether::node {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <fstream>
 
-#include "protocol/codec.hpp"
+#include "protocol/wire/codec.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::node {

@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include "protocol/params.hpp"
+#include "protocol/base/params.hpp"
 
 namespace bellwether::node {
 namespace {

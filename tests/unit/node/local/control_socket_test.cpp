@@ -5,7 +5,7 @@
 
 #include <unistd.h>
 
-#include "protocol/session_codec.hpp"
+#include "protocol/local/session_codec.hpp"
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/temporary_directory.hpp"
 

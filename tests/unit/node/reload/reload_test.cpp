@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "protocol/local_codec.hpp"
+#include "protocol/local/local_codec.hpp"
 #include "tests/support/mesh_file.hpp"
 #include "tests/support/mesh_keys.hpp"
 #include "tests/support/no_new_threads.hpp"

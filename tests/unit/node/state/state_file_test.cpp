@@ -14,7 +14,7 @@
 #include <gtest/gtest.h>
 
 #include "node/state/database.hpp"
-#include "protocol/core/quorum.hpp"
+#include "protocol/peers/quorum.hpp"
 #include "tests/support/temporary_directory.hpp"
 #include "tests/support/watched_disk.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "protocol/core/quorum.hpp"
+#include "protocol/peers/quorum.hpp"
 
 namespace bellwether::node {
 namespace {

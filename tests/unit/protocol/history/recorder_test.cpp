@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
 #include "tests/support/led_by_session.hpp"
 #include "tests/support/recorders.hpp"
 

@@ -4,10 +4,10 @@
 
 #include <map>
 
+#include "protocol/base/shards.hpp"
+#include "protocol/findings/losses.hpp"
 #include "protocol/history/recorder.hpp"
 #include "protocol/history/telling.hpp"
-#include "protocol/shards.hpp"
-#include "protocol/status/losses.hpp"
 
 namespace bellwether::protocol {
 namespace {

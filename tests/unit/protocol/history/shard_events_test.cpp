@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "protocol/history/sentence.hpp"
-#include "protocol/local_codec.hpp"
+#include "protocol/local/local_codec.hpp"
 
 namespace bellwether::protocol {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "protocol/codec.hpp"
+#include "protocol/wire/codec.hpp"
 #include "tests/support/job_records.hpp"
 #include "tests/support/wire_messages.hpp"
 

@@ -5,10 +5,10 @@
 #include <utility>
 #include <vector>
 
-#include "protocol/local_codec.hpp"
-#include "protocol/shards.hpp"
-#include "protocol/status/codec.hpp"
-#include "protocol/status/findings.hpp"
+#include "protocol/base/shards.hpp"
+#include "protocol/findings/findings.hpp"
+#include "protocol/local/local_codec.hpp"
+#include "protocol/local/status_codec.hpp"
 #include "protocol/status/sets.hpp"
 
 namespace bellwether::protocol {

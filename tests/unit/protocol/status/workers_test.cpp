@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "protocol/status/mesh_forecast.hpp"
-#include "protocol/status/readiness.hpp"
+#include "protocol/findings/mesh_forecast.hpp"
+#include "protocol/findings/readiness.hpp"
 #include "tests/unit/protocol/status/seen_mesh.hpp"
 
 namespace bellwether::protocol {

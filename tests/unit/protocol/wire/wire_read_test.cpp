@@ -4,8 +4,8 @@
 #include <msgpack.hpp>
 #include <functional>
 
-#include "protocol/codec.hpp"
-#include "protocol/params.hpp"
+#include "protocol/base/params.hpp"
+#include "protocol/wire/codec.hpp"
 #include "tests/support/wire_messages.hpp"
 
 namespace bellwether::protocol {

@@ -2,7 +2,7 @@
 // or raise wire_version instead.
 #include <gtest/gtest.h>
 
-#include "protocol/codec.hpp"
+#include "protocol/wire/codec.hpp"
 #include "tests/support/wire_messages.hpp"
 
 namespace bellwether::protocol {

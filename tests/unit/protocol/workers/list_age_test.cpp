@@ -5,7 +5,7 @@
 #include <random>
 #include <string>
 
-#include "protocol/params.hpp"
+#include "protocol/base/params.hpp"
 
 namespace bellwether::protocol {
 namespace {

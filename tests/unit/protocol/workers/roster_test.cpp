@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "protocol/codec.hpp"
+#include "protocol/wire/codec.hpp"
 
 namespace bellwether::protocol {
 namespace {

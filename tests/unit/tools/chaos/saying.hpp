@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <string>
 
-#include "protocol/local_messages.hpp"
-#include "protocol/time.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/messages/local_messages.hpp"
 #include "tools/chaos/history.hpp"
 
 namespace bellwether::chaos {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "protocol/jobs/slot.hpp"
+#include "protocol/base/slot.hpp"
 
 namespace bellwether::cli {
 namespace {

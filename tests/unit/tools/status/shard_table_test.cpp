@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "protocol/shards.hpp"
+#include "protocol/base/shards.hpp"
 #include "tests/unit/protocol/status/seen_mesh.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/status/forecast_table.hpp"

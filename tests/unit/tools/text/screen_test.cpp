@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "protocol/wording.hpp"
+#include "protocol/base/wording.hpp"
 
 namespace bellwether::cli {
 namespace {

@@ -1,0 +1,53 @@
+#include "protocol/base/wording.hpp"
+
+#include <array>
+
+namespace bellwether::protocol {
+
+namespace {
+
+struct Unit {
+    Duration size;
+    const char* name;
+};
+
+std::string in(const Unit& unit, Duration duration) {
+    const auto whole = duration / unit.size;
+    const auto tenths = duration % unit.size / (unit.size / 10);
+    const bool is_exact_enough = whole >= 10 || tenths == 0;
+    return std::to_string(whole) + (is_exact_enough ? "" : "." + std::to_string(tenths)) + " " + unit.name;
+}
+
+}  // namespace
+
+std::string text(Duration duration) {
+    using namespace std::chrono_literals;
+    static constexpr std::array units{Unit{1h, "h"}, Unit{1min, "min"}, Unit{1s, "s"}, Unit{1ms, "ms"}};
+    if (duration < Duration::zero()) return "-" + text(duration == Duration::min() ? Duration::max() : -duration);
+    for (const Unit& unit : units) {
+        if (duration >= unit.size) return in(unit, duration);
+    }
+    return std::to_string(duration / 1us) + " us";
+}
+
+std::string joined(const std::vector<std::string>& names) {
+    constexpr std::size_t most = 3;
+    const std::size_t named = names.size() > most ? most - 1 : names.size();
+    std::string text;
+    for (std::size_t i = 0; i < named; ++i) {
+        text += (i == 0 ? "" : i + 1 == names.size() ? " and " : ", ") + names[i];
+    }
+    return named == names.size() ? text : text + " and " + std::to_string(names.size() - named) + " more";
+}
+
+std::string amount(std::size_t count, const std::string& noun) {
+    return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+}
+
+std::string_view cut(std::string_view text, std::size_t size) {
+    if (text.size() <= size) return text;
+    while (size > 0 && (static_cast<unsigned char>(text[size]) & 0xc0U) == 0x80) --size;
+    return text.substr(0, size);
+}
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,43 @@
+// Numbers and words of the protocol as people read them in a line.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <vector>
+
+#include "protocol/base/time.hpp"
+#include "protocol/base/types.hpp"
+
+namespace bellwether::protocol {
+
+// "350 us", "112 ms", "1.5 s", "29 s", "1 h": cut to the unit, with one decimal where one digit stands before it.
+[[nodiscard]] std::string text(Duration duration);
+
+// " for 112 ms more"
+[[nodiscard]] inline std::string for_more(Duration left) { return " for " + text(left) + " more"; }
+
+// "a", "a and b", "a, b and c", "a, b and 5 more"
+[[nodiscard]] std::string joined(const std::vector<std::string>& names);
+
+// "1 voter", "3 voters"
+[[nodiscard]] std::string amount(std::size_t count, const std::string& noun);
+
+// At most so many bytes of UTF-8, without half a character at the end.
+[[nodiscard]] std::string_view cut(std::string_view text, std::size_t size);
+
+template <class Tag, class Rep>
+[[nodiscard]] std::string text(Strong<Tag, Rep> strong) {
+    return std::to_string(strong.value);
+}
+
+[[nodiscard]] inline std::string text(std::size_t count) { return std::to_string(count); }
+
+template <class Enum>
+    requires std::is_enum_v<Enum>
+[[nodiscard]] std::string text(Enum value) {
+    return std::string{to_string(value)};
+}
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,119 @@
+#include "protocol/election/session.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <utility>
+
+namespace bellwether::protocol {
+
+namespace {
+
+// A session of priority 0 waits and never leads, as a witness does.
+bool has_priority(const Session& session) { return session.priority.value > 0; }
+
+}  // namespace
+
+void Sessions::join(Session session) {
+    heard_since_ = std::min(heard_since_, session.heard_at);
+    queue_.push_back(std::move(session));
+}
+
+void Sessions::hear(SessionId id, Time now, const std::optional<Condition>& condition,
+                    std::optional<Priority> priority) {
+    const auto note = [&](Session& session) {
+        session.heard_at = now;
+        session.condition = condition.value_or(session.condition);
+        session.priority = priority.value_or(session.priority);
+        session.stands_back &= !priority;
+    };
+    if (holder_ && holder_->session.id == id) {
+        return note(holder_->session);
+    }
+    const auto place = std::find_if(queue_.begin(), queue_.end(), [&](const Session& s) { return s.id == id; });
+    if (place != queue_.end()) {
+        note(*place);
+    }
+}
+
+bool Sessions::leave(SessionId id) {
+    return std::erase_if(queue_, [&](const Session& session) { return session.id == id; }) > 0;
+}
+
+std::vector<SessionId> Sessions::leave_silent(Time since) {
+    std::vector<SessionId> silent;
+    heard_since_ = never;
+    std::erase_if(queue_, [&](const Session& session) {
+        if (session.heard_at <= since) {
+            silent.push_back(session.id);
+            return true;
+        }
+        heard_since_ = std::min(heard_since_, session.heard_at);
+        return false;
+    });
+    return silent;
+}
+
+const Session* Sessions::front() const {
+    if (holder_ && holder_->end == SessionEnd::none) {
+        return &holder_->session;
+    }
+    const auto first = next();
+    return first == queue_.end() ? nullptr : &*first;
+}
+
+std::deque<Session>::const_iterator Sessions::next() const {
+    const auto fit = std::find_if(queue_.begin(), queue_.end(), [](const Session& session) {
+        return has_priority(session) && session.condition.health == Health::passes;
+    });
+    return fit == queue_.end() ? std::find_if(queue_.begin(), queue_.end(), has_priority) : fit;
+}
+
+Holder& Sessions::grant(Token token, Time valid_until, Time now) {
+    assert(!holder_ || holder_->end == SessionEnd::none);
+    if (!holder_) {
+        const auto first = next();
+        assert(first != queue_.end());
+        holder_ = Holder{.session = *first};
+        queue_.erase(first);
+    }
+    was_stopped_ = false;
+    note_kill({});
+    holder_->token = token;
+    holder_->valid_until = valid_until;
+    holder_->told_at = now;
+    holder_->stop_by = never;
+    holder_->killed = false;
+    return *holder_;
+}
+
+void Sessions::release() {
+    assert(holder_);
+    if (holder_->end == SessionEnd::none) {
+        heard_since_ = std::min(heard_since_, holder_->session.heard_at);
+        holder_->session.has_ignored_revoke = false;
+        queue_.push_front(std::move(holder_->session));
+    }
+    holder_.reset();
+}
+
+void Sessions::note_kill(Duration after, Overrun overrun) {
+    killed_after_ = after;
+    overrun_ = overrun;
+}
+
+bool Sessions::has_waiting_service_without_shards() const {
+    return std::ranges::any_of(queue_,
+                               [](const Session& session) { return session.is_service && session.shards == 0; });
+}
+
+const Session* Sessions::failing() const {
+    const auto has_failed = [](const Session& session) {
+        const Condition& check = session.condition;
+        return check.health == Health::fails || (check.health == Health::unsure && !check.text.empty());
+    };
+    if (holder_ && has_failed(holder_->session)) return &holder_->session;
+    const auto place = std::find_if(queue_.begin(), queue_.end(), has_failed);
+    return place == queue_.end() ? nullptr : &*place;
+}
+
+}  // namespace bellwether::protocol

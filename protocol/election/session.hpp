@@ -1,0 +1,123 @@
+// The processes of one host that stand for one election, and what the one that leads may believe.
+// docs/internals/rules.md, "Sessions". This only keeps the list: protocol/election/holding.cpp has the rules.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <vector>
+
+#include "protocol/base/health.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/base/types.hpp"
+#include "protocol/step/event.hpp"
+
+namespace bellwether::protocol {
+
+// Why a session may not join an election of hosts.
+inline constexpr const char* hosts_stand_text =
+    "this election chooses a host, not a process: choose another one, or declare it with candidate = \"session\"";
+
+struct Session {
+    SessionId id{};
+    Priority priority{};  // Capped by the node's.
+    bool forks{};
+    std::vector<std::uint8_t> metadata{};
+    std::uint32_t metadata_version{};
+    Time heard_at{};  // Its last word.
+    Condition condition{};  // By its own word.
+    bool is_job{};  // A scheduled job: it ends by itself, and would not be repeated on another host.
+    Time patient_until = long_ago;  // So long its host waits for a process on a host of higher priority.
+    bool is_service{};
+    std::uint16_t shards{};
+    bool stands_back{};
+    std::uint32_t pid{};  // For people; 0: not known.
+    bool has_ignored_revoke{};  // For people, too.
+    Duration grace{};  // So long its work may need to stop.
+};
+
+// Why a session that may still act stands no more.
+enum class SessionEnd : std::uint8_t {
+    none,
+    silent,
+    lost,  // Its process has ended; processes that it named may still act.
+    gone,  // All have ended, but it may have children that are not known.
+};
+
+// The one session of the host that was granted a token and may act with it. Until valid_until; or until it says, or it
+// is seen, that it does not.
+struct Holder {
+    Session session{};
+    Token token{};
+    Time valid_until{};
+    Time told_at{};         // Granted or extended.
+    Time stop_by = never;   // It was told to stop, and has so long to answer.
+    SessionEnd end{};
+    bool killed{};          // What it named was, since it was last told a valid_until.
+    Time revoked_at{};      // With stop_by. For people.
+};
+
+class Sessions {
+public:
+    [[nodiscard]] bool empty() const { return queue_.empty() && !holder_; }
+    [[nodiscard]] std::size_t size() const { return queue_.size() + (holder_ ? 1U : 0U); }
+
+    // The last in the queue.
+    void join(Session session);
+    // A word of it at this time, if it stands.
+    void hear(SessionId id, Time now, const std::optional<Condition>& condition = {},
+              std::optional<Priority> priority = {});
+    // One that waits leaves. Whether it was there.
+    bool leave(SessionId id);
+    // Those that wait and have said nothing since this moment leave.
+    [[nodiscard]] std::vector<SessionId> leave_silent(Time since);
+    // None of those that wait was silent longer. A lower bound, and cheap.
+    [[nodiscard]] Time heard_since() const { return heard_since_; }
+
+    // The one that leads, or would: the holder, if it stands, else the first that joined, of those whose check passes
+    // if there is one. nullptr: none stands.
+    [[nodiscard]] const Session* front() const;
+    // The first that waits, even if its priority is 0, as that of `run` is until its check has passed.
+    [[nodiscard]] const Session* first_waiting() const { return queue_.empty() ? nullptr : &queue_.front(); }
+    // The first session, whether it acts or waits: the leader repeats its metadata.
+    [[nodiscard]] const Session* speaker() const { return holder_ ? &holder_->session : front(); }
+
+    [[nodiscard]] bool has_waiting_service_without_shards() const;
+
+    // One whose own check has failed; nullptr if there is none.
+    [[nodiscard]] const Session* failing() const;
+
+    [[nodiscard]] Holder* holder() { return holder_ ? &*holder_ : nullptr; }
+    [[nodiscard]] const Holder* holder() const { return holder_ ? &*holder_ : nullptr; }
+    [[nodiscard]] bool runs_job() const {
+        return holder_ && holder_->session.is_job && holder_->end == SessionEnd::none;
+    }
+    // To the front; a holder that is there gets the new token in the place of its old one.
+    Holder& grant(Token token, Time valid_until, Time now);
+    // It acts no more: it waits again, in front, or if it stands no more it has left.
+    void release();
+
+    // A session has resigned because its job was stopped cleanly. This holds until the next grant.
+    void note_stop() { was_stopped_ = true; }
+    [[nodiscard]] bool was_stopped() const { return was_stopped_; }
+
+    // The work of the last holder had not stopped within this time; 0: it had. This holds until the next grant, too.
+    void note_kill(Duration after, Overrun overrun = {});
+    [[nodiscard]] Overrun overrun() const { return overrun_; }
+    [[nodiscard]] Duration killed_after() const { return killed_after_; }
+
+private:
+    [[nodiscard]] std::deque<Session>::const_iterator next() const;
+
+    std::deque<Session> queue_;  // Waiting, in the order in which they joined.
+    std::optional<Holder> holder_;
+    Time heard_since_ = never;
+    bool was_stopped_ = false;
+    Duration killed_after_{};
+    Overrun overrun_{};
+
+    friend struct Inspector;
+};
+
+}  // namespace bellwether::protocol

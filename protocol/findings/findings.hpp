@@ -1,0 +1,55 @@
+// What is wrong in a mesh. This is the only place that judges it: the command line, /mesh, the page and the metrics
+// show what findings() returns. codes.hpp has the kinds.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "protocol/findings/codes.hpp"
+#include "protocol/msgpack/map_writer.hpp"
+#include "protocol/status/status.hpp"
+
+namespace bellwether::protocol {
+
+[[nodiscard]] std::string_view to_string(Severity severity);
+
+struct Finding {
+    Finding(FindingCode kind, std::string what, std::string step = {});
+
+    // The same finding, with one thing changed.
+    [[nodiscard]] Finding as(Severity other) &&;
+    [[nodiscard]] Finding on(std::string about_host) &&;
+    [[nodiscard]] Finding of(std::vector<ElectionName> about_elections) &&;
+
+    // It is not that a leader lacks: leaders or their tokens cannot be trusted.
+    [[nodiscard]] bool is_unsafe() const { return alert == "InDanger"; }
+
+    Severity severity;
+    std::string code;
+    std::string_view alert;
+    std::string sentence;  // What is wrong. Up to its first colon, it is fit for a headline.
+    std::string remedy;    // What to do; "" if nothing needs to be done.
+    std::string host{};    // Only where that host may tell the same with more details.
+    std::vector<ElectionName> elections{};
+    std::string election{};  // For an alert to name. Codes of 0.2.0 have none, so their metrics keep their labels.
+};
+using Findings = std::vector<Finding>;
+
+// Under the key "findings".
+void write_findings(MapWriter& map, const Findings& found);
+
+// All that one node can tell, the worst first. A healthy mesh has none.
+[[nodiscard]] Findings findings(const Status& status);
+
+// The same, and what other nodes of the mesh know only of themselves.
+[[nodiscard]] Findings findings(const Status& status, const std::vector<const Status*>& others);
+
+[[nodiscard]] Finding finding_of(const std::string& host, const Trouble& trouble);
+
+// Says what it means that a heartbeat of so many bytes takes several packets; "" if it takes one.
+[[nodiscard]] std::string about_packets(std::size_t heartbeat);
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,248 @@
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "protocol/base/wording.hpp"
+#include "protocol/findings/looks.hpp"
+#include "protocol/findings/mesh_forecast.hpp"
+#include "protocol/status/sets.hpp"
+#include "protocol/status/workers.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+// A node that too few others hear may hear a leader, which has its majority without this one.
+bool follows_all_leaders(const Status& status) {
+    const auto& all = status.elections;
+    return std::any_of(all.begin(), all.end(), [](const ElectionStatus& each) { return each.leader != nobody; }) &&
+           std::none_of(all.begin(), all.end(), [&](const ElectionStatus& each) { return status.lacks_leader(each); });
+}
+
+// Why a voter is not among the candidates.
+std::string excuse_of(const Status& status, const ElectionStatus& election, const PeerStatus& peer) {
+    if (!status.hears(peer) || peer.leaving) return "down";
+    if (peer.draining) return "drained";
+    if (!peer.same_membership) return "on another list of voters";
+    if (election.candidate == Candidacy::node) return peer.version.empty() ? "not eligible" : "at priority 0";
+    if (peer.fails_job(election.name)) return "failing the check of the job";
+    return peer.holds_back(election.name) ? "not eligible" : "without a process";
+}
+
+std::string own_excuse(const Status& status, const ElectionStatus& election) {
+    if (status.draining) return "drained";
+    if (election.job_condition.health != Health::passes) return "failing the check of the job";
+    if (election.candidate == Candidacy::session && election.sessions == 0) return "without a process";
+    if (election.priority == Priority{}) return "at priority 0";
+    return "not eligible (" + election.hindrance + ")";
+}
+
+// "a is down; b and c are drained", in the same order on every node.
+std::string excuses(const Status& status, const ElectionStatus& election) {
+    std::map<std::string, std::set<std::string>> voters;
+    if (may_lead(status)) voters[own_excuse(status, election)].insert(status.name);
+    for (const PeerStatus& peer : status.peers) {
+        if (peer.voter) voters[excuse_of(status, election, peer)].insert(peer.name);
+    }
+    std::string all;
+    for (const auto& [excuse, names] : voters) {
+        all += (all.empty() ? "" : "; ") + joined({names.begin(), names.end()}) +
+               (names.size() == 1 ? " is " : " are ") + excuse;
+    }
+    return all + (!involves_workers(status) ? ""
+                  : status.is_worker        ? "; no other worker is ready"
+                                            : "; no worker is ready");
+}
+
+// This node learns of an election only when a node campaigns in it.
+std::set<ElectionName> never_begun(const Status& status) {
+    std::set<ElectionName> names;
+    for (const PeerStatus& peer : status.peers) {
+        if (!status.hears(peer)) continue;
+        names.insert(peer.failing_jobs.begin(), peer.failing_jobs.end());
+        names.insert(peer.hindered_jobs.begin(), peer.hindered_jobs.end());
+    }
+    for (const ElectionStatus& election : status.elections) names.erase(election.name);
+    for (const PauseStatus& pause : status.pauses) names.erase(pause.name);
+    return names;
+}
+
+// A change of the voters needs a majority of the present list. Those that it removes may be needed for that.
+std::string remedy_for_no_majority(const Status& status) {
+    if (status.is_worker) return "remove what keeps it from the voters; it goes on trying";
+    std::vector<std::string> lost;
+    std::size_t able = status.voter && !status.new_state ? 1 : 0;
+    for (const PeerStatus& peer : status.peers) {
+        const bool is_wanted = std::ranges::count(status.wanted_voters, peer.id) > 0;
+        if (peer.voter && !status.hears(peer) && !is_wanted) lost.push_back(peer.name);
+        if (peer.voter && (status.hears(peer) ? !peer.new_state : is_wanted)) ++able;
+    }
+    if (status.change.empty() || lost.empty() || able >= status.quorum) {
+        return "start the missing voters, or repair the network between them";
+    }
+    return "the change of the voters cannot finish without " + joined(lost) +
+           ". If that is lost for good, stop every daemon, and start each once with --adopt-voters. The risk: a daemon "
+           "that you miss may lead beside the others, and a token that only lost disks knew may be given again";
+}
+
+// Of several shards, the first stands for all.
+Finding without_leader(const Status& status, const ElectionGroup& group) {
+    const ElectionStatus not_begun{.name = group.elections.front(), .candidate = Candidacy::session};
+    const ElectionStatus* known = status.find(not_begun.name);
+    const ElectionStatus& election = known != nullptr ? *known : not_begun;
+    const std::string lack = group.label + (group.elections.size() == 1 ? " has" : " have") + " no leader";
+    if (!status.has_applicant(election)) {
+        return {"no_process", lack + ": it is required, and no process is a candidate",
+                remedy_for_gone(status, group, "start the service")};
+    }
+    if (!has_candidate(election) && !status.is_of_first_release) {
+        return {"no_candidate", lack + ", as no node may lead: " + excuses(status, election),
+                "remove the obstacle on one of these hosts; `bellwether undrain` ends a drain"};
+    }
+    const bool knows_why = may_lead(status) && !election.hindrance.empty();
+    return {"no_leader", lack + (knows_why ? ": " + status.name + " says that " + election.hindrance : ""),
+            "if this lasts, `bellwether status` on the other hosts says what keeps them from leading"};
+}
+
+Finding standing_back(const Status& status, const ElectionStatus& service) {
+    std::vector<std::string> hosts = status.names_of(service.standing_back);
+    std::ranges::sort(hosts);
+    return Finding{"stands_back",
+                   joined(hosts) + (hosts.size() == 1 ? " stands" : " stand") + " back from " + service.name.str() +
+                       ": its command kept failing there, so other hosts go first",
+                   "repair what made it fail, and restart `bellwether run` on " + joined(hosts)}
+        .of({service.name});
+}
+
+// A shard stands back only while its earlier function has not returned.
+Finding hung_shards(const Status& status, const ElectionGroup& shards) {
+    std::set<std::string> names;
+    bool is_unworked = false;
+    for (const ElectionName& name : shards.elections) {
+        const ElectionStatus& shard = *status.find(name);
+        for (const NodeId host : shard.standing_back) names.insert(status.name_of(host));
+        is_unworked |= shard.leader == nobody && shard.candidates.empty() && !shard.is_paused;
+    }
+    const std::string hosts = joined({names.begin(), names.end()});
+    return Finding{"job_failed",
+                   "the job of " + label_with_numbers(status, shards.elections) +
+                       " was stuck: its function still hangs on " + hosts +
+                       (is_unworked ? ", and no other host can take it" : ""),
+                   "find out on " + hosts + " what it waits for, and restart that process"}
+        .of(shards.elections)
+        .as(is_unworked ? Severity::critical : Severity::warning);
+}
+
+}  // namespace
+
+bool hangs_somewhere(const ElectionStatus& election) { return election.shards != 0 && !election.standing_back.empty(); }
+
+void look_at_leaders(Findings& found, const Status& status) {
+    if (!status.first_boot_waits_for.empty()) {
+        add_to(found,
+               {"first_boot_waits",
+                "the first start of the mesh waits for " + joined(status.names_of(status.first_boot_waits_for)),
+                "start them with this file and its keys. Only if this mesh has never run, you may found it with a file "
+                "without them, and add them later with `bellwether member add`"});
+        return;
+    }
+    const std::size_t linked = may_lead(status) ? status.linked : status.voters_up();
+    if (status.is_worker && status.voters == 0) {
+        add_to(found, {"no_majority", status.name + " is linked to no majority: no voter has accepted it yet",
+                       remedy_for_no_majority(status)});
+        return;
+    }
+    if (linked < status.quorum) {
+        const bool is_only_starting =
+            status.voter && status.quarantine_left > Duration{} && status.voters_up() + 1 >= status.quorum;
+        add_to(found,
+               {"no_majority",
+                status.name + " is linked to no majority: " + amount(linked, "voter") + " of " + text(status.voters) +
+                    ", and " + text(status.quorum) + (status.quorum == 1 ? " is needed" : " are needed"),
+                is_only_starting ? "wait until this node votes" : remedy_for_no_majority(status)});
+        if (!status.is_worker && follows_all_leaders(status)) found.back().severity = Severity::warning;
+        return;
+    }
+    std::vector<ElectionName> leaderless;
+    std::vector<ElectionName> let_go;
+    for (const ElectionStatus& election : status.elections) {
+        if (!status.lacks_leader(election) || election.is_retried) continue;  // Its failures are the finding.
+        if (status.is_worker && election.sessions == 0) continue;
+        if (hangs_somewhere(election) && election.candidates.empty()) continue;
+        (has_just_been_let_go(election) ? let_go : leaderless).push_back(election.name);
+    }
+    if (!status.is_worker) std::ranges::copy(never_begun(status), std::back_inserter(leaderless));
+    for (const ElectionGroup& group : status.grouped(leaderless))
+        found.push_back(without_leader(status, group).of(group.elections));
+    if (let_go.empty()) return;
+    found.push_back(
+        Finding{"handing_over", "the leader of " + status.label_of(let_go) + " has just let go"}.of(let_go));
+}
+
+// Elections that only one node may lead. If the majority is at risk, other findings say why.
+void look_at_successors(Findings& found, const Status& status) {
+    const auto forecast = forecast_of(status);
+    if (!forecast) return;
+    // Scheduled jobs, paused work, work whose candidates come and go, and work that must not spread.
+    std::set<std::string> exempt;
+    for (const ElectionStatus& election : status.elections) {
+        if (status.is_scheduled(election) || election.is_retried || election.is_paused)
+            exempt.insert(election.name.str());
+    }
+    for (const Finding& finding : found) {
+        if (finding.code != "name_misspelt") continue;
+        for (const ElectionName& name : finding.elections) exempt.insert(name.str());
+    }
+    for (const HostDeath& death : forecast->deaths) {
+        std::vector<ElectionName> elections;
+        for (const Succession& change : death.changes) {
+            if (exempt.contains(change.election)) continue;
+            const ElectionName name = ElectionName::parse(change.election).value_or(ElectionName{});
+            const ElectionStatus& election = *status.find(name);
+            const bool lacks_votes =
+                is_worker(status, election.leader) && (change.leader != death.host || election.ready_workers > 0);
+            if (death.has_quorum && change.next.empty() && !lacks_votes) elections.push_back(name);
+        }
+        if (elections.empty()) continue;
+        const bool is_on_worker = is_worker(status, status.find(elections.front())->leader);
+        add_to(found, {"no_successor", "only " + death.host + " may lead " + status.label_of(elections),
+                       is_on_worker
+                           ? "start the service on a second worker"
+                           : "let another host lead: start the job there, undrain it, or give it a priority above 0"});
+        if (is_on_worker) found.back().severity = Severity::info;  // A group may have scaled down to one.
+    }
+}
+
+// It takes the place of the failures that have led to it, and lasts for as long as the work hangs.
+void look_at_hung_work(Findings& found, const Status& status) {
+    std::vector<ElectionName> hung;
+    for (const ElectionStatus& election : status.elections) {
+        if (hangs_somewhere(election)) hung.push_back(election.name);
+    }
+    for (const ElectionGroup& shards : status.grouped(hung)) found.push_back(hung_shards(status, shards));
+}
+
+void look_at_waits(Findings& found, const Status& status) {
+    std::map<NodeId, std::vector<ElectionName>> waits;
+    for (const ElectionStatus& election : status.elections) {
+        if (!election.standing_back.empty() && !election.keeps_failing && election.shards == 0)
+            found.push_back(standing_back(status, election));
+        // It would do harm to send work back to a host on which it fails.
+        if (election.waiting_node == nobody || has_failed_lately(status, election.name)) continue;
+        waits[election.waiting_node].push_back(election.name);
+    }
+    for (const auto& [id, names] : waits) {
+        for (const auto& [label, elections] : status.grouped(names)) {
+            const ElectionStatus& first = *status.find(elections.front());
+            add_to(found, {"preemption_waits",
+                           status.name_of(id) + " has lost the lead before, so it waits" +
+                               for_more(first.preemption_wait) + " before it takes over " + label,
+                           "`bellwether transfer " + status.name_of(id) + " --election " + first.name.str() +
+                               "` ends the wait" + (elections.size() == 1 ? "" : " for one shard")});
+        }
+    }
+}
+
+}  // namespace bellwether::protocol

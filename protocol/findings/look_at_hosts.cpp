@@ -1,0 +1,148 @@
+// Faults of a host that cost nothing today, and a leader at the next failover or restart.
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "protocol/base/wording.hpp"
+#include "protocol/findings/looks.hpp"
+#include "protocol/jobs/ledger.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+// A % stands for the name of the host.
+struct TroubleWords {
+    FindingCode kind;
+    std::string_view sentence;
+    std::string_view remedy;
+};
+
+constexpr auto known_troubles = std::to_array<TroubleWords>({
+    {"disk_full", "the disk of % is full, so it records no scheduled job",
+     "make room on the file system of the state directory of %"},
+    {"disk_fails", "the disk of % cannot be written, so its next vote ends its daemon",
+     "make the state directory of % writable again"},
+    {"slow_disk", "the disk of % is too slow, so its votes come too late",
+     "take load off that disk, use a faster one, or raise timing.lease on all nodes"},
+    {"state_deleted", "the state of % was deleted, so it forgets its votes when it restarts",
+     "restart the daemon of % while all other voters are up"},
+    {"reload_refused", "% runs on with the settings and keys that it has",
+     "correct that before the daemon restarts, and reload"},
+    {"limit_near", "% is near a limit", "raise that limit on %, and restart its daemon"},
+    {"revoke_ignored", "a process on % does not stop when it is told to, so no hand-over can finish",
+     "end that process on %, and another one takes over; if it only needs more time, raise its grace"},
+    {"shard_name_taken", "a service on % does not start, because a shard has its name",
+     "give that service another election on all hosts"},
+    {"worker_key_refused", "% refuses the key of a worker",
+     "give that host the present workers.toml and its key; if the key is new, put it into the file of % and reload"},
+    {"no_pidfd", "% cannot watch processes, so the next leader waits for the lease of one that dies",
+     "use Linux 5.3 or later on %, and let its container call pidfd_open"},
+});
+constexpr TroubleWords unknown_trouble{"host_trouble", "% reports a fault", ""};
+
+std::string about_host(const std::string& host, std::string_view pattern) {
+    std::string words{pattern};
+    if (const std::size_t place = words.find('%'); place != std::string::npos) words.replace(place, 1, host);
+    return words;
+}
+
+void look_at_report(Findings& found, const Status& status, const std::string& host, const SelfReport& report) {
+    for (const Trouble& trouble : report.troubles) found.push_back(finding_of(host, trouble));
+    if (host == status.name || report.unreached.empty()) return;  // Of its own connections a node knows more.
+    const std::string others = joined(status.names_of(report.unreached));
+    add_to(found, {"connection_fails", host + " cannot reach the vote port of " + others,
+                   "check the firewall for both ports of " + others + "; `bellwether status` on " + host +
+                       " says what the connection does"});
+}
+
+constexpr std::uint64_t tolerance_s = 120;
+using HostTime = std::pair<std::string, std::uint64_t>;
+
+std::uint64_t between(std::uint64_t a, std::uint64_t b) { return std::max(a, b) - std::min(a, b); }
+
+std::vector<HostTime> times_of_day(const Status& status) {
+    std::vector<HostTime> times{{status.name, status.unix_s}};
+    for (const PeerStatus& peer : status.peers) {
+        if (peer.unix_s != 0 && status.hears(peer)) times.emplace_back(peer.name, peer.unix_s);
+    }
+    return times;
+}
+
+// The time of day that most hosts are near counts as right. Of two, it is that of this node.
+HostTime right_time(const std::vector<HostTime>& times) {
+    const auto agreeing = [&](const auto& one) {
+        return std::ranges::count_if(times,
+                                     [&](const auto& each) { return between(one.second, each.second) < tolerance_s; });
+    };
+    return *std::ranges::max_element(times, {}, agreeing);
+}
+
+void compare_times(Findings& found, const HostTime& judged, const HostTime& trusted) {
+    const auto& [host, time] = judged;
+    const auto& [witness, right] = trusted;
+    if (between(time, right) < tolerance_s) return;
+    const std::string minutes = std::to_string((between(time, right) + 30) / 60) + " min";
+    add_to(found, {"time_differs",
+                   "the clock of " + host + " is " + minutes + (time > right ? " ahead of" : " behind") + " that of " +
+                       witness + ", and scheduled jobs need the time of day within 5 min",
+                   "set the clock that is wrong, and let NTP keep it right"});
+}
+
+void look_at_times_of_day(Findings& found, const Status& status) {
+    const std::vector<HostTime> times = times_of_day(status);
+    const HostTime trusted = right_time(times);
+    for (const HostTime& each : times) compare_times(found, each, trusted);
+}
+
+}  // namespace
+
+Finding finding_of(const std::string& host, const Trouble& trouble) {
+    const auto* known =
+        std::ranges::find(known_troubles, trouble.code, [](const auto& each) { return each.kind->code; });
+    const TroubleWords& words = known != known_troubles.end() ? *known : unknown_trouble;
+    return {words.kind, about_host(host, words.sentence) + (trouble.text.empty() ? "" : ": " + trouble.text),
+            about_host(host, words.remedy)};
+}
+
+bool is_clock_ahead(const Status& status) {
+    return status.unix_s >= right_time(times_of_day(status)).second + tolerance_s;
+}
+
+void look_at_own_host(Findings& found, const Status& status) {
+    look_at_report(found, status, status.name, status.report);
+    const auto look_at_limit = [&](std::size_t used, std::size_t limit, const std::string& what) {
+        if (10 * used < 9 * limit) return;
+        add_to(found, {"limit_near",
+                       status.name + " is near a limit: it has " + text(used) + " " + what + " of " + text(limit),
+                       "use fewer names or shards, or a second mesh"});
+    };
+    std::size_t in_use = 0;
+    std::size_t sessions = 0;
+    for (const ElectionStatus& election : status.elections) {
+        in_use += election.leader != nobody || election.sessions > 0 || election.candidate == Candidacy::node ? 1U : 0U;
+        sessions += election.sessions;
+    }
+    look_at_limit(in_use, max_elections, "elections in use");
+    look_at_limit(sessions, max_sessions, "sessions");
+    look_at_limit(status.job_records, jobs::max_records, "records of scheduled jobs");
+}
+
+void look_at_other_hosts(Findings& found, const Status& status) {
+    constexpr std::size_t too_many_crashes = 3;
+    for (const PeerStatus& peer : status.peers) {
+        if (peer.other_mesh) continue;
+        if (status.hears(peer)) look_at_report(found, status, peer.name, peer.report);
+        if (peer.crashes < too_many_crashes) continue;
+        add_to(found, {"node_crashes",
+                       "the daemon of " + peer.name + " keeps crashing: " + amount(peer.crashes, "time") + " in " +
+                           text(crash_memory),
+                       "the logs of that host say why; after the repair, restart its daemon to end this finding"});
+    }
+    look_at_times_of_day(found, status);
+}
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,237 @@
+#include <algorithm>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "protocol/base/wording.hpp"
+#include "protocol/findings/looks.hpp"
+#include "protocol/status/older_daemons.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+constexpr const char* match_modes = "give all hosts the same security.mode, and restart what differs";
+
+std::string after_colon(const std::string& detail) { return detail.empty() ? "" : ": " + detail; }
+
+std::string silence_of(const PeerStatus& peer) {
+    if (!peer.heard_ago) return peer.name + " was never heard";
+    if (peer.leaving) return peer.name + " was shut down " + text(*peer.heard_ago) + " ago";
+    return peer.name + " has been silent for " + text(*peer.heard_ago);
+}
+
+// Empty unless the connection shows that a daemon runs there.
+std::string remedy_for_running(const Status& status, const PeerStatus& peer) {
+    // The key that the node uses may be one that was revoked on purpose.
+    const auto match_keys_of = [](const std::string& name) {
+        return "give " + name + " the secret key that the newest file names; or, unless its own key was revoked, " +
+               "write the present public_key of " + name +
+               " into the file of all hosts, and run `bellwether reload` on each";
+    };
+    switch (peer.link_fault) {
+        case LinkFault::wrong_key:  // A daemon without keys often hangs up in the same way.
+            return match_keys_of(peer.name) + ". If " + peer.name + " runs without keys, " + match_modes;
+        case LinkFault::refuses_key: return match_keys_of(status.name);
+        case LinkFault::hangs: return "let the daemon of " + peer.name + " go on, or restart it";
+        case LinkFault::other_mode: return match_modes;
+        default: return "";
+    }
+}
+
+// A host that is up refuses the connection if its daemon does not run.
+std::string remedy_for_silent(const Status& status, const PeerStatus& peer, bool runs) {
+    if (peer.link_fault == LinkFault::unresolved) return "make that name resolve again, in DNS or /etc/hosts";
+    if (peer.hindrance == speaks_no_protocol) {  // To a node without keys, a peer with keys often looks like this.
+        return "see that the daemon of " + peer.name + " runs at its address in the file. If it does, " + match_modes;
+    }
+    if (runs) return "repair the connection from " + status.name + " to " + peer.name;
+    if (peer.link_fault == LinkFault::no_answer && !peer.leaving) {
+        return "see that the host of " + peer.name + " is up, and that no firewall closes its two ports";
+    }
+    return "start the daemon of " + peer.name + ", or repair the connection to it";
+}
+
+Finding silent_peer(const Status& status, const PeerStatus& peer) {
+    if (const std::string remedy = remedy_for_running(status, peer); !remedy.empty()) {
+        return {"node_silent", peer.name + " runs, and is not heard: " + peer.hindrance, remedy};
+    }
+    const auto disk = std::ranges::find_if(peer.report.troubles, [](const Trouble& trouble) {
+        return trouble.code == "disk_fails" || trouble.code == "disk_full";
+    });
+    if (disk != peer.report.troubles.end()) {
+        return {"node_silent", silence_of(peer) + ", and its disk cannot be written: " + disk->text,
+                finding_of(peer.name, *disk).remedy + ", and start its daemon"};
+    }
+    const auto listener = std::find_if(status.peers.begin(), status.peers.end(), [&](const PeerStatus& other) {
+        return status.hears(other) && other.acknowledges(peer.id);
+    });
+    const bool runs = listener != status.peers.end();
+    return {"node_silent",
+            silence_of(peer) + (runs ? ", though " + listener->name + " hears it" : "") + after_colon(peer.hindrance),
+            remedy_for_silent(status, peer, runs)};
+}
+
+// It closes its connections, and then counts as heard for one more lease. Its vote is missing already.
+Finding leaving_peer(const PeerStatus& peer) {
+    return Finding{"shutting_down", peer.name + " is shutting down", "start the daemon of " + peer.name + " again"}.as(
+        Severity::warning);
+}
+
+// The voters that are up and that this peer does not hear.
+std::vector<std::string> unheard_by(const Status& status, const PeerStatus& peer) {
+    std::vector<std::string> missing;
+    if (status.voter && !peer.link_up && !peer.knows_later_life) missing.push_back(status.name);
+    for (const PeerStatus& other : status.peers) {
+        if (other.id == peer.id || !other.voter || other.leaving || other.other_mesh || other.rival_list) continue;
+        if (status.hears(other) && !peer.acknowledges(other.id)) missing.push_back(other.name);
+    }
+    return missing;
+}
+
+Finding new_disk(const std::string& name, const Status& status) {
+    const auto is_new = [](const PeerStatus& peer) { return !peer.voter || peer.new_state; };
+    if (status.new_state && std::all_of(status.peers.begin(), status.peers.end(), is_new)) {
+        return {"new_disk",
+                name +
+                    " does not vote: all disks are new, and either the file says established = true, or a voter that "
+                    "runs refuses this node",
+                "if the mesh runs on other hosts, reload them with this file. If this is its first start, take that "
+                "line out and reload. If all disks were lost, take it out as well, and start the nodes once with "
+                "--tokens-above and the highest token that any resource has seen"};
+    }
+    std::size_t new_disks = status.new_state ? 1 : 0;
+    bool is_first_start = status.new_state;
+    for (const PeerStatus& peer : status.peers) {
+        if (!peer.voter || !status.hears(peer)) continue;
+        new_disks += peer.new_state ? 1 : 0;
+        is_first_start = is_first_start && peer.new_state;
+    }
+    std::string needed = amount(std::min(status.quorum, status.voters - 1), "voter") + " that kept theirs";
+    if (is_first_start && new_disks < status.quorum) {
+        needed += ", or any " + text(status.quorum - 1) + " if this is the first start of the mesh";
+    }
+    return {"new_disk", name + " does not vote: its disk is new, so it must first hear " + needed,
+            "start the other voters"};
+}
+
+Finding cloned_node(const std::string& name, const std::vector<std::string>& addresses) {
+    return {"clone", "two daemons run as " + name + ", on " + joined(addresses), "stop the one that is not meant"};
+}
+
+Finding drained_node(const std::string& name, bool stays) {
+    return Finding{"drained", name + " is drained" + (stays ? " until `bellwether undrain`" : ""),
+                   "after the maintenance, run `bellwether undrain` on " + name}
+        .on(name);
+}
+
+Finding unfit_host(const std::string& name, const std::string& output) {
+    return Finding{"host_check_fails", name + " does not pass its check" + after_colon(output),
+                   "repair what the command of [health] tests on " + name}
+        .on(name);
+}
+
+void look_at_settings(Findings& found, const Status& status, const PeerStatus& peer) {
+    const std::string remedy = "give all hosts the same file, and run `bellwether reload` on each";
+    if (!peer.same_membership) {
+        add_to(found, {"voters_differ", peer.name + " has another list of voters than " + status.name, remedy});
+    } else if (!peer.same_config) {
+        add_to(found,
+               {"settings_differ",
+                peer.name + " has other settings than " + status.name + after_colon(joined(peer.differences)), remedy});
+    }
+}
+
+void look_at_peer(Findings& found, const Status& status, const PeerStatus& peer) {
+    if (peer.other_mesh || peer.rival_list) return;  // All else follows from that.
+    if (!status.hears(peer)) return found.push_back(silent_peer(status, peer));
+    if (peer.leaving) return found.push_back(leaving_peer(peer));
+    if (!peer.hindrance.empty()) {
+        add_to(found, {"connection_fails", "a connection fails to " + peer.name + ": " + peer.hindrance,
+                       "check the addresses and the key of " + peer.name + ", and the firewall for both of its ports"});
+    }
+    if (!peer.namesakes.empty()) found.push_back(cloned_node(peer.name, peer.namesakes));
+    if (!peer.voter) return;  // It is about to become one, and `change` says what that waits for.
+    const bool is_starting = peer.quarantine || status.quarantine_left > Duration{};
+    if (const auto unheard = unheard_by(status, peer); peer.same_membership && !is_starting && !unheard.empty()) {
+        add_to(found, {"link_down", peer.name + " does not hear " + joined(unheard),
+                       "`bellwether status` on " + peer.name + " says what is wrong with the connection"});
+    }
+    look_at_settings(found, status, peer);
+    if (peer.draining) found.push_back(drained_node(peer.name, /*stays=*/false));
+    if (peer.unfit) found.push_back(unfit_host(peer.name, ""));
+    if (peer.new_state && !peer.votes && !is_starting && status.first_boot_waits_for.empty()) {
+        found.push_back(new_disk(peer.name, status));
+    }
+}
+
+// The peers that take this node for an earlier run of itself.
+std::vector<std::string> ignoring(const Status& status) {
+    std::vector<std::string> names;
+    for (const PeerStatus& peer : status.peers) {
+        if (status.hears(peer) && peer.knows_later_life) names.push_back(peer.name);
+    }
+    return names;
+}
+
+}  // namespace
+
+void look_at_own_name(Findings& found, const Status& status) {
+    if (!status.namesakes.empty()) found.push_back(cloned_node(status.name, status.namesakes));
+    if (const auto names = ignoring(status); !names.empty() && status.namesakes.empty()) {
+        add_to(found, {"old_state",
+                       status.name + " is ignored by " + joined(names) +
+                           ": its state is an old copy, and its time of day is behind",
+                       "set the time of day of " + status.name + " right, and restart its daemon"});
+    }
+}
+
+// The voters change step by step while the mesh leads.
+void look_at_voters(Findings& found, const Status& status) {
+    if (status.change.empty()) return;
+    add_to(found, {"voters_change", "the voters change: " + status.change});
+    std::vector<std::string> unknown;
+    for (const PeerStatus& peer : status.peers) {
+        if (peer.is_unlisted && std::ranges::count(status.voter_list, peer.id) > 0) unknown.push_back(peer.name);
+    }
+    if (unknown.empty()) return;
+    add_to(found, {"file_lacks_voters", "the configuration of " + status.name + " lacks voters of the mesh",
+                   "write " + joined(unknown) + " into it with role = \"observer\", until the change is done"});
+}
+
+// The one that fell silent last is the news, so it comes first.
+void look_at_peers(Findings& found, const Status& status) {
+    std::vector<std::reference_wrapper<const PeerStatus>> peers{status.peers.begin(), status.peers.end()};
+    std::ranges::stable_sort(peers, {}, [&](const PeerStatus& peer) {
+        return status.hears(peer) ? Duration::max() : peer.heard_ago.value_or(Duration::max());
+    });
+    for (const PeerStatus& peer : peers) look_at_peer(found, status, peer);
+}
+
+void look_at_self(Findings& found, const Status& status) {
+    const std::string& name = status.name;
+    if (status.draining) found.push_back(drained_node(name, status.stays_drained));
+    if (!status.waiting_for_restart.empty()) {
+        add_to(found,
+               {"restart_needed", name + " must be restarted for new settings: " + joined(status.waiting_for_restart),
+                "`bellwether reload` says in which order"});
+    }
+    if (!status.refused_reload.empty() && !status.has_self_report()) {
+        found.push_back(finding_of(name, {"reload_refused", status.refused_reload}));
+    }
+    if (status.condition.health != Health::passes) found.push_back(unfit_host(name, status.condition.text));
+    if (status.leaving) add_to(found, {"shutting_down", name + " is shutting down"});
+    for (const ElectionStatus& election : status.elections) {
+        if (election.stays_out == Duration{} || election.leader == status.self) continue;
+        add_to(found, {"stepped_down", name + " stepped down from " + election.name.str() + ", and stays out" +
+                                           for_more(election.stays_out)});
+    }
+    if (status.voter && status.quarantine_left > Duration{}) {
+        add_to(found, {"starting", name + " has just started, and votes in " + text(status.quarantine_left)});
+    } else if (!status.is_worker && status.new_state && status.first_boot_waits_for.empty() &&
+               ignoring(status).empty()) {
+        found.push_back(new_disk(name, status));
+    }
+}
+
+}  // namespace bellwether::protocol

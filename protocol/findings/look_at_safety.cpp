@@ -1,0 +1,87 @@
+#include <algorithm>
+#include <string>
+
+#include "protocol/base/wording.hpp"
+#include "protocol/findings/looks.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+Finding of_other_mesh(const Status& status, const PeerStatus& peer) {
+    if (status.is_worker) {
+        return {
+            "other_mesh",
+            peer.name + " is of another mesh than the one that " + status.name + " has joined: both are named " +
+                status.cluster,
+            "stop the voters of the mesh that is not wanted; a worker that has no majority for a minute begins anew"};
+    }
+    return {"other_mesh",
+            peer.name + " has the state of another mesh than " + status.name + ": both are named " + status.cluster +
+                ", and they ignore each other, so each may have a leader",
+            "stop the daemon whose state came from elsewhere or is the younger one, delete its state directory, and "
+            "start it again. If resources have seen its tokens, add --tokens-above the highest, and then restart the "
+            "other daemons one by one, so that each leader gets a higher token"};
+}
+
+constexpr const char* remedy_for_rivals =
+    "choose the side that stays; stop the daemons of the other, delete their state directories, and start them "
+    "with the present file and --tokens-above the highest token of both sides. When they vote, restart the others "
+    "one by one, so that each leader gets a higher token";
+
+Finding of_rival_list(const Status& status, const PeerStatus& peer) {
+    const std::string theirs = peer.voter_list.empty() ? "other voters" : joined(status.names_of(peer.voter_list));
+    return {"rival_voters",
+            peer.name + " has a rival list of voters, so two nodes may lead: it counts " + theirs + ", while " +
+                status.name + " counts " + joined(status.names_of(status.voter_list)),
+            remedy_for_rivals};
+}
+
+// With keys, a rival list cannot be heard. It shows as a voter that runs with a file without this majority.
+bool shuts_majority_out(const Status& status, const PeerStatus& peer) {
+    const bool is_heard = status.hears(peer) || std::ranges::any_of(status.peers, [&](const PeerStatus& other) {
+                              return status.hears(other) && other.acknowledges(peer.id);
+                          });
+    return peer.voter && peer.link_fault == LinkFault::refuses_key && !is_heard && status.voter &&
+           status.linked >= status.quorum;
+}
+
+Finding of_unheard_rival(const Status& status, const PeerStatus& peer) {
+    return {"rival_voters",
+            peer.name + " runs apart from the majority, so two nodes may lead: it refuses the key of " + status.name +
+                ", and no voter hears it",
+            "if `bellwether status` on " + peer.name + " shows no leader, give it the present file; otherwise " +
+                remedy_for_rivals};
+}
+
+// A node that has heard the higher token since its start follows no lower one, so it knows no leader.
+Finding of_fallen_token(const Status& status, const ElectionStatus& election) {
+    const bool is_known = election.leader != nobody;
+    const std::string leader = is_known ? status.name_of(election.leader) : "the host that leads";
+    const std::string claim =
+        is_known ? leader + " leads with " + text(election.token) : "a node leads with a lower one";
+    return {"token_fell",
+            "the token of " + election.name.str() + " has fallen: " + claim + ", and a voter knew " +
+                text(election.fallen_from) + " before",
+            "run `bellwether stepdown --election " + election.name.str() + "` on " + leader +
+                ", or restart the job if no other host has one: the next token is above both"};
+}
+
+}  // namespace
+
+void look_at_safety(Findings& found, const Status& status) {
+    for (const PeerStatus& peer : status.peers) {
+        if (peer.other_mesh) {
+            found.push_back(of_other_mesh(status, peer));
+        } else if (peer.rival_list) {
+            found.push_back(of_rival_list(status, peer));
+        } else if (shuts_majority_out(status, peer)) {
+            found.push_back(of_unheard_rival(status, peer));
+        }
+    }
+    for (const ElectionStatus& election : status.elections) {
+        if (election.fallen_from != Token{}) found.push_back(of_fallen_token(status, election));
+    }
+}
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,179 @@
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "protocol/base/slot.hpp"
+#include "protocol/base/wording.hpp"
+#include "protocol/findings/looks.hpp"
+
+namespace bellwether::protocol {
+namespace {
+
+// The options with which the line of a job makes up for a run; nothing if it should not be run now.
+using MakeUp = std::optional<std::string>;
+
+// `--again` also takes a slot whose result is unknown, and works with older voters.
+MakeUp slot_or_again(const std::string& slot) { return slot.empty() ? "--again " : "--slot " + slot + " "; }
+
+std::string line_for(const JobStatus& job, const std::string& rest) {
+    return "`bellwether run --election " + job.election.str() + " --once-per " +
+           jobs::period_text(std::chrono::seconds{job.period_s}) + " " + rest + "`";
+}
+
+// A node that cannot ask the others does not know whether one of them has run the job.
+Finding of_job(const JobStatus& job, FindingCode code, const std::string& sentence, const std::string& first_step,
+               const MakeUp& how) {
+    Finding finding{code, sentence, first_step};
+    if (finding.code != "last_run_failed") finding.election = job.election.str();
+    if (job.is_uncertain) {
+        finding.sentence += " (as far as this node knows: it cannot ask a majority)";
+        finding.remedy = "look again when there is a majority: another host may have done the work";
+    } else if (job.period_s != 0 && how) {
+        const char* when = how->empty() ? "; only if its regular call in the present slot is past, use that slot: "
+                                        : "; to make up for it now: ";
+        finding.remedy += when + line_for(job, *how + "-- COMMAND");
+    }
+    return finding;
+}
+
+// A plain call uses up the present slot. That is right only if no other one is lacking: then its regular call is late.
+MakeUp make_up_for_overdue(const Status& status, const JobStatus& job) {
+    const bool is_over = status.unix_s >= job.slot + job.period_s;
+    if (!job.make_up_overdue.empty() || (!is_over && job.result != "succeeded"))
+        return slot_or_again(job.make_up_overdue);
+    const bool is_next = is_over && status.unix_s < job.slot + 2 * job.period_s;
+    return is_next && job.result == "succeeded" ? MakeUp{""} : std::nullopt;
+}
+
+// Then this node hears neither of the run nor of its end.
+bool is_heard_only_by_others(const Status& status, const std::string& host) {
+    const auto runner = std::ranges::find(status.peers, host, &PeerStatus::name);
+    if (runner == status.peers.end() || status.hears(*runner)) return false;
+    return std::ranges::any_of(status.peers, [&](const PeerStatus& peer) {
+        return peer.voter && status.hears(peer) && peer.acknowledges(runner->id);
+    });
+}
+
+struct RunFault {
+    std::string how;
+    std::string first_step;
+};
+
+// An observer learns of an end only after some seconds, and a node that cannot ask the others may never.
+std::optional<RunFault> fault_of_last_run(const Status& status, const JobStatus& job) {
+    const std::string look_there = "see on " + job.host + " how much of its work is done";
+    if (job.is_out_of_memory) return RunFault{" was killed for lack of memory", "give it more memory"};
+    if (job.was_stuck) return RunFault{" was stuck", "its output shows where it hung"};
+    if (job.result == "failed")
+        return RunFault{" ended with status " + std::to_string(job.exit_status), "its output says why"};
+    if (job.result == "interrupted") return RunFault{" was interrupted", look_there};
+    if (!status.voter || job.is_uncertain || is_heard_only_by_others(status, job.host)) return std::nullopt;
+    if (job.result == "unknown") return RunFault{" has lost its process or daemon", look_there};
+    if (job.result == "claimed") return RunFault{" was claimed, and is not known to have started", look_there};
+    return std::nullopt;
+}
+
+void look_at_last_run(Findings& found, const Status& status, const JobStatus& job) {
+    const auto run_of = [&](const std::string& slot) { return "the run of " + job.election.str() + " for " + slot; };
+    const auto in_a_row = [](std::uint64_t runs) {
+        return runs < 2 ? "" : "; " + text(runs) + " runs in a row failed";
+    };
+    if (const auto fault = fault_of_last_run(status, job)) {
+        const bool is_lost = job.result == "unknown" || job.result == "claimed";
+        const std::string sentence = run_of(job.slot_text) + fault->how + " on " + job.host +
+                                     in_a_row(job.failures_in_a_row + (is_lost ? 1 : 0));
+        found.push_back(of_job(job, "last_run_failed", sentence, fault->first_step, slot_or_again(job.make_up_run)));
+    } else if (job.failures_in_a_row > 0 && job.result != "succeeded") {
+        const std::string sentence = run_of(job.failed_slot_text) + " failed on " + job.failed_host +
+                                     in_a_row(job.failures_in_a_row) + "; the next one has begun on " + job.host;
+        found.push_back(of_job(job, "last_run_failed", sentence, "its output says why", std::nullopt));
+    }
+}
+
+Finding of_missed_run(const Status& status, const JobStatus& job) {
+    const std::string name = job.election.str();
+    const auto missed = [&](const std::string& cause, const std::string& first_step, const MakeUp& how) {
+        return of_job(job, "job_missed",
+                      "the run of " + name + " for " + job.missed_slot_text + " was missed: " + cause, first_step, how);
+    };
+    if (const ElectionStatus* election = status.find(job.election); election != nullptr && election->shards != 0) {
+        return missed("a shard of " + election->set + " has its name", "give the job another election on all hosts",
+                      std::nullopt);
+    }
+    // A slot that has run is missed only by a second command, and a success is never repeated.
+    if (job.missed_slot == job.slot && job.result == "succeeded" && job.period_s != 0) {
+        return missed(job.missed_cause,
+                      "the first command has succeeded on " + job.host +
+                          "; give the second another election, and end this finding with " +
+                          line_for(job, "--again -- true"),
+                      std::nullopt);
+    }
+    return missed(job.missed_cause,
+                  job.result == "running" ? "end the run on " + job.host + " if it hangs" : "remove the cause",
+                  slot_or_again(job.make_up_missed));
+}
+
+void look_at_due_runs(Findings& found, const Status& status, const JobStatus& job) {
+    const std::string name = job.election.str();
+    if (job.missed_slot != 0) found.push_back(of_missed_run(status, job));
+    if (!job.is_overdue()) return;
+    const std::string since = text(std::chrono::seconds{job.without_success_s});
+    const std::string lack = job.last_success == 0 ? " has not succeeded in the " + since + " since it was declared"
+                                                   : " last succeeded " + since + " ago";
+    const bool runs = job.result == "running";
+    found.push_back(of_job(job, "job_overdue",
+                           "the job " + name + " is overdue: it" + lack +
+                               (runs ? ", and its run of " + job.slot_text + " goes on on " + job.host : ""),
+                           runs ? "end that run if it hangs" : "see that cron or the timer runs, and calls the job",
+                           make_up_for_overdue(status, job)));
+}
+
+bool delays_handover(const Status& status, const JobStatus& job) {
+    const ElectionStatus* election = status.find(job.election);
+    return job.result == "running" && election != nullptr && election->leader == status.self &&
+           (election->challenger != nobody || election->eligible != Eligible::yes);
+}
+
+void look_at_callers(Findings& found, const Status& status, const JobStatus& job) {
+    const std::string name = job.election.str();
+    for (const std::string& obstacle : job.obstacles) {
+        add_to(found, {"job_check_fails", "the job " + job.election.str() + " cannot start " + obstacle,
+                       "install the command there; its next call ends this"});
+    }
+    if (job.callers.size() == 1 && status.voters > 1) {
+        add_to(found, {"job_on_one_host",
+                       "only " + job.callers.front() + " calls the job " + name + ", which stops if that host fails",
+                       "put the same line into the crontab of the other hosts"});
+    }
+    if (!job.standing_back.empty() && job.callers.size() != 1) {
+        const std::string hosts = joined(job.standing_back);
+        add_to(found, {"stands_back",
+                       hosts + (job.standing_back.size() == 1 ? " stands" : " stand") + " back from " + name +
+                           ": its last two runs failed there, so other hosts go first",
+                       "repair what made it fail on " + hosts + "; this ends a day after the last failure"});
+    }
+    if (job.disagreement.empty()) return;
+    add_to(found, {"job_schedules_differ", "the job " + name + " is called " + job.disagreement,
+                   "use the same --once-per and the same time zone on all hosts"});
+}
+
+}  // namespace
+
+void look_at_schedules(Findings& found, const Status& status) {
+    const bool knows_what_is_due = !is_clock_ahead(status);  // Else it would have a run repeated that has succeeded.
+    for (const JobStatus& job : status.jobs) {
+        const std::size_t before = found.size();
+        look_at_last_run(found, status, job);
+        if (knows_what_is_due) look_at_due_runs(found, status, job);
+        look_at_callers(found, status, job);
+        if (delays_handover(status, job)) {
+            add_to(found, {"handover_waits",
+                           status.name + " hands " + job.election.str() + " over only when its job has ended"});
+        }
+        for (Finding& finding : std::span{found}.subspan(before)) finding.elections = {job.election};
+    }
+}
+
+}  // namespace bellwether::protocol

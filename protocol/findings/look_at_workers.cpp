@@ -1,0 +1,135 @@
+// Whether workers and voters reach each other, and how they share work.
+// Workers come and go, so the absence of one is no finding.
+#include <algorithm>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "protocol/base/wording.hpp"
+#include "protocol/findings/looks.hpp"
+#include "protocol/status/workers.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+constexpr const char* remedy_for_full =
+    "raise workers.max in the file of the voters, and run `bellwether reload` on each";
+
+// The first release does not tell its version.
+bool is_older_than_workers(const std::string& version) {
+    return version.empty() ||
+           (version.size() > 3 && version.starts_with("0.") && version[2] < '5' && version[3] == '.');
+}
+
+Finding closed_voter(const Status& status, const std::string& name, const std::string& version) {
+    const bool is_old = version != status.version && is_older_than_workers(version);
+    const std::string cause = !is_old           ? "it has no port for them"
+                              : version.empty() ? "its version is too old"
+                                                : "its version " + version + " is too old";
+    const std::string file = "give " + name + " the file that has [workers], and ";
+    return {"voter_lacks_workers", name + " keeps workers out: " + cause,
+            is_old ? "install this version on " + name + ", give it the file that has [workers], and restart its daemon"
+                   : file + "run `bellwether reload` there; if its daemon does not know [workers], upgrade it first"};
+}
+
+void look_at_closed_voters(Findings& found, const Status& status) {
+    const std::size_t serving = serving_voters(status).size();
+    if (serving == 0) return;
+    const std::size_t before = found.size();
+    if (status.voter && status.workers.limit == 0) found.push_back(closed_voter(status, status.name, status.version));
+    for (const PeerStatus& peer : status.peers) {
+        const bool is_up = peer.voter && status.hears(peer) && !peer.leaving && !peer.other_mesh && !peer.rival_list;
+        if (is_up && !peer.serves_workers) found.push_back(closed_voter(status, peer.name, peer.version));
+    }
+    if (found.size() > before && serving < status.quorum) {
+        found.back().sentence += "; no worker can lead until " + amount(status.quorum, "voter") + " serve them";
+    }
+}
+
+void look_at_room(Findings& found, const Status& status) {
+    const WorkersStatus& workers = status.workers;
+    if (workers.limit == 0 || 10 * workers.count < 9 * workers.limit) return;
+    const std::string use = "it has " + amount(workers.count, "worker") + " of " + text(workers.limit);
+    if (workers.count >= workers.limit && workers.turned_away > 0) {
+        add_to(found, {"workers_full", status.name + " turns workers away: " + use, remedy_for_full});
+    } else {
+        add_to(found, {"limit_near", status.name + " is near a limit: " + use, remedy_for_full});
+    }
+}
+
+Finding unreached_voter(const Status& status, const PeerStatus& voter) {
+    const std::string detail = voter.hindrance.empty() ? "" : ": " + voter.hindrance;
+    if (voter.link_fault == LinkFault::wrong_key) {
+        return {"workers_miss_voter", status.name + " does not reach " + voter.name + detail,
+                "give this host the present workers.toml, and run `bellwether reload`"};
+    }
+    return {"workers_miss_voter", status.name + " does not reach " + voter.name + detail,
+            "the log of this worker says what to do for each voter. One that refuses the connection is down, lacks "
+            "[workers] in its file, or is 0.4.0 or older"};
+}
+
+}  // namespace
+
+void look_at_workers(Findings& found, const Status& status) {
+    look_at_closed_voters(found, status);
+    for (const auto& [voter, names] : missed_voters(status)) {
+        const std::string missed = status.name_of(voter);
+        add_to(found, {"workers_miss_voter",
+                       amount(names.size(), "worker") + (names.size() == 1 ? " does" : " do") + " not reach " + missed +
+                           ": " + joined(names),
+                       "check the address and the firewall of the port for workers of " + missed +
+                           "; `bellwether status` on such a worker says what the connection does"});
+    }
+    look_at_room(found, status);
+}
+
+void look_at_shares(Findings& found, const Status& status) {
+    for (const ShardSet& set : status.shard_sets) {
+        const std::map<NodeId, std::size_t> shares = shares_of_workers(status, set);
+        if (shares.empty()) continue;
+        if (!set.standing_by.empty()) {
+            const bool is_one = set.standing_by.size() == 1;
+            add_to(found,
+                   {"voters_stand_by",
+                    "the workers take the set " + set.name.str() + ": " + joined(status.names_of(set.standing_by)) +
+                        (is_one ? " stands" : " stand") + " by, for shards that no worker can take",
+                    "to give such a host a share, run a worker beside its voter"});
+        }
+        const auto [fewest, most] =
+            std::ranges::minmax_element(shares, {}, [](const auto& each) { return each.second; });
+        if (set.demanded_age == Duration{} || most->second <= fewest->second + 1) continue;
+        add_to(found, {"young_workers_wait",
+                       "the shares of " + set.name.str() +
+                           " are uneven: workers have failed soon after their start, so only those that have run for " +
+                           text(set.demanded_age) + " get shards",
+                       "`bellwether history --election " + set.name.str() + "` names those that failed"});
+    }
+}
+
+void look_at_links_of_worker(Findings& found, const Status& status) {
+    const std::vector<NodeId>& full = status.workers.full_voters;
+    if (!full.empty()) {
+        add_to(found,
+               {"workers_full",
+                joined(status.names_of(full)) + (full.size() == 1 ? " has" : " have") + " no room for " + status.name,
+                remedy_for_full});
+    }
+    std::vector<std::string> refusing;
+    for (const PeerStatus& peer : status.peers) {
+        // A node that votes no more has closed its port. The voters report a new one that workers miss.
+        if (!peer.voter) continue;
+        if (peer.link_up || peer.other_mesh || std::ranges::count(full, peer.id) > 0) continue;
+        if (peer.link_fault == LinkFault::refuses_key) {
+            refusing.push_back(peer.name);
+        } else {
+            found.push_back(unreached_voter(status, peer));
+        }
+    }
+    if (refusing.empty()) return;
+    add_to(found, {"worker_key_refused", "the key of " + status.name + " is refused by " + joined(refusing),
+                   "give this host the present workers.toml and its key, and restart its daemon; if the key is new, "
+                   "run `bellwether reload` on the voters"});
+}
+
+}  // namespace bellwether::protocol

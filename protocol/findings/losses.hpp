@@ -1,0 +1,27 @@
+// What the history adds to a status: a mesh that has a leader now may have lost several a moment ago.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "protocol/history/change.hpp"
+#include "protocol/status/status.hpp"
+
+namespace bellwether::protocol {
+
+inline constexpr Duration loss_memory = 5min;
+
+// A hand-over or a restart that works is over sooner. A shard may wait 2 s for its first choice.
+inline constexpr Duration brief_gap = 4s;
+
+// All lists of changes begin with the newest. `unix_ms` is the time of day.
+
+// The losses among `changes`, and those of `kept` that `changes` do not tell anew. Of very many, each election keeps
+// its last ones.
+[[nodiscard]] std::vector<Change> losses_to_keep(const std::vector<Change>& changes, const std::vector<Change>& kept,
+                                                 std::uint64_t unix_ms);
+
+// Sets Status::losses, and says of each election whether its work is retried or keeps failing.
+void add_losses(Status& status, const std::vector<Change>& changes, std::uint64_t unix_ms);
+
+}  // namespace bellwether::protocol

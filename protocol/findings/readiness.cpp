@@ -1,0 +1,100 @@
+#include "protocol/findings/readiness.hpp"
+
+#include <algorithm>
+#include <vector>
+
+#include "protocol/base/wording.hpp"
+#include "protocol/status/workers.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+// By their own word, and not by the link: that of a host that has just died goes down while it still counts as heard.
+std::vector<std::string> voters_that_miss_it(const Status& status) {
+    std::vector<std::string> names;
+    for (const PeerStatus& peer : status.peers) {
+        const bool is_up = peer.voter && status.hears(peer) && !peer.quarantine && !peer.leaving && !peer.other_mesh;
+        if (is_up && (!peer.acknowledges(status.self) || peer.knows_later_life)) names.push_back(peer.name);
+    }
+    return names;
+}
+
+std::string why_worker_is_not_ready(const Status& status) {
+    if (status.quorum_linked) return "";
+    const std::vector<NodeId>& full = status.workers.full_voters;
+    if (!full.empty()) return "there is no room for it on " + joined(status.names_of(full));
+    if (status.voters == 0) return "no voter has accepted it yet";
+    return "it is linked to no majority: " + amount(status.linked, "voter") + " of " + text(status.voters);
+}
+
+// As that voter would say it itself, as far as the heartbeats tell.
+std::string why_peer_is_not_ready(const Status& status, const PeerStatus& peer) {
+    if (!status.hears(peer)) return status.name + " does not hear it";
+    if (peer.leaving) return "it is shutting down";
+    if (!peer.votes) return "it does not vote yet";
+    if (!peer.same_membership || peer.other_mesh) return "it goes by another list of voters";
+    if (!status.can_vote_for(peer.id, peer.id)) return "its disk cannot store a vote in time";
+    if (status.voter && !status.can_vote_for(peer.id, status.self))
+        return "its vote port is not reached by " + status.name;
+    for (const PeerStatus& other : status.peers) {
+        if (!other.voter || other.id == peer.id || !status.hears(other)) continue;
+        if (!other.acknowledges(peer.id)) return "it is not heard by " + other.name;
+        if (!status.can_vote_for(peer.id, other.id)) return "its vote port is not reached by " + other.name;
+    }
+    return "";
+}
+
+}  // namespace
+
+std::vector<std::string> what_is_missing(const Status& status) {
+    std::vector<std::string> missing;
+    const auto add_voter = [&](const std::string& name, const std::string& why) {
+        if (!why.empty()) missing.push_back(name + " is not ready: " + why);
+    };
+    add_voter(status.name, why_not_ready(status));
+    for (const PeerStatus& peer : status.peers) {
+        if (peer.voter) add_voter(peer.name, why_peer_is_not_ready(status, peer));
+    }
+    std::vector<ElectionName> stopped;
+    for (const ElectionStatus& election : status.elections) {
+        const bool is_taken = !election.set.empty() && election.shards == 0;
+        const bool runs = election.leader != nobody && !election.keeps_failing && !is_taken;
+        if (election.required && !election.is_paused && !runs) stopped.push_back(election.name);
+    }
+    for (const ElectionGroup& work : status.grouped(stopped)) {
+        missing.push_back(work.label +
+                          (work.elections.size() == 1 ? " is required, and does" : " are required, and do") +
+                          " not run");
+    }
+    return missing;
+}
+
+std::string why_not_ready(const Status& status) {
+    const auto& wanted = status.wanted_voters;
+    if (status.leaving) return "it is shutting down";
+    if (status.is_worker) return why_worker_is_not_ready(status);
+    if (!status.voter && std::find(wanted.begin(), wanted.end(), status.self) != wanted.end()) {
+        return "it is not among the voters of the mesh yet";
+    }
+    if (status.voter && !status.votes) {
+        return status.new_state ? "its disk is new, and it does not vote yet"
+                                : "it has just started, and does not vote yet";
+    }
+    if (status.voters_up() < status.quorum) {
+        return "it hears no majority: " + amount(status.voters_up(), "voter") + " of " + text(status.voters);
+    }
+    const std::vector<std::string> deaf = voters_that_miss_it(status);
+    if (!status.voter) return "";
+    if (!deaf.empty()) return "it is not heard by " + joined(deaf);
+    if (!status.can_vote_for(status.self, status.self)) return "its disk cannot store a vote in time";
+    std::vector<std::string> cut_off;
+    for (const PeerStatus& peer : status.peers) {
+        if (peer.voter && !status.can_vote_for(status.self, peer.id)) cut_off.push_back(peer.name);
+    }
+    if (!cut_off.empty()) return "its vote port is not reached by " + joined(cut_off);
+    const std::vector<std::string> awaited = awaited_workers(status);
+    return awaited.empty() ? "" : "it waits for workers that lead and have not reached it yet: " + joined(awaited);
+}
+
+}  // namespace bellwether::protocol

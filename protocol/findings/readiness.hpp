@@ -1,0 +1,19 @@
+// Whether a node does its part in the mesh, so that another one may be restarted. It does not depend on which node
+// leads, and a node stays ready while a minority of the hosts is down.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "protocol/status/status.hpp"
+
+namespace bellwether::protocol {
+
+// A sentence; "" if the node is ready.
+[[nodiscard]] std::string why_not_ready(const Status& status);
+
+// One sentence for each voter that is not ready, and for the required work that is not paused and does not run. Past
+// faults do not count.
+[[nodiscard]] std::vector<std::string> what_is_missing(const Status& status);
+
+}  // namespace bellwether::protocol

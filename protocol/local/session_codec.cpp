@@ -1,0 +1,432 @@
+#include "protocol/local/session_codec.hpp"
+
+#include <algorithm>
+#include <initializer_list>
+#include <limits>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "protocol/base/params.hpp"
+#include "protocol/base/refusals.hpp"
+#include "protocol/base/shards.hpp"
+#include "protocol/base/slot.hpp"
+#include "protocol/local/local_fields.hpp"
+#include "protocol/msgpack/map_writer.hpp"
+#include "protocol/msgpack/metadata.hpp"
+#include "protocol/msgpack/received_map.hpp"
+
+namespace bellwether::protocol::session {
+
+namespace {
+
+constexpr std::uint64_t max_pid = std::numeric_limits<std::int32_t>::max();
+
+// --- From the process: the word, its fields, and why those of a frame are none ("" if they are good) ---
+
+void write(MapWriter& map, const Condition& condition) {
+    map.field("health", to_string(condition.health));
+    map.field("check", condition.text);
+}
+// "" if it is good, or not there.
+std::string read(const ReceivedMap& map, std::optional<Condition>& condition) {
+    if (!map.has("health")) return "";
+    std::string word;
+    const auto health = map.read("health", word) ? health_named(word) : std::nullopt;
+    if (!health) return "health must be passes, unsure or fails";
+    condition = Condition{.health = *health};
+    const bool good = map.read("check", condition->text) && condition->text.size() <= max_check_text;
+    return good ? "" : "check must be a text, at most " + std::to_string(max_check_text) + " bytes long";
+}
+
+std::string read(const ReceivedMap& map, std::optional<Priority>& wanted) {
+    std::uint64_t priority = 0;
+    if (!map.read("priority", priority, max_priority)) {
+        return "priority must be an unsigned integer, at most " + std::to_string(max_priority);
+    }
+    if (map.has("priority")) wanted = Priority{static_cast<std::uint16_t>(priority)};
+    return "";
+}
+
+// Whole milliseconds, left out if there are none.
+void write_span(MapWriter& map, std::string_view key, Duration span) {
+    if (span > Duration{}) map.field(key, std::chrono::ceil<std::chrono::milliseconds>(span).count());
+}
+std::string read_span(const ReceivedMap& map, std::string_view key, Duration& span) {
+    std::uint64_t whole = 0;
+    if (!map.read(key, whole, max_hold / 1ms)) return std::string{key} + " must be whole milliseconds, at most 24 h";
+    span = std::chrono::milliseconds{whole};
+    return "";
+}
+
+// An older daemon ignores these keys, where it would take `once_per` for a call of a fresh slot.
+std::string_view period_key(const Once& once) {
+    return once.makes_up ? "make_up_per" : once.again ? "again_per" : "once_per";
+}
+bool is_call(const ReceivedMap& map) { return map.has("once_per") || map.has("again_per") || map.has("make_up_per"); }
+
+void write(MapWriter& map, const Once& once) {
+    map.field(period_key(once), once.per.count());
+    if (once.wait) map.field("wait_ms", once.wait->count());
+    if (once.command != 0) map.field("command", once.command);
+    if (!once.obstacle.empty()) map.field("obstacle", once.obstacle);
+    if (once.time) map.field("time", once.time->time_since_epoch().count());
+    if (once.utc_offset) map.field("utc_offset", once.utc_offset->count());
+}
+std::string read(const ReceivedMap& map, Once& once) {
+    std::int64_t number = 0;
+    once.makes_up = map.has("make_up_per");
+    once.again = !once.makes_up && map.has("again_per");
+    if (once.makes_up && !map.has("time")) return "make_up_per needs time, a moment in the slot";
+    if (!map.read(period_key(once), number, jobs::max_period.count()) || !jobs::is_period(jobs::Seconds{number})) {
+        return "once_per is a number of seconds, and " + std::string{jobs::period_rule};
+    }
+    once.per = jobs::Seconds{number};
+    if (!map.read("time", number, jobs::max_unix_time.count())) return "time must be whole seconds since 1970";
+    if (map.has("time")) once.time = jobs::TimeOfDay{jobs::Seconds{number}};
+    if (!map.read("utc_offset", number, jobs::max_utc_offset.count())) {
+        return "utc_offset must be whole seconds east of UTC, at most 18 hours";
+    }
+    if (map.has("utc_offset")) once.utc_offset = jobs::Seconds{number};
+    std::uint64_t whole = 0;
+    if (!map.read("wait_ms", whole, std::numeric_limits<std::int64_t>::max()))
+        return "wait_ms must be whole milliseconds";
+    if (map.has("wait_ms")) once.wait = std::chrono::milliseconds{whole};
+    std::uint64_t digest = 0;
+    if (!map.read("command", digest, UINT32_MAX)) return "command must be a digest of 32 bits";
+    once.command = static_cast<std::uint32_t>(digest);
+    return map.read("obstacle", once.obstacle) ? "" : "obstacle must be a text";
+}
+
+constexpr std::string_view word_of(const Campaign& /*message*/) { return "campaign"; }
+void write(MapWriter& map, const Campaign& campaign) {
+    map.field("election", campaign.election);
+    if (!campaign.metadata.empty()) map.embed("metadata", campaign.metadata);
+    if (campaign.priority) map.field("priority", *campaign.priority);
+    if (campaign.forks) map.field("forks", true);
+    if (!campaign.news) map.field("news", false);
+    if (campaign.condition != Condition{}) write(map, campaign.condition);
+    if (campaign.once) write(map, *campaign.once);
+    if (campaign.is_service) map.field("service", true);
+    if (campaign.stands_back) map.field("stands_back", true);
+    write_span(map, "grace_ms", campaign.grace);
+    if (campaign.shards == 0) return;
+    map.field("shards", campaign.shards);
+    map.field("shard", campaign.shard);
+}
+std::string read_shard(const ReceivedMap& map, Campaign& campaign) {
+    std::uint64_t shards = 0;
+    std::uint64_t shard = 0;
+    if (!map.has("shard") || !map.read("shards", shards) || !map.read("shard", shard)) {
+        return "shards and shard must both be unsigned integers";
+    }
+    if (is_call(map)) return "a scheduled job has no shards";
+    campaign.shards = static_cast<std::uint16_t>(shards);
+    campaign.shard = static_cast<std::uint16_t>(shard);
+    return objection_to_shard(campaign.election, shard, shards);
+}
+
+std::string read(const ReceivedMap& map, Campaign& campaign) {
+    if (!map.read("election", campaign.election)) {
+        return "election must be a name of 1 to 64 letters, digits, - or _";
+    }
+    if (!map.read_map("metadata", campaign.metadata)) {
+        return "metadata must be a map with text for keys and without floats, at most " + std::to_string(max_metadata) +
+               " bytes long and " + std::to_string(max_metadata_depth) + " deep";
+    }
+    if (std::string wrong = read(map, campaign.priority); !wrong.empty()) return wrong;
+    if (!map.read("forks", campaign.forks)) return "forks must be true or false";
+    if (!map.read("news", campaign.news)) return "news must be true or false";
+    if (!map.read("service", campaign.is_service)) return "service must be true or false";
+    if (!map.read("stands_back", campaign.stands_back)) return "stands_back must be true or false";
+    if (std::string wrong = read_span(map, "grace_ms", campaign.grace); !wrong.empty()) return wrong;
+    std::optional<Condition> condition;
+    std::string wrong = read(map, condition);
+    campaign.condition = condition.value_or(Condition{});
+    if (wrong.empty() && (map.has("shards") || map.has("shard"))) return read_shard(map, campaign);
+    return wrong.empty() && is_call(map) ? read(map, campaign.once.emplace()) : wrong;
+}
+
+constexpr std::string_view word_of(const Holds& /*message*/) { return "holds"; }
+void write(MapWriter& map, const Holds& holds) {
+    map.field("pid", holds.pid);
+    if (!holds.kill) map.field("kill", false);
+}
+std::string read(const ReceivedMap& map, Holds& holds) {
+    std::uint64_t pid = 0;
+    if (!map.read("pid", pid, max_pid) || pid == 0) {
+        return "pid must be an unsigned integer from 1 to " + std::to_string(max_pid);
+    }
+    holds.pid = static_cast<std::uint32_t>(pid);
+    return map.read("kill", holds.kill) ? "" : "kill must be true or false";
+}
+
+constexpr std::string_view word_of(const Answer& /*message*/) { return "answer"; }
+void write(MapWriter& map, const Answer& answer) { map.field("nonce", answer.nonce); }
+std::string read(const ReceivedMap& map, Answer& answer) {
+    const bool good = map.has("nonce") && map.read("nonce", answer.nonce);
+    return good ? "" : "nonce must be the unsigned integer of the challenge";
+}
+
+constexpr std::string_view word_of(const Alive& /*message*/) { return "alive"; }
+void write(MapWriter& map, const Alive& alive) {
+    if (alive.condition) write(map, *alive.condition);
+    if (alive.has_started) map.field("started", true);
+    if (alive.priority) map.field("priority", *alive.priority);
+}
+std::string read(const ReceivedMap& map, Alive& alive) {
+    if (std::string wrong = read(map, alive.priority); !wrong.empty()) return wrong;
+    return map.read("started", alive.has_started) ? read(map, alive.condition) : "started must be true or false";
+}
+
+constexpr std::string_view word_of(const Revoked& /*message*/) { return "revoked"; }
+void write(MapWriter& map, const Revoked& revoked) {
+    map.field("token", revoked.token);
+    if (revoked.is_unused) map.field("unused", true);
+    write_span(map, "killed_after_ms", revoked.killed_after);
+}
+std::string read(const ReceivedMap& map, Revoked& revoked) {
+    if (!map.read("unused", revoked.is_unused)) return "unused must be true or false";
+    const bool good = map.has("token") && map.read("token", revoked.token);
+    if (!good) return "token must be the unsigned integer of the revocation";
+    return read_span(map, "killed_after_ms", revoked.killed_after);
+}
+
+constexpr std::string_view word_of(const Resign& /*message*/) { return "resign"; }
+void write(MapWriter& map, const Resign& resign) {
+    if (resign.late) map.field("late", true);
+    if (resign.is_unused) map.field("unused", true);
+    if (resign.exit_status) map.field("status", *resign.exit_status);
+    if (resign.failure == Failure::early) map.field("failure", std::string_view{"early"});
+    if (resign.failure == Failure::out_of_memory) map.field("failure", std::string_view{"out_of_memory"});
+    if (resign.failure == Failure::stuck) map.field("failure", std::string_view{"stuck"});
+    write_span(map, "killed_after_ms", resign.killed_after);
+}
+std::string read(const ReceivedMap& map, Resign& resign) {
+    std::uint64_t status = 0;
+    if (!map.read("status", status, UINT8_MAX)) return "status must be an exit status from 0 to 255";
+    if (map.has("status")) resign.exit_status = static_cast<std::uint8_t>(status);
+    if (!map.read("unused", resign.is_unused)) return "unused must be true or false";
+    std::string failure;
+    if (!map.read("failure", failure)) return "failure must be a word";
+    if (failure == "early") resign.failure = Failure::early;
+    if (failure == "out_of_memory") resign.failure = Failure::out_of_memory;
+    if (failure == "stuck") resign.failure = Failure::stuck;
+    if (!map.read("late", resign.late)) return "late must be true or false";
+    return read_span(map, "killed_after_ms", resign.killed_after);
+}
+
+// --- From the node: the word, its fields, and whether those of a frame are all there and good ---
+
+bool has_all(const ReceivedMap& map, std::initializer_list<std::string_view> keys) {
+    return std::ranges::all_of(keys, [&](std::string_view key) { return map.has(key); });
+}
+
+void write_slot(MapWriter& map, std::optional<jobs::TimeOfDay> slot) {
+    if (slot) map.field("slot", slot->time_since_epoch().count());
+}
+
+bool read_slot(const ReceivedMap& map, std::optional<jobs::TimeOfDay>& slot) {
+    std::int64_t begin = 0;
+    if (!map.read("slot", begin, jobs::max_unix_time.count())) return false;
+    if (map.has("slot")) slot = jobs::TimeOfDay{jobs::Seconds{begin}};
+    return true;
+}
+
+constexpr std::string_view word_of(const Challenge& /*message*/) { return "challenge"; }
+void write(MapWriter& map, const Challenge& challenge) { map.field("nonce", challenge.nonce); }
+bool read_all(const ReceivedMap& map, Challenge& challenge) {
+    return has_all(map, {"nonce"}) && map.read("nonce", challenge.nonce);
+}
+
+constexpr std::string_view word_of(const Joined& /*message*/) { return "joined"; }
+void write(MapWriter& map, const Joined& joined) {
+    map.field("session", joined.session);
+    write_slot(map, joined.slot);
+    if (joined.shards != 0) map.field("shards", joined.shards);
+    if (joined.may_bundle) map.field("may_bundle", true);
+    write_span(map, "grace_ms", joined.grace);
+}
+bool read_all(const ReceivedMap& map, Joined& joined) {
+    std::uint64_t shards = 0;
+    if (!map.read("shards", shards, max_shards) || !map.read("may_bundle", joined.may_bundle)) return false;
+    joined.shards = static_cast<std::uint16_t>(shards);
+    if (!read_span(map, "grace_ms", joined.grace).empty()) return false;
+    return read_slot(map, joined.slot) && has_all(map, {"session"}) && map.read("session", joined.session);
+}
+
+constexpr std::string_view word_of(const HeldProcess& /*message*/) { return "held"; }
+void write(MapWriter& map, const HeldProcess& held) {
+    map.field("pid", held.pid);
+    map.field("killable", held.killable);
+}
+bool read_all(const ReceivedMap& map, HeldProcess& held) {
+    std::uint64_t pid = 0;
+    const bool good =
+        has_all(map, {"pid", "killable"}) && map.read("pid", pid, max_pid) && map.read("killable", held.killable);
+    held.pid = static_cast<std::uint32_t>(pid);
+    return good;
+}
+
+constexpr std::string_view word_of(const Granted& /*message*/) { return "granted"; }
+constexpr std::string_view word_of(const Extended& /*message*/) { return "extended"; }
+
+template <class Lease>
+void write_lease(MapWriter& map, const Lease& lease) {
+    map.field("token", lease.token);
+    map.field("valid_until_ns", ns_of(lease.valid_until));
+    map.field("clock_ns", ns_of(lease.clock));
+}
+template <class Lease>
+bool read_lease(const ReceivedMap& map, Lease& lease) {
+    return has_all(map, {"token", "valid_until_ns", "clock_ns"}) && map.read("token", lease.token) &&
+           read_time(map, "valid_until_ns", lease.valid_until) && read_time(map, "clock_ns", lease.clock);
+}
+void write(MapWriter& map, const Granted& granted) {
+    write_lease(map, granted);
+    write_slot(map, granted.slot);
+}
+bool read_all(const ReceivedMap& map, Granted& granted) {
+    return read_lease(map, granted) && read_slot(map, granted.slot);
+}
+void write(MapWriter& map, const Extended& extended) { write_lease(map, extended); }
+bool read_all(const ReceivedMap& map, Extended& extended) { return read_lease(map, extended); }
+
+constexpr std::string_view word_of(const Revoke& /*message*/) { return "revoke"; }
+void write(MapWriter& map, const Revoke& revoke) {
+    map.field("token", revoke.token);
+    map.field("reason", to_string(revoke.reason));
+    map.field("deadline_ns", ns_of(revoke.deadline));
+}
+bool read_all(const ReceivedMap& map, Revoke& revoke) {
+    return has_all(map, {"token", "deadline_ns"}) && map.read("token", revoke.token) &&
+           read_reason(map, revoke.reason) && read_time(map, "deadline_ns", revoke.deadline);
+}
+
+constexpr std::string_view word_of(const Refused& /*message*/) { return "refused"; }
+void write(MapWriter& map, const Refused& refused) {
+    map.field("reason", refused.reason);
+    map.field("text", refused.text);
+    map.field("final", is_final_refusal(refused.reason));
+}
+bool read_all(const ReceivedMap& map, Refused& refused) {
+    return map.read("reason", refused.reason) && map.read("text", refused.text);
+}
+
+constexpr std::string_view word_of(const Pending& /*message*/) { return "pending"; }
+void write(MapWriter& map, const Pending& pending) {
+    map.field("reason", pending.reason);
+    map.field("text", pending.text);
+}
+bool read_all(const ReceivedMap& map, Pending& pending) {
+    return map.read("reason", pending.reason) && map.read("text", pending.text);
+}
+
+constexpr std::string_view word_of(const Announcement& /*message*/) { return "announcement"; }
+bool read_all(const ReceivedMap& map, Announcement& announcement) {
+    auto read = read_announcement(map);
+    if (!read) return false;
+    announcement = *std::move(read);
+    announcement.valid_until.reset();  // A session acts on what it was granted, not on this.
+    return true;
+}
+
+// --- Both ---
+
+using Decoded = std::variant<FromProcess, BadRequest>;
+
+template <class Message>
+Decoded from_process(const ReceivedMap& map) {
+    std::uint64_t id = 0;
+    if (!map.read("id", id)) return BadRequest{0, "id must be an unsigned integer"};
+    if (!is_version(map)) return BadRequest{id, "v must be 1, the version of this protocol"};
+    Message message;
+    std::string wrong = read(map, message);
+    if (!wrong.empty()) return BadRequest{id, std::move(wrong)};
+    return FromProcess{std::move(message)};
+}
+
+template <class Message>
+std::optional<FromNode> from_node(const ReceivedMap& map) {
+    Message message;
+    return read_all(map, message) ? std::optional<FromNode>{std::move(message)} : std::nullopt;
+}
+
+// The kinds of message are those of the variant: none can be forgotten.
+template <class... Messages>
+std::optional<Decoded> decode(std::string_view type, const ReceivedMap& map, const std::variant<Messages...>*) {
+    std::optional<Decoded> decoded;
+    (void)((type == word_of(Messages{}) && (decoded = from_process<Messages>(map), true)) || ...);
+    return decoded;
+}
+template <class... Messages>
+std::optional<FromNode> decode_node(std::string_view type, const ReceivedMap& map, const std::variant<Messages...>*) {
+    std::optional<FromNode> message;
+    (void)((type == word_of(Messages{}) && (message = from_node<Messages>(map), true)) || ...);
+    return message;
+}
+
+// Written by its own codec, in which the incarnation stands already.
+void write_all(MapWriter& map, const Announcement& announcement, Incarnation /*incarnation*/) {
+    write_fields(map, announcement, false);
+}
+template <class Message>
+void write_all(MapWriter& map, const Message& message, Incarnation incarnation) {
+    map.field("incarnation", incarnation);
+    write(map, message);
+}
+
+}  // namespace
+
+Frame encode(const FromProcess& message) {
+    Frame frame;
+    MapWriter map{frame};
+    map.field("v", local_version);
+    std::visit(
+        [&](const auto& each) {
+            map.field("type", word_of(each));
+            write(map, each);
+        },
+        message);
+    return frame;
+}
+
+std::optional<Decoded> decode_from_process(std::span<const std::byte> frame) {
+    const auto map = ReceivedMap::parse(frame);
+    std::string type;
+    if (!map || !map->read("type", type)) return std::nullopt;
+    return decode(type, *map, static_cast<const FromProcess*>(nullptr));
+}
+
+Frame encode(const FromNode& message, Incarnation incarnation) {
+    Frame frame;
+    MapWriter map{frame};
+    map.field("v", local_version);
+    std::visit(
+        [&](const auto& each) {
+            map.field("type", word_of(each));
+            write_all(map, each, incarnation);
+        },
+        message);
+    return frame;
+}
+
+std::optional<Heard> decode_from_node(std::span<const std::byte> frame) {
+    const auto map = ReceivedMap::parse(frame);
+    std::string type;
+    Incarnation incarnation;
+    if (!map || !is_version(*map) || !map->read("type", type) || !map->read("incarnation", incarnation)) {
+        return std::nullopt;
+    }
+    auto message = decode_node(type, *map, static_cast<const FromNode*>(nullptr));
+    if (!message) return std::nullopt;
+    Heard heard{*std::move(message), incarnation};
+    if (const auto* refused = std::get_if<Refused>(&heard.message)) {
+        heard.is_final = is_final_refusal(refused->reason);
+        if (!map->read("final", heard.is_final)) return std::nullopt;
+    }
+    return heard;
+}
+
+}  // namespace bellwether::protocol::session

@@ -1,0 +1,172 @@
+// What a local process and its node say to each other while the process stands for leadership: docs/sessions.md, the
+// names are a contract. On control.sock, one msgpack map {v, type, id?, fields...} a frame; one session a connection.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "protocol/base/health.hpp"
+#include "protocol/base/time.hpp"
+#include "protocol/base/types.hpp"
+#include "protocol/messages/local_messages.hpp"
+
+namespace bellwether::protocol::session {
+
+// From the process.
+
+// The session is a call of a scheduled job. Of all calls that name the same slot, at most one is ever granted a token.
+struct Once {
+    std::chrono::seconds per{};  // The length of a slot.
+    std::optional<std::chrono::sys_seconds> time{};  // Any moment in the slot. Nothing: now.
+    std::optional<std::chrono::seconds> utc_offset{};  // Of local time at that moment. Nothing: that of this host.
+    std::optional<std::chrono::milliseconds> wait{};  // So long the process waits for its turn.
+    std::uint32_t command{};  // A digest of what it is going to run; 0: it does not say.
+    bool again{};  // It repeats the last slot that was run or missed, and not the one that `time` names.
+    std::string obstacle{};  // Why it cannot run the job. It calls only so that the mesh knows.
+    bool makes_up{};  // It runs the past slot that `time` names, if that has failed or never started.
+    friend bool operator==(const Once&, const Once&) = default;
+};
+
+// It stands for this election, which is created on first use; answered by a challenge where the kernel names the
+// process, then by joined or refused.
+struct Campaign {
+    ElectionName election{};
+    std::vector<std::uint8_t>
+        metadata{};  // msgpack map, told to every subscriber while this session holds; at most 1 KiB.
+    std::optional<Priority> priority{};    // Capped by the node's.
+    bool forks{};  // It has children that it does not name: its last valid_until is waited for even when it is dead.
+    bool news = true;  // It is told of each change of leader.
+    Condition condition{};
+    std::optional<Once> once{};
+    bool is_service{};  // It is meant to run all the time, so it is a fault if no process stands any more.
+    std::uint16_t shards{};  // If not 0, `election` names a set of so many shards,
+    std::uint16_t shard{};  // and the session stands for this one of them.
+    bool stands_back{};  // It asks for a low priority, because its work keeps failing on this host. For the status.
+    Duration grace{};  // So long its work may need to stop after a revoke; 0: it does not say.
+    friend bool operator==(const Campaign&, const Campaign&) = default;
+};
+
+// It works through this process, a descendant with its uid: leadership is not released before that one is dead, too.
+struct Holds {
+    std::uint32_t pid{};
+    bool kill = true;  // When the session's time is over. Else the node only waits: it has to end others before itself.
+    friend bool operator==(const Holds&, const Holds&) = default;
+};
+
+// The process that answers was alive after the node opened a pidfd on it.
+struct Answer {
+    std::uint64_t nonce{};
+    friend bool operator==(const Answer&, const Answer&) = default;
+};
+
+// Once a second, unless it says something else: silence for session_timeout ends the session.
+struct Alive {
+    std::optional<Condition> condition{};  // Nothing: as before.
+    bool has_started{};  // The scheduled job for which it was granted a token.
+    std::optional<Priority> priority{};  // It asks for this one from now on, and stands back no more.
+    friend bool operator==(const Alive&, const Alive&) = default;
+};
+
+// It acts with this token no more.
+struct Revoked {
+    Token token{};
+    bool is_unused{};  // It has not started its scheduled job with this token, so the slot is free again.
+    Duration killed_after{};  // Its work had not stopped so long after it was told to; 0: it had.
+    Overrun overrun{};  // With killed_after. Only HTTP has a word for it; on control.sock it is a kill.
+    friend bool operator==(const Revoked&, const Revoked&) = default;
+};
+
+// What the exit status of a job does not say.
+enum class Failure : std::uint8_t {
+    none,
+    early,  // A service has ended with status 0 soon after its start, and not for the first time.
+    out_of_memory,  // The kernel has killed it.
+    stuck,  // It gave no sign of life for too long.
+};
+
+// The session ends by its own wish: it acts no more, and stands no more.
+struct Resign {
+    bool late{};  // Its work was killed, because the lease was not extended in time.
+    std::optional<std::uint8_t> exit_status{};  // Of its job, if that has ended by itself.
+    bool is_unused{};  // As in Revoked.
+    Failure failure{};
+    Duration killed_after{};  // As in Revoked.
+    Overrun overrun{};  // Likewise.
+    friend bool operator==(const Resign&, const Resign&) = default;
+};
+
+using FromProcess = std::variant<Campaign, Holds, Answer, Alive, Revoked, Resign>;
+
+// From the node; the incarnation is in every frame.
+
+struct Challenge {
+    std::uint64_t nonce{};
+    friend bool operator==(const Challenge&, const Challenge&) = default;
+};
+
+struct Joined {
+    std::uint64_t session{};
+    std::optional<std::chrono::sys_seconds> slot{};  // Its beginning, if the campaign has `once`.
+    std::uint16_t shards{};  // As in the campaign. An older daemon ignores that, and says 0.
+    bool may_bundle{};  // The process may name this session in a `bundle`.
+    Duration grace{};  // As in the campaign. An older daemon ignores that, and says 0.
+    friend bool operator==(const Joined&, const Joined&) = default;
+};
+
+// The node watches the process.
+struct HeldProcess {
+    std::uint32_t pid{};
+    bool killable{};  // The node also kills it when its session's time is over.
+    friend bool operator==(const HeldProcess&, const HeldProcess&) = default;
+};
+
+// Act with this token only while clock <= now < valid_until; a process whose clock is before `clock` is in another time
+// namespace or kernel, and must not act.
+struct Granted {
+    Token token{};
+    Time valid_until{};
+    Time clock{};
+    std::optional<std::chrono::sys_seconds> slot{};  // With `again` or `makes_up`: the beginning of its slot.
+    friend bool operator==(const Granted&, const Granted&) = default;
+};
+
+struct Extended {
+    Token token{};
+    Time valid_until{};
+    Time clock{};
+    friend bool operator==(const Extended&, const Extended&) = default;
+};
+
+// Stop, then answer `revoked`. After `deadline` nothing is extended any more, or the session is granted again.
+struct Revoke {
+    Token token{};
+    Reason reason{};
+    Time deadline{};
+    friend bool operator==(const Revoke&, const Revoke&) = default;
+};
+
+// There is no such session (any more). Reasons: node_stands, observer, limit, leaving, unknown, exists, forbidden,
+// silent, stopped, bad_request; with `once` also done, overlap, clock, interrupted, other_command, unable; with `again`
+// running, no_run, old_voters; with `makes_up` running, old_voters, succeeded, not_known, not_past.
+struct Refused {
+    std::string reason{};
+    std::string text{};
+    friend bool operator==(const Refused&, const Refused&) = default;
+};
+
+// Why the job of a session with `once` has not started yet.
+struct Pending {
+    std::string reason{};
+    std::string text{};
+    friend bool operator==(const Pending&, const Pending&) = default;
+};
+
+// `type` is "announcement": the leader of the session's election, without a deadline.
+using FromNode =
+    std::variant<Challenge, Joined, HeldProcess, Granted, Extended, Revoke, Refused, Announcement, Pending>;
+
+}  // namespace bellwether::protocol::session

@@ -1,0 +1,22 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "protocol/findings/mesh_forecast.hpp"
+#include "tests/unit/protocol/status/seen_mesh.hpp"
+
+namespace bellwether::protocol {
+namespace {
+
+TEST(AMeshForecast, NamesWhatEachFailureWouldChange) {
+    Frame frame;
+    MapWriter map{frame};
+    write_fields(map, forecast_of(seen_mesh()).value());
+    EXPECT_EQ(to_json(frame), R"({"survivable_failures":1,"without_leader":[],"if_it_fails":{)"
+                              R"("alpha":[{"election":"default","leader":"alpha","next":"bravo"}],)"
+                              R"("bravo":[],"charlie":[]}})");
+}
+
+TEST(AMeshForecast, IsNotKnownOfTheFirstRelease) { EXPECT_FALSE(forecast_of(Status{.is_of_first_release = true})); }
+
+}  // namespace
+}  // namespace bellwether::protocol
