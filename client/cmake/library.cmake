@@ -12,17 +12,16 @@ file(GLOB client_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/client/*.cpp ${
 list(FILTER client_sources EXCLUDE REGEX "/client/examples/")
 add_library(bellwether_client STATIC ${client_sources})
 
-if(PROJECT_IS_TOP_LEVEL)
-    set(patterns * */*)
-else()
-    # Only nodes need the other parts, which take twice as long to build as this one.
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS protocol/parts.txt)
-    file(STRINGS ${PROJECT_SOURCE_DIR}/protocol/parts.txt patterns REGEX "^local ")
-    list(TRANSFORM patterns REPLACE "^local " "")
-    string(REPLACE " " ";" patterns "${patterns}")
+# The folders of protocol/, lowest first. Each includes only those before it: docs/internals/architecture.md.
+set(folders_for_clients base msgpack messages status local)
+set(folders_for_nodes peers step workers wire host election jobs core history findings)
+
+set(patterns ${folders_for_clients})
+if(PROJECT_IS_TOP_LEVEL)  # Only nodes need the others, which take twice as long to build.
+    list(APPEND patterns ${folders_for_nodes})
 endif()
 list(TRANSFORM patterns PREPEND ${PROJECT_SOURCE_DIR}/protocol/)
-list(TRANSFORM patterns APPEND .cpp)
+list(TRANSFORM patterns APPEND /*.cpp)
 file(GLOB protocol_sources CONFIGURE_DEPENDS ${patterns})
 list(SORT protocol_sources)
 add_library(bellwether_protocol STATIC ${protocol_sources})
