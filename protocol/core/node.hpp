@@ -59,7 +59,7 @@ public:
     [[nodiscard]] Status status(Time now) const;
     [[nodiscard]] std::vector<Held> held() const;
     [[nodiscard]] std::vector<ElectionName> stopped_by_pauses() const;
-    [[nodiscard]] std::vector<ListedWorker> workers(Time now) const;  // workers/listing.cpp
+    [[nodiscard]] std::vector<ListedWorker> workers(Time now) const;  // listing.cpp
 
 private:
     void on(const Received& received);
@@ -150,7 +150,7 @@ private:
     [[nodiscard]] SelfReport report() const;
     void add_shard_sets(Status& status) const;
 
-    // workers/node_reception.cpp
+    // node_reception.cpp
     void open_reception();
     void receive_from_worker(const Received& received);
     [[nodiscard]] bool has_room_for(Instance worker) const;
@@ -164,7 +164,7 @@ private:
     void forget_silent_workers(Time now);
     void answer_workers();
 
-    // workers/node_uplink.cpp
+    // node_uplink.cpp
     void hear_answer(const WorkerAnswer& answer);
     void note_verdict(const VoteReply& reply);
     void give_up_if_stranded(Time since);
@@ -174,7 +174,7 @@ private:
     void send_worker_heartbeats();
     [[nodiscard]] std::size_t sessions_without_shards() const;
 
-    // workers/node_orders.cpp
+    // node_orders.cpp
     [[nodiscard]] bool involves_worker(const Command& command) const;
     void give_order(const Command& command);
     void move_by_order(const Command& command, const Life* heir);
@@ -184,7 +184,7 @@ private:
     void take_order(const Request& request);
     void report_outcomes();
 
-    void add_workers(Status& status) const;  // workers/node_workers_status.cpp
+    void add_workers(Status& status) const;  // node_workers_status.cpp
 
     Host host_;
     std::map<ElectionName, Election> elections_;

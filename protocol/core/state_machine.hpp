@@ -42,7 +42,7 @@ public:
     [[nodiscard]] std::vector<Held> held() const;
     // The paused names in which this voter supports no leader, and will support none.
     [[nodiscard]] std::vector<ElectionName> stopped_by_pauses() const;
-    // All that this voter hears, by name: protocol/workers/listing.hpp.
+    // All that this voter hears, by name: listing.hpp.
     [[nodiscard]] std::vector<ListedWorker> workers(Time now) const;
 
 private:

@@ -1,5 +1,5 @@
 // What processes and their node say to each other about sessions, to frames and back: docs/sessions.md. Maps as in
-// protocol/local_codec.hpp: unknown keys are ignored, of a key that stands twice the first counts.
+// local_codec.hpp: unknown keys are ignored, of a key that stands twice the first counts.
 #pragma once
 
 #include <cstddef>

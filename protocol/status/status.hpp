@@ -63,7 +63,7 @@ struct ElectionStatus {
     bool is_declared{};  // The file has a table of this name.
     std::optional<Duration> unchanged_for{};  // So long this node has known the same leader, or none.
     bool was_let_go{};  // It has no leader, because the last one let go by itself.
-    bool is_retried{};  // Its work has just failed, and is about to start again (status/losses.hpp).
+    bool is_retried{};  // Its work has just failed, and is about to start again (findings/losses.hpp).
     bool keeps_failing{};  // On each host that takes it.
     bool timeout_follows_grace{};  // The file sets no handover_timeout.
     Duration handover_time{};  // So long the work of the leader may take to stop.
@@ -145,7 +145,7 @@ enum class LossKind : std::uint8_t {
 };
 [[nodiscard]] std::string_view to_string(LossKind kind);
 
-// The leaderships that one kind of fault has ended in the last minutes (status/losses.hpp).
+// The leaderships that one kind of fault has ended in the last minutes (findings/losses.hpp).
 struct Loss {
     LossKind kind{};
     std::vector<ElectionName> elections{};
