@@ -120,28 +120,18 @@ def layers() -> Iterator[str]:
                     yield f"{path}:{number}: protocol/ includes the standard library and msgpack only, not <{target}>"
 
 
-def parts_of_protocol() -> Iterator[str]:
-    """A source of protocol/ includes only its own part and lower ones."""
-    lines = [line.split() for line in read("protocol/parts.txt").splitlines() if line and not line.startswith("#")]
-    order = list(dict.fromkeys(part for part, *_ in lines))
-    listed = {f"protocol/{name}": part for part, *names in lines for name in names}
-
-    def entry_of(path: str) -> str:
-        stem = os.path.splitext(path)[0]
-        return stem if stem in listed else os.path.dirname(path) + "/"
-
-    sources = list(files(".hpp", ".cpp", folders=("protocol",)))
-    for entry in sorted(listed.keys() - set(map(entry_of, sources))):
-        yield f"protocol/parts.txt lists {entry}, which stands for no source"
-    for path in sources:
-        own = listed.get(entry_of(path))
-        if not own:
-            yield f"{path} belongs to no part: put it into a folder, or list it in protocol/parts.txt"
-            continue
-        for target in re.findall(r'#\s*include\s*"([^"]+)"', code_of(read(path))):
-            other = listed.get(entry_of(target), own)
-            if order.index(other) > order.index(own):
-                yield f"{path} ({own}) must not include {target} ({other}), see protocol/parts.txt"
+def folders_of_protocol() -> Iterator[str]:
+    """No file lies loose, and each folder includes only those before it."""
+    listed = re.findall(r"set\(folders_for_\w+ (.*)\)", read("client/cmake/library.cmake"))
+    order = [f"protocol/{folder}" for folder in " ".join(listed).split()]
+    for path in sorted((ROOT / "protocol").iterdir()):
+        if f"protocol/{path.name}" not in order:
+            yield f"protocol/{path.name} is none of the folders that client/cmake/library.cmake lists"
+    for place, folder in enumerate(order):
+        for source in files(".hpp", ".cpp", folders=(folder,)):
+            for target in re.findall(r'#\s*include\s*"([^"]+)"', code_of(read(source))):
+                if os.path.dirname(target) not in order[:place + 1]:
+                    yield f"{source} must not include {target}, see the order in client/cmake/library.cmake"
 
 
 def finding_codes() -> Iterator[str]:
@@ -251,7 +241,7 @@ def main() -> int:
     rules = {"headers compile alone": headers_compile_alone(Path(sys.argv[2]).resolve())} if sys.argv[1:] else {
         "the rules see": the_rules_see(),
         "layers": layers(),
-        "parts of protocol/": parts_of_protocol(),
+        "folders of protocol/": folders_of_protocol(),
         "finding codes": finding_codes(),
         "banned calls": banned_calls(),
     }
