@@ -87,8 +87,7 @@ std::string loss_of(const GivenOrder& order, const Host& host) {
 bool may_speak_of_itself(const GivenOrder& order, const Response& outcome) {
     if (order.request.kind != RequestKind::transfer) return true;
     const bool is_for_node = order.request.target_life == Incarnation{};
-    return outcome.reason == "not_leader" || outcome.reason == "unable" ||
-           (outcome.reason == "not_eligible" && is_for_node);
+    return outcome.reason == "not_leader" || (outcome.reason == "not_eligible" && is_for_node);
 }
 
 }  // namespace
