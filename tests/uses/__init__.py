@@ -1,7 +1,7 @@
 """One test with real daemons for each use that the README names. tools/test.sh runs them.
 
-A busy host cannot fail them: they ask only for what must come, and for what must never be. What must stay as it is, and
-all details, belong in tests/system/.
+They must pass on a busy host, so they ask only for what must come, and for what must never be. A test of a detail, or
+one that wants nothing to change, belongs in tests/system/.
 """
 
 import re

@@ -8,6 +8,8 @@ from harness.clock import NOON
 from harness.places import QUARANTINE_MS
 from uses import PATIENT
 
+SLOW_TO_STOP = """trap 'kill $!; sleep 2; touch stopped; exit' TERM; "$@" & wait"""
+
 
 class OwnMesh(harness.TestCase):
     def test_init_and_keygen_make_an_encrypted_mesh_that_is_well_and_serves_its_page(self):
@@ -40,10 +42,11 @@ class Failover(harness.TestCase):
 class Pause(harness.TestCase):
     def test_a_service_has_stopped_when_pause_returns_and_starts_again_at_resume(self):
         a, b, c = mesh = self.mesh(config=PATIENT)
-        service = mesh.job("indexer").run_on(a, options=("--restart", "--grace", "1h"))
-        first = service.working()
+        service = mesh.job("indexer")
+        service.command[:0] = ["sh", "-c", SLOW_TO_STOP, "sh"]
+        first = service.run_on(a, options=("--restart", "--grace", "1h")).working()
         b.cli("pause", "indexer")
-        self.assertEqual(service.lines()[-1].word, "stop")
+        self.assertTrue((a.home / "stopped").exists())
         until(lambda: "indexer is paused" in c.cli("status", status=None).out, "`status` names the pause")
         resumed_at = harness.now()
         c.cli("resume", "indexer")
