@@ -34,12 +34,16 @@ Descriptor open_for_output(const std::filesystem::path& file) {
     return opened;
 }
 
-// Ours, without what would tell a daemon where to live.
+// Those of the launch, and ours but for what would tell a daemon where to live.
 std::vector<std::string> environment_of(const Launch& launch) {
     std::vector<std::string> variables;
     for (char** variable = environ; *variable != nullptr; ++variable) {
         const std::string_view text{*variable};
-        if (!text.starts_with("BELLWETHERD_") && !text.starts_with("BELLWETHER_RUN_DIR=")) variables.emplace_back(text);
+        const auto replaces = [&](const std::string& own) {
+            return own.starts_with(text.substr(0, text.find('=') + 1));
+        };
+        if (text.starts_with("BELLWETHERD_") || text.starts_with("BELLWETHER_RUN_DIR=")) continue;
+        if (std::ranges::none_of(launch.environment, replaces)) variables.emplace_back(text);
     }
     variables.insert(variables.end(), launch.environment.begin(), launch.environment.end());
     return variables;

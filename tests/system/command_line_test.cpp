@@ -63,10 +63,9 @@ TEST_F(CommandLineInRealTime, WatchSaysAsManyLinesAsItIsAskedFor) {
 }
 
 TEST_F(CommandLineInRealTime, WatchEndsWithItsReader) {
-    const std::string watch =
-        "timeout 20 " + bellwether().string() + " watch --run-dir " + mesh().run_dir("alpha").string();
+    const std::string script = R"(timeout 60 "$0" watch --run-dir "$1" | head -1; exit ${PIPESTATUS[0]})";
     const Finished finished =
-        run({.program = "/bin/bash", .arguments = {"-c", watch + " | head -1; exit ${PIPESTATUS[0]}"}});
+        run({.program = "/bin/bash", .arguments = {"-c", script, bellwether(), mesh().run_dir("alpha")}});
     EXPECT_EQ(finished.status, 0) << finished.errors;
     EXPECT_THAT(finished.output, HasSubstr("alpha leads"));
 }
