@@ -11,6 +11,7 @@
 #include "node/config/setup.hpp"
 #include "node/os/clock.hpp"
 #include "node/reload/restart_order.hpp"
+#include "node/workers/port.hpp"
 #include "protocol/core/listing.hpp"
 #include "protocol/findings/losses.hpp"
 
@@ -93,11 +94,21 @@ void NodeStation::answer(Time now, const WorkersAsked& asked) {
             .text = "this node serves no workers: run this command on a voter whose file has [workers]"};
         return parts_.local_api.reply(asked.asking.caller, refusal);
     }
-    std::vector<protocol::ListedWorker> workers = parts_.core.workers(now);
-    for (protocol::ListedWorker& worker : workers) worker.address = parts_.transport.address_of_worker(worker.route);
     const auto unix_us = std::chrono::system_clock::now().time_since_epoch() / std::chrono::microseconds{1};
-    parts_.local_api.reply(asked.asking.caller, protocol::encode_workers(asked.asking.request, workers,
+    parts_.local_api.reply(asked.asking.caller, protocol::encode_workers(asked.asking.request, workers(now),
                                                                          static_cast<std::uint64_t>(unix_us)));
+}
+
+// With what only the port knows of them.
+std::vector<protocol::ListedWorker> NodeStation::workers(Time now) const {
+    const WorkerPort& port = parts_.transport.worker_port();
+    const auto time_of_day = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
+    std::vector<protocol::ListedWorker> all = parts_.core.workers({now, time_of_day});
+    for (protocol::ListedWorker& worker : all) {
+        worker.address = port.address_of(worker.route);
+        if (port.has_old_key(worker.route)) worker.obstacles.push_back({protocol::WorkerFault::old_key});
+    }
+    return all;
 }
 
 protocol::SelfReport NodeStation::report(Time now) const { return {parts_.transport.unreached(now), troubles(now)}; }
@@ -123,6 +134,7 @@ void NodeStation::add_to(protocol::Status& status, Time now) const {
     status.namesakes = notes.namesakes(status.self, now);
     status.waiting_for_restart = parts_.reload.waiting_for_restart();
     status.refused_reload = parts_.reload.unseen_refusal();
+    if (parts_.transport.worker_port().has_two_keys()) add_listing(status.workers, workers(now));
     parts_.history.add_to(status, now);
     add_losses(status, *parts_.local_api.changes().losses(), time_of_day_ms());
     // Observers with endpoints are only listened to in case they know of newer voters.

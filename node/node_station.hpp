@@ -59,6 +59,7 @@ private:
     void take_stored(Stepper& loop);
     void take_reload(Stepper& loop);
     void apply(const NewSettings& settings, Stepper& loop);
+    [[nodiscard]] std::vector<protocol::ListedWorker> workers(protocol::Time now) const;
     [[nodiscard]] std::vector<protocol::Trouble> troubles(protocol::Time now) const;
 
     void act(const protocol::Store& store) { parts_.store.begin_write(store.write, store.record); }

@@ -43,7 +43,7 @@ function hostsOf({ status, forecast, unix_ms: now }, shards) {
 // One row for all workers, however many there are.
 function workersOf({ status, forecast }, shards) {
   if (!status.workers || status.worker) return [];
-  const { count, limit, named } = status.workers;
+  const { count, limit, named, obstacles } = status.workers;
   const leading = named.filter(({ leads }) => leads.length > 0);
   const missing = [...new Set(named.flatMap(({ misses }) => misses))].map((voter) => {
     const names = named.filter(({ misses }) => misses.includes(voter)).map(({ name }) => name);
@@ -57,12 +57,56 @@ function workersOf({ status, forecast }, shards) {
   const successions = leading.flatMap(({ name }) => forecast.if_it_fails[name] ?? []);
   return [{
     name: 'workers',
-    isWell: missing.length === 0,
+    isWell: missing.length === 0 && obstacles.every(({ fault }) => fault === 'old_key'),
     state: [limit === 0 ? 'not served here' : `${count} of at most ${limit}`, ...work].join('; '),
     hears: missing.join('; ') || (count === 0 ? '' : 'the voters that serve them'),
     failure: failureOf(successions, status, shards),
     isRisk: successions.some(({ next }) => next === null),
   }];
+}
+
+const faultWords = {
+  no_majority: () => 'reaches no majority',
+  drained: () => 'drained',
+  unfit: () => 'fails its check',
+  check_fails: ({ work }) => `fails the check of ${work}`,
+  work_fails: ({ work }) => `${work} fails there`,
+  wrong_clock: ({ detail }) => `its clock is ${detail} that of this node`,
+  crashes: () => 'keeps crashing',
+  old_key: () => 'uses the old key',
+  trouble: ({ work }) => `reports ${work}`,
+};
+
+// Each worker that this voter hears. Those with an obstacle come first.
+function eachWorkerOf({ status }, shards) {
+  if (!status.workers || status.worker) return [];
+  const { names, named, obstacles } = status.workers;
+  const rows = names.map((name) => {
+    const own = named.find((each) => each.name === name) ?? { leads: [], misses: [] };
+    const faults = obstacles.filter(({ fault, workers }) => fault in faultWords && workers.includes(name))
+      .map((obstacle) => faultWords[obstacle.fault](obstacle));
+    if (own.misses.length > 0) faults.push(`misses ${joined(own.misses)}`);
+    return { name, faults, work: own.leads.length === 0 ? '' : joined(labelsOf(own.leads, shards)) };
+  });
+  return [...rows.filter(({ faults }) => faults.length > 0), ...rows.filter(({ faults }) => faults.length === 0)];
+}
+
+function workerTable(rows) {
+  const mostUnfolded = 12;
+  const heads = () => ['worker', 'now', 'leads'].map((text) => html('th', { scope: 'col' }, text));
+  const table = (some) => html('table', { class: 'workers' }, html('thead', {}, html('tr', {}, ...heads())),
+    html('tbody', {}, ...some.map(({ name, faults, work }) => html('tr', {}, html('th', { scope: 'row' }, name),
+      html('td', { class: faults.length === 0 ? '' : 'bad' }, faults.join('; ') || 'well'), html('td', {}, work)))));
+  const rest = rows.slice(mostUnfolded);
+  return rows.length === 0 ? [] : [html('section', { class: 'wide' }, table(rows.slice(0, mostUnfolded)),
+    ...(rest.length > 0 ? [folded('workers', amount(rest.length, 'more worker'), table(rest))] : []))];
+}
+
+// " orders works here. mail is untried here."
+function ownWorkOf({ work }) {
+  const verbs = { untried: 'is untried', works: 'works', fails: 'fails' };
+  return work.filter(({ sessions, standing }) => sessions > 0 || standing === 'fails')
+    .map(({ name, standing }) => ` ${name} ${verbs[standing]} here.`).join('');
 }
 
 // Only a voter that serves them knows how many there are.

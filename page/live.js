@@ -40,15 +40,16 @@ function drawingOf(mesh) {
       `survives the failure of any ${failures === 1 ? noun : amount(failures, noun)}`;
   const paused = [...new Set(status.pauses.map(({ name }) => name))];
   const leaders = leadersOf(singles.filter(isWanted), sets, labelsOf(without, shards), elections.length, paused);
-  const worst = mesh.findings.find(({ severity }) => severity !== 'info');
+  const worst = mesh.causes.find(({ severity }) => severity !== 'info');
   const opening = worst ? `${leaders}. ` : sinceOf(elections);
   return {
     isLive: true,
     verdict: { critical: 'bad', warning: 'risk' }[worst?.severity] ?? 'good',
     title: worst ? headlineOf(worst.sentence) : leaders,
     text: opening + (!status.worker ? `The mesh ${status.cluster} ${forecast}.` :
-      `This host is a worker of the mesh ${status.cluster}. The page of a voter has the history and the forecast.`),
-    findings: mesh.findings,
+      `This host is a worker of the mesh ${status.cluster}.${ownWorkOf(status)} ` +
+      'The page of a voter has the history and the forecast.'),
+    findings: mesh.causes,
     leaders: singles.filter((election) => isWanted(election) || !isScheduled(election)).map((election) => ({
       name: election.name,
       leader: election.leader,
@@ -65,6 +66,7 @@ function drawingOf(mesh) {
     until,
     nodes: [...nodes, ...(status.workers ? [workersLane] : [])],
     hosts: [...all, ...workersOf(mesh, shards)],
+    workers: eachWorkerOf(mesh, shards),
     hasHistory: !status.worker,
     away: all.filter(({ isHeard }) => !isHeard).map(({ name, since }) => ({
       node: name, from: since === null ? 0 : until - since * millisecond, until,

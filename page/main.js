@@ -52,7 +52,7 @@ function show(drawing) {
   const parts = [verdict(drawing)];
   if (drawing.isLive) parts.push(...leaderTable(drawing.leaders), ...setTable(drawing.sets), ...jobTable(drawing.jobs));
   if (drawing.isLive && drawing.hasHistory) parts.push(...runTable(drawing.jobs, () => show(drawing)));
-  if (drawing.hosts) parts.push(hosts(drawing.hosts));
+  if (drawing.hosts) parts.push(hosts(drawing.hosts), ...workerTable(drawing.workers));
   if (election && drawing.hasHistory !== false) {
     const view = viewOf(drawing, election);
     shownRange = view.until - view.from;

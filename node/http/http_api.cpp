@@ -99,12 +99,13 @@ HttpServer::Answer HttpApi::answer(const HttpRequest& request) {
 
     const bool is_of_node =
         path.empty() && (word.empty() || word == "mesh" || word == "metrics" || word == "ready" || word == "live");
-    const bool is_read = is_of_node || word == "elections" || word == "leader" || word == "events" || word == "runs";
+    const bool is_read =
+        is_of_node || word == "elections" || word == "leader" || word == "events" || word == "runs" || word == "ready";
     if (!is_read && word != "lead") {
         return error(
             404, "no_path",
-            "there are /elections, /leader, /events, /runs and /lead, each with /NAME for one election, and /, /mesh, "
-            "/metrics, /ready and /live");
+            "there are /elections, /leader, /events, /runs, /lead and /ready, each with /NAME for one election, and /, "
+            "/mesh, /metrics and /live");
     }
     // HAProxy checks with OPTIONS unless it is told otherwise.
     const bool is_get = request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS";
@@ -113,10 +114,11 @@ HttpServer::Answer HttpApi::answer(const HttpRequest& request) {
         refusal.allow = is_read ? "GET, HEAD, OPTIONS" : "POST";
         return refusal;
     }
-    if (is_of_node) return tell_of_node(word, request.has_waited);
+    if (is_of_node) return tell_of_node(word, request.has_waited, std::nullopt);
     if (word == "elections" && path.empty()) return list();
     const auto election = path.empty() ? std::optional{ElectionName{}} : ElectionName::parse(path);
     if (!election) return error(404, "bad_name", "the name of an election has 1 to 64 of [a-zA-Z0-9_-]");
+    if (word == "ready") return tell_of_node(word, request.has_waited, election);
     if (word == "lead" && !request.is_local) {
         return error(403, "forbidden", "only a process of this host can lead: use http.sock in the run directory");
     }
@@ -132,7 +134,8 @@ HttpServer::Answer HttpApi::answer(const HttpRequest& request) {
     return tell_leader(*election, word == "leader");
 }
 
-HttpServer::Answer HttpApi::tell_of_node(std::string_view word, bool has_waited) {
+HttpServer::Answer HttpApi::tell_of_node(std::string_view word, bool has_waited,
+                                         const std::optional<ElectionName>& work) {
     const protocol::Time now = clock_now();
     if (word.empty()) return live_page();
     if (word == "mesh") return overview_.tell(Overview::Form::json, now, has_waited);
@@ -141,7 +144,7 @@ HttpServer::Answer HttpApi::tell_of_node(std::string_view word, bool has_waited)
     const std::string_view trouble = now - longest_silence_ < vouched_until_.load() ? "" : "its main loop hangs";
     if (word == "live") return probe_reply("live", trouble);
     if (!trouble.empty()) return probe_reply("ready", trouble);
-    return overview_.tell(Overview::Form::readiness, now, has_waited);
+    return overview_.tell(Overview::Form::readiness, now, has_waited, work);
 }
 
 bool HttpApi::is_meant_for_us(const HttpRequest& request) const {

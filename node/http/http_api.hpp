@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -63,7 +64,8 @@ private:
     };
 
     HttpServer::Answer answer(const HttpRequest& request);
-    HttpServer::Answer tell_of_node(std::string_view word, bool has_waited);
+    HttpServer::Answer tell_of_node(std::string_view word, bool has_waited,
+                                    const std::optional<protocol::ElectionName>& work);
     HttpServer::Answer tell_leader(const protocol::ElectionName& election, bool must_lead);
     HttpServer::Answer follow(const protocol::ElectionName& election);
     [[nodiscard]] HttpReply list() const;

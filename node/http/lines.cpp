@@ -153,7 +153,9 @@ std::string mesh_line(const protocol::Status& status, const std::vector<protocol
     map.field("unix_ms", static_cast<std::uint64_t>(unix_ms_at(status.now)));
     protocol::MapWriter forecast = map.map("forecast");
     write(forecast, forecast_of(status).value_or(protocol::MeshForecast{}));
-    write_findings(map, findings(status));
+    const protocol::Findings found = findings(status);
+    write_findings(map, found);
+    write_findings(map, for_people(found), "causes");
     map.maps("changes", changes, write);
     map.maps("shard_events", events, write);
     map.maps("metadata", metadata, [](protocol::MapWriter& entry, const LeaderMetadata::Shared& shared) {

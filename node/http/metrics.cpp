@@ -92,6 +92,15 @@ void add_workers(Exposition& to, const protocol::Status& status) {
         to.add({{"election", election.name.view()}}, static_cast<double>(election.ready_workers));
 }
 
+void add_own_work(Exposition& to, const protocol::Status& status) {
+    to.begin("work_standing", "gauge", "Whether a service or set is untried, works or fails on this host.");
+    for (const protocol::WorkStatus& work : status.work)
+        to.add({{"election", work.name.view()}, {"standing", to_string(work.standing)}}, 1);
+    to.begin("ready_for", "gauge", "1 if GET /ready/NAME says that this host is ready for that work.");
+    for (const protocol::WorkStatus& work : status.work)
+        to.add({{"election", work.name.view()}}, why_not_ready_for(status, work.name).empty() ? 1 : 0);
+}
+
 void add_findings(Exposition& to, const protocol::Status& status) {
     std::set<std::tuple<std::string, protocol::Severity, std::string>> kinds;
     for (const protocol::Finding& finding : findings(status)) {
@@ -270,6 +279,7 @@ std::string metrics_of(const Measured& measured) {
     Exposition exposition;
     add_node(exposition, measured);
     add_workers(exposition, measured.status);
+    add_own_work(exposition, measured.status);
     add_findings(exposition, measured.status);
     add_elections(exposition, measured);
     add_gaps(exposition, measured);

@@ -29,18 +29,21 @@ struct Overview::Seen {
     std::array<std::shared_ptr<const std::string>, 2> texts;
 };
 
-HttpServer::Answer Overview::tell(Form form, protocol::Time now, bool has_waited) {
+HttpServer::Answer Overview::tell(Form form, protocol::Time now, bool has_waited,
+                                  const std::optional<protocol::ElectionName>& work) {
     std::unique_lock lock{mutex_};
     if (const auto seen = seen_;
         seen != nullptr && (now - seen->at < fresh_for || (has_waited && !question_.is_open()))) {
         lock.unlock();
-        return reply(form, *seen);
+        return reply(form, *seen, work);
     }
     return question_.wait(now, lock, ask_);
 }
 
-HttpReply Overview::reply(Form form, Seen& seen) const {
-    if (form == Form::readiness) return probe_reply("ready", why_not_ready(seen.status));
+HttpReply Overview::reply(Form form, Seen& seen, const std::optional<protocol::ElectionName>& work) const {
+    if (form == Form::readiness) {
+        return probe_reply("ready", work ? why_not_ready_for(seen.status, *work) : why_not_ready(seen.status));
+    }
     const std::lock_guard lock{seen.mutex};
     auto& text = seen.texts.at(static_cast<std::size_t>(form));
     if (text == nullptr) text = std::make_shared<const std::string>(write(form, seen));

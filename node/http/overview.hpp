@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -33,7 +34,8 @@ public:
 
     // Called on a thread of the server. A request that has waited gets the status that came, however long the requests
     // before it have taken.
-    HttpServer::Answer tell(Form form, protocol::Time now, bool has_waited = false);
+    HttpServer::Answer tell(Form form, protocol::Time now, bool has_waited = false,
+                            const std::optional<protocol::ElectionName>& work = {});  // Of the readiness.
 
     // From any thread.
     void show(protocol::Status status, std::vector<protocol::Counter> counters, protocol::Time now);
@@ -41,7 +43,7 @@ public:
 
 private:
     struct Seen;
-    [[nodiscard]] HttpReply reply(Form form, Seen& seen) const;
+    [[nodiscard]] HttpReply reply(Form form, Seen& seen, const std::optional<protocol::ElectionName>& work) const;
     [[nodiscard]] std::string write(Form form, const Seen& seen) const;
 
     const RecentChanges& changes_;

@@ -295,7 +295,7 @@ std::vector<protocol::Counter> Transport::counters() const { return impl_->count
 std::optional<Safety> Transport::safety_of(NodeId peer) const { return impl_->safety_of(peer); }
 std::vector<NodeId> Transport::unreached(protocol::Time now) const { return impl_->unreached(now); }
 bool Transport::listens_for_workers() const { return impl_->workers().is_open(); }
-std::string Transport::address_of_worker(protocol::Route route) const { return impl_->workers().address_of(route); }
+const WorkerPort& Transport::worker_port() const { return impl_->workers(); }
 std::vector<protocol::Trouble> Transport::troubles() const { return impl_->workers().troubles(); }
 PeerNotes& Transport::notes() { return impl_->notes(); }
 

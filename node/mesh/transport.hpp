@@ -24,6 +24,8 @@
 
 namespace bellwether::node {
 
+class WorkerPort;
+
 class Transport {
 public:
     // Binds and connects to all nodes that have endpoints; throws std::runtime_error with a sentence that names the
@@ -74,7 +76,7 @@ public:
 
     // Whether the port for workers is open, and what is wrong with it. A reload may fail to open it.
     [[nodiscard]] bool listens_for_workers() const;
-    [[nodiscard]] std::string address_of_worker(protocol::Route route) const;  // "" if its connection is gone.
+    [[nodiscard]] const WorkerPort& worker_port() const;
     [[nodiscard]] std::vector<protocol::Trouble> troubles() const;
 
     // What the peers say of settings and of second daemons.

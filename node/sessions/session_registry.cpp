@@ -139,7 +139,8 @@ void SessionRegistry::join(Caller caller, const Newcomer& newcomer) {
                                        .shards = wish.shards,
                                        .stands_back = wish.stands_back,
                                        .pid = newcomer.who.pid,
-                                       .grace = wish.grace}});
+                                       .grace = wish.grace,
+                                       .is_of_package = caller.via == Interface::http}});
 }
 
 void SessionRegistry::forget_newcomer(Caller caller) {

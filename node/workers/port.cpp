@@ -56,6 +56,7 @@ WorkerPort::WorkerPort(const Config& config, const LinkWaits& waits)
 void WorkerPort::apply(const Config& config, const NodeConfig& self, const KeyPair* own) {
     why_not_listening_.clear();
     lack_of_descriptors_.clear();
+    old_key_ = config.workers && config.workers->public_keys.size() > 1 ? config.workers->public_keys.front() : "";
     if (socket_ && own != nullptr) socket_->show_key(*own);
     if (!config.workers || !serves_workers(config, self)) {
         if (!socket_) return;
@@ -190,6 +191,10 @@ bool WorkerPort::has(protocol::Route route) { return (route.value & route_of_a_w
 
 std::string WorkerPort::address_of(protocol::Route route) const {
     return connections_ ? connections_->address_of(static_cast<std::uint32_t>(route.value)) : "";
+}
+
+bool WorkerPort::has_old_key(protocol::Route route) const {
+    return has_two_keys() && connections_ && connections_->key_of(static_cast<std::uint32_t>(route.value)) == old_key_;
 }
 
 void WorkerPort::send(const protocol::Message& message, protocol::Route route) {

@@ -58,6 +58,9 @@ public:
     // Whether the route is of this port. No route of the vote port is.
     [[nodiscard]] static bool has(protocol::Route route);
     [[nodiscard]] std::string address_of(protocol::Route route) const;  // "" if the connection is gone.
+    // The file has two keys for workers, and this connection has shown the first.
+    [[nodiscard]] bool has_old_key(protocol::Route route) const;
+    [[nodiscard]] bool has_two_keys() const { return !old_key_.empty(); }
     // Never blocks. What cannot be sent now is dropped and counted.
     void send(const protocol::Message& message, protocol::Route route);
 
@@ -92,6 +95,7 @@ private:
     std::optional<protocol::RosterWriter> roster_;  // From the first opening on.
     protocol::MeshId mesh_{};
     std::size_t bytes_in_turn_ = 0;  // Read, or sent as a roster.
+    std::string old_key_;
     std::string why_not_listening_;
     std::string lack_of_descriptors_;
     protocol::Time rests_until_ = protocol::never;  // If set, the poller does not watch the socket.

@@ -1,6 +1,7 @@
 #include "node/workers/port_connections.hpp"
 
 #include "node/guard/connection_ends.hpp"
+#include "node/guard/curve.hpp"
 
 namespace bellwether::node {
 
@@ -11,6 +12,7 @@ PortConnection& PortConnections::hear(std::uint32_t id, const zmq::message_t& pa
         connection.fd = source_of(payload);
         connection.ends = ends_of(connection.fd);
         connection.address = address_of_sender(payload);
+        connection.key = proof_of(payload).key;
     }
     connection.silent_looks = 0;
     return connection;
@@ -24,6 +26,11 @@ PortConnection* PortConnections::find(std::uint32_t id) {
 std::string PortConnections::address_of(std::uint32_t id) const {
     const auto found = connections_.find(id);
     return found == connections_.end() ? "" : found->second.address;
+}
+
+std::string_view PortConnections::key_of(std::uint32_t id) const {
+    const auto found = connections_.find(id);
+    return found == connections_.end() ? std::string_view{} : found->second.key;
 }
 
 // The limiter may learn of a connection only after its first message, so it is told after each answer.

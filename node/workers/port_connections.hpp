@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <unordered_map>
 
 #include <zmq.hpp>
@@ -28,6 +29,7 @@ struct PortConnection {
     Unsent unsent = std::make_shared<Unsent::element_type>(0);
     bool awaits_answer = false;  // To a heartbeat.
     std::size_t silent_looks = 0;
+    std::string key{};  // That it has shown.
 };
 
 // A connection is known by its routing id.
@@ -39,6 +41,7 @@ public:
     [[nodiscard]] PortConnection& hear(std::uint32_t id, const zmq::message_t& payload);
     [[nodiscard]] PortConnection* find(std::uint32_t id);  // Null if it is not known.
     [[nodiscard]] std::string address_of(std::uint32_t id) const;  // "" if it is not known.
+    [[nodiscard]] std::string_view key_of(std::uint32_t id) const;  // Likewise.
     [[nodiscard]] std::size_t size() const { return connections_.size(); }
 
     // The core has answered a heartbeat of this known connection.

@@ -1,5 +1,6 @@
 #include "protocol/base/wording.hpp"
 
+#include <algorithm>
 #include <array>
 
 namespace bellwether::protocol {
@@ -42,6 +43,13 @@ std::string joined(const std::vector<std::string>& names) {
 
 std::string amount(std::size_t count, const std::string& noun) {
     return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+}
+
+std::string error_of_clock(std::uint64_t judged, std::uint64_t right) {
+    constexpr std::uint64_t tolerance_s = 120;
+    const std::uint64_t apart = std::max(judged, right) - std::min(judged, right);
+    if (apart < tolerance_s) return "";
+    return std::to_string((apart + 30) / 60) + (judged > right ? " min ahead of" : " min behind");
 }
 
 std::string_view cut(std::string_view text, std::size_t size) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -23,6 +24,9 @@ namespace bellwether::protocol {
 
 // "1 voter", "3 voters"
 [[nodiscard]] std::string amount(std::size_t count, const std::string& noun);
+
+// "60 min ahead of", "3 min behind"; "" if these times of day, in seconds, are less than two minutes apart.
+[[nodiscard]] std::string error_of_clock(std::uint64_t judged, std::uint64_t right);
 
 // At most so many bytes of UTF-8, without half a character at the end.
 [[nodiscard]] std::string_view cut(std::string_view text, std::size_t size);

@@ -16,6 +16,19 @@ bool brings_records(const Core::Effect& effect) {
     return send != nullptr && std::holds_alternative<JobsRequest>(send->message);
 }
 
+std::uint64_t unix_s_of(jobs::Moment now) {
+    return static_cast<std::uint64_t>(std::max<std::int64_t>(now.time_of_day.time_since_epoch().count(), 0));
+}
+
+// The elections know no time of day.
+void add_time_of_day(Core::Effects& effects, jobs::Moment now) {
+    for (Core::Effect& effect : effects) {
+        auto* send = std::get_if<Send>(std::get_if<Action>(&effect));
+        auto* heartbeat = send == nullptr ? nullptr : std::get_if<WorkerHeartbeat>(&send->message);
+        if (heartbeat != nullptr) heartbeat->unix_s = unix_s_of(now);
+    }
+}
+
 }  // namespace
 
 Core::Core(const Setup& setup, Disk disk, Time now)
@@ -42,6 +55,7 @@ const Core::Effects& Core::step(jobs::Moment now, const Event& event) {
     if (!is_taken) step_elections(now.steady, event);
     if (is_taken && machine_.next_deadline() <= now.steady) step_elections(now.steady, Deadline{});
     step_jobs(now);
+    if (is_worker_) add_time_of_day(effects_, now);
     // 23.5. A voter that hears the worker let go has the result of its run by then.
     if (is_worker_ && std::holds_alternative<SessionEvent>(event))
         std::ranges::stable_partition(effects_, brings_records);
@@ -72,11 +86,16 @@ void Core::step_jobs(jobs::Moment now) {
 
 Status Core::status(jobs::Moment now) const {
     Status status = machine_.status(now.steady);
+    add_listing(status.workers, workers(now));
     jobs_.add_to(status, now);
     crashes_.add_to(status);
     return status;
 }
 
-std::vector<ListedWorker> Core::workers(Time now) const { return machine_.workers(now); }
+std::vector<ListedWorker> Core::workers(jobs::Moment now) const {
+    std::vector<ListedWorker> all = machine_.workers(now.steady);
+    compare_clocks(all, unix_s_of(now));
+    return all;
+}
 
 }  // namespace bellwether::protocol

@@ -41,7 +41,7 @@ public:
         return jobs_.runs(job, status(now), now);
     }
     [[nodiscard]] std::vector<Held> held() const { return machine_.held(); }
-    [[nodiscard]] std::vector<ListedWorker> workers(Time now) const;
+    [[nodiscard]] std::vector<ListedWorker> workers(jobs::Moment now) const;
 
 private:
     void step_elections(Time now, const Event& event);

@@ -1,5 +1,5 @@
-// All workers that a voter hears, under the names by which an operator tells them apart. A status has only some of
- // them.
+// All workers that a voter hears, under the names by which an operator tells them apart, and what is wrong with each.
+// A status has the same, grouped by the obstacle.
 #pragma once
 
 #include <cstddef>
@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "protocol/status/status.hpp"
 #include "protocol/step/event.hpp"
 
 namespace bellwether::protocol {
@@ -28,7 +29,15 @@ struct ListedWorker {
     std::vector<std::string> misses{};  // Voters that are up and serve workers, and that it does not reach.
     std::vector<ElectionName> leads{};  // Without shards.
     std::map<std::string, std::vector<std::uint16_t>> shards{};  // That it owns, by their set.
+    std::vector<WorkerObstacle> obstacles{};  // Without their lists of workers.
+    std::vector<ElectionName> services{};  // For which it has a process that may lead. Without shards.
+    std::uint64_t unix_s{};  // Its time of day; 0: not known.
 };
+
+// Adds the obstacle of a wrong clock, by the time of day of this voter.
+void compare_clocks(std::vector<ListedWorker>& workers, std::uint64_t unix_s);
+// Replaces `names`, `obstacles` and `services`.
+void add_listing(WorkersStatus& status, const std::vector<ListedWorker>& workers);
 
 // The lives that go by this name, which may have a suffix. One that leaves counts only if no other one does.
 [[nodiscard]] std::vector<const Life*> workers_called(const Host& host, std::string_view name);

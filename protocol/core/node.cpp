@@ -13,6 +13,7 @@
 #include "protocol/peers/voter_steps.hpp"
 #include "protocol/workers/limits.hpp"
 #include "protocol/workers/orders.hpp"
+#include "protocol/workers/own_work.hpp"
 #include "protocol/workers/reception.hpp"
 #include "protocol/workers/uplink.hpp"
 
@@ -40,7 +41,7 @@ bool has_room_for_set(const auto& elections, const SessionJoin& wish, Duration l
 }  // namespace
 
 Node::Node(const Setup& setup, const Durable& stored, Time now, LastTokens last_tokens, const LastCounts& last_counts)
-    : host_(setup, in_effect(stored, setup), now) {
+    : host_(setup, in_effect(stored, setup), now), own_work_{std::make_unique<OwnWork>()} {
     floor_on_disk_ = host_.floor;
     host_.last_tokens = std::move(last_tokens);
     if (host_.is_worker()) uplink_ = std::make_unique<Uplink>(Uplink{.began_at = now});
@@ -62,7 +63,8 @@ Node::Node(const Setup& setup, const Durable& stored, Time now, LastTokens last_
     agenda_.review(elections_);
 }
 
-Node::Node(const Node& other) : NodeState{other}, host_(other.host_) {
+Node::Node(const Node& other)
+    : NodeState{other}, host_(other.host_), own_work_{std::make_unique<OwnWork>(*other.own_work_)} {
     if (other.reception_) reception_ = std::make_unique<Reception>(*other.reception_);
     if (other.uplink_) uplink_ = std::make_unique<Uplink>(*other.uplink_);
     if (other.orders_) orders_ = std::make_unique<Orders>(*other.orders_);
@@ -90,6 +92,9 @@ Actions& Node::step(Time now, const Event& event) {
     settle();
     for (Election* election : agenda_.awake()) {
         if (election->name() != voters_election()) election->announce();
+    }
+    for (const Action& action : host_.actions) {
+        if (const auto* decision = std::get_if<Decision>(&action)) own_work_->see(host_.now, *decision);
     }
     leave();
     store_if_wanted();
@@ -151,7 +156,9 @@ void Node::on(const SessionEvent& event) {
     if (place != host_.sessions.end()) {  // Else it is over, and these words were on their way.
         Election& election = *find(place->second);
         if (uplink_) note_end_of_work(election, event);
+        own_work_->hear(host_.now, event);
         election.on_session(event);
+        own_work_->note_wait(host_.now, event.session, election.eligible() == Eligible::yes, election.is_paused());
     }
 }
 
@@ -192,7 +199,9 @@ void Node::join(SessionId id, const SessionJoin& wish) {
         if (objection.empty()) {
             if (uplink_ && wish.once && wish.once->again) host_.publish_within({});  // 23.3
             host_.sessions.emplace(id, wish.election);
-            return election->join(id, wish);
+            own_work_->join(host_.now, host_.setup, id, wish);
+            election->join(id, wish);
+            return own_work_->note_wait(host_.now, id, election->eligible() == Eligible::yes, election->is_paused());
         }
         refuse("bad_request", "the grace " + objection);
     }

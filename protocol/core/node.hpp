@@ -16,6 +16,7 @@
 
 namespace bellwether::protocol {
 
+class OwnWork;
 struct Life;
 struct ListedWorker;
 struct Orders;
@@ -189,6 +190,7 @@ private:
     Host host_;
     std::map<ElectionName, Election> elections_;
     Agenda agenda_;
+    std::unique_ptr<OwnWork> own_work_;  // Never null. A pointer, because this header is installed and that one is not.
     std::unique_ptr<Reception> reception_;  // Of a voter that serves workers, or has.
     std::unique_ptr<Uplink> uplink_;  // Of a worker.
     std::unique_ptr<Orders> orders_;  // From the first one on that this voter gives, or that this worker takes.

@@ -181,6 +181,7 @@ void Node::answer_workers() {
         const std::vector<ElectionView>& list = agenda_.shown();
         reception_->list_age.note(list, agenda_.edition(), answer.heartbeat.sent);
         if (const Life* life = reception_->find(owed.life)) {
+            answer.trials = reception_->spreads.trials_for(owed.life);
             answer.list_since = reception_->list_age.since_for(host_.self, life->peer.last);
             if (life->peer.is_last_believed()) {
                 answer.heartbeat.acks.push_back(

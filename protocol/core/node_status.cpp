@@ -5,6 +5,7 @@
 
 #include "protocol/core/node.hpp"
 #include "protocol/peers/voter_steps.hpp"
+#include "protocol/workers/own_work.hpp"
 
 namespace bellwether::protocol {
 
@@ -150,6 +151,8 @@ Status Node::status(Time now) const {
         status.linked += seen.link_up && seen.votes && seen.voter ? 1U : 0U;
         status.peers.push_back(std::move(seen));
     }
+    status.work = own_work_->status(now);
+    status.tells_of_work = true;
     add_workers(status);
     add_shard_sets(status);
     return status;

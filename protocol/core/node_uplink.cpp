@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocol/base/shards.hpp"
 #include "protocol/core/node.hpp"
 #include "protocol/workers/limits.hpp"
+#include "protocol/workers/own_work.hpp"
 #include "protocol/workers/uplink.hpp"
 
 namespace bellwether::protocol {
@@ -24,6 +26,21 @@ void add_metadata(const std::vector<std::uint8_t>& metadata, WorkerHeartbeat& me
     if (!metadata.empty() && has_room && std::ranges::find(all, metadata) == all.end()) all.push_back(metadata);
 }
 
+// Of a set, the worst obstacle of any shard.
+void note_hindrance(const ElectionView& view, std::vector<WorkReport>& works) {
+    if (view.remarks.hindered == Hindered::no) return;
+    const auto shard = split_shard_name(view.name);
+    for (WorkReport& work : works) {
+        const bool is_meant = work.shards == 0 ? work.name == view.name : shard && work.name.view() == shard->set;
+        if (is_meant) work.hindered = std::max(work.hindered, view.remarks.hindered);
+    }
+}
+
+// Voters need not hear that a service is well.
+bool is_plain_and_well(const WorkReport& work) {
+    return work.shards == 0 && work.standing != Standing::fails && work.hindered == Hindered::no;
+}
+
 }  // namespace
 
 void Node::hear_answer(const WorkerAnswer& answer) {
@@ -35,6 +52,7 @@ void Node::hear_answer(const WorkerAnswer& answer) {
     } else {
         uplink_->full_voters.erase(voter);
     }
+    for (const ElectionName& set : answer.trials) own_work_->expect_trial(host_.now, set);
     if (answer.list_since == Sent{}) {
         hear(answer.heartbeat);
     } else if (has_list_of(answer.heartbeat, answer.list_since, peer->last)) {
@@ -126,6 +144,7 @@ void Node::send_worker_heartbeats() {
         uplink_->list_age.renew();
     }
     for (const auto& [until, end] : uplink_->ends) own.ends.push_back(end);
+    if (!host_.leaving) own.works = own_work_->reports(host_.now);
 
     std::vector<ElectionView>& list = own.heartbeat.elections;
     list.reserve(elections_.size());
@@ -134,12 +153,18 @@ void Node::send_worker_heartbeats() {
         const ElectionView view = election.shown_by_worker();
         uplink_->is_busy =
             uplink_->is_busy || view.stands != Stands::none || !election.is_settled() || election.is_advised();
+        note_hindrance(view, own.works);
         if (!takes_part(view)) continue;
         list.push_back(view);
         const auto* metadata = view.stands != Stands::none ? election.own_metadata(view.metadata_version) : nullptr;
         if (metadata != nullptr) add_metadata(*metadata, own);
     }
     is_count_new_ |= host_.shard_counts.hear(own.heartbeat, host_.now, host_.params().lease);
+    std::erase_if(own.works, is_plain_and_well);
+    if (own.works != uplink_->works) {
+        uplink_->works = own.works;
+        uplink_->list_age.renew();
+    }
     uplink_->list_age.note(list, own.heartbeat.sent);
     list.clear();
 
@@ -149,6 +174,7 @@ void Node::send_worker_heartbeats() {
         message.list_since = uplink_->list_age.since_for(host_.self, peer.last);
         message.heartbeat.elections = uplink_->list_age.changed_after(message.list_since);
         if (message.heartbeat.elections.empty()) message.metadata.clear();
+        if (message.heartbeat.elections.empty() && message.list_since != Sent{}) message.works.clear();
         host_.send(id, std::move(message));
     }
 }

@@ -56,9 +56,8 @@ private:
     NodeId last_id_ = worker_id;
 };
 
-// A worker needs a moment for a voter that has just come, and for its own start.
 std::vector<NodeId> voters_missed_by(const Life& life, const Host& host, Time now) {
-    const Time long_before = now - std::max<Duration>(5s, 3 * host.params().lease);
+    const Time long_before = now - time_for_links;
     std::vector<NodeId> missed;
     if (life.links_since > long_before || life.peer.last.leaving) return missed;
     for (const NodeId voter : host.listed_voters()) {
@@ -108,6 +107,28 @@ std::vector<NodeId> successors_with_workers(const ElectionStatus& election, cons
     return all;
 }
 
+// A worker that has just died may be relayed for a moment longer than this voter has heard it.
+bool is_unheard(Incarnation life, const Host& host, Time now) {
+    if (!host.serves_workers() || !host.votes() || host.reception->find(life) != nullptr) return false;
+    const auto& lost = host.reception->lost.all();
+    const auto last = std::ranges::find(lost, life, &LostLives::Lost::life);
+    return now >= (last == lost.end() ? host.reception->opened_at() : last->at) + time_for_links;
+}
+
+// If the last worker did not leave by plan: it, and those that fell silent within a minute before it.
+void note_last_lost(const Reception& reception, Time now, WorkersStatus& workers) {
+    const auto& lost = reception.lost.all();
+    if (!reception.lives().empty() || lost.empty()) return;
+    const Time last = lost.back().at;
+    if (last <= reception.lost.last_stop() || now >= last + crash_memory) return;
+    std::set<std::string> names;
+    for (const LostLives::Lost& each : lost) {
+        if (each.at + 1min > last) names.insert(each.name);
+    }
+    workers.last_lost = {names.begin(), names.end()};
+    workers.last_lost_ago = now - last;
+}
+
 ShardSet& set_in(Status& status, std::string_view name) {
     const auto set = std::ranges::find(status.shard_sets, name, [](const ShardSet& each) { return each.name.view(); });
     if (set != status.shard_sets.end()) return *set;
@@ -152,6 +173,7 @@ void Node::add_workers(Status& status) const {
         if (shown.leader != worker_id || election.is_leading()) continue;
         const KnownLeader leader = election.known_leader();
         WorkerStatus& worker = roll.entry(leader.life, leader.worker);
+        if (worker.leads.empty()) worker.is_unheard = is_unheard(leader.life, host_, status.now);
         worker.leads.push_back(shown.name);
         shown.leader = worker.id;
         if (election.supported() == Instance{worker_id, leader.life}) shown.bound_to = worker.id;
@@ -166,6 +188,7 @@ void Node::add_workers(Status& status) const {
 
     status.workers.limit = host_.setup.max_workers;
     status.workers.turned_away = reception_->turned_away;
+    note_last_lost(*reception_, status.now, status.workers);
     if (status.now < reception_->opened_at() + workers_are_awaited_for) {
         for (const auto& [name, election] : elections_) note_awaited(election, host_, status.now, roll);
     }

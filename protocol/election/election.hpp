@@ -167,6 +167,8 @@ public:
     [[nodiscard]] Time last_event() const;
     [[nodiscard]] Service service() const;
     [[nodiscard]] bool has_session_for_shard() const;
+    [[nodiscard]] bool is_paused() const;
+    [[nodiscard]] Eligible eligible() const { return eligibility().eligible; }
 
     // A step looks at those that are awake.
     void wake();
@@ -275,9 +277,7 @@ private:
     [[nodiscard]] Rank rank() const;
     [[nodiscard]] const Condition& condition() const;
     [[nodiscard]] Eligibility eligibility(bool as_last_resort = false) const;
-    [[nodiscard]] Eligible eligible() const { return eligibility().eligible; }
     [[nodiscard]] bool is_drained() const;
-    [[nodiscard]] bool is_paused() const;
     [[nodiscard]] std::optional<ShardCounts::Rival> rival_count() const;
     [[nodiscard]] std::uint16_t own_count() const;
     [[nodiscard]] bool has_stepped_down() const { return host_.now < stepped_down_until_; }

@@ -37,6 +37,8 @@ void Adviser::note_ready_worker(Eligible own) {
     const Reception::Queue& queue = host.reception->queue(context_.election);
     const auto best = std::ranges::find_if(queue, could_take_over);
     said_.ready = best == queue.end() || keeps_workers_from_shard(own) ? Priority{} : best->priority;
+    const ShardAdvice planned = host.reception->spreads.advice(context_.election);
+    if (planned.is_trial && said_.ready > Priority{}) said_.ready = std::max(said_.ready, planned.priority);
 }
 
 // The advised worker hears of it as soon as this voter is free. All others learn it with their next answer.
@@ -75,7 +77,7 @@ Incarnation Adviser::worker_to_advise(const Own& own) const {
     return goes_first || facts_.others.better_ranked(host, of_worker) > 0 ? Incarnation{} : best.life;
 }
 
-// 22.1 and 22.5. Workers in a crash loop get the shard only if no node can take it.
+// 22.1, 22.5 and 25.4. Workers in a crash loop, or on which the set fails, get the shard only if no node can take it.
 bool Adviser::keeps_workers_from_shard(Eligible own) const {
     const Host& host = context_.host;
     const ShardAdvice planned = host.reception->spreads.advice(context_.election);

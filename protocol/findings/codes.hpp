@@ -88,6 +88,7 @@ inline constexpr auto finding_kinds = std::to_array<FindingKind>({
     {"job_on_one_host",      Severity::info,     ""},
     {"worker_lost",          Severity::info,     ""},
     {"young_workers_wait",   Severity::info,     ""},
+    {"workers_have_old_key", Severity::info,     ""},
     {"voters_stand_by",      Severity::info,     ""},
     {"voters_change",        Severity::info,     ""},
     {"no_pidfd",             Severity::info,     ""},

@@ -63,11 +63,18 @@ void look_at_worker(Findings& found, const Status& status) {
     look_at_self(found, status);
     look_at_own_host(found, status);
     look_at_job_checks(found, status);
+    look_at_own_work(found, status);
     look_at_timing(found, status);
     look_at_shard_counts(found, status);
 }
 
 }  // namespace
+
+std::vector<ElectionName> all_elections(const Status& status) {
+    std::vector<ElectionName> names(status.elections.size());
+    std::ranges::transform(status.elections, names.begin(), &ElectionStatus::name);
+    return names;
+}
 
 Finding::Finding(FindingCode kind, std::string what, std::string step)
     : severity{kind->severity},
@@ -91,13 +98,24 @@ Finding Finding::of(std::vector<ElectionName> about_elections) && {
     return std::move(*this);
 }
 
+Finding Finding::about_voter(std::string name, std::string fault_of_it) && {
+    voter = std::move(name);
+    fault = std::move(fault_of_it);
+    return std::move(*this);
+}
+
+Finding Finding::stopping(std::vector<ElectionName> stopped) && {
+    stops = std::move(stopped);
+    return std::move(*this);
+}
+
 std::string_view to_string(Severity severity) {
     constexpr std::array<std::string_view, 3> names{"info", "warning", "critical"};
     return names.at(static_cast<std::size_t>(severity));
 }
 
-void write_findings(MapWriter& map, const Findings& found) {
-    map.maps("findings", found, [](MapWriter& entry, const Finding& finding) {
+void write_findings(MapWriter& map, const Findings& found, std::string_view key) {
+    map.maps(key, found, [](MapWriter& entry, const Finding& finding) {
         entry.field("code", finding.code);
         entry.field("severity", to_string(finding.severity));
         entry.field("sentence", finding.sentence);
@@ -129,6 +147,7 @@ Findings findings(const Status& status, const std::vector<const Status*>& others
     look_at_own_host(found, status);
     look_at_other_hosts(found, status);
     look_at_workers(found, status);
+    look_at_obstacles_of_workers(found, status);
     look_at_job_checks(found, status);
     look_at_timing(found, status);
     for (const Status* other : others) {

@@ -24,6 +24,9 @@ struct Finding {
     [[nodiscard]] Finding on(std::string about_host) &&;
     [[nodiscard]] Finding of(std::vector<ElectionName> about_elections) &&;
 
+    [[nodiscard]] Finding about_voter(std::string name, std::string fault_of_it) &&;
+    [[nodiscard]] Finding stopping(std::vector<ElectionName> stopped) &&;
+
     // It is not that a leader lacks: leaders or their tokens cannot be trusted.
     [[nodiscard]] bool is_unsafe() const { return alert == "InDanger"; }
 
@@ -35,17 +38,27 @@ struct Finding {
     std::string host{};    // Only where that host may tell the same with more details.
     std::vector<ElectionName> elections{};
     std::string election{};  // For an alert to name. Codes of 0.2.0 have none, so their metrics keep their labels.
+
+    // The rest is for for_people().
+    std::string voter{};  // Findings of one code that differ only in this are told once,
+    std::string fault{};  // if this is the same, too.
+    std::vector<ElectionName> stops{};  // It is why these have no leader, or have lost one.
+    std::string gist{};  // It may follow from such a cause, and is told in these few words then.
+    bool may_follow{};  // The same, without a word.
+    bool is_aside{};  // Its advice concerns only a mesh that has another fault.
 };
 using Findings = std::vector<Finding>;
 
-// Under the key "findings".
-void write_findings(MapWriter& map, const Findings& found);
+void write_findings(MapWriter& map, const Findings& found, std::string_view key = "findings");
 
 // All that one node can tell, the worst first. A healthy mesh has none.
 [[nodiscard]] Findings findings(const Status& status);
 
 // The same, and what other nodes of the mesh know only of themselves.
 [[nodiscard]] Findings findings(const Status& status, const std::vector<const Status*>& others);
+
+// As a person wants to read them: each cause once and first, without what follows from it. Programs get all.
+[[nodiscard]] Findings for_people(Findings found);
 
 [[nodiscard]] Finding finding_of(const std::string& host, const Trouble& trouble);
 

@@ -51,6 +51,8 @@ std::string excuses(const Status& status, const ElectionStatus& election) {
         all += (all.empty() ? "" : "; ") + joined({names.begin(), names.end()}) +
                (names.size() == 1 ? " is " : " are ") + excuse;
     }
+    if (const std::string of_workers = excuses_of_workers(status, election); !of_workers.empty())
+        return all + of_workers;
     return all + (!involves_workers(status) ? ""
                   : status.is_worker        ? "; no other worker is ready"
                                             : "; no worker is ready");
@@ -64,7 +66,12 @@ std::set<ElectionName> never_begun(const Status& status) {
         names.insert(peer.failing_jobs.begin(), peer.failing_jobs.end());
         names.insert(peer.hindered_jobs.begin(), peer.hindered_jobs.end());
     }
+    for (const WorkerObstacle& obstacle : status.workers.obstacles) {
+        if (obstacle.fault == WorkerFault::check_fails || obstacle.fault == WorkerFault::held_back)
+            names.insert(ElectionName::parse(obstacle.work).value_or(ElectionName{}));
+    }
     for (const ElectionStatus& election : status.elections) names.erase(election.name);
+    for (const ShardSet& set : status.shard_sets) names.erase(set.name);
     for (const PauseStatus& pause : status.pauses) names.erase(pause.name);
     return names;
 }
@@ -87,12 +94,26 @@ std::string remedy_for_no_majority(const Status& status) {
            "that you miss may lead beside the others, and a token that only lost disks knew may be given again";
 }
 
+std::string lack_of_leader(const ElectionGroup& group) {
+    return group.label + (group.elections.size() == 1 ? " has" : " have") + " no leader";
+}
+
+// On a worker it follows from a connection that fails. On a voter it is the cause of much else.
+void add_lack_of_majority(Findings& found, const Status& status, Finding finding) {
+    if (status.is_worker) finding.gist = status.name + " is linked to no majority";
+    found.push_back(
+        std::move(finding).stopping(status.is_worker ? std::vector<ElectionName>{} : all_elections(status)));
+}
+
 // Of several shards, the first stands for all.
 Finding without_leader(const Status& status, const ElectionGroup& group) {
     const ElectionStatus not_begun{.name = group.elections.front(), .candidate = Candidacy::session};
     const ElectionStatus* known = status.find(not_begun.name);
     const ElectionStatus& election = known != nullptr ? *known : not_begun;
-    const std::string lack = group.label + (group.elections.size() == 1 ? " has" : " have") + " no leader";
+    const std::string lack = lack_of_leader(group);
+    if (!status.has_applicant(election) && lacks_workers(status, election)) {
+        return {"no_process", lack + ": it is required, and no worker reaches " + status.name, remedy_without_workers};
+    }
     if (!status.has_applicant(election)) {
         return {"no_process", lack + ": it is required, and no process is a candidate",
                 remedy_for_gone(status, group, "start the service")};
@@ -157,11 +178,12 @@ void look_at_leaders(Findings& found, const Status& status) {
     if (linked < status.quorum) {
         const bool is_only_starting =
             status.voter && status.quarantine_left > Duration{} && status.voters_up() + 1 >= status.quorum;
-        add_to(found,
-               {"no_majority",
-                status.name + " is linked to no majority: " + amount(linked, "voter") + " of " + text(status.voters) +
-                    ", and " + text(status.quorum) + (status.quorum == 1 ? " is needed" : " are needed"),
-                is_only_starting ? "wait until this node votes" : remedy_for_no_majority(status)});
+        add_lack_of_majority(
+            found, status,
+            {"no_majority",
+             status.name + " is linked to no majority: " + amount(linked, "voter") + " of " + text(status.voters) +
+                 ", and " + text(status.quorum) + (status.quorum == 1 ? " is needed" : " are needed"),
+             is_only_starting ? "wait until this node votes" : remedy_for_no_majority(status)});
         if (!status.is_worker && follows_all_leaders(status)) found.back().severity = Severity::warning;
         return;
     }
@@ -174,8 +196,10 @@ void look_at_leaders(Findings& found, const Status& status) {
         (has_just_been_let_go(election) ? let_go : leaderless).push_back(election.name);
     }
     if (!status.is_worker) std::ranges::copy(never_begun(status), std::back_inserter(leaderless));
-    for (const ElectionGroup& group : status.grouped(leaderless))
+    for (const ElectionGroup& group : status.grouped(leaderless)) {
         found.push_back(without_leader(status, group).of(group.elections));
+        found.back().gist = lack_of_leader(group);
+    }
     if (let_go.empty()) return;
     found.push_back(
         Finding{"handing_over", "the leader of " + status.label_of(let_go) + " has just let go"}.of(let_go));

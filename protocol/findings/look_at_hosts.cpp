@@ -59,10 +59,7 @@ void look_at_report(Findings& found, const Status& status, const std::string& ho
                        " says what the connection does"});
 }
 
-constexpr std::uint64_t tolerance_s = 120;
 using HostTime = std::pair<std::string, std::uint64_t>;
-
-std::uint64_t between(std::uint64_t a, std::uint64_t b) { return std::max(a, b) - std::min(a, b); }
 
 std::vector<HostTime> times_of_day(const Status& status) {
     std::vector<HostTime> times{{status.name, status.unix_s}};
@@ -76,26 +73,18 @@ std::vector<HostTime> times_of_day(const Status& status) {
 HostTime right_time(const std::vector<HostTime>& times) {
     const auto agreeing = [&](const auto& one) {
         return std::ranges::count_if(times,
-                                     [&](const auto& each) { return between(one.second, each.second) < tolerance_s; });
+                                     [&](const auto& each) { return error_of_clock(one.second, each.second).empty(); });
     };
     return *std::ranges::max_element(times, {}, agreeing);
 }
 
-void compare_times(Findings& found, const HostTime& judged, const HostTime& trusted) {
-    const auto& [host, time] = judged;
-    const auto& [witness, right] = trusted;
-    if (between(time, right) < tolerance_s) return;
-    const std::string minutes = std::to_string((between(time, right) + 30) / 60) + " min";
-    add_to(found, {"time_differs",
-                   "the clock of " + host + " is " + minutes + (time > right ? " ahead of" : " behind") + " that of " +
-                       witness + ", and scheduled jobs need the time of day within 5 min",
-                   "set the clock that is wrong, and let NTP keep it right"});
-}
-
 void look_at_times_of_day(Findings& found, const Status& status) {
     const std::vector<HostTime> times = times_of_day(status);
-    const HostTime trusted = right_time(times);
-    for (const HostTime& each : times) compare_times(found, each, trusted);
+    const auto [witness, right] = right_time(times);
+    for (const auto& [host, time] : times) {
+        if (const std::string error = error_of_clock(time, right); !error.empty())
+            found.push_back(wrong_clock(host, error, witness));
+    }
 }
 
 }  // namespace
@@ -108,8 +97,19 @@ Finding finding_of(const std::string& host, const Trouble& trouble) {
             about_host(host, words.remedy)};
 }
 
+Finding wrong_clock(const std::string& host, const std::string& error, const std::string& witness) {
+    return {"time_differs",
+            "the clock of " + host + " is " + error + " that of " + witness +
+                ", and scheduled jobs need the time of day within 5 min",
+            "set the clock that is wrong, and let NTP keep it right"};
+}
+
+bool is_clock_right(const Status& status) {
+    return error_of_clock(status.unix_s, right_time(times_of_day(status)).second).empty();
+}
+
 bool is_clock_ahead(const Status& status) {
-    return status.unix_s >= right_time(times_of_day(status)).second + tolerance_s;
+    return !is_clock_right(status) && status.unix_s > right_time(times_of_day(status)).second;
 }
 
 void look_at_own_host(Findings& found, const Status& status) {
@@ -132,7 +132,6 @@ void look_at_own_host(Findings& found, const Status& status) {
 }
 
 void look_at_other_hosts(Findings& found, const Status& status) {
-    constexpr std::size_t too_many_crashes = 3;
     for (const PeerStatus& peer : status.peers) {
         if (peer.other_mesh) continue;
         if (status.hears(peer)) look_at_report(found, status, peer.name, peer.report);

@@ -11,6 +11,7 @@
 
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/looks.hpp"
+#include "protocol/status/workers.hpp"
 
 namespace bellwether::protocol {
 
@@ -39,6 +40,16 @@ NamedWorks works_of(const Status& status) {
         work.is_declared |= election.is_declared;
         work.is_required |= election.required;
         work.was_stopped |= election.service == Service::stopped;
+    }
+    for (const ShardSet& set : status.shard_sets) {
+        const auto work = works.find(set.name.str());
+        for (const NodeId host : set.hosts) {
+            if (work != works.end() && is_worker(status, host)) work->second.hosts.insert(status.name_of(host));
+        }
+    }
+    for (const ServiceWorkers& service : status.workers.services) {
+        const auto work = works.find(service.name.str());
+        if (work != works.end()) work->second.hosts.insert(service.workers.begin(), service.workers.end());
     }
     for (const JobStatus& job : status.jobs) {
         NamedWork& work = works[job.election.str()];

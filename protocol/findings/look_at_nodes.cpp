@@ -72,6 +72,13 @@ Finding silent_peer(const Status& status, const PeerStatus& peer) {
             remedy_for_silent(status, peer, runs)};
 }
 
+// A report of its own makes the silence of a peer one of a kind.
+std::string kind_of_silence(const PeerStatus& peer) {
+    if (!peer.report.troubles.empty()) return peer.name;
+    const std::string since = !peer.heard_ago ? "ever" : text(*peer.heard_ago);
+    return since + text(peer.link_fault) + (peer.leaving ? " by plan" : "");
+}
+
 // It closes its connections, and then counts as heard for one more lease. Its vote is missing already.
 Finding leaving_peer(const PeerStatus& peer) {
     return Finding{"shutting_down", peer.name + " is shutting down", "start the daemon of " + peer.name + " again"}.as(
@@ -144,11 +151,13 @@ void look_at_settings(Findings& found, const Status& status, const PeerStatus& p
 
 void look_at_peer(Findings& found, const Status& status, const PeerStatus& peer) {
     if (peer.other_mesh || peer.rival_list) return;  // All else follows from that.
-    if (!status.hears(peer)) return found.push_back(silent_peer(status, peer));
+    if (!status.hears(peer))
+        return found.push_back(silent_peer(status, peer).about_voter(peer.name, kind_of_silence(peer)));
     if (peer.leaving) return found.push_back(leaving_peer(peer));
     if (!peer.hindrance.empty()) {
         add_to(found, {"connection_fails", "a connection fails to " + peer.name + ": " + peer.hindrance,
                        "check the addresses and the key of " + peer.name + ", and the firewall for both of its ports"});
+        found.back() = std::move(found.back()).about_voter(peer.name, text(peer.link_fault));
     }
     if (!peer.namesakes.empty()) found.push_back(cloned_node(peer.name, peer.namesakes));
     if (!peer.voter) return;  // It is about to become one, and `change` says what that waits for.

@@ -92,6 +92,17 @@ Finding failed_job(const Loss& loss, const std::string& which, const std::string
     return {"job_failed", "the job of " + which + " failed " + when + end + where, remedy_for_failure(loss, hosts)};
 }
 
+// A longer lease helps against a short disturbance, and not against one that goes on.
+std::string remedy_for_lost_lease(const Status& status, const Loss& loss) {
+    constexpr Duration longest_bearable = 10s;
+    const bool is_over = std::ranges::all_of(loss.elections, [&](const ElectionName& name) {
+        const ElectionStatus* election = status.find(name);
+        return election == nullptr || !status.lacks_leader(*election);
+    });
+    if (!is_over || loss.gap > longest_bearable) return "find out why the host, the network or the voters were away";
+    return "if this happens again, take load off the host, repair the network, or raise timing.lease";
+}
+
 Finding finding_of(const Status& status, const Loss& loss) {
     std::vector<ElectionName> names = loss.elections;
     std::sort(names.begin(), names.end());
@@ -99,8 +110,7 @@ Finding finding_of(const Status& status, const Loss& loss) {
     const std::string often = loss.times == 1 ? "" : text(loss.times) + " times in " + text(loss_memory) + ", last ";
     const std::string when = often + text(loss.ago) + " ago: ";
     const std::string how = when + loss.sentence;
-    const std::string steadier =
-        "if this happens again, take load off the host, repair the network, or raise timing.lease";
+    const std::string steadier = remedy_for_lost_lease(status, loss);
     switch (loss.kind) {
         case LossKind::job_killed: return {"job_killed", "the job of " + which + " was killed " + how, steadier};
         case LossKind::job_froze:
@@ -205,7 +215,9 @@ void look_at_services(Findings& found, const Status& status) {
             if (first.was_on_worker) found.back().severity = Severity::info;  // The group has scaled to zero.
         } else {
             add_to(found, {"service_gone", lack + ": its last process is gone",
-                           remedy_for_gone(status, service, "start it again")});
+                           lacks_workers(status, first) ? remedy_without_workers
+                                                        : remedy_for_gone(status, service, "start it again")});
+            found.back().gist = lack;
         }
         found.back().elections = service.elections;
         found.back().election = work;
@@ -233,6 +245,8 @@ void look_at_losses(Findings& found, const Status& status) {
         found.push_back(is_absorbed(status, loss)
                             ? lost_workers(status, loss)
                             : finding_of(status, loss).of(loss.elections).as(severity_of(status, loss)));
+        found.back().may_follow =
+            loss.kind == LossKind::lease_lost || loss.kind == LossKind::job_killed || loss.kind == LossKind::job_failed;
     }
 }
 

@@ -8,6 +8,7 @@
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/looks.hpp"
 #include "protocol/status/workers.hpp"
+#include "protocol/workers/limits.hpp"
 
 namespace bellwether::protocol {
 
@@ -28,9 +29,11 @@ Finding closed_voter(const Status& status, const std::string& name, const std::s
                               : version.empty() ? "its version is too old"
                                                 : "its version " + version + " is too old";
     const std::string file = "give " + name + " the file that has [workers], and ";
-    return {"voter_lacks_workers", name + " keeps workers out: " + cause,
-            is_old ? "install this version on " + name + ", give it the file that has [workers], and restart its daemon"
-                   : file + "run `bellwether reload` there; if its daemon does not know [workers], upgrade it first"};
+    return Finding{
+        "voter_lacks_workers", name + " keeps workers out: " + cause,
+        is_old ? "install this version on " + name + ", give it the file that has [workers], and restart its daemon"
+               : file + "run `bellwether reload` there; if its daemon does not know [workers], upgrade it first"}
+        .about_voter(name, cause);
 }
 
 void look_at_closed_voters(Findings& found, const Status& status) {
@@ -58,6 +61,31 @@ void look_at_room(Findings& found, const Status& status) {
     }
 }
 
+Finding missed_voter(const Status& status, NodeId voter, const std::vector<std::string>& names) {
+    const std::string missed = status.name_of(voter);
+    return Finding{"workers_miss_voter",
+                   amount(names.size(), "worker") + (names.size() == 1 ? " does" : " do") + " not reach " + missed +
+                       ": " + joined(names),
+                   "check the address and the firewall of the port for workers of " + missed +
+                       "; `bellwether status` on such a worker says what the connection does"}
+        .about_voter(missed, joined(names))
+        .stopping(stopped_for_lack_of_majority(status));
+}
+
+// The other voters tell that they lead. A new leader needs a moment to reach all voters.
+std::vector<std::string> unheard_workers(const Status& status) {
+    const auto has_led_long = [&](const ElectionName& name) {
+        const ElectionStatus* election = status.find(name);
+        return election != nullptr && election->unchanged_for.value_or(time_for_links) >= time_for_links;
+    };
+    std::vector<std::string> names;
+    for (const WorkerStatus& worker : status.workers.named) {
+        if (worker.is_unheard && std::ranges::any_of(worker.leads, has_led_long)) names.push_back(worker.name);
+    }
+    std::ranges::sort(names);
+    return names;
+}
+
 Finding unreached_voter(const Status& status, const PeerStatus& voter) {
     const std::string detail = voter.hindrance.empty() ? "" : ": " + voter.hindrance;
     if (voter.link_fault == LinkFault::wrong_key) {
@@ -71,16 +99,16 @@ Finding unreached_voter(const Status& status, const PeerStatus& voter) {
 
 }  // namespace
 
+bool lacks_workers(const Status& status, const ElectionStatus& election) {
+    const bool has_run_on_voter = !election.was_on_worker && election.leader_changes > 0;
+    return status.workers.limit > 0 && status.workers.count == 0 && !has_run_on_voter;
+}
+
 void look_at_workers(Findings& found, const Status& status) {
     look_at_closed_voters(found, status);
-    for (const auto& [voter, names] : missed_voters(status)) {
-        const std::string missed = status.name_of(voter);
-        add_to(found, {"workers_miss_voter",
-                       amount(names.size(), "worker") + (names.size() == 1 ? " does" : " do") + " not reach " + missed +
-                           ": " + joined(names),
-                       "check the address and the firewall of the port for workers of " + missed +
-                           "; `bellwether status` on such a worker says what the connection does"});
-    }
+    for (const auto& [voter, names] : missed_voters(status)) found.push_back(missed_voter(status, voter, names));
+    if (const auto names = unheard_workers(status); !names.empty())
+        found.push_back(missed_voter(status, status.self, names));
     look_at_room(found, status);
 }
 
@@ -95,6 +123,7 @@ void look_at_shares(Findings& found, const Status& status) {
                     "the workers take the set " + set.name.str() + ": " + joined(status.names_of(set.standing_by)) +
                         (is_one ? " stands" : " stand") + " by, for shards that no worker can take",
                     "to give such a host a share, run a worker beside its voter"});
+            found.back().is_aside = true;
         }
         const auto [fewest, most] =
             std::ranges::minmax_element(shares, {}, [](const auto& each) { return each.second; });
@@ -115,6 +144,8 @@ void look_at_links_of_worker(Findings& found, const Status& status) {
                 joined(status.names_of(full)) + (full.size() == 1 ? " has" : " have") + " no room for " + status.name,
                 remedy_for_full});
     }
+    const std::vector<ElectionName> stopped =
+        status.quorum_linked ? std::vector<ElectionName>{} : all_elections(status);
     std::vector<std::string> refusing;
     for (const PeerStatus& peer : status.peers) {
         // A node that votes no more has closed its port. The voters report a new one that workers miss.
@@ -123,13 +154,15 @@ void look_at_links_of_worker(Findings& found, const Status& status) {
         if (peer.link_fault == LinkFault::refuses_key) {
             refusing.push_back(peer.name);
         } else {
-            found.push_back(unreached_voter(status, peer));
+            found.push_back(
+                unreached_voter(status, peer).about_voter(peer.name, text(peer.link_fault)).stopping(stopped));
         }
     }
     if (refusing.empty()) return;
     add_to(found, {"worker_key_refused", "the key of " + status.name + " is refused by " + joined(refusing),
                    "give this host the present workers.toml and its key, and restart its daemon; if the key is new, "
                    "run `bellwether reload` on the voters"});
+    found.back().stops = stopped;
 }
 
 }  // namespace bellwether::protocol

@@ -11,6 +11,8 @@ namespace bellwether::protocol {
 // emplace_back() cannot take a code, which is checked at compile time.
 inline void add_to(Findings& found, Finding finding) { found.push_back(std::move(finding)); }
 
+[[nodiscard]] std::vector<ElectionName> all_elections(const Status& status);
+
 // look_at_elections.cpp: whether each election has one leader, and a successor.
 void look_at_leaders(Findings& found, const Status& status);
 void look_at_successors(Findings& found, const Status& status);
@@ -50,11 +52,25 @@ void look_at_self(Findings& found, const Status& status);
 void look_at_own_host(Findings& found, const Status& status);
 void look_at_other_hosts(Findings& found, const Status& status);
 [[nodiscard]] bool is_clock_ahead(const Status& status);  // The time of day of this node, against that of most hosts.
+[[nodiscard]] bool is_clock_right(const Status& status);
+// `error` is as error_of_clock() words it.
+[[nodiscard]] Finding wrong_clock(const std::string& host, const std::string& error, const std::string& witness);
 
 // look_at_workers.cpp: whether workers reach the voters.
 void look_at_workers(Findings& found, const Status& status);
+// Its work has run on workers, or no voter has ever led it, and this voter hears no worker.
+[[nodiscard]] bool lacks_workers(const Status& status, const ElectionStatus& election);
+inline constexpr const char* remedy_without_workers =
+    "start the service on a worker; if workers run, `bellwether status` on one says what keeps it from the voters";
 void look_at_shares(Findings& found, const Status& status);
 void look_at_links_of_worker(Findings& found, const Status& status);  // On that worker.
+
+// look_at_obstacles.cpp: what keeps workers from their work.
+void look_at_obstacles_of_workers(Findings& found, const Status& status);  // On a voter.
+void look_at_own_work(Findings& found, const Status& status);  // On a worker.
+[[nodiscard]] std::vector<ElectionName> stopped_for_lack_of_majority(const Status& status);  // Of workers.
+// "; w1 and w2 are drained", for each obstacle of the workers that have a process for this election.
+[[nodiscard]] std::string excuses_of_workers(const Status& status, const ElectionStatus& election);
 
 // look_at_timing.cpp: whether clocks, network and disk are good enough for the lease.
 void look_at_heartbeat(Findings& found, const Status& status);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "protocol/base/shards.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/status/workers.hpp"
 
@@ -45,7 +46,53 @@ std::string why_peer_is_not_ready(const Status& status, const PeerStatus& peer) 
     return "";
 }
 
+// The elections of that work in which a process of this host waits.
+std::vector<const ElectionStatus*> seats_of(const Status& status, const WorkStatus& work) {
+    std::vector<const ElectionStatus*> seats;
+    for (const ElectionStatus& election : status.elections) {
+        const auto shard = split_shard_name(election.name, work.shards);
+        const bool is_meant = shard ? shard->set == work.name.view() : election.name == work.name;
+        if (is_meant && election.sessions > 0) seats.push_back(&election);
+    }
+    return seats;
+}
+
+// It is paused, or this host is meant to stand by. A drain and a check are expected to end.
+bool is_held_off(const Status& status, const ElectionStatus& election) {
+    const bool stands_by = election.eligible == Eligible::no && election.condition.health == Health::passes &&
+                           !status.draining && election.cooldown_left == Duration{};
+    return election.is_paused || election.waits_for_count || stands_by;
+}
+
+// Of work that is untried here, and does not run here now.
+std::string why_trial_is_to_come(const Status& status, const WorkStatus& work) {
+    const std::vector<const ElectionStatus*> seats = seats_of(status, work);
+    if (std::ranges::all_of(seats, [&](const auto* election) { return is_held_off(status, *election); })) return "";
+    const ElectionStatus& first = *seats.front();
+    const bool is_led_elsewhere = first.leader != nobody && first.leader != status.self;
+    if (work.shards == 0 ? is_led_elsewhere : !work.awaits_trial) return "";
+    const std::string lack = work.name.str() + " has not run here yet: ";
+    if (first.eligible == Eligible::no) return lack + first.hindrance;
+    return lack + (work.shards == 0 ? "it is about to start" : "it waits for a shard to try");
+}
+
 }  // namespace
+
+std::string why_not_ready_for(const Status& status, const ElectionName& name) {
+    if (std::string why = why_not_ready(status); !why.empty()) return why;
+    const auto work = std::ranges::find(status.work, name, &WorkStatus::name);
+    if (work != status.work.end() && work->standing == Standing::fails) {
+        return name.str() + " fails here: its last run " + work->last_failure;
+    }
+    if (work == status.work.end() || work->sessions == 0) {
+        const ElectionStatus* called = status.find(name);  // A scheduled job has no trial.
+        const bool is_called = called != nullptr && called->sessions > 0 && called->set.empty();
+        return is_called ? "" : "this host has no process for " + name.str();
+    }
+    if (work->standing == Standing::works) return "";
+    if (work->runs > 0) return name.str() + " has not run here for " + text(work->lasts_after) + " yet";
+    return why_trial_is_to_come(status, *work);
+}
 
 std::vector<std::string> what_is_missing(const Status& status) {
     std::vector<std::string> missing;

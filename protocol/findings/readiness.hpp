@@ -12,6 +12,10 @@ namespace bellwether::protocol {
 // A sentence; "" if the node is ready.
 [[nodiscard]] std::string why_not_ready(const Status& status);
 
+// The same for one service or set, so that a rollout can tell a bad release: the node is ready, this host has a process
+// for that work, and the work has lasted here or no trial is to come (25.7).
+[[nodiscard]] std::string why_not_ready_for(const Status& status, const ElectionName& name);
+
 // One sentence for each voter that is not ready, and for the required work that is not paused and does not run. Past
 // faults do not count.
 [[nodiscard]] std::vector<std::string> what_is_missing(const Status& status);

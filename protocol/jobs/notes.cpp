@@ -108,7 +108,7 @@ void Jobs::add_to(Status& status, Moment now) const {
         const Duration overdue_after = declared == declared_.end() ? Duration{} : declared->second;
         const Records records = without_paused_calls(ledger_, election);
         if (records.empty()) continue;
-        auto job = summarize(records, leading(election), setup_, now.time_of_day, overdue_after);
+        auto job = summarize(records, leading(election), setup_, now.time_of_day, overdue_after, status.workers);
         if (!job) continue;
         job->is_uncertain = is_uncertain;
         if (const auto resumed = resumed_at(ledger_, election)) {  // 24.5

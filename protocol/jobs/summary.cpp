@@ -7,6 +7,7 @@
 #include "protocol/base/wording.hpp"
 #include "protocol/jobs/failures.hpp"
 #include "protocol/jobs/poll.hpp"
+#include "protocol/status/workers.hpp"
 
 namespace bellwether::protocol::jobs {
 
@@ -43,7 +44,13 @@ std::string disagreement_with(const Record& run, const Records& records, const S
 
 std::uint64_t whole(Seconds seconds) { return static_cast<std::uint64_t>(std::max(seconds, Seconds{}).count()); }
 
-void add_run(JobStatus& job, const Outline& outline, const Records& records, Token leading, const Setup& setup) {
+// Such a host needs no repair. Only a voter that serves workers can tell.
+bool is_of_gone_worker(const Record& record, const WorkersStatus& workers) {
+    return !record.worker.empty() && workers.limit > 0 && !hears_worker(workers, record.worker);
+}
+
+void add_run(JobStatus& job, const Outline& outline, const Records& records, Token leading, const Setup& setup,
+             const WorkersStatus& workers) {
     const Record& run = *outline.last_run;
     job.slot = whole(run.slot.begin.time_since_epoch());
     job.slot_text = run.slot.text();
@@ -55,7 +62,8 @@ void add_run(JobStatus& job, const Outline& outline, const Records& records, Tok
     job.was_stuck = run.details.reason == stopped_as_stuck;
     job.disagreement = disagreement_with(run, records, setup);
     for (const auto& [caller, call] : outline.last_calls) {
-        if (call->details.reason == "unable" && call->slot.collides_with(run.slot)) {
+        if (call->details.reason == "unable" && call->slot.collides_with(run.slot) &&
+            !is_of_gone_worker(*call, workers)) {
             job.obstacles.push_back("on " + host_name(setup, *call) + ": " + call->details.text);
         }
         // In the first slot, the calls of other hosts may be still to come.
@@ -65,15 +73,17 @@ void add_run(JobStatus& job, const Outline& outline, const Records& records, Tok
     }
 }
 
-void add_failures(JobStatus& job, const Records& records, const Setup& setup, TimeOfDay now) {
+void add_failures(JobStatus& job, const Records& records, const Setup& setup, TimeOfDay now,
+                  const WorkersStatus& workers) {
     const Records failures = failures_in_a_row(records, now);
     job.failures_in_a_row = failures.size();
     if (!failures.empty()) {
         job.failed_slot_text = failures.front()->slot.text();
         job.failed_host = host_name(setup, *failures.front());
     }
-    for (const Record* run : runs_of_hosts_that_stand_back(records, now))
-        job.standing_back.push_back(host_name(setup, *run));
+    for (const Record* run : runs_of_hosts_that_stand_back(records, now)) {
+        if (!is_of_gone_worker(*run, workers)) job.standing_back.push_back(host_name(setup, *run));
+    }
 }
 
 }  // namespace
@@ -107,7 +117,7 @@ std::string cause_of(const Record& miss, const Records& records, const Setup& se
 }
 
 std::optional<JobStatus> summarize(const Records& records, Token leading, const Setup& setup, TimeOfDay now,
-                                   Duration overdue_after) {
+                                   Duration overdue_after, const WorkersStatus& workers) {
     const Outline outline{records, now};
     const bool is_declared = overdue_after > Duration{};
     if (outline.to_repeat() == nullptr && !is_declared) return std::nullopt;
@@ -119,8 +129,8 @@ std::optional<JobStatus> summarize(const Records& records, Token leading, const 
         job.missed_slot_text = miss->slot.text();
         job.missed_cause = cause_of(*miss, records, setup);
     }
-    if (outline.last_run != nullptr) add_run(job, outline, records, leading, setup);
-    add_failures(job, records, setup, now);
+    if (outline.last_run != nullptr) add_run(job, outline, records, leading, setup, workers);
+    add_failures(job, records, setup, now, workers);
     if (outline.to_repeat() != nullptr) job.period_s = whole(outline.to_repeat()->slot.period);
     if (outline.last_success != nullptr) job.last_success = whole(outline.last_success->since.time_since_epoch());
     if (const Record* since = outline.last_success != nullptr ? outline.last_success : outline.declaration) {

@@ -6,6 +6,7 @@
 
 #include "protocol/jobs/ledger.hpp"
 #include "protocol/status/job_status.hpp"
+#include "protocol/status/status.hpp"
 #include "protocol/step/setup.hpp"
 
 namespace bellwether::protocol::jobs {
@@ -18,6 +19,7 @@ namespace bellwether::protocol::jobs {
 // `leading` is the token of the present leader of the job's election. Nothing if the job is not declared, and no slot
 // was run or missed.
 [[nodiscard]] std::optional<JobStatus> summarize(const Records& records, Token leading, const Setup& setup,
-                                                 TimeOfDay now, Duration overdue_after = {});
+                                                 TimeOfDay now, Duration overdue_after = {},
+                                                 const WorkersStatus& workers = {});
 
 }  // namespace bellwether::protocol::jobs

@@ -10,6 +10,11 @@ std::string_view to_string(Stands stands) {
     return words.at(static_cast<std::size_t>(stands));
 }
 
+std::string_view to_string(Standing standing) {
+    constexpr std::array<std::string_view, 3> names{"untried", "works", "fails"};
+    return names.at(static_cast<std::size_t>(standing));
+}
+
 std::string_view to_string(Service service) {
     constexpr std::array<std::string_view, 3> names{"no", "wanted", "stopped"};
     return names.at(static_cast<std::size_t>(service));

@@ -323,17 +323,34 @@ struct WorkEnd {
     friend bool operator==(const WorkEnd&, const WorkEnd&) = default;
 };
 
+// What a host knows of a service or a set of shards from its own runs of it (25.1).
+enum class Standing : std::uint8_t { untried, works, fails };
+[[nodiscard]] std::string_view to_string(Standing standing);
+
+// What a worker says of one service or set for which it has a process, or whose work has failed there.
+struct WorkReport {
+    ElectionName name{};
+    std::uint16_t shards{};  // 0: it is no set.
+    Standing standing{};
+    bool asks{};  // For a shard on trial (25.4).
+    Hindered hindered{};
+    std::vector<std::uint8_t> failed{};  // The shards whose last run there has just failed (25.5). Sorted.
+    friend bool operator==(const WorkReport&, const WorkReport&) = default;
+};
+
 // Worker -> each voter, on its one connection there (21.2).
 struct WorkerHeartbeat {
     Heartbeat heartbeat{};  // Its sender is `worker_id`.
     // Not 0: the message is short. `heartbeat.elections` has only the entries that have changed since the heartbeat
-    // with this `sent`, and without any, `metadata` is left out.
+    // with this `sent`, and without any, `metadata` and `works` are left out.
     Sent list_since{};
     std::string name{};
     Incarnation started{};  // Rises with the time of day of its start.
     std::vector<NodeId> links{};  // The voters that acknowledge it. Sorted.
     std::vector<std::vector<std::uint8_t>> metadata{};  // Of the elections in which it stands; found by their version.
     std::vector<WorkEnd> ends{};  // The last ones. Each is repeated for a while.
+    std::vector<WorkReport> works{};
+    std::uint64_t unix_s{};  // Its time of day, for people; 0: it does not say.
     friend bool operator==(const WorkerHeartbeat&, const WorkerHeartbeat&) = default;
 };
 
@@ -344,6 +361,7 @@ struct WorkerAnswer {
     Heartbeat heartbeat{};  // The voter's. Among its acks is one for this life, if the voter believes it.
     Sent list_since{};  // Not 0: the message is short, as above.
     Admission admission{};
+    std::vector<ElectionName> trials{};  // The sets in which this voter is going to try the worker (25.7).
     friend bool operator==(const WorkerAnswer&, const WorkerAnswer&) = default;
 };
 

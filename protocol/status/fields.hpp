@@ -229,6 +229,33 @@ void status_fields(auto& map, MaybeConst<WorkerStatus> auto& worker) {
     map.nodes("misses", worker.misses);
     map.field("awaited", worker.is_awaited);
     map.nodes("unreached", worker.unreached);
+    map.field("unheard", worker.is_unheard);
+}
+
+void status_fields(auto& map, MaybeConst<WorkerObstacle> auto& obstacle) {
+    map.word("fault", obstacle.fault, WorkerFault::trouble);
+    map.field("work", obstacle.work);
+    map.field("detail", obstacle.detail);
+    map.field("workers", obstacle.workers);
+}
+
+void status_fields(auto& map, MaybeConst<ServiceWorkers> auto& service) {
+    map.field("name", service.name);
+    map.field("workers", service.workers);
+}
+
+void status_fields(auto& map, MaybeConst<WorkStatus> auto& work) {
+    map.field("name", work.name);
+    map.field("shards", work.shards);
+    map.field("service", work.is_service);
+    map.word("standing", work.standing, Standing::fails);
+    map.field("sessions", work.sessions);
+    map.field("runs", work.runs);
+    map.time("lasts_after_ms", work.lasts_after, 1ms);
+    map.field("awaits_trial", work.awaits_trial);
+    map.time("next_trial_ms", work.next_trial, 1ms);
+    map.field("failures", work.failures);
+    map.field("last_failure", work.last_failure);
 }
 
 void status_fields(auto& map, MaybeConst<WorkersStatus> auto& workers) {
@@ -241,6 +268,11 @@ void status_fields(auto& map, MaybeConst<WorkersStatus> auto& workers) {
     map.field("left", workers.left);
     map.field("lost", workers.lost);
     map.field("shard_moves", workers.shard_moves);
+    map.field("names", workers.names);
+    map.parts("obstacles", workers.obstacles);
+    map.parts("services", workers.services);
+    map.field("last_lost", workers.last_lost);
+    map.time("last_lost_ago_ms", workers.last_lost_ago, 1ms);
 }
 
 void status_fields(auto& map, MaybeConst<Status> auto& status) {
@@ -291,6 +323,8 @@ void status_fields(auto& map, MaybeConst<Status> auto& status) {
     map.parts("jobs", status.jobs);
     map.parts("pauses", status.pauses);
     map.field("forgotten", status.forgotten);
+    map.parts("work", status.work);
+    map.field("tells_of_work", status.tells_of_work);
     map.field("counters", status.counters);
     if (!map.has_workers()) return;
     map.field("worker", status.is_worker);

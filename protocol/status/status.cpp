@@ -23,6 +23,13 @@ std::string_view to_string(LinkFault fault) {
     return names.at(static_cast<std::size_t>(fault));
 }
 
+std::string_view to_string(WorkerFault fault) {
+    constexpr std::array<std::string_view, 10> names{"no_majority", "drained",    "unfit",       "check_fails",
+                                                     "held_back",   "work_fails", "wrong_clock", "crashes",
+                                                     "old_key",     "trouble"};
+    return names.at(static_cast<std::size_t>(fault));
+}
+
 bool PeerStatus::acknowledges(NodeId node) const { return std::find(hears.begin(), hears.end(), node) != hears.end(); }
 
 bool PeerStatus::fails_job(const ElectionName& election) const {
@@ -49,7 +56,7 @@ bool Status::can_vote_for(NodeId voter_id, NodeId candidate) const {
 
 bool Status::has_applicant(const ElectionStatus& election) const {
     return election.candidate == Candidacy::node || !election.candidates.empty() || election.ready_workers > 0 ||
-           (election.sessions > 0 && !election.waits_for_count) ||
+           (election.sessions > 0 && !election.waits_for_count) || !hindered_workers(*this, election).empty() ||
            std::any_of(peers.begin(), peers.end(),
                        [&](const PeerStatus& peer) { return hears(peer) && peer.holds_back(election.name); });
 }

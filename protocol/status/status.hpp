@@ -133,6 +133,7 @@ struct PeerStatus {
 };
 
 inline constexpr Duration crash_memory = std::chrono::minutes{10};
+inline constexpr std::size_t too_many_crashes = 3;  // Within that time.
 
 enum class LossKind : std::uint8_t {
     job_killed,
@@ -200,6 +201,36 @@ struct WorkerStatus {
     std::vector<NodeId> misses{};  // Voters that are up and serve workers, and that it has not reached for a while.
     bool is_awaited{};  // Another voter supports it, and this one, which has just started, does not yet (21.12).
     std::vector<NodeId> unreached{};  // The voters to which it has no link at this moment, if this node hears it.
+    bool is_unheard{};  // It leads by the word of other voters, and has not reached this one for a while.
+};
+
+// What is wrong with a worker, or keeps it from work.
+enum class WorkerFault : std::uint8_t {
+    no_majority,
+    drained,
+    unfit,
+    check_fails,  // That of its process for `work`.
+    held_back,  // Its process for `work` waits, and the worker may not lead.
+    work_fails,
+    wrong_clock,  // `detail`: "60 min ahead of".
+    crashes,
+    old_key,  // A voter has two keys for workers, and this worker uses the first.
+    trouble,  // `work` is the code that it reports of its host, and `detail` the text.
+};
+[[nodiscard]] std::string_view to_string(WorkerFault fault);
+
+// The workers that have one obstacle in common.
+struct WorkerObstacle {
+    WorkerFault fault{};
+    std::string work{};  // A service or a set, if it concerns only that.
+    std::string detail{};
+    std::vector<std::string> workers{};  // As `bellwether workers` names them. Sorted.
+};
+
+// The workers that have a process for a service without shards. Of very many, the first ones by name.
+struct ServiceWorkers {
+    ElectionName name{};
+    std::vector<std::string> workers{};
 };
 
 struct WorkersStatus {
@@ -213,6 +244,27 @@ struct WorkersStatus {
     std::uint64_t left{};  // After a clean stop.
     std::uint64_t lost{};  // They fell silent.
     std::uint64_t shard_moves{};  // A worker took a shard over from another host.
+
+    std::vector<std::string> names{};  // Of all that it hears. Sorted.
+    std::vector<WorkerObstacle> obstacles{};
+    std::vector<ServiceWorkers> services{};
+    std::vector<std::string> last_lost{};  // If it hears none: those that fell silent together with the last one,
+    Duration last_lost_ago{};  // so long ago.
+};
+
+// A service or a set of shards, as it fares on this host (25.1).
+struct WorkStatus {
+    ElectionName name{};
+    std::uint16_t shards{};  // 0: it is no set.
+    bool is_service{};  // It is meant to run all the time, as a set is.
+    Standing standing{};
+    std::size_t sessions{};
+    std::size_t runs{};  // That are under way.
+    Duration lasts_after{};  // So long a run must go on to show that it works.
+    bool awaits_trial{};  // It is an untried set, and this host expects a shard.
+    Duration next_trial{};  // If a set fails on a worker: so long it waits until it asks for a shard.
+    std::size_t failures{};  // Since there was none for ten minutes.
+    std::string last_failure{};  // "ended with status 1"
 };
 
 // Times are seconds since 1970.
@@ -282,6 +334,8 @@ struct Status {
     WorkersStatus workers{};
     std::vector<PauseStatus> pauses{};  // The open ones, oldest first. A worker knows only those of its jobs.
     std::vector<ElectionName> forgotten{};  // The work that `bellwether forget` keeps out of this status.
+    std::vector<WorkStatus> work{};  // For which this host has a process, or has had one lately.
+    bool tells_of_work{};  // Daemons before 0.6.0 do not.
 
     // "" for `nobody`. It knows the workers of `workers.named`, too. A node without a name in the configuration is
     // shown by its number.

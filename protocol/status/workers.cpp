@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <tuple>
 
 namespace bellwether::protocol {
 
@@ -67,6 +68,34 @@ std::map<NodeId, std::size_t> shares_of_workers(const Status& status, const Shar
         if (is_worker(status, host)) shares[host] = static_cast<std::size_t>(std::ranges::count(set.owners, host));
     }
     return shares;
+}
+
+std::vector<std::string> hindered_workers(const Status& status, const ElectionStatus& election) {
+    std::vector<std::string> names;
+    for (const WorkerObstacle& obstacle : status.workers.obstacles) {
+        const bool hinders = obstacle.fault == WorkerFault::check_fails || obstacle.fault == WorkerFault::held_back;
+        if (!hinders || obstacle.work != work_of(election)) continue;
+        // Neither the name of a set nor what is left of an earlier count wants a leader.
+        const ShardSet* set = status.set_of(election.name);
+        const bool is_meant =
+            set == nullptr ? status.set_named(election.name) == nullptr : election.shard < set->shards;
+        if (is_meant) names.insert(names.end(), obstacle.workers.begin(), obstacle.workers.end());
+    }
+    std::ranges::sort(names);
+    return names;
+}
+
+bool hears_worker(const WorkersStatus& workers, std::string_view name) {
+    return std::ranges::any_of(workers.names,
+                               [&](std::string_view listed) { return listed.substr(0, listed.find('~')) == name; });
+}
+
+void add_obstacle(WorkersStatus& workers, const WorkerObstacle& obstacle, const std::string& worker) {
+    const auto key = [](const WorkerObstacle& each) { return std::tie(each.fault, each.work, each.detail); };
+    auto group = std::ranges::lower_bound(workers.obstacles, key(obstacle), {}, key);
+    if (group == workers.obstacles.end() || key(*group) != key(obstacle))
+        group = workers.obstacles.insert(group, obstacle);
+    group->workers.push_back(worker);
 }
 
 std::vector<std::string> awaited_workers(const Status& status) {

@@ -42,4 +42,15 @@ void name_leading_workers(Status& status);
 [[nodiscard]] std::map<NodeId, std::size_t> shares_of_workers(const Status& status, const ShardSet& set);
 [[nodiscard]] std::vector<std::string> awaited_workers(const Status& status);
 
+// The name of its service or set.
+[[nodiscard]] inline std::string_view work_of(const ElectionStatus& election) {
+    return election.set.empty() ? election.name.view() : std::string_view{election.set};
+}
+// The workers that have a process for this election, and may not lead it. Sorted.
+[[nodiscard]] std::vector<std::string> hindered_workers(const Status& status, const ElectionStatus& election);
+// Whether this voter hears a worker of that name, which has no suffix.
+[[nodiscard]] bool hears_worker(const WorkersStatus& workers, std::string_view name);
+// Adds the worker to those that have the same obstacle. Call it in the order of their names.
+void add_obstacle(WorkersStatus& workers, const WorkerObstacle& obstacle, const std::string& worker);
+
 }  // namespace bellwether::protocol

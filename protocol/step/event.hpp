@@ -108,6 +108,7 @@ struct SessionJoin {
     bool stands_back{};
     std::uint32_t pid{};  // For people; 0: not known.
     Duration grace{};  // So long its work may need to stop; 0: it does not say.
+    bool is_of_package{};  // It comes by HTTP. Its work is a function, whose failure is told up to a lease late.
 };
 struct SessionAlive {
     std::optional<Condition> condition{};  // Nothing: as before.

@@ -207,6 +207,17 @@ void read_end(MsgpackReader& in, WorkEnd& end) {
     });
 }
 
+void read_work(MsgpackReader& in, WorkReport& work) {
+    in.array([&] {
+        work.name = election(in);
+        work.shards = number16(in, max_shards);
+        work.standing = enumerator(in, Standing::fails);
+        work.asks = in.boolean();
+        work.hindered = enumerator(in, Hindered::by_check);
+        read_bytes(in, max_shards, work.failed);
+    });
+}
+
 }  // namespace
 
 Type read_envelope(MsgpackReader& in, std::uint64_t cluster) {
@@ -371,6 +382,9 @@ void read(MsgpackReader& in, WorkerHeartbeat& m) {
         in.list(m.links, max_nodes, [&](NodeId& voter) { voter = node(in); });
         in.list(m.metadata, max_elections, [&](std::vector<std::uint8_t>& map) { read_metadata(in, map); });
         in.list(m.ends, max_work_ends, [&](WorkEnd& end) { read_end(in, end); });
+        m.works.clear();
+        if (in.has_more()) in.list(m.works, max_elections, [&](WorkReport& work) { read_work(in, work); });
+        m.unix_s = in.has_more() ? in.number(INT64_MAX) : 0;
     });
     read(in, m.heartbeat);
     if (m.name.empty() || m.heartbeat.sender != worker_id) in.fail(DecodeError::out_of_range);
@@ -380,6 +394,8 @@ void read(MsgpackReader& in, WorkerAnswer& m) {
     in.array([&] {
         m.list_since = sent(in);
         m.admission = enumerator(in, Admission::full);
+        m.trials.clear();
+        if (in.has_more()) in.list(m.trials, max_elections, [&](ElectionName& set) { set = election(in); });
     });
     read(in, m.heartbeat);
 }

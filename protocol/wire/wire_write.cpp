@@ -34,6 +34,7 @@ void put(Packer& out, const Remarks& remarks);
 void put(Packer& out, const ElectionView& view);
 void put(Packer& out, const Trouble& trouble);
 void put(Packer& out, const WorkEnd& end);
+void put(Packer& out, const WorkReport& work);
 void put(Packer& out, const FollowedJob& job);
 void put(Packer& out, const std::vector<std::uint8_t>& metadata) { put(out, std::span{metadata}); }
 
@@ -47,6 +48,8 @@ void put(Packer& out, const std::vector<Ack>& acks) { put_list(out, acks); }
 void put(Packer& out, const std::vector<Trouble>& troubles) { put_list(out, troubles); }
 void put(Packer& out, const std::vector<NodeId>& nodes) { put_list(out, nodes); }
 void put(Packer& out, const std::vector<WorkEnd>& ends) { put_list(out, ends); }
+void put(Packer& out, const std::vector<WorkReport>& works) { put_list(out, works); }
+void put(Packer& out, const std::vector<ElectionName>& names) { put_list(out, names); }
 void put(Packer& out, const std::vector<FollowedJob>& jobs) { put_list(out, jobs); }
 void put(Packer& out, const std::vector<std::uint64_t>& numbers) { put_list(out, numbers); }
 void put(Packer& out, const std::vector<std::vector<std::uint8_t>>& maps) { put_list(out, maps); }
@@ -110,6 +113,10 @@ void put(Packer& out, const WorkEnd& end) {
                     end.late, end.died, more...);
     };
     end.froze ? pack_with(end.froze) : pack_with();
+}
+
+void put(Packer& out, const WorkReport& work) {
+    pack_fields(out, work.name, work.shards, work.standing, work.asks, work.hindered, work.failed);
 }
 
 void put(Packer& out, const ElectionView& view) {
@@ -248,12 +255,18 @@ void write(Packer& out, std::uint64_t cluster, const JobsReply& m) {
 
 void write(Packer& out, std::uint64_t cluster, const WorkerHeartbeat& m) {
     assert(m.name.size() <= max_worker_name && m.ends.size() <= max_work_ends);
-    write_with_heartbeat(out, Type::worker_heartbeat, cluster, m.heartbeat, m.list_since, std::string_view{m.name},
-                         m.started, m.links, m.metadata, m.ends);
+    const auto write_with = [&](const auto&... more) {
+        write_with_heartbeat(out, Type::worker_heartbeat, cluster, m.heartbeat, m.list_since, std::string_view{m.name},
+                             m.started, m.links, m.metadata, m.ends, more...);
+    };
+    m.works.empty() && m.unix_s == 0 ? write_with() : write_with(m.works, m.unix_s);
 }
 
 void write(Packer& out, std::uint64_t cluster, const WorkerAnswer& m) {
-    write_with_heartbeat(out, Type::worker_answer, cluster, m.heartbeat, m.list_since, m.admission);
+    const auto write_with = [&](const auto&... more) {
+        write_with_heartbeat(out, Type::worker_answer, cluster, m.heartbeat, m.list_since, m.admission, more...);
+    };
+    m.trials.empty() ? write_with() : write_with(m.trials);
 }
 
 }  // namespace bellwether::protocol::wire

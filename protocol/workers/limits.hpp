@@ -22,6 +22,8 @@ inline constexpr std::size_t max_sessions_of_worker = 100;
 inline constexpr Duration spacing_per_election = 40us;
 // 21.8. A worker that crashes while it leads may be back before its lease has ended.
 inline constexpr int leases_of_youth = 3;
+// A worker needs a moment for a voter that has just come, and for its own start. Only then is a lack reported.
+inline constexpr Duration time_for_links = 5s;
 // 22.5
 inline constexpr Duration early_failure = 1min;  // After its start, or its first shard.
 inline constexpr Duration oldest_demanded_age = 10min;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "protocol/base/shards.hpp"
 #include "protocol/step/setup.hpp"
 
 namespace bellwether::protocol {
@@ -13,6 +14,13 @@ void for_each_difference(const auto& these, const auto& others, const auto& diff
     for (std::size_t i = 0; i < these.size(); ++i) {
         if (i >= others.size() || these[i] != others[i]) differs(these[i]);
     }
+}
+
+bool fails_on(const Life& life, const ElectionView& view) {
+    const auto shard = split_shard_name(view.name, view.remarks.shards);
+    return shard && std::ranges::any_of(life.works, [&](const WorkReport& work) {
+               return work.standing == Standing::fails && work.name.view() == shard->set;
+           });
 }
 
 }  // namespace
@@ -58,12 +66,16 @@ std::set<ElectionName> Reception::hear(Time now, const WorkerHeartbeat& message,
     peer.received_at = now;
     if (is_short) std::swap(peer.last.elections, list);
     if (!is_short) life.metadata = message.metadata;
+    if (!is_short) life.works = message.works;
+    life.unix_s = message.unix_s;
     if (life.name.empty() || life.links != message.links) life.links_since = now;
     life.links = message.links;
     life.route = route;
     if (life.name.empty()) {
         life.name = message.name;
         life.started = message.started;
+        life.came = now;
+        lost.note_return(message.heartbeat.incarnation);
     }
     if (is_believed) {
         peer.heard = peer.last.sent;
@@ -113,6 +125,8 @@ std::vector<Life> Reception::expire(Time now) {
         promises_.erase(promises_.begin());
         requeue(applications_of(life), {}, life.concerns);
         spreads.forget(life.peer.last.incarnation, life.peer.last.leaving ? never : life.peer.received_at);
+        life.peer.last.leaving ? lost.note_stop(life.name, now)
+                               : lost.note({life.peer.last.incarnation, life.name, now});
         gone.push_back(std::move(life));
     }
     return gone;
@@ -132,6 +146,7 @@ Reception::Applications Reception::applications_of(const Life& life) {
                         .life = last.incarnation,
                         .stands = stands(view),
                         .is_for_shard = view.remarks.shards != 0};
+        if (fails_on(life, view)) place.priority = Priority{1};  // 25.4: it preempts no host.
         if (!place.is_for_shard) {
             place.has_lasted = !last.quarantine;
             place.links = life.links.size();

@@ -19,6 +19,7 @@
 #include "protocol/peers/liveness.hpp"
 #include "protocol/step/event.hpp"
 #include "protocol/workers/list_age.hpp"
+#include "protocol/workers/lost_lives.hpp"
 #include "protocol/workers/spreads.hpp"
 
 namespace bellwether::protocol {
@@ -30,6 +31,9 @@ struct Life {
     Incarnation started{};
     std::vector<NodeId> links{};
     Time links_since{};
+    Time came{};
+    std::vector<WorkReport> works{};
+    std::uint64_t unix_s{};  // When its last heartbeat came; 0: it does not say.
     std::vector<std::vector<std::uint8_t>> metadata{};
     Route route{};
     // The elections that hear each of its heartbeats: it stands in them, or the voter is bound to it there.
@@ -94,6 +98,7 @@ public:
     Term term_bound{};
     Time term_bound_since = long_ago;
 
+    LostLives lost;
     Spreads spreads;
     [[nodiscard]] Duration demanded_age(std::string_view set) const { return spreads.demanded_age(set); }
 

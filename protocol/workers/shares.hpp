@@ -1,5 +1,5 @@
 // Which worker should have which shard of one set, so that the shares become even by the fewest moves. One calculation,
-// without a clock: `Spread` keeps what it needs. docs/internals/rules.md 22.2 to 22.4.
+// without a clock: `Spread` keeps what it needs. docs/internals/rules.md 22.2 to 22.4, 25.4 and 25.5.
 #pragma once
 
 #include <cstddef>
@@ -19,7 +19,8 @@ struct Bid {
     Stands stands{};
     Term term{};
     bool is_held{};  // An operator has put it there.
-    bool stands_back{};  // Its work has kept failing there.
+    bool stands_back{};  // Its earlier work still hangs there.
+    bool has_failed{};  // There, a moment ago.
     friend bool operator==(const Bid&, const Bid&) = default;
 };
 
@@ -27,7 +28,9 @@ struct Shareholder {
     std::span<const Bid> bids{};  // One for each shard.
     std::size_t links{};
     bool is_trusted{};  // It is old enough not to be part of a crash loop.
-    bool may_receive{};  // A shard may move to it from another worker.
+    bool may_receive{};  // A shard may move to it from another worker, unless the set fails there.
+    Standing standing = Standing::works;
+    bool asks{};  // For a trial.
 };
 
 inline constexpr std::size_t no_shareholder = std::numeric_limits<std::size_t>::max();
@@ -37,6 +40,8 @@ struct Allotment {
     std::size_t owner = no_shareholder;
     std::size_t target = no_shareholder;
     bool is_settled{};  // It has had this owner for a while.
+    std::int64_t youth{};  // The shards that have rested longest have the lowest.
+    bool is_trial{};  // Its target gets it for that reason.
 };
 
 // Gives each shard a target, and keeps those that are still right. Of equal shareholders the first is preferred.

@@ -9,22 +9,40 @@ namespace bellwether::protocol {
 
 namespace {
 
+constexpr Duration time_to_withdraw = 2s;  // A process that stops withdraws its bids one by one.
+constexpr Duration equal_rests = 2s;  // Voters hear of a new owner at different moments, and should plan alike.
+
+// After a failure, the process withdraws the bid for that shard only until it tries again.
 std::size_t count_bids(const Bidder& bidder) {
-    const auto is_made = [](const Bid& bid) { return bid.eligible != Eligible::no; };
+    const auto is_made = [](const Bid& bid) { return bid.eligible != Eligible::no || bid.has_failed; };
     return static_cast<std::size_t>(std::ranges::count_if(bidder.bids, is_made));
+}
+
+// 0 if it only tells of its failures.
+Priority best_bid(const Bidder& bidder) {
+    Priority best{};
+    for (const Bid& bid : bidder.bids) {
+        if (bid.eligible != Eligible::no || bid.stands != Stands::none)
+            best = std::max({best, bid.priority, Priority{1}});
+    }
+    return best;
 }
 
 bool stands_in_any(const Bidder& bidder) {
     return std::ranges::any_of(bidder.bids, [](const Bid& bid) { return bid.stands != Stands::none; });
 }
 
+bool is_reliable(const Shareholder& worker) { return worker.is_trusted && worker.standing != Standing::fails; }
+
 }  // namespace
 
 void Spread::hear(Time now, Incarnation life, Bidder bidder) {
     Entry& entry = bidders_.try_emplace(life, Entry{.came = now, .is_new = !stands_in_any(bidder)}).first->second;
     if (entry.said == bidder) return;
-    // A process that stops withdraws its bids one by one.
-    if (count_bids(bidder) < count_bids(entry.said)) entry.doubted_until = now + bidder.lease;
+    if (count_bids(bidder) < count_bids(entry.said)) {
+        entry.doubted_until = std::max(entry.doubted_until, now + std::min(bidder.lease, time_to_withdraw));
+    }
+    entry.has_lost_link |= bidder.links < entry.said.links;
     entry.said = std::move(bidder);
     due_ = long_ago;
 }
@@ -38,6 +56,11 @@ void Spread::forget(Incarnation life, Time failed) {
 
 ShardAdvice Spread::advice(std::size_t shard) const {
     return shard < shards_.size() ? shards_[shard].advice : ShardAdvice{};
+}
+
+bool Spread::owes_trial(Incarnation life) const {
+    const auto entry = bidders_.find(life);
+    return entry != bidders_.end() && entry->second.is_owed_trial;
 }
 
 std::vector<std::uint16_t> Spread::plan(Time now, Duration delay) {
@@ -67,7 +90,7 @@ std::size_t Spread::count_in_use() const {
     std::pair<bool, std::size_t> first{true, 0};
     for (const auto& [life, entry] : bidders_) {
         const std::vector<Bid>& bids = entry.said.bids;
-        if (!first.first && first.second <= bids.size()) continue;
+        if ((!first.first && first.second <= bids.size()) || best_bid(entry.said) == Priority{}) continue;
         const bool waits = !stands_in_any(entry.said);
         first = first.second == 0 ? std::pair{waits, bids.size()} : std::min(first, {waits, bids.size()});
     }
@@ -77,6 +100,7 @@ std::size_t Spread::count_in_use() const {
 Spread::Ranking Spread::ranking() {
     Ranking workers;
     for (auto& [life, entry] : bidders_) {
+        entry.is_owed_trial = false;
         if (entry.said.bids.size() == shards_.size()) workers.emplace_back(life, &entry);
     }
     std::ranges::sort(workers, std::greater<>{}, [](const auto& worker) {
@@ -91,17 +115,19 @@ std::vector<Shareholder> Spread::shareholders(const Ranking& workers, Time now, 
     std::size_t most_links = 0;
     for (const auto& [life, entry] : workers) most_links = std::max(most_links, entry->said.links);
     for (const auto& [life, entry] : workers) {
-        // When a voter goes, the workers lose their links to it one after the other.
-        if (std::exchange(entry->lacks_links, entry->said.links < most_links)) {
+        // When a voter goes, the workers lose their links to it one after the other. A new one gains them so.
+        if (std::exchange(entry->lacks_links, entry->said.links < most_links) && entry->has_lost_link) {
             entry->doubted_until = now + entry->said.lease;
         }
         const Time receives_from = std::max(entry->came + delay, entry->doubted_until);
         all.push_back({.bids = entry->said.bids,
                        .links = entry->said.links,
                        .is_trusted = !entry->is_new || has_come(entry->came + demanded_age_, now),
-                       .may_receive = !entry->lacks_links && has_come(receives_from, now)});
+                       .may_receive = !entry->lacks_links && has_come(receives_from, now),
+                       .standing = entry->said.standing,
+                       .asks = entry->said.asks});
     }
-    const bool is_any_trusted = std::ranges::any_of(all, &Shareholder::is_trusted);
+    const bool is_any_trusted = std::ranges::any_of(all, is_reliable);
     for (Shareholder& worker : all) {
         worker.may_receive = worker.may_receive && (worker.is_trusted || !is_any_trusted);
     }
@@ -124,17 +150,25 @@ std::vector<Allotment> Spread::allotments(const Ranking& workers, Time now, Dura
             if (entry->got_shards == long_ago) entry->got_shards = now;
         }
     }
+    Time oldest = now;
     for (std::size_t number = 0; number < all.size(); ++number) {
         Shard& shard = shards_[number];
         const Incarnation owner =
             all[number].owner == no_shareholder ? Incarnation{} : workers[all[number].owner].first;
         if (owner != shard.owner) {
             const bool is_on_its_way = owner == Incarnation{} && shard.target != shard.owner;
-            shard = {.owner = owner, .owned_since = now, .target = is_on_its_way ? shard.target : owner};
+            shard = {.owner = owner,
+                     .owned_since = now,
+                     .target = is_on_its_way ? shard.target : owner,
+                     .advice = {.is_trial = is_on_its_way && shard.advice.is_trial}};
         }
+        all[number].is_trial = shard.advice.is_trial;
         if (const auto target = places.find(shard.target); target != places.end()) all[number].target = target->second;
         all[number].is_settled = owner != Incarnation{} && has_come(shard.owned_since + delay, now);
+        oldest = std::min(oldest, shard.owned_since);
     }
+    for (std::size_t number = 0; number < all.size(); ++number)
+        all[number].youth = (shards_[number].owned_since - oldest) / equal_rests;
     return all;
 }
 
@@ -146,20 +180,39 @@ void Spread::advise(Time now, Duration delay) {
         gathers_until_ = long_ago;
     }
     const ShardAdvice for_all{.is_gathering = !has_come(gathers_until_, now),
-                              .is_suspect = std::ranges::none_of(holders, &Shareholder::is_trusted)};
+                              .is_suspect = std::ranges::none_of(holders, is_reliable)};
     if (!for_all.is_gathering) even_out(holders, allotted);
+    promise_trials(workers);
 
     for (std::size_t number = 0; number < shards_.size(); ++number) {
-        const auto [owner, target, is_settled] = allotted[number];
+        const std::size_t owner = allotted[number].owner;
+        const std::size_t target = allotted[number].target;
         Shard& shard = shards_[number];
         shard.target = target == no_shareholder ? Incarnation{} : workers[target].first;
         shard.advice = for_all;
+        shard.advice.is_trial = allotted[number].is_trial;
+        shard.advice.is_suspect &= !shard.advice.is_trial;
         const bool goes_by_itself = owner != no_shareholder && holders[owner].bids[number].eligible != Eligible::yes;
         if (target == no_shareholder || target == owner || goes_by_itself) continue;
         const Bid& bid = holders[target].bids[number];
         shard.advice.life = shard.target;
         shard.advice.priority = bid.eligible == Eligible::yes ? bid.priority : Priority{};
         shard.advice.owner = shard.owner;
+    }
+}
+
+// 25.7. A worker may have to wait for the trials of others, or for its age. It must not take that for a pass.
+void Spread::promise_trials(const Ranking& workers) {
+    Priority best{};
+    bool is_any_tried = false;
+    for (const auto& [life, entry] : workers) {
+        if (entry->said.standing != Standing::fails) best = std::max(best, best_bid(entry->said));
+        is_any_tried |= entry->said.standing != Standing::untried || !entry->said.asks;
+    }
+    for (const auto& [life, entry] : workers) {
+        const Bidder& said = entry->said;
+        entry->is_owed_trial =
+            is_any_tried && said.standing == Standing::untried && said.asks && best_bid(said) == best;
     }
 }
 

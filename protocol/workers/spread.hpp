@@ -19,6 +19,8 @@ struct Bidder {
     std::size_t room{};  // The fewer elections it stands in, the more.
     Incarnation started{};
     Duration lease{};
+    Standing standing = Standing::works;  // A worker of 0.5.0 does not say.
+    bool asks{};
     friend bool operator==(const Bidder&, const Bidder&) = default;
 };
 
@@ -27,7 +29,8 @@ struct ShardAdvice {
     Priority priority{};  // Of that life; 0 if it leads only as a last resort.
     Incarnation owner{};  // Not 0: this life should let go first.
     bool is_gathering{};  // The set is new, and waits for more workers.
-    bool is_suspect{};  // Each of its workers may be part of a crash loop.
+    bool is_suspect{};  // Each of its workers may be part of a crash loop, or the set fails there.
+    bool is_trial{};
     friend bool operator==(const ShardAdvice&, const ShardAdvice&) = default;
 };
 
@@ -42,6 +45,7 @@ public:
     [[nodiscard]] Time due() const { return due_; }  // For the next plan.
 
     [[nodiscard]] ShardAdvice advice(std::size_t shard) const;
+    [[nodiscard]] bool owes_trial(Incarnation life) const;  // As of the last plan.
     [[nodiscard]] Duration demanded_age() const { return demanded_age_; }  // As of the last plan.
     [[nodiscard]] bool has_bidders() const { return !bidders_.empty(); }
     [[nodiscard]] bool may_be_forgotten(Time now) const { return bidders_.empty() && now >= loop_.until(); }
@@ -54,6 +58,8 @@ private:
         Time got_shards = long_ago;
         bool lacks_links{};  // Another worker had more at the last plan.
         Time doubted_until = long_ago;  // It may be about to leave, or to lose a link.
+        bool has_lost_link{};
+        bool is_owed_trial{};
     };
     struct Shard {
         Incarnation owner{};
@@ -68,6 +74,7 @@ private:
     [[nodiscard]] std::vector<Shareholder> shareholders(const Ranking& workers, Time now, Duration delay);
     [[nodiscard]] std::vector<Allotment> allotments(const Ranking& workers, Time now, Duration delay);
     void advise(Time now, Duration delay);
+    static void promise_trials(const Ranking& workers);
     // Whether that time has come. Otherwise a plan is due then.
     [[nodiscard]] bool has_come(Time time, Time now);
 

@@ -11,6 +11,14 @@ namespace {
 
 using Bidders = std::map<std::string, Bidder, std::less<>>;
 
+void add_report(const WorkReport& work, Bidder& bidder) {
+    bidder.standing = work.standing;
+    bidder.asks = work.asks;
+    for (const std::uint8_t shard : work.failed) {
+        if (shard < bidder.bids.size()) bidder.bids[shard].has_failed = true;
+    }
+}
+
 // A worker bids with one count for each set: that with which it stands, or else that of its first shard. All its sets
 // together have no more shards than a node has elections.
 Bidders bidders_in(const WorkerHeartbeat& message) {
@@ -19,27 +27,37 @@ Bidders bidders_in(const WorkerHeartbeat& message) {
     const std::size_t room = max_elections - static_cast<std::size_t>(std::ranges::count_if(views, stands));
     Bidders bidders;
     std::size_t shards_left = max_elections;
-    const auto add = [&](const ElectionView& view) {
-        const std::uint16_t count = view.remarks.shards;
-        const auto shard = split_shard_name(view.name, count);
-        if (!shard || shard->shard >= count) return;
-        auto place = bidders.find(shard->set);
+    const auto bidder_for = [&](std::string_view set, std::uint16_t count) -> Bidder* {
+        auto place = bidders.find(set);
         if (place == bidders.end()) {
-            if (count > shards_left) return;
+            if (count == 0 || count > shards_left) return nullptr;
             shards_left -= count;
             Bidder bidder{std::vector<Bid>(count), message.links.size(), room, message.started,
                           message.heartbeat.lease};
-            place = bidders.emplace(shard->set, std::move(bidder)).first;
+            place = bidders.emplace(set, std::move(bidder)).first;
         }
-        if (place->second.bids.size() != count) return;
-        place->second.bids[shard->shard] = {view.eligible, view.priority,    view.stands,
-                                            view.term,     view.hold_ms > 0, view.remarks.stands_back};
+        return place->second.bids.size() == count ? &place->second : nullptr;
+    };
+    const auto add = [&](const ElectionView& view) {
+        const std::uint16_t count = view.remarks.shards;
+        const auto shard = split_shard_name(view.name, count);
+        Bidder* bidder = shard && shard->shard < count ? bidder_for(shard->set, count) : nullptr;
+        if (bidder == nullptr) return;
+        bidder->bids[shard->shard] = {view.eligible, view.priority,    view.stands,
+                                      view.term,     view.hold_ms > 0, view.remarks.stands_back};
     };
     for (const ElectionView& view : views) {
         if (stands(view)) add(view);
     }
     for (const ElectionView& view : views) {
         if (!stands(view) && view.eligible != Eligible::no) add(view);
+    }
+    for (const WorkReport& work : message.works) {
+        // It tells of its failures also while its process waits to try again.
+        const bool has_news = work.standing == Standing::fails || !work.failed.empty();
+        Bidder* bidder =
+            has_news || bidders.contains(work.name.view()) ? bidder_for(work.name.view(), work.shards) : nullptr;
+        if (bidder != nullptr) add_report(work, *bidder);
     }
     return bidders;
 }
@@ -111,6 +129,16 @@ ShardAdvice Spreads::advice(const ElectionName& shard) const {
     const auto parts = sets_.empty() ? std::nullopt : split_shard_name(shard);
     const auto place = parts ? sets_.find(parts->set) : sets_.end();
     return place == sets_.end() ? ShardAdvice{} : place->second.advice(parts->shard);
+}
+
+std::vector<ElectionName> Spreads::trials_for(Incarnation life) const {
+    std::vector<ElectionName> owing;
+    const auto sets = sets_of_.find(life);
+    if (sets == sets_of_.end()) return owing;
+    for (const std::string& set : sets->second) {
+        if (sets_.at(set).owes_trial(life)) owing.push_back(ElectionName::parse(set).value_or(ElectionName{}));
+    }
+    return owing;
 }
 
 Duration Spreads::demanded_age(std::string_view set) const {

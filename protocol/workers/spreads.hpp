@@ -28,6 +28,7 @@ public:
     [[nodiscard]] Time due() const { return due_; }
 
     [[nodiscard]] ShardAdvice advice(const ElectionName& shard) const;
+    [[nodiscard]] std::vector<ElectionName> trials_for(Incarnation life) const;  // The sets that owe it one (25.7).
     [[nodiscard]] Duration demanded_age(std::string_view set) const;  // 0 if there is no crash loop (22.5).
 
 private:

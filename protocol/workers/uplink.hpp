@@ -15,6 +15,7 @@ struct Uplink {
     ListAge list_age{};
     bool is_young{};  // As last reported.
     std::vector<NodeId> links{};  // As last reported.
+    std::vector<WorkReport> works{};  // As last reported.
     bool is_busy{};  // It stood or handed over at its last heartbeat, so the next one is due after h.
     std::vector<std::pair<Time, WorkEnd>> ends{};  // Each is repeated until its time.
     std::set<NodeId> full_voters{};

@@ -218,9 +218,9 @@ KeygenReport use_new_keys(const KeyedMesh& mesh, const std::vector<std::string>&
         "run `bellwether reload` on that host; when `bellwether status` shows all links up again, run --drop-old-key " +
         with_commas(names);
     if (is_for_workers(mesh, names)) {
-        report.next =
-            "give " + node::workers_secret_file(mesh.config()).string() +
-            " to all workers, and reload or replace them; when none has the old key, run --drop-old-key workers";
+        report.next = "give " + node::workers_secret_file(mesh.config()).string() +
+                      " to all workers, and reload or replace them; when `bellwether workers` shows none with the old "
+                      "key, run --drop-old-key workers";
     }
     return report;
 }

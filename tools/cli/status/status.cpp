@@ -44,6 +44,7 @@ struct StatusOptions : ElectionOptions {
     bool json{};
     bool check{};
     bool ready{};
+    std::optional<protocol::ElectionName> ready_for;
     std::optional<protocol::Duration> wait;
 };
 
@@ -193,8 +194,14 @@ int run_check(const StatusOptions& options) {
     return found.exit_status;
 }
 
+std::string why_not_ready(const protocol::Status& status, const std::optional<protocol::ElectionName>& work) {
+    if (!work) return why_not_ready(status);
+    if (!status.tells_of_work) return "its daemon is 0.5.0 or older, and does not know how its work fares: upgrade it";
+    return why_not_ready_for(status, *work);
+}
+
 // A node of the file that has no daemon here is taken to run on another host.
-int run_ready(const std::vector<Account>& accounts) {
+int run_ready(const std::vector<Account>& accounts, const std::optional<protocol::ElectionName>& work) {
     const protocol::Status* best = best_status(accounts);
     if (best == nullptr) throw Failure{exit_no_daemon, std::get<client::NoReply>(accounts.front().answer).text};
     bool are_all_ready = true;
@@ -203,9 +210,10 @@ int run_ready(const std::vector<Account>& accounts) {
         if (none != nullptr && none->why == client::NoReply::Why::no_daemon) continue;
         const protocol::Status* status = account.status();
         const std::string why =
-            status != nullptr ? why_not_ready(*status) : std::get<client::NoReply>(account.answer).text;
+            status != nullptr ? why_not_ready(*status, work) : std::get<client::NoReply>(account.answer).text;
         const std::string& name = status != nullptr ? status->name : account.node;
-        const std::string readiness = why.empty() ? " is ready" : " is not ready: " + why;
+        const std::string readiness = std::string{why.empty() ? " is ready" : " is not ready"} +
+                                      (work ? " for " + work->str() : "") + (why.empty() ? "" : ": " + why);
         (void)print_line(node::printable(name + readiness));
         are_all_ready = are_all_ready && why.empty();
     }
@@ -264,9 +272,20 @@ void add_status(CLI::App& app, int& exit_status) {
                    "Tell whether this node votes, hears a majority and is heard by the voters; on a worker, whether it "
                    "is linked to a majority")
         ->excludes(json, "--check");
+    const auto take_work = [options](const std::string& name) {
+        options->ready_for = protocol::ElectionName::parse(name);
+        if (!options->ready_for) throw CLI::ValidationError{"--ready-for", "a name has 1 to 64 of [a-zA-Z0-9_-]"};
+        options->ready = true;
+    };
+    status
+        ->add_option_function<std::string>("--ready-for", take_work,
+                                           "The same, and whether this service or set has lasted on this host, or will "
+                                           "not be tried here")
+        ->type_name("NAME")
+        ->excludes(json, "--check", "--ready");
     add_duration(*status, "--wait", options->wait,
                  "Wait up to this long until all voters are ready, and all required work that is not paused runs")
-        ->excludes(json, "--check", "--ready");
+        ->excludes(json, "--check", "--ready", "--ready-for");
     status->footer(
         "Asks the node of this host, or all nodes of one mesh that run here, below --run-dir or as --config names "
         "them.\n"
@@ -276,7 +295,8 @@ void add_status(CLI::App& app, int& exit_status) {
         "answered or this user may not ask it.\n"
         "With --check: 0 if all is well, 1 if the mesh is degraded or a voter cannot vote yet, 2 if a finding is "
         "critical or no daemon answers, 3 if this user may not ask.\n"
-        "With --ready: 0 if the node is ready, 1 if not, 4 if no daemon answered. Restart a host only when all other "
+        "With --ready or --ready-for: 0 if the node is ready, 1 if not, 4 if no daemon answered. Restart a host only "
+        "when all other "
         "voters are ready.\n"
         "With --wait: 0 as soon as nothing is missing, whatever happened before; 1 if something still is, 4 if no "
         "daemon answered.\n"
@@ -287,7 +307,7 @@ void add_status(CLI::App& app, int& exit_status) {
         options->has_election = status->count("--election") > 0;
         exit_status = options->check   ? run_check(*options)
                       : options->wait  ? run_wait(*options, *options->wait)
-                      : options->ready ? run_ready(accounts_of(*options))
+                      : options->ready ? run_ready(accounts_of(*options), options->ready_for)
                                        : show(accounts_of(*options), *options);
     });
 }

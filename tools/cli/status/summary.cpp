@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <set>
 #include <string_view>
 
@@ -116,11 +117,28 @@ std::string leadership(const Status& status) {
     return all.empty() ? "no election has a candidate" : all;
 }
 
+// ", orders works here, mail is untried here"
+std::string own_work(const Status& status) {
+    std::map<protocol::Standing, std::vector<std::string>> names;
+    for (const protocol::WorkStatus& work : status.work) {
+        if (work.sessions > 0 || work.standing == protocol::Standing::fails)
+            names[work.standing].push_back(work.name.str());
+    }
+    std::string all;
+    for (const auto& [standing, works] : names) {
+        constexpr std::array<std::array<const char*, 2>, 3> verbs{
+            {{" is untried", " are untried"}, {" works", " work"}, {" fails", " fail"}}};
+        const auto& forms = verbs.at(static_cast<std::size_t>(standing));
+        all += ", " + protocol::joined(works) + (works.size() == 1 ? forms.front() : forms.back()) + " here";
+    }
+    return all;
+}
+
 std::string facts_of(const Status& status, const MeshForecast* forecast) {
     if (status.is_worker && status.voters == 0) return "no voter has accepted this worker yet";
     if (status.is_worker) {
         return leadership(status) + ", this worker is linked to " + std::to_string(status.linked) + " of " +
-               protocol::amount(status.voters, "voter");
+               protocol::amount(status.voters, "voter") + own_work(status);
     }
     const std::size_t up = status.voters_up();
     std::string facts = leadership(status) + ", " + std::to_string(up) + " of " + std::to_string(status.voters) +
@@ -188,7 +206,7 @@ std::string headline(const std::string& cluster, const Summary& summary, const S
     const bool is_whole = line.starts_with(verdict);
     const std::string text =
         is_whole ? screen.show(verdict, look.colour) + screen.show(line.substr(verdict.size())) : screen.show(line);
-    return text + '\n' + finding_lines(summary.findings, screen, all);
+    return text + '\n' + finding_lines(all ? summary.findings : for_people(summary.findings), screen, all);
 }
 
 std::string finding_lines(const protocol::Findings& found, const Screen& screen, bool all) {
@@ -214,10 +232,11 @@ Verdict verdict(const std::string& cluster, const Summary& summary) {
     const bool is_degraded = summary.severity == Severity::warning || !summary.not_voting.empty();
     const int status = summary.severity == Severity::critical ? check_critical : is_degraded ? check_warning : check_ok;
     std::string text = cluster + ": ";
+    const protocol::Findings causes = for_people(summary.findings);
     const auto faults = static_cast<std::size_t>(
-        std::ranges::count_if(summary.findings, [](const Finding& each) { return each.severity != Severity::info; }));
+        std::ranges::count_if(causes, [](const Finding& each) { return each.severity != Severity::info; }));
     if (faults > 0) {
-        const std::string& worst = summary.findings.front().sentence;
+        const std::string& worst = causes.front().sentence;
         text +=
             std::string{protocol::cut(worst, longest_in_check)} + (worst.size() > longest_in_check ? "...; " : "; ");
     }

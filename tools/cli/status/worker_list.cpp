@@ -1,6 +1,7 @@
 #include "tools/cli/status/worker_list.hpp"
 
 #include <map>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -29,6 +30,20 @@ std::string comma_list(const std::vector<std::string>& parts) {
     return line;
 }
 
+// "" if the flags of the worker say the same.
+std::string state_of_obstacle(const Json& obstacle) {
+    const std::string work = text_of(obstacle, "work");
+    const std::map<std::string, std::string> states{{"no_majority", "without a majority"},
+                                                    {"check_fails", "failing the check of " + work},
+                                                    {"work_fails", "failing at " + work},
+                                                    {"wrong_clock", "with a wrong clock"},
+                                                    {"crashes", "crashing"},
+                                                    {"old_key", "with the old key"},
+                                                    {"trouble", "reporting " + work}};
+    const auto state = states.find(text_of(obstacle, "fault"));
+    return state == states.end() ? "" : state->second;
+}
+
 std::vector<std::string> states_of_worker(const Json& worker) {
     std::vector<std::string> states;
     if (flag_of(worker, "leaving")) states.emplace_back("leaving");
@@ -36,6 +51,9 @@ std::vector<std::string> states_of_worker(const Json& worker) {
     if (flag_of(worker, "unfit")) states.emplace_back("unfit");
     const std::vector<std::string> missed = names_under(worker, "misses");
     if (!missed.empty()) states.push_back("misses " + protocol::joined(missed));
+    for (const Json& obstacle : list_of(worker, "obstacles")) {
+        if (std::string state = state_of_obstacle(obstacle); !state.empty()) states.push_back(std::move(state));
+    }
     return states;
 }
 

@@ -1,0 +1,149 @@
+#include "protocol/workers/own_work.hpp"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <variant>
+
+#include "protocol/base/shards.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+// "" if the work has not failed.
+std::string failure_in(const SessionResign& resignation) {
+    switch (resignation.failure) {
+        case session::Failure::early: return "ended soon after its start";
+        case session::Failure::out_of_memory: return "was killed for lack of memory";
+        case session::Failure::stuck: return "was stuck";
+        case session::Failure::none: break;
+    }
+    const std::uint8_t status = resignation.exit_status.value_or(0);
+    return status == 0 || resignation.was_stopped() ? "" : "ended with status " + std::to_string(status);
+}
+
+}  // namespace
+
+void OwnWork::join(Time now, const Setup& setup, SessionId id, const SessionJoin& wish) {
+    if (wish.once) return;
+    const auto shard = split_shard_name(wish.election, wish.shards);
+    const ElectionName name = shard ? ElectionName::parse(shard->set).value_or(wish.election) : wish.election;
+    const auto known = works_.find(name);
+    if (known == works_.end() || (known->second.sessions == 0 && known->second.shards != wish.shards)) {
+        const bool is_full = works_.size() >= max_elections;
+        std::erase_if(works_, [&](const auto& entry) {
+            return entry.second.sessions == 0 && (is_full || entry.first == name || !is_kept(entry.second, now));
+        });
+    }
+    Work& work = works_.try_emplace(name, Work{.record = TrackRecord{setup.trial}}).first->second;
+    if (!is_kept(work, now)) work.record = TrackRecord{setup.trial};
+    if (work.sessions++ == 0) work.shards = wish.shards;
+    work.is_service = wish.is_service || wish.shards != 0;
+    work.was_stopped = false;
+    seats_[id] = {.work = name,
+                  .shard = shard ? shard->shard : std::uint16_t{},
+                  .is_of_package = wish.is_of_package,
+                  .lease = setup.params.lease};
+}
+
+void OwnWork::hear(Time now, const SessionEvent& event) {
+    const auto found = seats_.find(event.session);
+    if (found == seats_.end()) return;
+    Seat& seat = found->second;
+    const auto* lost = std::get_if<SessionLost>(&event.news);
+    const bool has_died =
+        std::holds_alternative<SessionGone>(event.news) || (lost != nullptr && lost->why == SessionLost::Why::died);
+    if (const auto* resignation = std::get_if<SessionResign>(&event.news)) {
+        resign(now, seat, *resignation);
+    } else if (has_died && now >= seat.spared_until) {
+        fail(now, seat, "died");
+    }
+}
+
+// The function of a package may return when it has nothing more to do.
+void OwnWork::resign(Time now, Seat& seat, const SessionResign& resignation) {
+    Work& work = works_.at(seat.work);
+    work.was_stopped |= resignation.was_stopped();
+    if (resignation.late) return;
+    if (std::string how = failure_in(resignation); !how.empty()) return fail(now, seat, std::move(how));
+    if (seat.runs && seat.is_of_package && resignation.exit_status == 0) work.record.succeed(now, seat.shard);
+}
+
+void OwnWork::see(Time now, const Decision& decision) {
+    const auto found = seats_.find(decision.session);
+    if (found == seats_.end()) return;
+    Seat& seat = found->second;
+    switch (decision.rule) {
+        case Rule::session_granted:
+            works_.at(seat.work).record.begin(now, seat.shard, seat.is_of_package ? seat.lease : Duration{});
+            seat.runs = true;
+            seat.spared_until = long_ago;
+            return;
+        case Rule::session_revoked: seat.spared_until = never; return;
+        case Rule::session_killed: seat.spared_until = std::max(seat.spared_until, now + seat.lease); return;
+        case Rule::session_silent: return fail(now, seat, "froze");
+        case Rule::session_stopped:
+        case Rule::session_ran_out: return end_run(now, seat);
+        case Rule::session_left:
+            end_run(now, seat);
+            leave(now, seat);
+            seats_.erase(found);
+            return;
+        default: return;
+    }
+}
+
+void OwnWork::fail(Time now, Seat& seat, std::string how) {
+    if (std::exchange(seat.runs, false)) works_.at(seat.work).record.fail(now, seat.shard, std::move(how));
+}
+
+void OwnWork::end_run(Time now, Seat& seat) {
+    if (std::exchange(seat.runs, false)) works_.at(seat.work).record.end(now, seat.shard);
+}
+
+// 25.6. After a clean stop, the next process may be of another release. One that ends because of its failures was
+// stopped by no person.
+void OwnWork::leave(Time now, const Seat& seat) {
+    Work& work = works_.at(seat.work);
+    work.left_at = now;
+    if (--work.sessions == 0 && work.was_stopped && !work.record.has_just_failed(now)) works_.erase(seat.work);
+}
+
+// A process leaves for a moment after each run.
+bool OwnWork::is_kept(const Work& work, Time now) {
+    return work.sessions > 0 || now < work.left_at + work.record.memory();
+}
+
+void OwnWork::note_wait(Time now, SessionId id, bool may_lead, bool is_paused) {
+    const auto seat = seats_.find(id);
+    if (seat == seats_.end()) return;
+    TrackRecord& record = works_.at(seat->second.work).record;
+    if (may_lead) record.note_offer(now);
+    if (is_paused) record.note_pause(now);
+}
+
+void OwnWork::expect_trial(Time now, const ElectionName& set) {
+    if (const auto work = works_.find(set); work != works_.end()) work->second.record.expect_trial(now);
+}
+
+std::vector<WorkReport> OwnWork::reports(Time now) const {
+    std::vector<WorkReport> all;
+    for (const auto& [name, work] : works_) {
+        if (!is_kept(work, now) || (work.sessions == 0 && !work.is_service)) continue;
+        work.record.add_to(all.emplace_back(WorkReport{.name = name, .shards = work.shards}), now);
+    }
+    return all;
+}
+
+std::vector<WorkStatus> OwnWork::status(Time now) const {
+    std::vector<WorkStatus> all;
+    for (const auto& [name, work] : works_) {
+        if (!is_kept(work, now) || (work.sessions == 0 && !work.is_service)) continue;
+        all.push_back({.name = name, .shards = work.shards, .is_service = work.is_service, .sessions = work.sessions});
+        work.record.add_to(all.back(), now);
+    }
+    return all;
+}
+
+}  // namespace bellwether::protocol
