@@ -1,6 +1,6 @@
-# Run by metrics_test.py.
+# Run by metrics_test.py, as alerts_of_a_day_test.yml is.
 rule_files: [../../configs/alerts.yml]
-evaluation_interval: 1m # A day of them is evaluated.
+evaluation_interval: 1m
 
 tests:
   - name: Nothing is wrong
@@ -38,7 +38,7 @@ tests:
       - {series: 'bellwether_commit_seconds_sum{job="demo", instance="a"}', values: '0+0.3x40'}
       - {series: 'bellwether_commit_seconds_count{job="demo", instance="a"}', values: '0+1x40'}
       - {series: 'bellwether_clock_alarms_total{job="demo", instance="a"}', values: '0x20 1x20'}
-      - {series: 'bellwether_drained{job="demo", instance="a"}', values: '1x5800'}
+      - {series: 'bellwether_drained{job="demo", instance="a"}', values: '1x40'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 10m
@@ -67,13 +67,6 @@ tests:
             exp_annotations:
               summary: The disk of a takes 300ms to store a vote
               description: Elections wait for the disks of a majority.
-      - eval_time: 1d1m
-        alertname: BellwetherDrainedForLong
-        exp_alerts:
-          - exp_labels: {job: demo, instance: a, severity: info}
-            exp_annotations:
-              summary: a has been drained for a day, so it does not lead
-              description: "`bellwether undrain` on that host ends it."
 
   - name: All daemons are dead
     interval: 1m

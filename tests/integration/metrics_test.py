@@ -101,7 +101,8 @@ class Metrics(harness.TestCase):
 
     def test_each_alert_fires_when_it_should(self):
         harness.run("promtool", "check", "rules", ALERTS)
-        harness.run("promtool", "test", "rules", ROOT / "tests/integration/alerts_test.yml")
+        for name in ("alerts_test.yml", "alerts_of_a_day_test.yml"):
+            harness.run("promtool", "test", "rules", ROOT / "tests/integration" / name)
 
 
 if __name__ == "__main__":
