@@ -69,7 +69,6 @@ void add_listing(WorkersStatus& status, const std::vector<ListedWorker>& workers
     constexpr std::size_t most_of_a_service = 64;
     std::map<ElectionName, std::vector<std::string>> services;
     status.names.clear();
-    status.obstacles.clear();
     status.services.clear();
     for (const ListedWorker& worker : workers) {
         if (worker.leaving) continue;

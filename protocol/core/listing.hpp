@@ -36,7 +36,7 @@ struct ListedWorker {
 
 // Adds the obstacle of a wrong clock, by the time of day of this voter.
 void compare_clocks(std::vector<ListedWorker>& workers, std::uint64_t unix_s);
-// Replaces `names`, `obstacles` and `services`.
+// Replaces `names` and `services`, and adds the obstacles that are new.
 void add_listing(WorkersStatus& status, const std::vector<ListedWorker>& workers);
 
 // The lives that go by this name, which may have a suffix. One that leaves counts only if no other one does.

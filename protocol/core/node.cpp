@@ -94,7 +94,8 @@ Actions& Node::step(Time now, const Event& event) {
         if (election->name() != voters_election()) election->announce();
     }
     for (const Action& action : host_.actions) {
-        if (const auto* decision = std::get_if<Decision>(&action)) own_work_->see(host_.now, *decision);
+        if (const auto* decision = std::get_if<Decision>(&action))
+            own_work_->see(host_.now, host_.params().lease, *decision);
     }
     leave();
     store_if_wanted();

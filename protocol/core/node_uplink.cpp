@@ -36,6 +36,14 @@ void note_hindrance(const ElectionView& view, std::vector<WorkReport>& works) {
     }
 }
 
+// 22.4. Only its plan moves shards.
+bool is_first_voter(const Host& host, NodeId voter) {
+    const std::vector<NodeId>& voters = host.listed_voters();
+    const auto first = std::ranges::find_if(
+        voters, [&](NodeId each) { return host.is_linked(each) && host.liveness.find(each)->last.votes; });
+    return first != voters.end() && *first == voter;
+}
+
 // Voters need not hear that a service is well.
 bool is_plain_and_well(const WorkReport& work) {
     return work.shards == 0 && work.standing != Standing::fails && work.hindered == Hindered::no;
@@ -52,7 +60,9 @@ void Node::hear_answer(const WorkerAnswer& answer) {
     } else {
         uplink_->full_voters.erase(voter);
     }
-    for (const ElectionName& set : answer.trials) own_work_->expect_trial(host_.now, set);
+    for (const ElectionName& set : answer.trials) {
+        if (is_first_voter(host_, voter)) own_work_->expect_trial(host_.now, set);
+    }
     if (answer.list_since == Sent{}) {
         hear(answer.heartbeat);
     } else if (has_list_of(answer.heartbeat, answer.list_since, peer->last)) {

@@ -6,6 +6,7 @@
 
 #include "protocol/base/shards.hpp"
 #include "protocol/core/node.hpp"
+#include "protocol/status/workers.hpp"
 #include "protocol/workers/limits.hpp"
 #include "protocol/workers/names.hpp"
 #include "protocol/workers/reception.hpp"
@@ -129,6 +130,18 @@ void note_last_lost(const Reception& reception, Time now, WorkersStatus& workers
     workers.last_lost_ago = now - last;
 }
 
+// Between two crashes it is in no list.
+void note_crashing_workers(const Reception& reception, Time now, WorkersStatus& workers) {
+    std::map<std::string_view, std::size_t> crashes;
+    std::set<std::string_view> heard;
+    for (const auto& [id, life] : reception.lives()) heard.insert(life.name);
+    for (const LostLives::Lost& lost : reception.lost.all()) {
+        if (now >= lost.at + crash_memory || heard.contains(lost.name)) continue;
+        if (++crashes[lost.name] >= too_many_crashes && now < lost.at + 1min)
+            add_obstacle(workers, {WorkerFault::crashes}, lost.name);
+    }
+}
+
 ShardSet& set_in(Status& status, std::string_view name) {
     const auto set = std::ranges::find(status.shard_sets, name, [](const ShardSet& each) { return each.name.view(); });
     if (set != status.shard_sets.end()) return *set;
@@ -189,6 +202,7 @@ void Node::add_workers(Status& status) const {
     status.workers.limit = host_.setup.max_workers;
     status.workers.turned_away = reception_->turned_away;
     note_last_lost(*reception_, status.now, status.workers);
+    note_crashing_workers(*reception_, status.now, status.workers);
     if (status.now < reception_->opened_at() + workers_are_awaited_for) {
         for (const auto& [name, election] : elections_) note_awaited(election, host_, status.now, roll);
     }

@@ -37,10 +37,9 @@ Findings with_each_fault_once(Findings found) {
 // A consequence that names no election concerns the whole host.
 bool follows_from(const Finding& effect, const Finding& cause) {
     const auto is_stopped = [&](const ElectionName& name) { return std::ranges::count(cause.stops, name) > 0; };
-    const bool may_follow = effect.may_follow || !effect.gist.empty();
-    return may_follow && &effect != &cause && !cause.stops.empty() &&
-           std::ranges::all_of(effect.elections, is_stopped) &&
-           (cause.code == "job_failed") == (effect.code == "job_failed");
+    const bool is_of_its_kind = (cause.code == "job_failed") == (effect.code == "job_failed");
+    const bool may_follow = !effect.gist.empty() || (effect.may_follow && is_of_its_kind);
+    return may_follow && &effect != &cause && !cause.stops.empty() && std::ranges::all_of(effect.elections, is_stopped);
 }
 
 // A cause is as grave as the worst thing that follows from it.

@@ -235,6 +235,8 @@ void look_at_successors(Findings& found, const Status& status) {
                        is_on_worker
                            ? "start the service on a second worker"
                            : "let another host lead: start the job there, undrain it, or give it a priority above 0"});
+        if (const auto names = hindered_workers(status, *status.find(elections.front())); !names.empty())
+            found.back().remedy = "remove the obstacle of " + joined(names);
         if (is_on_worker) found.back().severity = Severity::info;  // A group may have scaled down to one.
     }
 }

@@ -72,11 +72,15 @@ Finding silent_peer(const Status& status, const PeerStatus& peer) {
             remedy_for_silent(status, peer, runs)};
 }
 
-// A report of its own makes the silence of a peer one of a kind.
-std::string kind_of_silence(const PeerStatus& peer) {
-    if (!peer.report.troubles.empty()) return peer.name;
-    const std::string since = !peer.heard_ago ? "ever" : text(*peer.heard_ago);
-    return since + text(peer.link_fault) + (peer.leaving ? " by plan" : "");
+// The same for peers that fell silent together, and in the same way.
+std::string kind_of_silence(const Status& status, const PeerStatus& peer) {
+    constexpr Duration together = 5s;
+    const auto fell_silent_later = [&](const PeerStatus& other) {
+        return other.heard_ago && !status.hears(other) && *other.heard_ago + together < *peer.heard_ago;
+    };
+    const bool is_alone = peer.heard_ago && std::ranges::any_of(status.peers, fell_silent_later);
+    if (is_alone || !peer.report.troubles.empty()) return peer.name;
+    return text(peer.link_fault) + (!peer.heard_ago ? " always" : peer.leaving ? " by plan" : "");
 }
 
 // It closes its connections, and then counts as heard for one more lease. Its vote is missing already.
@@ -152,7 +156,7 @@ void look_at_settings(Findings& found, const Status& status, const PeerStatus& p
 void look_at_peer(Findings& found, const Status& status, const PeerStatus& peer) {
     if (peer.other_mesh || peer.rival_list) return;  // All else follows from that.
     if (!status.hears(peer))
-        return found.push_back(silent_peer(status, peer).about_voter(peer.name, kind_of_silence(peer)));
+        return found.push_back(silent_peer(status, peer).about_voter(peer.name, kind_of_silence(status, peer)));
     if (peer.leaving) return found.push_back(leaving_peer(peer));
     if (!peer.hindrance.empty()) {
         add_to(found, {"connection_fails", "a connection fails to " + peer.name + ": " + peer.hindrance,

@@ -62,13 +62,14 @@ Finding failing_work(const Status& status, const WorkerObstacle& obstacle) {
                     "the output of the job on " + hosts + " says why; if that is a new release, take it back"};
     finding.elections = elections_of(status, obstacle.work);
     const auto is_failing = [&](const std::string& host) { return std::ranges::count(obstacle.workers, host) > 0; };
+    std::vector<const Loss*> losses;
     for (const Loss& loss : status.losses) {
-        if (loss.hosts.empty() || loss.elections.empty()) continue;
-        const bool is_of_work = std::ranges::count(finding.elections, loss.elections.front()) > 0;
-        const bool says_more = loss.failure != session::Failure::none;
-        if (loss.kind != LossKind::job_failed || !is_of_work || says_more ||
-            !std::ranges::all_of(loss.hosts, is_failing))
-            continue;
+        const bool is_of_work = !loss.elections.empty() && std::ranges::count(finding.elections, loss.elections[0]) > 0;
+        if (loss.kind == LossKind::job_failed && is_of_work) losses.push_back(&loss);
+    }
+    if (losses.size() != 1) return finding;
+    const Loss& loss = *losses.front();
+    if (loss.failure == session::Failure::none && !loss.hosts.empty() && std::ranges::all_of(loss.hosts, is_failing)) {
         finding.sentence += ": " + failure_text(loss.hosts.front(), loss.failure, loss.exit_status);
         finding.stops = finding.elections;
     }
@@ -104,8 +105,8 @@ std::optional<Finding> finding_about(const Status& status, const WorkerObstacle&
                            "the logs of that host say why; after the repair, restart its daemon to end this finding"};
         case WorkerFault::old_key:
             return Finding{"workers_have_old_key", with_verb(names, "uses", "use") + " the old key",
-                           "give each the new workers.secret, and reload it, before you run `bellwether keygen "
-                           "--drop-old-key workers`"};
+                           "after `keygen --use-new-key workers`, give each the new workers.secret and reload it; only "
+                           "then drop the old key"};
         case WorkerFault::trouble: break;
     }
     return finding_of(the_workers(names), Trouble{obstacle.work, obstacle.detail});
@@ -156,7 +157,8 @@ void look_at_own_work(Findings& found, const Status& status) {
                                 work.name.str() + " fails on " + status.name + ": its last run " + work.last_failure +
                                     (waits ? "; it asks for a shard on trial in " + text(work.next_trial) : ""),
                                 "the output of the job says why; if that is a new release, take it back"}
-                            .of(elections_of(status, work.name.str())));
+                            .of(elections_of(status, work.name.str()))
+                            .stopping(elections_of(status, work.name.str())));
     }
 }
 

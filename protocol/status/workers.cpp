@@ -95,7 +95,8 @@ void add_obstacle(WorkersStatus& workers, const WorkerObstacle& obstacle, const 
     auto group = std::ranges::lower_bound(workers.obstacles, key(obstacle), {}, key);
     if (group == workers.obstacles.end() || key(*group) != key(obstacle))
         group = workers.obstacles.insert(group, obstacle);
-    group->workers.push_back(worker);
+    const auto place = std::ranges::lower_bound(group->workers, worker);
+    if (place == group->workers.end() || *place != worker) group->workers.insert(place, worker);
 }
 
 std::vector<std::string> awaited_workers(const Status& status) {

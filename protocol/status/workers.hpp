@@ -50,7 +50,7 @@ void name_leading_workers(Status& status);
 [[nodiscard]] std::vector<std::string> hindered_workers(const Status& status, const ElectionStatus& election);
 // Whether this voter hears a worker of that name, which has no suffix.
 [[nodiscard]] bool hears_worker(const WorkersStatus& workers, std::string_view name);
-// Adds the worker to those that have the same obstacle. Call it in the order of their names.
+// Adds the worker to those that have the same obstacle.
 void add_obstacle(WorkersStatus& workers, const WorkerObstacle& obstacle, const std::string& worker);
 
 }  // namespace bellwether::protocol

@@ -25,7 +25,7 @@ public:
         if (failure.came > first_failure_) {
             age_ = std::clamp<Duration>(2 * (failure.failed - failure.came), age_, oldest_demanded_age);
         }
-        until_ = failure.failed + age_ + loop_memory;
+        until_ = std::max(until_, failure.failed + age_ + loop_memory);
     }
 
     [[nodiscard]] Duration demanded_age(Time now) const { return now < until_ ? age_ : Duration{}; }

@@ -41,10 +41,7 @@ void OwnWork::join(Time now, const Setup& setup, SessionId id, const SessionJoin
     if (work.sessions++ == 0) work.shards = wish.shards;
     work.is_service = wish.is_service || wish.shards != 0;
     work.was_stopped = false;
-    seats_[id] = {.work = name,
-                  .shard = shard ? shard->shard : std::uint16_t{},
-                  .is_of_package = wish.is_of_package,
-                  .lease = setup.params.lease};
+    seats_[id] = {.work = name, .shard = shard ? shard->shard : std::uint16_t{}, .is_of_package = wish.is_of_package};
 }
 
 void OwnWork::hear(Time now, const SessionEvent& event) {
@@ -67,21 +64,22 @@ void OwnWork::resign(Time now, Seat& seat, const SessionResign& resignation) {
     work.was_stopped |= resignation.was_stopped();
     if (resignation.late) return;
     if (std::string how = failure_in(resignation); !how.empty()) return fail(now, seat, std::move(how));
-    if (seat.runs && seat.is_of_package && resignation.exit_status == 0) work.record.succeed(now, seat.shard);
+    const bool has_returned = seat.is_of_package && resignation.exit_status == 0;
+    if (has_returned && std::exchange(seat.runs, false)) work.record.succeed(now, seat.shard);
 }
 
-void OwnWork::see(Time now, const Decision& decision) {
+void OwnWork::see(Time now, Duration lease, const Decision& decision) {
     const auto found = seats_.find(decision.session);
     if (found == seats_.end()) return;
     Seat& seat = found->second;
     switch (decision.rule) {
         case Rule::session_granted:
-            works_.at(seat.work).record.begin(now, seat.shard, seat.is_of_package ? seat.lease : Duration{});
+            works_.at(seat.work).record.begin(now, seat.shard, seat.is_of_package ? lease : Duration{});
             seat.runs = true;
             seat.spared_until = long_ago;
             return;
         case Rule::session_revoked: seat.spared_until = never; return;
-        case Rule::session_killed: seat.spared_until = std::max(seat.spared_until, now + seat.lease); return;
+        case Rule::session_killed: seat.spared_until = std::max(seat.spared_until, now + lease); return;
         case Rule::session_silent: return fail(now, seat, "froze");
         case Rule::session_stopped:
         case Rule::session_ran_out: return end_run(now, seat);
@@ -99,7 +97,9 @@ void OwnWork::fail(Time now, Seat& seat, std::string how) {
 }
 
 void OwnWork::end_run(Time now, Seat& seat) {
-    if (std::exchange(seat.runs, false)) works_.at(seat.work).record.end(now, seat.shard);
+    if (!std::exchange(seat.runs, false)) return;
+    TrackRecord& record = works_.at(seat.work).record;
+    now < seat.spared_until ? record.end(now, seat.shard) : record.give_up(now, seat.shard);
 }
 
 // 25.6. After a clean stop, the next process may be of another release. One that ends because of its failures was

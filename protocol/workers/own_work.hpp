@@ -17,7 +17,7 @@ public:
     // A session has joined. The calls of scheduled jobs are left out: their records tell how they fare.
     void join(Time now, const Setup& setup, SessionId id, const SessionJoin& wish);
     void hear(Time now, const SessionEvent& event);
-    void see(Time now, const Decision& decision);
+    void see(Time now, Duration lease, const Decision& decision);
     // Whether the election of that session could be led here now, or is paused.
     void note_wait(Time now, SessionId id, bool may_lead, bool is_paused);
     void expect_trial(Time now, const ElectionName& set);
@@ -38,7 +38,6 @@ private:
         ElectionName work{};
         std::uint16_t shard{};
         bool is_of_package{};
-        Duration lease{};
         bool runs{};
         Time spared_until = long_ago;  // The daemon ends its work, so a death is no failure.
     };

@@ -55,8 +55,9 @@ private:
             const std::size_t owner = shards_[shard].owner;
             if (failures_[shard] == 1 && stays(shard) && owner != last) has_own_failure_[last] = true;
             if (stays(shard) && !has_failed(shard) && !fails(owner)) has_sound_work_[owner] = true;
+            is_any_work_sound_ |= shards_[shard].is_trial && !has_failed(shard);  // It is between two owners.
         }
-        is_any_work_sound_ = std::ranges::count(has_sound_work_, true) > 0;
+        is_any_work_sound_ |= std::ranges::count(has_sound_work_, true) > 0;
     }
 
     // Only workers with the best one get a shard that is free. One that has failed waits for a worker that shows, by

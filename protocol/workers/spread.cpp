@@ -42,6 +42,7 @@ void Spread::hear(Time now, Incarnation life, Bidder bidder) {
     if (count_bids(bidder) < count_bids(entry.said)) {
         entry.doubted_until = std::max(entry.doubted_until, now + std::min(bidder.lease, time_to_withdraw));
     }
+    entry.fails_since = bidder.standing == Standing::fails ? std::min(entry.fails_since, now) : never;
     entry.has_lost_link |= bidder.links < entry.said.links;
     entry.said = std::move(bidder);
     due_ = long_ago;
@@ -50,6 +51,7 @@ void Spread::hear(Time now, Incarnation life, Bidder bidder) {
 void Spread::forget(Incarnation life, Time failed) {
     const auto gone = bidders_.extract(life);
     if (gone.empty()) return;
+    failed = std::min(failed, gone.mapped().fails_since);  // Its record goes with it, and the next one has none.
     if (failed != never && gone.mapped().is_new) loop_.note({gone.mapped().came, gone.mapped().got_shards, failed});
     due_ = long_ago;
 }
@@ -204,10 +206,10 @@ void Spread::advise(Time now, Duration delay) {
 // 25.7. A worker may have to wait for the trials of others, or for its age. It must not take that for a pass.
 void Spread::promise_trials(const Ranking& workers) {
     Priority best{};
-    bool is_any_tried = false;
+    bool is_any_tried = false;  // Otherwise nodes have the set, and give no trials.
     for (const auto& [life, entry] : workers) {
         if (entry->said.standing != Standing::fails) best = std::max(best, best_bid(entry->said));
-        is_any_tried |= entry->said.standing != Standing::untried || !entry->said.asks;
+        is_any_tried |= stands_in_any(entry->said) || std::ranges::any_of(entry->said.bids, &Bid::has_failed);
     }
     for (const auto& [life, entry] : workers) {
         const Bidder& said = entry->said;

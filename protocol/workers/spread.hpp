@@ -58,6 +58,7 @@ private:
         Time got_shards = long_ago;
         bool lacks_links{};  // Another worker had more at the last plan.
         Time doubted_until = long_ago;  // It may be about to leave, or to lose a link.
+        Time fails_since = never;  // By its own word.
         bool has_lost_link{};
         bool is_owed_trial{};
     };

@@ -22,9 +22,20 @@ void TrackRecord::end(Time now, std::uint16_t shard) {
     if (runs_.erase(shard) > 0) active_at_ = now;
 }
 
+// Short runs count together.
 void TrackRecord::succeed(Time now, std::uint16_t shard) {
-    if (runs_.contains(shard) && failures_ == 0) standing_ = Standing::works;
     end(now, shard);
+    succeeds_since_ = std::min(succeeds_since_, now);
+    if (now >= succeeds_since_ + trial_) standing_ = Standing::works;
+}
+
+// Each trial stops sound work, so one that has shown nothing is not repeated at once.
+void TrackRecord::give_up(Time now, std::uint16_t shard) {
+    const bool was_trial = runs_.contains(shard) && runs_.at(shard).is_trial;
+    end(now, shard);
+    if (!was_trial || standing_ == Standing::works) return;
+    wait_longer(now);
+    expect_trial(asks_from_);
 }
 
 // 25.2
@@ -32,14 +43,23 @@ void TrackRecord::fail(Time now, std::uint16_t shard, std::string how) {
     if (!runs_.contains(shard)) return;
     const Run run = runs_.at(shard);
     end(now, shard);
-    if (now < run.began + early()) longest_early_run_ = std::max(longest_early_run_, now - run.began - run.lateness);
+    std::erase_if(failed_shards_, [&](const auto& entry) { return now >= entry.second + early(); });
     failed_shards_[shard] = now;
     first_failed_at_ = std::min(first_failed_at_, now);
     failed_at_ = now;
+    succeeds_since_ = never;
     ++failures_;
     last_failure_ = std::move(how);
-    if (is_excused(now, run)) return;
-    wait_after(run);
+
+    const bool is_only_shard = failed_shards_.size() == 1 && (run.had_company || !runs_.empty());
+    const Duration ran = now < run.began + early() ? now - run.began - run.lateness : Duration{};
+    if (!is_only_shard) longest_early_run_ = std::max(longest_early_run_, ran);
+    if (is_excused(now, run, is_only_shard)) return;
+    if (run.is_last_resort) {  // 25.3. It is no worse than the others: the work fails everywhere.
+        longest_early_run_ = ran;
+        wait_ = {};
+    }
+    if (run.is_last_resort || run.is_trial || standing_ != Standing::fails) wait_longer(now);
     standing_ = Standing::fails;
 }
 
@@ -53,26 +73,21 @@ bool TrackRecord::is_any_lasting(Time now) const {
 }
 
 // Whether the fault may be that of the shard, or a single mishap, and not that of the host.
-bool TrackRecord::is_excused(Time now, const Run& run) const {
-    const bool may_be_poisoned = failed_shards_.size() == 1;
+bool TrackRecord::is_excused(Time now, const Run& run, bool is_only_shard) const {
     const bool is_first_crash = now >= run.began + early() && now < first_failed_at_ + trial_;
-    return is_any_lasting(now) || (may_be_poisoned && (run.had_company || !runs_.empty())) || is_first_crash;
+    return is_any_lasting(now) || is_only_shard || is_first_crash;
 }
 
-// 25.3. A host that gets shards without asking is no worse than the others: the work fails everywhere.
-void TrackRecord::wait_after(const Run& run) {
-    if (run.is_last_resort) {
-        wait_ = trial_;
-    } else if (run.is_trial || standing_ != Standing::fails) {
-        wait_ = std::clamp(2 * wait_, trial_, 30 * trial_);
-    }
+void TrackRecord::wait_longer(Time now) {
+    wait_ = std::clamp(2 * wait_, trial_, 30 * trial_);
+    asks_from_ = now + wait_;
 }
 
 // Before each change: stores what time alone has made true.
 void TrackRecord::remember(Time now) {
+    trial_expected_until_ = trial_expected_until(now);
     standing_ = standing(now);
-    if (standing_ == Standing::fails || now < failed_at_ + memory()) return;
-    failed_shards_.clear();
+    if (standing_ == Standing::fails || now < std::max(failed_at_, asks_from_ - wait_) + memory()) return;
     failures_ = 0;
     first_failed_at_ = never;
     last_failure_.clear();
@@ -98,15 +113,21 @@ void TrackRecord::expect_trial(Time now) {
 // --- What it says ---
 
 // Only workers get trials, so elsewhere a failure has to fade (25.6).
+bool TrackRecord::has_faded(Time now) const {
+    return standing_ == Standing::fails && runs_.empty() && now >= active_at_ + memory();
+}
+
+// After that, a voter gets the same time to promise a trial as for a new worker.
+Time TrackRecord::trial_expected_until(Time now) const {
+    return has_faded(now) ? std::max(trial_expected_until_, active_at_ + memory() + early()) : trial_expected_until_;
+}
+
 Standing TrackRecord::standing(Time now) const {
-    if (is_any_lasting(now)) return Standing::works;
-    const bool has_faded = standing_ == Standing::fails && runs_.empty() && now >= active_at_ + memory();
-    return has_faded ? Standing::untried : standing_;
+    return is_any_lasting(now) ? Standing::works : has_faded(now) ? Standing::untried : standing_;
 }
 
 bool TrackRecord::asks(Time now) const {
-    const Standing is = standing(now);
-    return runs_.empty() && (is == Standing::untried || (is == Standing::fails && now >= failed_at_ + wait_));
+    return runs_.empty() && standing(now) != Standing::works && now >= asks_from_;
 }
 
 void TrackRecord::add_to(WorkReport& report, Time now) const {
@@ -123,8 +144,8 @@ void TrackRecord::add_to(WorkStatus& status, Time now) const {
     status.runs = runs_.size();
     status.lasts_after = std::max(trial_, 2 * longest_early_run_);
     if (!runs_.empty()) status.lasts_after += runs_.begin()->second.lateness;
-    status.awaits_trial = status.shards != 0 && status.standing == Standing::untried && now < trial_expected_until_;
-    if (status.standing == Standing::fails) status.next_trial = std::max(failed_at_ + wait_, now) - now;
+    status.awaits_trial = status.shards != 0 && status.standing == Standing::untried && now < trial_expected_until(now);
+    if (status.standing == Standing::fails) status.next_trial = std::max(asks_from_, now) - now;
     if (status.standing != Standing::fails && now >= failed_at_ + memory()) return;
     status.failures = failures_;
     status.last_failure = last_failure_;

@@ -21,6 +21,7 @@ public:
     void begin(Time now, std::uint16_t shard, Duration lateness);
     void end(Time now, std::uint16_t shard);  // By plan, or for want of a lease.
     void succeed(Time now, std::uint16_t shard);  // It has done all that there was to do.
+    void give_up(Time now, std::uint16_t shard);  // Its process has ended it, and has named no failure.
     void fail(Time now, std::uint16_t shard, std::string how);
 
     void note_offer(Time now);  // This host could take the work now.
@@ -46,9 +47,11 @@ private:
     };
 
     [[nodiscard]] bool is_any_lasting(Time now) const;
-    [[nodiscard]] bool is_excused(Time now, const Run& run) const;
+    [[nodiscard]] bool is_excused(Time now, const Run& run, bool is_only_shard) const;
     void remember(Time now);
-    void wait_after(const Run& run);
+    void wait_longer(Time now);
+    [[nodiscard]] bool has_faded(Time now) const;
+    [[nodiscard]] Time trial_expected_until(Time now) const;
 
     [[nodiscard]] Duration early() const { return 6 * trial_; }
 
@@ -56,6 +59,7 @@ private:
     Standing standing_ = Standing::untried;
     std::map<std::uint16_t, Run> runs_;
     Time active_at_ = long_ago;  // The end of the last run, or the last moment of a pause.
+    Time succeeds_since_ = never;
     Time trial_expected_until_ = never;  // never: this host has not been able to take the work yet.
 
     // Of the failures since there was none for `memory()`.
@@ -66,6 +70,7 @@ private:
     std::string last_failure_;
     Duration longest_early_run_{};
     Duration wait_{};
+    Time asks_from_ = long_ago;
 };
 
 }  // namespace bellwether::protocol

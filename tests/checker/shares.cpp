@@ -21,10 +21,10 @@ bool Shares::look(TrueTime now) {
     if (!unrest.empty()) unrest_at_ = now;
 
     if (const std::uint64_t moves = grants_seen_ - grants_before_; goal_.moves && moves > *goal_.moves) {
-        breach(*goal_.moves == 0 ? "L13" : "L14",
+        breach(*goal_.moves == 0 ? "L13" : goal_.number,
                std::to_string(moves) + " shards have moved, and " + std::to_string(*goal_.moves) + " had to");
     } else if (goal_.gap && now - complete_at_ > *goal_.gap) {
-        breach("L14", "shards have had no owner for " + text(now - complete_at_));
+        breach(goal_.number, "shards have had no owner for " + text(now - complete_at_));
     } else if (unrest_at_ > since_ + goal_.within) {
         breach("L13", unrest + " after " + text(now - since_));
     }

@@ -3,11 +3,13 @@
 //
 //   L13  The set comes to rest: the workers have all of it, their shares differ by at most 1, and nothing moves.
 //   L14  On the way there only the shards move that must, and none waits long for its next owner.
+//   L16  A worker on which the set fails costs the others its share once, and then one shard for each trial.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "tests/checker/sets.hpp"
@@ -24,6 +26,7 @@ public:
         Duration still_for{};  // So long without a move is rest.
         std::optional<std::uint64_t> moves{};  // At most.
         std::optional<Duration> gap{};  // The longest time for which some shard has no owner.
+        std::string_view number = "L14";  // Of the last two.
     };
 
     Shares(const Sets& sets, Invariants::Report report) : sets_{sets}, report_{std::move(report)} {}
@@ -32,6 +35,7 @@ public:
     // Now and then. Returns whether the set is at rest.
     [[nodiscard]] bool look(TrueTime now);
 
+    [[nodiscard]] bool is_overdue(TrueTime now) const { return now > since_ + goal_.within + goal_.still_for; }
     [[nodiscard]] const Goal& goal() const { return goal_; }
 
 private:

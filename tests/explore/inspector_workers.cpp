@@ -11,13 +11,14 @@ using explore::Canon;
 // The promises and the queues follow from the lives, and no answer is owed between steps. No term comes near the
 // bound, no process has shards, and the rest is for people.
 void Inspector::describe(Canon& out, const Reception& reception, const Host& host) {
-    const auto& [term_bound, term_bound_since, spreads, list_age, turned_away, opened_at, lives, promises, queues,
+    const auto& [term_bound, term_bound_since, lost, spreads, list_age, turned_away, opened_at, lives, promises, queues,
                  owed] = reception;
     describe(out, list_age, host.self.node);
     out.add(lives.size());
     for (const auto& [id, life] : lives) {
-        // The name, the start and the route go with the life, no process has metadata, and `links_since` is for people.
-        const auto& [peer, name, started, links, links_since, metadata, route, concerns] = life;
+        // The name, the start and the route go with the life, and no process has metadata or is a shard. The times are
+        // for people, as `lost` is.
+        const auto& [peer, name, started, links, links_since, came, works, unix_s, metadata, route, concerns] = life;
         describe(out, peer, host.self.node, false);
         describe_lists(out, peer, list_age, host.self);
         out.add(links);
@@ -27,8 +28,9 @@ void Inspector::describe(Canon& out, const Reception& reception, const Host& hos
 
 // No process ends, and no mesh is founded anew. Full voters are for people.
 void Inspector::describe(Canon& out, const Uplink& uplink, const Host& host) {
-    const auto& [began_at, list_age, is_young, links, is_busy, ends, full_voters, too_far_since] = uplink;
+    const auto& [began_at, list_age, is_young, links, works, is_busy, ends, full_voters, too_far_since] = uplink;
     describe(out, list_age, worker_id);
+    out.add(works.size());  // A change renews the list.
     out.add(links);
     out.since(began_at, leases_of_youth * host.params().lease);
     out.add(is_young);

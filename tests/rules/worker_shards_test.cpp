@@ -277,6 +277,8 @@ TEST_F(ShardsOnWorkers, SoDoesOneWhoseProcessCrashes) {
     mesh.elapse(5s);
     const auto crash = [&](Id worker) {
         for (const SessionId session : lines[worker]) mesh.kill_process(session);
+        mesh.elapse(10ms);
+        (void)mesh.shutdown(worker);
     };
     EXPECT_EQ(crash_in_a_loop(5, crash), 2);
 }

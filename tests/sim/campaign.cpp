@@ -23,6 +23,7 @@ void add(Totals& totals, const Options& options, const Outcome& outcome) {
     totals.changes_of_count += outcome.changes_of_count;
     totals.shares_judged += outcome.has_judged_shares ? 1U : 0U;
     totals.workers_shares_judged += outcome.has_judged_workers_shares ? 1U : 0U;
+    totals.trials_judged += outcome.has_judged_trials ? 1U : 0U;
     totals.moves_judged += outcome.has_judged_moves ? 1U : 0U;
     totals.tokens_of_workers += outcome.tokens_of_workers;
     totals.services_judged += outcome.has_judged_service ? 1U : 0U;

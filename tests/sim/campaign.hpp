@@ -34,6 +34,7 @@ struct Totals {
     std::uint64_t shares_judged = 0;  // Runs.
     std::uint64_t workers_shares_judged = 0;  // Runs.
     std::uint64_t moves_judged = 0;  // Runs.
+    std::uint64_t trials_judged = 0;  // Runs.
     std::uint64_t tokens_of_workers = 0;
     std::uint64_t services_judged = 0;  // Runs.
     std::uint64_t pauses_judged = 0;

@@ -225,6 +225,7 @@ std::string summary(const Totals& totals) {
         if_any(totals.slots_run, " slots run") + if_any(totals.changes_of_count, " changes of the count of shards") +
         if_any(totals.shares_judged, " runs with their shares judged") +
         if_any(totals.workers_shares_judged, " runs with the shares of workers judged") +
+        if_any(totals.trials_judged, " runs with a broken worker judged") +
         if_any(totals.moves_judged, " runs with a join and a leave judged") +
         if_any(totals.tokens_of_workers, " tokens of workers") +
         if_any(totals.services_judged, " runs with their service judged") + if_any(totals.rolled, " restarts in turn") +

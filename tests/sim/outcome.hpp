@@ -31,6 +31,7 @@ struct Outcome {
     std::uint64_t changes_of_count = 0;  // Under which the set of shards was worked.
     bool has_judged_shares = false;      // The set came to rest where even shares are promised.
     bool has_judged_workers_shares = false;  // L13.
+    bool has_judged_trials = false;  // L16
     bool has_judged_moves = false;  // L14, of a join and a leave.
     std::uint64_t tokens_of_workers = 0;
     bool has_judged_service = false;  // A worker reached a majority when the faults had stopped.

@@ -116,6 +116,7 @@ struct WorkerPlan {
     bool is_twin = false;  // The number of its start has no random part.
     bool takes_new_names = false;  // With each start, as a pod does.
     bool is_spare = false;  // It starts only when the set of shards is at rest: world_shares.cpp.
+    bool is_broken = false;  // Of the spare one: each shard fails there, until it is repaired.
 };
 
 // A local process that stands for an election.

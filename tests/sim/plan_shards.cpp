@@ -30,6 +30,7 @@ public:
         for (NodePlan& node : plan_.nodes) {
             node.setup.dynamic = node.setup.elections.front().second;
             node.setup.dynamic.handover_timeout = handover_timeout;
+            node.setup.trial = std::max<Duration>(shortest_trial, lease_);
             if (dice_.once_in(has_workers_ ? 32 : 8)) add_old_version(node.setup.self);
             hosts_.push_back(node.setup.self);
         }
@@ -93,6 +94,7 @@ private:
     void add_spare_worker() {
         plan_.workers.push_back(plain_worker(dice_.once_in(2) ? "web" : "spare", plan_.voters()));
         plan_.workers.back().is_spare = true;
+        plan_.workers.back().is_broken = dice_.once_in(3);
         plan_.allow_overtime();
     }
 
@@ -150,6 +152,7 @@ private:
         }
     }
 
+    static constexpr Duration shortest_trial = 400ms;  // Longer than a process needs to fail, or to stand again.
     static constexpr std::uint64_t most_shards = 6;
     static constexpr std::uint64_t most_shards_of_workers = 9;
 

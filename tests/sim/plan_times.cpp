@@ -17,7 +17,7 @@ void stretch(Plan& plan, double factor) {
     for (NodePlan& node : plan.nodes) {
         protocol::Params& params = node.setup.params;
         for (Duration* one : {&params.heartbeat, &params.lease, &params.campaign_timeout, &node.setup.session_timeout,
-                              &node.starts_after, &node.write_latency, &node.tardiness}) {
+                              &node.setup.trial, &node.starts_after, &node.write_latency, &node.tardiness}) {
             span(*one);
         }
         params.lease = std::max(params.lease, 4 * params.heartbeat);  // Each was rounded by itself.

@@ -57,6 +57,8 @@ public:
     void start_line(NodeId node, std::uint16_t count);
     void stop_lines(NodeId node, std::size_t kept, bool kills);  // All but the newest ones.
     void poison(NodeId node, std::uint16_t shard, bool begins);
+    void break_host(NodeId node) { broken_.insert(node); }  // Each shard that starts there from now on fails.
+    void repair_host(NodeId node) { broken_.erase(node); }
     // Of its newest line. Nothing if it has none, or one that its daemon is too old for.
     [[nodiscard]] std::optional<std::uint16_t> count_on(NodeId node) const;
     // A shard works there that does not stop within `handover_timeout` when it is asked to.
@@ -130,6 +132,7 @@ private:
     Duration fate_of_lines_within_;
     std::map<NodeId, std::deque<std::vector<std::size_t>>> lines_;  // Oldest first, each with its processes.
     std::multiset<std::pair<NodeId, protocol::ElectionName>> poisoned_;
+    std::set<NodeId> broken_;
     std::deque<Process> processes_;
     std::deque<Errand> errands_;  // All that ever were.
     std::map<protocol::SessionId, std::size_t> by_session_;

@@ -74,13 +74,14 @@ bool Processes::is_poisoned(const Process& process) const {
 }
 
 void Processes::fail_soon_if_poisoned(Process& process) {
-    if (is_poisoned(process)) plan(process, process.dice.between(1ms, 100ms), Kind::fail);
+    if (is_poisoned(process) || broken_.contains(process.plan.node))
+        plan(process, process.dice.between(1ms, 100ms), Kind::fail);
 }
 
-// It stands again, and lets the other hosts go first.
+// It stands again. If only this shard fails there, it lets the other hosts go first.
 void Processes::fail(Process& process) {
     if (process.token == Token{} || process.is_over || !process.is_alive || process.hangs) return;
-    process.stands_back = true;
+    process.stands_back = !broken_.contains(process.plan.node);
     world_.shard_failed();
     resign(process, 1);
 }

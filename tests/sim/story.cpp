@@ -53,6 +53,7 @@ private:
     std::vector<Member> members_;
     ElectionSettings election_;
     Duration session_timeout_ = 10s;
+    Duration trial_ = 10s;
     std::vector<ElectionName> names_{ElectionName{}};
     bool expects_leader_ = false;
     FirstBoot first_boot_ = FirstBoot::majority;
@@ -77,6 +78,7 @@ void StoryReader::read(StoryLine& line) {
         {"preempt_delay", &election_.preempt_delay},
         {"handover_timeout", &election_.handover_timeout},
         {"session_timeout", &session_timeout_},
+        {"trial", &trial_},
     };
     if (line.next().find_first_of("0123456789.") == 0) {
         plan_.faults.push_back(read_fault(line, plan_.hosts()));
@@ -329,6 +331,7 @@ Plan StoryReader::made(const StoryLine& last) && {
         node.setup.first_boot = first_boot_;
         if (!plan_.workers.empty()) node.setup.max_workers = usual_worker_limit;
         node.setup.session_timeout = session_timeout_;
+        node.setup.trial = trial_;
         node.setup.dynamic = election_;
         node.setup.dynamic.candidate = Candidacy::session;
         for (const ElectionName& name : names_) node.setup.elections.emplace_back(name, election_);

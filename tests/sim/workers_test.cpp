@@ -61,6 +61,7 @@ TEST(Workers, ShareASetEvenlyInMostRuns) {
     EXPECT_TRUE(totals.failures.empty());
     EXPECT_GT(totals.workers_shares_judged, totals.seeds / 2);
     EXPECT_GT(totals.moves_judged, 0U);
+    EXPECT_GT(totals.trials_judged, 0U);
 }
 
 TEST(Workers, RunSlotsWhereNoNodeCalls) {

@@ -142,6 +142,8 @@ private:
     void let_spare_join();
     void let_worker_leave();
     void look_at_given_rest();
+    void look_at_broken_worker();
+    [[nodiscard]] bool has_lasted_on(const Daemon& worker) const;
 
     // world_workers.cpp: the daemon of a worker, and the voters' port for it.
     void start_worker(Daemon& worker);
@@ -191,7 +193,7 @@ private:
         protocol::Incarnation life{};
         std::string name;
     };
-    enum class Sharing : std::uint8_t { not_asked, comes_to_rest, joins, leaves, over };
+    enum class Sharing : std::uint8_t { not_asked, comes_to_rest, fails, joins, leaves, over };
 
     const Plan& plan_;
     Teller teller_;
@@ -237,6 +239,7 @@ private:
     bool expects_owners_ = false;  // By L10, at the last look.
     Sharing sharing_ = Sharing::not_asked;
     Duration gap_of_shards_{};  // In a planned move.
+    TrueTime repair_at_{};  // Of the broken worker.
     Duration age_demanded_{};  // The highest that a voter has asked of workers, after some have failed.
     std::map<std::pair<protocol::ElectionName, protocol::Token>, Work> work_of_workers_;
     std::deque<const Fault*> restarts_;  // That wait for their turn.

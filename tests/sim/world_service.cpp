@@ -26,7 +26,8 @@ bool World::reaches(const Daemon& worker, const Daemon& voter) const {
     const auto is_in_the_way = [&](const Fault& fault) {
         const auto is_one_of_them = [&](NodeId host) { return host == worker.id() || host == voter.id(); };
         const bool stays = fault.end() > now_ && is_inflicted(fault);
-        if (!stays || (fault.is_about_shards() && fault.kind != FaultKind::old_version)) return false;
+        const bool is_order = fault.kind == FaultKind::pause_work || fault.kind == FaultKind::resume_work;
+        if (!stays || is_order || (fault.is_about_shards() && fault.kind != FaultKind::old_version)) return false;
         return is_one_of_them(fault.a) && (!is_of_one_link(fault) || is_one_of_them(fault.b));
     };
     return !voter.is_old && std::ranges::none_of(plan_.faults, is_in_the_way);
@@ -82,7 +83,8 @@ void World::expect_service(Duration campaign, bool is_slow) {
         plan_.expectation.leader_within + 2300ms + setup.dynamic.handover_timeout + 6 * lease + campaign;
     expectation.favourite_within = 24h;
     expectation.known_within = 60ms + lease / 2 + 8 * plan_.wires.delay + 4 * plan_.wires.jitter;
-    if (!plan_.service_has_priorities && !is_slow && !may_lose_majority) {
+    const bool may_be_unaware = std::ranges::any_of(nodes(), &Daemon::is_old);  // It hands over to no worker.
+    if (!plan_.service_has_priorities && !is_slow && !may_lose_majority && !may_be_unaware) {
         expectation.favourites = {worker_id};
         expectation.steady_after = expectation.leader_within + lease;
         if (setup.dynamic.preempt) {

@@ -1,5 +1,5 @@
-// What is expected of workers that share the set of shards (L13, L14). When the set is at rest on a sound network, the
-// spare worker joins, and then one worker leaves.
+// What is expected of workers that share the set of shards (L13, L14, L16). When the set is at rest on a sound network,
+// the spare worker joins. If it is broken, it has a few trials and is repaired. Then one worker leaves.
 #include <algorithm>
 
 #include "protocol/base/shards.hpp"
@@ -43,12 +43,23 @@ TrueTime World::last_change_of_lines() const {
     return last;
 }
 
+// Until then it asks for a trial, so a shard is still to move.
+bool World::has_lasted_on(const Daemon& worker) const {
+    if (!worker.machine) return false;
+    const std::vector<WorkStatus> work = worker.machine->status(worker.moment(now_)).work;
+    const auto set = std::ranges::find(work, Processes::set(), &WorkStatus::name);
+    return set != work.end() && set->standing == Standing::works;
+}
+
 Shares::Goal World::goal_of_workers(std::string after) {
     const Duration lease = outcome_.lease;
     const Duration preempt_delay = daemons_.front().setup.dynamic.preempt_delay;
     Shares::Goal goal{.after = std::move(after),
                       .within = patience_of_shards + owners_within_ + preempt_delay + age_demanded_,
                       .still_for = preempt_delay + 2 * lease};
+    // A worker that has failed waits for its trial, and idle ones have theirs in turn.
+    const auto trials = 30 + 4 * static_cast<std::int64_t>(plan_.workers.size());
+    goal.within += trials * daemons_.front().setup.trial;
     const auto count = sets_.owners(now_).count;
     for (const Daemon& worker : workers()) {
         if (!may_take_shards(worker) || processes_.count_on(worker.id()) != count) continue;
@@ -61,7 +72,12 @@ void World::look_at_shares() {
     if (plan_.shards_rest_from) return look_at_given_rest();
     if (!is_quiet_ || sharing_ == Sharing::over || now_ < last_change_of_lines()) return;
     if (sharing_ == Sharing::not_asked) return ask_for_rest();
+    if (sharing_ == Sharing::fails) return look_at_broken_worker();
     if (!shares_.look(now_)) return;
+    if (!std::ranges::all_of(shares_.goal().sharing, [&](NodeId id) { return has_lasted_on(daemon(id)); })) {
+        if (shares_.is_overdue(now_)) violate("L13", "a worker has had no trial:" + sets_.all_work());
+        return;
+    }
     outcome_.has_judged_workers_shares = true;
     // Where disks are slow, a worker may have to cool down, and its shard goes to another one first.
     const bool is_sound = is_network_sound() && gap_of_shards_ > Duration{};
@@ -100,9 +116,30 @@ void World::let_spare_join() {
     switch_on_later(spare, {});
     processes_.start_line(spare.id(), count);
     Shares::Goal goal = goal_of_workers("the join of " + std::to_string(spare.id().value));
-    goal.moves = count / goal.sharing.size();
+    goal.moves = std::max<std::uint64_t>(count / goal.sharing.size(), 1);
     goal.gap = gap_of_shards_;
+    sharing_ = Sharing::joins;
+    if (plan_.worker(spare.id()).is_broken) {
+        // Waits of 1, 2, 4 and 8 trials fit into this time. Each shard goes there and back, and may then be evened out.
+        constexpr std::uint64_t most_trials = 4;
+        const Setup& setup = daemons_.front().setup;
+        processes_.break_host(spare.id());
+        repair_at_ = now_ + age_demanded_ + setup.dynamic.preempt_delay + 24 * setup.trial;
+        goal.moves = 3 * (*goal.moves + most_trials);
+        goal.number = "L16";
+        sharing_ = Sharing::fails;
+    }
     shares_.expect(now_, goal);
+}
+
+void World::look_at_broken_worker() {
+    (void)shares_.look(now_);
+    if (now_ < repair_at_) return;
+    const NodeId spare = daemons_.back().id();
+    tell(nobody, std::to_string(spare.value) + " is repaired");
+    processes_.repair_host(spare);
+    outcome_.has_judged_trials = true;
+    shares_.expect(now_, goal_of_workers("the repair of " + std::to_string(spare.value)));
     sharing_ = Sharing::joins;
 }
 

@@ -22,6 +22,7 @@ bool is_among(const std::vector<NodeId>& nodes, NodeId node) { return std::range
 void World::start_worker(Daemon& worker) {
     const WorkerPlan& planned = plan_.worker(worker.id());
     worker.setup = planned.host.setup;
+    worker.setup.trial = daemons_.front().setup.trial;
     if (planned.takes_new_names) worker.setup.members.front().name += "-" + std::to_string(worker.life);
     if (planned.gets_new_files) worker.file = daemon(worker.dice.one_of(plan_.nodes).setup.self).setup.voters();
     name_voters(worker, worker.file);

@@ -121,7 +121,8 @@ std::string leadership(const Status& status) {
 std::string own_work(const Status& status) {
     std::map<protocol::Standing, std::vector<std::string>> names;
     for (const protocol::WorkStatus& work : status.work) {
-        if (work.sessions > 0 || work.standing == protocol::Standing::fails)
+        const bool stands_by = work.shards == 0 && work.runs == 0;
+        if ((work.sessions > 0 && !stands_by) || work.standing == protocol::Standing::fails)
             names[work.standing].push_back(work.name.str());
     }
     std::string all;
