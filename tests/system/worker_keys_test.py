@@ -67,9 +67,12 @@ class KeyOfTheWorkers(_Shards):
         self.in_copy(NEW_KEY)
         self.reload_voters()
         self.in_copy(USE_NEW_KEY)
-        for worker in self.workers:
+        self.assertIn("one and two use the old key", self.hosts["a"].until_finding("workers_have_old_key")["sentence"])
+        for worker, left in (one, ["two"]), (two, []):
             self.give_files(worker)
             worker.cli("reload")
+            until(lambda: re.findall(r"(?m)^([a-z]+) .* with the old key", self.hosts["a"].cli("workers").out) == left,
+                  f"the list says that {left} have the old key")
         self.in_copy(DROP_OLD_KEY)
         self.reload_voters()
         self.assert_goes_on(work)
