@@ -1,12 +1,14 @@
 // Who hears whom, and what would happen if a host failed.
 
 function hosts(all) {
+  const hasForecast = all.some(({ failure }) => failure !== '');  // A worker makes none.
   const rows = all.map(({ name, state, hears, failure, isWell, isRisk }) => html('tr', {},
     html('th', { scope: 'row' }, name),
     html('td', { class: isWell ? '' : 'bad' }, state),
     html('td', {}, hears),
-    html('td', { class: isRisk ? 'bad' : '' }, failure)));
-  const heads = ['host', 'now', 'hears', 'if it fails'].map((text) => html('th', { scope: 'col' }, text));
+    ...(hasForecast ? [html('td', { class: isRisk ? 'bad' : '' }, failure)] : [])));
+  const heads = ['host', 'now', 'hears', ...(hasForecast ? ['if it fails'] : [])]
+    .map((text) => html('th', { scope: 'col' }, text));
   return html('section', { class: 'wide' }, html('table', { class: 'hosts' },
     html('thead', {}, html('tr', {}, ...heads)), html('tbody', {}, ...rows)));
 }
@@ -52,13 +54,15 @@ function workersOf({ status, forecast }, shards) {
   // The table of sets has the shards.
   const serving = leading.map(({ name, leads }) => ({ name, leads: leads.filter((each) => !shards.has(each)) }))
     .filter(({ leads }) => leads.length > 0);
+  const troubled = new Set(obstacles.filter(({ fault }) => fault !== 'old_key').flatMap(({ workers }) => workers));
+  const trouble = troubled.size === 0 ? '' : `, ${troubled.size} with an obstacle`;
   const work = serving.length > 3 ? [`${joined(serving.map(({ name }) => name))} lead`] :
     serving.map(({ name, leads }) => `${name} leads ${joined(leads)}`);
   const successions = leading.flatMap(({ name }) => forecast.if_it_fails[name] ?? []);
   return [{
     name: 'workers',
-    isWell: missing.length === 0 && obstacles.every(({ fault }) => fault === 'old_key'),
-    state: [limit === 0 ? 'not served here' : `${count} of at most ${limit}`, ...work].join('; '),
+    isWell: missing.length === 0 && troubled.size === 0,
+    state: [limit === 0 ? 'not served here' : `${count} of at most ${limit}${trouble}`, ...work].join('; '),
     hears: missing.join('; ') || (count === 0 ? '' : 'the voters that serve them'),
     failure: failureOf(successions, status, shards),
     isRisk: successions.some(({ next }) => next === null),
@@ -71,13 +75,13 @@ const faultWords = {
   unfit: () => 'fails its check',
   check_fails: ({ work }) => `fails the check of ${work}`,
   work_fails: ({ work }) => `${work} fails there`,
-  wrong_clock: ({ detail }) => `its clock is ${detail} that of this node`,
+  wrong_clock: ({ detail }) => `its clock is ${detail} this node's`,
   crashes: () => 'keeps crashing',
   old_key: () => 'uses the old key',
   trouble: ({ work }) => `reports ${work}`,
 };
 
-// Each worker that this voter hears. Those with an obstacle come first.
+// Each worker that this voter hears. Those with an obstacle come first, and idle ones last.
 function eachWorkerOf({ status }, shards) {
   if (!status.workers || status.worker) return [];
   const { names, named, obstacles } = status.workers;
@@ -88,25 +92,25 @@ function eachWorkerOf({ status }, shards) {
     if (own.misses.length > 0) faults.push(`misses ${joined(own.misses)}`);
     return { name, faults, work: own.leads.length === 0 ? '' : joined(labelsOf(own.leads, shards)) };
   });
-  return [...rows.filter(({ faults }) => faults.length > 0), ...rows.filter(({ faults }) => faults.length === 0)];
+  const rank = ({ faults, work }) => (faults.length > 0 ? 0 : work ? 1 : 2);
+  return rows.sort((a, b) => rank(a) - rank(b));
 }
 
-function workerTable(rows) {
-  const mostUnfolded = 12;
-  const heads = () => ['worker', 'now', 'leads'].map((text) => html('th', { scope: 'col' }, text));
-  const table = (some) => html('table', { class: 'workers' }, html('thead', {}, html('tr', {}, ...heads())),
-    html('tbody', {}, ...some.map(({ name, faults, work }) => html('tr', {}, html('th', { scope: 'row' }, name),
-      html('td', { class: faults.length === 0 ? '' : 'bad' }, faults.join('; ') || 'well'), html('td', {}, work)))));
-  const rest = rows.slice(mostUnfolded);
-  return rows.length === 0 ? [] : [html('section', { class: 'wide' }, table(rows.slice(0, mostUnfolded)),
-    ...(rest.length > 0 ? [folded('workers', amount(rest.length, 'more worker'), table(rest))] : []))];
+function workerRow({ name, faults, work }) {
+  return html('tr', {},
+    html('th', { scope: 'row' }, name),
+    html('td', { class: faults.length === 0 ? '' : 'bad' }, faults.join('; ') || 'well'),
+    html('td', {}, ...(work ? [work] : [])));
 }
 
-// " orders works here. mail is untried here."
+const workerTable = (all) => shortTable('workers', ['worker', 'now', 'leads'], all.map(workerRow), 'worker');
+
+// " Here, mail is untried and orders works."
 function ownWorkOf({ work }) {
   const verbs = { untried: 'is untried', works: 'works', fails: 'fails' };
-  return work.filter(({ sessions, standing }) => sessions > 0 || standing === 'fails')
-    .map(({ name, standing }) => ` ${name} ${verbs[standing]} here.`).join('');
+  const all = work.filter(({ sessions, standing }) => sessions > 0 || standing === 'fails')
+    .map(({ name, standing }) => `${name} ${verbs[standing]}`);
+  return all.length === 0 ? '' : ` Here, ${joined(all, Infinity)}.`;
 }
 
 // Only a voter that serves them knows how many there are.

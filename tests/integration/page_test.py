@@ -167,11 +167,11 @@ class Live(_Page):
         bravo.start()
         self.browser.wait_for("document.querySelector('h1').innerText === 'bravo is linked to no majority'")
 
-    def test_workers_have_one_row_and_one_lane(self):
+    def test_workers_have_one_lane_and_a_list_in_which_obstacles_come_first(self):
         mesh = self.mesh("alpha", http=True, workers=8, judged=False)
         for name in ("web-1", "web-2"):
             worker = mesh.worker(name)
-            worker.start()
+            worker.start(file=f'{mesh.workers_file()}\n[http]\nlisten = "127.0.0.1:{worker.http_port}"')
             worker.spawn(worker.bin / "bellwether", "run", "--election", "indexer", "--", "sleep", "600")
             until(lambda: mesh["alpha"].election("indexer").get("leader") == "web-1", "web-1 leads")
         origin = f"http://127.0.0.1:{mesh['alpha'].http_port}/"
@@ -181,6 +181,22 @@ class Live(_Page):
         self.assertRegex(self.browser.run("document.querySelector('.leaders').innerText"),
                          r"indexer\ta process on web-1\t\d+\t1 worker")
         self.assertEqual(self.browser.run("document.querySelector('.names').innerText"), "alpha\nall workers")
+
+        mesh["alpha"].cli("drain", "web-2")
+        rows = "[...document.querySelectorAll('.workers tbody tr')].map((row) => row.innerText.trim()).join('|')"
+        self.browser.wait_for(f"{rows} === 'web-2\\tdrained|web-1\\twell\\tindexer'")
+        self.browser.look(360)
+        self.addCleanup(self.browser.look)
+        self.assertLessEqual(self.browser.run("document.documentElement.scrollWidth"), 360)
+        self.expect_quiet(origin)
+
+        worker.cli("undrain")
+        worker.spawn("bellwether", "run", "--election", "mailer", "--restart", "--", "false")
+        origin = f"http://127.0.0.1:{worker.http_port}/"
+        self.browser.open(origin)
+        self.browser.wait_for("document.querySelector('.findings')?.innerText.includes('mailer fails on web-2')")
+        self.assertRegex(self.browser.run("document.querySelector('h1 + p').innerText"), r"Here, .*mailer fails\.")
+        self.assertEqual(self.browser.run("document.querySelectorAll('.workers').length"), 0)
         self.expect_quiet(origin)
 
     def test_what_a_check_prints_is_text(self):
