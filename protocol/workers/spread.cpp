@@ -43,7 +43,7 @@ void Spread::hear(Time now, Incarnation life, Bidder bidder) {
         entry.doubted_until = std::max(entry.doubted_until, now + std::min(bidder.lease, time_to_withdraw));
     }
     entry.fails_since = bidder.standing == Standing::fails ? std::min(entry.fails_since, now) : never;
-    entry.has_lost_link |= bidder.links < entry.said.links;
+    if (bidder.links < entry.said.links) link_lost_at_ = now;
     entry.said = std::move(bidder);
     due_ = long_ago;
 }
@@ -117,9 +117,9 @@ std::vector<Shareholder> Spread::shareholders(const Ranking& workers, Time now, 
     std::size_t most_links = 0;
     for (const auto& [life, entry] : workers) most_links = std::max(most_links, entry->said.links);
     for (const auto& [life, entry] : workers) {
-        // When a voter goes, the workers lose their links to it one after the other. A new one gains them so.
-        if (std::exchange(entry->lacks_links, entry->said.links < most_links) && entry->has_lost_link) {
-            entry->doubted_until = now + entry->said.lease;
+        // When a voter goes, the workers lose their links to it one after the other.
+        if (std::exchange(entry->lacks_links, entry->said.links < most_links)) {
+            entry->doubted_until = std::max(entry->doubted_until, link_lost_at_ + entry->said.lease);
         }
         const Time receives_from = std::max(entry->came + delay, entry->doubted_until);
         all.push_back({.bids = entry->said.bids,

@@ -59,7 +59,6 @@ private:
         bool lacks_links{};  // Another worker had more at the last plan.
         Time doubted_until = long_ago;  // It may be about to leave, or to lose a link.
         Time fails_since = never;  // By its own word.
-        bool has_lost_link{};
         bool is_owed_trial{};
     };
     struct Shard {
@@ -82,6 +81,7 @@ private:
     std::map<Incarnation, Entry> bidders_;
     std::vector<Shard> shards_;  // Of the count in use.
     Time gathers_until_ = long_ago;
+    Time link_lost_at_ = long_ago;  // By any worker.
     CrashLoop loop_;
     Duration demanded_age_{};
     Time due_ = long_ago;

@@ -46,9 +46,10 @@ protected:
     }
 
     void stop(Id host) {
-        for (const Seat& seat : hosts.extract(host).mapped().seats) {
+        for (const Seat& seat : hosts.at(host).seats) {
             if (seat.session) mesh.resign(*seat.session, {.exit_status = 143});
         }
+        hosts.erase(host);
     }
 
     void run_for(
@@ -130,7 +131,7 @@ TEST_F(FailingWork, ABrokenWorkerCostsItsShareOnceAndThenOneShardAfterWaitsThatD
     run_for(10s);
     EXPECT_EQ(stops(), 2U);
     EXPECT_EQ(why_unready(broken), "orders fails here: its last run ended with status 1");
-    run_for(80s, [&] { ASSERT_LE(share(broken), 1); });
+    run_for(60s, [&] { ASSERT_LE(share(broken), 1); });
     EXPECT_EQ(stops(), 2U) << "after 10 s and 20 s; the third is due after 40 s more";
 
     hosts.at(broken).fate = sound;

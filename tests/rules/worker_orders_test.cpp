@@ -31,7 +31,7 @@ protected:
     Answer transfer(Id at, const std::string& worker, Duration hold = 1min, const std::string& election = "default") {
         return outcome(order(at, CommandKind::transfer, worker, hold, election));
     }
-    std::vector<ListedWorker> listed(Id at = 1) { return mesh.host(at).machine->workers(mesh.status(at).now); }
+    std::vector<ListedWorker> listed(Id at = 1) { return mesh.host(at).machine->workers({mesh.status(at).now}); }
     std::string suffixed(const std::string& name, Id host) {
         return with_suffix(name, mesh.instance(host).incarnation);
     }
@@ -279,7 +279,7 @@ TEST(OrdersToManyWorkers, TheListHasAllOf4096AndTheStatusNone) {
         mesh.say(1, message);
     }
     EXPECT_TRUE(mesh.status(1).workers.named.empty());
-    const std::vector<ListedWorker> all = mesh.host(1).machine->workers(mesh.status(1).now);
+    const std::vector<ListedWorker> all = mesh.host(1).machine->workers({mesh.status(1).now});
     ASSERT_EQ(all.size(), 4096U);
     EXPECT_THAT(to_json(encode_workers(1, all, 0)).value_or(""), HasSubstr(R"({"name":"made-up~1000","address":null)"));
 }

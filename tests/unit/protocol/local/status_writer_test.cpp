@@ -81,20 +81,21 @@ std::string shown(const Status& status) {
 }
 
 TEST(StatusCodec, ANodeIsShownWithUnitsInItsNames) {
-    EXPECT_EQ(shown(of_a_node()),
-              R"({"v":1,"type":"status","id":7,"status":{"version":"0.1.0","cluster":"mesh","node":"a","node_id":1,)"
-              R"("voter":true,"priority":10,"incarnation":77,"clock_ns":5000000000,"heartbeat_ms":50,"lease_ms":300,)"
-              R"("votes":true,"quarantine_left_ms":0,"new_state":false,"draining":false,"leaving":false,)"
-              R"("voters":3,"quorum":2,"linked":2,"quorum_linked":true,"config_hash":9,)"
-              R"("membership":{"generation":1,"phase":0,"voters_hash":5},"floor":2,"clock_alarms":0,)"
-              R"("refused_messages":0,"namesakes":[],"waiting_for_restart":[],"refused_reload":"",)"
-              R"("stays_drained":false,"unfit":true,)"
-              R"("health":"unsure","check":"no answer","voter_list":[],"voter_list_ids":[],"wanted_voters":[],)"
-              R"("wanted_voters_ids":[],"change":"","first_boot_waits_for":[],"first_boot_waits_for_ids":[],)"
-              R"("lease_used_ms":null,"lease_used_paused_ms":0,"lease_used_ago_ms":0,)"
-              R"("unreached":[],"unreached_ids":[],"troubles":[],"unix_s":0,"job_records":0,"shard_sets":[],)"
-              R"("losses":[],"elections":[],"peers":[],"jobs":[],"pauses":[],"forgotten":[],)"
-              R"("counters":{"frames_refused":3}}})");
+    EXPECT_EQ(
+        shown(of_a_node()),
+        R"({"v":1,"type":"status","id":7,"status":{"version":"0.1.0","cluster":"mesh","node":"a","node_id":1,)"
+        R"("voter":true,"priority":10,"incarnation":77,"clock_ns":5000000000,"heartbeat_ms":50,"lease_ms":300,)"
+        R"("votes":true,"quarantine_left_ms":0,"new_state":false,"draining":false,"leaving":false,)"
+        R"("voters":3,"quorum":2,"linked":2,"quorum_linked":true,"config_hash":9,)"
+        R"("membership":{"generation":1,"phase":0,"voters_hash":5},"floor":2,"clock_alarms":0,)"
+        R"("refused_messages":0,"namesakes":[],"waiting_for_restart":[],"refused_reload":"",)"
+        R"("stays_drained":false,"unfit":true,)"
+        R"("health":"unsure","check":"no answer","voter_list":[],"voter_list_ids":[],"wanted_voters":[],)"
+        R"("wanted_voters_ids":[],"change":"","first_boot_waits_for":[],"first_boot_waits_for_ids":[],)"
+        R"("lease_used_ms":null,"lease_used_paused_ms":0,"lease_used_ago_ms":0,)"
+        R"("unreached":[],"unreached_ids":[],"troubles":[],"unix_s":0,"job_records":0,"shard_sets":[],)"
+        R"("losses":[],"elections":[],"peers":[],"jobs":[],"pauses":[],"forgotten":[],"work":[],"tells_of_work":false,)"
+        R"("counters":{"frames_refused":3}}})");
 }
 
 TEST(StatusCodec, NodesAreShownByNameAndById) {

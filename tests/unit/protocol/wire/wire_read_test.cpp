@@ -271,10 +271,19 @@ constexpr std::size_t own_fields = 3;
 constexpr std::size_t remarks_at = 14;
 
 TEST(WireRead, TheMessagesOfWorkersMayGrowButNotShrink) {
-    for (const Message& original : {Message{tests::a_worker_heartbeat()}, Message{tests::a_worker_answer()}}) {
+    WorkerHeartbeat reporting = tests::a_worker_heartbeat();
+    reporting.works = {{*ElectionName::parse("orders"), 256, Standing::fails, true, Hindered::by_check, {0, 255}}};
+    reporting.unix_s = 1'800'000'000;
+    WorkerAnswer promising = tests::a_worker_answer();
+    promising.trials = {*ElectionName::parse("orders")};
+    for (const Message& original : {Message{reporting}, Message{promising}}) {
         Tree tree{original};
         EXPECT_EQ(tree.with_more({own_fields}, std::string{"new"}), none);
         EXPECT_EQ(tree.message, original);
+    }
+    // As 0.5.0 sends them.
+    for (const Message& original : {Message{tests::a_worker_heartbeat()}, Message{tests::a_worker_answer()}}) {
+        Tree tree{original};
         EXPECT_EQ(tree.with_fewer({own_fields}), DecodeError::missing);
         for (std::size_t field = 0; field < tree.at({own_fields}).via.array.size; ++field) {
             EXPECT_NE(tree.with({own_fields, field}, -1), none) << field;

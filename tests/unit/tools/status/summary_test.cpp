@@ -256,7 +256,7 @@ TEST(ASummary, ShowsTheWorstFirstAndNotTooMany) {
     Status status = seen_mesh();
     for (std::uint16_t id = 4; id < 20; ++id) {
         status.peers.push_back(seen_peer(id, "n" + std::to_string(id), {{1}, {2}, {3}}));
-        status.peers.back().heard_ago = 2s;
+        status.peers.back().heard_ago = id * 10s;
     }
     status.elections.emplace_back().candidates = {{1}, {2}};
     const std::string text = shown(status);
