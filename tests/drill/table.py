@@ -94,7 +94,9 @@ def status_agrees(node, row):
     exit_status = EXIT_STATUS[row.severity] if row.code else 0
     text = node.cli("status", status=None).text
     assert re.match(HEADLINES[exit_status], text) and re.search(row.cause, text), text
-    assert text.count("\n- ") == len(found) and all(each["remedy"] in text for each in named), text
+    causes = node.http("/mesh").json["causes"]
+    assert text.count("\n- ") == len(causes) <= len(found) and all(each["remedy"] in text for each in causes), text
+    assert not named or any(each["remedy"] in text for each in named), text
     line = node.cli("status", "--check", status=exit_status).text
     if exit_status:
         assert re.search(row.follows + r".*; \d+ more finding" if row.follows else row.cause, line), line

@@ -10,6 +10,8 @@ RELEASE = "b5445a6e"
 
 
 class ClientsOf050(_BadRelease):
+    VOTERS = "a"
+
     def test_their_failures_count_and_their_work_lasts(self):
         programs, tree = harness.release(RELEASE), self.folder()  # Where that was built, git has its commit.
         shell(f"git -C {harness.plain(ROOT)} archive {RELEASE} client/python | tar -x", tree)

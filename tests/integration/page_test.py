@@ -190,6 +190,7 @@ class Live(_Page):
         self.assertLessEqual(self.browser.run("document.documentElement.scrollWidth"), 360)
         self.expect_quiet(origin)
 
+        self.browser.open("about:blank")
         worker.cli("undrain")
         worker.spawn("bellwether", "run", "--election", "mailer", "--restart", "--", "false")
         origin = f"http://127.0.0.1:{worker.http_port}/"

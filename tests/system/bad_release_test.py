@@ -18,8 +18,10 @@ def standing(host, name):
 class _Rollout(harness.TestCase):
     """One set runs under `run`, and one through the Python package. Both take each step at once."""
 
+    VOTERS = "a b c"
+
     def begin(self, shards, *names, programs=None, package=Consumers.PACKAGE):
-        self.voters = self.mesh(workers=8, judged=False)
+        self.voters = self.mesh(self.VOTERS, workers=8, judged=False)
         self.sets = [Consumers("orders", shards, self.folder(), programs=programs),
                      Consumers("invoices", shards, self.folder(), package=package)]
         workers = self.join(*names)
@@ -107,6 +109,8 @@ class BadRelease(_BadRelease):
 
 
 class PoisonedShard(_Rollout):
+    VOTERS = "a"
+
     def test_it_makes_no_worker_suspect_and_a_good_release_goes_through(self):
         one, two = self.begin(4, "one", "two")
         for each in self.sets:
