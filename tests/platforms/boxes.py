@@ -14,7 +14,9 @@ import harness
 LAB = Path(os.environ["BELLWETHER_LAB"])
 SHARE = LAB / "share"
 JOURNAL = SHARE / "journal"
-VERSION = harness.run("dpkg-deb", "--field", SHARE / "new.deb", "Version").out.split("-")[0]
+PLATFORMS = set(os.environ["BELLWETHER_PLATFORMS"].split())
+(ARCHIVE,) = SHARE.glob("source/build/archives/*.tar.gz")
+VERSION = ARCHIVE.name.split("-")[1]
 LEASE = 1.0  # Seconds, as `bellwether init` writes it.
 PATIENCE = 600
 

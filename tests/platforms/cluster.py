@@ -1,5 +1,7 @@
 """What the tests on Kubernetes share: the node of cluster.sh, and the means to kill its pods."""
 
+import json
+
 import boxes
 
 LOGS = "tail -n 500 /var/log/containers/*; timeout 10 kubectl get events,pods"
@@ -24,6 +26,14 @@ class Cluster(boxes.TestCase):
         self.node.sh(f"""export CONTAINERD_NAMESPACE=k8s.io
             ctr containers list --quiet 'labels."io.kubernetes.pod.name"=={pod},labels.{wanted}' |
                 grep --file <(ctr tasks list --quiet) | xargs ctr tasks kill --all --signal KILL""")
+
+    def get(self, what):
+        return json.loads(self.node.sh(f"kubectl get {what} --output json"))
+
+    def evict(self, pod, status):
+        eviction = json.dumps({"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": pod}})
+        path = f"/api/v1/namespaces/default/pods/{pod}/eviction"
+        return self.node.sh(f"echo '{eviction}' | kubectl create --raw {path} -f -", status)
 
     def check_pod_security(self, file):
         self.node.sh(f"""kubectl create namespace strict

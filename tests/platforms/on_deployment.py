@@ -1,6 +1,8 @@
 """The Deployment of docs/containers.md consumes a steady stream of orders from PostgreSQL, while it scales."""
 
 import json
+import socket
+import struct
 import time
 from collections import Counter
 from contextlib import contextmanager
@@ -41,15 +43,89 @@ class Deployment(Cluster):
         self.scale(4)
         with self.moves("a roll-out", replicas=4):
             self.node.sh(printed("rollout restart deployment"))
+        self.check_network_policy()
         with self.moves("the voters restart", replicas=4, moves_shards=False):
-            self.node.sh(printed("rollout restart statefulset"))
+            self.node.sh(printed("kubectl delete pod"))
         with self.subTest("no planned step has left a warning"):
             self.node.sh("kubectl exec bellwether-0 -- bellwether status --check")
+        with self.moves("two evictions at once, the first after a drain", replicas=4):
+            first, second, *_ = self.pods()
+            self.node.sh(f"""kubectl wait pdb/consumer --for 'jsonpath={{.status.disruptionsAllowed}}=1' --timeout 2m
+                kubectl exec {first} -c bellwetherd -- bellwether drain""")
+            self.evict(first, 0)
+            self.assertIn("disruption budget", self.evict(second, 1))
         with self.moves("a pod is deleted by force", replicas=4):
             self.node.sh(f"kubectl delete pod {self.pods()[0]} --force --grace-period 0")
         with self.moves("a pod is killed", replicas=4):
             self.kill(self.pods()[0], "")
         self.check_shipments()
+
+    def test_the_voters_do_not_fail_together(self):
+        self.node.sh(UNPACK + printed("only-voters.yaml") + printed("cat settings.toml"))
+        self.check_restart_while_one_is_down()
+        self.check_spread(["a", "a", "a", "a", "b", "c"], zones=3)
+        self.check_spread([None] * 3, zones=1)
+
+    def check_restart_while_one_is_down(self):
+        others = "kubectl get pod/bellwether-{1,2} --ignore-not-found --output jsonpath={..metadata.uid}"
+        before = self.node.sh(others)
+        self.node.sh("kubectl cordon $HOSTNAME; kubectl delete pod bellwether-0")
+        self.node.sh(printed("kubectl delete pod").replace("5m", "5s"), status=1)
+        self.assertEqual(self.node.sh(others), before)
+        self.node.sh("kubectl rollout restart statefulset/bellwether")  # The docs warn of this.
+        harness.until(lambda: self.node.sh(others) != before, "a second voter is down", 60, pause=1)
+        self.node.sh("kubectl delete statefulset/bellwether --cascade foreground")
+
+    def check_spread(self, zones_of_hosts, zones):
+        """The scheduler places the voters on hosts that exist only in the API. The first is by far the largest."""
+        hosts = {f"host-{number}": zone for number, zone in enumerate(zones_of_hosts)}
+        objects = []
+        for host, zone in hosts.items():
+            labels = {"kubernetes.io/hostname": host, "pretended": "yes"}
+            size = {"cpu": "1" if objects else "99", "memory": "1Gi", "pods": "9"}
+            objects.append({"apiVersion": "v1", "kind": "Node", "status": {"capacity": size}, "metadata": {
+                "name": host, "labels": labels | ({"topology.kubernetes.io/zone": zone} if zone else {})}})
+        text = self.node.sh("kubectl create --dry-run=client -f statefulset.yaml --output json | jq -s '.[-1]'")
+        voters = json.loads(text)
+        del voters["spec"]["volumeClaimTemplates"]
+        pod = voters["spec"]["template"]["spec"]
+        pod["volumes"].append({"name": "state", "emptyDir": {}})
+        pod |= {"nodeSelector": {"pretended": "yes"}, "tolerations": [{"operator": "Exists"}]}
+        for each in objects, [voters]:
+            (boxes.SHARE / "spread.json").write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": each}))
+            self.node.sh("kubectl create -f /share/spread.json")
+
+        def placed():
+            chosen = self.node.sh("kubectl get pods --output jsonpath={..nodeName}").split()
+            return len(chosen) == 3 and chosen
+
+        chosen = harness.until(placed, "the voters have hosts", 60, pause=1)
+        self.assertEqual((len(set(chosen)), len({hosts[host] for host in chosen})), (3, zones), chosen)
+        self.node.sh("""kubectl delete statefulset/bellwether --cascade orphan
+            kubectl delete pods --all --force; kubectl delete nodes --selector pretended""")
+
+    def check_network_policy(self):
+        """This network enforces none. So each connection that a voter has accepted must match a rule."""
+        def selects(selector, labels):
+            return selector.get("matchLabels", {}).items() <= labels.items()
+
+        def allows(port, labels):
+            return any({"port": port, "protocol": "TCP"} in rule["ports"]
+                       and any(selects(peer["podSelector"], labels) for peer in rule["from"])
+                       for rule in policy["ingress"])
+
+        policy = self.get("networkpolicy/bellwether")["spec"]
+        pods = {pod["status"].get("podIP"): pod["metadata"]["labels"] for pod in self.get("pods")["items"]}
+        self.assertEqual({each["app"] for each in pods.values() if selects(policy["podSelector"], each)},
+                         {"bellwether"})
+        table = self.node.sh("kubectl exec bellwether-0 -- cat /proc/net/tcp").splitlines()[1:]
+        sockets = [(int(own[-4:], 16), socket.inet_ntoa(struct.pack("=I", int(peer[:8], 16))), state)
+                   for _, own, peer, state, *_ in map(str.split, table)]
+        listening = {port for port, _, state in sockets if state == "0A"}
+        accepted = [(port, pods[peer]) for port, peer, _ in sockets if port in listening and peer in pods]
+        self.assertEqual({port for port, _ in accepted}, {7101, 7102, 7103})
+        self.assertEqual([each for each in accepted if not allows(*each)], [])
+        self.assertFalse(allows(7102, {"app": "consumer"}))
 
     def open_shop(self):
         (boxes.SHARE / "fence.sql").write_text(boxes.printed("fencing.md", "CREATE TABLE IF NOT EXISTS fence"))

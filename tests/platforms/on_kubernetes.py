@@ -30,7 +30,7 @@ class Kubernetes(Cluster):
         self.check_disruption_budget()
         for _ in range(3):
             with self.step("a rolling restart", boxes.LEASE):
-                self.node.sh(printed("rollout restart statefulset"))
+                self.node.sh(printed("kubectl delete pod"))
         self.check_scaling()
         with self.step("the job is killed", boxes.LEASE) as act:
             self.kill(act.node, "web")
@@ -120,15 +120,10 @@ class Kubernetes(Cluster):
         self.assertEqual(self.node.sh(f"curl --silent {url}"), answer)
 
     def check_disruption_budget(self):
-        def evict(pod, status):
-            eviction = json.dumps({"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": pod}})
-            path = f"/api/v1/namespaces/default/pods/{pod}/eviction"
-            return self.node.sh(f"echo '{eviction}' | kubectl create --raw {path} -f -", status)
-
         self.node.sh("kubectl wait pdb/bellwether --for 'jsonpath={.status.disruptionsAllowed}=1' --timeout 2m")
         with self.step("two evictions at once", boxes.LEASE) as act:
-            evict(act.node, 0)
-            self.assertIn("disruption budget", evict(min({"bellwether-0", "bellwether-1"} - {act.node}), 1))
+            self.evict(act.node, 0)
+            self.assertIn("disruption budget", self.evict(min({"bellwether-0", "bellwether-1"} - {act.node}), 1))
         self.until_well(voters=3)
 
     def check_scaling(self):

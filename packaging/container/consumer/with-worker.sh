@@ -1,6 +1,7 @@
 #!/bin/bash
 # with-worker COMMAND...: runs a worker and the command in one container, until either ends or the container is stopped.
 # The command stops first, so that the worker can still hand its work over.
+# Both share the CPU limit of the container, and a throttled worker loses its lease: set none.
 trap : TERM INT
 bellwetherd &
 worker=$!

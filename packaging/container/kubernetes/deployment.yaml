@@ -1,15 +1,27 @@
 # Any number of pods share 24 shards, each with a worker as its sidecar. The voters are the pods of statefulset.yaml.
 # docs/containers.md shows how to create the secret. For images in a registry, change the two names here.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: consumer
+spec:
+  maxUnavailable: 1
+  # While the work fails everywhere, no pod is ready. That must not block the drain of a host.
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels:
+      app: consumer
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: consumer
 spec:
   replicas: 2
-  # An old pod stops only when a new one can take its shards, also with one replica.
+  # An old pod stops only when the work has lasted in a new one, also with one replica.
   strategy:
     rollingUpdate: {maxUnavailable: 0}
-  # A pod is ready before its service has asked for shards. Add the time that your program needs until it does.
+  # A pod is ready when a shard has run there for 10 s. Raise this to catch a release that fails later.
   minReadySeconds: 5
   selector:
     matchLabels:
@@ -31,6 +43,15 @@ spec:
         fsGroup: 10001
         seccompProfile:
           type: RuntimeDefault
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app: consumer
+          # The pods that a rollout is about to stop do not count.
+          matchLabelKeys: [pod-template-hash]
       initContainers:
         # The worker has the name of the pod.
         - name: bellwetherd
@@ -55,9 +76,9 @@ spec:
           livenessProbe:
             httpGet: {path: /live, port: http}
             timeoutSeconds: 3
-          # A rollout goes on only when the new worker reaches a majority of the voters.
+          # A bad release stops at its first pod. The name is that of --election below.
           readinessProbe:
-            httpGet: {path: /ready, port: http}
+            httpGet: {path: /ready/orders, port: http}
             periodSeconds: 2
             timeoutSeconds: 2
           # No CPU limit, neither here nor for the pod: a throttled worker loses its lease.

@@ -1,7 +1,7 @@
 # Create mesh.toml and keys/ here, then `kubectl apply -k .`: docs/containers.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
-resources: [statefulset.yaml]
+resources: [statefulset.yaml, network-policy.yaml]
 configurations: [labels.yaml]
 # For images in a registry, add newName: registry.example.org/NAME.
 images:

@@ -7,6 +7,6 @@ nameReference:
       - {kind: PodDisruptionBudget, path: spec/selector/matchLabels/app}
       - {kind: StatefulSet, path: spec/selector/matchLabels/app}
       - {kind: StatefulSet, path: spec/template/metadata/labels/app}
-      - kind: StatefulSet
-        path: "spec/template/spec/affinity/podAntiAffinity/preferredDuringSchedulingIgnoredDuringExecution/\
-          podAffinityTerm/labelSelector/matchLabels/app"
+      - {kind: StatefulSet, path: spec/template/spec/topologySpreadConstraints/labelSelector/matchLabels/app}
+      - {kind: NetworkPolicy, path: spec/podSelector/matchLabels/app}
+      - {kind: NetworkPolicy, path: spec/ingress/from/podSelector/matchLabels/app}

@@ -34,6 +34,7 @@ spec:
   serviceName: bellwether
   replicas: 3
   # Start all nodes at once. The first one alone has no majority and would never become ready.
+  # But a rollout then deletes a pod even while another is down: docs/containers.md#restarting-the-voters.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
@@ -55,16 +56,23 @@ spec:
         fsGroup: 10001
         seccompProfile:
           type: RuntimeDefault
-      affinity:
-        podAntiAffinity:
-          # Prefer different hosts, because voters on one host fail together.
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 100
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels:
-                    app: bellwether
+      # Voters that share a host or a zone fail together. Keep them off spot machines, too, as with a nodeSelector.
+      topologySpreadConstraints:
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: DoNotSchedule
+          # Hosts that take no such pod do not count, so a small cluster still runs all voters.
+          nodeTaintsPolicy: Honor
+          labelSelector:
+            matchLabels:
+              app: bellwether
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          # DoNotSchedule would refuse all hosts that have no zone.
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app: bellwether
       initContainers:
         - name: bellwetherd
           image: bellwether:0.5.0
