@@ -74,7 +74,7 @@ class Deployment(Cluster):
         self.assertEqual(self.node.sh(others), before)
         self.node.sh("kubectl rollout restart statefulset/bellwether")  # The docs warn of this.
         harness.until(lambda: self.node.sh(others) != before, "a second voter is down", 60, pause=1)
-        self.node.sh("kubectl delete statefulset/bellwether --cascade foreground")
+        self.node.sh("kubectl delete statefulset/bellwether --cascade=foreground")
 
     def check_spread(self, zones_of_hosts, zones):
         """The scheduler places the voters on hosts that exist only in the API. The first is by far the largest."""
@@ -101,7 +101,7 @@ class Deployment(Cluster):
 
         chosen = harness.until(placed, "the voters have hosts", 60, pause=1)
         self.assertEqual((len(set(chosen)), len({hosts[host] for host in chosen})), (3, zones), chosen)
-        self.node.sh("""kubectl delete statefulset/bellwether --cascade orphan
+        self.node.sh("""kubectl delete statefulset/bellwether --cascade=orphan
             kubectl delete pods --all --force; kubectl delete nodes --selector pretended""")
 
     def check_network_policy(self):
