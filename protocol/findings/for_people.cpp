@@ -37,8 +37,10 @@ Findings with_each_fault_once(Findings found) {
 // A consequence that names no election concerns the whole host.
 bool follows_from(const Finding& effect, const Finding& cause) {
     const auto is_stopped = [&](const ElectionName& name) { return std::ranges::count(cause.stops, name) > 0; };
-    const bool is_of_its_kind = (cause.code == "job_failed") == (effect.code == "job_failed");
-    const bool may_follow = !effect.gist.empty() || (effect.may_follow && is_of_its_kind);
+    // Work that fails explains its own failures and its lack of a leader, and nothing else does the former.
+    const bool is_of_work = cause.code == "job_failed";
+    const bool may_follow = effect.gist.empty() ? effect.may_follow && is_of_work == (effect.code == "job_failed")
+                                                : !is_of_work || !effect.elections.empty();
     return may_follow && &effect != &cause && !cause.stops.empty() && std::ranges::all_of(effect.elections, is_stopped);
 }
 
