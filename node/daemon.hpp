@@ -54,7 +54,7 @@ private:
     Signals& signals_;
     ServiceManager supervisor_;
 
-    std::optional<KeyPair> own_keys_;  // Wiped once ZeroMQ has its copy.
+    std::optional<KeyPair> own_keys_;  // Wiped once the transport has its copies.
     IdFile ids_;
     DirectoryLock state_lock_;
     protocol::Time quarantine_from_;

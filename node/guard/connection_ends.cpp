@@ -1,6 +1,5 @@
 #include "node/guard/connection_ends.hpp"
 
-#include <netinet/in.h>
 #include <sys/socket.h>
 
 namespace bellwether::node {
@@ -28,13 +27,6 @@ std::string address_of_sender(const zmq::message_t& payload) {
 std::string ends_of(int fd) {
     const std::string remote = text_of_address(getpeername, fd);
     return remote.empty() ? remote : text_of_address(getsockname, fd) + remote;
-}
-
-std::uint16_t remote_port_of(int fd) {
-    sockaddr_in6 address{};  // An address of IPv4 has its port at the same place.
-    socklen_t size = sizeof(address);
-    if (getpeername(fd, reinterpret_cast<sockaddr*>(&address), &size) != 0) return 0;
-    return address.sin6_family == AF_INET || address.sin6_family == AF_INET6 ? ntohs(address.sin6_port) : 0;
 }
 
 }  // namespace bellwether::node

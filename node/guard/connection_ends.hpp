@@ -1,7 +1,6 @@
 // Identifies the connection that a message came by. Its descriptor alone does not, because descriptors are used again.
 #pragma once
 
-#include <cstdint>
 #include <string>
 
 #include <zmq.hpp>
@@ -16,8 +15,5 @@ namespace bellwether::node {
 
 // The addresses of both ends, as bytes; empty if the connection has ended.
 [[nodiscard]] std::string ends_of(int fd);
-
-// The port at the other end; 0 if the descriptor is no TCP connection.
-[[nodiscard]] std::uint16_t remote_port_of(int fd);
 
 }  // namespace bellwether::node

@@ -48,7 +48,7 @@ ordered_json lease(const char* event, protocol::Token token, Time valid_until, T
             {"monotonic_clock_ns", ns_of(clock - behind)}};
 }
 
-struct Line {
+struct LineWriter {
     std::string_view secret;
 
     ordered_json operator()(const session::Joined& joined) const {
@@ -168,7 +168,7 @@ std::string mesh_line(const protocol::Status& status, const std::vector<protocol
 
 std::optional<std::string> line_of(const session::FromNode& message, std::string_view secret,
                                    std::optional<std::uint16_t> shard) {
-    ordered_json line = std::visit(Line{secret}, message);
+    ordered_json line = std::visit(LineWriter{secret}, message);
     if (shard && line.contains("token")) line["shard"] = *shard;
     return line.is_null() ? std::nullopt : std::optional{text_of(line)};
 }

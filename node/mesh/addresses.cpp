@@ -16,7 +16,6 @@ bool Addresses::take(const std::vector<std::string>& hosts, std::uint16_t port) 
     if (former_) known_.push_back(*former_);
     if (known_.empty() || has(present_)) return false;
     present_ = known_.front();
-    missed_ = 0;
     return true;
 }
 
@@ -26,8 +25,7 @@ void Addresses::keep_former(bool present_answers) {
 }
 
 void Addresses::confirm() {
-    missed_ = 0;
-    if (!former_ || is_former()) return;
+    if (!former_ || is_former(present_)) return;
     std::erase(known_, *former_);
     former_.reset();
 }
@@ -36,11 +34,6 @@ void Addresses::turn_to_next() {
     const auto present = std::find(known_.begin(), known_.end(), present_);
     const auto next = present == known_.end() ? present : std::next(present);
     present_ = next == known_.end() ? known_.front() : *next;
-}
-
-bool Addresses::miss() {
-    turn_to_next();
-    return ++missed_ >= known_.size();
 }
 
 }  // namespace bellwether::node

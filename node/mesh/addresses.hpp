@@ -23,24 +23,19 @@ public:
     // The peer gets another endpoint, perhaps only after its restart. So the address that it has now, or had last, is
     // tried, too, until one of the new ones answers. Call take() next.
     void keep_former(bool present_answers);
-    [[nodiscard]] bool has_former() const { return former_.has_value(); }
-    [[nodiscard]] bool is_former() const { return present_ == former_; }
+    [[nodiscard]] bool is_former(const Endpoint& address) const { return address == former_; }
 
     // The present one answers.
     void confirm();
 
-    [[nodiscard]] bool are_several() const { return known_.size() > 1; }
+    [[nodiscard]] bool has(const Endpoint& address) const;
+    [[nodiscard]] std::size_t count() const { return known_.size(); }
     void turn_to_next();
-    // Returns whether all have been tried since one answered.
-    [[nodiscard]] bool miss();
 
 private:
-    [[nodiscard]] bool has(const Endpoint& address) const;
-
     std::vector<Endpoint> known_;
     Endpoint present_;
     std::optional<Endpoint> former_;
-    std::size_t missed_ = 0;  // How many did not answer since one did.
 };
 
 }  // namespace bellwether::node

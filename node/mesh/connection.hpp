@@ -1,8 +1,12 @@
-// A socket connected to one peer, by address or by host name, and the state of that connection.
+// The connection to one port of a peer, by address or by host name. `Attempts` decides what to dial. This class gives
+// each attempt a socket of its own, passes on what happens to it, and logs the failures.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
-#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -10,80 +14,75 @@
 
 #include <zmq.hpp>
 
+#include "node/config/secret.hpp"
 #include "node/config/values.hpp"
-#include "node/guard/curve.hpp"
-#include "node/guard/monitor.hpp"
 #include "node/guard/refusals.hpp"
-#include "node/mesh/addresses.hpp"
 #include "node/mesh/attempts.hpp"
+#include "node/mesh/hindrance.hpp"
+#include "node/mesh/line.hpp"
+#include "node/mesh/mode_probe.hpp"
 #include "node/mesh/resolver.hpp"
 #include "node/mesh/socket_options.hpp"
+#include "node/os/poller.hpp"
 #include "protocol/base/time.hpp"
-#include "protocol/status/status.hpp"
 
 namespace bellwether::node {
 
+// In each turn of the loop, call observe(), then read(), and then keep_deadline().
 class Connection {
 public:
-    // `peer` is its name in the log, and `asker` identifies this connection at the resolver. `ways` are the ways to
-    // connect, plain or encrypted, which are tried in turn.
-    Connection(zmq::context_t& context, zmq::socket_type type, const Endpoint& endpoint, std::string peer,
-               std::vector<Way> ways, Resolver& resolver, Asker asker, Refusals& refusals);
+    struct Peer {
+        std::string name;  // For the log.
+        Endpoint endpoint;
+        std::vector<Way> ways;  // Plain or encrypted.
+    };
+    struct Timing {
+        LinkWaits waits;
+        Pace::Pauses while_away;
+        Pace::Pauses while_refused;
+    };
+
+    // Connects. A host name is resolved first, and again every few seconds while the connection is down. `own` is the
+    // key for encrypted ways; null if there are none.
+    Connection(zmq::context_t& context, const Purpose& purpose, Peer peer, const KeyPair* own, const Timing& timing,
+               Resolver& resolver, Refusals& refusals);
     ~Connection() { resolver_.rest(asker_); }
     Connection(const Connection&) = delete;
     Connection& operator=(const Connection&) = delete;
 
-    // Set its options before connect().
-    [[nodiscard]] zmq::socket_t& socket() { return socket_; }
-    [[nodiscard]] const std::string& peer() const { return peer_; }
-    [[nodiscard]] Asker asker() const { return asker_; }
-    [[nodiscard]] Monitor& monitor() { return monitor_; }
+    // The poller watches all its sockets from now on, until leave().
+    void watch_with(Poller& poller);
+    void leave();
 
-    // Limits the bytes that the peer may send before they are read. Above the limit the connection is closed and soon
-    // opened again. The queue of ZeroMQ has no limit (node/mesh/socket_options.cpp). Call this before connect().
-    void limit_unread(std::int64_t bytes) { max_unread_ = bytes; }
-    // Call this for each message that was read.
-    void credit(const zmq::message_t& message) const;
-
-    // Its port is the one for workers, and its owner logs hindrance(). Call this before connect().
-    void dial_for_worker() { is_for_worker_ = true; }
-
-    // Call this after the options of the socket have changed. They hold for the next connection.
-    void set_timing(std::chrono::milliseconds retransmit);
-    // The delay before another attempt, once every way and every address has failed.
-    void set_pace(protocol::Duration pace) { pace_ = pace; }
-
-    // Connects. A host name is resolved first, and again every few seconds while the connection is down.
-    void connect(std::chrono::milliseconds retransmit = usual_retransmit);
-    void resolved(const Resolved& answer);
-
-    // The peer has another endpoint. A connection that is up stays where it is.
-    void move_to(const Endpoint& endpoint);
-
-    // Processes the connection's events since the last call. Returns whether it was up and broke.
+    // Takes in what has happened to the attempt. Returns whether the connection was up and broke.
     [[nodiscard]] bool observe();
-    // Whether the peer has refused our key, or has answered with another one, since the last call.
+    // Whether the peer has refused our key, or has answered with another one or none, since the last call.
     [[nodiscard]] bool take_refusal() { return std::exchange(refused_, false); }
 
+    [[nodiscard]] Read read(zmq::message_t& frame) { return line_ ? line_->read(frame) : Read::nothing; }
+    // Returns false if the connection is down or its queue is full.
+    [[nodiscard]] bool send(std::span<const std::byte> frame) { return line_ && line_->send(frame); }
+    [[nodiscard]] Line* line() { return line_.get(); }  // Null between two attempts.
+
+    [[nodiscard]] protocol::Time deadline() const { return attempts_.deadline(); }
+    void keep_deadline(protocol::Time now);
+
+    // Ignores the answer if it is for another connection.
+    void resolved(const Resolved& answer);
+    // The peer has another endpoint. A connection that is up stays where it is.
+    void move_to(const Endpoint& endpoint);
+    // Replaces the ways, and our own key unless `own` is null. Connects again if the connection depends on the old
+    // ones.
+    void change_keys(std::vector<Way> ways, const KeyPair* own);
+    // Most of it holds from the next attempt on.
+    void set_timing(const Timing& timing);
     // Closes the connection, drops what it has not delivered, and connects again at that time.
     void begin_anew(protocol::Time at);
 
-    // The time for the next attempt. While ZeroMQ dials by itself, this is when its attempt is overdue. So a connection
-    // that is down always has a deadline, if it has an address and a way.
-    [[nodiscard]] protocol::Time deadline() const { return retry_at_; }
-    void keep_deadline(protocol::Time now);
-
-    // Replaces the ways to connect. Connects again if the present way is not among them, or if it is encrypted and our
-    // own key has changed.
-    void change_ways(std::vector<Way> ways, bool own_key_changed);
-
-    [[nodiscard]] bool is_up() const { return up_; }
-    [[nodiscard]] bool is_plain() const { return ways_.empty() || ways_[way_].is_plain(); }
+    [[nodiscard]] const std::string& peer() const { return peer_; }
+    [[nodiscard]] bool is_up() const { return attempts_.is_up(); }
+    [[nodiscard]] bool is_plain() const { return attempts_.present()->way.is_plain(); }  // Only while it is up.
     // Why there is no connection. Empty if it is up or has only just broken.
-    struct Hindrance {
-        protocol::LinkFault fault{};
-        std::string text{};
-    };
     [[nodiscard]] Hindrance hindrance() const;
     // "tcp://b:7102 (votes)"
     [[nodiscard]] std::string place() const;
@@ -91,53 +90,33 @@ public:
     [[nodiscard]] std::string misdirection() const;
 
 private:
+    void hear(std::uint64_t attempt, Report report);
+    void note(const Attempts::Outcome& outcome);
     void report(std::string_view kind, const std::string& sentence);
-    void look_up();
-    void use(const std::vector<std::string>& hosts);
-    void open();
+    void follow_attempts();
+    void open(const Attempt& attempt);
     void close();
-    void drop_events();
-    void expect_event(protocol::Duration delay = {});
-    void note_connected(int fd);
-    void went_up();
-    void went_down();
-    void shut_if_full();
-    [[nodiscard]] bool note_failure(const MonitorEvent& failure);
-    [[nodiscard]] Hindrance reason_of(const MonitorEvent& failure) const;
-    [[nodiscard]] bool has_another_key(const MonitorEvent& failure) const;
-    void try_next_way();
-    void try_next_address();
-    [[nodiscard]] const Endpoint& place_in_use() const;
+    void watch_name();
+    [[nodiscard]] std::string name_of(const Endpoint& address) const;
 
-    zmq::socket_t socket_;
-    Monitor monitor_;
+    zmq::context_t& context_;
+    const Purpose purpose_;
+    const std::string peer_;
     Endpoint endpoint_;
-    std::string peer_;
+    KeyPair own_;
+    LinkWaits waits_;
     Resolver& resolver_;
     Asker asker_;
     Refusals& refusals_;
-    bool named_;  // The endpoint has a host name that must be resolved.
-    Addresses addresses_;
+    Poller* poller_ = nullptr;
+    Attempts attempts_;
+    std::unique_ptr<Line> line_;  // The present attempt is one of these two.
+    std::optional<ModeProbe> probe_;
+    bool is_name_watched_ = false;
     bool unresolved_ = false;  // The name could not be resolved.
-    bool will_return_ = false;  // The connection broke, and ZeroMQ will try the same address again.
-    protocol::Time down_since_;
-    std::vector<Way> ways_;
-    std::size_t way_ = 0;
-    std::size_t failures_ = 0;  // Failed attempts since the connection was up.
-    protocol::Time retry_at_ = protocol::never;
-    Attempts attempts_{std::chrono::seconds{1}};
-    std::chrono::milliseconds retransmit_ = usual_retransmit;
-    protocol::Duration longest_attempt_{};  // To connect and to shake hands.
-    protocol::Duration pace_ = std::chrono::milliseconds{100};
-    Hindrance hindrance_;
-    std::int64_t max_unread_ = 0;  // 0 means no limit.
-    int fd_ = -1;  // The descriptor of a connection with a limit.
-    std::string open_;  // To which address ZeroMQ is connected or tries to connect; empty: none.
-    bool has_connected_ = false;  // TCP has connected since open().
-    bool up_ = false;
-    bool was_up_ = false;
+    bool has_been_up_ = false;
+    bool broke_ = false;
     bool refused_ = false;
-    bool is_for_worker_ = false;
 };
 
 }  // namespace bellwether::node

@@ -17,6 +17,14 @@ constexpr std::int64_t untaken_answer_bytes = std::int64_t{512} << 10U;
 // At this pace the subscriptions stay within what the publisher allows for pings (node/guard/account.hpp).
 constexpr std::chrono::milliseconds time_between_asks{200};
 
+constexpr Purpose for_heartbeats{zmq::socket_type::sub, set_subscriber_options, 0, " (heartbeats)"};
+constexpr Purpose for_votes{zmq::socket_type::dealer, set_dealer_options, untaken_answer_bytes, " (votes)"};
+
+Connection::Timing timing_between_nodes(const LinkWaits& waits) {
+    using namespace std::chrono_literals;
+    return {.waits = waits, .while_away = {20ms, 200ms}, .while_refused = {100ms, 200ms}};
+}
+
 }  // namespace
 
 std::string describe(const NodeConfig& peer) {
@@ -26,32 +34,22 @@ std::string describe(const NodeConfig& peer) {
 PeerLink::PeerLink(zmq::context_t& context, std::string_view cluster, const NodeConfig& peer, SecurityMode mode,
                    const KeyPair* own, const LinkWaits& waits, Decoder decoder, Resolver& resolver, Refusals& refusals)
     : id_{peer.id},
-      heartbeats_{context,  zmq::socket_type::sub, peer.heartbeat, describe(peer), ways_to(peer, mode),
-                  resolver, resolver.new_asker(),  refusals},
-      votes_{context,  zmq::socket_type::dealer, peer.vote, describe(peer), ways_to(peer, mode),
-             resolver, resolver.new_asker(),     refusals},
-      heartbeat_reader_{heartbeats_.socket()},
-      vote_reader_{votes_.socket()},
+      heartbeats_(context, for_heartbeats, {describe(peer), peer.heartbeat, ways_to(peer, mode)}, own,
+                  timing_between_nodes(waits), resolver, refusals),
+      votes_(context, for_votes, {describe(peer), peer.vote, ways_to(peer, mode)}, own, timing_between_nodes(waits),
+             resolver, refusals),
       decoder_{decoder},
       refusals_{refusals},
-      series_{cluster, peer.id} {
-    set_subscriber_options(heartbeats_.socket(), waits);
-    set_dealer_options(votes_.socket(), waits);
-    votes_.limit_unread(untaken_answer_bytes);
-    for (Connection* connection : {&heartbeats_, &votes_}) {
-        if (own != nullptr) show_own_key(connection->socket(), *own);
-        connection->connect(waits.retransmit);
-    }
-}
+      series_{cluster, peer.id} {}
 
 void PeerLink::watch_with(Poller& poller) {
-    for (PartReader* reader : {&heartbeat_reader_, &vote_reader_}) poller.watch(reader->readiness());
-    for (Connection* connection : {&heartbeats_, &votes_}) poller.watch(connection->monitor().readiness());
+    heartbeats_.watch_with(poller);
+    votes_.watch_with(poller);
 }
 
-void PeerLink::leave(Poller& poller) {
-    for (PartReader* reader : {&heartbeat_reader_, &vote_reader_}) poller.forget(reader->readiness());
-    for (Connection* connection : {&heartbeats_, &votes_}) poller.forget(connection->monitor().readiness());
+void PeerLink::leave() {
+    heartbeats_.leave();
+    votes_.leave();
 }
 
 bool PeerLink::receive(Inbox& inbox) {
@@ -65,9 +63,8 @@ bool PeerLink::receive(Inbox& inbox) {
 // The socket keeps only the newest heartbeat, but its descriptor reports the next one only after it was read until
 // empty.
 bool PeerLink::receive_heartbeat() {
-    std::size_t count = 0;
     for (int i = 0; i < heartbeats_per_turn; ++i) {
-        switch (heartbeat_reader_.read({&frame_, 1}, count)) {
+        switch (heartbeats_.read(frame_)) {
             case Read::message: take_heartbeat(); break;
             case Read::too_many: refuse_parts(); break;
             case Read::skipped: break;
@@ -106,17 +103,15 @@ void PeerLink::ask_for_list() {
     const protocol::Time now = clock_now();
     if (now < next_ask_) return;
     next_ask_ = now + time_between_asks;
-    heartbeats_.socket().set(zmq::sockopt::subscribe, "");
+    heartbeats_.line()->subscribe_again();
 }
 
 bool PeerLink::receive_answers(Inbox& inbox) {
-    std::size_t count = 0;
     for (int i = 0; i < answers_per_turn; ++i) {
-        const Read read = vote_reader_.read({&frame_, 1}, count);
+        const Read read = votes_.read(frame_);
         if (read == Read::nothing) return false;
         if (read == Read::too_many) refuse_parts();
         if (read != Read::message) continue;
-        votes_.credit(frame_);
         protocol::Message& message = inbox.draft();
         if (!decoder_.decode(frame_, message, votes_.peer()) || !is_peer(sender_of(message))) continue;
         if (is_answer(message)) {
@@ -148,10 +143,7 @@ void PeerLink::deliver_heartbeat(const EventSink& sink) {
     fresh_ = false;
 }
 
-bool PeerLink::send(std::span<const std::byte> frame) {
-    vote_reader_.touch();
-    return votes_.socket().send(zmq::buffer(frame.data(), frame.size()), zmq::send_flags::dontwait).has_value();
-}
+bool PeerLink::send(std::span<const std::byte> frame) { return votes_.send(frame); }
 
 void PeerLink::keep_deadline(protocol::Time now) {
     heartbeats_.keep_deadline(now);
@@ -178,10 +170,8 @@ void PeerLink::report_half_up(protocol::Time now) {
 }
 
 void PeerLink::change_keys(const NodeConfig& peer, SecurityMode mode, const KeyPair* own) {
-    for (Connection* connection : {&heartbeats_, &votes_}) {
-        if (own != nullptr) show_own_key(connection->socket(), *own);
-        connection->change_ways(ways_to(peer, mode), own != nullptr);
-    }
+    heartbeats_.change_keys(ways_to(peer, mode), own);
+    votes_.change_keys(ways_to(peer, mode), own);
 }
 
 Safety PeerLink::safety() const {
@@ -189,7 +179,7 @@ Safety PeerLink::safety() const {
         return (heartbeats_.is_up() && heartbeats_.is_plain() == plain) ||
                (votes_.is_up() && votes_.is_plain() == plain);
     };
-    Connection::Hindrance why = heartbeats_.hindrance();
+    Hindrance why = heartbeats_.hindrance();
     if (why.text.empty()) why = votes_.hindrance();
     if (why.text.empty() && !misdirection_.empty()) why = {protocol::LinkFault::other, misdirection_};
     return {.security = is_up_and(true)    ? "plain"
@@ -200,9 +190,8 @@ Safety PeerLink::safety() const {
 }
 
 void PeerLink::resolved(const Resolved& answer) {
-    for (Connection* connection : {&heartbeats_, &votes_}) {
-        if (connection->asker() == answer.asker) connection->resolved(answer);
-    }
+    heartbeats_.resolved(answer);
+    votes_.resolved(answer);
 }
 
 }  // namespace bellwether::node

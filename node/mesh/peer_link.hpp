@@ -14,7 +14,6 @@
 #include "node/config/config.hpp"
 #include "node/guard/curve.hpp"
 #include "node/guard/inbox.hpp"
-#include "node/guard/part_reader.hpp"
 #include "node/guard/refusals.hpp"
 #include "node/mesh/connection.hpp"
 #include "node/mesh/resolver.hpp"
@@ -38,7 +37,7 @@ public:
              const KeyPair* own, const LinkWaits& waits, Decoder decoder, Resolver& resolver, Refusals& refusals);
 
     void watch_with(Poller& poller);
-    void leave(Poller& poller);  // Call this before it ends.
+    void leave();  // Call this before it ends.
 
     // Reads both sockets. The newest heartbeat is kept here, all other messages go to the inbox. Returns whether it
     // stopped at the limit of a turn.
@@ -87,8 +86,6 @@ private:
     protocol::NodeId id_;
     Connection heartbeats_;
     Connection votes_;
-    PartReader heartbeat_reader_;
-    PartReader vote_reader_;
     Decoder decoder_;
     Refusals& refusals_;
     zmq::message_t frame_;

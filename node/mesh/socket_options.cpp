@@ -40,8 +40,9 @@ void set_connecting(zmq::socket_t& socket, const LinkWaits& waits) {
     socket.set(zmq::sockopt::heartbeat_ivl, count(waits.ping));
     socket.set(zmq::sockopt::heartbeat_timeout, count(waits.pong));
     socket.set(zmq::sockopt::heartbeat_ttl, count(2 * waits.ping));
-    socket.set(zmq::sockopt::reconnect_ivl, 10);
-    socket.set(zmq::sockopt::reconnect_ivl_max, 200);
+    // A socket dials once (node/mesh/attempts.hpp), and is closed long before this. With -1, which means never, ZeroMQ
+    // would drop what has arrived and is not read yet when the connection breaks.
+    socket.set(zmq::sockopt::reconnect_ivl, count(24h));
 }
 
 }  // namespace

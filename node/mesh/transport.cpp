@@ -166,7 +166,7 @@ private:
                 link++->second.move_to(*node->second);
                 continue;
             }
-            if (poller_ != nullptr) link->second.leave(*poller_);
+            link->second.leave();
             notes_.forget(link->first);
             link = links_.erase(link);
         }

@@ -16,10 +16,12 @@ void Poller::watch(SocketReadiness& readiness) {
     sockets_.push_back(&readiness);
 }
 
+void Poller::forget(int fd) {
+    if (::epoll_ctl(epoll_.get(), EPOLL_CTL_DEL, fd, nullptr) == 0) ready_.pop_back();
+}
+
 void Poller::forget(SocketReadiness& readiness) {
-    if (std::erase(sockets_, &readiness) == 0) return;
-    ::epoll_ctl(epoll_.get(), EPOLL_CTL_DEL, readiness.fd(), nullptr);
-    ready_.pop_back();
+    if (std::erase(sockets_, &readiness) > 0) forget(readiness.fd());
 }
 
 void Poller::watch(int fd, SocketReadiness* readiness) {

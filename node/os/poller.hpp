@@ -19,6 +19,7 @@ public:
     // Only wakes the loop. The owner of the descriptor must check whether there is something to read.
     void watch(int fd);
     void watch(SocketReadiness& readiness);
+    void forget(int fd);
     void forget(SocketReadiness& readiness);
 
     // Waits until a descriptor is readable or a socket has something to read. With `at_once` it only looks and does

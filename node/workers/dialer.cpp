@@ -105,7 +105,7 @@ void Dialer::choose_links() {
             ++link;
             continue;
         }
-        if (poller_ != nullptr) link->leave(*poller_);
+        link->leave();
         link = links_.erase(link);
     }
     for (const RosterVoter& place : places_) {

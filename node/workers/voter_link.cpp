@@ -20,15 +20,33 @@ namespace {
 
 constexpr int frames_of_a_voter_per_turn = protocol::max_elections;
 constexpr Duration least_between_questions = 250ms;
-// A handshake costs a voter a millisecond, and all workers may have the wrong key.
-constexpr Duration first_pause = 100ms;
-constexpr Duration longest_pause = 4s;
-constexpr Duration longest_spread = 2s;
-constexpr int time_for_last_messages_ms = 500;
+constexpr Duration most_between_questions = 4s;  // While no heartbeats are sent.
+constexpr std::chrono::milliseconds time_for_last_messages = 500ms;
 
 constexpr const char* get_newest_files =
     "give this worker the workers.toml and the workers.secret that `bellwether keygen --workers` wrote last, and "
     "reload it";
+
+void set_worker_options(zmq::socket_t& dealer, const LinkWaits& waits) {
+    set_dealer_options(dealer, waits);
+    dealer.set(zmq::sockopt::maxmsgsize, std::int64_t{protocol::max_roster_frame});
+}
+
+// The dialer logs the obstacles, with their remedies.
+constexpr Purpose for_a_worker{.type = zmq::socket_type::dealer,
+                               .set_options = set_worker_options,
+                               .max_unread = 2 * protocol::max_roster_frame,
+                               .logs_failures = false};
+
+Duration spread_of(const protocol::Params& params) { return std::min<Duration>(params.lease / 4, 2s); }
+
+Connection::Timing timing_of_a_worker(const protocol::Params& params) {
+    LinkWaits waits = link_waits(params);
+    waits.ping = {};  // The voter answers each heartbeat, so silence shows a dead connection.
+    const Duration pause = std::max<Duration>(spread_of(params), 20ms);
+    // A handshake costs a voter a millisecond, and all workers may have the wrong key.
+    return {.waits = waits, .while_away = {pause, pause}, .while_refused = {100ms, 4s}};
+}
 
 std::vector<Way> ways_to_place(const protocol::RosterVoter& place) {
     std::vector<Way> ways;
@@ -37,7 +55,7 @@ std::vector<Way> ways_to_place(const protocol::RosterVoter& place) {
     return ways;
 }
 
-Obstacle obstacle_of(const Connection::Hindrance& hindrance) {
+Obstacle obstacle_of(const Hindrance& hindrance) {
     switch (hindrance.fault) {
         case LinkFault::none: return {};
         case LinkFault::refuses_key:
@@ -46,8 +64,7 @@ Obstacle obstacle_of(const Connection::Hindrance& hindrance) {
                 fmt::format("{}; or list its key in [workers] of the mesh, and reload the voters", get_newest_files)};
         case LinkFault::wrong_key:
             return {hindrance.fault, "ends the handshake, probably because it has another key than this worker knows",
-                    fmt::format("{}. The same happens if a voter has too many connections, or is down behind a proxy",
-                                get_newest_files)};
+                    fmt::format("{}. The same happens if a voter has too many connections", get_newest_files)};
         case LinkFault::other_mode:
             return {hindrance.fault, hindrance.text, "write the address that `workers` of this voter has in the mesh"};
         case LinkFault::unresolved: return {hindrance.fault, hindrance.text, "make it resolve, in DNS or /etc/hosts"};
@@ -68,65 +85,26 @@ VoterLink::VoterLink(Shared& shared, const protocol::RosterVoter& place, const K
     : shared_{shared},
       id_{place.id},
       endpoint_{place.host, place.port},
-      connection_{
-          shared.context,  zmq::socket_type::dealer,    endpoint_,      "voter " + place.name, ways_to_place(place),
-          shared.resolver, shared.resolver.new_asker(), shared.refusals},
-      reader_{connection_.socket()},
-      pause_{first_pause} {
-    connection_.dial_for_worker();
-    connection_.limit_unread(2 * protocol::max_roster_frame);
-    show_own_key(connection_.socket(), own);
+      connection_(shared.context, for_a_worker, {"voter " + place.name, endpoint_, ways_to_place(place)}, &own,
+                  timing_of_a_worker(params), shared.resolver, shared.refusals) {
     set_timing(params);
-    connection_.connect(link_waits(params).retransmit);
 }
 
 VoterLink::~VoterLink() {
-    const int linger = is_open() ? time_for_last_messages_ms : 0;
-    (void)zmq_setsockopt(connection_.socket().handle(), ZMQ_LINGER, &linger, sizeof linger);
+    if (is_open()) connection_.line()->linger_at_end(time_for_last_messages);
 }
 
-void VoterLink::watch_with(Poller& poller) {
-    poller.watch(reader_.readiness());
-    poller.watch(connection_.monitor().readiness());
-}
-
-void VoterLink::leave(Poller& poller) {
-    poller.forget(reader_.readiness());
-    poller.forget(connection_.monitor().readiness());
-}
-
-// The voter answers each heartbeat, so silence shows a dead connection, and ZeroMQ need not ping.
 void VoterLink::set_timing(const protocol::Params& params) {
-    const Duration before = std::exchange(lease_, params.lease);
-    if (before == lease_) return;
-    LinkWaits waits = link_waits(params);
-    waits.ping = {};
-    patience_ = waits.pong;
-    spread_ = std::min(params.lease / 4, longest_spread);
-    zmq::socket_t& socket = connection_.socket();
-    set_dealer_options(socket, waits);
-    socket.set(zmq::sockopt::maxmsgsize, std::int64_t{protocol::max_roster_frame});
-    // ZeroMQ adds up to the same time again, at random.
-    socket.set(zmq::sockopt::reconnect_ivl, static_cast<int>(std::max<Duration>(spread_ / 2, 10ms) / 1ms));
-    socket.set(zmq::sockopt::reconnect_ivl_max, 0);
-    connection_.set_timing(waits.retransmit);
-    // ZeroMQ goes on with the options of its first attempt, which are too hasty now.
-    if (before != Duration{} && before < lease_ && !connection_.is_up()) {
-        connection_.begin_anew(clock_now() + up_to(spread_));
-    }
+    if (std::exchange(lease_, params.lease) == params.lease) return;
+    patience_ = link_waits(params).pong;
+    spread_ = spread_of(params);
+    connection_.set_timing(timing_of_a_worker(params));
 }
 
 void VoterLink::change_keys(const protocol::RosterVoter& place, const KeyPair* own) {
     const bool was_up = connection_.is_up();
-    if (own != nullptr) show_own_key(connection_.socket(), *own);
-    connection_.change_ways(ways_to_place(place), own != nullptr);
-    if (connection_.is_up()) return;
-    pause_ = first_pause;
-    if (was_up) shared_.inbox.add({.peer = id_});
-}
-
-Duration VoterLink::up_to(Duration most) {
-    return Duration{std::uniform_int_distribution<Duration::rep>{0, most.count()}(shared_.dice)};
+    connection_.change_keys(ways_to_place(place), own);
+    if (was_up && !connection_.is_up()) shared_.inbox.add({.peer = id_});
 }
 
 VoterLink::News VoterLink::receive(Time now) {
@@ -144,14 +122,9 @@ VoterLink::News VoterLink::receive(Time now) {
 
 void VoterLink::observe(Time now, News& news) {
     const bool was_up = connection_.is_up();
-    connection_.set_pace(pause_ / 2 + up_to(pause_ / 2));
     if (connection_.observe()) return begin_anew(now, news);
-    if (connection_.take_refusal()) {
-        news.has_failed = true;
-        pause_ = std::min(2 * pause_, longest_pause);
-    }
+    news.has_failed |= connection_.take_refusal();
     if (was_up || !connection_.is_up()) return;
-    pause_ = first_pause;
     unanswered_since_ = protocol::never;
     ask_at_ = now;
     signs_.reset();
@@ -161,21 +134,20 @@ void VoterLink::observe(Time now, News& news) {
 
 // All workers lose a voter at the same moment, so each waits another time.
 void VoterLink::begin_anew(Time now, News& news) {
-    connection_.begin_anew(now + up_to(spread_));
+    const Duration wait{std::uniform_int_distribution<Duration::rep>{0, spread_.count()}(shared_.dice)};
+    connection_.begin_anew(now + wait);
     if (supplied_.roster) shared_.inbox.add({.peer = id_});
     news.has_failed = true;
 }
 
 bool VoterLink::read(News& news) {
-    std::size_t count = 0;
     for (int i = 0; i < frames_of_a_voter_per_turn; ++i) {
-        const Read read = reader_.read({&frame_, 1}, count);
+        const Read read = connection_.read(frame_);
         if (read == Read::nothing) return false;
         if (read == Read::too_many) {
             shared_.refusals.report("parts_refused", connection_.peer(), "sent a message of several parts");
         }
         if (read != Read::message) continue;
-        connection_.credit(frame_);
         unanswered_since_ = protocol::never;
         protocol::RosterAnswer answer;
         const protocol::DecodeError error = read_answer({frame_.data<std::byte>(), frame_.size()}, answer);
@@ -253,17 +225,12 @@ void VoterLink::ask(Time now) {
     protocol::write_question(shared_.cluster, {supplied_.digest}, question);
     asked_at_ = now;
     const bool is_sent = send(question, now);
-    ask_at_ = now + (!is_sent ? least_between_questions : is_open() ? shared_.ask_every : longest_pause);
+    ask_at_ = now + (!is_sent ? least_between_questions : is_open() ? shared_.ask_every : most_between_questions);
 }
 
 bool VoterLink::send(std::span<const std::byte> frame, Time now) {
     unanswered_since_ = std::min(unanswered_since_, now);
-    reader_.touch();
-    return connection_.socket().send(zmq::buffer(frame.data(), frame.size()), zmq::send_flags::dontwait).has_value();
-}
-
-void VoterLink::resolved(const Resolved& answer) {
-    if (connection_.asker() == answer.asker) connection_.resolved(answer);
+    return connection_.send(frame);
 }
 
 bool VoterLink::is_at(const protocol::RosterVoter& place) const {

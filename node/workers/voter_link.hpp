@@ -12,7 +12,6 @@
 #include <zmq.hpp>
 
 #include "node/guard/inbox.hpp"
-#include "node/guard/part_reader.hpp"
 #include "node/mesh/connection.hpp"
 #include "node/os/poller.hpp"
 #include "node/workers/rosters.hpp"
@@ -55,8 +54,8 @@ public:
     VoterLink(const VoterLink&) = delete;
     VoterLink& operator=(const VoterLink&) = delete;
 
-    void watch_with(Poller& poller);
-    void leave(Poller& poller);  // Call this before it ends.
+    void watch_with(Poller& poller) { connection_.watch_with(poller); }
+    void leave() { connection_.leave(); }  // Call this before it ends.
 
     void set_timing(const protocol::Params& params);
     // Replaces the keys of the voter, and our own key unless `own` is null.
@@ -65,7 +64,7 @@ public:
     // Puts answers and LinkDown into the inbox. Call this at least once for each heartbeat, and at deadline().
     [[nodiscard]] News receive(protocol::Time now);
     [[nodiscard]] protocol::Time deadline() const { return connection_.deadline(); }
-    void resolved(const Resolved& answer);
+    void resolved(const Resolved& answer) { connection_.resolved(answer); }
 
     // Returns false if the queue is full. Only while is_open().
     [[nodiscard]] bool send(std::span<const std::byte> frame, protocol::Time now);
@@ -97,18 +96,15 @@ private:
     void take_message();
     void note(const protocol::WorkerAnswer& answer);
     void ask(protocol::Time now);
-    [[nodiscard]] protocol::Duration up_to(protocol::Duration most);
 
     Shared& shared_;
     const protocol::NodeId id_;
     const Endpoint endpoint_;
     Connection connection_;
-    PartReader reader_;
     zmq::message_t frame_;
     protocol::Duration lease_{};  // From which the next two follow.
     protocol::Duration spread_{};  // Of the next attempt, after a connection has broken.
     protocol::Duration patience_{};  // For any answer.
-    protocol::Duration pause_{};  // After the next refused handshake.
     protocol::Time unanswered_since_ = protocol::never;
     protocol::Time asked_at_ = protocol::long_ago;
     protocol::Time ask_at_ = protocol::long_ago;

@@ -30,7 +30,7 @@ std::string remedy_for_running(const Status& status, const PeerStatus& peer) {
                " into the file of all hosts, and run `bellwether reload` on each";
     };
     switch (peer.link_fault) {
-        case LinkFault::wrong_key:  // A daemon without keys often hangs up in the same way.
+        case LinkFault::wrong_key:  // Up to 0.5.0 a node often says so of a peer without keys, too.
             return match_keys_of(peer.name) + ". If " + peer.name + " runs without keys, " + match_modes;
         case LinkFault::refuses_key: return match_keys_of(status.name);
         case LinkFault::hangs: return "let the daemon of " + peer.name + " go on, or restart it";
@@ -42,7 +42,8 @@ std::string remedy_for_running(const Status& status, const PeerStatus& peer) {
 // A host that is up refuses the connection if its daemon does not run.
 std::string remedy_for_silent(const Status& status, const PeerStatus& peer, bool runs) {
     if (peer.link_fault == LinkFault::unresolved) return "make that name resolve again, in DNS or /etc/hosts";
-    if (peer.hindrance == speaks_no_protocol) {  // To a node without keys, a peer with keys often looks like this.
+    // To a node of 0.5.0 or older without keys, a peer with keys often looks like this.
+    if (peer.hindrance.starts_with(speaks_no_protocol)) {
         return "see that the daemon of " + peer.name + " runs at its address in the file. If it does, " + match_modes;
     }
     if (runs) return "repair the connection from " + status.name + " to " + peer.name;

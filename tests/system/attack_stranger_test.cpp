@@ -268,8 +268,7 @@ protected:
 
 TEST_F(AnImpostorInRealTime, InPlainTextIsNotSpokenTo) {
     take_the_place_of_bravo([](zmq::socket_t&) {});
-    // libzmq often hangs up before its greeting has named its mechanism.
-    await_hindrance("^takes connections in plain text only|^wrong key");
+    await_hindrance("^takes connections in plain text only");
 }
 
 TEST_F(AnImpostorInRealTime, WithAnotherKeyIsNotSpokenTo) {

@@ -16,10 +16,10 @@ TEST(TheAddressesOfAPeer, AreTriedInTurn) {
     EXPECT_FALSE(addresses.is_known());
     EXPECT_TRUE(addresses.take({"10.0.0.1", "10.0.0.2"}, some_port));
     EXPECT_EQ(addresses.present(), (Endpoint{"10.0.0.1", some_port}));
-    EXPECT_FALSE(addresses.miss());
+    addresses.turn_to_next();
     EXPECT_EQ(addresses.present(), (Endpoint{"10.0.0.2", some_port}));
     EXPECT_FALSE(addresses.take({"10.0.0.2", "10.0.0.1"}, some_port));
-    EXPECT_TRUE(addresses.miss());
+    addresses.turn_to_next();
     EXPECT_EQ(addresses.present(), (Endpoint{"10.0.0.1", some_port}));
 }
 
@@ -29,17 +29,16 @@ TEST(TheAddressesOfAPeer, IncludeTheFormerOneUntilANewOneAnswers) {
     addresses.confirm();
     addresses.keep_former(/*present_answers=*/true);
     EXPECT_FALSE(addresses.take({"10.0.0.1"}, other_port));
-    EXPECT_TRUE(addresses.is_former());
-    (void)addresses.miss();
+    EXPECT_TRUE(addresses.is_former(addresses.present()));
+    addresses.turn_to_next();
     EXPECT_EQ(addresses.present(), (Endpoint{"10.0.0.1", other_port}));
-    (void)addresses.miss();
-    EXPECT_TRUE(addresses.is_former());
+    addresses.turn_to_next();
+    EXPECT_TRUE(addresses.is_former(addresses.present()));
     addresses.confirm();  // It was restarted with the old file.
-    EXPECT_TRUE(addresses.are_several());
-    (void)addresses.miss();
+    EXPECT_EQ(addresses.count(), 2U);
+    addresses.turn_to_next();
     addresses.confirm();
-    EXPECT_FALSE(addresses.has_former());
-    EXPECT_FALSE(addresses.are_several());
+    EXPECT_EQ(addresses.count(), 1U);
 }
 
 TEST(TheAddressesOfAPeer, KeepTheOneThatAnsweredWhenTheEndpointChangesAgain) {
@@ -47,15 +46,15 @@ TEST(TheAddressesOfAPeer, KeepTheOneThatAnsweredWhenTheEndpointChangesAgain) {
     ASSERT_TRUE(addresses.take({"10.0.0.1"}, some_port));
     addresses.keep_former(/*present_answers=*/true);
     EXPECT_FALSE(addresses.take({"10.0.0.2"}, some_port));
-    (void)addresses.miss();
+    addresses.turn_to_next();
     addresses.keep_former(/*present_answers=*/false);
     EXPECT_TRUE(addresses.take({"10.0.0.3"}, some_port));
     EXPECT_EQ(addresses.present(), (Endpoint{"10.0.0.3", some_port}));
-    (void)addresses.miss();
+    addresses.turn_to_next();
     EXPECT_EQ(addresses.present(), (Endpoint{"10.0.0.1", some_port}));
     addresses.keep_former(/*present_answers=*/true);
     EXPECT_FALSE(addresses.take({"10.0.0.1"}, some_port));  // The old file is back.
-    EXPECT_FALSE(addresses.has_former());
+    EXPECT_FALSE(addresses.is_former(addresses.present()));
 }
 
 }  // namespace

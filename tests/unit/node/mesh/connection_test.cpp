@@ -24,24 +24,38 @@ using tests::eventually;
 
 class ConnectionInRealTime : public ::testing::Test {
 protected:
-    // Lets answers of the resolver through until a message comes.
+    // A turn of the loop, in which nothing is read. Returns whether the connection broke.
+    bool turn(Connection& connection) {
+        for (const Resolved& answer : resolver.take()) connection.resolved(answer);
+        const bool broke = connection.observe();
+        connection.keep_deadline(clock_now());
+        return broke;
+    }
+
     bool hears(Connection& connection) {
         return eventually([&] {
-            for (const Resolved& answer : resolver.take()) connection.resolved(answer);
-            (void)connection.observe();
-            (void)peer.send(zmq::str_buffer("x"), zmq::send_flags::dontwait);
-            zmq::message_t frame;
-            return connection.socket().recv(frame, zmq::recv_flags::dontwait).has_value();
+            turn(connection);
+            return connection.is_up() && has_heard(connection);
         });
     }
 
     // The events of its handshake wait to be observed when this returns.
     bool hears_unobserved(Connection& connection) {
-        return eventually([&] {
-            (void)peer.send(zmq::str_buffer("x"), zmq::send_flags::dontwait);
-            zmq::message_t frame;
-            return connection.socket().recv(frame, zmq::recv_flags::dontwait).has_value();
-        });
+        return eventually([&] { return has_heard(connection); });
+    }
+
+    bool has_heard(Connection& connection) {
+        (void)peer.send(zmq::str_buffer("x"), zmq::send_flags::dontwait);
+        zmq::message_t frame;
+        return connection.read(frame) == Read::message;
+    }
+
+    bool comes_up(Connection& connection) {
+        return eventually([&] { return !turn(connection) && connection.is_up(); });
+    }
+
+    bool says(Connection& connection, const std::string& hindrance) {
+        return eventually([&] { return !turn(connection) && connection.hindrance().text == hindrance; });
     }
 
     // Once the one before it has gone.
@@ -51,11 +65,17 @@ protected:
     }
 
     [[nodiscard]] Connection connect(const std::string& host) {
-        return Connection{context, zmq::socket_type::dealer, {host, port}, "peer 2 (n2)", {Way{}}, resolver, 1,
+        return Connection{context,
+                          purpose,
+                          {"peer 2 (n2)", {host, port}, {Way{}}},
+                          nullptr,
+                          {tests::patient_waits, {20ms, 20ms}, {100ms, 100ms}},
+                          resolver,
                           refusals};
     }
 
     const std::uint16_t port = tests::free_port();
+    Purpose purpose{zmq::socket_type::dealer, set_dealer_options, 1024, " (votes)"};
     zmq::context_t context;
     Refusals refusals;
     // A question to it may outlive the resolver, and so this test.
@@ -79,21 +99,18 @@ protected:
 TEST_F(ConnectionInRealTime, ANameThatCannotBeResolvedIsTriedAgain) {
     TcpPort{{"127.0.0.1", port}, "a test"}.serve(peer);
     Connection connection = connect("node-2.example");
-    connection.connect();
     ASSERT_TRUE(eventually([&] {
         for (const Resolved& answer : resolver.take()) connection.resolved(answer);
         return refusals.of("names_unresolved") > 0;
     }));
     answer_with({"127.0.0.1"});
     EXPECT_TRUE(hears(connection));
-    resolver.rest(1);
 }
 
 TEST_F(ConnectionInRealTime, APeerThatMovesIsFound) {
     answer_with({"127.0.0.2"});
     TcpPort{{"127.0.0.3", port}, "a test"}.serve(peer);
     Connection connection = connect("node-2.example");
-    connection.connect();
     ASSERT_TRUE(eventually([&] {
         const auto answers = resolver.take();
         for (const Resolved& answer : answers) connection.resolved(answer);
@@ -101,16 +118,13 @@ TEST_F(ConnectionInRealTime, APeerThatMovesIsFound) {
     }));
     answer_with({"127.0.0.3"});
     EXPECT_TRUE(hears(connection));
-    resolver.rest(1);
 }
 
 TEST_F(ConnectionInRealTime, EveryAddressOfAHostIsTried) {
     answer_with({"127.0.0.2", "127.0.0.3", "127.0.0.4"});
     TcpPort{{"127.0.0.3", port}, "a test"}.serve(peer);
     Connection connection = connect("node-2.example");
-    connection.connect();
     EXPECT_TRUE(hears(connection));
-    resolver.rest(1);
 }
 
 TEST_F(ConnectionInRealTime, TheAddressThatWorkedLastIsTriedBeforeTheOthers) {
@@ -118,7 +132,6 @@ TEST_F(ConnectionInRealTime, TheAddressThatWorkedLastIsTriedBeforeTheOthers) {
     std::optional<TcpPort> there{std::in_place, Endpoint{"127.0.0.3", port}, "a test"};
     there->serve(peer);
     Connection connection = connect("node-2.example");
-    connection.connect();
     ASSERT_TRUE(hears(connection));
     // Somebody else is at the other address now, and whoever went there would stay.
     zmq::socket_t other{context, zmq::socket_type::dealer};
@@ -130,48 +143,65 @@ TEST_F(ConnectionInRealTime, TheAddressThatWorkedLastIsTriedBeforeTheOthers) {
         return connection.observe();
     }));
     EXPECT_TRUE(hears(connection));
-    resolver.rest(1);
 }
 
 TEST_F(ConnectionInRealTime, SaysWhatKeepsItDown) {
-    Connection nameless = connect("node-2.example");
-    nameless.connect();
-    ASSERT_TRUE(eventually([&] {
-        for (const Resolved& answer : resolver.take()) nameless.resolved(answer);
-        return nameless.hindrance().text == "the host name node-2.example cannot be resolved";
-    }));
-    resolver.rest(1);
+    {
+        Connection nameless = connect("node-2.example");
+        EXPECT_TRUE(says(nameless, "the host name node-2.example cannot be resolved"));
+    }
     Connection alone = connect("127.0.0.1");
-    alone.connect();
     EXPECT_EQ(alone.hindrance().text, "");
+    EXPECT_TRUE(says(alone, "cannot reach tcp://127.0.0.1:" + std::to_string(port) + " (votes): connection refused"));
+}
+
+TEST_F(ConnectionInRealTime, NamesTheAddressThatFailsAndGoesOnToTheNext) {
+    answer_with({"127.0.0.2", "127.0.0.3"});
+    zmq::socket_t other{context, zmq::socket_type::dealer};
+    other.set(zmq::sockopt::plain_server, true);  // A mechanism that no node has.
+    TcpPort{{"127.0.0.2", port}, "a test"}.serve(other);
+    Connection connection = connect("node-2.example");
     EXPECT_TRUE(eventually([&] {
-        (void)alone.observe();
-        return alone.hindrance().text ==
-               "cannot reach tcp://127.0.0.1:" + std::to_string(port) + " (votes): connection refused";
+        turn(connection);
+        return connection.hindrance().text.ends_with(", at tcp://127.0.0.2:" + std::to_string(port));
     }));
+    TcpPort{{"127.0.0.3", port}, "a test"}.serve(peer);
+    EXPECT_TRUE(hears(connection));
 }
 
 TEST_F(ConnectionInRealTime, KnowsANameThatLeadsBackToThisHost) {
     answer_with({"127.0.1.1"});
     Connection connection = connect("node-2.example");
     EXPECT_EQ(connection.misdirection(), "");
-    connection.connect();
     EXPECT_TRUE(eventually([&] {
         for (const Resolved& answer : resolver.take()) connection.resolved(answer);
         return connection.misdirection() ==
                "the name node-2.example resolves to this host itself, 127.0.1.1: check /etc/hosts";
     }));
-    resolver.rest(1);
 }
 
 TEST_F(ConnectionInRealTime, AConnectionThatBreaksIsSeenOnce) {
     TcpPort{{"127.0.0.1", port}, "a test"}.serve(peer);
     Connection connection = connect("127.0.0.1");
-    connection.connect();
     ASSERT_TRUE(hears(connection));
     peer.close();
     EXPECT_TRUE(eventually([&] { return connection.observe(); }));
     EXPECT_FALSE(connection.observe());
+}
+
+TEST_F(ConnectionInRealTime, TheLastHeartbeatOfAPeerIsReadAfterTheBreak) {
+    const tests::RawListener listener{port};
+    purpose = {zmq::socket_type::sub, set_subscriber_options};
+    Connection connection = connect("127.0.0.1");
+    {
+        tests::RawPeer other_end = listener.accept();
+        ASSERT_TRUE(other_end.shake_hands("PUB"));
+        ASSERT_TRUE(comes_up(connection));
+        other_end.say(tests::zmtp_frame_head(3) + "bye");
+    }
+    ASSERT_TRUE(eventually([&] { return connection.observe(); }));
+    zmq::message_t frame;
+    EXPECT_EQ(connection.read(frame), Read::message);
 }
 
 TEST_F(ConnectionInRealTime, APeerThatIsAnotherOneIsTriedAgainUntilItIsTheRightOne) {
@@ -179,24 +209,11 @@ TEST_F(ConnectionInRealTime, APeerThatIsAnotherOneIsTriedAgainUntilItIsTheRightO
     peer.set(zmq::sockopt::plain_server, true);
     TcpPort{{"127.0.0.1", port}, "a test"}.serve(peer);
     Connection connection = connect("127.0.0.1");
-    connection.connect();
-    EXPECT_GT(connection.deadline(), clock_now() + 100ms);
-    protocol::Time last_look{};
-    ASSERT_TRUE(eventually([&] {
-        last_look = clock_now();
-        (void)connection.observe();
-        return refusals.of("handshakes_failed") == 1;
-    }));
+    ASSERT_TRUE(eventually([&] { return !turn(connection) && refusals.of("handshakes_failed") > 0; }));
     EXPECT_NE(connection.hindrance().text, "");
-    EXPECT_GE(connection.deadline(), last_look + 50ms);
-    EXPECT_LE(connection.deadline(), clock_now() + 100ms);
     peer = zmq::socket_t{context, zmq::socket_type::dealer};
     bind_tcp_soon(peer);
-    ASSERT_TRUE(eventually([&] {
-        connection.keep_deadline(clock_now());
-        (void)connection.observe();
-        return connection.is_up();
-    }));
+    ASSERT_TRUE(comes_up(connection));
     EXPECT_EQ(connection.hindrance().text, "");
     EXPECT_EQ(connection.deadline(), protocol::never);
 }
@@ -204,24 +221,19 @@ TEST_F(ConnectionInRealTime, APeerThatIsAnotherOneIsTriedAgainUntilItIsTheRightO
 TEST_F(ConnectionInRealTime, AWayThatIsNoneAnyMoreIsLeft) {
     TcpPort{{"127.0.0.1", port}, "a test"}.serve(peer);
     Connection connection = connect("127.0.0.1");
-    connection.connect();
     ASSERT_TRUE(hears(connection));
-    ASSERT_TRUE(eventually([&] {
-        (void)connection.observe();
-        return connection.is_up();
-    }));
-    connection.change_ways({Way{}, Way{"another"}}, true);
+    const KeyPair own;
+    connection.change_keys({Way{}, Way{"another"}}, &own);
     EXPECT_TRUE(connection.is_up());
-    connection.change_ways({}, false);
+    connection.change_keys({}, nullptr);
     EXPECT_FALSE(connection.is_up());
-    connection.change_ways({Way{}}, false);
+    connection.change_keys({Way{}}, nullptr);
     EXPECT_TRUE(hears(connection));
 }
 
 TEST_F(ConnectionInRealTime, TheHandshakeOfAClosedAttemptDoesNotCount) {
     TcpPort{{"127.0.0.1", port}, "a test"}.serve(peer);
     Connection connection = connect("127.0.0.1");
-    connection.connect();
     ASSERT_TRUE(hears_unobserved(connection));
     const protocol::Time later = clock_now() + 1h;
     connection.begin_anew(later);
@@ -233,7 +245,6 @@ TEST_F(ConnectionInRealTime, TheHandshakeOfAClosedAttemptDoesNotCount) {
 TEST_F(ConnectionInRealTime, TheHandshakeOfAClosedAttemptDoesNotCountForTheNextOne) {
     TcpPort{{"127.0.0.1", port}, "a test"}.serve(peer);
     Connection connection = connect("127.0.0.1");
-    connection.connect();
     ASSERT_TRUE(hears_unobserved(connection));
     connection.move_to({"127.0.0.1", tests::free_port()});
     (void)connection.observe();
@@ -241,36 +252,27 @@ TEST_F(ConnectionInRealTime, TheHandshakeOfAClosedAttemptDoesNotCountForTheNextO
     EXPECT_NE(connection.deadline(), protocol::never);
 }
 
-TEST_F(ConnectionInRealTime, DialsAgainAtItsDeadlineIfZeroMqHasGivenUp) {
+TEST_F(ConnectionInRealTime, DialsAgainAfterAFrameThatIsTooLarge) {
     const tests::RawListener listener{port};
     Connection connection = connect("127.0.0.1");
-    connection.socket().set(zmq::sockopt::maxmsgsize, std::int64_t{1024});
-    connection.connect();
     tests::RawPeer first = listener.accept();
     ASSERT_TRUE(first.shake_hands("DEALER"));
-    const auto is_up = [&] {
-        (void)connection.observe();
-        return connection.is_up();
-    };
-    ASSERT_TRUE(eventually(is_up));
-    first.say(tests::zmtp_frame_head(2048));  // ZeroMQ hangs up, and does not dial again.
+    ASSERT_TRUE(comes_up(connection));
+    first.say(tests::zmtp_frame_head(1U << 20U));  // ZeroMQ hangs up.
     ASSERT_TRUE(eventually([&] { return connection.observe(); }));
     ASSERT_NE(connection.deadline(), protocol::never);
     connection.keep_deadline(connection.deadline());
     tests::RawPeer second = listener.accept();
     ASSERT_TRUE(second.shake_hands("DEALER"));
-    EXPECT_TRUE(eventually(is_up));
+    EXPECT_TRUE(comes_up(connection));
 }
 
 TEST_F(ConnectionInRealTime, PutsNoLimitOnADescriptorThatIsClosedByNow) {
     const tests::RawListener listener{port};
     Connection connection = connect("127.0.0.1");
-    connection.socket().set(zmq::sockopt::maxmsgsize, std::int64_t{1024});
-    connection.limit_unread(1024);
-    connection.connect();
     tests::RawPeer other_end = listener.accept();
     ASSERT_TRUE(other_end.shake_hands("DEALER"));
-    other_end.say(tests::zmtp_frame_head(2048));  // ZeroMQ hangs up.
+    other_end.say(tests::zmtp_frame_head(1U << 20U));  // ZeroMQ hangs up.
     ASSERT_TRUE(other_end.is_hung_up_on());
     const std::size_t watched = watched_from(0);
     (void)connection.observe();

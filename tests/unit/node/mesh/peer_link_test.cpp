@@ -33,6 +33,7 @@ protected:
         std::vector<protocol::Event> events;
         const auto sink = [&](const protocol::Event& event) { events.push_back(event); };
         (void)link.receive(inbox);
+        link.keep_deadline(clock_now());
         inbox.deliver(sink);
         link.deliver_heartbeat(sink);
         return events;
@@ -51,6 +52,7 @@ protected:
     void answer(const std::vector<std::byte>& frame) {
         zmq::message_t route;
         ASSERT_TRUE(eventually([&] {
+            (void)take();
             (void)link.send(frame_of(tests::request_of({1})));
             return router.recv(route, zmq::recv_flags::dontwait).has_value();
         }));
@@ -145,7 +147,6 @@ TEST_F(PeerLinkInRealTime, SaysWhichPortIsClosedWhereTheOtherIsOpen) {
     router.close();
     EXPECT_TRUE(eventually([&] {
         (void)take();
-        link.keep_deadline(clock_now());
         return refusals.of("ports_unreachable") == 1;
     }));
     EXPECT_EQ(link.safety().hindrance, "cannot reach " + peer.vote.str() + " (votes): connection refused");

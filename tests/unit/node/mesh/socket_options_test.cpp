@@ -48,8 +48,7 @@ protected:
         EXPECT_EQ(socket.get(zmq::sockopt::heartbeat_ivl), 1000);
         EXPECT_EQ(socket.get(zmq::sockopt::heartbeat_timeout), 600);
         EXPECT_EQ(socket.get(zmq::sockopt::heartbeat_ttl), 2000);
-        EXPECT_EQ(socket.get(zmq::sockopt::reconnect_ivl), 10);
-        EXPECT_EQ(socket.get(zmq::sockopt::reconnect_ivl_max), 200);
+        EXPECT_EQ(socket.get(zmq::sockopt::reconnect_ivl), 24h / 1ms);
     }
 
     zmq::context_t context;

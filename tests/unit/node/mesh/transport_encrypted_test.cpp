@@ -148,6 +148,9 @@ TEST_F(EncryptedMeshInRealTime, NobodyIsSpokenToInPlainText) {
     }));
     EXPECT_EQ(first.transport->safety_of(two)->security, "none");
     EXPECT_EQ(plain.transport->safety_of(one)->security, "none");
+    EXPECT_EQ(first.transport->safety_of(two)->hindrance.find("wrong key"), std::string::npos);
+    EXPECT_TRUE(says(first, two, "takes connections in plain text only"));
+    EXPECT_TRUE(says(plain, one, "takes encrypted connections only"));
 }
 
 // libzmq often hangs up before its greeting has named its mechanism. This peer sends all of it at once.

@@ -1,0 +1,26 @@
+// Says in words why there is no connection to a peer.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "node/mesh/attempts.hpp"
+#include "protocol/status/status.hpp"
+
+namespace bellwether::node {
+
+struct Hindrance {
+    protocol::LinkFault fault{};
+    std::string text{};
+};
+
+// `name` is the host as the configuration has it.
+[[nodiscard]] Hindrance hindrance_of_handshake(const Failure& failure, const std::string& name);
+
+// "cannot reach PLACE: connection refused". Without a failure it gives no reason.
+[[nodiscard]] Hindrance hindrance_of_reaching(const std::optional<Failure>& failure, const std::string& place);
+
+// Explains that the name leads to this host itself; empty if it does not, or is no name.
+[[nodiscard]] std::string misdirection_of(const std::string& name, const std::string& address);
+
+}  // namespace bellwether::node
