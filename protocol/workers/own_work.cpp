@@ -41,7 +41,10 @@ void OwnWork::join(Time now, const Setup& setup, SessionId id, const SessionJoin
     if (work.sessions++ == 0) work.shards = wish.shards;
     work.is_service = wish.is_service || wish.shards != 0;
     work.was_stopped = false;
-    seats_[id] = {.work = name, .shard = shard ? shard->shard : std::uint16_t{}, .is_of_package = wish.is_of_package};
+    seats_[id] = {.work = name,
+                  .shards = wish.shards,
+                  .shard = shard ? shard->shard : std::uint16_t{},
+                  .is_of_package = wish.is_of_package};
 }
 
 void OwnWork::hear(Time now, const SessionEvent& event) {
@@ -118,9 +121,12 @@ bool OwnWork::is_kept(const Work& work, Time now) {
 void OwnWork::note_wait(Time now, SessionId id, bool may_lead, bool is_paused) {
     const auto seat = seats_.find(id);
     if (seat == seats_.end()) return;
-    TrackRecord& record = works_.at(seat->second.work).record;
-    if (may_lead) record.note_offer(now);
-    if (is_paused) record.note_pause(now);
+    Work& work = works_.at(seat->second.work);
+    if (may_lead) {
+        work.shards = seat->second.shards;  // A process with another count may have started beside the last one.
+        work.record.note_offer(now);
+    }
+    if (is_paused) work.record.note_pause(now);
 }
 
 void OwnWork::expect_trial(Time now, const ElectionName& set) {

@@ -36,6 +36,7 @@ private:
     };
     struct Seat {
         ElectionName work{};
+        std::uint16_t shards{};
         std::uint16_t shard{};
         bool is_of_package{};
         bool runs{};
