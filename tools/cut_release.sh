@@ -62,7 +62,7 @@ tools/install-dependencies.sh --ci
 tools/client_packages.sh "$files"
 .ci/run --full
 tests/release/run.sh
-tests/platforms/run.sh upgrade systemd compose kubernetes deployment # The line above has tried the archive.
+tests/platforms/run.sh upgrade systemd compose kubernetes deployment rollout # The line above has tried the archive.
 for arch in amd64 arm64; do tools/release.sh "$arch"; done
 tools/package.sh
 cp build/archives/*.tar.gz build/package/*.deb "$files"
