@@ -74,7 +74,10 @@ bool Connection::observe() {
 
 void Connection::hear(std::uint64_t attempt, Report report) {
     const bool was_up = is_up();
-    note(attempts_.hear(clock_now(), attempt, report));
+    const Attempts::Outcome outcome = attempts_.hear(clock_now(), attempt, report);
+    // At once, as the next way may hang for longer than a first boot waits (14.6).
+    refused_ |= outcome.has_failed_handshake && report == Report::key_refused && misdirection().empty();
+    note(outcome);
     broke_ |= was_up && !is_up();
     if (was_up || !is_up()) return;
     if (std::exchange(has_been_up_, true)) refusals_.count("reconnects");
@@ -116,7 +119,8 @@ void Connection::open(const Attempt& attempt) {
         } else {
             line_ = std::make_unique<Line>(context_, purpose_, waits_, own_, attempt);
         }
-    } catch (const std::exception&) {  // As when no descriptor is left. The next attempt may have one.
+    } catch (const std::exception& error) {  // As when no descriptor is left. The next attempt may have one.
+        refusals_.report("handshakes_failed", peer_, std::string{"cannot open a socket: "} + error.what());
         return hear(attempt.number, Report::not_connected);
     }
     if (poller_ != nullptr) watch_with(*poller_);

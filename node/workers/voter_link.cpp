@@ -64,7 +64,7 @@ Obstacle obstacle_of(const Hindrance& hindrance) {
                 fmt::format("{}; or list its key in [workers] of the mesh, and reload the voters", get_newest_files)};
         case LinkFault::wrong_key:
             return {hindrance.fault, "ends the handshake, probably because it has another key than this worker knows",
-                    fmt::format("{}. The same happens if a voter has too many connections", get_newest_files)};
+                    std::string{get_newest_files}};
         case LinkFault::other_mode:
             return {hindrance.fault, hindrance.text, "write the address that `workers` of this voter has in the mesh"};
         case LinkFault::unresolved: return {hindrance.fault, hindrance.text, "make it resolve, in DNS or /etc/hosts"};
