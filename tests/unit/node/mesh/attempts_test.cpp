@@ -120,8 +120,8 @@ TEST_F(AttemptsOfAConnection, EndAtTheirDeadlineIfNothingIsReported) {
 TEST_F(AttemptsOfAConnection, PauseLongerWhileThePeerRefusesThanWhileItIsAway) {
     begin({"a"});
     for (int i = 0; i < 7; ++i) report(Report::key_refused);
-    const protocol::Duration refused = wait();
-    EXPECT_TRUE(refused >= 2s && refused <= 4s);
+    const protocol::Duration turned_away = wait();
+    EXPECT_TRUE(turned_away >= 2s && turned_away <= 4s);
     report(Report::not_connected);
     EXPECT_LE(wait(), 200ms);
 }
