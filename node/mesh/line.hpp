@@ -41,7 +41,7 @@ public:
     // What has happened since the last call.
     [[nodiscard]] std::vector<Report> take_reports();
 
-    // Reads a message of one part. What has arrived can still be read after the connection has broken.
+    // Reads a message of one part. Messages that have arrived stay readable after the connection breaks.
     [[nodiscard]] Read read(zmq::message_t& frame);
     // Returns false if there is no connection or its queue is full.
     [[nodiscard]] bool send(std::span<const std::byte> frame);

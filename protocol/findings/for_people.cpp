@@ -37,7 +37,7 @@ Findings with_each_fault_once(Findings found) {
 // A consequence that names no election concerns the whole host.
 bool follows_from(const Finding& effect, const Finding& cause) {
     const auto is_stopped = [&](const ElectionName& name) { return std::ranges::count(cause.stops, name) > 0; };
-    // Work that fails explains its own failures and its lack of a leader, and nothing else does the former.
+    // Failed runs follow only from work that fails. Such work also explains why its own elections have no leader.
     const bool is_of_work = cause.code == "job_failed";
     const bool may_follow = effect.gist.empty() ? effect.may_follow && is_of_work == (effect.code == "job_failed")
                                                 : !is_of_work || !effect.elections.empty();

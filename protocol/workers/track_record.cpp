@@ -8,7 +8,7 @@ namespace bellwether::protocol {
 // --- Runs ---
 
 void TrackRecord::begin(Time now, std::uint16_t shard, Duration lateness) {
-    end(now, shard);  // A hand-over has failed, and it goes on under a new token.
+    end(now, shard);  // After a failed hand-over, the shard goes on under a new token.
     const bool is_trial = asks(now);
     runs_[shard] = {.began = now,
                     .lateness = lateness,
@@ -22,7 +22,7 @@ void TrackRecord::end(Time now, std::uint16_t shard) {
     if (runs_.erase(shard) > 0) active_at_ = now;
 }
 
-// Short runs count together.
+// Runs that end without an error count together, so a function that returns soon still passes its trial.
 void TrackRecord::succeed(Time now, std::uint16_t shard) {
     end(now, shard);
     succeeds_since_ = std::min(succeeds_since_, now);
@@ -55,7 +55,7 @@ void TrackRecord::fail(Time now, std::uint16_t shard, std::string how) {
     const Duration ran = now < run.began + early() ? now - run.began - run.lateness : Duration{};
     if (!is_only_shard) longest_early_run_ = std::max(longest_early_run_, ran);
     if (is_excused(now, run, is_only_shard)) return;
-    if (run.is_last_resort) {  // 25.3. It is no worse than the others: the work fails everywhere.
+    if (run.is_last_resort) {  // 25.3. The work fails everywhere, so this host is no worse than the others.
         longest_early_run_ = ran;
         wait_ = {};
     }
@@ -117,7 +117,7 @@ bool TrackRecord::has_faded(Time now) const {
     return standing_ == Standing::fails && runs_.empty() && now >= active_at_ + memory();
 }
 
-// After that, a voter gets the same time to promise a trial as for a new worker.
+// When a failure has faded, a voter gets the same time to promise a trial as for a new worker.
 Time TrackRecord::trial_expected_until(Time now) const {
     return has_faded(now) ? std::max(trial_expected_until_, active_at_ + memory() + early()) : trial_expected_until_;
 }

@@ -1,4 +1,4 @@
-# Who may connect to the pods of statefulset.yaml. It needs a cluster network that enforces policies.
+# Limits the connections to the pods of statefulset.yaml. It needs a cluster network that enforces policies.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
