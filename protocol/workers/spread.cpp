@@ -38,6 +38,8 @@ bool stands_in_any(const Bidder& bidder) {
     return std::ranges::any_of(bidder.bids, [](const Bid& bid) { return bid.stands != Stands::none; });
 }
 
+bool is_retry(const Bid& bid) { return bid.has_failed && bid.eligible != Eligible::no && bid.stands == Stands::none; }
+
 bool is_reliable(const Shareholder& worker) { return worker.is_trusted && worker.standing != Standing::fails; }
 
 }  // namespace
@@ -49,6 +51,7 @@ void Spread::hear(Time now, Incarnation life, Bidder bidder) {
         entry.doubted_until = std::max(entry.doubted_until, now + std::min(bidder.lease, time_to_withdraw));
     }
     entry.fails_since = bidder.standing == Standing::fails ? std::min(entry.fails_since, now) : never;
+    entry.tries_again |= std::ranges::any_of(bidder.bids, is_retry);
     if (bidder.links < entry.said.links) link_lost_at_ = now;
     entry.said = std::move(bidder);
     due_ = long_ago;
@@ -64,6 +67,11 @@ void Spread::forget(Incarnation life, Time failed) {
 
 ShardAdvice Spread::advice(std::size_t shard) const {
     return shard < shards_.size() ? shards_[shard].advice : ShardAdvice{};
+}
+
+bool Spread::tries_again(Incarnation life) const {
+    const auto entry = bidders_.find(life);
+    return entry != bidders_.end() && entry->second.tries_again;
 }
 
 bool Spread::owes_trial(Incarnation life) const {

@@ -47,6 +47,7 @@ public:
     [[nodiscard]] Time due() const { return std::max(due_, rests_until_); }  // For the next plan.
 
     [[nodiscard]] ShardAdvice advice(std::size_t shard) const;
+    [[nodiscard]] bool tries_again(Incarnation life) const;  // Its process goes on after a shard has failed.
     [[nodiscard]] bool owes_trial(Incarnation life) const;  // As of the last plan.
     [[nodiscard]] Duration demanded_age() const { return demanded_age_; }  // As of the last plan.
     [[nodiscard]] bool has_bidders() const { return !bidders_.empty(); }
@@ -61,6 +62,7 @@ private:
         bool lacks_links{};  // Another worker had more at the last plan.
         Time doubted_until = long_ago;  // It may be about to leave, or to lose a link.
         Time fails_since = never;  // By its own word.
+        bool tries_again{};  // It has bid for a shard that had just failed there.
         bool is_owed_trial{};
     };
     struct Shard {

@@ -62,12 +62,14 @@ Bidders bidders_in(const WorkerHeartbeat& message) {
     return bidders;
 }
 
-// Its process has died, or has ended with an error that no person caused by a signal.
-bool has_failed_in(const WorkerHeartbeat& message, std::string_view set) {
+// Its process has died, or has ended with an error that no person caused by a signal. An error does not end a process
+// that tries again, so there the standing alone says whether the fault is that of the worker or of one shard.
+bool has_failed_in(const WorkerHeartbeat& message, std::string_view set, bool tries_again) {
     return std::ranges::any_of(message.ends, [&](const WorkEnd& end) {
         const auto shard = split_shard_name(end.election);
         const std::uint8_t status = end.exit_status.value_or(0);
-        return shard && shard->set == set && (end.died || end.froze || (status != 0 && status != 130 && status != 143));
+        const bool is_fatal = !tries_again && status != 0 && status != 130 && status != 143;
+        return shard && shard->set == set && (end.died || end.froze || is_fatal);
     });
 }
 
@@ -78,7 +80,9 @@ void Spreads::hear(Time now, const WorkerHeartbeat& message) {
     Bidders bidders = bidders_in(message);
     if (const auto before = sets_of_.extract(life); !before.empty()) {
         for (const std::string& set : before.mapped()) {
-            if (!bidders.contains(set)) sets_.at(set).forget(life, has_failed_in(message, set) ? now : never);
+            if (bidders.contains(set)) continue;
+            Spread& spread = sets_.at(set);
+            spread.forget(life, has_failed_in(message, set, spread.tries_again(life)) ? now : never);
         }
         due_ = long_ago;
     }

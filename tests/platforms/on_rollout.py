@@ -110,7 +110,6 @@ class Consumer:
         self.say(f"{release}: through after {time.monotonic() - began:.0f} s")
 
     def check_poisoned_shard(self):
-        time.sleep(60)  # If a younger pod stops after a failure, the next ones wait: docs/limits.md#workers.
         (LOCKS / f"{self.name}-0.poisoned").touch()
         self.check_good_release("good-with-poison", poisoned=0)
         self.test.assertGreater(len(self.acts(0, "good-with-poison")), 1)

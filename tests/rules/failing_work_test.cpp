@@ -205,6 +205,22 @@ TEST_F(FailingWork, APoisonedShardMakesNoWorkerSuspectAndStopsNoOtherShard) {
     EXPECT_EQ(stops(), 0U);
 }
 
+TEST_F(FailingWork, WorkersThatARolloutStopsBesideAPoisonedShardAreNoCrashLoop) {
+    const Fate poisoned = [](std::uint16_t shard) { return shard == 0 ? std::optional{0s} : std::nullopt; };
+    for (int step = 0; step < 3; ++step) {
+        const Id worker = start(1, poisoned).front();
+        for (const std::size_t before = mesh.decisions(Rule::session_granted);
+             mesh.decisions(Rule::session_granted) == before;) {
+            run_for(100ms);
+        }
+        run_for(300ms);  // It still tells of that failure.
+        stop(worker);
+        (void)mesh.shutdown(worker);
+    }
+    run_for(1s);
+    EXPECT_EQ(mesh.decisions(Rule::workers_keep_failing), 0U);
+}
+
 TEST_F(FailingWork, TheOnlySoundShardComesToRestBesideAPoisonedOne) {
     shards = 2;
     const Fate poisoned = [](std::uint16_t shard) { return shard == 0 ? std::optional{0s} : std::nullopt; };

@@ -338,6 +338,22 @@ TEST_F(ShardsOnWorkers, SoDoesOneWhoseProcessCrashes) {
     EXPECT_EQ(crash_in_a_loop(5, crash), 2);
 }
 
+TEST_F(ShardsOnWorkers, AndOneWhoseProcessEndsWithTheErrorOfOneShard) {
+    (void)start(2);
+    mesh.elapse(5s);
+    const auto end_with_error = [&](Id worker) {
+        const auto failing = std::ranges::find_if(lines[worker], [&](SessionId session) { return mesh.acts(session); });
+        if (failing != lines[worker].end()) {
+            mesh.resign(*failing, {.exit_status = 1});
+            lines[worker].erase(failing);
+        }
+        mesh.elapse(50ms);
+        stop_on(worker);
+        (void)mesh.shutdown(worker);
+    };
+    EXPECT_EQ(crash_in_a_loop(5, end_with_error), 2);
+}
+
 TEST_F(ShardsOnWorkers, AndItLeavesThemToTheVoters) {
     run_on(1, 6);
     mesh.elapse(3s);
