@@ -14,7 +14,7 @@ Builds the archives, and runs these steps, or all:
   roots     one mesh of nodes in an empty root, a busybox root, a root with glibc 2.17, and of 0.2.0
   daemons   the Python tests with real daemons, with the static programs
   systemd   the archive on three hosts with systemd; builds the Debian package, too
-  arm64     a job through a kill, on Debian's arm64 kernel under qemu-system
+  arm64     a job through a kill, on Debian's arm64 kernel under qemu-system; needs a quiet host
   cost      memory beside etcd, failover and idle time beside the package; needs a quiet host
   twice     a build by another user in another directory gives the same bytes
 

@@ -98,7 +98,7 @@ TEST_F(WatchInRealTime, KnowsNoLeaderOncePastTheDeadline) {
     const auto heard = watch.next(tests::patience);
     EXPECT_EQ(heard->kind, Kind::changed);
     EXPECT_TRUE(heard->is_known());
-    EXPECT_TRUE(watch.belief(ElectionName{})->may_act(now()));
+    EXPECT_TRUE(watch.belief(ElectionName{})->may_act(*leading.valid_until - 1s));
     const auto news = watch.next(tests::patience);
     EXPECT_EQ(news->kind, Kind::unknown);
     EXPECT_EQ(news->announcement.leader, "alpha");

@@ -91,9 +91,18 @@ TEST_F(DialerInRealTime, ReplacesAConnectionOnWhichNoAnswerComes) {
     start();
     dial_at(place());
     ASSERT_TRUE(opens());
-    dialer->send(first, tests::worker_heartbeat_of(9), clock_now());
-    ASSERT_TRUE(link_goes_down());
-    EXPECT_EQ(tests::value_of(dialer->counters(), "connections_silent"), 1U);
+    // More than one heartbeat, as from a worker: the first may be lost with a connection that breaks on a slow host.
+    protocol::Time next_heartbeat = clock_now();
+    const auto silent = [&] { return tests::value_of(dialer->counters(), "connections_silent"); };
+    const auto silent_before = silent();
+    ASSERT_TRUE(until([&] {
+        if (clock_now() >= next_heartbeat) {
+            dialer->send(first, tests::worker_heartbeat_of(9), clock_now());
+            next_heartbeat = clock_now() + 100ms;
+        }
+        const bool is_down = !events.empty() && std::holds_alternative<protocol::LinkDown>(events.back());
+        return is_down && silent() > silent_before;
+    }));
     EXPECT_TRUE(opens());
 }
 

@@ -34,11 +34,15 @@ protected:
         // Without a timeout, it first asks for the status.
         const std::string options = " --timeout 1h --run-dir " + directory_.path().string();
         auto status = std::async(std::launch::async, [&] { return order(command_line + options); });
-        EXPECT_TRUE(daemon_.serve_one([&](const protocol::ControlRequest& request) {
+        const auto reply = [&](const protocol::ControlRequest& request) {
             seen = request;
             return protocol::encode_reply(
                 {.id = request.id, .done = done, .reason = done ? "" : "no_heir", .text = "so it is"});
-        }));
+        };
+        // On a slow host, the order before this one has also asked for the status, to say what it waits for.
+        bool is_served = daemon_.serve_one(reply);
+        while (is_served && seen.type == "status") is_served = daemon_.serve_one(reply);
+        EXPECT_TRUE(is_served);
         if (done && seen.type == "drain") {  // It asks whether the majority needs this host, and must do without.
             EXPECT_TRUE(
                 daemon_.serve_one([](const auto& request) { return protocol::encode_reply({.id = request.id}); }));
