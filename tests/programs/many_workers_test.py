@@ -29,7 +29,7 @@ SETTLING_S = 20  # A daemon completes its history, and gives free memory back, o
 COMMAND = "echo $BELLWETHER_SHARD $BELLWETHER_NODE >>journal; exec sleep infinity"
 
 
-class Use(NamedTuple):
+class _Use(NamedTuple):
     descriptors: int
     series: frozenset
     memory_kb: int
@@ -44,8 +44,8 @@ def use_of(voter):
     words = (process / "smaps_rollup").read_text().split()
     passing = ("#", "bellwether_finding", "bellwether_last_gap_seconds")  # These two tell of the last changes.
     lines = [line for line in voter.http("/metrics").text.splitlines() if not line.startswith(passing)]
-    return Use(descriptors, frozenset(line.rpartition(" ")[0] for line in lines),
-               int(words[words.index("Rss:") + 1]))
+    return _Use(descriptors, frozenset(line.rpartition(" ")[0] for line in lines),
+                int(words[words.index("Rss:") + 1]))
 
 
 def records_of(voter):
@@ -93,7 +93,7 @@ class ManyWorkers(harness.TestCase):
             time.sleep(2)
             for voter, uses in samples.items():
                 uses.append(use_of(voter))
-        return [Use(min(use.descriptors for use in uses), uses[-1].series, min(use.memory_kb for use in uses))
+        return [_Use(min(use.descriptors for use in uses), uses[-1].series, min(use.memory_kb for use in uses))
                 for uses in samples.values()]
 
     def replace_by(self, names):
