@@ -34,7 +34,7 @@ class Days(_Job):
 
     def go_to(self, mesh, days_ago):
         self.clock = NOON | (clock_ahead(-days_ago * DAY) if days_ago else {})
-        mesh.kill()
+        mesh.stop()  # After a kill, the end of the last run may not be on disk.
         for node in mesh:
             node.start(env=self.clock)
         for node in mesh:
@@ -76,7 +76,7 @@ class SummerTime(_Job):
 
         def go_to(moment):
             clock = clock_ahead(int(datetime.fromisoformat(moment).timestamp() - time.time()))
-            mesh.kill()
+            mesh.stop()
             a.start(env=clock)
             return clock
 
