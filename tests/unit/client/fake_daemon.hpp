@@ -45,8 +45,8 @@ public:
 
     // Takes the next request and sends the reply that `answer` returns for it.
     template <class Answer>
-    bool serve_one(Answer answer) {
-        control_.set(zmq::sockopt::rcvtimeo, tests::patience_ms);
+    bool serve_one(Answer answer, int wait_ms = tests::patience_ms) {
+        control_.set(zmq::sockopt::rcvtimeo, wait_ms);
         zmq::message_t caller;
         zmq::message_t body;
         if (!control_.recv(caller) || !control_.recv(body)) return false;

@@ -4,6 +4,8 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <chrono>
+#include <filesystem>
 #include <future>
 
 #include <nlohmann/json.hpp>
@@ -127,20 +129,25 @@ TEST_F(Subcommand, WatchSaysOnceThatTheElectionIsNotKnown) {
     ::testing::internal::CaptureStderr();
     auto exit_status = calling("watch --election nope --count 1");
     EXPECT_EQ(daemon_.await_subscriber(), "view/nope/");
-    EXPECT_TRUE(daemon_.serve_one([](const protocol::ControlRequest& request) {
+    const auto reply = [](const protocol::ControlRequest& request) {
         protocol::Status status;
         status.elections.resize(1);
         return protocol::encode_status(request.id, status, {}, "0.1.0");
-    }));
+    };
+    // On a slow host an answer may come too late. Then it asks again.
+    const auto has_spoken = [] { return std::filesystem::file_size("/proc/self/fd/2") > 0; };
+    for (const auto end = std::chrono::steady_clock::now() + tests::patience;
+         !has_spoken() && std::chrono::steady_clock::now() < end;) {
+        (void)daemon_.serve_one(reply, /*wait_ms=*/10);
+    }
     protocol::Announcement first;
     first.election = *protocol::ElectionName::parse("nope");
     first.leader = "bravo";
     first.seq = 1;
     daemon_.publish("view/nope/", protocol::encode_announcement(first, /*with_deadline=*/false));
     EXPECT_EQ(exit_status.get(), exit_done);
-    EXPECT_NE(::testing::internal::GetCapturedStderr().find(
-                  "no election \"nope\" is known; there is default; waiting for it"),
-              std::string::npos);
+    EXPECT_EQ(::testing::internal::GetCapturedStderr(),
+              "bellwether: no election \"nope\" is known; there is default; waiting for it\n");
 }
 
 TEST_F(Subcommand, StatusTellsByItsExitStatusWhetherALeaderIsKnown) {

@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "tests/support/served_port.hpp"
 
 namespace bellwether::node {
@@ -100,9 +102,12 @@ TEST_F(DialerInRealTime, ReplacesAConnectionOnWhichNoAnswerComes) {
             dialer->send(first, tests::worker_heartbeat_of(9), clock_now());
             next_heartbeat = clock_now() + 100ms;
         }
-        const bool is_down = !events.empty() && std::holds_alternative<protocol::LinkDown>(events.back());
-        return is_down && silent() > silent_before;
+        if (silent() == silent_before) events.clear();
+        return silent() != silent_before;
     }));
+    EXPECT_EQ(silent(), silent_before + 1);
+    const auto is_down = [](const protocol::Event& event) { return std::holds_alternative<protocol::LinkDown>(event); };
+    ASSERT_TRUE(until([&] { return std::ranges::any_of(events, is_down); }));
     EXPECT_TRUE(opens());
 }
 
