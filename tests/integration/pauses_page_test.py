@@ -158,7 +158,7 @@ class FromOneHost(harness.TestCase):
         orders.runs["a"].stop()
         mesh.stop()
         mesh.start()
-        b.cli("status", "--wait", "1m")
+        mesh.settle()
         self.assertEqual([row.split()[:2] for row in b.cli("status").out.splitlines() if row.startswith("orders")],
                          [["orders", "3"]])
 
