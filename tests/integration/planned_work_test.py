@@ -91,7 +91,7 @@ class PlannedWork(harness.TestCase):
         a.cli("undrain")
         self.step_is_over("a drain")
 
-        mesh.leader().node.cli("transfer", "c")
+        mesh.settle().node.cli("transfer", "c")
         mesh.until_leads(c)
         self.step_is_over("a transfer")
 
