@@ -10,7 +10,8 @@ export logs=$1
 run_class() {
     local log status=0
     log=$logs/${1//\//.}.$2.log
-    timeout 400 /usr/bin/python3 -B "$1" "$2" >"$log" 2>&1 || status=$?
+    # The limit only ends a class that hangs, as in tests/CMakeLists.txt.
+    timeout 1800 /usr/bin/python3 -B "$1" "$2" >"$log" 2>&1 || status=$?
     grep ^SKIPPED "$log" || true
     ((status == 0 || status == 77)) || { echo "FAILED: $log" && return 1; }
 }
