@@ -7,6 +7,7 @@
 #include "protocol/core/node.hpp"
 #include "protocol/election/kill_text.hpp"
 #include "protocol/peers/voter_steps.hpp"
+#include "protocol/workers/reception.hpp"
 #include "protocol/workers/uplink.hpp"
 
 namespace bellwether::protocol {
