@@ -19,6 +19,13 @@ def runs(node):
     return node.cli("jobs", "backups", "--json").json["runs"]
 
 
+def until_stored(node, result, clock):
+    """The status shows a result before the disk has it. A later claim is on disk before its command starts (19.3)."""
+    job = job_of(node, result)
+    node.cli("run", "--election", "later", "--once-per", "1s", "--", "true", env=clock)
+    return job
+
+
 class _Job(harness.TestCase):
     def remedy(self, node, code):
         """The printed command, with one that notes its slot."""
@@ -34,7 +41,7 @@ class Days(_Job):
 
     def go_to(self, mesh, days_ago):
         self.clock = NOON | (clock_ahead(-days_ago * DAY) if days_ago else {})
-        mesh.stop()  # After a kill, the end of the last run may not be on disk.
+        mesh.kill()
         for node in mesh:
             node.start(env=self.clock)
         for node in mesh:
@@ -45,7 +52,7 @@ class Days(_Job):
         for days_ago, script, status in ((6, "exit 3", 3), (4, NOTE, 0), (3, NOTE, 0), (2, NOTE, 0), (1, NOTE, 0)):
             self.go_to(mesh, days_ago)
             a.run(*line(script), env=self.clock, status=status)
-            job_of(a, "failed" if status else "succeeded")
+            until_stored(a, "failed" if status else "succeeded", self.clock)
         self.go_to(mesh, 0)
         today = datetime.now(timezone(timedelta(hours=OFFSET))).replace(hour=0, minute=0, second=0, microsecond=0)
         day = [str((today - timedelta(days=ago)).date()) for ago in range(8)]
@@ -76,7 +83,7 @@ class SummerTime(_Job):
 
         def go_to(moment):
             clock = clock_ahead(int(datetime.fromisoformat(moment).timestamp() - time.time()))
-            mesh.stop()
+            mesh.kill()
             a.start(env=clock)
             return clock
 
@@ -90,7 +97,7 @@ class SummerTime(_Job):
         for moment in ("2037-10-24T00:30+02:00", "2037-10-25T12:00+01:00", "2037-10-27T12:00+01:00"):
             clock = go_to(moment)
             self.assertEqual(call(BERLIN).out.strip(), midnight(int(moment[8:10])))
-            job_of(a, "failed")
+            until_stored(a, "failed", clock)
         rows = a.cli("jobs", "backups").out.splitlines()
         start_of_first = " ".join(rows[1].split()[2:4])
         self.assertRegex(start_of_first, r"2037-10-24 00:30:\d\d\+02:00")
@@ -156,7 +163,7 @@ class Remedies(_Job):
         before = NOON | clock_ahead(-days_ago * DAY)
         a.start(env=before)
         a.run(*line(NOTE), env=before)
-        today = job_of(a, "succeeded")["slot"] + days_ago * DAY
+        today = until_stored(a, "succeeded", before)["slot"] + days_ago * DAY
         a.stop()
         a.start()
         return mesh, today
