@@ -11,7 +11,7 @@ from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import harness
-from harness import holds, until
+from harness import holds, request, until
 
 EXAMPLES = harness.ROOT / "client/examples"
 
@@ -105,14 +105,21 @@ class HAProxy(_Balancer):
             def relay(path, node=node):
                 with suppress(queue.Empty):
                     over.wait(delays[node].get_nowait())
-                return node.http(path).status, ""
+                return request(node.run_dir / "http.sock", path).status, ""  # Without the barrier, which takes time.
 
             self.serve(node, 7180, relay)
         self.addCleanup(over.set)
         self.lead_on(b)
         self.hosts.until_leads(b, "jobs")
         haproxy = self.start_haproxy(a)
-        until(lambda: haproxy.output().count(" is DOWN") == 2, "HAProxy knows the followers")
+
+        def down():
+            last_words = dict(re.findall(r"leader/(.) is (UP|DOWN)", haproxy.output()))
+            return {name for name, word in last_words.items() if word == "DOWN"}
+
+        # The first check alone decides, so on a slow host the leader, too, may be down at first.
+        until(lambda: down() == {"a", "c"}, "HAProxy knows the followers")
+        self.until_reached(b, a)
         return haproxy, delays
 
     def test_callers_follow_the_leader(self):
@@ -134,10 +141,11 @@ class HAProxy(_Balancer):
     def test_one_slow_or_lost_check_does_not_cut_the_leader_off(self):
         haproxy, delays = self.boot_with_slow_checks()
         a, b, _ = self.hosts
+        at_start = len(haproxy.output())
         for seconds in (1, 0, 3600, 0, 0):
             delays[b].put(seconds)
         until(lambda: self.assertEqual(self.call(a), "b") or delays[b].empty(), "these checks are over")
-        self.assertNotIn("leader/b is DOWN", haproxy.output())
+        self.assertNotIn("leader/b is DOWN", haproxy.output()[at_start:])
 
 
 class Nginx(_Balancer):
