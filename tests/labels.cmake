@@ -7,12 +7,12 @@
 #
 # The lists hold regular expressions for the names of tests.
 
-# They use up processors, memory or descriptors, so each runs alone.
+# They use up processors, memory or descriptors, or must have a processor within a short lease. So each runs alone.
 set(flood
     Flood "\\.ConnectionLimiterInRealTime" "\\.HttpInRealTime" LocalProcessesInRealTime AThousandComeAndGo
     "(AStranger|AMember)InRealTime.*(Hundred|MoreConnections|WithoutEnd)"
-    "BenchInRealTime\\.(MeasuresEverything|DoesNotCallAMeshQuiet)" ACheckThatHangsOnAllHosts ItsDaemonGotNoProcessor
-    ThatNeverReadsItsHeartbeats)
+    "BenchInRealTime\\.(Measures|DoesNotCallAMeshQuiet)" ACheckThatHangsOnAllHosts ItsDaemonGotNoProcessor
+    ThatNeverReadsItsHeartbeats ARotationOfAllKeys)
 
 # They search through random or all histories.
 set(long AYearOf "^explore_tests" "^sim_tests")

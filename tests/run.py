@@ -31,11 +31,12 @@ def quotas(cgroups: Path = Path("/sys/fs/cgroup"), own: Path = Path("/proc/self/
 
 
 PROCESSORS = math.ceil(min(len(os.sched_getaffinity(0)), *quotas(), math.inf))
-# How many tests of a kind run at a time. Real daemons mostly wait for each other, and all share one disk.
+# How many tests of a kind run at a time. Real daemons mostly wait for each other, and all share one disk. Five meshes
+# fill a slow processor: more of them end no sooner, and their daemons miss deadlines.
 AT_A_TIME = {
     "unit": 3 * PROCESSORS,
     "uses": min(10 * PROCESSORS, 20),
-    "system": min(10 * PROCESSORS, 20),
+    "system": min(5 * PROCESSORS, 20),
     "integration": min(5 * PROCESSORS, 20),
     "long": PROCESSORS,
     "programs": PROCESSORS,
