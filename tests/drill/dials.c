@@ -32,7 +32,7 @@ int clock_gettime(clockid_t clock, struct timespec* time) {
 }
 
 int fsync(int file) {
-    if (dials->sync_seconds != 0) sleep((unsigned)dials->sync_seconds);
+    for (int64_t slept = 0; slept < dials->sync_seconds; ++slept) sleep(1);
     if (dials->sync_errno == 0) return (int)syscall(SYS_fsync, file);
     errno = (int)dials->sync_errno;
     return -1;
