@@ -4,12 +4,12 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
-#include <chrono>
 #include <filesystem>
 #include <future>
 
 #include <nlohmann/json.hpp>
 
+#include "tests/support/mesh_sockets.hpp"
 #include "tests/support/shipped_config.hpp"
 #include "tests/unit/client/fake_daemon.hpp"
 #include "tools/cli/exit_status.hpp"
@@ -135,11 +135,11 @@ TEST_F(Subcommand, WatchSaysOnceThatTheElectionIsNotKnown) {
         return protocol::encode_status(request.id, status, {}, "0.1.0");
     };
     // On a slow host an answer may come too late. Then it asks again.
-    const auto has_spoken = [] { return std::filesystem::file_size("/proc/self/fd/2") > 0; };
-    for (const auto end = std::chrono::steady_clock::now() + tests::patience;
-         !has_spoken() && std::chrono::steady_clock::now() < end;) {
+    const auto has_spoken = [&] {
         (void)daemon_.serve_one(reply, /*wait_ms=*/10);
-    }
+        return std::filesystem::file_size("/proc/self/fd/2") > 0;
+    };
+    EXPECT_TRUE(tests::eventually(has_spoken));
     protocol::Announcement first;
     first.election = *protocol::ElectionName::parse("nope");
     first.leader = "bravo";
