@@ -12,7 +12,7 @@ set(flood
     Flood "\\.ConnectionLimiterInRealTime" "\\.HttpInRealTime" LocalProcessesInRealTime AThousandComeAndGo
     "(AStranger|AMember)InRealTime.*(Hundred|MoreConnections|WithoutEnd)"
     "BenchInRealTime\\.(Measures|DoesNotCallAMeshQuiet)" ACheckThatHangsOnAllHosts ItsDaemonGotNoProcessor
-    ThatNeverReadsItsHeartbeats ARotationOfAllKeys)
+    ThatNeverReadsItsHeartbeats ARotationOfAllKeys IsToldTheLeaderAtOnce)
 
 # They search through random or all histories.
 set(long AYearOf "^explore_tests" "^sim_tests")
