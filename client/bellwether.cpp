@@ -16,7 +16,6 @@
 #include "client/watch.hpp"
 
 using namespace bellwether;
-using client::SessionEvent;
 
 struct bw_watch {
     bw_watch(const char* run_dir, const protocol::ElectionName& election)

@@ -21,7 +21,6 @@ namespace bellwether::node {
 using namespace std::chrono_literals;
 using protocol::Duration;
 using protocol::Event;
-using protocol::Time;
 
 namespace {
 

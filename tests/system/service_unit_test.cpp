@@ -23,7 +23,6 @@ namespace bellwether::tests {
 namespace {
 
 namespace fs = std::filesystem;
-using ::testing::HasSubstr;
 
 constexpr uid_t nobody = 65534;
 

@@ -16,7 +16,6 @@
 namespace bellwether::node {
 namespace {
 
-using protocol::nobody;
 using protocol::NodeId;
 using tests::eventually;
 using tests::Keys;

@@ -13,7 +13,6 @@ namespace bellwether::node {
 namespace {
 
 using protocol::Cause;
-using ::testing::Test;
 
 Boot boot(const std::string& id, std::uint64_t began_ms, pid_t killed = 0) {
     return {.id = id, .began_ms = began_ms, .killed_for_memory = [killed](pid_t process) { return process == killed; }};

@@ -14,7 +14,6 @@
 namespace bellwether::node {
 namespace {
 
-using ::testing::AllOf;
 using ::testing::HasSubstr;
 using ::testing::Property;
 using ::testing::Throws;

@@ -11,7 +11,6 @@ namespace bellwether::node {
 namespace {
 
 using protocol::Heartbeat;
-using protocol::NodeId;
 using protocol::Received;
 using tests::eventually;
 using tests::frame_of;

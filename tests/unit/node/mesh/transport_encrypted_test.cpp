@@ -22,9 +22,7 @@ namespace {
 
 using protocol::Heartbeat;
 using protocol::NodeId;
-using protocol::Received;
 using protocol::VoteRequest;
-using ::testing::HasSubstr;
 using tests::eventually;
 using tests::find;
 using tests::frame_of;

@@ -8,7 +8,6 @@ namespace bellwether::node {
 namespace {
 
 using protocol::Durable;
-using protocol::Incarnation;
 using protocol::Setup;
 
 // Node 1 of alpha, bravo, charlie; the first `voters` of them vote.

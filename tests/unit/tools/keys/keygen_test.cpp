@@ -19,7 +19,6 @@ namespace bellwether::cli {
 namespace {
 
 using node::mesh_file::content_of;
-using node::mesh_file::replaced;
 using node::mesh_file::three_nodes;
 
 Outcome keygen(const std::string& arguments) { return called(add_keygen, "keygen " + arguments); }
