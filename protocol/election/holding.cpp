@@ -137,7 +137,9 @@ void Holding::end_holder(Holder& holder, const SessionEvent& event) {
         return;
     }
     if (holder.end < SessionEnd::lost) {
-        decide({.rule = Rule::session_lost, .session = holder.session.id});
+        decide({.rule = Rule::session_lost,
+                .span = std::max(holder.valid_until - host_.now, Duration{}),
+                .session = holder.session.id});
     }
     if (!is_gone) {
         host_.actions.emplace_back(KillHeld{holder.session.id});

@@ -257,6 +257,7 @@ ElectionStatus Election::status(Time now) const {
     if (const Holder* holder = sessions_.holder()) {
         status.session = holder->session.id;
         status.revoking = holder->stop_by != never || holder->end != SessionEnd::none;
+        if (holder->end != SessionEnd::none) status.lost_session_left = left(holder->valid_until);
     }
     if (const auto& binding = voter_.binding()) {
         status.bound_to = binding->to.node;

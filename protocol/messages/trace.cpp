@@ -193,7 +193,8 @@ std::string words_of_session(const NamedDecision& d) {
         case Rule::session_silent:
             return "nothing of " + session(d) + " for " + text(d.span) + " -> refuse it, extend no more";
         case Rule::session_lost:
-            return "process of " + session(d) + " is dead or out of sight -> extend no more, kill what it named";
+            return "process of " + session(d) + " is dead or out of sight -> extend no more, kill what it named, " +
+                   "wait up to " + text(d.span);
         case Rule::session_killed:
             return "token " + text(d.token) + " of " + session(d) + " ends in " + text(d.span) +
                    " -> kill what it named";

@@ -63,7 +63,7 @@ enum class Rule : std::uint8_t {
     session_stopped,     // session 7 acts no more with token 4001 -> release it
     session_late,        // session 7 did not stop within 10 s -> lead on
     session_silent,      // nothing of session 7 for 10 s -> refuse it, extend no more
-    session_lost,        // process of session 7 is dead or out of sight -> extend no more, kill what it named
+    session_lost,        // process of session 7 is dead or out of sight -> extend no more, kill what it named, ...
     session_killed,      // token 4001 of session 7 ends in 30 ms -> kill what it named
     session_ran_out,     // time of session 7 with token 4001 is over -> release it
     session_left,        // session 7 resigned -> it stands no more

@@ -109,6 +109,7 @@ void status_fields(auto& map, MaybeConst<ElectionStatus> auto& election) {
     map.field("paused", election.is_paused);
     map.nodes("withholding", election.withholding);
     map.field("resuming", election.is_resuming);
+    map.time("lost_session_left_ms", election.lost_session_left, 1ms);
     if (!map.has_workers()) return;
     map.field("ready_workers", election.ready_workers);
     map.nodes("successors", election.successors);

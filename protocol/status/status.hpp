@@ -75,6 +75,7 @@ struct ElectionStatus {
     bool was_on_worker{};  // Its last leader was a worker.
     std::vector<NodeId> withholding{};  // Paused work still runs, and these voters will not support it any more.
     bool is_resuming{};  // Its pause has just ended, and it has had no leader since.
+    Duration lost_session_left{};  // `session` is gone or silent, and its work may still act for so long.
 };
 
 // A leadership of this node, as cheap to ask for as can be: what a checker looks at after every step.

@@ -32,6 +32,9 @@ std::string in_milliseconds(Duration duration) {
 }
 
 std::string how_it_is_led(const Status& status, const ElectionStatus& election) {
+    if (const auto left = election.lost_session_left; left > Duration{}) {
+        return "waits up to " + protocol::text(left) + " for the last deadline of its process";
+    }
     if (election.is_paused) return election.leader == protocol::nobody ? "paused" : "stops for a pause";
     if (election.leader == protocol::nobody && !status.has_applicant(election)) return "no candidate";
     if (const auto heir = status.name_of(election.heir); !heir.empty()) return "hands over to " + heir;

@@ -115,7 +115,7 @@ TEST(StatusCodec, NodesAreShownByNameAndById) {
                          R"("shards":0,"waits_for_count":false,"standing_back":[],"set":"","shard":0,"declared":false,)"
                          R"("unchanged_for_ms":null,"let_go":false,"retried":false,"keeps_failing":false,)"
                          R"("timeout_follows_grace":false,"handover_time_ms":0,"paused":false,)"
-                         R"("withholding":[],"withholding_ids":[],"resuming":false})"))
+                         R"("withholding":[],"withholding_ids":[],"resuming":false,"lost_session_left_ms":0})"))
         << shown(status);
 }
 

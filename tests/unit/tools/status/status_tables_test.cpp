@@ -52,6 +52,8 @@ TEST(StatusTables, SayHowLongTheLeaderIsHeldAndToWhichNodeItHandsOver) {
     EXPECT_NE(elections_of(status).find("elected, held for 59 min"), std::string::npos);
     status.elections[0].heir = {3};
     EXPECT_NE(elections_of(status).find("hands over to charlie"), std::string::npos);
+    status.elections[0].lost_session_left = 15s;
+    EXPECT_NE(elections_of(status).find("waits up to 15 s for the last deadline of its process"), std::string::npos);
 }
 
 TEST(StatusTables, AreShortWhereManyElectionsAreAsUsual) {
