@@ -1,48 +1,66 @@
-"""Rule 7.17: a service prefers the voter a, which cannot win. It runs on a worker until a is repaired."""
+"""Rule 7.17 with real daemons: a voter that cannot win holds up no other host, and still goes on trying."""
 
 import harness
 from drill.hardware import Dials
-from harness import until
+from harness import holds, until
 
 HINDRANCE = "its disk does not write, or no majority answers at the vote ports"
 
 
-class PreferredVoter(harness.TestCase):
-    @staticmethod
-    def serve_on_a_worker(mesh):
-        mesh.boot()
-        worker = mesh.worker("w")
-        worker.start()
-        service = mesh.job("indexer").run_on(worker, options=("--restart", "--priority", "5"))
-        service.working(on=worker)
-        return service, worker
+def until_it_gives_up(voter):
+    until(lambda: any(each["hindrance"] == HINDRANCE for each in voter.status()["elections"]), f"{voter} gives up")
 
-    @staticmethod
-    def until_a_has_given_up(a, service):
-        service.run_on(a)
-        until(lambda: any(each["hindrance"] == HINDRANCE for each in a.status()["elections"]), "a gives up")
+
+class PreferredVoter(harness.TestCase):
+    """The service prefers the voter a. It runs on a worker until a is repaired."""
+
+    def serve_on_a_worker(self, mesh):
+        mesh.boot()
+        self.worker = mesh.worker("w")
+        self.worker.start()
+        self.service = mesh.job("indexer").run_on(self.worker, options=("--restart", "--priority", "5"))
+        self.service.working(on=self.worker)
+
+    def expect_the_worker_to_keep_it(self, mesh):
+        self.service.run_on(mesh["a"])
+        until_it_gives_up(mesh["a"])
+        act = self.service.working(on=self.worker)
+        holds(lambda: self.service.acts()[-1].token == act.token, "the service stays", 2 * mesh.lease)
+        self.assertEqual(self.service.working().token, act.token)
 
     def test_its_disk_hangs(self):
-        a, _, _ = mesh = self.mesh(workers=1, start=False)
+        a, _, _ = mesh = self.mesh(workers=2, start=False)
         disk = Dials(a)
-        service, worker = self.serve_on_a_worker(mesh)
+        self.serve_on_a_worker(mesh)
         disk.set(sync_seconds=3600)
-        self.until_a_has_given_up(a, service)
+        self.expect_the_worker_to_keep_it(mesh)
         a.until_finding("slow_disk")
-        meanwhile = service.working(on=worker)
         disk.set(sync_seconds=0)
-        service.working(on=a, after=meanwhile)
+        self.service.working(on=a)
 
     def test_a_firewall_closes_the_vote_ports(self):
-        a, _, _ = mesh = self.mesh(workers=1, lan=True, start=False)
-        service, worker = self.serve_on_a_worker(mesh)
+        a, _, _ = mesh = self.mesh(workers=2, lan=True, start=False)
+        self.serve_on_a_worker(mesh)
         for voter in mesh:
             voter.block("vote")
-        self.until_a_has_given_up(a, service)
-        meanwhile = service.working(on=worker)
+        self.expect_the_worker_to_keep_it(mesh)
         for voter in mesh:
             voter.unblock("vote")
-        service.working(on=a, after=meanwhile)
+        self.service.working(on=a)
+
+
+class AllVoters(harness.TestCase):
+    def test_a_stall_of_all_disks_leaves_a_leader_when_it_is_over(self):
+        mesh = self.mesh(start=False)
+        disks = [Dials(voter) for voter in mesh]
+        mesh.boot()
+        for disk in disks:
+            disk.set(sync_seconds=3600)
+        service = mesh.job("indexer").run_on(*mesh)
+        until_it_gives_up(mesh["a"])
+        for disk in disks:
+            disk.set(sync_seconds=0)
+        service.working()
 
 
 if __name__ == "__main__":

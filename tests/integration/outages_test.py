@@ -14,10 +14,25 @@ from harness.outage import Outages
 
 IS_LONG = bool(os.environ.get("BELLWETHER_LONG"))
 SHORT_OUTAGE, TIMES, LONG_OUTAGE, BACK_WITHIN = (10, 3, 60, 3) if IS_LONG else (7, 1, 20, 15)
+SURVIVES_AN_EXCEPTION = """
+import sys, time, bellwether
+try:
+    with bellwether.lead(sys.argv[1]):
+        raise ValueError
+except ValueError:
+    print("caught")
+    time.sleep(600)
+"""
 
 
 def seconds():
     return harness.now() / 1e9
+
+
+def assert_all_stopped_gently(test, site, begin):
+    for election in {each.election for each in site.entries()}:
+        words = [each.word for each in site.entries(since=begin) if each.election == election]
+        test.assertEqual(words[:2], ["asked", "stopped"], election)
 
 
 class Patient(harness.TestCase):
@@ -38,9 +53,7 @@ class Patient(harness.TestCase):
         a, begin = site.voters[0], seconds()
         elections = {each.election for each in site.entries()}
         site.black_out(LONG_OUTAGE)
-        for election in elections:
-            words = [each.word for each in site.entries(since=begin) if each.election == election]
-            self.assertEqual(words[:2], ["asked", "stopped"], election)
+        assert_all_stopped_gently(self, site, begin)
         site.until_at_rest(jobs=False)
         starts = {each.election: each.at - begin - LONG_OUTAGE
                   for each in reversed(site.entries(since=begin)) if each.word == "start"}
@@ -56,6 +69,27 @@ class Patient(harness.TestCase):
             self.assertIn(sentence, a.cli("why", term, "--election", election).out)
         works = [work for host in (a, *site.workers) for work in host.status()["work"]]
         self.assertEqual([work for work in works if work["failures"]], [])
+
+
+class ReleasedClients(harness.TestCase):
+    def test_run_and_the_package_of_0_5_0_stop_gently_in_a_long_outage(self):
+        site = Outages(self, "patient", clients="b5445a6e")
+        begin = seconds()
+        site.black_out(LONG_OUTAGE)
+        assert_all_stopped_gently(self, site, begin)
+        site.until_at_rest(jobs=False)
+
+
+class Waits(harness.TestCase):
+    def test_status_and_the_log_say_how_long_a_host_waits_after_an_exception_in_a_package(self):
+        a, = mesh = self.mesh("a", workers=2, lease=harness.mesh.LONG_LEASE)
+        worker = mesh.worker("w")
+        worker.start()
+        for host in (a, worker):
+            host.spawn(harness.PYTHON, "-uc", SURVIVES_AN_EXCEPTION, f"on-{host}").until_says("caught")
+            until(lambda: re.search(rf"\non-{host} .* waits up to [\d.]+ s for the last deadline",
+                                    host.cli("status", status=None).out), f"the status of {host} names the wait")
+            until(lambda: re.search(r"out of sight -> .* wait up to [\d.]+ s", host.log()), "its log does, too")
 
 
 class Wan(harness.TestCase):
