@@ -21,6 +21,11 @@ constexpr protocol::Duration looks_every = 100ms;
 // So much too long may be the time that a whole mesh was down.
 constexpr protocol::Duration note_kept_fresh_every = 1min;
 
+void date(std::vector<Account>& accounts) {
+    for (Account& account : accounts)
+        account.unix_ms = time_of_day_ms() - static_cast<std::uint64_t>(account.age / 1ms);
+}
+
 protocol::LastTokens tokens_in(const std::vector<Account>& accounts) {
     protocol::LastTokens tokens;
     for (const Account& account : accounts) {
@@ -118,7 +123,7 @@ void History::end_turn(Time now) {
     const bool has_returned = recorder_.take_return();
     std::vector<Account> accounts = recorder_.take();
     if (accounts.empty() && !has_returned) return;
-    for (Account& account : accounts) account.unix_ms = time_of_day_ms();
+    date(accounts);
     post([this, now, accounts = std::move(accounts), reachable = recorder_.heard(now)] {
         archive_.add(accounts);
         archive_.ask_soon(now, reachable);
@@ -140,7 +145,7 @@ void History::ask(Time now, const HistoryAsked& client) {
 
 void History::end(const EndOfLife& end) {
     std::vector<Account> accounts = recorder_.take_last();
-    for (Account& account : accounts) account.unix_ms = time_of_day_ms();
+    date(accounts);
     post([this, accounts = std::move(accounts)] { archive_.add(accounts); });
     life_.end(end);
 }

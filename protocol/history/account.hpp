@@ -77,6 +77,8 @@ struct Account {
     std::string previous_worker{};
     std::string leader_worker{};
 
+    Duration age{};  // Not in the bytes. It corrects the account that was given so long ago.
+
     [[nodiscard]] Term term() const { return term_of(token); }
     // The leadership went on; this node did not hear of it for a while.
     [[nodiscard]] bool is_interruption() const { return leader != nobody && term() == previous_term; }

@@ -44,7 +44,7 @@ void Recorder::see(Time now, const Event& event) {
     if (const auto* received = std::get_if<Received>(&event)) {
         if (const auto* of_worker = std::get_if<WorkerHeartbeat>(&received->message)) {
             for (const WorkEnd& end : of_worker->ends) hear_end_of_work(now, end);
-            for (const ElectionView& view : of_worker->heartbeat.elections) hear_of_outage(*of_worker, view);
+            for (const ElectionView& view : of_worker->heartbeat.elections) hear_of_outage(now, *of_worker, view);
         }
         const auto* heartbeat = std::get_if<Heartbeat>(&received->message);
         const auto voter = voters_.find(received->from);

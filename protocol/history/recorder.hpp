@@ -89,6 +89,12 @@ private:
         bool is_told{};
         Account account{};
     };
+    // A takeover from a worker that fell silent. That worker may still say why it has stopped.
+    struct Takeover {
+        Incarnation silent{};
+        Time at{};
+        Account account{};
+    };
     struct Track {
         NodeId leader{};  // The last one known.
         Term term{};
@@ -113,6 +119,7 @@ private:
         std::string worker{};  // The name of `leader`, if that is a worker.
         Incarnation life{};  // Of that worker; 0: this life of the node has not heard it.
         std::optional<std::pair<Token, SessionWitness::End>> work_end{};  // The last one that a worker has reported.
+        std::optional<Takeover> takeover{};  // By `leader`.
     };
 
     [[nodiscard]] std::optional<Cause> wish(Reason reason, const Track& track) const;
@@ -130,7 +137,8 @@ private:
 
     [[nodiscard]] bool means_worker(NodeId node) const { return node == worker_id && setup_.find(node) == nullptr; }
     void hear_end_of_work(Time now, const WorkEnd& end);
-    void hear_of_outage(const WorkerHeartbeat& message, const ElectionView& view);
+    void hear_of_outage(Time now, const WorkerHeartbeat& message, const ElectionView& view);
+    void correct_takeover(Time now, Track& track);
     void note_end_of_work(Time now, const WorkEnd& end, Track& track);
     [[nodiscard]] static bool is_same_worker(const Announce& announce, const Track& track);
     [[nodiscard]] static std::string name_of_worker(const Announce& announce, const Track& track);

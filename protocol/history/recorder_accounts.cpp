@@ -122,6 +122,10 @@ void Recorder::find(Time now, const Announce& announce, Track& track) {
     for (const Account::Ballot& ballot : track.ballots) {
         if (ballot.term > account.previous_term && ballot.term <= account.term()) account.ballots.push_back(ballot);
     }
+    std::optional<Takeover> takeover;
+    if (account.cause == Cause::silent && !track.worker.empty() && track.life != announce.life) {
+        takeover = Takeover{.silent = track.life, .at = now, .account = account};
+    }
     is_lost_new_ = true;
     track = Track{.leader = account.leader,
                   .term = account.term(),
@@ -130,7 +134,8 @@ void Recorder::find(Time now, const Announce& announce, Track& track) {
                   .shards = track.shards,
                   .worker = account.leader_worker,
                   .life = announce.life,
-                  .work_end = track.work_end};
+                  .work_end = track.work_end,
+                  .takeover = std::move(takeover)};
     told_.push_back(std::move(account));
 }
 

@@ -49,11 +49,14 @@ void Recorder::note_end_of_work(Time now, const WorkEnd& end, Track& track) {
 }
 
 // A worker that has stopped its work in an outage says so when it is heard again.
-void Recorder::hear_of_outage(const WorkerHeartbeat& message, const ElectionView& view) {
+void Recorder::hear_of_outage(Time now, const WorkerHeartbeat& message, const ElectionView& view) {
     const bool leads = view.stands == Stands::leading;
     const auto found = leads || view.reason == Reason::no_quorum ? tracks_.find(view.name) : tracks_.end();
     if (found == tracks_.end()) return;
     Track& track = found->second;
+    if (!leads && track.takeover && track.takeover->silent == message.heartbeat.incarnation) {
+        return correct_takeover(now, track);
+    }
     const bool has_led =
         track.life == Incarnation{} ? track.worker == message.name : track.life == message.heartbeat.incarnation;
     if (!has_led) return;
@@ -63,6 +66,15 @@ void Recorder::hear_of_outage(const WorkerHeartbeat& message, const ElectionView
     if (!track.loss || std::exchange(track.loss->account.cause, Cause::cut_off) == Cause::cut_off) return;
     is_lost_new_ = true;
     if (track.loss->is_told) tell_absence(*track.loss);
+}
+
+// After an outage, another worker may be back first and win. Only the newest account can be given again.
+void Recorder::correct_takeover(Time now, Track& track) {
+    Takeover takeover = *std::exchange(track.takeover, std::nullopt);
+    if (track.loss || track.token != takeover.account.token) return;
+    takeover.account.cause = Cause::cut_off;
+    takeover.account.age = now - takeover.at;
+    told_.push_back(std::move(takeover.account));
 }
 
 // After a restart of this node, only the worker's own word tells that it has led before.

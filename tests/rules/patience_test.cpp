@@ -88,6 +88,28 @@ TEST_P(LongLeaseOn, AServiceStartsAgainAfterALongOutageWhichTheHistoryNames) {
     EXPECT_EQ(mesh.status(work.host).work.at(0).failures, 0U);
 }
 
+TEST(LongLease, TheHistoryNamesTheOutageAlsoIfAnotherWorkerIsBackFirst) {
+    WorkerMesh mesh{{.params = patient_timing, .keeps_story = false}};
+    Recorders recorders{mesh};
+    mesh.elapse(18s);
+    const Working first = mesh.join("first", {.stops_after = 1s, .is_service = true});
+    mesh.elapse_until(acts(first.session));
+    const Working second = mesh.join("second", {.is_service = true});
+    mesh.elapse(2s);
+    for (const Id worker : {first.host, second.host}) mesh.isolate(worker);
+    mesh.elapse(1min);
+    for (const Id voter : {Id{1}, Id{2}, Id{3}}) mesh.heal(second.host, voter);
+    mesh.elapse_until(acts(second.session));
+    mesh.elapse(5s);
+    const Change before = recorders.newest();
+    ASSERT_EQ(before.cause, Cause::silent) << before.sentence;
+    mesh.heal();
+    mesh.elapse(1s);
+    EXPECT_THAT(recorders.newest().sentence, HasSubstr("the worker first stopped its work in an outage"));
+    EXPECT_EQ(recorders.newest().token, before.token);
+    EXPECT_NEAR(static_cast<double>(recorders.newest().unix_ms), static_cast<double>(before.unix_ms), 1);
+}
+
 TEST_P(LongLeaseOn, WorkHasItsWholeGraceIfTheVotersReturnMeanwhile) {
     lead({.stops_after = 40s, .grace = 1min});
     black_out();

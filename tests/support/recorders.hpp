@@ -80,7 +80,7 @@ private:
         history.last_seen_ms = time_of_day_ms();
         for (protocol::Account& account : has_left ? recorder.take_last() : recorder.take()) {
             account.node = host.id();
-            account.unix_ms = time_of_day_ms();
+            account.unix_ms = time_of_day_ms() - static_cast<std::uint64_t>(account.age / 1ms);
             history.newest = history.last[account.election] = account;
             accounts_[{account.node, account.election, account.previous_term}] = account;
         }
