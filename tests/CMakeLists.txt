@@ -186,3 +186,4 @@ set_tests_properties(clients_test.Python clients_test.Go clients_test.NodeJs cli
 set_tests_properties(archive_test.Archive PROPERTIES COST 60)
 # These start hundreds of processes.
 set_tests_properties(shards_test.AsManyAsAllowed shards_test.Campaign PROPERTIES LABELS flood RUN_SERIAL ON)
+set_tests_properties(crowd_test.Crowd PROPERTIES RUN_SERIAL ON)
