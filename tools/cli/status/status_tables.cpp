@@ -86,11 +86,13 @@ Cell hearing(const Listener& listener, protocol::NodeId speaker) {
 
 std::string election_table(const Status& status, const MeshForecast* forecast, const Screen& screen, bool all,
                            const std::optional<protocol::ElectionName>& chosen) {
-    const auto is_chosen = [&](const ElectionStatus& each) { return chosen && is_meant_by(status, *chosen, each); };
+    const auto stands_out = [&](const ElectionStatus& each) {
+        return each.lost_session_left > Duration{} || (chosen && is_meant_by(status, *chosen, each));
+    };
     std::vector<const ElectionStatus*> elections;
     for (const ElectionStatus& each : status.elections) {
         const bool has_own_table = is_shown_by_set(status, each) || (status.is_idle(each) && status.is_scheduled(each));
-        if (all || !has_own_table || is_chosen(each)) elections.push_back(&each);
+        if (all || !has_own_table || stands_out(each)) elections.push_back(&each);
     }
     const auto others =
         std::count_if(elections.begin(), elections.end(), [](const auto* each) { return each->set.empty(); });
@@ -111,7 +113,7 @@ std::string election_table(const Status& status, const MeshForecast* forecast, c
         const std::string name = election.name.str();
         const std::string leader = status.name_of(election.leader);
         const bool lacks_leader = status.lacks_leader(election);
-        if (is_short && !lacks_leader && !is_chosen(election)) {
+        if (is_short && !lacks_leader && !stands_out(election)) {
             ++hidden;
             continue;
         }

@@ -60,6 +60,8 @@ TEST(StatusTables, AreShortWhereManyElectionsAreAsUsual) {
     Status status = seen_mesh();
     status.elections.assign(30, status.elections[0]);
     EXPECT_EQ(elections_of(status), "30 elections are as usual; --verbose shows all\n");
+    status.elections[0].lost_session_left = 15s;
+    EXPECT_NE(elections_of(status).find("waits up to 15 s"), std::string::npos);
     status.elections.emplace_back();
     EXPECT_NE(elections_of(status).find("default   none"), std::string::npos);
 }
