@@ -118,6 +118,7 @@ void Archive::add(Accounts accounts) {
     position_ = std::max(position_ + accounts.size(), 1000 * time_of_day_ms());
     write(accounts, position_);
     for (const Account& account : accounts) {
+        if (account.age != protocol::Duration{}) continue;  // It is no new change, and show() logs its cause.
         for (const Change& change : protocol::tell(setup_, {account})) {
             change.shards == 0 ? log({change}, "") : unlogged_.push_back(change);
         }

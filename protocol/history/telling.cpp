@@ -75,8 +75,10 @@ public:
         const Circumstances all = circumstances(witness);
         const bool have_others_ended =
             std::any_of(all.lost.begin(), all.lost.end(), [](const Fate& f) { return f.cause != Cause::unknown; });
-        change.cause = witness.cause == Cause::cut_off && have_others_ended ? Cause::no_majority : witness.cause;
-        const bool has_lacked_lease = witness.cause == Cause::silent || witness.session_end == Cause::lease_late;
+        const bool is_cut_off = witness.cause == Cause::cut_off;
+        change.cause = is_cut_off && !all.was_worker && have_others_ended ? Cause::no_majority : witness.cause;
+        const bool has_lacked_lease =
+            is_cut_off || witness.cause == Cause::silent || witness.session_end == Cause::lease_late;
         if (all.was_worker && has_lacked_lease && are_too_many_down(all.lost)) change.cause = Cause::no_majority;
         change.by_stops = change.cause == Cause::no_majority && is_lost_by_stops(all.lost);
         if (change.cause == Cause::session_ended && all.is_process_known) change.cause = witness.session_end;

@@ -95,10 +95,11 @@ TEST(LongLease, TheHistoryNamesTheOutageAlsoIfAnotherWorkerIsBackFirst) {
     const Working first = mesh.join("first", {.stops_after = 1s, .is_service = true});
     mesh.elapse_until(acts(first.session));
     const Working second = mesh.join("second", {.is_service = true});
+    mesh.kill(3);  // The other two are a majority, so this is not the cause.
     mesh.elapse(2s);
     for (const Id worker : {first.host, second.host}) mesh.isolate(worker);
     mesh.elapse(1min);
-    for (const Id voter : {Id{1}, Id{2}, Id{3}}) mesh.heal(second.host, voter);
+    for (const Id voter : {Id{1}, Id{2}}) mesh.heal(second.host, voter);
     mesh.elapse_until(acts(second.session));
     mesh.elapse(5s);
     const Change before = recorders.newest();
