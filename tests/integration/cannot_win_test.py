@@ -51,13 +51,14 @@ class PreferredVoter(harness.TestCase):
 
 class AllVoters(harness.TestCase):
     def test_a_stall_of_all_disks_leaves_a_leader_when_it_is_over(self):
-        mesh = self.mesh(start=False)
+        a, b, c = mesh = self.mesh(start=False)
         disks = [Dials(voter) for voter in mesh]
         mesh.boot()
         for disk in disks:
             disk.set(sync_seconds=3600)
-        service = mesh.job("indexer").run_on(*mesh)
-        until_it_gives_up(mesh["a"])
+        service = mesh.job("indexer").run_on(a)  # Alone at first: a voter that has voted for another does not try.
+        until_it_gives_up(a)
+        service.run_on(b, c)
         for disk in disks:
             disk.set(sync_seconds=0)
         service.working()
