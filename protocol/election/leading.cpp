@@ -24,7 +24,10 @@ void Election::check_lease() {
     }
     decide({.rule = Rule::lease_lost, .term = leader->term, .span = host_.now - until});
     const bool soon_after_winning = host_.now < steady_from(*leader);
-    let_go(Reason::lease_lost);
+    // Work that outlasts its early stop still ends for the outage (17.14), but it may run on (24.10).
+    const bool is_outage = leader->handover && leader->handover->reason == Reason::no_quorum;
+    if (is_outage) sessions_.note_kill(killed_after(), Overrun::ran_on);
+    let_go(is_outage ? Reason::no_quorum : Reason::lease_lost);
     if (soon_after_winning) {
         backoff_.fail(context());
     }

@@ -88,6 +88,31 @@ TEST_P(LongLeaseOn, AServiceStartsAgainAfterALongOutageWhichTheHistoryNames) {
     EXPECT_EQ(mesh.status(work.host).work.at(0).failures, 0U);
 }
 
+TEST_P(LongLeaseOn, TheHistoryNamesTheOutageAlsoIfTheWorkOutlastsTheLease) {
+    lead({.stops_after = 10s, .is_service = true});
+    black_out();
+    mesh.elapse(1min);
+    ASSERT_EQ(mesh.decisions(Rule::lease_lost), 1U);
+    mesh.heal();
+    mesh.elapse_until(acts(work.session), 2s);
+    mesh.elapse(1s);
+    EXPECT_EQ(recorders.newest().cause, Cause::cut_off) << recorders.newest().sentence;
+}
+
+TEST_P(LongLeaseOn, APauseIsUnconfirmedIfTheWorkOutlastsItsEarlyStop) {
+    lead({.stops_after = std::nullopt});
+    mesh.isolate(work.host);
+    mesh.elapse_until(is_asked_to_stop(), 13s);
+    const ElectionName name = *ElectionName::parse("default");
+    (void)mesh.command(1, {.kind = CommandKind::pause, .election = name});
+    mesh.elapse(1s);
+    const std::uint64_t wait = mesh.command(1, {.kind = CommandKind::await_stop, .election = name, .hold = 18s});
+    mesh.elapse_until({"the lease ends", [this](const Cluster&) { return mesh.decisions(Rule::lease_lost) != 0; }}, 5s);
+    mesh.heal();  // The voters hear the letting go before their promises end.
+    mesh.elapse_until(is_answered(wait), 20s);
+    EXPECT_EQ(mesh.answer(wait).value().reason, "unconfirmed");
+}
+
 TEST(LongLease, TheHistoryNamesTheOutageAlsoIfAnotherWorkerIsBackFirst) {
     WorkerMesh mesh{{.params = patient_timing, .keeps_story = false}};
     Recorders recorders{mesh};
