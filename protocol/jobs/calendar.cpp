@@ -88,6 +88,16 @@ std::optional<Slot> slot_that_began(const Records& records, const CallsAround& a
     return possible;
 }
 
+// Since the last call, the clocks may have changed or not. So the possible beginning of `began` may also be the time at
+// which the slot before was due.
+std::vector<Slot> readings_of_beginning(const CallsAround& around, const Slot& began, TimeOfDay time) {
+    const Record* last = around.calls.back();
+    const Slot unchanged = Slot::at(time, began.period, offset_of_call(last));
+    const bool is_called_so_late = time_of_call(last) - last->slot.begin >= time - unchanged.begin;
+    if (time_of_call(last) < time && is_called_so_late) return {unchanged, began};
+    return {began};
+}
+
 // Logs are kept in UTC anywhere, so that offset tells of no change of the job's clocks.
 bool may_be_of_job(const CallsAround& around, Seconds offset) {
     return offset == Seconds{} ? around.has(offset) : around.allows(offset);
@@ -116,7 +126,8 @@ std::vector<Slot> readings_of(const Records& records, const Slot& own, TimeOfDay
     if (form == TimeForm::planned && may_be_of_job(around, own.utc_offset))
         return readings_of_planned(records, around, own, time);
     if (form == TimeForm::seconds || form == TimeForm::planned) {
-        if (const auto slot = slot_that_began(records, around, own.period, time)) return {*slot};
+        if (const auto slot = slot_that_began(records, around, own.period, time))
+            return readings_of_beginning(around, *slot, time);
     }
     // A time without a zone may be meant on the job's clock. A written offset may tell of a change since the last call.
     const bool may_be_new = form == TimeForm::zoned && may_be_of_job(around, own.utc_offset);

@@ -113,6 +113,9 @@ TEST(TheTimeOfAPastSlot, TheBeginningThatARegularRunIsToldLeadsToItsSlotInAnyZon
 TEST(TheTimeOfAPastSlot, ARunThatMakesUpIsToldWhatARegularOneWouldBeAndThatLeadsBack) {
     for (unsigned seed = 0; seed < random_zones; ++seed) {
         JobInARandomZone job{seed};
+        const auto& last = *job.records.back();
+        const bool is_called_late = last.slot.end() - last.began <= 1h;
+        const bool has_changed_since = last.slot.utc_offset != job.zone.after;
         for (const Slot& slot : job.listed()) {
             if (!slot.is_local()) continue;
             job.record(slot, new_year + 100 * 24h, 1);
@@ -120,10 +123,25 @@ TEST(TheTimeOfAPastSlot, ARunThatMakesUpIsToldWhatARegularOneWouldBeAndThatLeads
             const Slot granted{slot.local_begin(offset), slot.period, offset};
             const TimeOfDay in_its_zone = granted.begin_in_zone(job.zone);
             ASSERT_EQ(job.slot_at(in_its_zone).name(), slot.name()) << seed;
-            for (const TimeOfDay told : {granted.begin, in_its_zone})
-                ASSERT_TRUE(job.leads_to(slot, told, TimeForm::seconds, job.any_offset())) << seed << slot.word();
+            for (const TimeOfDay told : {granted.begin, in_its_zone}) {
+                const std::vector<Slot> meant = job.meant_by(told, TimeForm::seconds, job.any_offset());
+                ASSERT_EQ(std::ranges::count(meant, slot.name(), &Slot::name), 1) << seed << slot.word();
+                ASSERT_TRUE(meant.size() == 1 || (is_called_late && has_changed_since)) << seed << slot.word();
+            }
         }
     }
+}
+
+TEST(TheTimeOfAPastSlot, TheDueTimeOfALateJobIsNotTakenForTheNextDayThatWasMadeUp) {
+    protocol::jobs::Record call = job_record(0);
+    call.began = call.since = new_year + 23h;
+    call.slot = Slot::at(call.began, 24h, 0s);
+    protocol::jobs::Record made_up = job_record(1);
+    made_up.slot = Slot::at(new_year + 48h, 24h, 0s);
+    made_up.details.round = 1;
+    const TimeOfDay due = call.began + 24h;
+    const Slot missed = Slot::at(due, 24h, 0s);
+    EXPECT_EQ(slots_meant({&call, &made_up}, missed, due, TimeForm::seconds), (std::vector{missed, made_up.slot}));
 }
 
 // Written with the offset of a slot, the beginning of that slot is its name, and no instant.
