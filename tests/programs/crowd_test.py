@@ -1,4 +1,8 @@
-"""Calls of scheduled jobs on a host whose processors are full. BELLWETHER_LONG=1 repeats each burst five times."""
+"""Calls of scheduled jobs on a host whose processors are full.
+
+In such a crowd, a `run` of a development build can wait a second for a processor, and so miss a lease of `cloud`.
+BELLWETHER_LONG=1 takes that lease and repeats each burst five times. It needs BELLWETHER_BIN=build/release/bin.
+"""
 
 import os
 
@@ -6,7 +10,7 @@ import harness
 from harness.clock import NOON
 
 DECLARED, CALLS, BUSY_LOOPS = 900, 250, 4
-BURSTS = 5 if os.environ.get("BELLWETHER_LONG") else 1
+BURSTS, LEASE = (5, 1) if os.environ.get("BELLWETHER_LONG") else (1, 3)
 # In one session, so that the kernel gives all calls one share of the processors, as it does to the unit of cron.
 CRON = f"""
 for job in $(seq {CALLS}); do
@@ -18,8 +22,8 @@ wait
 
 class Crowd(harness.TestCase):
     def busy_host(self, config=""):
-        a, = mesh = self.mesh("a", config, lease=1, start=False, judged=False)
-        mesh.timing["heartbeat"] = "50ms"  # As with `cloud`.
+        a, = mesh = self.mesh("a", config, lease=LEASE, start=False, judged=False)
+        mesh.timing["heartbeat"] = "50ms"  # As with `cloud` and `wan`.
         mesh.give(mesh.file())
         mesh.boot()
         service = mesh.job("indexer").run_on(a)
