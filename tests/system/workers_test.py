@@ -1,5 +1,6 @@
 """Real workers beside three voters. What the commands write into their journal shows where a service has run."""
 
+import re
 import shutil
 
 import harness
@@ -108,7 +109,8 @@ class Names(_Workers):
         self.assertLess(successor.begin - stopped.at, 1e9 * self.hosts.lease / 2, "the next waited for the lease")
         watch.until_says("two")
         until(lambda: a.status()["workers"]["count"] == 1, "the voter has forgotten the worker that left")
-        self.assertNotRegex(str(a.findings()), r"\bone\b")
+        # A voter that hears of the successor first takes the worker for lost, until it has asked the other voters.
+        until(lambda: not re.search(r"\bone\b", str(a.findings())), "no finding names it")
 
     def test_two_workers_of_one_name_both_work(self):
         self.begin(lease=2)
