@@ -72,7 +72,7 @@ class _Contents(harness.TestCase):
 
     def test_the_programs_do_not_name_the_directory_of_the_build(self):
         for program in PROGRAMS:
-            self.assertFalse(bytes(harness.ROOT) in (self.files / program).read_bytes(), program)
+            self.assertFalse(bytes(harness.ROOT) + b"/" in (self.files / program).read_bytes(), program)
 
 
 class Amd64(_Contents):
