@@ -1,7 +1,7 @@
 """Calls of scheduled jobs on a host whose processors are full.
 
-In such a crowd, a `run` of a development build can wait a second for a processor, and so miss a lease of `cloud`.
-BELLWETHER_LONG=1 takes that lease and repeats each burst five times. It needs BELLWETHER_BIN=build/release/bin.
+With further load, a `run` in such a crowd can wait a second for a processor, and so miss a lease of `cloud`.
+BELLWETHER_LONG=1 takes that lease and repeats each burst five times. It needs a quiet host and a release build.
 """
 
 import os
