@@ -216,17 +216,18 @@ void SessionRegistry::on(Caller caller, Hearsay hearsay, Time now) {
 }
 
 // Processes in another pid namespace cannot be looked up, so it is never known that the session's work has ended, and
-// its time must expire. The same holds for a process that we may not kill.
+// its time must expire. The same holds for a process that we may not kill, and for one that has ended before we could
+// look at it. That is no fault of the session, whose next message may be a clean resignation.
 void SessionRegistry::hold(SessionId id, const session::Holds& holds) {
     Session& holder = sessions_.at(id);
     const std::uint32_t pid = holds.pid;
     const Caller caller = *holder.caller;
-    const auto status = status_of_process(holder.who.pid);
-    if (!holder.process || !status || status->is_nested) {
+    const auto hold_unseen = [&] {
         holder.works_unseen = true;
         tell_(caller, session::HeldProcess{pid, false});
-        return;
-    }
+    };
+    const auto status = status_of_process(holder.who.pid);
+    if (!holder.process || !status || status->is_nested) return hold_unseen();
     if (holder.named.size() >= max_named) {
         expel(caller, "limit", fmt::format("a session may name {} processes", max_named));
         return;
@@ -234,15 +235,17 @@ void SessionRegistry::hold(SessionId id, const session::Holds& holds) {
     const auto watched = watch_.watch(pid);
     const int why = errno;
     if (!watched) {
-        expel(caller, why == ESRCH ? "forbidden" : "limit",
-              fmt::format("cannot watch process {}: {}", pid, std::generic_category().message(why)));
+        if (why == ESRCH) return hold_unseen();
+        expel(caller, "limit", fmt::format("cannot watch process {}: {}", pid, std::generic_category().message(why)));
         return;
     }
     // Both processes are still alive after the check, so neither pid was reused in the meantime.
     const bool is_ours = is_descendant(pid, holder.who.pid, holder.who.uid) && !watch_.is_dead(*watched) &&
                          !watch_.is_dead(*holder.process);
     if (!is_ours) {
+        const bool has_ended = watch_.is_dead(*watched);
         watch_.forget(*watched);
+        if (has_ended) return hold_unseen();
         expel(caller, "forbidden",
               fmt::format("process {} is no running descendant of process {} under its uid {}", pid, holder.who.pid,
                           holder.who.uid));

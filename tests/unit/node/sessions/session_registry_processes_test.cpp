@@ -117,6 +117,23 @@ TEST_F(ASessionRegistry, ADescendantAloneMayBeNamed) {
     EXPECT_TRUE(sleeper.is_running());
 }
 
+TEST_F(ASessionRegistry, ASessionResignsCleanlyAfterItHasNamedAChildThatHasEnded) {
+    for (const int leaves_zombie : {0, WNOWAIT}) {
+        const pid_t child = ::fork();
+        if (child == 0) ::_exit(0);
+        siginfo_t end{};
+        ASSERT_EQ(::waitid(P_PID, static_cast<id_t>(child), &end, WEXITED | leaves_zombie), 0);
+        const SessionId id = join(alice, ourselves());
+        say(alice, ourselves(), session::Holds{static_cast<std::uint32_t>(child)});
+        EXPECT_FALSE(last_told<session::HeldProcess>(alice).killable);
+        EXPECT_EQ(counter("watched_processes"), 1U);
+        say(alice, ourselves(), session::Resign{});
+        EXPECT_TRUE(is_told<protocol::SessionResign>(id));
+        registry.perform(protocol::SessionOver{id});
+        (void)::waitpid(child, nullptr, 0);
+    }
+}
+
 TEST_F(ASessionRegistry, AChildUnderAnotherUserIsNotTakenForItsOwn) {
     const Sleeper sleeper;
     const PeerProcess somebody{.pid = static_cast<std::uint32_t>(::getpid()), .uid = ::getuid() + 1};
