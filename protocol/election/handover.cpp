@@ -240,6 +240,13 @@ void Election::depart(Leader& leader, NodeId heir, Reason reason) {
     let_go(reason);
 }
 
+// 17.10. A short command may begin and end between two heartbeats that this node reads, so it never hears that claim.
+void Election::hear_heir(const ElectionView& view) {
+    const bool has_no_process =
+        view.stands == Stands::none && view.eligible == Eligible::no && view.remarks.hindered == Hindered::no;
+    if (departure_->reason == Reason::session_ended && has_no_process) departure_.reset();
+}
+
 // A claim has been heard, or the heir has had its time.
 void Election::end_departure(NodeId claimant, const std::string& worker, Incarnation life) {
     const Departure departed = *std::exchange(departure_, std::nullopt);

@@ -160,6 +160,21 @@ TEST(Release, AnHeirThatHasFailedLatelyIsPassedOver) {
     led.cluster.elapse_until(acts(other), 20ms);
 }
 
+TEST(Release, AnHeirWhoseWorkEndsBeforeItsClaimIsHeardHasNotFailed) {
+    Led led{{}};
+    led.cluster.cut_one_way(2, 3, Channel::heartbeats);
+    led.cluster.resign(led.session);
+    led.cluster.elapse_until(acts(led.heir));
+    led.cluster.resign(led.heir);
+    led.cluster.elapse(5ms);
+    led.cluster.heal();
+    led.cluster.elapse_until(acts(led.cluster.campaign(3)));
+    const SessionId next = led.cluster.campaign(2);
+    led.cluster.elapse(10ms);
+    led.cluster.drain(3);
+    led.cluster.elapse_until(acts(next), 1s);
+}
+
 TEST(Release, WithoutAnHeirTheLeaderLetsGo) {
     Led led{{}};
     led.cluster.resign(led.heir);
