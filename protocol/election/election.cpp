@@ -124,7 +124,6 @@ void Election::hear(const Heartbeat& news, const ElectionView& view) {
     }
     service_ = service_after(news.sender, view);
     hear_departure(news, view, before);
-    if (departure_ && departure_->heir == news.sender) hear_heir(view);
     hear_relay(view, before);
     if (view.stands != Stands::none) {
         yield_to(news.sender, view.stands, view.term, view.priority);

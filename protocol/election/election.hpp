@@ -318,7 +318,6 @@ private:
     void handover_failed(Leader& leader, Rule why);
     void lead_on(Leader& leader, const std::string& why);
     void depart(Leader& leader, NodeId heir, Reason reason);
-    void hear_heir(const ElectionView& view);
     void end_departure(NodeId claimant, const std::string& worker = {}, Incarnation life = {});
 
     // Sessions.

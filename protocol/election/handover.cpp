@@ -240,13 +240,6 @@ void Election::depart(Leader& leader, NodeId heir, Reason reason) {
     let_go(reason);
 }
 
-// 17.10. A short command may begin and end between two heartbeats that this node reads, so it never hears that claim.
-void Election::hear_heir(const ElectionView& view) {
-    const bool has_no_process =
-        view.stands == Stands::none && view.eligible == Eligible::no && view.remarks.hindered == Hindered::no;
-    if (departure_->reason == Reason::session_ended && has_no_process) departure_.reset();
-}
-
 // A claim has been heard, or the heir has had its time.
 void Election::end_departure(NodeId claimant, const std::string& worker, Incarnation life) {
     const Departure departed = *std::exchange(departure_, std::nullopt);
@@ -254,7 +247,8 @@ void Election::end_departure(NodeId claimant, const std::string& worker, Incarna
         const bool is_by_itself = departed.reason == Reason::preempted || departed.is_after_stepping_down;
         const bool is_spread = host_.means_workers(claimant) && service_.shards() != 0;  // 22.5 holds instead.
         if (claimant != departed.heir) {
-            others_.pause_longer_for(context(), departed.heir);
+            // 17.10. No work was stopped for that heir, and its own may have been too short for a claim to be heard.
+            if (departed.reason != Reason::session_ended) others_.pause_longer_for(context(), departed.heir);
         } else if (is_by_itself && !is_spread) {
             // It counts if the node fails and comes back. One that makes room for an operator ends it.
             others_.wait_longer_for(context(), departed.heir);
