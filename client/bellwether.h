@@ -51,7 +51,7 @@ typedef enum {
     BW_EXTENDED, /* Go on acting, until `time_ns`. */
     BW_REVOKE,   /* Stop by `time_ns`, then call bw_session_revoked(); `text` is the reason. */
     BW_LOST,     /* Stop at once; `token` is no longer valid. */
-    BW_HELD,     /* The daemon watches the process whose pid is `token`. */
+    BW_HELD,     /* The daemon watches the process whose pid is `token`, if it can. */
     BW_REFUSED,  /* This session is over; `text` says why. */
     BW_WAITING,  /* The session does not stand at present; `text` says why. It tries again by itself. */
     BW_LEADER,   /* The node `text` leads, with `token`. */

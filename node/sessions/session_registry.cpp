@@ -235,7 +235,7 @@ void SessionRegistry::hold(SessionId id, const session::Holds& holds) {
     const auto watched = watch_.watch(pid);
     const int why = errno;
     if (!watched) {
-        if (why == ESRCH) return hold_unseen();
+        if (why == ESRCH || why == EINVAL) return hold_unseen();  // EINVAL: only its process group may be left.
         expel(caller, "limit", fmt::format("cannot watch process {}: {}", pid, std::generic_category().message(why)));
         return;
     }

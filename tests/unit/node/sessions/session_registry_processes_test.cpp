@@ -134,6 +134,16 @@ TEST_F(ASessionRegistry, ASessionResignsCleanlyAfterItHasNamedAChildThatHasEnded
     }
 }
 
+TEST_F(ASessionRegistry, WhatAnEndedChildMayHaveLeftIsWaitedOut) {
+    Sleeper parent;
+    constexpr std::uint32_t no_process = 1U << 22U;  // Linux gives only lower pids.
+    const SessionId id = join(alice, itself(parent));
+    say(alice, itself(parent), session::Holds{no_process});
+    EXPECT_FALSE(last_told<session::HeldProcess>(alice).killable);
+    parent.kill();
+    EXPECT_TRUE(is_told<protocol::SessionLost>(id)) << "UNSAFE: the next leader would not wait for the deadline";
+}
+
 TEST_F(ASessionRegistry, AChildUnderAnotherUserIsNotTakenForItsOwn) {
     const Sleeper sleeper;
     const PeerProcess somebody{.pid = static_cast<std::uint32_t>(::getpid()), .uid = ::getuid() + 1};
