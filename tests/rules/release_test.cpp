@@ -1,4 +1,5 @@
 // docs/internals/rules.md, "Sessions", the second half: how a session is made to stop, and when its host lets go.
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "tests/support/led_by_session.hpp"
