@@ -50,8 +50,11 @@ struct Params {
 // So long before the end of what a session was given the processes that it named are killed, to be gone by then.
 [[nodiscard]] inline Duration kill_margin(Duration lease) { return std::max<Duration>(10ms, lease / 10); }
 
-// 17.14. So long before the end of a long lease the work is asked to stop, which leaves it 3 s; 0 for a short lease.
-[[nodiscard]] inline Duration stop_margin(Duration lease) { return lease > 10s ? kill_margin(lease) + 3200ms : 0s; }
+// 17.14. So long before the end of a long lease the work is asked to stop; 0 for a short lease. The time to stop grows
+// more slowly than the lease, so that a longer lease never bears a shorter outage. It is 3.2 s from a lease of 15 s.
+[[nodiscard]] inline Duration stop_margin(Duration lease) {
+    return lease > 10s ? kill_margin(lease) + std::min<Duration>((lease - 10s) * 16 / 25, 3200ms) : 0s;
+}
 
 // 11.16. So long a candidate of last resort waits for an eligible host.
 [[nodiscard]] inline Duration patience_of_last_resort(const Params& params) { return params.brief(3 * params.lease); }

@@ -25,9 +25,11 @@ std::string with_kill(const Election& election, std::string outcome) {
 
 // 17.8 and 24.3. If it is people's wish alone that the leader goes, a process that does not stop in time keeps leading.
 // A drain without an heir is for a pause, which may have ended since.
-Holding::IfLate if_late(const Host& host, const HandOver& handover, bool is_paused) {
+Holding::IfLate if_late(const Host& host, const HandOver& handover, bool is_paused, bool runs_job) {
     if (host.leaving) return Holding::IfLate::runs_out;
     if (is_paused) return Holding::IfLate::is_awaited;
+    // 17.14. The next run of a scheduled job would start beside this one.
+    if (runs_job && handover.reason == Reason::no_quorum) return Holding::IfLate::is_awaited;
     const bool is_wish =
         handover.heir == nobody ? handover.reason == Reason::drain : handover.reason != Reason::session_ended;
     return is_wish ? Holding::IfLate::leads_on : Holding::IfLate::runs_out;
@@ -184,7 +186,7 @@ void Election::drive_handover(Leader& leader) {
         handover_failed(leader, Rule::handover_refused);
         return;
     }
-    switch (holding().stop(handover.reason, if_late(host_, handover, is_paused()))) {
+    switch (holding().stop(handover.reason, if_late(host_, handover, is_paused(), runs_job()))) {
         case Holding::Stop::done: return depart(leader, handover.heir, handover.reason);
         case Holding::Stop::awaited: return;
         case Holding::Stop::ignored:

@@ -80,13 +80,13 @@ void Election::add_unconfirmed_owners(const ElectionName& paused, std::vector<Un
 
 // --- PauseWatch ---
 
-// A node that this one does not hear may lead for as long as any voter supports it.
+// A node that this one does not hear may lead for as long as any voter supports it. So may an earlier life of this node.
 void PauseWatch::see(const Host& host, const Others& others, const KnownLeader& leader, bool is_paused) {
     paused_until_ = is_paused ? never : leader.node == nobody ? std::min(paused_until_, host.now) : long_ago;
     if (leader.token != Token{}) return see_owner(host, term_of(leader.token), leader.node, leader.worker);
     for (const auto& [id, voter] : others.all()) {
         const Instance supported = voter.view.supports;
-        const bool is_unheard = supported.node != nobody && supported.node != host.self.node &&
+        const bool is_unheard = supported.node != nobody && supported != host.self &&
                                 !host.means_workers(supported.node) && !host.liveness.hears(supported, host.now);
         const bool is_over =
             voter.view.voted < last_.term || (voter.view.voted == last_.term && last_.word != Word::none);

@@ -57,7 +57,7 @@ struct Holder {
     SessionEnd end{};
     bool killed{};          // What it named was, since it was last told a valid_until.
     Time revoked_at{};      // With stop_by. For people.
-    bool is_awaited{};      // It is extended beyond stop_by, because its work is paused (24.3).
+    bool is_awaited{};      // It is extended beyond stop_by, as paused work (24.3) or a scheduled job (17.14).
 };
 
 class Sessions {

@@ -87,11 +87,13 @@ public:
     [[nodiscard]] std::string worker_name(Instance candidate) const;  // "" unless it is a worker that this voter knows.
 
     [[nodiscard]] const Params& params() const { return setup.params; }
-    // The shortest D of all nodes heard, the own included: a lease that they carry lasts no longer.
+    // The shortest D of all nodes heard, the own included: a lease that they carry lasts no longer. A node that is long
+    // gone carries none.
     [[nodiscard]] Duration shortest_lease() const {
         Duration shortest = params().lease;
         for (const auto& [id, peer] : liveness.peers()) {
-            if (peer.last.lease > Duration{}) shortest = std::min(shortest, peer.last.lease);
+            const bool is_gone = now >= peer.received_at + max_lease;
+            if (peer.last.lease > Duration{} && !is_gone) shortest = std::min(shortest, peer.last.lease);
         }
         return shortest;
     }

@@ -160,6 +160,55 @@ TEST_P(LongLeaseOn, AScheduledJobIsInterruptedAndDoesNotStartAgain) {
     EXPECT_EQ(mesh.starts(), 1U);
 }
 
+TEST_P(LongLeaseOn, AScheduledJobThatIsSlowToStopKeepsTheLeaseWhenTheVotersReturn) {
+    lead({.election = "backups", .stops_after = 90s, .call = Call{.per = 10s, .takes = 10min}});
+    black_out();
+    mesh.elapse_until(is_asked_to_stop(), 13s);
+    mesh.heal();
+    const Process& next = mesh.call(2, {.per = 10s, .wait = 2min});
+    mesh.elapse(89s);
+    EXPECT_TRUE(mesh.acts(work.session));
+    EXPECT_EQ(next.pending, "earlier_job");
+    EXPECT_EQ(mesh.starts(), 1U);
+    EXPECT_EQ(mesh.end_of(next), "ran");
+}
+
+TEST_P(LongLeaseOn, AServiceThatIsSlowToStopRunsOutThoughTheVotersReturn) {
+    lead({.stops_after = std::nullopt, .is_service = true});
+    black_out();
+    mesh.elapse_until(is_asked_to_stop(), 13s);
+    mesh.heal();
+    mesh.elapse(30s);
+    EXPECT_EQ(mesh.decisions(Rule::session_ran_out), 1U);
+}
+
+TEST_P(LongLeaseOn, APauseOnARestartedVoterIsUnconfirmedIfTheDaemonOfTheWorkHasCrashed) {
+    lead({.stops_after = std::nullopt});
+    if (GetParam()) mesh.kill(work.host);
+    mesh.kill(3);
+    mesh.start(3);
+    mesh.elapse(4s);
+    const ElectionName name = *ElectionName::parse("default");
+    (void)mesh.command(3, {.kind = CommandKind::pause, .election = name});
+    mesh.elapse(1s);
+    const std::uint64_t wait = mesh.command(3, {.kind = CommandKind::await_stop, .election = name, .hold = 18s});
+    mesh.elapse_until(is_answered(wait), 20s);
+    EXPECT_EQ(mesh.answer(wait).value().reason, "unconfirmed");
+}
+
+TEST_P(LongLeaseOn, AVoterWithAShortLeaseThatIsLongGoneDoesNotPreventTheEarlyStop) {
+    lead();
+    mesh.kill(1);
+    mesh.host(1).setup.params.lease = 5s;
+    mesh.start(1);
+    mesh.elapse(5s);
+    mesh.kill(1);
+    mesh.elapse_undisturbed(work, 61s);
+    black_out();
+    mesh.elapse_until(is_asked_to_stop(), 13s);
+    EXPECT_EQ(revokes().front().reason, Reason::no_quorum);
+}
+
 TEST_P(LongLeaseOn, AHostThatHasSteppedDownSoonLeadsAgainIfNoOtherCan) {
     lead();
     const SessionId other = mesh.campaign(2, {.priority = 1});
@@ -177,6 +226,14 @@ TEST(LongLease, OneOfTenSecondsEndsWithoutAnEarlyStop) {
     mesh.isolate(3);
     mesh.elapse(11s);
     EXPECT_EQ(mesh.process(work).heard<session::Revoke>().at(0).reason, Reason::lease_lost);
+}
+
+TEST(LongLease, ALongerOneNeverBearsAShorterOutage) {
+    const auto borne = [](Duration lease) {
+        return Params{.clock_drift_ppm = 100'000}.counted(lease) - std::max(kill_margin(lease), stop_margin(lease));
+    };
+    for (Duration lease = 1s; lease < max_lease; lease += 100ms) EXPECT_GT(borne(lease + 100ms), borne(lease));
+    EXPECT_EQ(stop_margin(15s) - kill_margin(15s), 3200ms);
 }
 
 TEST(LongLease, AHandOverThatWaitsForASilentSuccessorDoesNotDelayTheStop) {
