@@ -27,6 +27,10 @@ constexpr Duration tidy_every = 5s;
 constexpr Duration inspect_every = 200ms;
 constexpr Duration leaving_allowance = 5s;  // Added to the time for the hand-over itself.
 
+// From the end of the quarantine until the peers have heard of it, and so count on this voter in a hand-over.
+constexpr Duration time_to_be_heard = 100ms;
+constexpr Duration starting_allowance = 30s;  // Added to the quarantine, for a host that is busy with its boot.
+
 // Sockets drop unsent messages when they close, so the last ones get this much time to leave.
 constexpr Duration time_to_send_last_messages = 20ms;
 
@@ -46,6 +50,8 @@ Duration longest_handover(const protocol::Status& status) {
     return longest;
 }
 
+std::string request_for_time(Duration time) { return "EXTEND_TIMEOUT_USEC=" + std::to_string(time / 1us); }
+
 }  // namespace
 
 Loop::Loop(protocol::Setup setup, const Parts& parts)
@@ -63,7 +69,7 @@ Loop::Loop(protocol::Setup setup, const Parts& parts)
 // nothing is said, and the other nodes wait for the leases to expire.
 Loop::End Loop::run() {
     if (const auto warning = parts_.supervisor.warning()) spdlog::warn("{}", printable(*warning));
-    parts_.supervisor.tell("READY=1");
+    plan_readiness();
     keep_deadlines();
     parts_.local_api.end_turn();
     write_log();
@@ -84,6 +90,17 @@ Loop::End Loop::run() {
     decisions_.write();
     if (failure_) std::rethrow_exception(failure_);
     return *end_;
+}
+
+// `systemctl restart` returns at READY=1, and a script then stops the next voter. So a voter says it only when it votes
+// again. New state waits for its peers, which such a script may start only later.
+void Loop::plan_readiness() {
+    const protocol::Status own = parts_.core.brief_status(now_, {});
+    ready_at_ = now_;
+    if (!own.voter || own.new_state || own.quarantine_left == Duration{}) return;
+    ready_at_ += own.quarantine_left + time_to_be_heard;
+    parts_.supervisor.tell("STATUS=This voter waits for one lease before it votes again\n" +
+                           request_for_time(own.quarantine_left + starting_allowance));
 }
 
 void Loop::turn() {
@@ -187,6 +204,10 @@ void Loop::keep_deadlines() {
             "expire");
         end_ = is_hurried_ ? End::forced : End::overdue;
     }
+    if (ready_at_ <= now_) {
+        ready_at_ = protocol::never;
+        if (!is_leaving()) parts_.supervisor.tell("READY=1\nSTATUS=");
+    }
     if (next_watchdog_ <= now_) {
         parts_.supervisor.tell("WATCHDOG=1");
         next_watchdog_ = now_ + *parts_.supervisor.watchdog() / 2;
@@ -196,7 +217,7 @@ void Loop::keep_deadlines() {
         (void)heap_.tidy();
         parts_.local_api.stay_reachable();
     }
-    due_ = std::min({parts_.core.next_deadline(), leaves_at_, shutdown_due_, next_watchdog_});
+    due_ = std::min({parts_.core.next_deadline(), leaves_at_, shutdown_due_, ready_at_, next_watchdog_});
 }
 
 // After the messages and announcements of the turn, which must not wait for it. A peer that has come or gone is logged
@@ -212,11 +233,10 @@ void Loop::write_log() {
 }
 
 void Loop::begin_shutdown(bool is_broken) {
-    const Duration longest = longest_handover(parts_.core.status(moment())) + leaving_allowance;
+    // Work that does not stop in time may act until its last deadline, which is up to a lease later (17.8).
+    const Duration longest = longest_handover(parts_.core.status(moment())) + setup_.params.lease + leaving_allowance;
     // Without this, the service manager may kill the daemon during a hand-over that takes longer than its own timeout.
-    parts_.supervisor.tell(
-        "STOPPING=1\nEXTEND_TIMEOUT_USEC=" +
-        std::to_string(std::chrono::duration_cast<std::chrono::microseconds>(longest + leaving_allowance).count()));
+    parts_.supervisor.tell("STOPPING=1\nSTATUS=\n" + request_for_time(longest + leaving_allowance));
     shutdown_due_ = now_ + longest;
     step(protocol::Command{.id = own_command, .kind = protocol::CommandKind::shutdown, .is_broken = is_broken});
 }

@@ -49,6 +49,7 @@ public:
     [[nodiscard]] End run();
 
 private:
+    void plan_readiness();
     void turn();
     // The steps of one turn.
     void wait();
@@ -104,6 +105,7 @@ private:
     protocol::Time leaves_at_ = protocol::never;  // When the loop ends, once the node has left.
     bool restarts_ = false;  // Whether the node starts again with a new incarnation at that time.
     protocol::Time shutdown_due_ = protocol::never;  // The latest time for a shutdown to finish.
+    protocol::Time ready_at_ = protocol::never;  // When the service manager is told that the start is over.
     protocol::Time next_watchdog_ = protocol::never;
     // Needs no wake-up of its own: the next turn after this time does it.
     protocol::Time next_tidy_ = protocol::long_ago;

@@ -73,7 +73,7 @@ class LongGrace(_Work):
             mesh.settle()
             self.lead(a, b, "tasks", "1m", 16)
             a.signal(signal.SIGTERM)
-            asked = until(lambda: re.search(rb"EXTEND_TIMEOUT_USEC=(\d+)", systemd.recv(4096)))
+            asked = until(lambda: re.search(rb"(?s)STOPPING=1.*EXTEND_TIMEOUT_USEC=(\d+)", systemd.recv(4096)))
             self.assertGreater(int(asked[1]), 62_000_000)
             a.until_exit(0)
         self.assertTrue((a.home / "finished-tasks").exists())
