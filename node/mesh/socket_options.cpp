@@ -1,6 +1,8 @@
 #include "node/mesh/socket_options.hpp"
 
 #include <algorithm>
+#include <array>
+#include <string_view>
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -24,6 +26,9 @@ constexpr int unlimited = 0;
 // When a host dies, the next one asks for votes in all its elections at once.
 constexpr int most_at_once = protocol::max_elections;
 
+// A ping lives for two intervals, and libzmq counts these milliseconds in 16 bits.
+constexpr milliseconds longest_ping = 30s;
+
 milliseconds ceil_ms(protocol::Duration duration) { return std::chrono::ceil<milliseconds>(duration); }
 int count(milliseconds duration) { return static_cast<int>(duration.count()); }
 
@@ -45,14 +50,26 @@ void set_connecting(zmq::socket_t& socket, const LinkWaits& waits) {
     socket.set(zmq::sockopt::reconnect_ivl, count(24h));
 }
 
+// With BBR, Linux goes on doubling its waits on a connection that carries as little as ours. Each kernel has Reno, and
+// lets each user choose it.
+void avoid_bbr(int tcp_socket) {
+    constexpr std::string_view reno = "reno";
+    std::array<char, 16> name{};
+    socklen_t size = name.size();
+    (void)::getsockopt(tcp_socket, IPPROTO_TCP, TCP_CONGESTION, name.data(), &size);
+    if (!std::string_view{name.data(), name.size()}.starts_with("bbr")) return;
+    (void)::setsockopt(tcp_socket, IPPROTO_TCP, TCP_CONGESTION, reno.data(), static_cast<socklen_t>(reno.size()));
+}
+
 }  // namespace
 
 LinkWaits link_waits(const protocol::Params& params) {
     const milliseconds lease = ceil_ms(params.lease);
-    return {.ping = std::max(lease, 1000ms),  // Each one wakes both hosts.
+    return {.ping = std::clamp(lease, 1000ms, longest_ping),  // Each one wakes both hosts.
             .pong = std::max(2 * lease, 500ms),
             .connect = std::clamp(lease, 200ms, 2000ms),
-            .handshake = 2000ms,  // Longer than a busy host takes, or it would begin for ever anew.
+            // Longer than a busy host takes, or it would begin for ever anew.
+            .handshake = std::clamp(lease, 2000ms, longest_handshake),
             // TCP makes seven attempts at this pace before it doubles the wait, so they cover half of the lease. A
             // kernel may refuse less than 20 ms.
             .retransmit = std::clamp(lease / 15, 20ms, usual_retransmit),
@@ -99,6 +116,7 @@ void retransmit_early(int tcp_socket, milliseconds wait) {
     constexpr int yes = 1;
     (void)::setsockopt(tcp_socket, IPPROTO_TCP, tcp_rto_min_us, &wait_us, sizeof wait_us);
     (void)::setsockopt(tcp_socket, IPPROTO_TCP, TCP_THIN_LINEAR_TIMEOUTS, &yes, sizeof yes);
+    avoid_bbr(tcp_socket);
 }
 
 void connect_tcp(zmq::socket_t& socket, const Endpoint& endpoint) {

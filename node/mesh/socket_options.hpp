@@ -14,6 +14,8 @@
 namespace bellwether::node {
 
 inline constexpr std::chrono::milliseconds usual_retransmit{200};  // Of Linux.
+// With keys, a handshake takes nearly four round trips. A longer wait would delay the next address of the peer.
+inline constexpr std::chrono::milliseconds longest_handshake{6000};
 
 // The timeouts of ZeroMQ and TCP, derived from the timing of the mesh.
 struct LinkWaits {

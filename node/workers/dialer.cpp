@@ -5,6 +5,8 @@
 
 #include <spdlog/spdlog.h>
 
+#include "node/mesh/socket_options.hpp"
+
 namespace bellwether::node {
 
 using namespace std::chrono_literals;
@@ -18,7 +20,7 @@ constexpr protocol::Duration look_at_obstacles_every = 500ms;
 // A voter that dies during a handshake looks like one with another key.
 constexpr protocol::Duration obstacle_counts_after = 1s;
 // The network may be slow, for all that a worker knows before its first roster.
-constexpr protocol::Params timing_before_roster{.lease = 2s};
+constexpr protocol::Params timing_before_roster{.lease = longest_handshake};
 // Such a voter is dialed only every second or two.
 constexpr protocol::Params timing_for_retired{.lease = protocol::max_lease};
 

@@ -40,6 +40,14 @@ class Tcp(harness.TestCase):
             with suppress(OSError):  # Before Linux 6.15.
                 self.assertAlmostEqual(each.getsockopt(socket.IPPROTO_TCP, TCP_RTO_MIN_US), 66_000, delta=10_000)
 
+    def test_no_connection_uses_bbr(self):
+        a, _ = mesh = self.mesh("a b", lan=True, start=False)
+        if a.run("/sbin/sysctl", "net.ipv4.tcp_congestion_control=bbr", status=None).status != 0:
+            self.skipTest("this kernel offers no BBR")
+        mesh.start()
+        harness.until(lambda: [each.getsockopt(socket.IPPROTO_TCP, socket.TCP_CONGESTION, 4)
+                               for each in self.connections_of(a.daemon.pid)] == [b"reno"] * 4, "all four use Reno")
+
     def test_the_setting_for_debian_13_shortens_the_wait_of_new_connections(self):
         if tuple(map(int, os.uname().release.split(".")[:2])) < (6, 15):
             self.skipTest("only Linux 6.15 and later tell the wait of a socket")
@@ -48,6 +56,18 @@ class Tcp(harness.TestCase):
         host.run("/sbin/sysctl", "--load", "tcp.conf")
         ask = f"import socket; print(socket.socket().getsockopt(socket.IPPROTO_TCP, {TCP_RTO_MIN_US}))"
         self.assertEqual(host.run(harness.PYTHON, "-c", ask).text, "20000")
+
+
+class SlowLinks(harness.TestCase):
+    def test_voters_and_a_worker_connect_over_a_round_trip_of_a_second(self):
+        a, b = mesh = self.mesh("a b", lan=True, workers=1, lease=18, start=False, synced=False)
+        worker = mesh.worker("w")
+        mesh.boot()
+        mesh.stop()
+        mesh.lan.add_router(round_trip=1)
+        mesh.start((a, b, worker))
+        mesh.until_linked()
+        mesh.job().run_on(worker).working()
 
 
 class Firewall(harness.TestCase):

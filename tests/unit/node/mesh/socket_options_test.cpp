@@ -19,7 +19,9 @@ TEST(LinkWaits, FollowTheLeaseWithinBounds) {
     EXPECT_EQ(waits_for(10ms).connect, 200ms);
     EXPECT_EQ(waits_for(300ms).ping, 1s);
     EXPECT_EQ(waits_for(300ms).pong, 600ms);
-    EXPECT_EQ(waits_for(60s).ping, 60s);
+    EXPECT_EQ(waits_for(60s).ping, 30s);
+    EXPECT_EQ(waits_for(1s).handshake, 2s);
+    EXPECT_EQ(waits_for(18s).handshake, 6s);
     EXPECT_EQ(waits_for(60s).pong, 120s);
     EXPECT_EQ(waits_for(60s).connect, 2s);
     EXPECT_EQ(waits_for(10ms).retransmit, 20ms);
@@ -64,6 +66,13 @@ TEST_F(SocketOptions, OfASubscriber) {
     const auto socket = make(zmq::socket_type::sub, set_subscriber_options);
     expect_common(socket, 256L * 1024);
     expect_connecting(socket);
+}
+
+TEST_F(SocketOptions, KeepTheLifeOfAPingWithinSixteenBits) {
+    zmq::socket_t socket{context, zmq::socket_type::dealer};
+    set_dealer_options(socket, waits_for(protocol::max_lease));
+    EXPECT_LE(socket.get(zmq::sockopt::heartbeat_ttl), 0xffff);
+    EXPECT_GT(socket.get(zmq::sockopt::heartbeat_ttl), socket.get(zmq::sockopt::heartbeat_ivl));
 }
 
 TEST_F(SocketOptions, OfTheRouter) {
