@@ -75,6 +75,8 @@ class Help(harness.TestCase):
         run = ["run", "--election", "jobs", "--check", "true", "--check-interval", "500ms"]
         self.assertEqual(node.cli(*run, "--", "echo", "ran").out, "ran\n")
         self.assertIn("at most --check-interval", node.cli(*run, "--check-timeout", "1s", "--", "true", status=125).err)
+        slow = ["run", "--election", "jobs", "--check", "sleep 2.5", "--check-timeout", "15s"]
+        self.assertEqual(node.cli(*slow, "--", "echo", "ran").out, "ran\n")
         self.assertIn("handover_timeout", node.cli(*run, "--grace", "5s", "--", "true", status=125).err)
 
 

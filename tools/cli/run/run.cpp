@@ -134,7 +134,8 @@ run::Plan plan_of(const RunOptions& options, const std::filesystem::path& run_di
 
 std::optional<node::HealthCheck> check_of(const RunOptions& options) {
     if (options.check.empty()) return std::nullopt;
-    node::HealthCheck check{.command = options.check, .interval = options.check_interval};
+    node::HealthCheck check{.command = options.check};
+    check.interval = options.check_interval.value_or(std::max(check.interval, options.check_timeout.value_or(0s)));
     check.timeout = options.check_timeout.value_or(std::min(check.timeout, check.interval));
     return check;
 }

@@ -117,7 +117,8 @@ void add_run_options(CLI::App& run, RunOptions& options) {
            "host takes over if it fails three times in a row")
         ->check([](const std::string& text) { return text.empty() ? "must not be empty" : std::string{}; })
         ->type_name("CMD");
-    add_duration(run, "--check-interval", options.check_interval, "Time from one check to the next");
+    add_duration(run, "--check-interval", options.check_interval,
+                 "Time from one check to the next (default 2s, or a longer timeout)");
     add_duration(run, "--check-timeout", options.check_timeout,
                  "End a check that takes longer (default 1s, or a shorter interval)");
     run.add_option("COMMAND", options.misplaced, "Command and its arguments, after --")->check(objection_to_comment);
@@ -156,7 +157,7 @@ void require_consistent(const RunOptions& options) {
     if (options.again && options.wait && *options.wait < 2s) {
         throw Failure{exit_bad_call, "--again first listens a second for other repetitions: give --wait 2s or more"};
     }
-    if (options.check_timeout > options.check_interval) {
+    if (options.check_interval && options.check_timeout > options.check_interval) {
         throw Failure{exit_bad_call, "--check-timeout must be at most --check-interval"};
     }
     if (options.start_within && (*options.start_within == 0s || options.stuck_after.value_or(0s) == 0s)) {

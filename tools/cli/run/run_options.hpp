@@ -31,7 +31,7 @@ struct RunOptions : ElectionOptions {
     std::optional<SlotTime> slot;
     std::uint16_t shards{};
     std::string check;
-    std::chrono::milliseconds check_interval{node::HealthCheck{}.interval / std::chrono::milliseconds{1}};
+    std::optional<protocol::Duration> check_interval;
     std::optional<protocol::Duration> check_timeout;
     SessionOptions session;
     std::vector<std::string> command;
