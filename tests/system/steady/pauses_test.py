@@ -39,5 +39,16 @@ class OfAJob(harness.SteadyCase):
         self.assertEqual([node.run(*line("echo ran"), env=NOON).out for node in mesh], [""] * 3)
 
 
+class OfManyNames(harness.SteadyCase):
+    def test_too_many_pause_nothing_and_fewer_are_answered_in_their_order(self):
+        a, = self.mesh("a")
+        names = [f"job{number}" for number in range(257)]
+        self.assertIn("limit of 256", a.cli("pause", "--force", *names, status=1).err)
+        self.assertFalse(a.status().get("pauses"))
+        for order, pauses in ((("pause", "--force"), 70), (("resume",), 0)):
+            self.assertEqual([each.split()[0] for each in a.cli(*order, *names[:70]).out.splitlines()], names[:70])
+            self.assertEqual(len(a.status().get("pauses", ())), pauses)
+
+
 if __name__ == "__main__":
     harness.main()

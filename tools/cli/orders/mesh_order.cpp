@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
+#include <future>
 #include <string_view>
 #include <utility>
 #include <variant>
@@ -62,6 +63,22 @@ protocol::ControlReply MeshOrder::ask(protocol::ControlRequest request) const {
         return {.reason = "old_voters", .text = "the daemon of this host is too old for this order: upgrade it"};
     }
     return *std::move(reply);
+}
+
+// Orders that are under way together share the round trips and the writes of the voters.
+std::vector<protocol::ControlReply> MeshOrder::ask_for_each(const RequestFor& request_for) const {
+    constexpr std::size_t at_a_time = 32;  // Half of what a daemon takes.
+    const std::vector<protocol::ElectionName>& names = options_.names;
+    std::vector<protocol::ControlReply> replies;
+    const auto lacks_majority = [](const protocol::ControlReply& reply) { return reply.reason == "no_majority"; };
+    while (replies.size() < names.size() && std::ranges::none_of(replies, lacks_majority)) {
+        std::vector<std::future<protocol::ControlReply>> awaited;
+        for (std::size_t i = replies.size(); i < names.size() && awaited.size() < at_a_time; ++i)
+            awaited.push_back(std::async(std::launch::async, &MeshOrder::ask, this, request_for(names[i])));
+        for (auto& reply : awaited) replies.push_back(reply.get());
+    }
+    replies.resize(names.size(), {.reason = "no_majority", .text = "it was left out, because no majority answers"});
+    return replies;
 }
 
 int MeshOrder::report(const protocol::ControlReply& reply) const {

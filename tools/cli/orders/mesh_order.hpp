@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -30,6 +31,9 @@ public:
 
     [[nodiscard]] protocol::Status status() const;
     [[nodiscard]] protocol::ControlReply ask(protocol::ControlRequest request) const;
+    // Asks for many names at a time, and makes each request just before it is sent. The replies are in their order.
+    using RequestFor = std::function<protocol::ControlRequest(const protocol::ElectionName&)>;
+    [[nodiscard]] std::vector<protocol::ControlReply> ask_for_each(const RequestFor& request_for) const;
     [[nodiscard]] int report(const protocol::ControlReply& reply) const;  // Returns the exit status.
 
 private:

@@ -11,6 +11,7 @@
 #include "node/config/values.hpp"
 #include "protocol/base/params.hpp"
 #include "protocol/base/wording.hpp"
+#include "protocol/jobs/pauses.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/duration_option.hpp"
 #include "tools/cli/orders/mesh_order.hpp"
@@ -51,49 +52,63 @@ protocol::ControlReply named(protocol::ControlReply reply, const MeshOrderOption
 struct StopWait {
     protocol::Time began;
     protocol::Time give_up_at;
+
+    [[nodiscard]] protocol::ControlRequest question(const protocol::ElectionName& name, protocol::Duration turn) const {
+        const protocol::Time now = client::now();
+        return {.type = "await_stop",
+                .election = name,
+                .hold = std::clamp<protocol::Duration>(give_up_at - now, 100ms, turn),
+                .waited = now - began};
+    }
 };
 
 // Work may take hours to end, so the daemon is asked again and again.
 protocol::ControlReply await_stop(const MeshOrder& order, const protocol::ElectionName& name, const StopWait& wait) {
     for (protocol::Duration turn = 1s;; turn = 10s) {
-        const protocol::Time now = client::now();
-        protocol::ControlReply reply =
-            order.ask({.type = "await_stop",
-                       .election = name,
-                       .hold = std::clamp<protocol::Duration>(wait.give_up_at - now, 100ms, turn),
-                       .waited = now - wait.began});
+        protocol::ControlReply reply = order.ask(wait.question(name, turn));
         const bool may_come = reply.reason == "still_runs" || (reply.reason == "no_majority" && turn == 1s);
         if (!may_come || client::now() >= wait.give_up_at) return reply;
         run::say_once("waiting for " + what_still_runs(order.status(), name) + "; the pause stays if you do not wait");
     }
 }
 
-// One wrong name pauses nothing. All pauses are stored before the first wait, so that the work stops side by side.
+// One wrong name, or one too many, pauses nothing.
+std::optional<protocol::ControlReply> refusal_of_names(const protocol::Status& status, const PauseOptions& options) {
+    if (status.pauses.size() + options.names.size() > protocol::jobs::max_open_pauses) {
+        return protocol::ControlReply{
+            .reason = "limit",
+            .text = "nothing was paused: the mesh has " + protocol::amount(status.pauses.size(), "pause") +
+                    ", and with " + protocol::text(options.names.size()) + " more it would pass its limit of " +
+                    protocol::text(protocol::jobs::max_open_pauses) +
+                    ". Resume some, or name a set instead of its shards"};
+    }
+    if (options.force) return std::nullopt;
+    for (const protocol::ElectionName& name : options.names) {
+        auto unknown = refusal_of_unknown(status, name);
+        if (!unknown) continue;
+        unknown->text += " With --force, work can be paused before it has run";
+        return unknown;
+    }
+    return std::nullopt;
+}
+
+// All pauses are stored before the first wait, so that the work stops side by side.
 int run_pause(const PauseOptions& options) {
     const StopWait wait{client::now(), options.timeout ? client::now() + *options.timeout : protocol::never};
     const MeshOrder order{options};
-    if (!options.force) {
-        const protocol::Status status = order.status();
-        for (const protocol::ElectionName& name : options.names) {
-            auto unknown = refusal_of_unknown(status, name);
-            if (!unknown) continue;
-            unknown->text += " With --force, work can be paused before it has run";
-            return order.report(*unknown);
-        }
-    }
-    std::vector<protocol::ControlReply> stored;
-    stored.reserve(options.names.size());
-    for (const protocol::ElectionName& name : options.names) {
-        stored.push_back(order.ask({.type = "pause",
-                                    .election = name,
-                                    .hold = options.hold,
-                                    .user = name_of_user(),
-                                    .reason = options.reason}));
-    }
+    if (const auto refusal = refusal_of_names(order.status(), options)) return order.report(*refusal);
+    const std::string user = name_of_user();
+    const auto stored = order.ask_for_each([&](const protocol::ElectionName& name) {
+        return protocol::ControlRequest{
+            .type = "pause", .election = name, .hold = options.hold, .user = user, .reason = options.reason};
+    });
+    // Most work stops at once. Only the rest is waited for name by name.
+    const auto stopped =
+        order.ask_for_each([&](const protocol::ElectionName& name) { return wait.question(name, 500ms); });
     int exit_status = exit_done;
     for (std::size_t i = 0; i < stored.size(); ++i) {
-        protocol::ControlReply reply =
-            stored[i].done ? await_stop(order, options.names[i], wait) : named(stored[i], options, i);
+        protocol::ControlReply reply = stored[i].done ? stopped[i] : named(stored[i], options, i);
+        if (stored[i].done && !reply.done) reply = await_stop(order, options.names[i], wait);
         if (stored[i].done && reply.reason != "resumed")
             reply.text += (reply.done ? ". " : ". The pause stays: ") + stored[i].text;
         exit_status = std::max(exit_status, order.report(reply));
@@ -105,14 +120,20 @@ int run_pause(const PauseOptions& options) {
 int run_resume(const MeshOrderOptions& options) {
     const MeshOrder order{options};
     const protocol::Status status = order.status();
+    auto replies = order.ask_for_each([&](const protocol::ElectionName& name) {
+        // The daemon refuses a shard of a paused set, and the order for that set may come a moment later.
+        const protocol::ShardSet* set = status.set_of(name);
+        return protocol::ControlRequest{
+            .type = "resume",
+            .election = name,
+            .is_set = status.set_named(name) != nullptr,
+            .is_shard = set != nullptr && std::ranges::count(options.names, set->name) == 0};
+    });
     int exit_status = exit_done;
-    for (std::size_t i = 0; i < options.names.size(); ++i) {
-        const protocol::ElectionName& name = options.names[i];
-        protocol::ControlReply reply = order.ask({.type = "resume",
-                                                  .election = name,
-                                                  .is_set = status.set_named(name) != nullptr,
-                                                  .is_shard = status.set_of(name) != nullptr});
-        if (reply.done && reply.reason == "not_paused") reply = refusal_of_unknown(status, name).value_or(reply);
+    for (std::size_t i = 0; i < replies.size(); ++i) {
+        protocol::ControlReply& reply = replies[i];
+        if (reply.done && reply.reason == "not_paused")
+            reply = refusal_of_unknown(status, options.names[i]).value_or(reply);
         exit_status = std::max(exit_status, order.report(named(reply, options, i)));
     }
     return exit_status;
