@@ -49,9 +49,9 @@ struct Change {
     protocol::Reason reason{};
 };
 
-Change await_change(Follower& follower, const Leadership& old) {
+Change await_change(Follower& follower, const Leadership& old, protocol::Duration within) {
     std::optional<Time> ended;
-    for (const Time end = client::now() + patience; client::now() < end;) {
+    for (const Time end = client::now() + within; client::now() < end;) {
         const auto news = follower.next(100ms);
         if (!news) continue;
         const protocol::Announcement& said = news->announcement;
@@ -60,7 +60,7 @@ Change await_change(Follower& follower, const Leadership& old) {
         if (!said.leader.empty() && said.token > old.token)
             return {.ended = *ended, .begun = news->received, .reason = said.reason};
     }
-    throw Unsettled{"no other node leads within " + std::to_string(patience.count()) + " s after " + old.leader};
+    throw Unsettled{"no other node leads within " + std::to_string(within / 1s) + " s after " + old.leader};
 }
 
 class Failover {
@@ -140,7 +140,7 @@ std::vector<Figure> measure_failover(Mesh& mesh, const Plan& plan, Loss loss) {
         (void)witness.take_stall();
         const Time struck = client::now();
         failover.strike(old.leader);
-        const Change change = await_change(follower, old);
+        const Change change = await_change(follower, old, patience + mesh.lease());
         const protocol::Duration stall = witness.take_stall();
         if (change.reason == protocol::Reason::preempted) {
             // A node with a higher priority took over just then, so this tells nothing.

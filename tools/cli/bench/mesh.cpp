@@ -77,6 +77,7 @@ Mesh::Mesh(const Plan& plan)
     if (plan.config.empty()) std::ofstream{config_} << configuration_of(plan, free_ports(2 * plan.voters));
     const node::Config config = cli::load_config(config_.string());
     cluster_ = config.cluster;
+    lease_ = config.params.lease;
     for (const node::NodeConfig& node : config.nodes) {
         const fs::path socket = run_dir(node.name) / protocol::control_socket;
         if (socket.native().size() >= sizeof(sockaddr_un::sun_path)) {
@@ -102,6 +103,7 @@ void Mesh::start(const std::string& node) {
 
 Leadership Mesh::settle(const protocol::ElectionName& election, bool processes,
                         std::chrono::milliseconds within) const {
+    within += std::chrono::ceil<std::chrono::milliseconds>(4 * lease_);
     std::string hindrance;
     for (const protocol::Time end = client::now() + within; client::now() < end; pause_for(look_interval)) {
         require_life();

@@ -50,6 +50,7 @@ public:
     [[nodiscard]] const std::vector<std::string>& voters() const { return voters_; }
     [[nodiscard]] const std::vector<std::string>& observers() const { return observers_; }
     [[nodiscard]] const std::vector<std::string>& candidates() const { return candidates_; }  // Voters that may lead.
+    [[nodiscard]] protocol::Duration lease() const { return lease_; }
     [[nodiscard]] std::filesystem::path run_dir(const std::string& node) const;
     [[nodiscard]] std::filesystem::path log(const std::string& node) const;
     [[nodiscard]] Process& process(const std::string& node) const { return *processes_.at(node); }
@@ -57,7 +58,8 @@ public:
     void start(const std::string& node);
 
     // Waits until all voters vote, hear each other and name the same leader. With `processes`, a process stands on each
-    // that may lead, too. Throws Unsettled, and Failure if a daemon has ended.
+    // that may lead, too. Throws Unsettled, and Failure if a daemon has ended. The four leases of a first boot are added to
+    // `within`.
     [[nodiscard]] Leadership settle(const protocol::ElectionName& election, bool processes = false,
                                     std::chrono::milliseconds within = patience) const;
 
@@ -71,6 +73,7 @@ private:
     std::filesystem::path daemon_;
     std::filesystem::path config_;
     std::string cluster_;
+    protocol::Duration lease_{};
     std::vector<std::string> voters_;
     std::vector<std::string> observers_;
     std::vector<std::string> candidates_;

@@ -25,6 +25,7 @@ constexpr auto wait_between_lines = 10s;
 struct AwaitedWork {
     std::string label{};  // "tasks and 4 shards of orders on a"; "" if there is none.
     protocol::Duration longest{};  // That it may take to stop, from the order on.
+    protocol::Duration lease{};  // Work that dies meanwhile may have to be waited for until its last deadline (17.4).
 };
 
 // A status may have a worker under the name of its namesake, so the list tells what it leads.
@@ -50,7 +51,7 @@ AwaitedWork awaited_work(const std::filesystem::path& run_dir, const protocol::C
     const protocol::Status& status = reply->status;
     const auto of_worker =
         request.type == "drain_worker" ? elections_of_worker(run_dir, request.target) : std::set<std::string>{};
-    AwaitedWork work;
+    AwaitedWork work{.lease = status.lease};
     std::vector<protocol::ElectionName> names;
     std::string host;
     for (const protocol::ElectionStatus& election : status.elections) {
@@ -74,7 +75,10 @@ AwaitedWork awaited_work(const std::filesystem::path& run_dir, const protocol::C
 std::variant<protocol::Frame, client::NoReply> ask_for_handover(const std::filesystem::path& run_dir,
                                                                 const protocol::ControlRequest& request,
                                                                 std::chrono::milliseconds timeout, bool adds_handover) {
-    if (adds_handover) timeout += std::chrono::ceil<std::chrono::milliseconds>(awaited_work(run_dir, request).longest);
+    if (adds_handover) {
+        const AwaitedWork work = awaited_work(run_dir, request);
+        timeout += std::chrono::ceil<std::chrono::milliseconds>(work.longest + work.lease);
+    }
     const protocol::Time began = client::now();
     auto answer = std::async(std::launch::async, client::ask, run_dir, request, timeout);
     for (auto pause = wait_in_silence; answer.wait_for(pause) != std::future_status::ready;

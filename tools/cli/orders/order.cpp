@@ -25,8 +25,8 @@ namespace bellwether::cli {
 void add_order_options(CLI::App& app, OrderOptions& options) {
     add_daemon_options(app, options.daemon);
     add_duration(app, "--timeout", options.timeout,
-                 "Wait up to this long for the outcome. Unless this is given, the time that work may take to stop is "
-                 "added, and a scheduled job is waited for to its end")
+                 "Wait up to this long for the outcome. Unless this is given, a lease and the time that work may take "
+                 "to stop are added, and a scheduled job is waited for to its end")
         ->each([&options](const std::string& /*text*/) { options.has_timeout = true; });
     app.add_flag("--json", options.json, "Print the reply as one JSON object");
 }
