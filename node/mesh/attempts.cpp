@@ -31,6 +31,7 @@ Attempts::Outcome Attempts::hear(Time now, std::uint64_t attempt, Report report)
         if (!silent_) go_up();
     } else if (report == Report::delivered) {
         if (silent_) go_up();
+        if (is_up_) failure_.reset();
     } else if (is_up_) {
         round_began_ = now;
         pause(now);
@@ -55,12 +56,16 @@ void Attempts::doubt(Time now) {
     begin_round(now);
 }
 
+// The failure stays until that link has delivered. If the link ends instead, the next attempt alone could take a host
+// that is off for one that refuses.
 void Attempts::return_to_silent() {
     if (!silent_) return;
     present_ = silent_;
     addresses_.return_to(present_->address);
     ways_tried_ = 0;
+    const std::optional<Failure> beside = failure_;
     go_up();
+    failure_ = beside;
 }
 
 void Attempts::begin_anew(Time now, Time at) {
@@ -131,8 +136,8 @@ void Attempts::drop(Time now) {
     deadline_ = protocol::never;
 }
 
-// ZeroMQ does not say that the time was up. But a host that refuses does so at once, and one that is off or behind a
-// firewall lets the time pass.
+// ZeroMQ does not say that the time was up. But a host or a firewall that refuses does so at once, and a host that is
+// off or a firewall that drops lets the time pass.
 Failure::Cause Attempts::cause_of(Time now, Report end) const {
     using enum Failure::Cause;
     switch (end) {

@@ -77,8 +77,8 @@ Obstacle obstacle_of(const Hindrance& hindrance) {
         case LinkFault::other: break;
     }
     return {hindrance.fault, hindrance.text,
-            "start its daemon. If that runs, it serves no workers: upgrade it if it is 0.4.0 or older, and reload it "
-            "with a file that has [workers]"};
+            "start its daemon. If that runs, a firewall rejects this port, or the voter serves no workers: upgrade it "
+            "if it is 0.4.0 or older, and reload it with a file that has [workers]"};
 }
 
 }  // namespace

@@ -80,7 +80,8 @@ void Election::add_unconfirmed_owners(const ElectionName& paused, std::vector<Un
 
 // --- PauseWatch ---
 
-// A node that this one does not hear may lead for as long as any voter supports it. So may an earlier life of this node.
+// A node that this one does not hear may lead for as long as any voter supports it. So may an earlier life of this
+// node.
 void PauseWatch::see(const Host& host, const Others& others, const KnownLeader& leader, bool is_paused) {
     paused_until_ = is_paused ? never : leader.node == nobody ? std::min(paused_until_, host.now) : long_ago;
     if (leader.token != Token{}) return see_owner(host, term_of(leader.token), leader.node, leader.worker);

@@ -39,18 +39,19 @@ std::string remedy_for_running(const Status& status, const PeerStatus& peer) {
     }
 }
 
-// A host that is up refuses the connection if its daemon does not run.
+// A host that is up refuses the connection if its daemon does not run. A firewall that rejects looks the same.
 std::string remedy_for_silent(const Status& status, const PeerStatus& peer, bool runs) {
     if (peer.link_fault == LinkFault::unresolved) return "make that name resolve again, in DNS or /etc/hosts";
     // To a node of 0.5.0 or older without keys, a peer with keys often looks like this.
     if (peer.hindrance.starts_with(speaks_no_protocol)) {
         return "see that the daemon of " + peer.name + " runs at its address in the file. If it does, " + match_modes;
     }
-    if (runs) return "repair the connection from " + status.name + " to " + peer.name;
+    if (runs) return "repair the connection from " + status.name + " to " + peer.name + ": a firewall may close it";
     if (peer.link_fault == LinkFault::no_answer && !peer.leaving) {
         return "see that the host of " + peer.name + " is up, and that no firewall closes its two ports";
     }
-    return "start the daemon of " + peer.name + ", or repair the connection to it";
+    return "start the daemon of " + peer.name +
+           "; if it runs, check the route to it, and that no firewall rejects its ports";
 }
 
 Finding silent_peer(const Status& status, const PeerStatus& peer) {

@@ -93,8 +93,8 @@ Finding unreached_voter(const Status& status, const PeerStatus& voter) {
                 "give this host the present workers.toml, and run `bellwether reload`"};
     }
     return {"workers_miss_voter", status.name + " does not reach " + voter.name + detail,
-            "the log of this worker says what to do for each voter. One that refuses the connection is down, lacks "
-            "[workers] in its file, or is 0.4.0 or older"};
+            "the log of this worker says what to do for each voter. One that refuses the connection is down, is behind "
+            "a firewall that rejects its port for workers, lacks [workers] in its file, or is 0.4.0 or older"};
 }
 
 }  // namespace

@@ -84,6 +84,19 @@ class Firewall(harness.TestCase):
         a.unblock("vote")
         harness.until(lambda: not closed_ports(), "all ports are open")
 
+    def test_a_voter_and_a_worker_name_one_that_rejects(self):
+        harness.need("nft")
+        a, b, _ = mesh = self.mesh(lan=True, workers=1, lease=1, start=False, synced=False)
+        worker = mesh.worker("w")
+        a.run("/sbin/sysctl", "net.ipv4.icmp_ratelimit=0")  # Otherwise some attempts get no answer.
+        a.run("/usr/sbin/nft", "add table inet wall; add chain inet wall in { type filter hook input priority 0; }; "
+              "add rule inet wall in tcp flags == syn reject with icmpx admin-prohibited")
+        mesh.start((*mesh, worker))
+        for host in (b, worker):
+            harness.until(lambda: any("connection refused" in each["sentence"] and "firewall" in each["remedy"]
+                                      for each in host.findings()), f"{host} names the firewall")
+        harness.until(lambda: "a firewall rejects this port" in worker.log(), "the log of the worker does, too")
+
 
 class Chaos(harness.TestCase):
     def setUp(self):

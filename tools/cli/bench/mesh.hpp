@@ -58,8 +58,8 @@ public:
     void start(const std::string& node);
 
     // Waits until all voters vote, hear each other and name the same leader. With `processes`, a process stands on each
-    // that may lead, too. Throws Unsettled, and Failure if a daemon has ended. The four leases of a first boot are added to
-    // `within`.
+    // that may lead, too. Throws Unsettled, and Failure if a daemon has ended. The four leases of a first boot are
+    // added to `within`.
     [[nodiscard]] Leadership settle(const protocol::ElectionName& election, bool processes = false,
                                     std::chrono::milliseconds within = patience) const;
 

@@ -177,6 +177,19 @@ TEST_F(AttemptsOfAConnection, AreDownWhenTheSilentLinkBreaks) {
     EXPECT_LE(wait(), 20ms);
 }
 
+TEST_F(AttemptsOfAConnection, RememberWhatFailedBesideASilentLinkUnlessThatSpeaks) {
+    for (const bool speaks : {false, true}) {
+        begin({"a"});
+        report(Report::shook_hands);
+        attempts.doubt(now);
+        report(Report::not_connected, 300ms);
+        if (speaks) attempts.hear(now, attempts.link().number, Report::delivered);
+        attempts.hear(now, attempts.link().number, Report::closed);
+        report(Report::not_connected);
+        EXPECT_EQ(cause(), speaks ? Cause::unreachable : Cause::unanswered);
+    }
+}
+
 // Plays the sockets. For a minute any attempt, also a closed one, may get any report at any time, or none. Then one
 // address answers on one way, and the others fail, each in a manner of its own. The late reports still arrive.
 class UnrulySockets {

@@ -41,10 +41,11 @@ TEST(ASummary, NamesASilentPeerWithTheReason) {
     status.peers[1].link_up = false;
     status.peers[1].hindrance = "cannot reach tcp://c:7101 (heartbeats): connection refused";
     status.peers[0].hears = {{1}};
-    EXPECT_EQ(shown(status),
-              "demo is degraded: alpha leads, 2 of 3 voters are up, none may fail\n"
-              "- charlie has been silent for 1.5 min: cannot reach tcp://c:7101 (heartbeats): connection refused\n"
-              "  > start the daemon of charlie, or repair the connection to it\n");
+    EXPECT_EQ(
+        shown(status),
+        "demo is degraded: alpha leads, 2 of 3 voters are up, none may fail\n"
+        "- charlie has been silent for 1.5 min: cannot reach tcp://c:7101 (heartbeats): connection refused\n"
+        "  > start the daemon of charlie; if it runs, check the route to it, and that no firewall rejects its ports\n");
     const Verdict found = verdict("demo", summary_of_one(status));
     EXPECT_EQ(found.exit_status, 1);
     EXPECT_THAT(found.line, HasSubstr("WARNING - demo: charlie has been silent for 1.5 min"));
