@@ -46,7 +46,7 @@ std::string remedy_for_silent(const Status& status, const PeerStatus& peer, bool
     if (peer.hindrance.starts_with(speaks_no_protocol)) {
         return "see that the daemon of " + peer.name + " runs at its address in the file. If it does, " + match_modes;
     }
-    if (runs) return "repair the connection from " + status.name + " to " + peer.name + ": a firewall may close it";
+    if (runs) return "repair the connection from " + status.name + " to " + peer.name + ": a firewall may block it";
     if (peer.link_fault == LinkFault::no_answer && !peer.leaving) {
         return "see that the host of " + peer.name + " is up, and that no firewall closes its two ports";
     }
