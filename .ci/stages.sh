@@ -16,7 +16,7 @@ files             40  packaging/                                 builds the file
 static            40  packaging/static/                          the tests of system, on the static programs
 static_more       45  packaging/static/                          the tests of integration, on the static programs
 archive           50  packaging/static/                          other roots, systemd, arm64, cost, a second build
-hosts             55  the units, installers or Compose files     upgrades, systemd and Compose
+hosts             60  the units, installers or Compose files     upgrades, systemd and Compose
 kubernetes        50  the images or manifests                    Kubernetes, a Deployment and its rollouts
 analyser          80  anything, when there is time               clang-tidy's deep analyser on the product
 END
@@ -112,7 +112,7 @@ stage_archive() {
 stage_hosts() {
     prepare micromamba need_micromamba
     prepare install install_for --ci
-    check tests on_platforms upgrade systemd compose
+    check tests on_platforms upgrade systemd restarts compose
 }
 
 stage_kubernetes() {

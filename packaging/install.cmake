@@ -28,12 +28,20 @@ endif()
 
 # --- The systemd units ---
 
-foreach(name IN ITEMS bellwetherd@.service bellwether-run@.service bellwether.target)
+# Installs a unit or a drop-in with the installed paths of the programs.
+function(bellwether_install_unit name destination)
     install(
         CODE "file(READ \"${PROJECT_SOURCE_DIR}/packaging/${name}\" unit)
 string(REPLACE /usr/bin/ \"\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_BINDIR}/\" unit \"\${unit}\")
 file(WRITE \"${PROJECT_BINARY_DIR}/generated/${name}\" \"\${unit}\")" COMPONENT service)
-    install(FILES ${PROJECT_BINARY_DIR}/generated/${name} DESTINATION lib/systemd/system COMPONENT service)
+    install(FILES ${PROJECT_BINARY_DIR}/generated/${name} DESTINATION ${destination} COMPONENT service)
+endfunction()
+
+foreach(name IN ITEMS bellwetherd@.service bellwether-run@.service bellwether.target)
+    bellwether_install_unit(${name} lib/systemd/system)
+endforeach()
+foreach(name IN ITEMS worker.conf worker-beside-voter.conf)
+    bellwether_install_unit(drop-ins/${name} ${CMAKE_INSTALL_DATADIR}/bellwether)
 endforeach()
 install(FILES packaging/bellwether.sysusers DESTINATION lib/sysusers.d RENAME bellwether.conf COMPONENT service)
 

@@ -23,7 +23,7 @@ without a central server. Can run a command on the leader only.
 set(CPACK_DEBIAN_HOST_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_HOST_PACKAGE_DEPENDS "systemd-standalone-sysusers | systemd")  # Either creates the user.
 set(CPACK_DEBIAN_HOST_PACKAGE_SUGGESTS "python3")  # For the scripts that test a mesh.
-set(CPACK_DEBIAN_HOST_PACKAGE_CONTROL_EXTRA postinst prerm postrm triggers)
+set(CPACK_DEBIAN_HOST_PACKAGE_CONTROL_EXTRA conffiles postinst prerm postrm triggers)
 list(TRANSFORM CPACK_DEBIAN_HOST_PACKAGE_CONTROL_EXTRA PREPEND ${PROJECT_SOURCE_DIR}/packaging/debian/)
 set(CPACK_DEBIAN_HOST_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 
@@ -44,7 +44,12 @@ install(FILES ${changelog}.gz TYPE DOC COMPONENT docs EXCLUDE_FROM_ALL)
 install(FILES ${changelog}.gz DESTINATION ${development_docs} COMPONENT development EXCLUDE_FROM_ALL)
 install(FILES LICENSE DESTINATION ${development_docs} RENAME copyright COMPONENT development EXCLUDE_FROM_ALL)
 
-set(host programs service chaos docs library)
+# What upgrades need. `--component service` does not install these, so it writes nothing outside its prefix.
+install(FILES packaging/restarts.sh DESTINATION ${CMAKE_INSTALL_DATADIR}/bellwether COMPONENT upgrades EXCLUDE_FROM_ALL)
+install(FILES packaging/needrestart.conf DESTINATION /etc/needrestart/conf.d RENAME bellwether.conf
+        COMPONENT upgrades EXCLUDE_FROM_ALL)
+
+set(host programs service chaos docs library upgrades)
 set(CPACK_COMPONENTS_ALL ${host} development)
 include(CPack)
 cpack_add_component_group(host)

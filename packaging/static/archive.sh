@@ -30,7 +30,7 @@ add_programs() {
     done
     cp packaging/completion.bash packaging/static/install.sh "$folder"
     mkdir "$folder/systemd"
-    cp packaging/{*.service,*.target,*.sysusers} "$folder/systemd"
+    cp -r packaging/{*.service,*.target,*.sysusers,drop-ins,needrestart.conf,restarts.sh} "$folder/systemd"
 }
 
 add_manual() {

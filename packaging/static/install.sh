@@ -6,7 +6,8 @@ usage() {
     cat <<'END'
 Usage: sudo ./install.sh [--remove] [/FOLDER]
 
-Installs the programs, their systemd units and the manual, and restarts the nodes that run in these units.
+Installs the programs, their systemd units and the manual, and restarts the nodes that run in these units. A node
+on which a scheduled job runs is not restarted.
 
   /FOLDER   takes the programs; default: /usr/bin. For /opt/bin, the manual goes to /opt/share
   --remove  stops the units, and removes what was installed. /etc/bellwether, the state and the users stay
@@ -37,6 +38,8 @@ esac
 if [ "$bin" = /usr/bin ]; then units=/usr/lib/systemd/system; else units=/etc/systemd/system; fi
 manual=$prefix/share/doc/bellwether
 completion=$prefix/share/bash-completion/completions/bellwether
+drop_ins=$prefix/share/bellwether
+needrestart=/etc/needrestart/conf.d/bellwether.conf
 programs='bellwether bellwetherd bellwether-observe'
 unit_names='bellwetherd@.service bellwether-run@.service bellwether.target'
 # Of two units with one name, systemd takes the first.
@@ -129,11 +132,15 @@ install_programs() {
     done
 }
 
+# Prints this unit or drop-in with the folder of the programs.
+adapted() { sed "s|=/usr/bin/|=$bin/|" "$1"; }
+
 install_service() {
     mkdir -p $units /etc/sysusers.d /etc/bellwether/jobs
     for unit in $unit_names; do
-        sed "s|=/usr/bin/|=$bin/|" "systemd/$unit" >"$units/$unit"
+        adapted "systemd/$unit" >"$units/$unit"
     done
+    [ ! -d ${needrestart%/*} ] || [ -e $needrestart ] || cat systemd/needrestart.conf >$needrestart
     cat systemd/bellwether.sysusers >/etc/sysusers.d/bellwether.conf
     systemd-sysusers /etc/sysusers.d/bellwether.conf
     [ -e /etc/bellwether/keys ] || install -d -m 700 -o bellwether -g bellwether /etc/bellwether/keys
@@ -141,24 +148,25 @@ install_service() {
 
 install_manual() {
     remove_manual &&
-        mkdir -p "$manual" "$prefix/share/man" "${completion%/*}" &&
+        mkdir -p "$manual" "$drop_ins" "$prefix/share/man" "${completion%/*}" &&
         cp -R ./*.md LICENSE NOTICE VERSIONS install.sh client configs docs licences packaging tools "$manual" &&
         chmod -R u=rwX,go=rX "$manual" &&
         cat completion.bash >"$completion" || return
+    for file in systemd/drop-ins/*; do adapted "$file" >"$drop_ins/${file##*/}" || return; done
     for page in man/man?/*; do
         mkdir -p "$prefix/share/${page%/*}" && cat "$page" >"$prefix/share/$page" || return
     done
 }
 
-# Restarts each running node or worker that would start again. A leader hands over first.
+# A leader hands over first. The restart of a voter returns when that voter votes again.
 restart_nodes() {
-    for unit in $(systemctl list-units --state=active --plain --no-legend 'bellwetherd@*.service' | cut -d ' ' -f 1); do
-        node=${unit#*@}
-        file=$(systemctl show --property ExecStart "$unit" | grep -ow 'workers\.toml' || echo mesh.toml)
-        runuser -u bellwether -- "$bin/bellwether" check "/etc/bellwether/$file" --node "${node%.service}" \
-            --state-dir /var/lib/bellwether >/dev/null ||
-            fail "$unit keeps running the old version; correct the mistake above, then restart it"
-        systemctl try-restart "$unit" || fail "$unit does not start; \`journalctl --unit $unit\` says why"
+    # shellcheck source=packaging/restarts.sh
+    . ./systemd/restarts.sh
+    for unit in $(running_units); do
+        would_start "$unit" || fail "$unit keeps running the old version; correct the mistake above, then restart it"
+        ! is_kept_for_job "$unit" || continue
+        echo "Restarting $unit. A voter takes one lease for that."
+        systemctl restart "$unit" || fail "$unit does not start; \`journalctl --unit $unit\` says why"
         pid=$(systemctl show --property MainPID "$unit" | cut -d = -f 2)
         ! old_processes_of bellwetherd | grep -qx "$pid" ||
             fail "$unit has started the old $(readlink "/proc/$pid/exe") again; see \`systemctl cat $unit\`"
@@ -194,6 +202,8 @@ install_all() {
 # --- Removing ---
 
 remove_manual() {
+    rm -f "$drop_ins"/worker*.conf
+    rmdir "$drop_ins" 2>/dev/null || true
     rm -rf "$manual" &&
         rm -f "$completion" "$prefix"/share/man/man1/bellwether.1.gz "$prefix"/share/man/man1/bellwether-*.1.gz \
             "$prefix"/share/man/man5/mesh.toml.5.gz "$prefix"/share/man/man8/bellwetherd.8.gz
@@ -237,6 +247,8 @@ remove_service() {
     if [ -z "$(chosen_unit)" ] || is_own_unit "$(chosen_unit)"; then
         disable_units
         rm -f /etc/sysusers.d/bellwether.conf
+        # After `apt remove`, this file still belongs to the package, which would not bring it back.
+        dpkg-query --search $needrestart >/dev/null 2>&1 || rm -f $needrestart
     fi
     ! systemd_runs || systemctl daemon-reload
 }

@@ -19,7 +19,7 @@ def daemon_pid(host):
 
 
 class Hosts(boxes.TestCase):
-    def install(self, command):
+    def install(self, command, init=printed("bellwether init")):
         self.box("hub", "engine")
         self.hosts = {name: self.box(name, "systemd", logs=LOGS) for name in ADDRESSES}
         for name, host in self.hosts.items():
@@ -27,7 +27,7 @@ class Hosts(boxes.TestCase):
             host.sh("\n".join(f"echo {address} {other} >>/etc/hosts" for other, address in ADDRESSES.items()))
             host.sh(command)
             host.sh("cp tests/release/platforms/job.sh indexer; useradd --groups bellwether member")
-        self.hosts["a"].sh(printed("bellwether init") + "tar -cf /share/mesh.tar mesh.toml keys")
+        self.hosts["a"].sh(init + "tar -cf /share/mesh.tar mesh.toml keys")
         for name, host in self.hosts.items():
             host.sh("tar -xf /share/mesh.tar\n" + re.sub(r"\ba\b", name, printed("sudo bellwether check")))
         for host in self.hosts.values():

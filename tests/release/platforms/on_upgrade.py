@@ -10,6 +10,8 @@ from hosts import ADDRESSES, CONFIG, LOGS, RESTART_JOBS, Hosts, printed
 
 INSTALL_OLD = "mkdir -p old; tar -C old -xf /share/old.tar.gz; old/*/install.sh\n"
 INSTALL_NEW = "cp build/archives/* .\n" + printed("sha256sum")
+# The archive of 0.6.0 has no drop-ins.
+ENABLE_WORKER = printed("enable bellwetherd@worker").replace("/usr/share/bellwether", "packaging/drop-ins")
 WORKERS = {"spot-1": "192.0.2.11", "spot-2": "192.0.2.12"}
 SLOTS = boxes.SHARE / "slots"
 SHARDS = [boxes.SHARE / f"journal{shard}" for shard in range(6)]
@@ -114,7 +116,7 @@ class Upgrade(Hosts):
         host.sh("\n".join(f"echo {address} {voter} >>/etc/hosts" for voter, address in ADDRESSES.items()))
         install_job, enable_job = printed("--now bellwether-run@").splitlines()[:2]
         host.sh(INSTALL_OLD + "tar -xf /share/mesh.tar workers.toml keys/workers.secret\n"
-                + printed("enable bellwetherd@worker") + f"""systemctl start bellwetherd@worker
+                + ENABLE_WORKER + f"""systemctl start bellwetherd@worker
                 cp tests/release/platforms/job.sh indexer; {install_job}; {enable_job}""")
         self.start_units(host)
         return host

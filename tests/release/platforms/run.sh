@@ -6,8 +6,8 @@ root=$here/../../..
 
 usage() {
     cat <<'EOT'
-Usage: tests/release/platforms/run.sh [OPTIONS] [archive] [upgrade] [systemd] [compose] [kubernetes]
-                                      [deployment] [rollout]
+Usage: tests/release/platforms/run.sh [OPTIONS] [archive] [upgrade] [systemd] [restarts] [compose]
+                                      [kubernetes] [deployment] [rollout]
 
   --archive FILE      test this archive; default: build one with tools/release.sh
   --package FILE      test this package; default: build one with tools/package.sh, if a platform needs it
@@ -15,10 +15,18 @@ Usage: tests/release/platforms/run.sh [OPTIONS] [archive] [upgrade] [systemd] [c
   --old-package FILE  upgrade from this package; default: build that of 2b569dc
   --lab DIR           keep the Debian root in this directory for the next run, and the logs
 
-Runs the commands of docs/install.md and docs/containers.md on these platforms, or on all: `archive` and `systemd` are
-hosts with the archive and with the package, `upgrade` follows docs/versions.md from the last release and back,
-`deployment` is a consumer of shards that scales on Kubernetes, and `rollout` gives it good and bad releases. Needs root
-on Debian 12, 4 GB of disk and about an hour. The engines were tried only on a host with cgroups version 1.
+Runs the commands of the manual on these platforms, or on all:
+
+  archive     hosts with the archive
+  upgrade     docs/versions.md, from the last release and back
+  systemd     hosts with the package
+  restarts    restarts of a patient mesh by systemctl, by both installers and by needrestart
+  compose     Docker Compose
+  kubernetes  the StatefulSet, on one node
+  deployment  a consumer of shards that scales there
+  rollout     good and bad releases of that consumer
+
+Needs root on Debian 12, 4 GB of disk and about an hour. The engines were tried only on a host with cgroups version 1.
 
 Compose and Kubernetes come from conda-forge. Add DIR/bin to the end of PATH after:
   micromamba create -p DIR -c conda-forge kubernetes-{server,client}=1.34 etcd coredns docker-compose
@@ -34,7 +42,7 @@ last_release=$(tail -n 1 "$root/tests/support/releases.txt")
 archive='' package='' old_archive='' old_package='' kept_lab='' platforms=()
 while (($# > 0)); do
     case $1 in
-        archive | upgrade | systemd | compose | kubernetes | deployment | rollout) platforms+=("$1") ;;
+        archive | upgrade | systemd | restarts | compose | kubernetes | deployment | rollout) platforms+=("$1") ;;
         --archive) archive=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
         --package) package=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
         --old-archive) old_archive=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
@@ -45,7 +53,7 @@ while (($# > 0)); do
     esac
     shift
 done
-((${#platforms[@]} > 0)) || platforms=(archive upgrade systemd compose kubernetes deployment rollout)
+((${#platforms[@]} > 0)) || platforms=(archive upgrade systemd restarts compose kubernetes deployment rollout)
 
 ((EUID == 0)) || fail "only root can create the namespaces"
 lent=() # The boxes get a copy of these programs.
@@ -66,7 +74,7 @@ earlier() {
     git -C "$folder" checkout --quiet --detach "$1" && "$folder/$2" | sed "s|^|$folder/|"
 }
 
-[[ $package || ! ${platforms[*]} =~ archive|systemd|compose|kubernetes ]] ||
+[[ $package || ! ${platforms[*]} =~ archive|systemd|restarts|compose|kubernetes ]] ||
     package=$root/$("$root/tools/package.sh" | grep /bellwether_)
 [[ $archive ]] || archive=$root/$("$root/tools/release.sh")
 [[ $old_archive || ${platforms[*]} != *upgrade* ]] || old_archive=$(earlier "$last_release" tools/release.sh)
@@ -110,10 +118,10 @@ share() {
     for program in "${lent[@]}"; do cp "$(command -v "$program")" "$share/bin/"; done
 }
 
-# Boxes have no route out, so apt's cache gets what the package needs.
+# Boxes have no route out, so apt's cache gets what the package needs, and needrestart.
 cache_dependencies() {
     cp "$package" "$lab/root/tmp/package.deb" &&
-        confined chroot "$lab/root" apt-get -qq --download-only install /tmp/package.deb &&
+        confined chroot "$lab/root" apt-get -qq --download-only install /tmp/package.deb needrestart &&
         rm "$lab/root/tmp/package.deb"
 }
 

@@ -1,0 +1,41 @@
+# What both installers ask before they restart a daemon. They set `bin` to the folder of the new programs, and define
+# `say`. The running daemon may be of any earlier version.
+# shellcheck shell=sh disable=SC2154
+
+# A voter that has just started is "activating" for a lease, and runs the old program, too.
+running_units() {
+    systemctl list-units --state=active,activating,reloading --plain --no-legend 'bellwetherd@*.service' |
+        cut -d ' ' -f 1
+}
+
+# would_start UNIT: the new daemon accepts the files of this node or worker. Otherwise the mistake is printed.
+would_start() {
+    node=${1#*@}
+    file=$(systemctl show --property ExecStart "$1" | grep -ow 'workers\.toml' || echo mesh.toml)
+    runuser -u bellwether -- "$bin/bellwether" check "/etc/bellwether/$file" --node "${node%.service}" \
+        --state-dir /var/lib/bellwether >/dev/null
+}
+
+# options_for UNIT: prints the options with which `bellwether` finds the daemon of this unit.
+options_for() { systemctl show --property ExecStart "$1" | grep -Eo -e '--(node|run-dir)[ =][^ ]+' | xargs; }
+
+# running_jobs OPTION...: prints the scheduled jobs in whose election a process of that daemon holds the token. The last
+# result of a job would not show a run that makes up for an earlier slot. A host need not have a JSON parser.
+running_jobs() {
+    status=$("$bin/bellwether" status --json --timeout 10s "$@" 2>/dev/null) || true
+    printf '%s\n' "$status" | sed 's/{"name":"/\n/g' | grep '"session":[1-9]' | grep -v '"service":"wanted"' |
+        cut -d '"' -f 1 | while read -r election; do
+            case $status in *'{"election":"'"$election"'","period_s":'*) echo "$election" ;; esac
+        done
+}
+
+# is_kept_for_job UNIT: a restart would end a scheduled job, and no host would repeat that run. Says what to do then.
+is_kept_for_job() {
+    options=$(options_for "$1")
+    # shellcheck disable=SC2086 # These are several words.
+    job=$(running_jobs $options | sed -n 1p)
+    [ -n "$job" ] || return 1
+    say "$1 keeps running the old version, because a restart would interrupt the scheduled job $job.
+To wait for the end of the job and then restart the daemon, run this as root:
+    $bin/bellwether drain $options && systemctl restart $1"
+}
