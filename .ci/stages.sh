@@ -17,7 +17,7 @@ static            40  packaging/static/                          the tests of sy
 static_more       45  packaging/static/                          the tests of integration, on the static programs
 archive           50  packaging/static/                          other roots, systemd, arm64, cost, a second build
 hosts             60  the units, installers or Compose files     upgrades, systemd and Compose
-kubernetes        50  the images or manifests                    Kubernetes, a Deployment and its rollouts
+kubernetes        55  the images or manifests                    Kubernetes, a Deployment and its rollouts
 analyser          80  anything, when there is time               clang-tidy's deep analyser on the product
 END
 }
@@ -118,7 +118,7 @@ stage_hosts() {
 stage_kubernetes() {
     prepare micromamba need_micromamba
     prepare install install_for --ci
-    check tests on_platforms kubernetes deployment rollout
+    check tests on_platforms nodes kubernetes deployment rollout
 }
 
 stage_analyser() {

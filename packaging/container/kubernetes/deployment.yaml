@@ -17,10 +17,12 @@ kind: Deployment
 metadata:
   name: consumer
 spec:
-  replicas: 2
-  # An old pod stops only when the work has lasted in a new one, also with one replica.
+  # There is no `replicas`: each `kubectl apply` would overwrite the number that you or an autoscaler have set.
   strategy:
-    rollingUpdate: {maxUnavailable: 0}
+    # One new pod at a time tries the work. An old pod stops only when the work has lasted there, also with one replica.
+    rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
+  # `kubectl rollout status` fails if no new pod becomes ready for so long. Raise this if your pods start slowly.
+  progressDeadlineSeconds: 180
   # A pod is ready when a shard has run there for 10 s. Raise this to catch a release that fails later.
   minReadySeconds: 5
   selector:

@@ -61,7 +61,10 @@ spec:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
           whenUnsatisfiable: DoNotSchedule
-          # Hosts that take no such pod do not count, so a small cluster still runs all voters.
+          # The voter of a drained host waits for a free host. Beside another voter, it would stay there for good.
+          # A cluster of one or two hosts needs the overlay small-cluster.
+          minDomains: 3
+          # Hosts that take no such pod do not count.
           nodeTaintsPolicy: Honor
           labelSelector:
             matchLabels:
@@ -148,4 +151,5 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests:
+            # Some storage classes ask for more. Kubernetes refuses a change once the StatefulSet exists.
             storage: 64Mi

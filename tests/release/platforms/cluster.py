@@ -18,7 +18,7 @@ class Cluster(boxes.TestCase):
     def setUp(self):
         super().setUp()
         self.node = self.box("kubernetes", "engine", "packaging/container/kubernetes", logs=LOGS)
-        self.node.sh("/srv/tests/release/platforms/cluster.sh")
+        self.node.sh("/srv/tests/release/platforms/cluster.sh\n" + printed("[small-cluster]"))
 
     def kill(self, pod, container):
         """Sends SIGKILL to all its processes, without the API server. With the container "" to the whole pod."""

@@ -3,18 +3,8 @@
 # etcd, API server, controllers, scheduler, kubelet, containerd, runc, CNI bridge, CoreDNS and eight local volumes.
 # It has no kube-proxy.
 set -euo pipefail
-[[ -e /run/booted && -z $(ip route) ]] || { echo "only in a new engine box" >&2 && exit 2; }
-mkdir -p /k /etc/cni/net.d && cd /k
-start() {
-    setsid "$@" </dev/null >"/k/$1.log" 2>&1 &
-    echo $! >"/k/$1.pid"
-}
-await() { for _ in {1..240}; do "$@" >/dev/null 2>&1 && return; sleep 0.5; done && "$@"; }
-ip=192.0.2.1
-ip link add cni0 address 02:00:00:00:00:01 up type bridge && ip address add $ip/24 dev cni0
-
-# As in system.slice, all of Kubernetes has one share of the processors. Otherwise each thread would outweigh a pod.
-[[ ! -d /sys/fs/cgroup/cpu ]] || { mkdir /sys/fs/cgroup/cpu/system && echo $$ >/sys/fs/cgroup/cpu/system/cgroup.procs; }
+# shellcheck source=tests/release/platforms/control_plane.sh
+source "$(dirname "$0")/control_plane.sh"
 
 # kubelet would set these for the whole kernel. It sees files of the box instead, and an empty kernel log.
 for pair in vm/overcommit_memory=1 vm/panic_on_oom=0 kernel/panic=10 kernel/panic_on_oops=1 \
@@ -23,6 +13,7 @@ for pair in vm/overcommit_memory=1 vm/panic_on_oom=0 kernel/panic=10 kernel/pani
 done
 ln -s null /dev/kmsg
 
+mkdir -p /etc/cni/net.d
 cat >/etc/cni/net.d/10-box.conflist <<EOT
 {"cniVersion": "0.4.0", "name": "box", "plugins": [{"type": "bridge", "bridge": "cni0",
  "ipam": {"type": "host-local", "subnet": "192.0.2.0/24", "gateway": "$ip"}}]}
@@ -35,25 +26,7 @@ restrict_oom_score_adj = true # Ask for no better score than ours: root may lack
 cni.bin_dir = "/usr/lib/cni"
 EOT
 start containerd --config containerd.toml
-start etcd --data-dir /run/etcd --listen-client-urls http://127.0.0.1:24379 --advertise-client-urls http://127.0.0.1:24379 \
-    --listen-peer-urls http://127.0.0.1:24380
-openssl genrsa -out accounts.key 2048 2>/dev/null
-token=$(openssl rand -hex 16) && echo "$token,admin,1,system:masters" >tokens.csv
-start kube-apiserver --etcd-servers http://127.0.0.1:24379 --cert-dir /k --secure-port 24443 --bind-address $ip \
-    --advertise-address $ip --token-auth-file tokens.csv --service-cluster-ip-range 198.51.100.0/24 \
-    --service-account-key-file accounts.key --service-account-signing-key-file accounts.key --service-account-issuer box \
-    --kubelet-preferred-address-types InternalIP
-await test -s apiserver.crt
-{
-    kubectl config set-cluster box --server https://$ip:24443 --certificate-authority /k/apiserver.crt
-    kubectl config set-credentials admin --token "$token"
-    kubectl config set-context box --cluster box --user admin && kubectl config use-context box
-} >/dev/null
-await kubectl get --raw /readyz
-
-common=(--kubeconfig ~/.kube/config --leader-elect=false --secure-port 0)
-start kube-controller-manager "${common[@]}" --service-account-private-key-file accounts.key --root-ca-file apiserver.crt
-start kube-scheduler "${common[@]}"
+start_control_plane 50s
 ctr --namespace k8s.io images import /share/images.tar >/dev/null
 cat >kubelet.yaml <<EOT
 apiVersion: kubelet.config.k8s.io/v1beta1
@@ -104,4 +77,3 @@ spec:
 EOT
 done | kubectl apply -f - >/dev/null
 await kubectl wait --for condition=Ready "node/$HOSTNAME" --timeout 1s
-await kubectl get serviceaccount default

@@ -35,7 +35,7 @@ class Deployment(Cluster):
             sed '1,/^---$/d' deployment.yaml | kubectl patch --local -f - --patch '{patch}' --output yaml >>patched
             mv patched deployment.yaml""")
         self.node.sh(printed("-f deployment.yaml"))
-        self.until_at_rest(2)
+        self.until_at_rest(1)
 
         self.scale(8)
         self.scale(1)

@@ -59,7 +59,7 @@ class Kubernetes(Cluster):
         # Its job has a journal of its own, as its tokens are those of another mesh.
         self.node.sh("install -m 666 /dev/null /run/second; sed -i 's|\"path\": \"[^\"]*|\"path\": \"/run/second|' "
                      "journal.json")
-        self.node.sh(printed("namePrefix").replace("cp *.yaml", "cp journal.json *.yaml"))
+        self.node.sh(printed("namePrefix").replace("*.yaml", "journal.json *.yaml"))
         self.node.sh("kubectl rollout status statefulset/shop-bellwether")
         for name in "bellwether", "shop-bellwether":
             self.node.until(f"curl --fail http://{name}:7180/elections/web && curl http://{name}:8080/")

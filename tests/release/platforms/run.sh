@@ -7,7 +7,7 @@ root=$here/../../..
 usage() {
     cat <<'EOT'
 Usage: tests/release/platforms/run.sh [OPTIONS] [archive] [upgrade] [systemd] [restarts] [compose]
-                                      [kubernetes] [deployment] [rollout]
+                                      [kubernetes] [deployment] [rollout] [nodes]
 
   --archive FILE      test this archive; default: build one with tools/release.sh
   --package FILE      test this package; default: build one with tools/package.sh, if a platform needs it
@@ -25,6 +25,7 @@ Runs the commands of the manual on these platforms, or on all:
   kubernetes  the StatefulSet, on one node
   deployment  a consumer of shards that scales there
   rollout     good and bad releases of that consumer
+  nodes       drains, scaling and upgrades of the manifests, on three nodes that run no containers
 
 Needs root on Debian 12, 4 GB of disk and about an hour. The engines were tried only on a host with cgroups version 1.
 
@@ -42,7 +43,7 @@ last_release=$(tail -n 1 "$root/tests/support/releases.txt")
 archive='' package='' old_archive='' old_package='' kept_lab='' platforms=()
 while (($# > 0)); do
     case $1 in
-        archive | upgrade | systemd | restarts | compose | kubernetes | deployment | rollout) platforms+=("$1") ;;
+        archive | upgrade | systemd | restarts | compose | kubernetes | deployment | rollout | nodes) platforms+=("$1") ;;
         --archive) archive=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
         --package) package=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
         --old-archive) old_archive=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
@@ -53,12 +54,12 @@ while (($# > 0)); do
     esac
     shift
 done
-((${#platforms[@]} > 0)) || platforms=(archive upgrade systemd restarts compose kubernetes deployment rollout)
+((${#platforms[@]} > 0)) || platforms=(archive upgrade systemd restarts compose kubernetes deployment rollout nodes)
 
 ((EUID == 0)) || fail "only root can create the namespaces"
 lent=() # The boxes get a copy of these programs.
 [[ ${platforms[*]} != *compose* ]] || lent+=(docker-compose)
-[[ ! ${platforms[*]} =~ kubernetes|deployment|rollout ]] ||
+[[ ! ${platforms[*]} =~ kubernetes|deployment|rollout|nodes ]] ||
     lent+=(kube{ctl,let,-apiserver,-controller-manager,-scheduler} etcd coredns)
 for program in debootstrap ip pgrep git /usr/bin/python3; do
     command -v "$program" >/dev/null || fail "$program is missing: run tools/install-dependencies.sh --ci"
@@ -145,5 +146,5 @@ if [[ ! -e $lab/root-is-complete ]]; then
     confined "$here/roots.sh" "$lab" || fail "no Debian root: $(tail "$lab/roots.log")"
 fi
 [[ -z $package ]] || cache_dependencies || fail "apt cannot fetch what the package needs"
-((${#lent[@]} == 0)) || run_tests images
+[[ ! ${platforms[*]} =~ compose|kubernetes|deployment|rollout ]] || run_tests images
 run_tests "${platforms[@]/#/on_}"
