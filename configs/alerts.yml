@@ -10,8 +10,12 @@ groups:
   - name: bellwether
     rules:
       # Dead daemons leave no series, so this compares with the past. Silence it when you retire a mesh.
+      # Workers that were scaled to zero do not count, as they may be a job of their own.
       - alert: BellwetherAllNodesDown
-        expr: group by (job) (last_over_time(bellwether_node_info[1w])) unless on (job) bellwether_node_info
+        expr: |
+          group by (job) (last_over_time(bellwether_node_info[1w])
+              unless on (job, instance) last_over_time(bellwether_is_worker[1w]))
+            unless on (job) bellwether_node_info
         for: 2m
         labels: {severity: critical}
         annotations:

@@ -86,6 +86,20 @@ tests:
         exp_samples:
           - {labels: '{alertname="BellwetherAllNodesDown"}', value: 1}
 
+  - name: Workers in a job of their own are scaled to zero, and a mesh with a worker in its job dies
+    interval: 1m
+    input_series:
+      - {series: 'bellwether_node_info{job="consumers", instance="w1"}', values: '1x5 stale'}
+      - {series: 'bellwether_is_worker{job="consumers", instance="w1"}', values: '1x5 stale'}
+      - {series: 'bellwether_node_info{job="demo", instance="a"}', values: '1x5 stale'}
+      - {series: 'bellwether_node_info{job="demo", instance="w2"}', values: '1x5 stale'}
+      - {series: 'bellwether_is_worker{job="demo", instance="w2"}', values: '1x5 stale'}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="BellwetherAllNodesDown", job="demo"}', value: 1}
+
   - name: Only the scrape of the leader fails
     interval: 1m
     input_series:
