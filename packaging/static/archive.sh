@@ -42,6 +42,13 @@ add_manual() {
         's,\[([^]]*)\]\((\.\./)*(node|page|protocol|tests|tools/(cli|lint|run))/[^)]*\),\1,g' {} +
 }
 
+# The README of the repository begins with a build and its tests, for which the archive has no source.
+adapt_readme() {
+    sed -i -e '/^\*\*See it\./r packaging/static/see_it.txt' \
+        -e '/^\*\*See it\./,/^\*\*Use it\./{/^\*\*Use it\./!d}' \
+        -e 's|^After the demo,\(.*\)/build/dev/bin|In the folder of the archive,\1|' "$folder/README.md"
+}
+
 # The pages come from --help, so programs of another architecture run in an emulator.
 add_man_pages() {
     local programs=$folder program
@@ -78,6 +85,7 @@ rm -rf "$work/archive"
 mkdir -p "$folder" "$scratch"
 add_programs
 add_manual
+adapt_readme
 add_man_pages
 add_client_packages
 add_licences

@@ -80,6 +80,15 @@ class Archive(harness.TestCase):
         (trial / "a.md").write_text("# A `b`\n[x](#a-b) [x](a.md#c) [x](b.md) [x](..) [x](https://example.org)")
         self.assertEqual(list(dead_links(trial)), ["a.md: a.md#c", "a.md: b.md", "a.md: .."])
 
+    def test_the_readme_begins_with_a_command_of_the_archive_and_names_no_build(self):
+        readme = (self.files / "README.md").read_text()
+        self.assertNotRegex(readme, "build/|cmake")
+        for script in re.findall(r"tools/\S+\.sh", readme):
+            self.assertTrue((self.files / script).exists(), script)
+        command = re.search(r"(?s)\*\*See it\..*?```\n(.*?)```", readme)[1]
+        alone = {"PATH": os.defpath, "BELLWETHER_MESH_DIR": str(self.folder())}
+        self.assertIn("never two leaders", run("sh", "-c", command, cwd=self.files, env=alone, timeout=120).out)
+
     def test_each_example_of_the_help_is_a_line_of_its_page(self):
         harness.need("groff")
         for command in "run", "why", "is-leader", "init", "alive", "watch", "member add":
