@@ -20,6 +20,7 @@ RUN --mount=type=bind,from=build,source=/source/build/package,target=/packages \
     install -d -m 1777 /var/lib/bellwether /run/bellwether && \
     # Keys are mounted here, each with its own owner and mode.
     chmod 755 /etc/bellwether/keys
+COPY packaging/container/with-worker.sh /usr/bin/with-worker
 ENV BELLWETHERD_CONFIG=/etc/bellwether/mesh.toml \
     BELLWETHERD_STATE_DIR=/var/lib/bellwether \
     BELLWETHERD_RUN_DIR=/run/bellwether \

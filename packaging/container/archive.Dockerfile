@@ -2,6 +2,7 @@
 #     docker build -f packaging/container/archive.Dockerfile -t bellwether:0.6.0 .
 FROM debian:12-slim
 COPY bellwether bellwetherd /usr/bin/
+COPY packaging/container/with-worker.sh /usr/bin/with-worker
 COPY LICENSE NOTICE VERSIONS /usr/share/doc/bellwether/
 COPY licences /usr/share/doc/bellwether/licences
 RUN useradd --system --user-group --home-dir /var/lib/bellwether bellwether && \

@@ -62,13 +62,9 @@ services:
     entrypoint: [with-worker]
     command: [bellwether, run, --election, orders, --shards, "24", --restart, --, consumer]
     environment:
-      BELLWETHERD_CONFIG: /etc/bellwether/workers.toml
-      BELLWETHERD_RUN_DIR: /run/bellwether
+      # The file and the key of the workers, and none of the keys of the voters.
+      BELLWETHER_JOIN: "${BELLWETHER_JOIN:-}"
       BELLWETHER_RUN_DIR: /run/bellwether
-    # Not the keys of the voters. After a change of these two files, start the containers again.
-    volumes:
-      - ./workers.toml:/etc/bellwether/workers.toml:ro
-      - ./keys/workers.secret:/etc/bellwether/keys/workers.secret:ro
     tmpfs: ["/run/bellwether:mode=1777"]
 
 volumes:

@@ -51,9 +51,12 @@ class Compose(boxes.TestCase):
             echo 'services: {consumer: {volumes: [/share/journal:/share/journal, ./shard:/usr/local/bin/consumer,
                 /srv/tests/release/platforms/job.sh:/job.sh]}}' >compose.override.yaml""")
         self.install(boxes.patient(printed("KEY_OWNER")))
-        add_workers, scale = printed("--scale").splitlines()
-        self.host.sh(f"{add_workers}\n{scale}")
+        add_workers, join, scale = printed("--scale").splitlines()
+        self.host.sh(add_workers)
+        self.host.profile += f"\n{join}"
+        self.host.sh(scale)
         self.until_even(5)
+        self.check_workers_from_variable()
         for replicas in 1, 3:
             with self.step(f"scaling to {replicas}", PLANNED_STEP, restarts=False):
                 self.host.sh(scale.replace("=5", f"={replicas}"))
@@ -102,6 +105,19 @@ class Compose(boxes.TestCase):
     def start_again(self, node):
         self.host.sh("docker compose --profile web start")
         self.host.until(f"docker compose exec {node} bellwether status --ready")
+
+    def check_workers_from_variable(self):
+        def in_network(command):
+            return command.replace("docker run", "docker run --network container_default")
+
+        self.assertIn("migrated", self.host.sh(in_network(printed("echo migrated"))))
+        for tag in boxes.VERSION, "archive":
+            start = in_network(printed("--entrypoint with-worker")).replace(boxes.VERSION, tag)
+            self.host.sh(start.replace("--detach", "--detach --name sidecar --read-only --read-only-tmpfs=false"))
+            self.host.until(f"docker run --rm --network none --volume sockets:/run/bellwether "
+                            f"bellwether-consumer:{boxes.VERSION} bellwether status --ready")
+            self.assertEqual(self.host.sh("docker stop sidecar >/dev/null; docker wait sidecar"), "0")
+            self.host.sh("docker rm sidecar; docker volume rm sockets")
 
     def check_bare_image(self):
         def run(options, status, zone="UTC"):

@@ -1,0 +1,104 @@
+#!/bin/bash
+# The program `with-worker` of the images; see docs/containers.md.
+
+usage() {
+    cat <<'END'
+Usage: with-worker [COMMAND...]
+
+Runs a worker, and the command as soon as that worker listens, until either ends or the container is stopped. The
+command stops first, so that the worker can hand its work over. Give such a container no CPU limit, because a throttled
+worker loses its leases. Without a command, only the worker runs.
+
+  BELLWETHER_JOIN     the two files of a worker: tar -cz workers.toml keys/workers.secret | base64 -w0
+  BELLWETHERD_CONFIG  the path of a mounted workers.toml, if BELLWETHER_JOIN is not set
+  BELLWETHERD_NODE    the name of the worker; default: the host name
+  TMPDIR              where the files are unpacked; default: /tmp, or /dev/shm if /tmp is read-only
+
+Example: with-worker bellwether run --election orders --shards 24 --restart -- consumer
+END
+}
+
+refuse() {
+    echo "with-worker: $1" >&2
+    exit 2
+}
+
+# A platform may have broken the string into lines.
+decode() { printf %s "$BELLWETHER_JOIN" | tr -d '[:space:]' | base64 -d; }
+
+# extract NAME FILE: tar only prints the content, so the string cannot choose a path, a mode or a link.
+extract() {
+    local member
+    member=$(decode | tar -tz | grep -E "(^|/)$1\$") && decode | tar -xzO -- "$member" >"$2" && [[ -s $2 ]]
+}
+
+unpack() (
+    set -o pipefail
+    umask 077
+    decode | gzip -t && extract workers.toml "$files/workers.toml" && extract workers.secret "$files/workers.secret" &&
+        sed -i -E 's/^\s*secret_key_dir\s*=.*/secret_key_dir = "."/' "$files/workers.toml" &&
+        ln -s . "$files/keys" # For a file that leaves secret_key_dir out.
+)
+
+# A container that restarts may keep its /tmp, and often gets the same pid again.
+remove_old_copies() {
+    local old
+    for old in "${files%.*}".*; do
+        if [[ -O $old && ($old == "$files" || ! -e /proc/${old##*.}) ]]; then rm -rf "$old"; fi
+    done
+}
+
+# Status 4 means that no daemon answers. The voters need not be up.
+worker_listens() {
+    BELLWETHER_RUN_DIR=$BELLWETHERD_RUN_DIR bellwether status --ready &>/dev/null
+    (($? != 4))
+}
+
+stop() {
+    trap '' TERM INT
+    for each in $service $worker; do
+        kill "$each" 2>/dev/null && wait "$each"
+    done
+    [[ ! -O $files ]] || rm -rf "$files"
+}
+
+case ${1-} in
+    -h | --help) usage && exit 0 ;;
+    --) shift ;;
+    -*) refuse "the first word must be a command; the worker takes its options from variables: see --help" ;;
+esac
+
+scratch=/tmp && [[ -w $scratch ]] || scratch=/dev/shm
+files=${TMPDIR:-$scratch}/bellwether-join.$$
+service='' worker=''
+trap stop EXIT
+trap 'exit 143' TERM
+trap 'exit 130' INT
+
+recipe="the output of \`tar -cz workers.toml keys/workers.secret | base64 -w0\`"
+if [[ ${BELLWETHER_JOIN-} ]]; then
+    remove_old_copies
+    mkdir -m 700 "$files" || refuse "cannot store the files of the worker: set TMPDIR to a folder that is writable"
+    # The messages of the tools might quote the secret.
+    unpack 2>/dev/null || refuse "BELLWETHER_JOIN is cut off or wrong: set it to $recipe"
+    # Without an exec, the string would stay in /proc/PID/environ.
+    exec env -u BELLWETHER_JOIN BELLWETHERD_CONFIG="$files/workers.toml" "$BASH" "$0" -- "$@"
+fi
+[[ -e ${BELLWETHERD_CONFIG-} ]] ||
+    refuse "the worker has no files: set BELLWETHER_JOIN to $recipe, or BELLWETHERD_CONFIG to a mounted workers.toml"
+
+# One of these variables is enough for the worker and the command to meet.
+if [[ ${BELLWETHERD_RUN_DIR:=${BELLWETHER_RUN_DIR-}} ]]; then
+    export BELLWETHERD_RUN_DIR BELLWETHER_RUN_DIR=${BELLWETHER_RUN_DIR:-$BELLWETHERD_RUN_DIR}
+fi
+(($# > 0)) || exec bellwetherd
+
+bellwetherd &
+worker=$!
+until worker_listens; do
+    kill -0 $worker 2>/dev/null || { wait $worker; exit; }
+    sleep 0.1
+done
+"$@" <&0 &
+service=$!
+wait -n

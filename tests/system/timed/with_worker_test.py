@@ -1,0 +1,116 @@
+"""`with-worker` of the images, without a container: a worker from BELLWETHER_JOIN or from files, and its command."""
+
+import re
+import signal
+from pathlib import Path
+
+import harness
+from harness import manual, until
+
+SCRIPT = harness.ROOT / "packaging/container/with-worker.sh"
+PACK, = (block for block in manual.blocks("docs/containers.md", "") if block.startswith("export BELLWETHER_JOIN"))
+
+
+class WithWorker(harness.TestCase):
+    def prepare(self, start=False):
+        self.host = self.mesh("a", workers=8, start=start).worker("w")
+        self.scratch = self.folder()
+        self.join = self.sh(PACK + "printenv BELLWETHER_JOIN")
+        self.env = {"BELLWETHER_JOIN": self.join, "TMPDIR": str(self.scratch), "BELLWETHERD_NODE": "w",
+                    "BELLWETHER_RUN_DIR": str(self.folder())}
+
+    def sh(self, script):
+        return self.host.run("bash", "-ec", script).out.strip()
+
+    def call(self, *command, status=0, input=None, **variables):
+        result = self.host.run(SCRIPT, *command, env=self.env | variables, status=status, input=input)
+        self.assertEqual(list(self.scratch.iterdir()), [])
+        return result
+
+    def start(self, *command):
+        process = self.host.spawn(SCRIPT, *command, env=self.env)
+        until(lambda: self.host.cli("status", "--ready", env=self.env, status=None).status != 4, "the worker listens")
+        return process
+
+    def test_a_command_that_does_not_retry_finds_its_worker(self):
+        self.prepare(start=True)
+        line = "bellwether run --election migration -- echo migrated".split()
+        self.assertEqual(self.call(*line).out, "migrated\n")
+        self.assertEqual(self.call(*line, BELLWETHER_JOIN="", BELLWETHERD_CONFIG="workers.toml").out, "migrated\n")
+
+    def test_the_command_keeps_its_input_its_umask_and_its_exit_status_while_no_voter_is_up(self):
+        self.prepare()
+        said = self.call("sh", "-c", "cat; umask; exit 7", input="hello\n", status=7).out
+        self.assertEqual(said.split(), ["hello", self.sh("umask")])
+        self.call("no-such-program", status=127)
+        self.assertIn("--help", self.call("--node", "x", status=2).err)
+
+    def test_neither_the_command_nor_its_parent_has_the_variable(self):
+        self.prepare()
+        said = self.call("sh", "-c", "cat /proc/$$/environ /proc/$PPID/environ").out
+        self.assertEqual(said.count("BELLWETHERD_NODE=w"), 2)
+        self.assertNotIn(self.join, said)
+
+    def test_a_stop_ends_the_command_while_the_worker_still_answers(self):
+        self.prepare()
+        service = "trap 'sleep 1; bellwether status --json; exit' TERM; echo begun; while sleep 0.1; do :; done"
+        for by in signal.SIGTERM, signal.SIGINT:
+            process = self.start("sh", "-c", service)
+            process.until_says("begun")
+            self.assertEqual(process.stop(by), 128 + by)
+            self.assertIn('"node":"w"', process.output())
+            self.host.cli("status", env=self.env, status=4)
+
+    def test_without_a_command_it_becomes_the_worker_and_a_restart_leaves_no_old_copy(self):
+        self.prepare()
+        self.start().stop(signal.SIGKILL)
+        process = self.start()
+        self.assertEqual(Path(f"/proc/{process.pid}/comm").read_text(), "bellwetherd\n")
+        folder, = self.scratch.iterdir()
+        self.assertEqual(folder.stat().st_mode & 0o777, 0o700)
+        self.host.cli("reload", env=self.env)
+        self.assertEqual(process.stop(), 0)
+
+    def test_a_cut_or_wrong_string_is_refused_and_not_printed(self):
+        self.prepare()
+        secret = self.sh("cat keys/workers.secret; ln -s keys/workers.secret .")
+        lacking = [self.sh(f"tar -cz {files} | base64 -w0")
+                   for files in ("workers.toml", "keys", "workers.toml workers.secret")]
+        cut = [self.join[:length] for length in (1, 256, -8, -4)]
+        said = {self.call("echo", "ran", BELLWETHER_JOIN=wrong, status=2).text
+                for wrong in (*cut, *lacking, self.join[4:], f'"{self.join}"', secret, " ")}
+        self.assertEqual(len(said), 1, said)
+        self.assertRegex(said.pop(), r"^with-worker: BELLWETHER_JOIN is cut off or wrong: .* base64 -w0`$")
+        self.assertIn("set BELLWETHER_JOIN", self.call(BELLWETHER_JOIN="", status=2).err)
+        self.assertIn("set TMPDIR", self.call(TMPDIR=str(self.scratch / "missing"), status=2).err)
+
+    def test_a_string_may_have_lines_and_other_files_which_are_not_unpacked(self):
+        self.prepare()
+        lines = self.sh("echo other >keys/a.secret; tar -cz . | base64").replace("\n", "\r\n")
+        found = self.call("find", self.scratch, "-type", "f", "-printf", "%f %m\n", BELLWETHER_JOIN=lines).out
+        self.assertCountEqual(found.splitlines(), ["workers.toml 600", "workers.secret 600"])
+
+    def test_the_command_does_not_start_if_the_worker_cannot(self):
+        self.prepare()
+        wrong = self.sh(f"sed -i '1i priorty = 1' workers.toml; {PACK} printenv BELLWETHER_JOIN")
+        result = self.call("echo", "ran", BELLWETHER_JOIN=wrong, status=2)
+        self.assertIn("priorty", result.err)
+        self.assertEqual(result.out, "")
+
+    def test_keygen_says_how_to_make_the_string_wherever_the_files_are(self):
+        self.prepare()
+        file = self.host.home / "the team's $mesh" / "mesh.toml"
+        file.parent.mkdir()
+        port, keys = harness.free_port(3), self.folder()
+        file.write_text(f"""cluster = "demo"
+            [security]\nsecret_key_dir = "{keys}"
+            [[node]]\nname = "a"\nid = 1\npriority = 1
+            heartbeat = "tcp://127.0.0.1:{port}"\nvote = "tcp://127.0.0.1:{port + 1}"\n""")
+        said = self.host.cli("keygen", "--mesh", file, "--workers").out
+        join = self.sh(re.search("BELLWETHER_JOIN .*`(tar .*)`", said)[1])
+        (keys / "workers.secret").unlink()
+        self.call("true", BELLWETHER_JOIN=join)
+
+
+if __name__ == "__main__":
+    harness.main()
