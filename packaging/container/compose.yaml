@@ -65,6 +65,8 @@ services:
       # The file and the key of the workers, and none of the keys of the voters.
       BELLWETHER_JOIN: "${BELLWETHER_JOIN:-}"
       BELLWETHER_RUN_DIR: /run/bellwether
+      # The reading commands, such as `bellwether why`, ask a voter. That needs [http] in mesh.toml.
+      BELLWETHER_URL: http://a:7180,http://b:7180,http://c:7180
     tmpfs: ["/run/bellwether:mode=1777"]
 
 volumes:

@@ -15,7 +15,7 @@ spec:
         - podSelector:
             matchLabels:
               app: bellwether
-    # Workers, and callers that ask who leads: all pods of this namespace. Add other namespaces as below.
+    # Workers, and callers that read over HTTP: all pods of this namespace. Add other namespaces as below.
     - ports: [{port: 7103}, {port: 7180}]
       from:
         - podSelector: {}

@@ -68,6 +68,7 @@ class Compose(boxes.TestCase):
             self.host.sh(f"kill -KILL $(docker top {act.node} hpid comm | awk '$2 == \"bellwetherd\" {{print $1}}')")
         self.host.until(f"docker inspect {act.node} | jq -e '.[0].RestartCount > 0'")
         self.until_even(3)
+        self.assertIn(act.node, self.host.sh(printed("bellwether workers")))
 
     def test_an_upgrade(self):
         self.tag(boxes.VERSION, "new")

@@ -45,6 +45,7 @@ class Deployment(Cluster):
         with self.moves("a roll-out", replicas=4):
             self.node.sh(printed("rollout restart deployment"))
         self.check_network_policy()
+        self.assertIn("consumer-", self.node.sh(printed("bellwether why")))
         with self.moves("the voters restart", replicas=4, moves_shards=False):
             self.node.sh(printed("kubectl delete pod"))
         with self.subTest("no planned step has left a warning"):
@@ -126,6 +127,7 @@ class Deployment(Cluster):
         accepted = [(port, pods[peer]) for port, peer, _ in sockets if port in listening and peer in pods]
         self.assertEqual({port for port, _ in accepted}, {7101, 7102, 7103})
         self.assertEqual([each for each in accepted if not allows(*each)], [])
+        self.assertTrue(allows(7180, {"app": "consumer"}))
         self.assertFalse(allows(7102, {"app": "consumer"}))
 
     def open_shop(self):

@@ -58,7 +58,10 @@ class Consumer:
 
     def pods(self):
         """For each name, its release and whether it is ready."""
-        return {pod["metadata"]["name"]: (pod["spec"]["containers"][0]["env"][0]["value"],
+        def release_of(pod):
+            return next(each["value"] for each in pod["spec"]["containers"][0]["env"] if each["name"] == "RELEASE")
+
+        return {pod["metadata"]["name"]: (release_of(pod),
                                           any(each["type"] == "Ready" and each["status"] == "True"
                                               for each in pod["status"].get("conditions", [])))
                 for pod in self.test.get(f"pods --selector app={self.name}")["items"]}
