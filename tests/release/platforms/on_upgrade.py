@@ -29,6 +29,7 @@ RESTART_ALL = RESTART_JOBS.replace("'bellwether-run@*'", "'bellwether-run@*' " +
 # The steps of docs/changes.md, as lease and heartbeat.
 TO_PATIENT = [("18s", "250ms")]
 TO_CLOUD = [("5s", "250ms"), ("2s", "50ms"), ("1s", "50ms")]
+NEW_RUN_AFTER = {"5s", "1s"}  # After these steps, each `run` is restarted.
 
 
 def runs():
@@ -140,6 +141,9 @@ class Upgrade(Hosts):
                 for host in reversed(self.voters):
                     host.sh(f"systemctl restart bellwetherd@{host.name}")
                     host.until("bellwether status --ready")
+                if lease in NEW_RUN_AFTER:
+                    for host in self.voters + self.workers:
+                        host.sh(RESTART_ALL)
                 self.until_work_is_on(self.workers)
 
     def check_outage_of_voters(self):
