@@ -15,8 +15,8 @@ compilers         35  the CMake files                            the README's pl
 files             40  packaging/                                 builds the files of a release, and tries them
 static            40  packaging/static/                          the tests of system, on the static programs
 static_more       45  packaging/static/                          the tests of integration, on the static programs
-archive           50  packaging/static/                          other roots, systemd, arm64, cost, a second build
-hosts             60  the units, installers or Compose files     upgrades, systemd and Compose
+archive           56  packaging/static/, units or installers     other roots, systemd, arm64, cost, a second build
+hosts             55  the units, installers or Compose files     upgrades, systemd and Compose
 kubernetes        55  the images or manifests                    Kubernetes, a Deployment and its rollouts
 analyser          80  anything, when there is time               clang-tidy's deep analyser on the product
 END
@@ -107,12 +107,13 @@ stage_archive() {
     prepare micromamba need_micromamba
     prepare install install_for --ci --archive
     check tests tests/release/run.sh roots systemd arm64 cost twice
+    check restarts tests/release/platforms/run.sh restarts
 }
 
 stage_hosts() {
     prepare micromamba need_micromamba
     prepare install install_for --ci
-    check tests on_platforms upgrade systemd restarts compose
+    check tests on_platforms upgrade systemd compose
 }
 
 stage_kubernetes() {

@@ -43,7 +43,9 @@ last_release=$(tail -n 1 "$root/tests/support/releases.txt")
 archive='' package='' old_archive='' old_package='' kept_lab='' platforms=()
 while (($# > 0)); do
     case $1 in
-        archive | upgrade | systemd | restarts | compose | kubernetes | deployment | rollout | nodes) platforms+=("$1") ;;
+        archive | upgrade | systemd | restarts | compose | kubernetes | deployment | rollout | nodes)
+            platforms+=("$1")
+            ;;
         --archive) archive=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
         --package) package=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
         --old-archive) old_archive=$(realpath -e "${2:?$1 needs a file}") && shift || exit 2 ;;
