@@ -23,6 +23,7 @@ options_for() { systemctl show --property ExecStart "$1" | grep -Eo -e '--(node|
 # result of a job would not show a run that makes up for an earlier slot. A host need not have a JSON parser.
 running_jobs() {
     status=$("$bin/bellwether" status --json --timeout 10s "$@" 2>/dev/null) || true
+    [ -n "$status" ] || say "the daemon does not answer, so its restart may interrupt a scheduled job" >&2
     printf '%s\n' "$status" | sed 's/{"name":"/\n/g' | grep '"session":[1-9]' | grep -v '"service":"wanted"' |
         cut -d '"' -f 1 | while read -r election; do
             case $status in *'{"election":"'"$election"'","period_s":'*) echo "$election" ;; esac
@@ -37,5 +38,7 @@ is_kept_for_job() {
     [ -n "$job" ] || return 1
     say "$1 keeps running the old version, because a restart would interrupt the scheduled job $job.
 To wait for the end of the job and then restart the daemon, run this as root:
-    $bin/bellwether drain $options && systemctl restart $1"
+    $bin/bellwether drain $options && systemctl restart $1
+The drain is refused if no other host can take some work. Then restart the daemon once the job has ended; see:
+    $bin/bellwether jobs $options"
 }

@@ -165,7 +165,7 @@ restart_nodes() {
     for unit in $(running_units); do
         would_start "$unit" || fail "$unit keeps running the old version; correct the mistake above, then restart it"
         ! is_kept_for_job "$unit" || continue
-        echo "Restarting $unit. A voter takes one lease for that."
+        echo "Restarting $unit. For a voter this takes one lease."
         systemctl restart "$unit" || fail "$unit does not start; \`journalctl --unit $unit\` says why"
         pid=$(systemctl show --property MainPID "$unit" | cut -d = -f 2)
         ! old_processes_of bellwetherd | grep -qx "$pid" ||

@@ -5,9 +5,13 @@ import harness
 WORK = ["--", "sh", "-c", "echo begun; while test ! -e finish; do sleep 0.2; done"]
 
 
-def running_jobs(host):
+def call(host, commands):
     script = harness.ROOT / "packaging/restarts.sh"
-    return host.run("sh", "-euc", 'bin=$1; . "$0"; running_jobs', script, host.bin).text.split()
+    return host.run("sh", "-euc", 'bin=$1; say() { echo "$*"; }; . "$0"; ' + commands, script, host.bin)
+
+
+def running_jobs(host):
+    return call(host, "running_jobs").text.split()
 
 
 class RunningJobs(harness.SteadyCase):
@@ -17,6 +21,9 @@ class RunningJobs(harness.SteadyCase):
         job = b.spawn("bellwether", "run", "--election", "backups", "--once-per", "7d", *WORK)
         job.until_says("begun")
         self.assertEqual((running_jobs(a), running_jobs(b)), ([], ["backups"]))
+        advice = call(b, "systemctl() { echo --node b; }; is_kept_for_job bellwetherd@b").out
+        self.assertIn("drain --node b && systemctl restart bellwetherd@b", advice)
+        self.assertIn("backups", call(b, advice.splitlines()[-1]).out)
         (b.home / "finish").touch()
         self.assertEqual(job.wait(), 0)
         harness.until(lambda: not running_jobs(b), "the job has ended")
@@ -24,7 +31,9 @@ class RunningJobs(harness.SteadyCase):
         a.spawn("bellwether", "run", "--election", "backups", "--restart", *WORK).until_says("begun")
         self.assertEqual(running_jobs(a), [], "the job has become a service")
         b.stop()
-        self.assertEqual(running_jobs(b), [])
+        unanswered = call(b, "running_jobs")
+        self.assertEqual(unanswered.out, "")
+        self.assertIn("may interrupt a scheduled job", unanswered.err)
 
 
 if __name__ == "__main__":
