@@ -62,11 +62,15 @@ services:
     entrypoint: [with-worker]
     command: [bellwether, run, --election, orders, --shards, "24", --restart, --, consumer]
     environment:
-      # The file and the key of the workers, and none of the keys of the voters.
-      BELLWETHER_JOIN: "${BELLWETHER_JOIN:-}"
+      BELLWETHERD_CONFIG: /etc/bellwether/workers.toml
+      BELLWETHERD_RUN_DIR: /run/bellwether
       BELLWETHER_RUN_DIR: /run/bellwether
       # The reading commands, such as `bellwether why`, ask a voter. That needs [http] in mesh.toml.
       BELLWETHER_URL: http://a:7180,http://b:7180,http://c:7180
+    # Not the keys of the voters. After a change of these two files, start the containers again.
+    volumes:
+      - ./workers.toml:/etc/bellwether/workers.toml:ro
+      - ./keys/workers.secret:/etc/bellwether/keys/workers.secret:ro
     tmpfs: ["/run/bellwether:mode=1777"]
 
 volumes:

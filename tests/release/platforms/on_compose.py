@@ -51,9 +51,8 @@ class Compose(boxes.TestCase):
             echo 'services: {consumer: {volumes: [/share/journal:/share/journal, ./shard:/usr/local/bin/consumer,
                 /srv/tests/release/platforms/job.sh:/job.sh]}}' >compose.override.yaml""")
         self.install(boxes.patient(printed("KEY_OWNER")))
-        add_workers, join, scale = printed("--scale").splitlines()
+        add_workers, scale = printed("--scale").splitlines()
         self.host.sh(add_workers)
-        self.host.profile += f"\n{join}"
         self.host.sh(scale)
         self.until_even(5)
         self.check_workers_from_variable()
@@ -69,6 +68,7 @@ class Compose(boxes.TestCase):
         self.host.until(f"docker inspect {act.node} | jq -e '.[0].RestartCount > 0'")
         self.until_even(3)
         self.assertIn(act.node, self.host.sh(printed("bellwether workers")))
+        self.assertRegex(self.host.sh(printed("-e BELLWETHER_URL=").strip() + " --json | jq -r .node"), "[0-9a-f]{12}")
 
     def test_an_upgrade(self):
         self.tag(boxes.VERSION, "new")
@@ -109,7 +109,8 @@ class Compose(boxes.TestCase):
 
     def check_workers_from_variable(self):
         def in_network(command):
-            return command.replace("docker run", "docker run --network container_default")
+            pack = printed("export BELLWETHER_JOIN")
+            return pack + command.replace("docker run", "docker run --network container_default")
 
         self.assertIn("migrated", self.host.sh(in_network(printed("echo migrated"))))
         for tag in boxes.VERSION, "archive":
