@@ -5,9 +5,9 @@ usage() {
     cat <<'END'
 Usage: with-worker [COMMAND...]
 
-Runs a worker, and the command as soon as that worker listens, until either ends or the container is stopped. The
-command stops first, so that the worker can hand its work over. Give such a container no CPU limit, because a throttled
-worker loses its leases. Without a command, only the worker runs.
+Starts a worker. When the worker listens, starts the command. Both run until one of them ends or the container is
+stopped. The command stops first, so that the worker can hand its work over. Give such a container no CPU limit,
+because a throttled worker loses its leases. Without a command, only the worker runs.
 
   BELLWETHER_JOIN     the two files of a worker: tar -cz workers.toml keys/workers.secret | base64 -w0
   BELLWETHERD_CONFIG  the path of a mounted workers.toml, if BELLWETHER_JOIN is not set
@@ -18,9 +18,18 @@ Example: with-worker bellwether run --election orders --shards 24 --restart -- c
 END
 }
 
+say() { echo "with-worker: $1" >&2; }
+
 refuse() {
-    echo "with-worker: $1" >&2
+    say "$1"
     exit 2
+}
+
+need() {
+    local program
+    for program; do
+        command -v "$program" >/dev/null || refuse "this image lacks the program $program: add it to a folder of PATH"
+    done
 }
 
 # A platform may have broken the string into lines.
@@ -39,6 +48,9 @@ unpack() (
         sed -i -E 's/^\s*secret_key_dir\s*=.*/secret_key_dir = "."/' "$files/workers.toml" &&
         ln -s . "$files/keys" # For a file that leaves secret_key_dir out.
 )
+
+# A full disk may still take an empty folder or file.
+has_room() { printf %65536s '' >"$files/room" && rm "$files/room"; }
 
 # A container that restarts may keep its /tmp, and often gets the same pid again.
 remove_old_copies() {
@@ -68,6 +80,9 @@ case ${1-} in
     -*) refuse "the first word must be a command; the worker takes its options from variables: see --help" ;;
 esac
 
+need bellwetherd
+(($# == 0)) || need bellwether
+
 scratch=/tmp && [[ -w $scratch ]] || scratch=/dev/shm
 files=${TMPDIR:-$scratch}/bellwether-join.$$
 service='' worker=''
@@ -77,8 +92,12 @@ trap 'exit 130' INT
 
 recipe="the output of \`tar -cz workers.toml keys/workers.secret | base64 -w0\`"
 if [[ ${BELLWETHER_JOIN-} ]]; then
+    need base64 grep gzip sed tar tr
+    [[ ${TMPDIR-} || $scratch == /tmp ]] ||
+        say "/tmp is read-only, so the key goes to /dev/shm, which the containers of a pod share; TMPDIR changes that"
     remove_old_copies
-    mkdir -m 700 "$files" || refuse "cannot store the files of the worker: set TMPDIR to a folder that is writable"
+    { mkdir -m 700 "$files" && has_room; } ||
+        refuse "cannot store the files of the worker: set TMPDIR to a folder that is writable and not full"
     # The messages of the tools might quote the secret.
     unpack 2>/dev/null || refuse "BELLWETHER_JOIN is cut off or wrong: set it to $recipe"
     # Without an exec, the string would stay in /proc/PID/environ.

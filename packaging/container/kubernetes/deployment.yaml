@@ -94,7 +94,8 @@ spec:
           image: bellwether-consumer:0.6.0
           command: [bellwether, run, --election, orders, --shards, "24", --restart, --, consumer]
           env:
-            # The reading commands, such as `bellwether why`, ask a voter. `names` in settings.toml must have this host.
+            # The reading commands, such as `bellwether why`, ask a voter.
+            # `names` in settings.toml must list the host name of this URL.
             - {name: BELLWETHER_URL, value: "http://bellwether:7180"}
           securityContext:
             # Any user will do, because the group of the pod may connect to the worker.

@@ -61,7 +61,8 @@ spec:
         - topologyKey: kubernetes.io/hostname
           maxSkew: 1
           whenUnsatisfiable: DoNotSchedule
-          # The voter of a drained host waits for a free host. Beside another voter, it would stay there for good.
+          # The voter of a drained host waits for a free host.
+          # Without this it would move to the host of another voter, and stay there.
           # A cluster of one or two hosts needs the overlay small-cluster.
           minDomains: 3
           # Hosts that take no such pod do not count.

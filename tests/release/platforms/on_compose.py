@@ -119,6 +119,7 @@ class Compose(boxes.TestCase):
             self.host.until(f"docker run --rm --network none --volume sockets:/run/bellwether "
                             f"bellwether-consumer:{boxes.VERSION} bellwether status --ready")
             self.assertEqual(self.host.sh("docker stop sidecar >/dev/null; docker wait sidecar"), "0")
+            self.assertIn("the key goes to /dev/shm", self.host.sh("docker logs sidecar 2>&1"))
             self.host.sh("docker rm sidecar; docker volume rm sockets")
 
     def check_bare_image(self):

@@ -84,6 +84,15 @@ class WithWorker(harness.TestCase):
         self.assertIn("set BELLWETHER_JOIN", self.call(BELLWETHER_JOIN="", status=2).err)
         self.assertIn("set TMPDIR", self.call(TMPDIR=str(self.scratch / "missing"), status=2).err)
 
+    def test_a_missing_program_or_a_failed_write_is_not_blamed_on_the_string(self):
+        self.prepare()
+        path = self.folder()
+        for program in "bellwetherd bellwether base64 grep gzip sed tar tr".split():
+            self.assertIn(f"lacks the program {program}:", self.call("true", PATH=str(path), status=2).err)
+            (path / program).symlink_to(self.sh(f"command -v {program}"))
+        without_room = 'trap "" XFSZ; ulimit -f 1; exec "$0" true'
+        self.assertIn("set TMPDIR", self.host.run("bash", "-c", without_room, SCRIPT, env=self.env, status=2).err)
+
     def test_a_string_may_have_lines_and_other_files_which_are_not_unpacked(self):
         self.prepare()
         lines = self.sh("echo other >keys/a.secret; tar -cz . | base64").replace("\n", "\r\n")
@@ -110,6 +119,7 @@ class WithWorker(harness.TestCase):
         join = self.sh(re.search("BELLWETHER_JOIN .*`(tar .*)`", said)[1])
         (keys / "workers.secret").unlink()
         self.call("true", BELLWETHER_JOIN=join)
+        self.assertIn("BELLWETHER_JOIN", self.host.cli("keygen", "--help").out)
 
 
 if __name__ == "__main__":
