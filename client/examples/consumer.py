@@ -41,4 +41,5 @@ if __name__ == "__main__":
     if len(sys.argv) != 2:
         sys.exit(__doc__)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())
-    bellwether.lead_shards("orders", SHARDS, consume)
+    # The function starts no thread, and an exception closes its connection. So the next owner need not wait.
+    bellwether.lead_shards("orders", SHARDS, consume, release_on_error=True)

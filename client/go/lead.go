@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"time"
 )
 
 // ErrTimeout means that the wait for the leadership took longer than Election.Timeout.
@@ -19,8 +18,9 @@ type Work func(ctx context.Context, lead *Leadership) error
 
 // Lead calls work each time that this process becomes the leader, also after a restart of the daemon.
 //
-// If work returns while it still leads, Lead gives up the leadership and returns its result. Otherwise Lead returns
-// the error of ctx, ErrTimeout or a *RefusedError, and logs the errors of work that had lost the leadership.
+// If work returns while it still leads, Lead gives up the leadership and returns its result; the mesh counts an
+// error as a failure. Otherwise Lead returns the error of ctx, ErrTimeout or a *RefusedError, and logs the errors of
+// work that had lost the leadership. A ctx that is cancelled is a clean stop.
 func (e Election) Lead(ctx context.Context, work Work) error {
 	for ctx.Err() == nil {
 		if again, err := e.serveTerm(ctx, work); !again {
@@ -31,14 +31,22 @@ func (e Election) Lead(ctx context.Context, work Work) error {
 }
 
 func (e Election) serveTerm(ctx context.Context, work Work) (again bool, err error) {
-	s, grant, err := e.campaign(ctx, url.Values{})
+	s, grant, err := e.campaign(ctx, e.promises())
 	if err != nil {
 		return false, err
 	}
 	defer s.close()
 	reason, err := s.hold(ctx, e, grant, work)
+	outcome := url.Values{}
+	switch {
+	case reason != "": // Work that had to stop has not failed.
+	case err != nil && ctx.Err() == nil:
+		outcome = failed()
+	case isStopped(ctx) && s.takesReports.Load():
+		outcome = cleanStop()
+	}
 	if !s.isStuck {
-		s.report("stopped", s.token, url.Values{})
+		s.report("stopped", s.token, outcome)
 	}
 	if reason == "" && err == nil {
 		return false, ctx.Err()
@@ -55,10 +63,11 @@ func (e Election) campaign(ctx context.Context, query url.Values) (s *session, g
 	if err != nil {
 		return nil, event{}, err
 	}
-	waiting, cancel := context.WithCancel(ctx)
-	defer cancel()
+	waiting := ctx
 	if e.Timeout != 0 {
-		defer time.AfterFunc(e.Timeout, cancel).Stop()
+		var cancel context.CancelFunc
+		waiting, cancel = context.WithTimeout(ctx, e.Timeout)
+		defer cancel()
 	}
 	err = e.retry(waiting, func() error {
 		socket, err := find(e.RunDir)
@@ -88,6 +97,10 @@ func (e Election) takePart(ctx context.Context, socket string, query url.Values,
 		return s, grant, nil
 	}
 	defer s.close()
+	if isStopped(ctx) && s.takesReports.Load() {
+		s.withdraw()
+		return nil, event{}, err
+	}
 	outcome := url.Values{}
 	if s.slot != 0 {
 		outcome.Set("unused", "1")

@@ -25,6 +25,9 @@ type Leadership struct {
 	validUntil atomic.Int64 // The last deadline that the work was shown.
 	askedAt    atomic.Int64
 	reason     atomic.Value
+
+	hasAsked    atomic.Bool
+	onFirstSign func() // It runs in a goroutine of its own, and may be nil.
 }
 
 func newLeadership(ctx context.Context, grant event, slot int64) *Leadership {
@@ -42,6 +45,9 @@ func newLeadership(ctx context.Context, grant event, slot int64) *Leadership {
 // context can end late after a pause. Once false, it stays false.
 func (l *Leadership) MayAct() bool {
 	l.askedAt.Store(int64(platform.Now()))
+	if l.onFirstSign != nil && !l.hasAsked.Swap(true) {
+		go l.onFirstSign()
+	}
 	if l.TimeLeft() == 0 {
 		l.end("expired")
 	}

@@ -32,6 +32,7 @@ var (
 type event struct {
 	Event, Secret, Reason, Code, Text string
 	Nominal                           bool // From a fake node: no test is to wait for the deadline.
+	Reports                           bool
 	Final                             *bool
 	Token                             uint64
 	Slot                              int64
@@ -77,9 +78,6 @@ func (e event) untilReport() time.Duration {
 	return e.ValidUntil - platform.Now()
 }
 
-// stuck is what "stopped" says of such work. Daemons up to 0.3.0 read only the status.
-func stuck() url.Values { return url.Values{"status": {"1"}, "failure": {"stuck"}} }
-
 // A session serves one leadership. It does not end with the caller's context, because it must outlive the work.
 type session struct {
 	socket, path string
@@ -87,6 +85,7 @@ type session struct {
 	events       chan event
 	err          error // Why events was closed.
 	secret       atomic.Value
+	takesReports atomic.Bool // This process has promised them, and the daemon offers them.
 	slot         int64
 	token        uint64 // The newest: the daemon grants another one if the work is slow to stop.
 	isLost       bool
@@ -115,15 +114,17 @@ func (e Election) open(socket string, query url.Values, metadata []byte) *sessio
 	return s
 }
 
-// join asks for the stream. A daemon that is too old is asked again without the form of the time, and then without the
-// grace if it waits long enough.
+// join asks for the stream. A daemon that is too old is asked again without the promises or the form of the time,
+// and then without the grace if it waits long enough.
 func (e Election) join(ctx context.Context, socket, wishes string, metadata []byte) (io.ReadCloser, error) {
 	body, err := ask(ctx, socket, http.MethodPost, e.path("/lead/")+"?"+wishes, metadata)
 	if !errors.As(err, new(unknownParameter)) {
 		return body, err
 	}
 	query, _ := url.ParseQuery(wishes)
-	if query.Has("time_form") {
+	if query.Has("reports_end") || query.Has("time_form") {
+		query.Del("reports_end")
+		query.Del("reports_start")
 		query.Del("time_form")
 		return e.join(ctx, socket, query.Encode(), metadata)
 	}
@@ -149,6 +150,7 @@ func (s *session) read(ctx context.Context, lines *json.Decoder, wantsSlot bool)
 			return errNoJobs
 		case heard.Event == "joined":
 			s.secret.Store(heard.Secret)
+			s.takesReports.Store(heard.Reports && !wantsSlot)
 		case heard.ValidUntil == 0:
 		case now < heard.SentAt:
 			return &RefusedError{"clock", "the clock of the daemon is ahead of that of this process: " +
@@ -205,12 +207,17 @@ func (s *session) awaitGrant(ctx context.Context) (event, error) {
 // hold runs work, and follows the session meanwhile. The reason is empty if the leadership outlasted the work.
 func (s *session) hold(ctx context.Context, e Election, grant event, work Work) (reason string, err error) {
 	lead := newLeadership(ctx, grant, s.slot)
+	if e.StuckAfter != 0 && s.takesReports.Load() {
+		lead.onFirstSign = func() { s.deliver(lead.ctx, reportOf("/started", lead.Token, nil)) }
+	}
+	hasReturned := false
 	returned, followed := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(followed)
 		s.follow(e, lead, grant, returned)
 	}()
 	defer func() {
+		hasPanicked := !hasReturned && lead.ctx.Err() == nil
 		e.noteReturn(lead)
 		lead.end("left")
 		close(returned)
@@ -219,13 +226,17 @@ func (s *session) hold(ctx context.Context, e Election, grant event, work Work) 
 		if s.isStuck && reason == "" { // In the moment in which the work returned.
 			reason = "stuck"
 		}
+		if hasPanicked {
+			s.reportEnd(failed())
+		}
 	}()
 	err = work(lead.ctx, lead)
+	hasReturned = true
 	return lead.Reason(), err
 }
 
 // follow goes on reading after the end of the leadership, so that the daemon waits for the work to return. Work that
-// is stuck may go on at any moment, so the daemon is told of it only when the last deadline shown has passed.
+// is stuck may go on at any moment, so its token is given back only when the last deadline shown has passed.
 func (s *session) follow(e Election, lead *Leadership, shown event, returned <-chan struct{}) {
 	expiry := time.AfterFunc(lead.TimeLeft(), func() { lead.end("expired") })
 	defer expiry.Stop()
@@ -240,6 +251,7 @@ func (s *session) follow(e Election, lead *Leadership, shown event, returned <-c
 			lead.end("stuck")
 			e.logf("giving up the leadership: MayAct was not called for %v", e.StuckAfter)
 			s.isStuck, returned, passed = true, nil, time.After(shown.untilReport())
+			s.reportEnd(stuck())
 		case <-passed:
 			s.report("stopped", s.token, stuck())
 			s.close()
@@ -263,7 +275,17 @@ func (s *session) follow(e Election, lead *Leadership, shown event, returned <-c
 	}
 }
 
-// report says "started" or "stopped". Unless the daemon accepts that, it waits until the last deadline has passed.
+// reportEnd says how the run has ended, and keeps the token.
+func (s *session) reportEnd(outcome url.Values) {
+	if s.takesReports.Load() {
+		s.report("ended", s.token, outcome)
+	}
+}
+
+// withdraw is the clean stop of a process in which no work runs. It gives up all tokens.
+func (s *session) withdraw() { s.post("/stopped", url.Values{}) }
+
+// report makes one attempt. Unless the daemon accepts a "stopped", it waits until the last deadline has passed.
 func (s *session) report(what string, token uint64, query url.Values) (isAccepted bool) {
 	query.Set("token", fmt.Sprint(token))
 	return s.post("/"+what, query) == nil

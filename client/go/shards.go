@@ -2,10 +2,7 @@ package bellwether
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"net/url"
-	"time"
 )
 
 // LeadShards calls work in a goroutine each time that this process gets one of the shards, also after a restart of the
@@ -15,7 +12,8 @@ import (
 // LeadShards returns the error of ctx or a *RefusedError, after all work that is not stuck has returned. Each shard
 // moves as soon as its own work has.
 func (e Election) LeadShards(ctx context.Context, shards int, work Work) error {
-	query := url.Values{"shards": {fmt.Sprint(shards)}}
+	query := e.promises()
+	query.Set("shards", fmt.Sprint(shards))
 	metadata, err := e.wishes(query)
 	if err != nil {
 		return err
@@ -36,22 +34,4 @@ func (e Election) LeadShards(ctx context.Context, shards int, work Work) error {
 	cancel()
 	s.awaitWork()
 	return err
-}
-
-// A report is a request about a stream of shards.
-type report struct {
-	suffix string
-	query  url.Values
-}
-
-// sendReports sends one at a time, as a drain revokes all shards at once. The daemon extends a token until it hears.
-func (s *session) sendReports(ctx context.Context, reports <-chan report) {
-	for each := range reports {
-		for ctx.Err() == nil {
-			if err := s.post(each.suffix, each.query); err == nil || errors.As(err, new(*RefusedError)) {
-				break
-			}
-			time.Sleep(retryAfter)
-		}
-	}
 }

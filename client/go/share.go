@@ -13,16 +13,17 @@ import (
 // A share is the shards of this process: docs/http.md, "Shards". It outlasts the streams that bring them. Only the
 // goroutine of LeadShards touches it; the others send it functions to call.
 type share struct {
-	ctx       context.Context
-	election  Election
-	shards    int
-	work      Work
-	seats     map[int]*seat
-	calls     chan func()
-	ended     chan struct{}
-	unsent    []report
-	hasStream bool
-	isLeaving bool
+	ctx          context.Context
+	election     Election
+	shards       int
+	work         Work
+	seats        map[int]*seat
+	calls        chan func()
+	ended        chan struct{}
+	unsent       []report
+	hasStream    bool
+	takesReports bool // The daemon of this stream has offered that.
+	isLeaving    bool
 }
 
 // A seat is what this process has of one shard.
@@ -61,7 +62,7 @@ func (s *share) serve(stream *session) (err error) {
 		defer close(sent)
 		stream.sendReports(reporting, reports)
 	}()
-	s.hasStream = true
+	s.hasStream, s.takesReports = true, false
 	for cancelled := s.ctx.Done(); err == nil && (!s.isLeaving || s.any((*term).holdsUpParting)); {
 		var sender chan<- report
 		var next report
@@ -99,7 +100,7 @@ func (s *share) serve(stream *session) (err error) {
 	close(reports)
 	<-sent
 	if stream.secret.Load() != "" && !s.any((*term).counts) {
-		stream.post("/stopped", url.Values{})
+		stream.withdraw()
 	}
 	s.hasStream = false
 	return s.ctx.Err()
@@ -173,6 +174,8 @@ func (s *share) outlastDeadlines() {
 // hear returns why the stream is over, if it is.
 func (s *share) hear(heard event) error {
 	switch heard.Event {
+	case "joined":
+		s.takesReports = heard.Reports
 	case "granted":
 		s.take(heard)
 		s.extend(s.seats[heard.Shard], heard)
@@ -238,6 +241,9 @@ func (s *share) begin(at *seat, grant event) {
 	lead.Shard, lead.Shards = at.shard, s.shards
 	t := &term{lead: lead, shown: grant, expiry: time.AfterFunc(lead.TimeLeft(), func() { lead.end("expired") })}
 	at.term = t
+	if s.election.StuckAfter != 0 {
+		lead.onFirstSign = func() { s.send(func() { s.reportOfRun("started", t, nil) }) }
+	}
 	go s.run(at, t)
 }
 
@@ -272,6 +278,7 @@ func (s *share) giveUp(at *seat, t *term) {
 	}
 	t.isStuck, t.outcome = true, stuck()
 	t.lead.end("stuck")
+	s.reportOfRun("ended", t, stuck())
 	s.election.logf("giving up shard %d: MayAct was not called for %v", at.shard, s.election.StuckAfter)
 	s.releaseAfter(t.shown.untilReport(), at)
 }
@@ -287,6 +294,12 @@ func (s *share) finish(at *seat, t *term, outcome url.Values) {
 		}
 		at.term, at.isDeclined = nil, false
 	case s.hasStream && (s.election.Forks || t.isStuck):
+		if t.lead.Reason() == "left" { // Otherwise the daemon knows why the run has ended.
+			if outcome == nil {
+				outcome = cleanStop()
+			}
+			s.reportOfRun("ended", t, outcome)
+		}
 		s.releaseAfter(t.shown.untilReport(), at)
 	default:
 		s.release(at, t)
@@ -315,6 +328,13 @@ func (s *share) release(at *seat, t *term) {
 	}
 }
 
+// reportOfRun says "started" or "ended", and keeps the token.
+func (s *share) reportOfRun(what string, t *term, outcome url.Values) {
+	if s.hasStream && s.takesReports {
+		s.unsent = append(s.unsent, reportOf(fmt.Sprintf("-%d/%s", t.lead.Shard, what), t.lead.Token, outcome))
+	}
+}
+
 func (s *share) sayReady(at *seat) {
 	s.unsent = append(s.unsent, report{fmt.Sprintf("-%d/ready", at.shard), url.Values{}})
 }
@@ -323,13 +343,10 @@ func (s *share) giveBack(at *seat, outcome url.Values) {
 	if at.grant.Token == 0 {
 		return
 	}
-	query := url.Values{"token": {fmt.Sprint(at.grant.Token)}}
-	for key, value := range outcome {
-		query[key] = value
-	}
+	stopped := reportOf(fmt.Sprintf("-%d/stopped", at.shard), at.grant.Token, outcome)
 	if at.isDeclined = at.term != nil; at.isDeclined {
-		query.Set("busy", "1")
+		stopped.query.Set("busy", "1")
 	}
-	s.unsent = append(s.unsent, report{fmt.Sprintf("-%d/stopped", at.shard), query})
+	s.unsent = append(s.unsent, stopped)
 	at.grant, at.isRevoked = event{}, false
 }

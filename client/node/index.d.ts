@@ -59,6 +59,12 @@ export interface LeadOptions extends Options {
    * That needs the event loop.
    */
   exitWhenStuck?: boolean;
+  /**
+   * Says that an exception of the work leaves nothing running, so the next leader begins at once, and not after the
+   * last deadline. That is wrong for Promise.all() and Promise.race(). It covers no cancellation and no stuck work, and
+   * is refused with `forks`. once() does not need it.
+   */
+  releaseOnError?: boolean;
   /** Limits each wait for the leadership, in milliseconds. By default lead() waits for ever, and once() a minute. */
   timeout?: number;
 }

@@ -4,7 +4,8 @@
 const { BellwetherError } = require('./error');
 const { find } = require('./find');
 const { onAbort, pauser, warn } = require('./http');
-const { LONGEST_TIMER, check, wishesOf } = require('./options');
+const { LONGEST_TIMER, check, promisesOf, wishesOf } = require('./options');
+const { CLEAN_STOP, FAILED, isStopped, mayGoOn } = require('./outcome');
 const { Session, requestOf } = require('./session');
 
 // Opens one session after the other, and returns the first that leads; or null after `options.signal`.
@@ -24,7 +25,7 @@ async function campaign(election, options, wishes) {
     while (!waiting.signal.aborted) {
       try {
         const session = new Session(await find(runDir), request);
-        await session.awaitGrant(waiting.signal);
+        await session.awaitGrant(waiting.signal, signal);
         return session;
       } catch (error) {
         if (error instanceof BellwetherError) throw error;
@@ -40,16 +41,23 @@ async function campaign(election, options, wishes) {
   throw new BellwetherError('timeout', `this process did not lead within ${timeout} ms: ${obstacle}`);
 }
 
+// Work that had to stop has not failed.
+function outcomeOf({ ended, failed }, session, { signal }) {
+  if (!ended) return failed ? FAILED : undefined;
+  return ended.code === 'cancelled' && isStopped(signal) && session.reportsEnd ? CLEAN_STOP : undefined;
+}
+
 async function lead(election, work, options = {}) {
   if (typeof work !== 'function') throw new TypeError('write lead(election, work, options), with a function as work');
   check('lead', election, options);
   const complain = (text) => warn(election, options, text);
   for (;;) {
-    const session = await campaign(election, options);
+    const session = await campaign(election, options, promisesOf(options));
     if (!session) return;
-    const { ended, failed, error, isStuck } = await session.hold(work, options, complain);
-    // After a failure, parts of the work may go on, as in Promise.all().
-    if (!failed && !isStuck) await session.report('stopped');
+    const result = await session.hold(work, options, complain);
+    const { ended, failed, error, isStuck } = result;
+    const outcome = outcomeOf(result, session, options);
+    if (!isStuck) await (mayGoOn(result, options) ? session.reportEnd(outcome) : session.report('stopped', outcome));
     session.close();
     if (failed && !ended) throw error;
     if (failed) complain(`the work failed after its leadership had ended (${ended.code}): ${error}`);

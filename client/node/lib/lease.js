@@ -6,7 +6,6 @@ const { exitAsStuck } = require('./exit');
 const { LONGEST_TIMER } = require('./options');
 const { UPTIME_STEP, monotonicNs, uptimeNs } = require('./platform');
 
-const STUCK = { status: 1, failure: 'stuck' }; // What `stopped` says. Daemons up to 0.3.0 read only the status.
 const LATE = 100; // Milliseconds after the last deadline. Work that waits for the end of its leadership returns sooner.
 
 // The deadline of a line that has just arrived, as an uptime. With LXCFS, the uptime is that of the container, and so
@@ -31,6 +30,7 @@ class Lease {
     this.isStuck = false;
     this.askedAt = monotonicNs();
     this.stopAskedAt = -Infinity;
+    this.onFirstSign = undefined;
     this.extend(grant);
   }
 
@@ -114,9 +114,11 @@ class Lease {
 
   mayAct() {
     this.askedAt = monotonicNs();
+    if (this.onFirstSign) this.onFirstSign();
+    this.onFirstSign = undefined;
     if (this.timeLeft() === 0) this.end('expired');
     return !this.ending.signal.aborted;
   }
 }
 
-module.exports = { Lease, STUCK, spanOf, timeLeftOf, uptimeDeadlineOf };
+module.exports = { Lease, spanOf, timeLeftOf, uptimeDeadlineOf };

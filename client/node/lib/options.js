@@ -6,10 +6,11 @@ const { warn } = require('./http');
 const LONGEST_TIMER = 2 ** 31 - 1; // Milliseconds. A longer one would fire at once.
 
 const OF_ALL = ['runDir', 'signal', 'log'];
-const OF_SHARDS = [...OF_ALL, 'metadata', 'forks', 'grace', 'stuckAfter', 'exitWhenStuck'];
-const OF_LEAD = [...OF_SHARDS, 'priority', 'timeout'];
+const OF_WORK = [...OF_ALL, 'metadata', 'forks', 'grace', 'stuckAfter', 'exitWhenStuck'];
+const OF_SINGLE = [...OF_WORK, 'priority', 'timeout'];
 const KNOWN = {
-  lead: OF_LEAD, once: [...OF_LEAD, 'at', 'timeZone', 'makeUp', 'again'], leadShards: OF_SHARDS,
+  lead: [...OF_SINGLE, 'releaseOnError'], leadShards: [...OF_WORK, 'releaseOnError'],
+  once: [...OF_SINGLE, 'at', 'timeZone', 'makeUp', 'again'],
   leader: OF_ALL, owner: [...OF_ALL, 'wait'], watch: OF_ALL,
 };
 const OF_ANY = new Set(Object.values(KNOWN).flat());
@@ -28,7 +29,11 @@ function check(call, election, options) {
   if (leads) checkPace(options);
 }
 
-function checkPace({ grace = 0, stuckAfter, exitWhenStuck }) {
+function checkPace({ grace = 0, stuckAfter, exitWhenStuck, releaseOnError, forks }) {
+  if (releaseOnError && forks) {
+    throw new TypeError('releaseOnError cannot be used with forks, because child processes outlive an exception: ' +
+      'leave releaseOnError out');
+  }
   if (!(Number.isFinite(grace) && grace >= 0)) {
     throw new RangeError('grace must be a finite number of milliseconds, 0 or more');
   }
@@ -43,4 +48,7 @@ function checkPace({ grace = 0, stuckAfter, exitWhenStuck }) {
 // The parameters that a service, a job and a set of shards have in common.
 const wishesOf = ({ forks, grace }) => ({ forks: forks ? 1 : 0, ...(grace && { grace_ms: Math.ceil(grace) }) });
 
-module.exports = { LONGEST_TIMER, check, wishesOf };
+// Those with which a service or a set says what it reports of each run.
+const promisesOf = ({ stuckAfter }) => ({ reports_end: 1, ...(Number.isFinite(stuckAfter) && { reports_start: 1 }) });
+
+module.exports = { LONGEST_TIMER, check, promisesOf, wishesOf };

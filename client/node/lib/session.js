@@ -3,8 +3,9 @@
 
 const { setTimeout: sleep } = require('node:timers/promises');
 const { BellwetherError } = require('./error');
-const { ask, askForLine, later, onAbort, pathOf } = require('./http');
-const { Lease, STUCK, spanOf, timeLeftOf, uptimeDeadlineOf } = require('./lease');
+const { RETRY_AFTER, ask, askForLine, later, onAbort, pathOf } = require('./http');
+const { Lease, spanOf, timeLeftOf, uptimeDeadlineOf } = require('./lease');
+const { STUCK, isStopped } = require('./outcome');
 const { clockError, monotonicNs } = require('./platform');
 
 // A daemon up to 0.4.0 does not send `final` with `lost`. These of its reasons are final.
@@ -39,13 +40,14 @@ async function checkGrace(address, election, grace, signal) {
 
 async function* linesOf(address, request, signal) {
   const { election, path, query, body } = request;
-  const without = (unknown) => new URLSearchParams([...query].filter(([name]) => name !== unknown));
+  const without = (...unknown) => new URLSearchParams([...query].filter(([name]) => !unknown.includes(name)));
   const post = (wishes) => ask(address, 'POST', `${path}?${wishes}`, { body, signal });
   try {
     yield* post(query);
   } catch (error) {
-    if (error.isOfOldDaemon && query.has('time_form')) { // Up to 0.5.0, it counts days at the offset of the call.
-      yield* linesOf(address, { ...request, query: without('time_form') }, signal);
+    // A daemon up to 0.6.0 takes no such reports. One up to 0.5.0 counts days at the offset of the call.
+    if (error.isOfOldDaemon && (query.has('reports_end') || query.has('time_form'))) {
+      yield* linesOf(address, { ...request, query: without('reports_end', 'reports_start', 'time_form') }, signal);
       return;
     }
     if (!error.isOfOldDaemon || !query.has('grace_ms')) throw error;
@@ -57,7 +59,7 @@ async function* linesOf(address, request, signal) {
 class Session {
   constructor(address, request) {
     const { election, path, query } = request;
-    Object.assign(this, { address, election, path });
+    Object.assign(this, { address, election, path, query });
     this.wantsSlot = query.has('once_per');
     this.wantsShards = query.has('shards');
     this.closing = new AbortController();
@@ -67,6 +69,15 @@ class Session {
     this.obstacle = 'the daemon does not answer';
     this.isLost = false;
     this.lateSince = Infinity;
+  }
+
+  // Whether this process has promised that, and the daemon offers it.
+  get reportsEnd() {
+    return Boolean(this.joined.reports) && this.query.has('reports_end');
+  }
+
+  get reportsStart() {
+    return this.reportsEnd && this.query.has('reports_start');
   }
 
   close() {
@@ -103,7 +114,7 @@ class Session {
   }
 
   // Waits for a deadline that leaves time to work. After `signal`, the error says what it waited for.
-  async awaitGrant(signal) {
+  async awaitGrant(signal, signalOfProgram) {
     let interrupt = () => {};
     const forget = onAbort(signal, () => interrupt(signal.reason)); // The stream must stay open for the last report.
     try {
@@ -115,6 +126,7 @@ class Session {
         }));
       }
     } catch (error) {
+      if (this.reportsEnd && isStopped(signalOfProgram)) await this.withdraw();
       const isFree = !this.token || (!this.isLost && await this.report('stopped', this.wantsSlot ? { unused: 1 } : {}));
       this.close();
       if (this.wantsSlot && !isFree) {
@@ -146,10 +158,12 @@ class Session {
     const { lease } = this;
     const forget = onAbort(options.signal, () => lease.askToStop('cancelled'));
     this.follow().catch(() => {}); // The deadline stays valid, even if the daemon has died.
+    if (this.reportsStart) lease.onFirstSign = () => this.deliver('/started', { token: lease.token });
     let reported;
     lease.watch(this.election, options, (why) => {
       complain(`giving up the leadership: ${why}`);
-      reported = sleep(lease.untilReport()).then(() => this.report('stopped', STUCK)).then(() => this.close());
+      reported = Promise.all([this.reportEnd(STUCK), sleep(lease.untilReport())])
+        .then(() => this.report('stopped', STUCK)).then(() => this.close());
     });
     const result = await lease.run(work).finally(forget);
     if (result.lateness) complain(`the work ${result.lateness}`);
@@ -168,7 +182,31 @@ class Session {
     }
   }
 
-  // Says `started` or `stopped`, and returns whether the daemon has accepted that. If it has not, it waits until the
+  // Says how the run has ended, and keeps the token.
+  async reportEnd(outcome) {
+    if (this.reportsEnd && outcome) await this.report('ended', outcome);
+  }
+
+  // The clean stop of a process in which no work runs. It gives up all tokens.
+  async withdraw() {
+    this.token = 0;
+    if (this.joined.secret) await this.post('/stopped').catch(() => {});
+  }
+
+  // Repeats the request until the daemon answers, or the session ends.
+  async deliver(suffix, fields) {
+    const { signal } = this.closing;
+    while (!signal.aborted) {
+      try {
+        return await this.post(suffix, fields);
+      } catch (error) {
+        if (error instanceof BellwetherError) return;
+        await sleep(RETRY_AFTER, null, { signal }).catch(() => {});
+      }
+    }
+  }
+
+  // Makes one attempt, and returns whether the daemon has accepted it. Without a `stopped`, the daemon waits until the
   // last deadline has passed.
   report(what, more = {}) {
     return this.post(`/${what}`, { token: this.token, ...more }).then(() => true, () => false);

@@ -4,7 +4,7 @@
 const { BellwetherError } = require('./error');
 const { find } = require('./find');
 const { onAbort, pauser, warn } = require('./http');
-const { check, wishesOf } = require('./options');
+const { check, promisesOf, wishesOf } = require('./options');
 const { Session, requestOf } = require('./session');
 const { Share } = require('./share');
 
@@ -14,7 +14,7 @@ async function leadShards(election, shards, work, options = {}) {
   }
   check('leadShards', election, options);
   const { metadata, runDir, signal = new AbortController().signal } = options;
-  const query = new URLSearchParams({ shards, ...wishesOf(options) });
+  const query = new URLSearchParams({ shards, ...wishesOf(options), ...promisesOf(options) });
   const request = requestOf(election, query, metadata);
   const pause = pauser(election, options, signal);
   const share = new Share(election, shards, work, options, (text) => warn(election, options, text));

@@ -1,10 +1,9 @@
 // The shards of this process: docs/http.md, "Shards".
 'use strict';
 
-const { setTimeout: sleep } = require('node:timers/promises');
-const { BellwetherError } = require('./error');
-const { RETRY_AFTER, SILENCE, later } = require('./http');
-const { Lease, STUCK, timeLeftOf } = require('./lease');
+const { SILENCE, later } = require('./http');
+const { Lease, timeLeftOf } = require('./lease');
+const { CLEAN_STOP, STUCK, mayGoOn } = require('./outcome');
 const { refusalOf } = require('./session');
 
 const LONGEST_PARTING = 5000; // A call that ends waits so many milliseconds at most for a deadline, to say `stopped`.
@@ -35,7 +34,7 @@ class Share {
       const giveUp = setTimeout(() => session.close(), SILENCE);
       await this.reports;
       clearTimeout(giveUp);
-      if (session.joined.secret && !this.any(counts)) await session.post('/stopped').catch(() => {});
+      if (!this.any(counts)) await session.withdraw();
     } finally {
       session.close();
       await this.outlastDeadlines();
@@ -128,8 +127,10 @@ class Share {
   async run(seat, lease) {
     const { shard } = seat;
     const term = seat.term = { lease };
+    if (this.session.reportsStart) lease.onFirstSign = () => this.reportOfRun('started', shard, lease);
     lease.watch(`${this.election}-${shard}`, this.options, (why) => {
       term.outcome = STUCK;
+      this.reportOfRun('ended', shard, lease, STUCK);
       if (!term.lingers) this.releaseAfter(lease.untilReport(), seat);
       this.onChange();
       this.complain(`giving up shard ${shard}: ${why}`);
@@ -141,8 +142,10 @@ class Share {
     if (term.lingers) {
       if (seat.isDeclined) this.report(`-${shard}/ready`);
       Object.assign(seat, { term: undefined, isDeclined: false });
-    } else if (this.session && (failed || this.options.forks || lease.isStuck)) {
-      this.releaseAfter(lease.untilReport(), seat); // Parts of the work may go on until then, as in Promise.all().
+    } else if (this.session && (mayGoOn({ failed, error }, this.options) || this.options.forks || lease.isStuck)) {
+      const isKnown = lease.isStuck || (ended && ended.code !== 'cancelled'); // The daemon knows why the run has ended.
+      if (!isKnown) this.reportOfRun('ended', shard, lease, term.outcome || CLEAN_STOP);
+      this.releaseAfter(lease.untilReport(), seat);
     } else {
       this.release(seat);
     }
@@ -175,21 +178,15 @@ class Share {
     this.report(`-${shard}/stopped`, { token: grant.token, ...outcome, ...(term && { busy: 1 }) });
   }
 
+  // Says `started` or `ended`, and keeps the token.
+  reportOfRun(what, shard, { token }, outcome) {
+    if (this.session && this.session.reportsEnd) this.report(`-${shard}/${what}`, { token, ...outcome });
+  }
+
   // One at a time, as a drain revokes all shards at once. The daemon extends a token until it has heard.
   report(suffix, fields) {
     const { session } = this;
-    if (!session) return;
-    this.reports = this.reports.then(async () => {
-      const { signal } = session.closing;
-      while (!signal.aborted) {
-        try {
-          return await session.post(suffix, fields);
-        } catch (error) {
-          if (error instanceof BellwetherError) return;
-          await sleep(RETRY_AFTER, null, { signal }).catch(() => {});
-        }
-      }
-    });
+    if (session) this.reports = this.reports.then(() => session.deliver(suffix, fields));
   }
 }
 

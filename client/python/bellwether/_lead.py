@@ -5,8 +5,11 @@ from __future__ import annotations
 import asyncio
 import atexit
 import concurrent.futures
+import contextlib
+import functools
 import os
 import socket
+import sys
 import threading
 from collections.abc import Mapping
 from datetime import timedelta
@@ -14,16 +17,18 @@ from types import TracebackType
 from typing import Any
 
 from bellwether import _platform, _threads
-from bellwether._leadership import STUCK, Leadership, log
+from bellwether._leadership import Leadership, log
 from bellwether._node import Error, Folder, Timeout, find
+from bellwether._outcome import CLEAN_STOP, STUCK, Outcome, is_orderly, outcome_of
 from bellwether._pace import Pace, limit, pace_of
+from bellwether._reports import Reports
 from bellwether._session import LONGEST_PARTING, RETRY_AFTER, Request, Session, pause_after, refusal, request
 
 
 def lead(election: str, *, metadata: Mapping[str, object] | None = None, priority: int | None = None,
          forks: bool = False, run_dir: Folder = None, timeout: float | None = None,
          stuck_after: float | None = None, exit_when_stuck: bool = False,
-         grace: float | timedelta | None = None) -> Lead:
+         grace: float | timedelta | None = None, release_on_error: bool = False) -> Lead:
     """Leads while the `with` block runs. Entering it waits until this process leads, or raises Timeout.
 
     All hosts see `metadata` meanwhile. `priority` can only lower that of the node. Set `forks` if child processes do
@@ -32,9 +37,12 @@ def lead(election: str, *, metadata: Mapping[str, object] | None = None, priorit
     `grace` is how many seconds the work may need to stop; a hand-over waits so long. With `stuck_after`, the leadership
     lapses if the program does not call may_act() for so many seconds. A step that is only slow then goes on beside the
     next leader, unless `exit_when_stuck` ends the process first, with status 121 and without any clean-up.
+
+    After an exception, the next leader waits for the last deadline. With `release_on_error` it begins at once: set that
+    only if an exception leaves no thread, task or request running. It covers no cancellation, exit or stuck work.
     """
-    pace = pace_of(stuck_after, exit_when_stuck, grace)
-    asked = request(election, metadata, priority=priority, forks=int(forks), grace_ms=pace.grace_ms)
+    pace = pace_of(stuck_after, exit_when_stuck, grace, release_on_error, forks)
+    asked = request(election, metadata, priority=priority, forks=int(forks), grace_ms=pace.grace_ms, **pace.promises)
     return Lead(asked, run_dir, timeout, pace)
 
 
@@ -44,7 +52,7 @@ class Lead(Leadership):
     Only the end of the block tells the node that the work has stopped, and then another process may begin at once. So
     leave the block only when all threads and processes that work for it have stopped. If an exception ends the block,
     that is not sure: a cancelled task may have left a thread behind, for example. Then the next process begins when
-    the last deadline has passed or this process ends.
+    the last deadline has passed or this process ends, unless `release_on_error` is set.
     """
 
     _NOT_BEGUN: Mapping[str, int] = {}  # What `stopped` says if the block was not entered.
@@ -56,6 +64,7 @@ class Lead(Leadership):
         self._timeout = limit("timeout", timeout)
         self._session: Session | None = None
         self._obstacle = ""  # Why this process does not lead yet.
+        self._is_parting = False
         self._has_left = threading.Event()
         self._has_hung_up = threading.Event()
         self._leads: concurrent.futures.Future[None] = concurrent.futures.Future()
@@ -65,24 +74,25 @@ class Lead(Leadership):
         self._start()
         try:
             self._leads.result()
-        except BaseException:
-            self._leave(True, **self._NOT_BEGUN)
+        except BaseException as error:
+            self._stop_waiting(error)
             raise
         return self
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None,
                  trace: TracebackType | None) -> None:
-        if _is_orderly(error):
-            self._part()
+        outcome = {} if error is None or self.reason else outcome_of(error)  # Work that had to stop has not failed.
+        if error is not None and is_orderly(error):
+            self._part(outcome)
         else:
-            self._leave(has_stopped=kind is None)
+            self._leave(not self._may_go_on_after(error), **outcome)
 
     async def __aenter__(self) -> Lead:
         self._start()
         try:
             await asyncio.wrap_future(self._leads)
-        except BaseException:
-            await _threads.aside(lambda: self._leave(True, **self._NOT_BEGUN))
+        except BaseException as error:
+            await _threads.aside(functools.partial(self._stop_waiting, error))
             raise
         return self
 
@@ -94,7 +104,16 @@ class Lead(Leadership):
         if self._pid:
             raise Error("this leadership is over: call bellwether.lead() or once() for each `with`")
         self._pid = os.getpid()
+        _connected.add(self)
         _threads.start(self._run)
+
+    def _stop_waiting(self, error: BaseException) -> None:
+        session = self._session
+        if session and session.reports_end and outcome_of(error) is CLEAN_STOP and self._close():
+            session.withdraw()
+            session.stream.hang_up()
+        else:
+            self._leave(True, **self._NOT_BEGUN)
 
     def _close(self) -> bool:
         """Returns False in a child made by fork(). Its parent may still work in the block."""
@@ -106,30 +125,46 @@ class Lead(Leadership):
         self._has_left.set()
         return True
 
-    def _leave(self, has_stopped: bool, **outcome: int) -> bool:
+    def _leave(self, has_stopped: bool, **outcome: object) -> bool:
         """Returns False if the daemon was to be told, and has not accepted it."""
         if not self._close():
             return True
         if not (session := self._session):
             return False
         try:
-            return not has_stopped or session.report("stopped", **outcome)
+            if has_stopped:
+                return session.report("stopped", **outcome)
+            session.report_end(outcome)
+            return True
         finally:
             session.stream.hang_up()
 
-    def _part(self) -> None:
+    def _part(self, outcome: Outcome) -> None:
         """The program was told to end. Work may be left, so `stopped` waits for the last deadline or for the exit."""
-        if self._close():
-            self._is_frozen = True
-            _parting.add(self)
-            if self._has_hung_up.is_set():
-                _parting.discard(self)
+        if not self._close():
+            return
+        session = self._session
+        if session and session.reports_end:
+            self._outcome = outcome
+        self._is_frozen = self._is_parting = True
+        if session:
+            session.report_end(outcome)
 
-    def _part_at_exit(self) -> None:
+    def _at_exit(self) -> None:
         if os.getpid() != self._pid:
             return
+        if self._is_parting:
+            self._part_at_exit()
+        elif not self.token:  # Another thread waits to lead.
+            self._is_frozen = True  # Before the second look, so that no grant can let the work begin after it.
+            if not self.token:
+                self._stop_waiting(getattr(sys, "last_value", SystemExit()))  # It is set after a crash.
+                with contextlib.suppress(concurrent.futures.InvalidStateError):
+                    self._leads.set_exception(SystemExit())  # That ends the thread, which a later handler may join.
+
+    def _part_at_exit(self) -> None:
         if _threads.are_alone() and not self._request.wishes["forks"]:
-            self._leave(has_stopped=True)
+            self._leave(True, **self._outcome)
         elif self._valid_until - _platform.now() < LONGEST_PARTING:
             self._has_hung_up.wait(2 * LONGEST_PARTING)
 
@@ -144,7 +179,7 @@ class Lead(Leadership):
             else:
                 self._leads.set_exception(error)
         self._has_hung_up.set()
-        _parting.discard(self)
+        _connected.discard(self)
         while left := self.seconds_left():  # The deadline stays valid, even if the daemon has died.
             self._has_left.wait(min(left, RETRY_AFTER))  # In steps, as a wait does not count the sleep of the host.
         self._end("expired")
@@ -171,7 +206,7 @@ class Lead(Leadership):
 
     def _take_part(self, give_up_at: float) -> None:
         session = Session(find(self._run_dir), self._request, timeout=give_up_at - _platform.now())
-        with session.stream:
+        with session.stream, contextlib.ExitStack() as at_end:
             self._session = session
             try:
                 if self._has_left.is_set():
@@ -181,6 +216,9 @@ class Lead(Leadership):
                 except Exception as error:
                     self._give_back(session, error)
                     raise
+                if session.reports_start:
+                    reports = at_end.enter_context(contextlib.closing(Reports(session)))
+                    self._on_first_sign = lambda: reports.add("/started", token=self.token)
                 self._asked_at = _platform.now()
                 self._start_watchdog()
                 self._has_begun = True
@@ -220,6 +258,7 @@ class Lead(Leadership):
                 self._session = None  # The end of the block says nothing now.
                 self._get_stuck()
                 log.warning("giving up the leadership: may_act() was not called for %g s", self._pace.stuck_after)
+                session.report_end(STUCK)
             if not self._is_frozen:
                 wake_at = self._give_up_at() if self.reason else min(self._give_up_at(), self._extension_due)
             elif now >= (wake_at := self._valid_until) or self._outcome is STUCK and self._is_nominal:
@@ -242,17 +281,10 @@ class Lead(Leadership):
             self._end(heard["reason"])
 
 
-_parting: set[Lead] = set()
+_connected: set[Lead] = set()
 
 
 @atexit.register
-def _part_at_exit() -> None:
-    for each in list(_parting):
-        each._part_at_exit()
-
-
-def _is_orderly(error: BaseException | None) -> bool:
-    """Whether this is how a program obeys SIGTERM or SIGINT."""
-    if isinstance(error, SystemExit):
-        return error.code in (None, 0, 130, 143)
-    return isinstance(error, (KeyboardInterrupt, asyncio.CancelledError))
+def _at_exit() -> None:
+    for each in list(_connected):
+        each._at_exit()

@@ -8,14 +8,14 @@ import logging
 import math
 import os
 import threading
-from collections.abc import Mapping
+from collections.abc import Callable
 
 from bellwether import _platform, _threads
+from bellwether._outcome import STUCK, Outcome, is_plain_error
 from bellwether._pace import Pace, exit_as_stuck
 
 log = logging.getLogger("bellwether")
 
-STUCK: Mapping[str, object] = {"status": 1, "failure": "stuck"}  # Daemons up to 0.3.0 read only the status.
 LATE = 0.1  # Seconds after the last deadline. Work that waits for the end of its leadership returns sooner.
 
 
@@ -35,7 +35,8 @@ class Leadership:
         self._extension_due = 0.0
         self._asked_at = 0.0
         self._grace_ends_at = 0.0
-        self._outcome: Mapping[str, object] = {}  # What `stopped` says of the work.
+        self._outcome: Outcome = {}  # What `stopped` says of the work.
+        self._on_first_sign: Callable[[], None] | None = None  # It must not block.
         self._is_nominal = False  # A fake node has granted it, and no test is to wait for the deadline.
         self._is_frozen = False  # The deadline moves no more.
         self._is_over = False  # The deadline counts no more.
@@ -50,6 +51,9 @@ class Leadership:
         If this process was paused beyond its deadline, the call waits for the next one, for one lease at most.
         """
         self._asked_at = _platform.now()
+        if report := self._on_first_sign:
+            self._on_first_sign = None
+            report()
         if self.reason is None and self.seconds_left() > 0:
             return True
         if os.getpid() != self._pid or not self._has_begun:
@@ -86,6 +90,10 @@ class Leadership:
         if self._awaiting:
             with self._changed:
                 self._changed.notify_all()
+
+    def _may_go_on_after(self, error: BaseException | None) -> bool:
+        """Whether parts of the work may still run, now that its block or function has ended."""
+        return error is not None and not (self._pace.release_on_error and is_plain_error(error))
 
     def _stuck_at(self) -> float:
         """Work that stops has no reason to ask any more, so it is not stuck within its grace."""

@@ -1,4 +1,4 @@
-"""What a stream of shards tells the daemon."""
+"""What a session tells the daemon in the background."""
 
 from __future__ import annotations
 

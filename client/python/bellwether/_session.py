@@ -13,6 +13,7 @@ from urllib.parse import quote, urlencode
 from bellwether import _platform
 from bellwether._http import Answer, UnknownParameter
 from bellwether._node import Error
+from bellwether._outcome import Outcome
 
 REPORT_TIMEOUT = 2.0  # Seconds.
 RETRY_AFTER = 0.2
@@ -53,11 +54,14 @@ def _open(node: Path, asked: Request, timeout: float) -> Answer:
         return Answer(node, "POST", f"{asked.path}?{urlencode(wishes)}", asked.metadata, timeout=timeout)
 
     answer = post(asked.wishes)
-    if answer.is_ok or asked.wishes.keys().isdisjoint({"time_form", "grace_ms"}):
+    if answer.is_ok or asked.wishes.keys().isdisjoint({"reports_end", "time_form", "grace_ms"}):
         return answer
     with answer, contextlib.suppress(UnknownParameter):
         answer.message(REPORT_TIMEOUT)  # Raises any other refusal.
     wishes = dict(asked.wishes)
+    if wishes.pop("reports_end", None):  # A daemon up to 0.6.0 takes no such reports.
+        wishes.pop("reports_start", None)
+        return _open(node, asked._replace(wishes=wishes), timeout)
     if wishes.pop("time_form", None):  # A daemon up to 0.5.0 counts days at the offset of the call.
         return _open(node, asked._replace(wishes=wishes), timeout)
     _check_grace(node, asked.election, cast(int, wishes.pop("grace_ms")))
@@ -84,6 +88,8 @@ class Session:
         self.stream = _open(node, asked, timeout)
         self.token = 0  # The newest: the daemon grants another one if the work is slow to stop.
         self.is_lost = False
+        self.reports_end = self.reports_start = False  # This process has promised that, and the daemon offers it.
+        self._wishes = asked.wishes
         self._node = node
         self._path = asked.path
         self._secret = ""
@@ -93,6 +99,8 @@ class Session:
         heard = self.stream.message(timeout)
         if heard["event"] == "joined":
             self._secret = heard.get("secret", "")
+            if heard.get("reports"):
+                self.reports_end, self.reports_start = "reports_end" in self._wishes, "reports_start" in self._wishes
         elif heard["event"] == "granted":
             self.token = heard["token"]
         elif heard["event"] == "lost":
@@ -120,7 +128,7 @@ class Session:
         return valid_until, now + valid_until - sent_at
 
     def report(self, what: str, **more: object) -> bool:
-        """Says `started` or `stopped` of the newest token, and returns whether the daemon has accepted that.
+        """Says `started`, `ended` or `stopped` of the newest token, and returns whether the daemon has accepted it.
 
         If it has not, it waits until the last deadline has passed.
         """
@@ -129,8 +137,13 @@ class Session:
         except OSError:
             return False
 
-    def give_up_shards(self) -> None:
-        """Says that the work of all shards has stopped."""
+    def report_end(self, outcome: Outcome) -> None:
+        """Says how the run has ended, and keeps the token."""
+        if self.reports_end and outcome:
+            self.report("ended", **outcome)
+
+    def withdraw(self) -> None:
+        """A clean stop of a process in which no work runs. It gives up all tokens."""
         with contextlib.suppress(OSError):
             if self._secret:
                 self.post("/stopped")

@@ -25,7 +25,7 @@ LOOK_EVERY = 0.2  # Seconds. No thread can wait for two events at once.
 def lead_shards(election: str, shards: int, work: Callable[[Shard], object], *,
                 metadata: Mapping[str, object] | None = None, forks: bool = False, run_dir: Folder = None,
                 stop: threading.Event | None = None, stuck_after: float | None = None, exit_when_stuck: bool = False,
-                grace: float | timedelta | None = None) -> None:
+                grace: float | timedelta | None = None, release_on_error: bool = False) -> None:
     """Calls `work` in a thread each time that this process gets one of the shards, also after a restart of the daemon.
 
     `work` must return when its leadership has ended, and only when all that it began has stopped. If it ends before,
@@ -53,7 +53,7 @@ def lead_shards(election: str, shards: int, work: Callable[[Shard], object], *,
         except RuntimeError as error:  # The process may have no more threads.
             candidacy.finish(lead, error)
 
-    pace = pace_of(stuck_after, exit_when_stuck, grace)
+    pace = pace_of(stuck_after, exit_when_stuck, grace, release_on_error, forks)
     candidacy = _Candidacy(election, shards, metadata, forks, run_dir, pace, begin)
     try:
         done = _threads.start(candidacy.run)
@@ -67,7 +67,7 @@ def lead_shards(election: str, shards: int, work: Callable[[Shard], object], *,
 async def lead_shards_async(election: str, shards: int, work: Callable[[Shard], Awaitable[object]], *,
                             metadata: Mapping[str, object] | None = None, forks: bool = False,
                             run_dir: Folder = None, stuck_after: float | None = None, exit_when_stuck: bool = False,
-                            grace: float | timedelta | None = None) -> None:
+                            grace: float | timedelta | None = None, release_on_error: bool = False) -> None:
     """The same with a task for each shard. Cancel it to end it: it ends each leadership, and waits for the tasks."""
     loop = asyncio.get_running_loop()
     tasks: set[asyncio.Task[None]] = set()  # The loop does not keep them alive.
@@ -88,11 +88,12 @@ async def lead_shards_async(election: str, shards: int, work: Callable[[Shard], 
     def begin(lead: Shard) -> None:
         loop.call_soon_threadsafe(create_task, lead)
 
-    pace = pace_of(stuck_after, exit_when_stuck, grace)
+    pace = pace_of(stuck_after, exit_when_stuck, grace, release_on_error, forks)
     candidacy = _Candidacy(election, shards, metadata, forks, run_dir, pace, begin)
     try:
         await _threads.aside(candidacy.run)
     finally:
+        candidacy.ask_to_stop()  # At once: a loop that ends cancels the tasks of the shards, too, and none has failed.
         await _threads.aside(candidacy.leave)
 
 
@@ -102,7 +103,8 @@ class _Candidacy:
     def __init__(self, election: str, shards: int, metadata: Mapping[str, object] | None, forks: bool, run_dir: Folder,
                  pace: Pace, begin: Callable[[Shard], None]) -> None:
         self._election = election
-        self._request = request(election, metadata, shards=shards, forks=int(forks), grace_ms=pace.grace_ms)
+        self._request = request(election, metadata, shards=shards, forks=int(forks), grace_ms=pace.grace_ms,
+                                **pace.promises)
         self._run_dir = run_dir
         self._share = Share(election, shards, forks, pace, begin)
         self._has_left = threading.Event()
@@ -122,8 +124,12 @@ class _Candidacy:
             except UnknownParameter:
                 raise Error(TOO_OLD) from None
 
-    def leave(self) -> None:
+    def ask_to_stop(self) -> None:
         self._has_left.set()
+        self._share.ask_to_stop()
+
+    def leave(self) -> None:
+        self.ask_to_stop()
         self._share.leave()
 
     def finish(self, lead: Shard, error: BaseException | None) -> None:

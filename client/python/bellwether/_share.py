@@ -6,11 +6,12 @@ import math
 import os
 import socket
 import threading
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable
 from typing import Any
 
 from bellwether import _platform
-from bellwether._leadership import STUCK, Leadership, log
+from bellwether._leadership import Leadership, log
+from bellwether._outcome import CLEAN_STOP, FAILED, RETURNED, STUCK, Outcome, is_from_signal, outcome_of
 from bellwether._pace import Pace
 from bellwether._reports import Reports
 from bellwether._session import LONGEST_PARTING, RETRY_AFTER, Later, Session, refusal
@@ -29,7 +30,7 @@ class Shard(Leadership):
 
 
 class Share:
-    """One thread calls serve() for one stream after the other. Any thread may call finish() and leave()."""
+    """One thread calls serve() for one stream after the other. Any thread may call the other functions."""
 
     def __init__(self, election: str, shards: int, forks: bool, pace: Pace, begin: Callable[[Shard], None]) -> None:
         self._election = election
@@ -60,9 +61,11 @@ class Share:
             session.stream.hang_up()
             self._outlast_deadlines()
 
-    def leave(self) -> None:
-        """Ends all work, and gives up each shard when its own has ended."""
+    def ask_to_stop(self) -> None:
+        """Ends all work. Each shard goes when its own has ended."""
         with self._changed:
+            if self._is_leaving:
+                return
             self._is_leaving = True
             self._report("/leaving")
             for lead in list(self._held.values()):
@@ -70,6 +73,10 @@ class Share:
                     self._give_back(lead.shard)
             for lead in self._working.values():
                 lead._ask_to_stop("left")
+
+    def leave(self) -> None:
+        """Waits for the work after ask_to_stop(), and ends the stream."""
+        with self._changed:
             while not self._changed.wait_for(self._is_idle, RETRY_AFTER):
                 pass
             self._changed.wait_for(lambda: not self._working or self._last_deadline() > LONGEST_PARTING,
@@ -80,7 +87,7 @@ class Share:
             try:
                 reports.close(after_all=True)
                 if has_stopped:
-                    session.give_up_shards()
+                    session.withdraw()
             finally:
                 session.stream.hang_up()
 
@@ -89,16 +96,19 @@ class Share:
         lead._note_return()
         with self._changed:
             if lead.reason is None:
-                lead._outcome = {"status": int(error is not None)}
+                lead._outcome = _outcome_of_function(error)
             lead._end("left")
             lead._has_returned = lead._is_frozen = True
-            may_go_on = error is not None or self._forks or lead._outcome is STUCK
+            is_cancelled = error is not None and self._is_leaving
+            may_go_on = lead._may_go_on_after(error) or is_cancelled or self._forks or lead._outcome is STUCK
             if self._lingering.pop(lead.shard, None):
                 if lead.shard in self._declined:
                     self._declined.remove(lead.shard)
                     self._report(f"-{lead.shard}/ready")
             elif not (may_go_on and self._stream and lead.seconds_left()) or lead._is_nominal:
                 self._release(lead)
+            elif lead.reason == "left":  # Otherwise the daemon knows why the run has ended.
+                self._report_end(lead, lead._outcome or CLEAN_STOP)
             self._changed.notify_all()
 
     def _is_idle(self) -> bool:
@@ -108,6 +118,7 @@ class Share:
     def _is_stuck(self, lead: Shard) -> bool:
         if lead._outcome is not STUCK and not lead._has_returned and _platform.now() >= lead._give_up_at():
             lead._get_stuck()
+            self._report_end(lead, STUCK)
             log.warning("giving up %s: may_act() was not called for %g s", lead._name, self._pace.stuck_after)
             self._changed.notify_all()
         return lead._outcome is STUCK
@@ -179,7 +190,13 @@ class Share:
                     lead._has_begun, lead._asked_at = True, _platform.now()
                     self._check_at = min(self._check_at, lead._give_up_at())
                     self._working[shard] = lead
+                    self._await_first_sign(lead)
                     self._begin(lead)
+
+    def _await_first_sign(self, lead: Shard) -> None:
+        if self._stream and self._stream[0].reports_start:
+            reports = self._stream[1]
+            lead._on_first_sign = lambda: reports.add(f"-{lead.shard}/started", token=lead.token)
 
     def _check(self) -> None:
         now, self._check_at = _platform.now(), math.inf
@@ -208,13 +225,25 @@ class Share:
         elif newest:  # That newer token begins with its next deadline.
             self._report(f"-{lead.shard}/ready")
 
-    def _give_back(self, shard: int, outcome: Mapping[str, object] | None = None) -> None:
+    def _give_back(self, shard: int, outcome: Outcome | None = None) -> None:
         fields: dict[str, object] = {"token": self._held.pop(shard).token, **(outcome or {})}
         if shard in self._lingering:
             self._declined.add(shard)
             fields["busy"] = 1
         self._report(f"-{shard}/stopped", **fields)
 
+    def _report_end(self, lead: Shard, outcome: Outcome) -> None:
+        """Says how the run has ended, and keeps the token."""
+        if self._stream and self._stream[0].reports_end:
+            self._report(f"-{lead.shard}/ended", token=lead.token, **outcome)
+
     def _report(self, suffix: str, **fields: object) -> None:
         if self._stream:
             self._stream[1].add(suffix, **fields)
+
+
+def _outcome_of_function(error: BaseException | None) -> Outcome:
+    """An exit or a cancellation of one shard alone is a failure. But under asyncio, a signal can strike in its task."""
+    if error is None:
+        return RETURNED
+    return outcome_of(error) if is_from_signal(error) else FAILED

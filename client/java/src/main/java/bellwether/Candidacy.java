@@ -17,7 +17,9 @@ abstract class Candidacy extends Routine {
     /** Why the session is over or did not begin: an IOException, or a BellwetherException if no retry can help. */
     Exception breach;
 
-    private boolean omitsGrace; // In the next session only: the daemon or its file may change.
+    private boolean omitsPromises; // Both in the next session only: the daemon or its file may change.
+    private boolean omitsGrace;
+    private boolean hasPromised;
     private boolean hasSaidGrace;
 
     Candidacy(Options options, Grace byDefault) {
@@ -25,6 +27,20 @@ abstract class Candidacy extends Routine {
         if (options.exitWhenStuck && options.stuckAfter == Options.FOR_EVER) {
             throw new IllegalArgumentException("exitWhenStuck needs stuckAfter, which says when the work is stuck");
         }
+        if (options.releaseOnError && options.forks) {
+            throw new IllegalArgumentException("releaseOnError cannot be used with forks, because child processes "
+                    + "outlive an exception: leave releaseOnError out");
+        }
+    }
+
+    /** Whether it promises to report the start and the end of each run. */
+    boolean promisesReports() {
+        return true;
+    }
+
+    /** Whether this session has promised that, and the daemon offers it. */
+    final boolean takesReports() {
+        return hasPromised && session != null && session.offersReports();
     }
 
     /** The terms whose work has not been forgotten. Any thread may ask. */
@@ -55,17 +71,26 @@ abstract class Candidacy extends Routine {
     final void open(String query) {
         breach = null;
         hasSaidGrace = grace.nanos() > 0 && !omitsGrace;
+        hasPromised = promisesReports() && !omitsPromises;
         omitsGrace = false;
+        omitsPromises = false;
         try {
-            session = new Session(options, query + (hasSaidGrace ? grace.query() : ""));
+            session = new Session(options,
+                    query + (hasSaidGrace ? grace.query() : "") + (hasPromised ? options.promises() : ""));
             stream = session.stream;
         } catch (IOException | BellwetherException e) {
             breach = e;
         }
     }
 
-    /** Whether the daemon has refused the session for its grace, and the next one is to do without saying it. */
-    final boolean triesWithoutGrace() {
+    /** Whether the daemon has refused a parameter that the next session can do without. */
+    boolean asksForLess() {
+        // A daemon up to 0.6.0 takes no such reports, and one up to 0.4.0 no grace, either.
+        omitsPromises = hasPromised && hasBreach("unknown_parameter") || triesWithoutGrace();
+        return omitsPromises;
+    }
+
+    private boolean triesWithoutGrace() {
         if (!hasSaidGrace || !(breach instanceof BellwetherException refusal)) return false;
         try {
             omitsGrace = grace.canGoUnsaid(refusal.code(), options);

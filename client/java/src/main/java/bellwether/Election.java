@@ -126,6 +126,17 @@ public final class Election {
     }
 
     /**
+     * Says that an exception of the work leaves no thread, task or request running. The next leader then begins at
+     * once, and not after the last deadline. This covers no interrupt, cancellation, {@link Error}, exit or stuck work.
+     *
+     * @param releases false by default. It is refused with {@link #forks}, and {@code once} does not need it
+     * @return an election with this setting
+     */
+    public Election releaseOnError(boolean releases) {
+        return with(copy -> copy.releaseOnError = releases);
+    }
+
+    /**
      * Says how long the work may go on before its interrupt at a planned end: a hand-over, a stop of the daemon,
      * SIGTERM or {@link Call#close()}. The next leader waits for it. Meanwhile {@link Leadership#mayAct()} is false for
      * {@code lead} and shards, which finish their step, and true for the job of {@code once}. A lost lease allows no

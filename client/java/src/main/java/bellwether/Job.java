@@ -96,6 +96,11 @@ final class Job extends Single {
     }
 
     @Override
+    boolean promisesReports() {
+        return false;
+    }
+
+    @Override
     boolean isAwaited() {
         return true;
     }

@@ -19,6 +19,7 @@ final class Options {
     long timeout; // 0: that of the call.
     long stuckAfter = FOR_EVER;
     boolean exitWhenStuck;
+    boolean releaseOnError;
     Grace grace; // Null: that of the call.
     Executor executor;
 
@@ -35,6 +36,7 @@ final class Options {
         copy.timeout = timeout;
         copy.stuckAfter = stuckAfter;
         copy.exitWhenStuck = exitWhenStuck;
+        copy.releaseOnError = releaseOnError;
         copy.grace = grace;
         copy.executor = executor;
         return copy;
@@ -46,6 +48,11 @@ final class Options {
 
     String query() {
         return (forks ? "forks=1" : "forks=0") + (priority == null ? "" : "&priority=" + priority);
+    }
+
+    /** The parameters with which a service or a set says what it reports of each run. */
+    String promises() {
+        return "&reports_end=1" + (stuckAfter == FOR_EVER ? "" : "&reports_start=1");
     }
 
     static String seconds(long nanos) {

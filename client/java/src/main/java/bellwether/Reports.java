@@ -7,8 +7,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a stream of shards tells the daemon. It sends one at a time, as a drain revokes all shards at once. The daemon
- * extends a token until it has heard.
+ * What a session tells the daemon in the background. It sends one at a time, as a drain revokes all shards at once. The
+ * daemon extends a token until it has heard.
  */
 final class Reports {
     private final Session session;

@@ -22,6 +22,7 @@ abstract class Routine {
     final Options options;
     volatile Grace grace;
     volatile boolean isLeaving;
+    volatile boolean isUnasked; // The JVM ends, and no signal has asked for that.
     volatile Connection stream;
     private volatile Thread thread;
     private volatile Throwable fault;
@@ -73,8 +74,9 @@ abstract class Routine {
         wake();
     }
 
-    final void leaveAtExit(boolean hasGrace) {
-        if (!hasGrace) grace = Grace.NONE;
+    final void leaveAtExit(boolean isBySignal) {
+        if (!isBySignal) grace = Grace.NONE;
+        isUnasked = !isBySignal && !isLeaving;
         isExiting = true;
         leave();
     }

@@ -14,6 +14,7 @@ final class Session implements AutoCloseable {
     private final SocketAddress node;
     private final String path;
     private volatile String secret = "";
+    private boolean offersReports;
     private Long lateSince;
 
     Session(Options options, String query) throws IOException {
@@ -27,8 +28,15 @@ final class Session implements AutoCloseable {
         String text = stream.line(timeout);
         if (text == null) return null;
         Line line = Line.of(text);
-        if (line.text("event").equals("joined")) secret = line.text("secret");
+        if (line.text("event").equals("joined")) {
+            secret = line.text("secret");
+            offersReports = line.is("reports");
+        }
         return line;
+    }
+
+    boolean offersReports() {
+        return offersReports;
     }
 
     /** The deadline of a line `granted` or `extended`. Throws if deadlines are of no use to this process. */

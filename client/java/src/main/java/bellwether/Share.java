@@ -46,7 +46,7 @@ final class Share extends Candidacy {
             while (!isLeaving) {
                 open("&shards=" + seats.length);
                 if (session != null) serve();
-                if (triesWithoutGrace()) continue;
+                if (asksForLess()) continue;
                 if (hasBreach("unknown_parameter")) {
                     throw new BellwetherException("bad_request",
                             "this daemon is too old for shards: upgrade bellwetherd to 0.3.0 or later");
@@ -83,6 +83,7 @@ final class Share extends Candidacy {
     private void serve() {
         reports = new Reports(session, this);
         until(now -> breach != null || hasSaidLeaving && Arrays.stream(seats).noneMatch(at -> holdsUpParting(at, now)));
+        step(Moment.now()); // Work may have ended after the last step.
         reports.close(breach == null ? Connection.SILENCE : 0);
         reports = null;
         if (breach == null && Arrays.stream(seats).noneMatch(Seat::counts)) session.report("/stopped", "");
@@ -106,6 +107,7 @@ final class Share extends Candidacy {
         }
         for (int shard = 0; shard < seats.length; shard++) {
             Seat at = seats[shard];
+            if (at.counts() && reports != null && takesReports()) at.term.addNews(reports, now, options.forks);
             if (at.counts() && (reports != null ? at.term.isOver(now, options.forks)
                     : !at.term.runs() || !at.term.hasTime(now))) {
                 release(at);
@@ -125,7 +127,7 @@ final class Share extends Candidacy {
         at.lingers = true;
         if (term.hasReturned()) forget(at);
         if (at.grant == null) return;
-        String outcome = term.outcome();
+        String outcome = isUnasked && takesReports() ? term.outcomeOrStop() : term.outcome();
         if (at.grant.token() == term.token() || !outcome.isEmpty()) {
             giveBack(at, outcome + term.overrun(at.grant.token()));
         } else {

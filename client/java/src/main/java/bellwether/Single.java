@@ -58,6 +58,7 @@ abstract class Single extends Candidacy {
                 term.start(work, executor);
                 return true;
             }
+            if (isLeaving && takesReports() && session.report("/stopped", "")) token = 0; // A clean stop.
             boolean mayHold = token != 0 && (isLost || !report("/stopped", slot == 0 ? "" : "&unused=1"));
             hangUp();
             if (token == 0 && asksForLess()) continue;
@@ -74,11 +75,6 @@ abstract class Single extends Candidacy {
         return false;
     }
 
-    /** Whether the daemon has refused a parameter that the next session can do without. */
-    boolean asksForLess() {
-        return triesWithoutGrace();
-    }
-
     // Waits for a deadline that leaves time to work.
     private boolean awaitTime(long start, long timeout) {
         if (breach == null) read(0);
@@ -92,7 +88,7 @@ abstract class Single extends Candidacy {
 
     /**
      * Goes on reading after the end of the leadership, so that the daemon waits for the work. Returns false if parts of
-     * the work may go on for longer than it is worth waiting; then the daemon must be told nothing.
+     * the work may go on for longer than it is worth waiting; then the token must not be given back.
      */
     final boolean awaitEnd() {
         Moment end = until(now -> term.isOver(now, false)

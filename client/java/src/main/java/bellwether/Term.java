@@ -25,6 +25,8 @@ final class Term implements Leadership {
     static final String LEFT = "left";
 
     private static final String STUCK = "&status=1&failure=stuck"; // Daemons up to 0.3.0 read only the status.
+    private static final String CLEAN_STOP = "&status=143";
+    private static final String UNASKED = "&status=143&failure=unasked"; // A failure, if it is repeated.
     private static final long TOO_LATE = 100_000_000; // Nanoseconds. Work that obeys its interrupt returns sooner.
     private static final long LONGEST_QUEUING = 2_000_000_000L; // Nanoseconds. Then a warning is logged.
 
@@ -40,6 +42,8 @@ final class Term implements Leadership {
     private volatile boolean hasReturned;
     private volatile boolean hasEndedByItself;
     private volatile Throwable failure;
+    private volatile boolean mayGoOn; // Its failure may have left parts of the work running.
+    private volatile boolean hasAsked;
     private volatile boolean hasBegun; // These six change under the lock of `end`.
     private volatile String reason; // Null as long as a step may begin.
     private volatile Plan plan;
@@ -47,6 +51,8 @@ final class Term implements Leadership {
     private Thread worker;
     private CompletableFuture<String> endAside;
     private boolean hasWarned;
+    private boolean hasReportedStart;
+    private boolean hasReportedEnd;
     private long overranMs; // The grace after which the work was interrupted; 0 if it was not.
 
     Term(Routine routine, Grant grant, Deadline deadline) {
@@ -64,6 +70,7 @@ final class Term implements Leadership {
     @Override
     public boolean mayAct() {
         askedAt = System.nanoTime();
+        hasAsked = true;
         if (timeLeft().isZero()) end("expired");
         return reason == null;
     }
@@ -169,6 +176,7 @@ final class Term implements Leadership {
         synchronized (end) {
             hasEndedByItself = reason == null;
             failure = hasEndedByItself || !isObedience(cause) ? cause : null;
+            mayGoOn = failure != null && !(routine.options.releaseOnError && isPlainError(failure));
             isVoid = true;
             announce(LEFT);
         }
@@ -180,6 +188,11 @@ final class Term implements Leadership {
         if (failure != null && !routine.isAwaited()) {
             routine.log(Level.ERROR, "the work of " + this + " has failed", cause);
         }
+    }
+
+    // An interrupt or a cancellation breaks off a wait, but not what was awaited.
+    private boolean isPlainError(Throwable error) {
+        return error instanceof Exception && !isObedience(error) && !routine.isLeaving;
     }
 
     // Libraries often wrap the interrupt in an exception of their own.
@@ -308,13 +321,36 @@ final class Term implements Leadership {
 
     /** Whether the next leader may begin. Work that is stuck, has failed or forks may go on until its last deadline. */
     boolean isOver(Moment now, boolean forks) {
-        return !runs() && (!isStuck && failure == null && !forks || untilHarmless(now) <= 0);
+        return !runs() && (!isStuck && !mayGoOn && !forks || untilHarmless(now) <= 0);
     }
 
     /** What `stopped` says of it. */
     String outcome() {
         if (isStuck) return STUCK;
         return !hasEndedByItself ? "" : failure == null ? "&status=0" : "&status=1";
+    }
+
+    /** The same, but it also names the end of the whole call. */
+    String outcomeOrStop() {
+        if (isStuck || hasEndedByItself || !LEFT.equals(reason)) return outcome();
+        return routine.isUnasked ? UNASKED : CLEAN_STOP;
+    }
+
+    /** Reports the first sign of life, and an end after which the token must be kept. Neither frees the token. */
+    void addNews(Reports reports, Moment now, boolean forks) {
+        if (hasAsked && !hasReportedStart && routine.options.stuckAfter != Options.FOR_EVER) {
+            hasReportedStart = true;
+            reports.add(path() + "/started", "&token=" + token());
+        }
+        if (!runs() && !hasReportedEnd && !isOver(now, forks)) {
+            hasReportedEnd = true;
+            String outcome = outcomeOrStop();
+            if (!outcome.isEmpty()) reports.add(path() + "/ended", "&token=" + token() + outcome);
+        }
+    }
+
+    private String path() {
+        return shards() == 0 ? "" : "-" + shard();
     }
 
     /** What `stopped` says of a grace that was too short. A daemon that has granted a newer token knows already. */

@@ -1,0 +1,18 @@
+// How a run has ended, as the parameters of `ended` and `stopped`.
+'use strict';
+
+const FAILED = { status: 1 };
+const STUCK = { status: 1, failure: 'stuck' }; // Daemons up to 0.3.0 read only the status.
+const CLEAN_STOP = { status: 143 };
+
+// Whether the program has ended its call with this signal. A time limit is no stop.
+const isStopped = (signal) => Boolean(signal && signal.aborted) && Object(signal.reason).name !== 'TimeoutError';
+
+// Whether parts of the work may go on after this result of Lease.run(), as in Promise.all(). `releaseOnError` does not
+// cover a cancellation: that breaks off a wait, but not always what was awaited.
+function mayGoOn({ failed, error }, { releaseOnError, signal }) {
+  const isCancelled = Boolean(signal && signal.aborted) || Object(error).name === 'AbortError';
+  return failed && (!releaseOnError || isCancelled);
+}
+
+module.exports = { CLEAN_STOP, FAILED, STUCK, isStopped, mayGoOn };
