@@ -7,9 +7,10 @@ import harness
 from harness import ROOT, run
 from integration.clients import java, packages
 from integration.clients.conformance import Cancellation, Conformance
-from integration.clients.fake import Node
+from integration.clients.fake import Node, order
 from integration.clients.pace import Pace
 from integration.clients.packages import DRIVERS, OLDEST, oldest, shell
+from integration.clients.reports import Exceptions
 
 # What the test in the README of the Go package leaves out.
 GO_TEST = """package bellwethertest_test
@@ -38,24 +39,68 @@ JAVA_EXIT = """public class Main { public static void main(String[] args) {
     });
     Runtime.getRuntime().addShutdownHook(new Thread(call::close));
 } }"""
+# Its work ends in the way that the argument names.
+JAVA_ENDS = """public class Main { public static void main(String[] args) {
+    bellwether.Election.named("jobs").releaseOnError(true).lead(lead -> {
+        if (args[0].equals("cancelled")) throw new RuntimeException(new InterruptedException());
+        if (args[0].equals("error")) throw new StackOverflowError();
+        new Thread(() -> System.exit(143)).start();
+        lead.ended().toCompletableFuture().join();
+        throw new IllegalStateException();
+    });
+} }"""
+PYTHON_BESIDE_A_THREAD = """import asyncio, signal, sys, threading, time, bellwether
+threading.Thread(target=threading.Event().wait, daemon=True).start()
+signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+"""
+GO_PANIC = """package main
+import ("bellwether"; "context")
+func main() {
+    defer func() { recover() }()
+    bellwether.Election{Name: "jobs"}.Lead(context.Background(),
+        func(context.Context, *bellwether.Leadership) error { panic("a bug") })
+}
+"""
 
 
-class Python(packages.Python, Pace, Conformance, harness.TestCase):
+class Python(packages.Python, Pace, Exceptions, Conformance, harness.TestCase):
     keeps_lead_through_pause = True
 
     def samples(self):
         return [each for each in self.readme("python") if "FakeNode" not in each]
 
     def services(self):
-        with_thread = "import threading\nthreading.Thread(target=threading.Event().wait, daemon=True).start()\n"
-        plain, with_asyncio, *_ = self.samples()
-        return [[self.home / "from-archive/.venv/bin/python", "-uc", text]
-                for text in (plain, with_asyncio, with_thread + plain, plain)]
+        return [[self.home / "from-archive/.venv/bin/python", "-uc", text] for text in self.samples()[:2]]
 
     def test_its_own_tests_pass_on_python_3_9(self):
         harness.need(str(OLDEST / "python3"))
         self.assertIn("Python 3.9.", run(oldest("python3"), "--version").text)
         run(oldest("python3"), "-m", "unittest", cwd=ROOT / "client/python", timeout=300)
+
+    def beside_a_thread(self, code):
+        return [*self.driver[:-1], "-c", PYTHON_BESIDE_A_THREAD + code]
+
+    def test_release_on_error_covers_no_exit_and_no_cancellation(self):
+        for work, end in (("sys.exit()", "143"), ("sys.exit(3)", "1"), ("sys.exit(143)", "unasked"),
+                          ("print('leads'); time.sleep(600)", "143"), ("raise asyncio.CancelledError", "143"),
+                          ("raise OSError from asyncio.CancelledError()", "1")):
+            program = self.beside_a_thread(f"with bellwether.lead('jobs', release_on_error=True): {work}")
+            self.assert_reports(program, end, sigterm="leads" in work)
+
+    def test_a_signal_that_ends_the_event_loop_is_no_failure_of_its_shards(self):
+        for step in "await asyncio.sleep(600)", "time.sleep(600)":
+            program = self.beside_a_thread(f"async def work(lead): print('leads'); {step}\nasyncio.run("
+                                           "bellwether.lead_shards_async('orders', 1, work, release_on_error=True))")
+            self.assert_reports(program, "143", shard=0, sigterm=True)
+
+    def test_a_thread_that_waits_to_lead_reports_a_clean_exit_but_no_crash(self):
+        for end, stops in ("sys.exit()", 1), ("raise OSError", 0):
+            node, process = self.offering(program=self.beside_a_thread(
+                f"threading.Thread(target=bellwether.lead('jobs').__enter__, daemon=True).start(); input(); {end}"))
+            harness.holds(lambda: not node.stops, "it waits", 1)
+            order(process, "end")
+            process.wait()
+            self.assertEqual(node.stops, stops * [{"secret": node._secret}])
 
     def test_a_date_is_the_beginning_of_its_day(self):
         node = self.enterContext(Node())
@@ -71,6 +116,12 @@ class Go(packages.Go, Pace, Cancellation, harness.TestCase):
     def samples(self):
         service, *parts, _ = self.readme("go")
         return [service, *(service[:service.index("\tjobs :=")] + part + "}\n" for part in parts)]
+
+    def test_a_panic_is_reported_and_keeps_the_token(self):
+        node, process = self.offering(program=self.program(self.project("panic", self.from_archive), GO_PANIC))
+        token = node.grant(600)
+        self.assert_ends(process, 0)
+        self.assertEqual((node.ends, node.stops), ({token: "1"}, []))
 
     def test_the_readme_installs_from_a_git_url(self):
         config = self.folder() / "gitconfig"  # The URL leads to a folder, and git may reach nothing else.
@@ -94,7 +145,7 @@ class Go(packages.Go, Pace, Cancellation, harness.TestCase):
         self.assert_ends(self.start(self.enterContext(Node()), "lead", "jobs", program=elsewhere), 1, "needs Linux")
 
 
-class NodeJs(packages.NodeJs, Pace, Cancellation, harness.TestCase):
+class NodeJs(packages.NodeJs, Pace, Exceptions, Cancellation, harness.TestCase):
     def samples(self):
         return [each for each in self.readme("js") if "FakeNode" not in each]
 
@@ -139,6 +190,13 @@ class NodeJs(packages.NodeJs, Pace, Cancellation, harness.TestCase):
         node.grant(600)
         self.assert_ends(service, -9, "ending the process")
 
+    def test_release_on_error_covers_no_cancellation(self):
+        for work, end in (("timers.setTimeout(1, 0, { signal: AbortSignal.abort() })", "1"),
+                          ("{ stop.abort(); throw new Error('cut off'); }", "143")):
+            code = ("const stop = new AbortController(), timers = require('timers/promises'); require(process.argv[1])"
+                    f".lead('jobs', () => {work}, {{ releaseOnError: true, signal: stop.signal }})")
+            self.assert_reports([oldest("node"), "-e", code, ROOT / "client/node"], end)
+
     def test_names_a_runtime_whose_clock_begins_with_the_process(self):
         for runtime in ("Bun", "Deno"):
             node = self.enterContext(Node())
@@ -148,7 +206,7 @@ class NodeJs(packages.NodeJs, Pace, Cancellation, harness.TestCase):
             self.assert_ends(driver, 1, f"{runtime} cannot lead.*Node.js")
 
 
-class Java(packages.Java, Pace, Cancellation, harness.TestCase):
+class Java(packages.Java, Pace, Exceptions, Cancellation, harness.TestCase):
     def from_clone(self):
         project = self.project("from-clone", "")
         self.assertTrue(java.install(project).exists())
@@ -169,6 +227,11 @@ class Java(packages.Java, Pace, Cancellation, harness.TestCase):
         run(*self.program(project, JAVA_TEST % self.readme("java")[-1]))
         driver = self.start(self.enterContext(Node()), "lead", "jobs", program=elsewhere(self.driver))
         self.assert_ends(driver, 1, "needs Linux, and this is FreeBSD")
+
+    def test_release_on_error_covers_no_interrupt_no_error_and_no_exit(self):
+        program = self.program(self.project("ends", ""), JAVA_ENDS)
+        for how, end in ("cancelled", "1"), ("error", "1"), ("exit", "unasked"):
+            self.assert_reports([*program, how], end)
 
     def test_work_that_calls_exit_does_not_wait_for_itself(self):
         exits = self.program(self.project("exit", ""), JAVA_EXIT)

@@ -37,6 +37,8 @@ class FakeNode:
     of its own, which begins with the call. For lead_shards(), name the `shard`. It works on macOS and Windows, too.
     """
 
+    _offers: Mapping[str, object] = {}  # Without `reports`, a clean stop has no status, which tests may rely on.
+
     def __init__(self) -> None:
         self._folder = tempfile.TemporaryDirectory(prefix="bellwether-")
         self.run_dir = Path(self._folder.name)
@@ -191,7 +193,7 @@ class FakeNode:
                 return  # It was accepted just before vanish().
             self.metadata = metadata
             self._candidates.append(request)
-            request.reply(_line(event="joined", session=1, secret=self._secret, **more))
+            request.reply(_line(event="joined", session=1, secret=self._secret, **self._offers, **more))
             self._changed.notify_all()
         request.await_end('{"event": "alive"}\n')
         self._forget(request, self._candidates)

@@ -42,6 +42,7 @@ public class Driver {
         Election election = Election.named(name);
         if (ENV.containsKey("TIMEOUT")) election = election.timeout(seconds(ENV.get("TIMEOUT")));
         if (ENV.containsKey("GRACE")) election = election.grace(seconds(ENV.get("GRACE")));
+        if (ENV.containsKey("RELEASE_ON_ERROR")) election = election.releaseOnError(true);
         election = election.exitWhenStuck(ENV.containsKey("EXIT_WHEN_STUCK"));
         return ENV.containsKey("STUCK_AFTER") ? election.stuckAfter(seconds(ENV.get("STUCK_AFTER"))) : election;
     }
@@ -66,7 +67,6 @@ public class Driver {
                     Thread.interrupted();
                     LockSupport.parkNanos(50_000_000);
                 }
-                if (Files.exists(Path.of(path + ".fails"))) throw new IOException("the work has failed");
                 Thread.sleep(50);
             }
         }

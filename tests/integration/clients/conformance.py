@@ -7,7 +7,7 @@ For each there is a driver in this folder, which takes one of these commands:
     once SECONDS    the same for the job "report"
     watch ELECTION  prints the leader
 
-shards.py names three more, and stuck.py two faults. Real daemons take the faults.
+shards.py names three more, and stuck.py a fault. Real daemons take the faults.
 The drivers run on the oldest runtime that each package promises.
 A fake node sends what a real one sends only in a race.
 """
@@ -27,11 +27,12 @@ from harness.user import NewUser
 from .fake import Node, order
 from .once import Once
 from .packages import OFFLINE
+from .reports import Reports
 from .shards import Shards
 from .stuck import Stuck
 
 
-class Conformance(Once, Shards, Stuck):
+class Conformance(Once, Reports, Shards, Stuck):
     """A subclass also has one of the classes of packages.py as a base."""
 
     keeps_lead_through_pause = False
@@ -58,19 +59,13 @@ class Conformance(Once, Shards, Stuck):
     def test_work_resumes_after_each_fault_and_never_runs_twice(self):
         mesh = self.mesh("a b c", '[local]\nsession_timeout = "2s"', lease=1)
         job = mesh.job("jobs")
-        workers = {}
-
-        def start_worker(node):
-            workers[node] = self.start(node, "work", job.journal)
+        workers = {node: self.start(node, "work", job.journal) for node in mesh}
 
         def send(number):
             return lambda node: workers[node].send_signal(number)
 
         faults = [(harness.Node.kill, harness.Node.start), (harness.Node.pause, harness.Node.resume),
-                  (harness.Node.stop, harness.Node.start), (send(signal.SIGSTOP), send(signal.SIGCONT)),
-                  (send(signal.SIGKILL), start_worker), (send(signal.SIGTERM), start_worker)]
-        for node in mesh:
-            start_worker(node)
+                  (harness.Node.stop, harness.Node.start), (send(signal.SIGSTOP), send(signal.SIGCONT))]
         for fault, repair in faults:
             before = job.working()
             victim = mesh[before.node]
@@ -190,7 +185,7 @@ class Conformance(Once, Shards, Stuck):
 
     def test_says_stopped_with_the_secret_only_after_the_work_has_returned(self):
         node, driver, token = self.leading("lead", "jobs")
-        self.assertEqual(node.sessions, [{"priority": "7", "forks": "1"}])
+        self.assertEqual(node.sessions, [{"priority": "7", "forks": "1", "reports_end": "1"}])
         order(driver, "wait")
         node.revoke(reason="drain")
         driver.until_says("ended drain false")

@@ -66,9 +66,6 @@ func writeSteps(lead *bellwether.Leadership, path string) error {
 		for exists(path + ".hangs-on-" + os.Getenv("HOST")) {
 			time.Sleep(50 * time.Millisecond)
 		}
-		if exists(path + ".fails") {
-			return errors.New("the work has failed")
-		}
 		time.Sleep(50 * time.Millisecond)
 	}
 	if stopsIn > 0 && word == "work" {

@@ -8,12 +8,12 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const bellwether = require('bellwether-client');
 
 const { AT, EARLY, ELECTION, FORKS, HOST, SHARDS = 6, SLEPT_NS, TIMEOUT, ZONE } = process.env;
-const { EXIT_WHEN_STUCK, GRACE, STOPS_IN, STUCK_AFTER } = process.env;
+const { EXIT_WHEN_STUCK, GRACE, RELEASE_ON_ERROR, STOPS_IN, STUCK_AFTER } = process.env;
 const stopping = new AbortController();
 process.once('SIGTERM', () => stopping.abort());
 const options = {
   signal: stopping.signal, timeout: TIMEOUT && 1000 * TIMEOUT, stuckAfter: STUCK_AFTER && 1000 * STUCK_AFTER,
-  exitWhenStuck: Boolean(EXIT_WHEN_STUCK), grace: GRACE && 1000 * GRACE,
+  exitWhenStuck: Boolean(EXIT_WHEN_STUCK), grace: GRACE && 1000 * GRACE, releaseOnError: RELEASE_ON_ERROR && true,
 };
 const orders = readline.createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 
@@ -37,7 +37,6 @@ async function writeSteps({ token, signal, mayAct, timeLeft }, journal) {
     word = 'work';
     for (; fs.existsSync(`${journal}.slow-on-${HOST}`); await sleep(10)) write(word, now());
     while (fs.existsSync(`${journal}.hangs-on-${HOST}`)) await sleep(50, null, { ref: false });
-    if (fs.existsSync(`${journal}.fails`)) throw new Error('the work has failed');
     await sleep(50, null, STOPS_IN ? {} : { signal });
   }
   if (STOPS_IN && word === 'work') {

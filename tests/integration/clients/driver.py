@@ -12,6 +12,8 @@ import bellwether
 TIMEOUT = {"timeout": float(os.environ["TIMEOUT"])} if "TIMEOUT" in os.environ else {}
 PACE = {name.lower(): float(os.environ[name]) for name in ("STUCK_AFTER", "GRACE") if name in os.environ}
 PACE["exit_when_stuck"] = "EXIT_WHEN_STUCK" in os.environ
+if "RELEASE_ON_ERROR" in os.environ:
+    PACE["release_on_error"] = True
 JOBS, ORDERS = (os.environ.get("ELECTION", name) for name in ("jobs", "orders"))
 
 
@@ -33,8 +35,6 @@ def write_steps(lead, path):
                 time.sleep(0.01)
             while os.path.exists(f"{path}.hangs-on-{os.environ['HOST']}"):
                 time.sleep(0.05)
-            if os.path.exists(f"{path}.fails"):
-                raise RuntimeError("the work has failed")
             lead.wait(0.05)
         if "STOPS_IN" in os.environ and word == "work":
             time.sleep(float(os.environ["STOPS_IN"]))
@@ -83,6 +83,7 @@ def obey(lead):
 
 
 def lead(election):
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())
     while True:
         with bellwether.lead(election, priority=7, forks=True, **TIMEOUT, **PACE) as leadership:
             obey(leadership)

@@ -2,6 +2,7 @@
 
 import sys
 from contextlib import suppress
+from urllib.parse import parse_qsl
 
 import harness
 
@@ -21,8 +22,10 @@ class Node(testing.FakeNode):
 
     lease = staticmethod(testing._lease)
 
-    def __init__(self):
+    def __init__(self, offers_reports=False):
         self.sessions, self.stops, self.notes = [], [], []
+        self.ends = {}  # For each token, the failure or else the status of `ended`.
+        self._offers = {"reports": True} if offers_reports else {}
         super().__init__()
 
     def _lead(self, request, query, metadata):
@@ -30,7 +33,11 @@ class Node(testing.FakeNode):
         super()._lead(request, query, metadata)
 
     def _note(self, request):
-        self.notes.append(request.path.partition("?")[0])
+        path, _, text = request.path.partition("?")
+        self.notes.append(path)
+        if path.endswith("/ended"):
+            query = dict(parse_qsl(text))
+            self.ends[int(query["token"])] = query.get("failure", query["status"])
         super()._note(request)
 
     def _stop(self, request, query):

@@ -6,12 +6,10 @@
     owner SHARD     prints the host that owns it, and the host that its metadata names
 """
 
-import signal
 from collections import Counter
 
 import harness
 from harness import holds, until
-from integration import faults
 
 from .fake import Node, order
 
@@ -35,24 +33,12 @@ class Shards:
         driver.until_says(f"leads {shard} of 12 with {token}")
         return token
 
-    def test_three_hosts_share_the_shards_through_faults(self):
-        mesh = self.mesh("a b c", lease=1)
-        a, b, c = mesh
-        jobs = [mesh.job(f"orders-{shard}") for shard in range(6)]  # Their journals must show one owner at a time.
-        workers = {node: self.start(node, "share", mesh.folder) for node in mesh}
-
-        until_shares(jobs, a=2, b=2, c=2)
-        shard = next(shard for shard, job in enumerate(jobs) if job.acts()[-1].node == "a")
-        until(lambda: "owner a a" in c.run(*self.driver, "owner", shard).text, "c knows the owner")
-        self.assertEqual(workers[a].stop(), self.after_sigterm)
-        until_shares(jobs, b=3, c=3)
-        self.assertNotIn("job_", str(b.findings()))
-        b.kill()
-        b.start()
-        faults.drain(c)
-        until_shares(jobs, b=6)
-        workers[b].stop(signal.SIGKILL)
-        until_shares(jobs)
+    def test_a_host_names_the_owner_of_a_shard_with_its_metadata(self):
+        a, b = mesh = self.mesh("a b")
+        job = mesh.job("orders-0")
+        self.start(a, "share", mesh.folder, SHARDS="1")
+        job.working(on=a)
+        until(lambda: "owner a a" in b.run(*self.driver, "owner", 0).text, "b knows the owner")
 
     def test_workers_share_the_shards_and_only_those_move_that_must(self):
         mesh, shards = self.mesh(workers=8, lease=2), self.shard_set(6)

@@ -1,7 +1,7 @@
-"""The tests of clients_test.py for work that hangs or fails.
+"""The tests of clients_test.py for work that hangs.
 
 The drivers pass $STUCK_AFTER, in seconds. A step of `work` and `share` hangs while the file JOURNAL.hangs-on-HOST
-exists, and fails while JOURNAL.fails does.
+exists.
 """
 
 from contextlib import contextmanager
@@ -54,19 +54,6 @@ class Stuck:
             until(lambda: "still hangs on a" in b.cli("status", status=None).text, "the status names the host")
         until(lambda: "a" in b.election(shard.election)["candidates"], "its host stands for the shard again")
 
-    def test_an_outage_is_reported_as_a_failure_and_the_shares_even_out(self):
-        mesh = self.mesh("a b", lease=1)
-        jobs, _ = self.share_among(mesh)
-        until_shares(jobs, a=3, b=3)
-        files = [Path(f"{job.journal}.fails") for job in jobs]
-        for file in files:
-            file.touch()
-        for job in jobs:
-            until(lambda: "status 1" in mesh["a"].cli("history", "--election", job.election).text, "it has failed")
-        for file in files:
-            file.unlink()
-        until_shares(jobs, a=3, b=3)
-
     def test_a_function_that_hangs_holds_up_no_other_shard(self):
         mesh = self.mesh("a b", lease=1)
         a, b = mesh
@@ -99,7 +86,7 @@ class Stuck:
             self.assert_ends(worker, self.after_sigterm)  # It does not wait for a function that is stuck.
         self.assertIn("status 1", b.cli("history", "--election", shard.election).text)
 
-    def test_stuck_work_is_reported_only_after_its_last_deadline(self):
+    def test_stuck_work_is_given_up_only_after_its_last_deadline(self):
         for words, shard in ((("lead", "jobs"), None), (("once", 60), None), (("shards", 12), 2)):
             node = self.enterContext(Node())
             driver = self.start(node, *words, STUCK_AFTER="1")

@@ -132,22 +132,13 @@ class PoisonedShard(_Rollout):
         self.assertNotIn("fails on the worker", self.voters["a"].cli("status", status=None).out)
 
 
-class Outage(_Rollout):
-    def test_a_rollout_waits_for_its_end_and_is_not_checked_during_a_pause(self):
+class Pause(_Rollout):
+    def test_a_rollout_is_not_checked_during_a_pause(self):
         old, = self.begin(2, "old")
-        for each in self.sets:
-            each.spoil()
-        new, = self.join("new")
-        self.until_fails(new)
-        until(lambda: not any(is_ready_for(old, each.name) for each in self.sets), "the old worker is not ready")
-        for each in self.sets:
-            each.mend()
-        self.until_well(old, new)
-
         for each in self.sets:
             self.voters["a"].cli("pause", each.name)
         unchecked, = self.join("unchecked", fails_after=0)
-        self.until_ready(old, new, unchecked)
+        self.until_ready(old, unchecked)
         self.assertEqual([each.entries("bad") for each in self.sets], [[], []])
 
 

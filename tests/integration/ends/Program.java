@@ -1,0 +1,56 @@
+// The program for Java. __init__.py describes it.
+import bellwether.BellwetherException;
+import bellwether.Election;
+import bellwether.Leadership;
+import java.io.File;
+import java.io.FileWriter;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
+
+public class Program {
+    private static final Map<String, String> ENV = System.getenv();
+
+    public static void main(String[] args) throws InterruptedException {
+        Election election = Election.named(ENV.get("ELECTION")).forks(ENV.containsKey("FORKS"));
+        if (ENV.containsKey("RELEASE_ON_ERROR")) election = election.releaseOnError(true);
+        if (ENV.containsKey("STUCK_AFTER")) {
+            election = election.stuckAfter(Duration.ofSeconds(Long.parseLong(ENV.get("STUCK_AFTER"))));
+        }
+        int shards = Integer.parseInt(ENV.get("SHARDS"));
+        while (true) {
+            try {
+                (shards > 0 ? election.leadShards(shards, Program::work) : election.lead(Program::work)).await();
+                return;
+            } catch (BellwetherException e) {
+                if (!ENV.containsKey("CATCHES")) throw e;
+            }
+        }
+    }
+
+    private static void work(Leadership lead) throws IOException {
+        if (has("hangs")) {
+            step(lead);
+            new Semaphore(0).acquireUninterruptibly();
+        }
+        for (; lead.mayAct(); LockSupport.parkNanos(250_000_000)) {
+            if (has("fails")) throw new IOException("the work has failed");
+            if (has("exits")) System.exit(143);
+            step(lead);
+        }
+        if (has("fails-at-stop")) throw new IOException("the stop has failed");
+    }
+
+    private static boolean has(String fault) {
+        return new File(ENV.get("HOST") + "." + fault).exists();
+    }
+
+    private static void step(Leadership lead) throws IOException {
+        try (FileWriter journal = new FileWriter("journal", true)) {
+            journal.write(System.currentTimeMillis() + " " + ENV.get("HOST") + " " + lead.shard() + " " + lead.token()
+                    + " " + ProcessHandle.current().pid() + "\n");
+        }
+    }
+}

@@ -1,0 +1,95 @@
+"""Each way to lead meets each end of a run: the table of docs/ends.md. The folder ends/ has its parts.
+
+All cells of a class run side by side. BELLWETHER_CELLS chooses some by a regular expression, such as `Go_kill`.
+BELLWETHER_ROUND, from 0 to 7, gives each way and end another kind, host and timing.
+"""
+
+import itertools
+import os
+import re
+import traceback
+from collections import defaultdict
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+
+import harness
+from integration.ends import stories, table
+from integration.ends.shared_mesh import SharedMesh
+from integration.ends.ways import Programs
+from integration.ends.work import Work
+
+RELEASE = "a1c7d34f"  # 0.6.0, the last one in which a package could not report an end and keep its token.
+
+
+class Table(harness.TestCase):
+    def test_each_pair_of_values_meets(self):
+        values = (table.WAYS, table.COMMON, table.KINDS, table.HOSTS, table.TIMINGS)
+        for one, other in itertools.combinations(range(len(values)), 2):
+            self.assertEqual({(cell[one], cell[other]) for cell in table.common_cells()},
+                             set(itertools.product(values[one], values[other])))
+        self.assertEqual({cell for turn in range(8) for cell in table.common_cells(turn)},
+                         set(itertools.product(*values)))
+
+    def test_the_manual_shows_it(self):
+        shown = re.findall(r"(?m)^\|.*", (harness.ROOT / "docs/ends.md").read_text())
+        self.assertEqual("\n".join(shown), table.as_markdown())
+
+
+def play(work):
+    with closing(work):
+        try:
+            work.cell.end.story(work)
+        except AssertionError as failure:
+            failure.add_note(work.evidence())
+            raise
+    assert len(work.answers) == 4, "the story has left out a question"
+
+
+class _Cells(harness.TestCase):
+    def play_all(self, cells, *, clients=None, daemons=None):
+        groups = defaultdict(list)
+        for cell in dict.fromkeys(cells):
+            if re.search(os.environ.get("BELLWETHER_CELLS", ""), cell.name):
+                groups[cell.hosts, cell.timing, cell.end.story is stories.drain].append(cell)
+        self.assertTrue(groups, "BELLWETHER_CELLS matches no cell")
+        installed = harness.release(daemons) if daemons else harness.BIN
+        programs = Programs(self.folder(), clients)
+        meshes = [SharedMesh(self, group, installed) for group in groups.values()]
+        works = [Work(cell, mesh, programs, self.folder(), is_mixed=bool(clients or daemons))
+                 for mesh, group in zip(meshes, groups.values()) for cell in group]
+        with ThreadPoolExecutor(len(works)) as threads:
+            list(threads.map(SharedMesh.boot, meshes))
+            plays = [threads.submit(play, work) for work in works]
+        print("", *(f"{work.cell.name} {work.answers}" for work in works), sep="\n")
+        faults = [f"--- {work.cell.name}: {''.join(traceback.format_exception_only(fault))}"
+                  for work, each in zip(works, plays) if (fault := each.exception())]
+        if faults:
+            self.fail("\n".join(["", *faults]))
+
+
+class ThisVersion(_Cells):
+    def test_all_cells(self):
+        self.play_all(table.common_cells() + table.RELEASES_ON_ERROR + table.SLOW_DRAINS)
+
+
+def cells_that_0_6_0_passes():
+    """It took no error of a service in Go for a failure, and with `patient` it took a stop of Python for one."""
+    failing = "Go_error_service|(Python|asyncio)_sigterm_service_.*_patient"
+    return [cell for cell in table.common_cells()
+            if cell.ending in ("error", "kill", "sigterm", "drain") and not re.match(failing, cell.name)]
+
+
+class DaemonsOf060(_Cells):
+    def test_the_new_clients_do_as_well_as_the_old_and_free_no_token_early(self):
+        self.play_all(cells_that_0_6_0_passes() + table.RELEASES_ON_ERROR
+                      + table.patient_cells("error", table.WITH_EXCEPTIONS, ["set"]), daemons=RELEASE)
+
+
+class ClientsOf060(_Cells):
+    def test_they_do_as_well_as_before_leave_a_broken_host_and_can_be_drained(self):
+        self.play_all(cells_that_0_6_0_passes() + table.SLOW_DRAINS
+                      + table.patient_cells("caught", table.WITH_EXCEPTIONS, ["service"]), clients=RELEASE)
+
+
+if __name__ == "__main__":
+    harness.main()
