@@ -1,6 +1,6 @@
 """Each way to lead meets each end of a run: the table of docs/ends.md. The folder ends/ has its parts.
 
-All cells of a class run side by side. BELLWETHER_CELLS chooses some by a regular expression, such as `Go_kill`.
+The cells of a class run side by side. BELLWETHER_CELLS chooses some by a regular expression, such as `Go_kill`.
 BELLWETHER_ROUND, from 0 to 7, gives each way and end another kind, host and timing.
 """
 
@@ -19,6 +19,7 @@ from integration.ends.ways import Programs
 from integration.ends.work import Work
 
 RELEASE = "a1c7d34f"  # 0.6.0, the last one in which a package could not report an end and keep its token.
+AT_ONCE = 20  # More cells overload two processors. All that share a drain must fit.
 
 
 class Table(harness.TestCase):
@@ -57,7 +58,9 @@ class _Cells(harness.TestCase):
         meshes = [SharedMesh(self, group, installed) for group in groups.values()]
         works = [Work(cell, mesh, programs, self.folder(), is_mixed=bool(clients or daemons))
                  for mesh, group in zip(meshes, groups.values()) for cell in group]
-        with ThreadPoolExecutor(len(works)) as threads:
+        # Those of a drain wait for each other, and those with `patient` take longest.
+        works.sort(key=lambda work: (work.cell.end.story is not stories.drain, work.cell.timing != "patient"))
+        with ThreadPoolExecutor(AT_ONCE) as threads:
             list(threads.map(SharedMesh.boot, meshes))
             plays = [threads.submit(play, work) for work in works]
         print("", *(f"{work.cell.name} {work.answers}" for work in works), sep="\n")

@@ -26,6 +26,7 @@ public class Program {
                 return;
             } catch (BellwetherException e) {
                 if (!ENV.containsKey("CATCHES")) throw e;
+                Thread.sleep(500);
             }
         }
     }

@@ -63,5 +63,6 @@ func main() {
 		if os.Getenv("CATCHES") == "" {
 			log.Fatal(err)
 		}
+		time.Sleep(500 * time.Millisecond)
 	}
 }

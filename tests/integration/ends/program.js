@@ -28,7 +28,7 @@ const options = {
   signal: stopping.signal, stuckAfter: STUCK_AFTER && 1000 * STUCK_AFTER, forks: Boolean(FORKS),
   releaseOnError: Boolean(RELEASE_ON_ERROR),
 };
-const serve = () => lead(ELECTION, work, options).catch(CATCHES && serve);
+const serve = () => lead(ELECTION, work, options).catch(CATCHES && (() => sleep(500).then(serve)));
 
 if (Number(SHARDS)) leadShards(ELECTION, Number(SHARDS), work, options);
 else serve();

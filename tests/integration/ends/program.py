@@ -49,6 +49,7 @@ def main():
     while True:
         with contextlib.suppress(*CAUGHT), bellwether.lead(ELECTION, **OPTIONS) as lead:
             work(lead)
+        time.sleep(0.5)
 
 
 async def work_async(lead):
@@ -64,6 +65,7 @@ async def main_async():
         with contextlib.suppress(*CAUGHT):
             async with bellwether.lead(ELECTION, **OPTIONS) as lead:
                 await work_async(lead)
+        await asyncio.sleep(0.5)
 
 
 threading.Thread(target=threading.Event().wait, daemon=True).start()  # As a server for metrics would.

@@ -5,6 +5,21 @@ import time
 import tomllib
 
 import harness
+from harness.waiting import polling
+
+
+def _shared(ask):
+    """All cells share each answer for a second, because their questions would keep the daemons busy."""
+    lock, answer, due = threading.Lock(), None, 0
+
+    def ask_seldom():
+        nonlocal answer, due
+        with lock, polling():
+            if time.monotonic() > due:
+                answer, due = ask(), time.monotonic() + 1
+            return answer
+
+    return ask_seldom
 
 
 class SharedMesh:
@@ -21,12 +36,12 @@ class SharedMesh:
         self._mesh = mesh
         self._workers = [mesh.worker(name) for name in ("w1", "w2") if has_workers]
         self.hosts = self._workers or list(mesh)
-        self.voter = list(mesh)[-1]  # It is never the host on which the run ends.
+        voter = list(mesh)[-1]  # It is never the host on which the run ends.
         for host in *mesh, *self._workers:
             host.bin = daemons
         self._drains = threading.Barrier(len(cells), self._drain)
-        self._asking = threading.Lock()
-        self._views = {}
+        self.records = {host: _shared(lambda host=host: host.status()["work"]) for host in self.hosts}
+        self.findings = _shared(lambda: voter.http("/mesh").json["findings"])
 
     def boot(self):
         self._mesh.boot()
@@ -34,15 +49,6 @@ class SharedMesh:
             worker.start()
         for host in self.hosts:
             host.until_ready()
-
-    def view(self, host):
-        """The status and the findings. All cells share one answer for half a second."""
-        with self._asking:
-            at, view = self._views.get(host, (0, None))
-            if time.monotonic() > at + 0.5:
-                view = harness.until(lambda: (answer := host.http("/mesh")).status == 200 and answer.json)
-                self._views[host] = time.monotonic(), view
-            return view
 
     def drain(self):
         """Returns the command that drains the first host. It moves the work of all cells, so it waits for them."""

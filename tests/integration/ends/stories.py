@@ -33,36 +33,33 @@ def error(work):
     work.ask_status()
     work.ask_where(since)
     work.ask_rest(since)
-    work.ask_ready(within=0)
+    work.ask_ready()
 
 
 def kill(work):
     since = begin(work)
     work.kill(work.host)
     until_fails(work)
-    work.ask_ready(within=0)
+    work.ask_ready()
     work.ask_status()
     work.ask_where(since)
     work.ask_rest(since)
 
 
 def hang(work):
-    def has_failed():
-        assert not work.is_ready(work.host), "the host is ready, though its work has given no sign of life"
-        return work.fails_on(work.host)
-
     work.fault(work.host, "hangs").touch()
     if work.is_set:
         work.start_both(work.other, work.host)
     else:  # A standby gets no trial.
         work.start_both(work.host, work.other)
     until(lambda: work.share(work.host), "the work hangs")
-    until(has_failed, "the work is stuck", STUCK_AFTER + 2 * MOMENT)
-    since = time.time() - MOMENT
+    since = time.time() + TRIAL
+    harness.holds(lambda: not work.is_ready(work.host), "the host is not ready", STUCK_AFTER, pause=1)
+    until_fails(work)
     work.ask_status()
     work.ask_where(since)
     work.ask_rest(since, besides=STUCK_AFTER)
-    work.ask_ready(within=0)
+    work.ask_ready()
 
 
 def sigterm(work):
@@ -85,7 +82,7 @@ def drain(work):
     work.ask_rest(since)
     assert order.wait() == 0, order.output()
     work.ask_status()
-    work.ask_ready(within=0)
+    work.ask_ready()
 
 
 def outage(work):

@@ -13,10 +13,10 @@ SHARDS = 4
 TRIAL = 10  # Seconds for which a run must last.
 MOMENT = 7  # What "at once" may take beside all other cells. It is far below the lease of `patient`.
 PATIENCE = 240  # A host that has failed waits for a trial, and then its work must last.
-# Starts a program again a second after its end, and passes SIGTERM on.
-SUPERVISOR = """trap 'kill $!; wait; exit' TERM; while :; do "$@" & wait; sleep 1 & wait; done"""
+# Starts a program again two seconds after its end, and passes SIGTERM on.
+SUPERVISOR = """trap 'kill $!; wait; exit' TERM; while :; do "$@" & wait; sleep 2 & wait; done"""
 
-_starting = threading.Semaphore(5)  # A hundred programs that start at once would cost the others their leases.
+_starting = threading.Semaphore(3)  # Dozens of programs that start at once would cost the others their leases.
 
 
 class Step(NamedTuple):
@@ -28,7 +28,7 @@ class Step(NamedTuple):
 
 
 def until(condition, what, seconds=PATIENCE):
-    return harness.until(condition, what, seconds, pause=0.25)
+    return harness.until(condition, what, seconds, pause=0.5)
 
 
 class Work:
@@ -97,7 +97,7 @@ class Work:
         return sum(step.host == host.name for step in self._last_steps())
 
     def record(self, host):
-        return next((each for each in self.mesh.view(host)["status"]["work"] if each["name"] == self.cell.name), {})
+        return next((each for each in self.mesh.records[host]() if each["name"] == self.cell.name), {})
 
     def fails_on(self, host):
         return self.record(host).get("standing") == "fails"
@@ -107,7 +107,7 @@ class Work:
 
     def findings(self):
         """The codes by which the voter blames this work."""
-        return {each["code"] for each in self.mesh.view(self.mesh.voter)["findings"]
+        return {each["code"] for each in self.mesh.findings()
                 if each["code"] in ("job_failed", "job_died", "job_froze", "revoke_ignored", "grace_too_short")
                 and re.search(rf"\b{self.cell.name}\b", str(each))}
 
@@ -151,7 +151,8 @@ class Work:
                           pause=0.5)
         self.answers["status"] = sorted(self.findings())
 
-    def ask_ready(self, within):
+    def ask_ready(self, within=2):
+        """The answer of a daemon may be a second old."""
         wanted = self.cell.end.ready.startswith("yes")
         until(lambda: self.is_ready(self.host) == wanted, f"the readiness of {self.host} is {wanted}", within)
         self.answers["ready"] = wanted
