@@ -42,6 +42,7 @@ func (e Election) serveTerm(ctx context.Context, work Work) (again bool, err err
 	case reason != "": // Work that had to stop has not failed.
 	case err != nil && ctx.Err() == nil:
 		outcome = failed()
+	case err != nil && !errors.Is(err, context.Canceled): // That error may be why the program has cancelled ctx.
 	case isStopped(ctx) && s.takesReports.Load():
 		outcome = cleanStop()
 	}

@@ -83,6 +83,7 @@ class Python(packages.Python, Pace, Exceptions, Conformance, harness.TestCase):
     def test_release_on_error_covers_no_exit_and_no_cancellation(self):
         for work, end in (("sys.exit()", "143"), ("sys.exit(3)", "1"), ("sys.exit(143)", "unasked"),
                           ("print('leads'); time.sleep(600)", "143"), ("raise asyncio.CancelledError", "143"),
+                          ("signal.signal(signal.SIGTERM, lambda *_: 1 / 0); print('leads'); time.sleep(600)", "143"),
                           ("raise OSError from asyncio.CancelledError()", "1")):
             program = self.beside_a_thread(f"with bellwether.lead('jobs', release_on_error=True): {work}")
             self.assert_reports(program, end, sigterm="leads" in work)
@@ -92,6 +93,11 @@ class Python(packages.Python, Pace, Exceptions, Conformance, harness.TestCase):
             program = self.beside_a_thread(f"async def work(lead): print('leads'); {step}\nasyncio.run("
                                            "bellwether.lead_shards_async('orders', 1, work, release_on_error=True))")
             self.assert_reports(program, "143", shard=0, sigterm=True)
+
+    def test_a_thread_that_leads_at_the_exit_reports_an_unasked_end(self):
+        self.assert_reports(self.beside_a_thread(
+            "thread = threading.Thread(target=bellwether.lead('jobs').__enter__); thread.start(); thread.join()"),
+            "unasked")
 
     def test_a_thread_that_waits_to_lead_reports_a_clean_exit_but_no_crash(self):
         for end, stops in ("sys.exit()", 1), ("raise OSError", 0):
@@ -192,6 +198,7 @@ class NodeJs(packages.NodeJs, Pace, Exceptions, Cancellation, harness.TestCase):
 
     def test_release_on_error_covers_no_cancellation(self):
         for work, end in (("timers.setTimeout(1, 0, { signal: AbortSignal.abort() })", "1"),
+                          ("{ throw new Error('', { cause: new DOMException('', 'TimeoutError') }); }", "1"),
                           ("{ stop.abort(); throw new Error('cut off'); }", "143")):
             code = ("const stop = new AbortController(), timers = require('timers/promises'); require(process.argv[1])"
                     f".lead('jobs', () => {work}, {{ releaseOnError: true, signal: stop.signal }})")

@@ -5,13 +5,18 @@ const FAILED = { status: 1 };
 const STUCK = { status: 1, failure: 'stuck' }; // Daemons up to 0.3.0 read only the status.
 const CLEAN_STOP = { status: 143 };
 
-// Whether the program has ended its call with this signal. A time limit is no stop.
-const isStopped = (signal) => Boolean(signal && signal.aborted) && Object(signal.reason).name !== 'TimeoutError';
+// Whether the program has ended its call with this signal. A time limit or another error as its reason is no stop.
+const isStopped = (signal) =>
+  Boolean(signal && signal.aborted) && (!(signal.reason instanceof Error) || signal.reason.name === 'AbortError');
+
+// Libraries often wrap an abort in an error of their own. Causes may form a circle.
+const isAbort = (error, depth = 16) => Boolean(error) && depth > 0 &&
+  (['AbortError', 'TimeoutError'].includes(error.name) || isAbort(error.cause, depth - 1));
 
 // Whether parts of the work may go on after this result of Lease.run(), as in Promise.all(). `releaseOnError` does not
 // cover a cancellation: that breaks off a wait, but not always what was awaited.
 function mayGoOn({ failed, error }, { releaseOnError, signal }) {
-  const isCancelled = Boolean(signal && signal.aborted) || Object(error).name === 'AbortError';
+  const isCancelled = Boolean(signal && signal.aborted) || isAbort(error);
   return failed && (!releaseOnError || isCancelled);
 }
 

@@ -19,7 +19,7 @@ from typing import Any
 from bellwether import _platform, _threads
 from bellwether._leadership import Leadership, log
 from bellwether._node import Error, Folder, Timeout, find
-from bellwether._outcome import CLEAN_STOP, STUCK, Outcome, is_orderly, outcome_of
+from bellwether._outcome import CLEAN_STOP, STUCK, UNASKED, Outcome, is_orderly, outcome_of
 from bellwether._pace import Pace, limit, pace_of
 from bellwether._reports import Reports
 from bellwether._session import LONGEST_PARTING, RETRY_AFTER, Request, Session, pause_after, refusal, request
@@ -153,14 +153,17 @@ class Lead(Leadership):
     def _at_exit(self) -> None:
         if os.getpid() != self._pid:
             return
+        uncaught = getattr(sys, "last_value", None)  # The status of a sys.exit() cannot be seen from here.
         if self._is_parting:
             self._part_at_exit()
         elif not self.token:  # Another thread waits to lead.
             self._is_frozen = True  # Before the second look, so that no grant can let the work begin after it.
             if not self.token:
-                self._stop_waiting(getattr(sys, "last_value", SystemExit()))  # It is set after a crash.
+                self._stop_waiting(uncaught or SystemExit())
                 with contextlib.suppress(concurrent.futures.InvalidStateError):
                     self._leads.set_exception(SystemExit())  # That ends the thread, which a later handler may join.
+        elif (session := self._session) and not self.reason:  # Another thread still works.
+            session.report_end(outcome_of(uncaught) if uncaught else UNASKED)
 
     def _part_at_exit(self) -> None:
         if _threads.are_alone() and not self._request.wishes["forks"]:

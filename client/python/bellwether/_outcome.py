@@ -21,7 +21,9 @@ def outcome_of(error: BaseException) -> Outcome:
     """For the exception that has ended a `with` block."""
     if isinstance(error, GeneratorExit):  # The caller of the generator may have failed, or may be done.
         return {}
-    if isinstance(error, SystemExit) and error.code in (130, 143) and not is_from_signal(error):
+    if is_from_signal(error):
+        return CLEAN_STOP
+    if isinstance(error, SystemExit) and error.code in (130, 143):
         return UNASKED
     return CLEAN_STOP if is_orderly(error) else FAILED
 

@@ -11,7 +11,7 @@ from typing import Any
 
 from bellwether import _platform
 from bellwether._leadership import Leadership, log
-from bellwether._outcome import CLEAN_STOP, FAILED, RETURNED, STUCK, Outcome, is_from_signal, outcome_of
+from bellwether._outcome import CLEAN_STOP, FAILED, RETURNED, STUCK, Outcome, is_from_signal
 from bellwether._pace import Pace
 from bellwether._reports import Reports
 from bellwether._session import LONGEST_PARTING, RETRY_AFTER, Later, Session, refusal
@@ -246,4 +246,4 @@ def _outcome_of_function(error: BaseException | None) -> Outcome:
     """An exit or a cancellation of one shard alone is a failure. But under asyncio, a signal can strike in its task."""
     if error is None:
         return RETURNED
-    return outcome_of(error) if is_from_signal(error) else FAILED
+    return CLEAN_STOP if is_from_signal(error) else FAILED

@@ -70,7 +70,7 @@ class Exceptions:
         self.assertEqual(node.sessions, [])
 
     def assert_reports(self, program, end, shard=None, sigterm=False):
-        """The program sets `release_on_error`, and ends in a way that this does not cover."""
+        """The program reports that end of its run, and keeps the token."""
         node, process = self.offering(program=program)
         token = node.grant(600, shard=shard)
         if sigterm:

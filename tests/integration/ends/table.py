@@ -35,8 +35,8 @@ class End(NamedTuple):
 
 
 NO_REST = Rest("a moment")
-AFTER_ERROR = Rest("a moment; a shard for a lease*", set=(1, 1))
-AFTER_OUTAGE = Rest("until the cause is gone; a shard up to a lease more*", set=(0, 1))
+AFTER_ERROR = Rest("a service: a moment. A shard: one lease*", set=(1, 1))
+AFTER_OUTAGE = Rest("until the cause is gone. A shard: up to one lease more*", set=(0, 1))
 FAILED, FAILED_OR_DIED = ("job_failed",), ("job_failed", "job_died")
 WATCHED = {"STUCK_AFTER": str(stories.STUCK_AFTER)}
 
@@ -44,11 +44,11 @@ WATCHED = {"STUCK_AFTER": str(stories.STUCK_AFTER)}
 COMMON = {
     "error": End("an error that the program does not catch", stories.error, AFTER_ERROR, FAILED, "no"),
     "caught": End("an error after which the program leads again", stories.error,
-                  Rest("a lease*; a service up to two*", service=(1, 2), set=(1, 1)), FAILED, "no",
+                  Rest("a service: up to two leases*. A shard: one lease*", service=(1, 2), set=(1, 1)), FAILED, "no",
                   options={"CATCHES": "1"}),
     "kill": End("`kill -9`", stories.kill, NO_REST, FAILED_OR_DIED, "no"),
     "hang": End("a hang at the start, with stuck-after", stories.hang,
-                Rest("until it counts as stuck; in a package a lease more", (1, 1), (1, 1), PACKAGES), FAILED,
+                Rest("until it counts as stuck. In a package: one lease more", (1, 1), (1, 1), PACKAGES), FAILED,
                 "no, at no time", options=WATCHED),
     "sigterm": End("SIGTERM", stories.sigterm, NO_REST, (), "yes, after a new start", options=WATCHED),
     "drain": End("a drain", stories.drain, NO_REST, (), "yes"),
@@ -63,10 +63,10 @@ COMMON = {
 SPECIAL = {
     "release": End("an error, with `release_on_error`", stories.error, NO_REST, FAILED, "no",
                    options={"CATCHES": "1", "RELEASE_ON_ERROR": "1"}),
-    "forks": End("a drain of shards with `forks`", stories.drain, Rest("a lease", set=(1, 1), ways=PACKAGES), (), "yes",
-                 options={"FORKS": "1"}),
-    "throws": End("a drain of shards that fail at their stop", stories.drain, Rest("a lease*", set=(1, 1)), (), "yes",
-                  fault="fails-at-stop"),
+    "forks": End("a drain of shards with `forks`", stories.drain, Rest("one lease", set=(1, 1), ways=PACKAGES), (),
+                 "yes", options={"FORKS": "1"}),
+    "throws": End("a drain of shards that fail at their stop", stories.drain, Rest("one lease*", set=(1, 1)), (),
+                  "yes", fault="fails-at-stop"),
 }
 ENDS = COMMON | SPECIAL
 

@@ -86,13 +86,20 @@ final class Share extends Candidacy {
         step(Moment.now()); // Work may have ended after the last step.
         reports.close(breach == null ? Connection.SILENCE : 0);
         reports = null;
-        if (breach == null && Arrays.stream(seats).noneMatch(Seat::counts)) session.report("/stopped", "");
+        if (breach == null && isCleanStop() && Arrays.stream(seats).noneMatch(Seat::counts)) {
+            session.report("/stopped", "");
+        }
         hangUp();
         for (Seat at : seats) {
             at.grant = null;
             at.isDeclined = false;
         }
         until(now -> Arrays.stream(seats).noneMatch(Seat::counts));
+    }
+
+    // After a clean stop, the daemon would forget how often this program has exited by itself.
+    private boolean isCleanStop() {
+        return !(isUnasked && takesReports());
     }
 
     private static boolean holdsUpParting(Seat at, Moment now) {
@@ -103,7 +110,7 @@ final class Share extends Candidacy {
     void step(Moment now) {
         if (isLeaving && !hasSaidLeaving) {
             hasSaidLeaving = true;
-            if (reports != null) reports.add("/leaving", "");
+            if (reports != null && isCleanStop()) reports.add("/leaving", "");
         }
         for (int shard = 0; shard < seats.length; shard++) {
             Seat at = seats[shard];
@@ -127,7 +134,7 @@ final class Share extends Candidacy {
         at.lingers = true;
         if (term.hasReturned()) forget(at);
         if (at.grant == null) return;
-        String outcome = isUnasked && takesReports() ? term.outcomeOrStop() : term.outcome();
+        String outcome = isCleanStop() ? term.outcome() : term.outcomeOrStop();
         if (at.grant.token() == term.token() || !outcome.isEmpty()) {
             giveBack(at, outcome + term.overrun(at.grant.token()));
         } else {

@@ -58,7 +58,7 @@ abstract class Single extends Candidacy {
                 term.start(work, executor);
                 return true;
             }
-            if (isLeaving && takesReports() && session.report("/stopped", "")) token = 0; // A clean stop.
+            if (isLeaving && !isUnasked && takesReports() && session.report("/stopped", "")) token = 0; // A clean stop.
             boolean mayHold = token != 0 && (isLost || !report("/stopped", slot == 0 ? "" : "&unused=1"));
             hangUp();
             if (token == 0 && asksForLess()) continue;
