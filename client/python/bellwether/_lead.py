@@ -156,13 +156,15 @@ class Lead(Leadership):
         uncaught = getattr(sys, "last_value", None)  # The status of a sys.exit() cannot be seen from here.
         if self._is_parting:
             self._part_at_exit()
+        elif self.reason:  # The daemon has been told, or has asked for the end.
+            return
         elif not self.token:  # Another thread waits to lead.
             self._is_frozen = True  # Before the second look, so that no grant can let the work begin after it.
             if not self.token:
                 self._stop_waiting(uncaught or SystemExit())
                 with contextlib.suppress(concurrent.futures.InvalidStateError):
                     self._leads.set_exception(SystemExit())  # That ends the thread, which a later handler may join.
-        elif (session := self._session) and not self.reason:  # Another thread still works.
+        elif session := self._session:  # Another thread still works.
             session.report_end(outcome_of(uncaught) if uncaught else UNASKED)
 
     def _part_at_exit(self) -> None:
