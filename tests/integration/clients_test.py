@@ -94,6 +94,13 @@ class Python(packages.Python, Pace, Exceptions, Conformance, harness.TestCase):
                                            "bellwether.lead_shards_async('orders', 1, work, release_on_error=True))")
             self.assert_reports(program, "143", shard=0, sigterm=True)
 
+    def test_an_exit_in_the_task_of_a_shard_is_a_failure_and_no_clean_stop(self):
+        node, process = self.offering(program=self.beside_a_thread(
+            "async def work(lead): sys.exit(143)\nasyncio.run(bellwether.lead_shards_async('orders', 1, work))"))
+        token = node.grant(600, shard=0)
+        self.assert_ends(process, 143)
+        self.assertEqual((node.ends, node.notes, node.stops), ({token: "1"}, ["/lead/orders-0/ended"], []))
+
     def test_a_thread_that_leads_at_the_exit_reports_an_unasked_end(self):
         self.assert_reports(self.beside_a_thread(
             "thread = threading.Thread(target=bellwether.lead('jobs').__enter__); thread.start(); thread.join()"),

@@ -14,6 +14,7 @@ from bellwether import _threads
 from bellwether._http import UnknownParameter
 from bellwether._leadership import log
 from bellwether._node import Error, Folder, find
+from bellwether._outcome import is_from_signal
 from bellwether._pace import Pace, pace_of
 from bellwether._session import Session, pause_after, request
 from bellwether._share import Shard, Share
@@ -74,7 +75,11 @@ async def lead_shards_async(election: str, shards: int, work: Callable[[Shard], 
 
     async def run(lead: Shard) -> None:
         lead._start_watchdog()
-        await work(lead)
+        try:
+            await work(lead)
+        except SystemExit as error:  # It ends the event loop, and so all shards.
+            candidacy.ask_to_stop(has_failed=not is_from_signal(error))
+            raise
 
     def create_task(lead: Shard) -> None:
         def finish(task: asyncio.Task[None]) -> None:
@@ -124,9 +129,9 @@ class _Candidacy:
             except UnknownParameter:
                 raise Error(TOO_OLD) from None
 
-    def ask_to_stop(self) -> None:
+    def ask_to_stop(self, has_failed: bool = False) -> None:
         self._has_left.set()
-        self._share.ask_to_stop()
+        self._share.ask_to_stop(has_failed)
 
     def leave(self) -> None:
         self.ask_to_stop()

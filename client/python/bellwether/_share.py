@@ -46,6 +46,7 @@ class Share:
         self._declined: set[int] = set()  # The daemon was told that their functions linger.
         self._check_at = math.inf  # Nothing is due before.
         self._is_leaving = False
+        self._has_failed = False  # It leaves without a clean stop, after which the daemon would forget its failures.
 
     def serve(self, session: Session) -> None:
         """Raises why the stream has ended, when no function may act any more."""
@@ -61,17 +62,20 @@ class Share:
             session.stream.hang_up()
             self._outlast_deadlines()
 
-    def ask_to_stop(self) -> None:
+    def ask_to_stop(self, has_failed: bool) -> None:
         """Ends all work. Each shard goes when its own has ended."""
         with self._changed:
             if self._is_leaving:
                 return
-            self._is_leaving = True
-            self._report("/leaving")
+            self._is_leaving, self._has_failed = True, has_failed
+            if not has_failed:
+                self._report("/leaving")
             for lead in list(self._held.values()):
                 if lead.shard not in self._working:
                     self._give_back(lead.shard)
             for lead in self._working.values():
+                if has_failed and lead.reason is None:
+                    lead._outcome = FAILED
                 lead._ask_to_stop("left")
 
     def leave(self) -> None:
@@ -86,7 +90,7 @@ class Share:
             session, reports = stream
             try:
                 reports.close(after_all=True)
-                if has_stopped:
+                if has_stopped and not self._has_failed:
                     session.withdraw()
             finally:
                 session.stream.hang_up()
