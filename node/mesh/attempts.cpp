@@ -15,6 +15,8 @@ namespace {
 constexpr std::chrono::seconds time_to_report{1};
 // While a host is off, some attempts fail at once as well: the kernel has just found that no host answers there.
 constexpr std::chrono::seconds silence_counts_for{5};
+// The status may name an old cause for so long, as when a host is switched off after its daemon has stopped.
+constexpr std::chrono::seconds connect_is_repeated_for{3};
 
 }  // namespace
 
@@ -26,6 +28,7 @@ Attempts::Outcome Attempts::hear(Time now, std::uint64_t attempt, Report report)
     if (silent_ && silent_->number == attempt && report >= Report::delivered) return_to_silent();
     if (!present_ || present_->number != attempt) return {};
     if (report == Report::connected) {
+        if (std::exchange(present_->repeat_after, std::nullopt)) began_ = round_began_ = now;
         if (!std::exchange(is_connected_, true)) deadline_ = now + pace_.handshake + time_to_report;
     } else if (report == Report::shook_hands) {
         if (!silent_) go_up();
@@ -45,8 +48,15 @@ Attempts::Outcome Attempts::hear(Time now, std::uint64_t attempt, Report report)
 
 Attempts::Outcome Attempts::keep_deadline(Time now) {
     if (now < deadline_) return {};
-    if (present_) return fail(now, cause_of(now, is_connected_ ? Report::closed : Report::not_connected));
+    if (present_ && !present_->repeat_after) {
+        return fail(now, cause_of(now, is_connected_ ? Report::closed : Report::not_connected));
+    }
+    const std::optional<Duration> repeat_after = repeat_after_;
     begin_round(now);
+    if (present_ && repeat_after) {
+        present_->repeat_after = repeat_after;
+        deadline_ = now + connect_is_repeated_for;
+    }
     return {};
 }
 
@@ -133,6 +143,7 @@ void Attempts::go_up() {
 void Attempts::drop(Time now) {
     if (std::exchange(is_up_, false)) down_since_ = now;
     present_.reset();
+    repeat_after_.reset();
     deadline_ = protocol::never;
 }
 
@@ -181,6 +192,9 @@ void Attempts::pause(Time now) {
     pause_ = std::clamp(2 * pause_, pauses.first, pauses.longest);
     const Duration left_out{std::uniform_int_distribution<Duration::rep>{0, pause_.count() / 2}(dice_)};
     deadline_ = std::max(now, round_began_ + pause_ - left_out);
+    const Duration round = now - round_began_;
+    const bool fails_at_once = failure_ && failure_->cause < Failure::Cause::unanswered && round < pause_ / 2;
+    if (fails_at_once && pause_ == pauses.longest && addresses_.count() == 1) repeat_after_ = pause_ - round;
 }
 
 }  // namespace bellwether::node

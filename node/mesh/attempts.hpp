@@ -1,7 +1,11 @@
-// Decides when to dial a peer, at which address and in which way, and remembers why that has failed. It is the only one
-// that dials: ZeroMQ never does so by itself. Pure: it has no clock and no socket.
+// Decides when to dial a peer, at which address and in which way, and remembers why that has failed. An attempt ends
+// with its first connection: ZeroMQ never restores one by itself. Pure: it has no clock and no socket.
 //
 // In a round each address has a turn, and in its turn each way has an attempt. A pause follows each round.
+//
+// A stopped peer may refuse for days, and a new socket costs far more than a refused connect. So while the only
+// address refuses, every other attempt lasts for some seconds, in which its socket repeats the connect at the pace of
+// the rounds. The attempts between these find out whether the cause is still the same.
 //
 // The rounds also run beside a link that has fallen silent. That link stays until a new one has delivered a message, so
 // a peer that only pauses or a network that is only slow loses nothing.
@@ -26,6 +30,8 @@ struct Attempt {
     Endpoint address;
     Way way;
     bool is_probe{};  // The peer has hung up on this way. This attempt only reads its greeting, to learn why.
+    // If set, a failed connect is not reported. It is repeated after this pause, of which up to half is left out.
+    std::optional<protocol::Duration> repeat_after{};
 };
 
 // What happens to an attempt. All but the first three end it.
@@ -146,6 +152,7 @@ private:
     std::size_t ways_tried_ = 0;  // In this turn.
     std::optional<Failure> of_turn_;
     protocol::Duration pause_{};  // The last one since the link was up.
+    std::optional<protocol::Duration> repeat_after_;  // For the attempt that follows this pause.
 
     protocol::Time down_since_;
     std::optional<Failure> failure_;

@@ -10,8 +10,10 @@
 namespace bellwether::node {
 namespace {
 
-constexpr int events_of_a_line = ZMQ_EVENT_CONNECTED | ZMQ_EVENT_CONNECT_RETRIED | ZMQ_EVENT_HANDSHAKE_SUCCEEDED |
-                                 ZMQ_EVENT_DISCONNECTED | handshake_failures;
+int events_of(const Attempt& attempt) {
+    return ZMQ_EVENT_CONNECTED | ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_DISCONNECTED | handshake_failures |
+           (attempt.repeat_after ? 0 : ZMQ_EVENT_CONNECT_RETRIED);
+}
 
 Report report_of(const MonitorEvent& event) {
     switch (event.what) {
@@ -34,9 +36,13 @@ Line::Line(zmq::context_t& context, const Purpose& purpose, const LinkWaits& wai
       max_unread_{purpose.max_unread},
       retransmit_{waits.retransmit},
       socket_{context, purpose.type},
-      monitor_{context, socket_, events_of_a_line},
+      monitor_{context, socket_, events_of(attempt)},
       reader_{socket_} {
     purpose.set_options(socket_, waits);
+    if (attempt.repeat_after) {  // ZeroMQ adds up to as much again at random.
+        const auto half = std::chrono::ceil<std::chrono::milliseconds>(*attempt.repeat_after / 2);
+        socket_.set(zmq::sockopt::reconnect_ivl, static_cast<int>(half.count()));
+    }
     if (!attempt.way.is_plain()) show_own_key(socket_, own);
     choose_way(socket_, attempt.way);
     connect_tcp(socket_, attempt.address);

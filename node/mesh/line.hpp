@@ -1,4 +1,4 @@
-// The ZeroMQ socket of one attempt to connect. It dials once, so all that its monitor reports is of this attempt.
+// The ZeroMQ socket of one attempt to connect. All that its monitor reports is of this attempt.
 #pragma once
 
 #include <cstddef>

@@ -126,6 +126,40 @@ TEST_F(AttemptsOfAConnection, PauseLongerWhileThePeerRefusesThanWhileItIsAway) {
     EXPECT_LE(wait(), 200ms);
 }
 
+TEST_F(AttemptsOfAConnection, LetOneSocketRepeatARefusedConnectAndThenLookForTheCauseAgain) {
+    begin({"a"});
+    while (!attempts.present()->repeat_after && now < protocol::Time{1h + 1s}) {
+        report(Report::not_connected, 10ms);
+        wait();
+    }
+    EXPECT_EQ(attempts.present()->repeat_after, 190ms);
+    EXPECT_EQ(wait(), 3s);
+    EXPECT_EQ(cause(), Cause::unreachable);
+    EXPECT_FALSE(attempts.present().value().repeat_after);
+    report(Report::not_connected, 300ms);
+    EXPECT_EQ(cause(), Cause::unanswered);
+    wait();
+    EXPECT_FALSE(attempts.present().value().repeat_after);
+}
+
+TEST_F(AttemptsOfAConnection, DoNotCountTheTimeOfRepeatedConnectsAsPartOfTheHandshake) {
+    begin({"a"});
+    for (int i = 0; i < 10; ++i) report(Report::not_connected);
+    wait();
+    ASSERT_TRUE(attempts.present().value().repeat_after);
+    report(Report::connected, 2900ms);
+    EXPECT_GE(attempts.deadline(), now + pace_of_tests.handshake);
+    report(Report::hung_up);
+    EXPECT_EQ(dialed(), "a key?");
+}
+
+TEST_F(AttemptsOfAConnection, RepeatNoConnectWhileAnotherAddressWaitsForItsTurn) {
+    begin({"a", "b"});
+    for (int i = 0; i < 20; ++i) report(Report::not_connected);
+    wait();
+    EXPECT_FALSE(attempts.present().value().repeat_after);
+}
+
 TEST_F(AttemptsOfAConnection, LeaveALinkUpUnlessItsWayOrItsKeyIsGone) {
     begin({"a"});
     report(Report::shook_hands);
