@@ -87,7 +87,8 @@ void Attempts::begin_anew(Time now, Time at) {
 void Attempts::take_addresses(Time now, const std::vector<std::string>& hosts, std::uint16_t port) {
     const bool has_turned = addresses_.take(hosts, port);
     if (failure_ && !addresses_.has(failure_->attempt.address)) failure_.reset();
-    if (has_turned) begin_round(now);
+    const bool repeats = repeat_after_ || (present_ && present_->repeat_after);
+    if (has_turned || (repeats && addresses_.count() > 1)) begin_round(now);
 }
 
 void Attempts::move_to(Time now, const std::vector<std::string>& hosts, std::uint16_t port) {

@@ -154,7 +154,11 @@ TEST_F(AttemptsOfAConnection, DoNotCountTheTimeOfRepeatedConnectsAsPartOfTheHand
 }
 
 TEST_F(AttemptsOfAConnection, RepeatNoConnectWhileAnotherAddressWaitsForItsTurn) {
-    begin({"a", "b"});
+    begin({"a"});
+    for (int i = 0; i < 10; ++i) report(Report::not_connected);
+    wait();
+    attempts.take_addresses(now, {"a", "b"}, dialed_port);
+    EXPECT_FALSE(attempts.present().value().repeat_after);
     for (int i = 0; i < 20; ++i) report(Report::not_connected);
     wait();
     EXPECT_FALSE(attempts.present().value().repeat_after);

@@ -107,6 +107,22 @@ TEST_F(ConnectionInRealTime, ANameThatCannotBeResolvedIsTriedAgain) {
     EXPECT_TRUE(hears(connection));
 }
 
+TEST_F(ConnectionInRealTime, ALineThatRepeatsItsConnectReportsNothingBeforeThePeerIsBack) {
+    const Attempt once{.number = 1, .address = {"127.0.0.1", port}, .way = {}};
+    Attempt repeated = once;
+    repeated.repeat_after = 20ms;
+    Line line{context, purpose, tests::patient_waits, {}, repeated};
+    Line later{context, purpose, tests::patient_waits, {}, once};
+    ASSERT_TRUE(eventually([&] { return later.take_reports() == std::vector{Report::not_connected}; }));
+    bind_tcp_soon(peer);
+    std::vector<Report> reports;
+    ASSERT_TRUE(eventually([&] {
+        reports = line.take_reports();
+        return !reports.empty();
+    }));
+    EXPECT_EQ(reports.front(), Report::connected);
+}
+
 TEST_F(ConnectionInRealTime, APeerThatMovesIsFound) {
     answer_with({"127.0.0.2"});
     TcpPort{{"127.0.0.3", port}, "a test"}.serve(peer);
