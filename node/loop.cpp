@@ -105,7 +105,7 @@ void Loop::plan_readiness() {
 
 void Loop::turn() {
     wait();
-    receive();
+    parts_.station.receive();
     // Read after draining: messages that waited during a pause count as received before deadlines are checked.
     now_ = clock_now();
     time_of_day_ = time_of_day();
@@ -129,12 +129,7 @@ void Loop::turn() {
 void Loop::wait() {
     alarm_.set(due_);
     poller_.wait(more_to_read_);
-}
-
-void Loop::receive() {
     alarm_.silence();
-    poller_.look();  // Polls again, because the process may have been paused since.
-    parts_.station.receive();
 }
 
 void Loop::take_signals() {

@@ -53,7 +53,6 @@ private:
     void turn();
     // The steps of one turn.
     void wait();
-    void receive();
     void take_signals();
     void take_local();
     void take_health();

@@ -77,6 +77,7 @@ void Alarm::set(Time time) {
 }
 
 void Alarm::silence() {
+    if (clock_now() < set_to_) return;  // That is so in most turns, and the clock needs no system call.
     std::uint64_t expirations = 0;
     const bool has_fired = ::read(fd(), &expirations, sizeof expirations) == sizeof expirations;
     // After it has fired, set() must accept the same time again.

@@ -38,11 +38,12 @@ void Poller::wait(bool at_once) {
     for (SocketReadiness* readiness : sockets_) {
         if (readiness->has_more()) at_once = true;
     }
-    look_for(at_once ? 0 : -1);
-}
-
-void Poller::look_for(int timeout) {
-    const int count = ::epoll_wait(epoll_.get(), ready_.data(), static_cast<int>(ready_.size()), timeout);
+    const auto look = [&](int timeout) {
+        return ::epoll_wait(epoll_.get(), ready_.data(), static_cast<int>(ready_.size()), timeout);
+    };
+    int count = look(at_once ? 0 : -1);
+    // A process that was stopped or frozen wakes with this error, and must see what has arrived meanwhile.
+    if (count < 0 && errno == EINTR) count = look(0);
     if (count < 0 && errno != EINTR) throw std::system_error{errno, std::generic_category(), "epoll_wait"};
     for (int i = 0; i < count; ++i) {
         if (auto* readiness = static_cast<SocketReadiness*>(ready_[static_cast<std::size_t>(i)].data.ptr))

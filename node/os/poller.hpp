@@ -26,12 +26,8 @@ public:
     // not wait.
     void wait(bool at_once);
 
-    // Updates the readiness of the sockets without waiting.
-    void look() { look_for(0); }
-
 private:
     void watch(int fd, SocketReadiness* readiness);
-    void look_for(int timeout);
 
     Descriptor epoll_;
     std::vector<SocketReadiness*> sockets_;

@@ -37,8 +37,8 @@ void Store::begin_write(std::uint64_t write, Durable record) {
 }
 
 std::optional<std::uint64_t> Store::take_stored() {
-    event_.clear();
     const std::lock_guard lock(mutex_);
+    if (stored_ || failure_) event_.clear();  // The thread signals under the lock, so no signal comes after this.
     if (failure_) std::rethrow_exception(std::exchange(failure_, nullptr));
     return std::exchange(stored_, std::nullopt);
 }
@@ -62,10 +62,8 @@ void Store::run() {
         while (const auto write = await_write()) perform(*write);
         file_.close();
     } catch (...) {
-        {
-            const std::lock_guard lock(mutex_);
-            failure_ = std::current_exception();
-        }
+        const std::lock_guard lock(mutex_);
+        failure_ = std::current_exception();
         event_.signal();
     }
 }
@@ -81,16 +79,14 @@ void Store::perform(const Write& write) {
     const protocol::Time begin = clock_now();
     file_.write(write.record);
     const auto took = std::chrono::duration_cast<std::chrono::microseconds>(clock_now() - begin);
-    {
-        const std::lock_guard lock(mutex_);
-        stored_ = write.number;
-        ++writes_;
-        last_write_ = took;
-        const auto us = static_cast<std::uint64_t>(took.count());
-        writing_us_ += us;
-        longest_us_ = std::max(longest_us_, us);
-        usual_us_ = writes_ == 1 ? us : (3 * usual_us_ + us) / 4;
-    }
+    const std::lock_guard lock(mutex_);
+    stored_ = write.number;
+    ++writes_;
+    last_write_ = took;
+    const auto us = static_cast<std::uint64_t>(took.count());
+    writing_us_ += us;
+    longest_us_ = std::max(longest_us_, us);
+    usual_us_ = writes_ == 1 ? us : (3 * usual_us_ + us) / 4;
     event_.signal();
 }
 

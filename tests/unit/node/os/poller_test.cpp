@@ -40,7 +40,7 @@ protected:
 
 TEST_F(APoller, MarksTheSocketsThatHaveSomething) {
     EXPECT_FALSE(reads());
-    poller.look();
+    poller.wait(/*at_once=*/true);
     EXPECT_FALSE(readiness.may_be_readable());
     far.send(zmq::str_buffer("a"), zmq::send_flags::none);
     for (bool heard = false; !heard; heard = reads()) {
