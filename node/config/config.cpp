@@ -187,9 +187,12 @@ std::variant<std::string, ConfigError> read_file(const std::filesystem::path& fi
     if (!stream) {
         return ConfigError{0, 0, std::string{"cannot be opened: "} + std::strerror(errno)};
     }
-    // Reads one byte more than allowed, to detect a file that is too large.
-    std::string text(max_file_bytes + 1, '\0');
-    text.resize(std::fread(text.data(), 1, text.size(), stream.get()));
+    std::string text;
+    std::array<char, 4096> block{};
+    for (std::size_t got = block.size(); got == block.size() && text.size() <= max_file_bytes;) {
+        got = std::fread(block.data(), 1, block.size(), stream.get());
+        text.append(block.data(), got);
+    }
     if (std::ferror(stream.get()) != 0) {
         return ConfigError{0, 0, std::string{"cannot be read: "} + std::strerror(errno)};
     }

@@ -4,10 +4,12 @@
 #include <atomic>
 #include <cerrno>
 #include <filesystem>
+#include <optional>
 
 #include <fcntl.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -56,6 +58,19 @@ int renumber(int accepted) {
     return accepted;
 }
 
+// Nothing if no descriptor is left to count them with.
+std::optional<std::size_t> count_own_descriptors() {
+    constexpr const char* folder = "/proc/self/fd";
+    // Since Linux 6.2 the size is the count. A listing visits each number up to the highest, and ours are high.
+    struct stat about {};
+    if (::stat(folder, &about) == 0 && about.st_size > 0) return static_cast<std::size_t>(about.st_size);
+    std::error_code error;
+    std::size_t open = 0;
+    for (std::filesystem::directory_iterator each{folder, error}; each != end(each); each.increment(error)) ++open;
+    if (error == std::errc::too_many_files_open) return std::nullopt;
+    return open;
+}
+
 }  // namespace
 
 void limit_descriptors() {
@@ -79,12 +94,7 @@ std::string lack_of_descriptors() {
     if (::getrlimit(RLIMIT_NOFILE, &allowed) != 0) return "";
     const std::size_t all =
         std::min<std::size_t>(allowed.rlim_cur, known_limit == 0 ? wanted_limit : known_limit.load());
-    std::error_code error;
-    std::size_t open = 0;
-    for (std::filesystem::directory_iterator each{"/proc/self/fd", error}; each != end(each); each.increment(error)) {
-        ++open;
-    }
-    if (error == std::errc::too_many_files_open) open = all;
+    const std::size_t open = count_own_descriptors().value_or(all);
     if (leaves_room(open + open / 10, /*local=*/true, all)) return "";
     return "its daemon has " + std::to_string(open) + " descriptors open, and refuses local processes at half of its " +
            std::to_string(all) + " (LimitNOFILE=, ulimit -n)";
