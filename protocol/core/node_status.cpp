@@ -1,5 +1,6 @@
 // What a node knows of itself and of its peers, for people.
 #include <algorithm>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -92,6 +93,24 @@ std::vector<NodeId> missing_for_first_boot(const Host& host, Time now) {
     return missing;
 }
 
+std::vector<ElectionStatus> status_of_all(const auto& elections, Time now) {
+    std::vector<ElectionStatus> all;
+    all.reserve(elections.size());
+    for (const auto& [name, election] : elections) {
+        if (name != voters_election()) all.push_back(election.status(now));
+    }
+    return all;
+}
+
+std::vector<ElectionStatus> status_of_some(const auto& elections, const std::set<ElectionName>& names, Time now) {
+    std::vector<ElectionStatus> some;
+    for (const ElectionName& name : names) {
+        const auto found = elections.find(name);
+        if (found != elections.end() && name != voters_election()) some.push_back(found->second.status(now));
+    }
+    return some;
+}
+
 }  // namespace
 
 // What the daemon has found, and what only this node knows of its processes. The first election stands for all.
@@ -142,10 +161,7 @@ Status Node::status(Time now, const std::optional<ElectionName>& only) const {
     status.change = what_changes_voters();
     status.first_boot_waits_for = missing_for_first_boot(host_, now);
     status.linked = host_.votes() && host_.membership.has(host_.self.node) ? 1 : 0;
-    for (const auto& [name, election] : elections_) {
-        const bool is_wanted = !only || name == *only || name == ElectionName{};
-        if (is_wanted && name != voters_election()) status.elections.push_back(election.status(now));
-    }
+    status.elections = only ? status_of_some(elections_, {*only, ElectionName{}}, now) : status_of_all(elections_, now);
     for (const auto& [id, peer] : host_.liveness.peers()) {
         if (host_.setup.find(id) == nullptr && !host_.membership.has(id)) continue;
         PeerStatus seen = status_of_peer(host_, peer, now);
