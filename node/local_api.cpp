@@ -90,7 +90,9 @@ LocalApi::LocalApi(const Config& config, const NodeConfig& self, const protocol:
             names_of(config, self),
             registry_for_http(),
             changes_,
-            [this] { news_.post(StatusAsked{Interface::http}); },
+            [this](Overview::Form form) {
+                news_.post(StatusAsked{Interface::http, form == Overview::Form::readiness});
+            },
             [this](const protocol::ElectionName& job) {
                 news_.post(RunsAsked{Interface::http, job});
             }},
@@ -200,6 +202,10 @@ void LocalApi::reply(StatusAsked asked, protocol::Status status, std::vector<pro
         http_.show(status, counters);
         if (asked.via == Interface::control) control_.show(status, counters);
     });
+}
+
+void LocalApi::reply_to_probes(protocol::Status status) {
+    worker_.post([this, status = std::move(status)]() mutable { http_.show_to_probes(std::move(status)); });
 }
 
 void LocalApi::serve_kill_socket() {

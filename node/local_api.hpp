@@ -64,6 +64,7 @@ public:
     void vouch_until(protocol::Time until) { http_.vouch_until(until); }
     // Adds its own counters.
     void reply(StatusAsked asked, protocol::Status status, std::vector<protocol::Counter> counters);
+    void reply_to_probes(protocol::Status status);
 
     // Creates the directory and the sockets again if they were removed, for example by a job that cleans /tmp. Without
     // them no client could connect. Throws std::runtime_error with a sentence if it fails.

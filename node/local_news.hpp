@@ -13,6 +13,7 @@ namespace bellwether::node {
 // Clients wait for the status. An interface does not ask again before the loop has answered it.
 struct StatusAsked {
     Interface via{};
+    bool is_for_probes{};  // They need only a part of it.
 };
 
 // A client waits for the brief status of one election.

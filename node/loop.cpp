@@ -273,7 +273,12 @@ void Loop::perform(const protocol::jobs::Remark& remark) {
     spdlog::log(remark.is_warning ? spdlog::level::warn : spdlog::level::info, "{}", remark.text);
 }
 
-void Loop::serve(const StatusAsked& asked) { parts_.local_api.reply(asked, status(), counters()); }
+void Loop::serve(const StatusAsked& asked) {
+    if (!asked.is_for_probes) return parts_.local_api.reply(asked, status(), counters());
+    protocol::Status part = parts_.core.status_for_probes(now_);
+    parts_.station.add_connections_to(part);
+    parts_.local_api.reply_to_probes(std::move(part));
+}
 
 void Loop::serve(const ElectionAsked& asked) {
     const protocol::Status brief = parts_.core.brief_status(now_, asked.election);

@@ -73,7 +73,7 @@ SessionRoute take_session_route(std::string_view& path, const HttpRequest& reque
 }  // namespace
 
 HttpApi::HttpApi(Announcement blank, CommandAccess access, std::set<std::string> names, HttpSessions::Registry registry,
-                 const RecentChanges& changes, std::function<void()> ask_for_status, JobRuns::Ask ask_for_runs,
+                 const RecentChanges& changes, Overview::Ask ask_for_status, JobRuns::Ask ask_for_runs,
                  const HttpWaits& waits)
     : blank_{std::move(blank)},
       names_{std::move(names)},
@@ -222,6 +222,8 @@ void HttpApi::announce(const Announcement& announcement) {
     keep_awake(announcement.clock);
     sessions_.keep_awake(announcement.clock);
 }
+
+void HttpApi::show_to_probes(protocol::Status status) { overview_.show_to_probes(std::move(status), clock_now()); }
 
 void HttpApi::show(protocol::Status status, std::vector<protocol::Counter> counters) {
     overview_.show(std::move(status), std::move(counters), clock_now());

@@ -42,7 +42,7 @@ public:
     // host may be asked, beside addresses and "localhost"; "*" is any. The two `ask` functions make the node call
     // show() soon. `changes` must outlive this object.
     HttpApi(protocol::Announcement blank, CommandAccess access, std::set<std::string> names,
-            HttpSessions::Registry registry, const RecentChanges& changes, std::function<void()> ask_for_status,
+            HttpSessions::Registry registry, const RecentChanges& changes, Overview::Ask ask_for_status,
             JobRuns::Ask ask_for_runs, const HttpWaits& waits = {});
 
     // Throws std::runtime_error.
@@ -54,6 +54,7 @@ public:
     void vouch_until(protocol::Time until) { vouched_until_ = until; }
     void tell(std::uint64_t caller, const protocol::session::FromNode& message) { sessions_.tell(caller, message); }
     void flush() { sessions_.flush(); }
+    void show_to_probes(protocol::Status status);
     void show(protocol::Status status, std::vector<protocol::Counter> counters);
     void show(const protocol::ElectionName& job, const protocol::Frame& runs);
 

@@ -32,12 +32,13 @@ struct Overview::Seen {
 HttpServer::Answer Overview::tell(Form form, protocol::Time now, bool has_waited,
                                   const std::optional<protocol::ElectionName>& work) {
     std::unique_lock lock{mutex_};
-    if (const auto seen = seen_;
-        seen != nullptr && (now - seen->at < fresh_for || (has_waited && !question_.is_open()))) {
+    Copy& copy = form == Form::readiness ? for_probes_ : whole_;
+    if (const auto seen = copy.seen;
+        seen != nullptr && (now - seen->at < fresh_for || (has_waited && !copy.question.is_open()))) {
         lock.unlock();
         return reply(form, *seen, work);
     }
-    return question_.wait(now, lock, ask_);
+    return copy.question.wait(now, lock, [&] { ask_(form); });
 }
 
 HttpReply Overview::reply(Form form, Seen& seen, const std::optional<protocol::ElectionName>& work) const {
@@ -67,8 +68,19 @@ void Overview::show(protocol::Status status, std::vector<protocol::Counter> coun
     leader_changes_.keep_only(seen->status.elections);
     seen->leader_changes = leader_changes_;
     seen->metadata = metadata_.of(seen->status);
-    seen_ = std::move(seen);
-    question_.close();
+    for (Copy* copy : {&whole_, &for_probes_}) {
+        copy->seen = seen;
+        copy->question.close();
+    }
+}
+
+void Overview::show_to_probes(protocol::Status status, protocol::Time now) {
+    auto seen = std::make_shared<Seen>();
+    seen->status = std::move(status);
+    seen->at = now;
+    const std::lock_guard lock{mutex_};
+    for_probes_.seen = std::move(seen);
+    for_probes_.question.close();
 }
 
 void Overview::hear(const protocol::Announcement& announcement) {

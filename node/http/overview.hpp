@@ -1,5 +1,6 @@
 // What the node says of its mesh to browsers and to Prometheus. However many clients ask, the loop is asked at most
-// once a second, and the text is made on the thread of the server.
+// once a second, and the text is made on the thread of the server. Probes have a question of their own, because they
+// need only a small part of the status.
 #pragma once
 
 #include <cstdint>
@@ -26,11 +27,15 @@ namespace bellwether::node {
 class Overview {
 public:
     enum class Form : std::uint8_t { json, metrics, readiness };
+    // Makes the node call show() soon. For the readiness, show_to_probes() is enough.
+    using Ask = std::function<void(Form)>;
 
-    // `ask` makes the node call show() soon. `changes` must outlive this object.
-    Overview(const RecentChanges& changes, std::function<void()> ask,
-             protocol::Duration patience = LoopQuestion::usual_patience)
-        : changes_{changes}, ask_{std::move(ask)}, question_{patience} {}
+    // `changes` must outlive this object.
+    Overview(const RecentChanges& changes, Ask ask, protocol::Duration patience = LoopQuestion::usual_patience)
+        : changes_{changes},
+          ask_{std::move(ask)},
+          whole_{LoopQuestion{patience}},
+          for_probes_{LoopQuestion{patience}} {}
 
     // Called on a thread of the server. A request that has waited gets the status that came, however long the requests
     // before it have taken.
@@ -39,18 +44,23 @@ public:
 
     // From any thread.
     void show(protocol::Status status, std::vector<protocol::Counter> counters, protocol::Time now);
+    void show_to_probes(protocol::Status status, protocol::Time now);
     void hear(const protocol::Announcement& announcement);
 
 private:
     struct Seen;
+    struct Copy {
+        LoopQuestion question;
+        std::shared_ptr<Seen> seen{};
+    };
     [[nodiscard]] HttpReply reply(Form form, Seen& seen, const std::optional<protocol::ElectionName>& work) const;
     [[nodiscard]] std::string write(Form form, const Seen& seen) const;
 
     const RecentChanges& changes_;
-    const std::function<void()> ask_;
+    const Ask ask_;
     std::mutex mutex_;
-    std::shared_ptr<Seen> seen_;
-    LoopQuestion question_;
+    Copy whole_;
+    Copy for_probes_;  // Never older than the whole one.
     LeaderChanges leader_changes_;
     LeaderMetadata metadata_;
 };

@@ -40,6 +40,7 @@ public:
     [[nodiscard]] Status brief_status(Time now, const ElectionName& election) const {
         return machine_.brief_status(now, election);
     }
+    [[nodiscard]] Status status_for_probes(Time now) const { return machine_.status_for_probes(now); }
     [[nodiscard]] jobs::RunList runs(const ElectionName& job, jobs::Moment now) const {
         return jobs_.runs(job, status(now), now);
     }

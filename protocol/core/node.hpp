@@ -60,6 +60,7 @@ public:
     Actions& step(Time now, const Event& event);
     [[nodiscard]] Time next_deadline() const;
     [[nodiscard]] Status status(Time now, const std::optional<ElectionName>& only = {}) const;
+    [[nodiscard]] Status status_for_probes(Time now) const;
     [[nodiscard]] std::vector<Held> held() const;
     [[nodiscard]] std::vector<ElectionName> stopped_by_pauses() const;
     [[nodiscard]] std::vector<UnconfirmedOwner> unconfirmed_owners() const;

@@ -4,9 +4,12 @@
 #include <string>
 #include <utility>
 
+#include "protocol/base/shards.hpp"
 #include "protocol/core/node.hpp"
 #include "protocol/peers/voter_steps.hpp"
+#include "protocol/workers/limits.hpp"
 #include "protocol/workers/own_work.hpp"
+#include "protocol/workers/reception.hpp"
 
 namespace bellwether::protocol {
 
@@ -111,6 +114,12 @@ std::vector<ElectionStatus> status_of_some(const auto& elections, const std::set
     return some;
 }
 
+bool is_shard_of_running_set(const Election& election, const std::vector<WorkStatus>& works) {
+    const auto shard = election.has_session_for_shard() ? split_shard_name(election.name()) : std::nullopt;
+    return shard && std::ranges::any_of(
+                        works, [&](const WorkStatus& work) { return work.runs > 0 && work.name.view() == shard->set; });
+}
+
 }  // namespace
 
 // What the daemon has found, and what only this node knows of its processes. The first election stands for all.
@@ -174,6 +183,27 @@ Status Node::status(Time now, const std::optional<ElectionName>& only) const {
     add_workers(status);
     add_shard_sets(status);
     return status;
+}
+
+// Work that runs is judged by its track record. So a probe needs an election only if that is paused, or to learn why a
+// process of this host waits.
+Status Node::status_for_probes(Time now) const {
+    Status part = status(now, ElectionName{});
+    part.work = own_work_->status(now);
+    part.tells_of_work = true;
+    std::set<ElectionName> names;
+    for (const auto& [name, election] : elections_) {
+        if (host_.pause_of(name) != Paused::no) names.insert(name);
+    }
+    const bool awaits_workers = reception_ && now < reception_->opened_at() + workers_are_awaited_for;
+    const bool needs_workers = uplink_ || awaits_workers || !names.empty();
+    for (const auto& [session, name] : host_.sessions) {
+        if (!is_shard_of_running_set(elections_.at(name), part.work)) names.insert(name);
+    }
+    part.elections = status_of_some(elections_, names, now);
+    if (needs_workers) add_workers(part);
+    if (!names.empty()) add_shard_sets(part);
+    return part;
 }
 
 }  // namespace bellwether::protocol

@@ -23,6 +23,8 @@ Status StateMachine::status(Time now) const { return node_->status(now); }
 
 Status StateMachine::brief_status(Time now, const ElectionName& election) const { return node_->status(now, election); }
 
+Status StateMachine::status_for_probes(Time now) const { return node_->status_for_probes(now); }
+
 std::vector<ElectionName> StateMachine::stopped_by_pauses() const { return node_->stopped_by_pauses(); }
 
 std::vector<UnconfirmedOwner> StateMachine::unconfirmed_owners() const { return node_->unconfirmed_owners(); }

@@ -40,6 +40,8 @@ public:
     [[nodiscard]] Status status(Time now) const;
     // Only the node, its peers, this election and `default`. It is cheap however many elections there are.
     [[nodiscard]] Status brief_status(Time now, const ElectionName& election) const;
+    // Only what tells whether this host is ready, also for each service and set. Shards that run are left out.
+    [[nodiscard]] Status status_for_probes(Time now) const;
     // What it leads since the last step.
     [[nodiscard]] std::vector<Held> held() const;
     // The paused names in which this voter supports no leader, and will support none.

@@ -1,5 +1,7 @@
 // Whether a node does its part in the mesh, so that another one may be restarted. It does not depend on which node
 // leads, and a node stays ready while a minority of the hosts is down.
+//
+// Over HTTP, why_not_ready() and why_not_ready_for() get only the part of the status in Node::status_for_probes().
 #pragma once
 
 #include <string>

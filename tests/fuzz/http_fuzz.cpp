@@ -142,7 +142,7 @@ private:
         {[this](std::uint64_t caller, const node::PeerProcess&, const auto& said) { hear(caller, said); },
          [](std::uint64_t /*caller*/) {}},
         changes_,
-        [this] { api_.show(status_of_a_node(), {}); },
+        [this](node::Overview::Form /*form*/) { api_.show(status_of_a_node(), {}); },
         [this](const protocol::ElectionName& job) { api_.show(job, protocol::Frame{}); }};
     Client leader_{api_, true, "POST /lead/orders?shards=3 HTTP/1.1\r\nHost: localhost\r\n\r\n"};
 };

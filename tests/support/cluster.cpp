@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "protocol/findings/readiness.hpp"
 #include "tests/virtual/checker/overloaded.hpp"
 
 namespace bellwether::tests {
@@ -261,7 +262,22 @@ void Cluster::fail(const std::string& why) {
 
 // --- Looks ---
 
-Status Cluster::status(Id node) const { return host(node).machine.value().status(host(node).moment(now_)); }
+Status Cluster::status(Id node) const {
+    Status whole = host(node).machine.value().status(host(node).moment(now_));
+    const Status part = status_for_probes(node);
+    EXPECT_EQ(why_not_ready(part), why_not_ready(whole));
+    for (const WorkStatus& work : whole.work) {
+        EXPECT_EQ(why_not_ready_for(part, work.name), why_not_ready_for(whole, work.name));
+    }
+    for (const JobStatus& job : whole.jobs) {
+        EXPECT_EQ(why_not_ready_for(part, job.election), why_not_ready_for(whole, job.election));
+    }
+    return whole;
+}
+
+Status Cluster::status_for_probes(Id node) const {
+    return host(node).machine.value().status_for_probes(host(node).moment(now_).steady);
+}
 
 ElectionStatus Cluster::election(Id node, std::string_view name) const {
     for (const ElectionStatus& election : status(node).elections) {

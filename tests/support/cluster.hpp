@@ -151,7 +151,9 @@ public:
     // Looks.
     [[nodiscard]] bool runs(Id node) const { return host(node).machine.has_value(); }
     [[nodiscard]] bool is_voter(Id node) const { return host(node).setup.own().voter; }
+    // Also checks that the part for probes gives the same readiness.
     [[nodiscard]] protocol::Status status(Id node) const;
+    [[nodiscard]] protocol::Status status_for_probes(Id node) const;
     [[nodiscard]] protocol::ElectionStatus election(Id node, std::string_view name = "default") const;
     [[nodiscard]] const protocol::Durable& disk(Id node) const { return host(node).disk.content(); }
     [[nodiscard]] const protocol::Announcement& announcement(Id node, std::string_view name = "default") const;

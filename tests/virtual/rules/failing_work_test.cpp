@@ -124,6 +124,13 @@ private:
     std::size_t stops_ = 0;
 };
 
+TEST_F(FailingWork, AProbeLooksAtNoShardOfASetThatRuns) {
+    const Id worker = start(2).front();
+    EXPECT_EQ(why_unready(worker), "");
+    EXPECT_TRUE(mesh.status_for_probes(worker).elections.empty());
+    EXPECT_TRUE(mesh.status_for_probes(1).elections.empty());
+}
+
 TEST_F(FailingWork, ABrokenWorkerCostsItsShareOnceAndThenOneShardAfterWaitsThatDouble) {
     (void)start(3);
     (void)stops();

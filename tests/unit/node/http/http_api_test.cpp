@@ -91,7 +91,7 @@ protected:
                             lost.push_back(caller);
                         }},
                    changes,
-                   [this] { ++asked; },
+                   [this](Overview::Form /*form*/) { ++asked; },
                    [](const protocol::ElectionName& /*job*/) {},
                    waits};
 };

@@ -15,8 +15,8 @@ class AnOverview : public ::testing::Test {
 protected:
     void show() { overview.show(protocol::Status{.name = "n1"}, {}, now); }
     // 0 while it waits.
-    unsigned ask() {
-        const auto answer = overview.tell(Overview::Form::metrics, now);
+    unsigned ask(Overview::Form form = Overview::Form::metrics) {
+        const auto answer = overview.tell(form, now);
         const auto* reply = std::get_if<HttpReply>(&answer);
         return reply == nullptr ? 0 : reply->status;
     }
@@ -24,7 +24,7 @@ protected:
     Time now{1h};
     int asked = 0;
     RecentChanges changes;
-    Overview overview{changes, [this] { ++asked; }};
+    Overview overview{changes, [this](Overview::Form /*form*/) { ++asked; }};
 };
 
 TEST_F(AnOverview, AsksTheLoopAtMostOnceASecond) {
@@ -44,6 +44,16 @@ TEST_F(AnOverview, SaysThatTheLoopHangs) {
     show();
     EXPECT_EQ(ask(), 200U);
     EXPECT_EQ(asked, 1);
+}
+
+TEST_F(AnOverview, ShowsThePartForProbesToNoOtherClient) {
+    EXPECT_EQ(ask(Overview::Form::readiness), 0U);
+    overview.show_to_probes(protocol::Status{.name = "n1", .leaving = true}, now);
+    EXPECT_EQ(ask(Overview::Form::readiness), 503U);
+    EXPECT_EQ(ask(), 0U);
+    show();
+    EXPECT_EQ(ask(Overview::Form::readiness), 200U) << "the whole status is newer";
+    EXPECT_EQ(asked, 2);
 }
 
 TEST_F(AnOverview, MakesOneTextForAll) {
