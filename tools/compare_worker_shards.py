@@ -6,8 +6,10 @@
 - the longest time for which a shard rests when its worker gets SIGTERM, and when a worker joins;
 - how soon a new worker has its share, how many shards move for it, and whether any of these steps stops a shard that
   need not move;
-- the processor time of a worker and of a voter. Beside it stand that of a voter when the voters own the shards
-  themselves, and that of an etcd server with as many clients, which all campaign for each shard.
+- the processor time of a worker and of a voter. Beside it stands that of an etcd server with as many clients, which
+  all campaign for each shard. With `patient` and up to 20 workers, a voter may take no more than that server.
+
+Before that, it measures three idle voters with `cloud` beside three idle etcd servers, with the same limit.
 
 Ends with status 1 if a figure misses its limit. Needs root, for a network namespace, and a quiet host. etcd is left out
 without Debian's packages etcd-server, golang-go and golang-etcd-server-dev.
@@ -29,10 +31,11 @@ from lab.process import Failure, Process, cleaning_up
 
 CALM_S = 3  # Longer than `preempt_delay`.
 MOST_SHARDS = 256
+USUAL_WORKERS = 20
 LIMIT_OF_THE_START_S = 15
 LIMIT_BEYOND_THE_LEASE_MS = 500
 LIMIT_OF_A_GAP_MS = 1000
-LIMIT_BESIDE_OWN_SHARDS = 2
+LIMIT_BESIDE_ETCD = 1
 
 
 class Change(NamedTuple):
@@ -55,16 +58,13 @@ class Owners:
     def __init__(self, fleet: Fleet, shards: int) -> None:
         self._fleet, self._shards = fleet, shards
         self.clients: dict[str, Process] = {}  # Of the hosts that take part, the oldest first.
-        self.daemons: dict[str, Process] = {}  # Of those that are workers.
+        self.daemons: dict[str, Process] = {}
         self._all_clients: dict[str, Process] = {}
-
-    def start_on(self, host: str) -> None:
-        command = self._fleet.python_owner(host, self._shards)
-        self.clients[host] = self._all_clients[host] = self._fleet.start(f"{host}.client", command)
 
     def start_worker(self) -> str:
         name, self.daemons[name] = self._fleet.start_worker()
-        self.start_on(name)
+        command = self._fleet.python_owner(name, self._shards)
+        self.clients[name] = self._all_clients[name] = self._fleet.start(f"{name}.client", command)
         return name
 
     def changes(self, since: float = 0) -> list[Change]:
@@ -171,15 +171,16 @@ def measure_workers(stack: ExitStack, options: argparse.Namespace, report: Repor
     return voter
 
 
-def measure_own_shards(stack: ExitStack, options: argparse.Namespace) -> float:
-    fleet = Fleet(stack, options.bellwether, for_workers=False, network=options.network)
-    owners = Owners(fleet, options.shards)
+def compare_idle(stack: ExitStack, options: argparse.Namespace, report: Report) -> None:
+    servers = etcd.start_servers(Site(stack), etcd.client_urls())
+    fleet = Fleet(stack, options.bellwether, for_workers=False, network="cloud")
     for name in VOTERS:
         fleet.until_ready(name)
-    for name in VOTERS:
-        owners.start_on(name)
-    owners.until_at_rest()
-    return owners.idle_percent([list(fleet.voters.values())], options.seconds)[0]
+    time.sleep(CALM_S)
+    voter, server = percent_of_a_core([list(fleet.voters.values()), servers], options.seconds)
+    report.load("an idle voter with `cloud`", voter)
+    report.load("an idle etcd server", server)
+    report.ratio("the idle voter beside it", voter / server, LIMIT_BESIDE_ETCD)
 
 
 def measure_etcd(stack: ExitStack, options: argparse.Namespace) -> float:
@@ -200,25 +201,25 @@ def measure_etcd(stack: ExitStack, options: argparse.Namespace) -> float:
 def main() -> int:
     parser = argument_parser(__doc__)
     parser.add_argument("--shards", type=int, default=MOST_SHARDS, help=f"default: {MOST_SHARDS}")
-    parser.add_argument("--workers", type=int, default=20, help="default: 20")
+    parser.add_argument("--workers", type=int, default=USUAL_WORKERS, help=f"default: {USUAL_WORKERS}")
     parser.add_argument("--network", choices=LEASES_MS, default="cloud", help="the timing (default: cloud)")
     parser.add_argument("--rounds", type=int, default=4, help="of SIGTERM, join, kill -9 and join (default 4)")
-    parser.add_argument("--seconds", type=int, default=10, help="length of each idle time (default 10)")
+    parser.add_argument("--seconds", type=int, default=30, help="length of each idle time (default 30)")
     options = parser.parse_args()
     if min(options.rounds, options.seconds) < 1 or not 2 <= options.workers <= options.shards <= MOST_SHARDS:
         parser.error(f"rounds and seconds must be 1 or more, and 2 <= workers <= shards <= {MOST_SHARDS}")
     report = Report()
+    if etcd.is_installed():
+        with cleaning_up("compare_worker_shards", status=2) as stack:
+            compare_idle(stack, options, report)
     with cleaning_up("compare_worker_shards", status=2) as stack:
         voter = measure_workers(stack, options, report)
-    with cleaning_up("compare_worker_shards", status=2) as stack:
-        own = measure_own_shards(stack, options)
-    report.load("a voter when the voters own the shards themselves", own)
-    report.ratio("the voter with workers beside it", voter / own, LIMIT_BESIDE_OWN_SHARDS)
     if etcd.is_installed():
         with cleaning_up("compare_worker_shards", status=2) as stack:
             server = measure_etcd(stack, options)
         report.load(f"an etcd server with {options.workers} clients", server)
-        report.ratio("the voter with workers beside it", voter / server)
+        has_limit = options.network == "patient" and options.workers <= USUAL_WORKERS
+        report.ratio("the voter with workers beside it", voter / server, LIMIT_BESIDE_ETCD if has_limit else math.inf)
     else:
         print(etcd.LEFT_OUT)
     return 1 if report.misses else 0
