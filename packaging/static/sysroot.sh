@@ -70,8 +70,11 @@ build_libzmq() {
     # A cross build cannot run the programs that find these features, and would silently leave them out.
     local features=({SOCK,EVENTFD,O}_CLOEXEC SO_{KEEPALIVE,BINDTODEVICE} TCP_KEEP{CNT,IDLE,INTVL} PTHREAD_SETNAME_2)
     features=("${features[@]/#/-DZMQ_HAVE_}")
+    # With HAVE_FORK, libzmq calls getpid() around each signal between threads, in case a forked child uses a socket of
+    # its parent. Ours never do, and these calls are a quarter of all that an idle daemon makes.
     build_with_cmake zeromq3 -D{ENABLE_CURVE,WITH_LIBSODIUM,WITH_LIBSODIUM_STATIC}=ON "${features[@]/%/=1}" \
-        -D{BUILD_SHARED,BUILD_TESTS,ENABLE_CPACK,ENABLE_DRAFTS,ENABLE_WS,WITH_DOCS,WITH_LIBBSD,WITH_TLS}=OFF
+        -D{BUILD_SHARED,BUILD_TESTS,ENABLE_CPACK,ENABLE_DRAFTS,ENABLE_WS,WITH_DOCS,WITH_LIBBSD,WITH_TLS}=OFF \
+        -DHAVE_FORK=OFF
     # cppzmq links the target libzmq, which a static build does not define.
     cat >"$libraries/cmake/ZeroMQ/ZeroMQConfig.cmake" <<END
 add_library(libzmq INTERFACE IMPORTED)
