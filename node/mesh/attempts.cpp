@@ -15,7 +15,7 @@ namespace {
 constexpr std::chrono::seconds time_to_report{1};
 // While a host is off, some attempts fail at once as well: the kernel has just found that no host answers there.
 constexpr std::chrono::seconds silence_counts_for{5};
-// The status may name an old cause for so long, as when a host is switched off after its daemon has stopped.
+// During this time the status may name an old cause, as when a host is switched off after its daemon has stopped.
 constexpr std::chrono::seconds connect_is_repeated_for{3};
 
 }  // namespace
@@ -138,6 +138,7 @@ void Attempts::go_up() {
     first_way_ = (first_way_ + std::exchange(ways_tried_, 0)) % ways_.size();
     addresses_.confirm();
     pause_ = {};
+    repeat_after_.reset();
     failure_.reset();
 }
 

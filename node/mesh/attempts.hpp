@@ -1,5 +1,5 @@
 // Decides when to dial a peer, at which address and in which way, and remembers why that has failed. An attempt ends
-// with its first connection: ZeroMQ never restores one by itself. Pure: it has no clock and no socket.
+// with its first connection, even if ZeroMQ has made another one by then. Pure: it has no clock and no socket.
 //
 // In a round each address has a turn, and in its turn each way has an attempt. A pause follows each round.
 //

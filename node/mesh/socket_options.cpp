@@ -45,7 +45,7 @@ void set_connecting(zmq::socket_t& socket, const LinkWaits& waits) {
     socket.set(zmq::sockopt::heartbeat_ivl, count(waits.ping));
     socket.set(zmq::sockopt::heartbeat_timeout, count(waits.pong));
     socket.set(zmq::sockopt::heartbeat_ttl, count(2 * waits.ping));
-    // A socket has one attempt (attempts.hpp), and is closed long before this. With -1, which means never, ZeroMQ
+    // Unless a Line shortens this, its socket is closed before it dials again. With -1, which means never, ZeroMQ
     // would drop what has arrived and is not read yet when the connection breaks.
     socket.set(zmq::sockopt::reconnect_ivl, count(24h));
 }

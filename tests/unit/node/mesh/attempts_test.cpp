@@ -206,6 +206,16 @@ TEST_F(AttemptsOfAConnection, ReturnToASilentLinkThatSpeaks) {
     EXPECT_EQ(attempts.addresses().present().host, "a");
 }
 
+TEST_F(AttemptsOfAConnection, ForgetTheRefusalsBesideASilentLinkThatSpeaks) {
+    begin({"a"});
+    report(Report::shook_hands);
+    attempts.doubt(now);
+    for (int i = 0; i < 10; ++i) report(Report::not_connected);
+    attempts.hear(now, attempts.link().number, Report::delivered);
+    attempts.move_to(now, {"b"}, dialed_port);
+    EXPECT_TRUE(attempts.is_up());
+}
+
 TEST_F(AttemptsOfAConnection, AreDownWhenTheSilentLinkBreaks) {
     begin({"a"});
     report(Report::shook_hands);
