@@ -114,10 +114,11 @@ std::vector<ElectionStatus> status_of_some(const auto& elections, const std::set
     return some;
 }
 
-bool is_shard_of_running_set(const Election& election, const std::vector<WorkStatus>& works) {
+bool is_shard_of_tried_set(const Election& election, const std::vector<WorkStatus>& works) {
     const auto shard = election.has_session_for_shard() ? split_shard_name(election.name()) : std::nullopt;
-    return shard && std::ranges::any_of(
-                        works, [&](const WorkStatus& work) { return work.runs > 0 && work.name.view() == shard->set; });
+    return shard && std::ranges::any_of(works, [&](const WorkStatus& work) {
+               return (work.runs > 0 || work.standing != Standing::untried) && work.name.view() == shard->set;
+           });
 }
 
 }  // namespace
@@ -185,8 +186,8 @@ Status Node::status(Time now, const std::optional<ElectionName>& only) const {
     return status;
 }
 
-// Work that runs is judged by its track record. So a probe needs an election only if that is paused, or to learn why a
-// process of this host waits.
+// Work that runs or has been tried is judged by its track record. So a probe needs an election only if that is paused,
+// or to learn why a process of this host waits.
 Status Node::status_for_probes(Time now) const {
     Status part = status(now, ElectionName{});
     part.work = own_work_->status(now);
@@ -198,7 +199,7 @@ Status Node::status_for_probes(Time now) const {
     const bool awaits_workers = reception_ && now < reception_->opened_at() + workers_are_awaited_for;
     const bool needs_workers = uplink_ || awaits_workers || !names.empty();
     for (const auto& [session, name] : host_.sessions) {
-        if (!is_shard_of_running_set(elections_.at(name), part.work)) names.insert(name);
+        if (!is_shard_of_tried_set(elections_.at(name), part.work)) names.insert(name);
     }
     part.elections = status_of_some(elections_, names, now);
     if (needs_workers) add_workers(part);
