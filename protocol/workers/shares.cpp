@@ -172,14 +172,27 @@ private:
                           stops_work ? shards_.size() - shard : shard};
     }
 
-    void keep_cheaper(std::optional<std::size_t>& found, std::size_t shard) const {
-        if (!found || cost(shard) < cost(*found)) found = shard;
+    // A worker that has restarted gets its own shards back while they are fresh, so that all others run on.
+    [[nodiscard]] auto cost_for(std::size_t taker, std::size_t shard) const {
+        const bool returns = shards_[shard].is_fresh && shards_[shard].comes_from == workers_[taker].name;
+        return std::pair{is_at_target(shard) && !returns, cost(shard)};
+    }
+
+    // A fresh shard of the same giver goes in the place of one that has run for long. The giver stays the same, because
+    // in a rollout it is an old worker, whose shards have to move anyway.
+    [[nodiscard]] std::size_t fresh_instead_of(std::size_t shard, std::size_t taker) const {
+        if (!is_at_target(shard) || shards_[shard].is_fresh) return shard;
+        const std::vector<std::size_t>& share = shares_[shards_[shard].target];
+        const auto fresh = std::ranges::find_if(
+            share, [&](std::size_t other) { return shards_[other].is_fresh && may_go_to(taker, other); });
+        return fresh == share.end() ? shard : *fresh;
     }
 
     void find_shard_to_give(std::size_t giver, std::size_t taker, std::optional<std::size_t>& found) const {
         const bool may_stop_work = lasting_share(giver) >= shares_[taker].size() + 2;
         for (const std::size_t shard : shares_[giver]) {
-            if (may_go_to(taker, shard) && (may_stop_work || !is_at_target(shard))) keep_cheaper(found, shard);
+            if (!may_go_to(taker, shard) || (is_at_target(shard) && !may_stop_work)) continue;
+            if (!found || cost_for(taker, shard) < cost_for(taker, *found)) found = shard;
         }
     }
 
@@ -195,7 +208,7 @@ private:
                 find_shard_to_give(*giver, taker, found);
             }
             if (!found) continue;
-            allot(*found, taker);
+            allot(fresh_instead_of(*found, taker), taker);
             return true;
         }
         return false;

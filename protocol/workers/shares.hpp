@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <limits>
 #include <span>
+#include <string_view>
 #include <vector>
 
 #include "protocol/messages/messages.hpp"
@@ -31,6 +32,7 @@ struct Shareholder {
     bool may_receive{};  // A shard may move to it from another worker, unless the set fails there.
     Standing standing = Standing::works;
     bool asks{};  // For a trial.
+    std::string_view name{};
 };
 
 inline constexpr std::size_t no_shareholder = std::numeric_limits<std::size_t>::max();
@@ -42,6 +44,8 @@ struct Allotment {
     bool is_settled{};  // It has had this owner for a while.
     std::int64_t youth{};  // The shards that have rested longest have the lowest.
     bool is_trial{};  // Its target gets it for that reason.
+    bool is_fresh{};  // Its work has just started, so a move loses little.
+    std::string_view comes_from{};  // The name of the worker that had it before.
 };
 
 // Gives each shard a target, and keeps those that are still right. Of equal shareholders the first is preferred.

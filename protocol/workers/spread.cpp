@@ -11,6 +11,9 @@ namespace {
 
 constexpr Duration time_to_withdraw = 2s;  // A process that stops withdraws its bids one by one.
 constexpr Duration equal_rests = 2s;  // Voters hear of a new owner at different moments, and should plan alike.
+// 22.3
+constexpr Duration shard_is_fresh_for = 10s;
+constexpr Duration between_fresh_moves = 1min;
 
 // A plan looks at each bid of each worker. So a large one rests for a moment, and then takes in several heartbeats.
 constexpr std::size_t bids_per_ms_of_rest = 512;
@@ -142,7 +145,8 @@ std::vector<Shareholder> Spread::shareholders(const Ranking& workers, Time now, 
                        .is_trusted = !entry->is_new || has_come(entry->came + demanded_age_, now),
                        .may_receive = !entry->lacks_links && has_come(receives_from, now),
                        .standing = entry->said.standing,
-                       .asks = entry->said.asks});
+                       .asks = entry->said.asks,
+                       .name = entry->said.name});
     }
     const bool is_any_trusted = std::ranges::any_of(all, is_reliable);
     for (Shareholder& worker : all) {
@@ -177,16 +181,30 @@ std::vector<Allotment> Spread::allotments(const Ranking& workers, Time now, Dura
             shard = {.owner = owner,
                      .owned_since = now,
                      .target = is_on_its_way ? shard.target : owner,
-                     .advice = {.is_trial = is_on_its_way && shard.advice.is_trial}};
+                     .advice = {.is_trial = is_on_its_way && shard.advice.is_trial},
+                     .moved_fresh_at = shard.moved_fresh_at,
+                     .owner_name = owner == Incarnation{} ? "" : workers[all[number].owner].second->said.name,
+                     .comes_from = shard.owner == Incarnation{} ? shard.comes_from : shard.owner_name};
         }
         all[number].is_trial = shard.advice.is_trial;
+        all[number].comes_from = shard.comes_from;
         if (const auto target = places.find(shard.target); target != places.end()) all[number].target = target->second;
         all[number].is_settled = owner != Incarnation{} && has_come(shard.owned_since + delay, now);
         oldest = std::min(oldest, shard.owned_since);
     }
-    for (std::size_t number = 0; number < all.size(); ++number)
+    for (std::size_t number = 0; number < all.size(); ++number) {
         all[number].youth = (shards_[number].owned_since - oldest) / equal_rests;
+        // After the start of a set or of this voter, all shards look new, and none goes before the others.
+        all[number].is_fresh = all[number].youth > 0 && is_fresh(shards_[number], now);
+    }
     return all;
+}
+
+// 22.3. Each move makes a shard new again, so without a limit a rollout would stop the same shard at each step.
+bool Spread::is_fresh(const Shard& shard, Time now) {
+    const bool has_just_moved =
+        shard.moved_fresh_at <= shard.owned_since && now < shard.moved_fresh_at + between_fresh_moves;
+    return now < shard.owned_since + shard_is_fresh_for && !has_just_moved;
 }
 
 void Spread::advise(Time now, Duration delay, bool can_vote) {
@@ -215,6 +233,7 @@ void Spread::advise(Time now, Duration delay, bool can_vote) {
         shard.advice.life = shard.target;
         shard.advice.priority = bid.eligible == Eligible::yes ? bid.priority : Priority{};
         shard.advice.owner = shard.owner;
+        if (owner != no_shareholder && allotted[number].is_fresh && !shard.advice.is_trial) shard.moved_fresh_at = now;
     }
     hold_back_advice(now, workers, allotted, can_vote);
 }

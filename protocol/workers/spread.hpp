@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <string>
 #include <vector>
 
 #include "protocol/workers/crash_loop.hpp"
@@ -22,6 +23,7 @@ struct Bidder {
     Duration lease{};
     Standing standing = Standing::works;  // A worker of 0.5.0 does not say.
     bool asks{};
+    std::string name{};
     friend bool operator==(const Bidder&, const Bidder&) = default;
 };
 
@@ -71,6 +73,9 @@ private:
         Incarnation target{};
         ShardAdvice advice{};
         Time advised_at = never;  // While it is free.
+        Time moved_fresh_at = long_ago;  // When it was last told to move while it was fresh.
+        std::string owner_name{};
+        std::string comes_from{};  // The name of the owner before.
     };
     using Ranking = std::vector<std::pair<Incarnation, Entry*>>;  // Of equal shares, the first gets the next shard.
 
@@ -78,6 +83,7 @@ private:
     [[nodiscard]] Ranking ranking();
     [[nodiscard]] std::vector<Shareholder> shareholders(const Ranking& workers, Time now, Duration delay);
     [[nodiscard]] std::vector<Allotment> allotments(const Ranking& workers, Time now, Duration delay);
+    [[nodiscard]] static bool is_fresh(const Shard& shard, Time now);
     void advise(Time now, Duration delay, bool can_vote);
     void hold_back_advice(Time now, const Ranking& workers, const std::vector<Allotment>& allotted, bool can_vote);
     static void promise_trials(const Ranking& workers);

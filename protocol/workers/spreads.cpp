@@ -34,6 +34,7 @@ Bidders bidders_in(const WorkerHeartbeat& message) {
             shards_left -= count;
             Bidder bidder{std::vector<Bid>(count), message.links.size(), room, message.started,
                           message.heartbeat.lease};
+            bidder.name = message.name;
             place = bidders.emplace(set, std::move(bidder)).first;
         }
         return place->second.bids.size() == count ? &place->second : nullptr;
