@@ -15,7 +15,9 @@ function hosts(all) {
 
 // What the answer of /mesh says of each.
 function hostsOf({ status, forecast, unix_ms: now }, shards) {
-  const isHeard = ({ heard_ago_ms: ago }) => ago !== null && ago < status.lease_ms;
+  const isHeard = ({ heard_ago_ms: ago, silent }) => ago !== null && ago < status.lease_ms && !silent;
+  // For a lease, the other hosts still say that they hear a host that has died.
+  const isInDoubt = ({ heard_ago_ms: ago, silent }) => silent && ago !== null && ago < status.lease_ms;
   const self = {
     ...status,
     name: status.node,
@@ -25,8 +27,9 @@ function hostsOf({ status, forecast, unix_ms: now }, shards) {
   };
   const all = [self, ...status.peers].sort((a, b) => b.priority - a.priority);
   return all.map((host) => {
-    const missed = all.filter(({ name, voter }) => voter && name !== host.name && !host.hears.includes(name))
-      .map(({ name }) => name);
+    const missed = all.filter(({ name, voter }) => voter && name !== host.name)
+      .filter((other) => !host.hears.includes(other.name) || isInDoubt(other))
+      .map(({ name }) => (host.hears.includes(name) ? `perhaps ${name}` : name));
     const successions = forecast.if_it_fails[host.name] ?? [];
     const state = stateOf(host, status, isHeard(host), now, shards);
     return {
@@ -55,13 +58,15 @@ function workersOf({ status, forecast }, shards) {
   const serving = leading.map(({ name, leads }) => ({ name, leads: leads.filter((each) => !shards.has(each)) }))
     .filter(({ leads }) => leads.length > 0);
   const troubled = new Set(obstacles.filter(({ fault }) => fault !== 'old_key').flatMap(({ workers }) => workers));
-  const trouble = troubled.size === 0 ? '' : `, ${troubled.size} with an obstacle`;
+  const silent = named.filter(({ silent_for_ms: span }) => span > 0).length;
+  const trouble = (silent === 0 ? '' : `, ${silent} silent`) +
+    (troubled.size === 0 ? '' : `, ${troubled.size} with an obstacle`);
   const work = serving.length > 3 ? [`${joined(serving.map(({ name }) => name))} lead`] :
     serving.map(({ name, leads }) => `${name} leads ${joined(leads)}`);
   const successions = leading.flatMap(({ name }) => forecast.if_it_fails[name] ?? []);
   return [{
     name: 'workers',
-    isWell: missing.length === 0 && troubled.size === 0,
+    isWell: missing.length === 0 && trouble === '',
     state: [limit === 0 ? 'not served here' : `${count} of at most ${limit}${trouble}`, ...work].join('; '),
     hears: missing.join('; ') || (count === 0 ? '' : 'the voters that serve them'),
     failure: failureOf(successions, status, shards),
@@ -89,6 +94,7 @@ function eachWorkerOf({ status }, shards) {
     const own = named.find((each) => each.name === name) ?? { leads: [], misses: [] };
     const faults = obstacles.filter(({ fault, workers }) => fault in faultWords && workers.includes(name))
       .map((obstacle) => faultWords[obstacle.fault](obstacle));
+    if (own.silent_for_ms > 0) faults.unshift('silent');
     if (own.misses.length > 0) faults.push(`misses ${joined(own.misses)}`);
     return { name, faults, work: own.leads.length === 0 ? '' : joined(labelsOf(own.leads, shards)) };
   });

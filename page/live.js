@@ -40,11 +40,11 @@ function drawingOf(mesh) {
       `survives the failure of any ${failures === 1 ? noun : amount(failures, noun)}`;
   const paused = [...new Set(status.pauses.map(({ name }) => name))];
   const leaders = leadersOf(singles.filter(isWanted), sets, labelsOf(without, shards), elections.length, paused);
-  const worst = mesh.causes.find(({ severity }) => severity !== 'info');
+  const worst = mesh.causes.find(({ severity, code }) => severity !== 'info' || code === 'host_silent');
   const opening = worst ? `${leaders}. ` : sinceOf(elections);
   return {
     isLive: true,
-    verdict: { critical: 'bad', warning: 'risk' }[worst?.severity] ?? 'good',
+    verdict: !worst ? 'good' : worst.severity === 'critical' ? 'bad' : 'risk',
     title: worst ? headlineOf(worst.sentence) : leaders,
     text: opening + (!status.worker ? `The mesh ${status.cluster} ${forecast}.` :
       `This host is a worker of the mesh ${status.cluster}.${ownWorkOf(status)} ` +

@@ -142,6 +142,16 @@ bool ConnectionLimiter::shut(int fd, const std::string& ends) {
     return !ends.empty() && ends_of(fd) == ends && end(fd);
 }
 
+// The kernel is asked only about a connection that the monitor has not reported yet, or that has ended.
+bool ConnectionLimiter::is_open(int fd, const std::string& ends) {
+    const std::lock_guard lock{mutex_};
+    const auto has_it = [&](const Listener& listener) {
+        const auto found = listener.connections.find(fd);
+        return found != listener.connections.end() && found->second.ends == ends;
+    };
+    return !ends.empty() && (std::ranges::any_of(listeners_, has_it) || ends_of(fd) == ends);
+}
+
 void ConnectionLimiter::keep(int fd, const std::string& ends, bool is_kept) {
     const std::lock_guard lock{mutex_};
     for (Listener& listener : listeners_) {

@@ -75,6 +75,8 @@ public:
     // Closes a connection without counting it. `ends` is from ends_of(). Returns whether it was still open.
     [[nodiscard]] bool shut(int fd, const std::string& ends);
 
+    [[nodiscard]] bool is_open(int fd, const std::string& ends);
+
     // Sets whether a connection is safe from being replaced by a new one, as it is after credit() or admits().
     void keep(int fd, const std::string& ends, bool is_kept);
 

@@ -24,11 +24,9 @@ constexpr protocol::Duration least_between_reminders = 1min;
 constexpr protocol::Duration most_between_reminders = 1h;
 
 bool has_connection(const protocol::Status& status, const PeerStatus& peer) {
-    if (!peer.heard_ago || peer.leaving || peer.other_mesh) return false;
+    if (!peer.heard_ago || peer.is_silent || peer.leaving || peer.other_mesh) return false;
     // A node follows a leader as soon as it hears that one, which is a moment before their link is up.
     if (*peer.heard_ago < 2 * status.heartbeat) return true;
-    // A link lasts for a lease, but an operator wants to know of a silence before a long lease ends.
-    if (*peer.heard_ago > std::max<protocol::Duration>(3s, 10 * status.heartbeat)) return false;
     return status.voter || status.is_worker ? peer.link_up : status.hears(peer);  // No node hears an observer.
 }
 

@@ -27,6 +27,7 @@ namespace {
 // The lower half of a route is the routing id, as on the vote port.
 constexpr std::uint64_t route_of_a_worker = std::uint64_t{1} << 32U;
 
+constexpr Duration closing_is_checked_every = 200ms;
 constexpr Duration silence_is_checked_every = 1s;
 constexpr Duration refused_key_is_told_for = std::chrono::minutes{1};  // A worker tries again sooner.
 
@@ -96,6 +97,7 @@ void WorkerPort::watch_with(Poller& poller) {
 
 bool WorkerPort::receive(Time now) {
     if (!socket_) return false;
+    look_for_closed(now);
     look_for_silence(now);
     if (rests_until_ != protocol::never) {
         if (now < rests_until_) return false;
@@ -231,6 +233,15 @@ void WorkerPort::wake() {
     if (rests_until_ == protocol::never) return;
     rests_until_ = protocol::never;
     poller_->watch(socket_->reader().readiness());
+}
+
+// A ROUTER does not tell which of its connections has closed.
+void WorkerPort::look_for_closed(Time now) {
+    if (now < next_look_for_closed_) return;
+    next_look_for_closed_ = now + closing_is_checked_every;
+    for (const protocol::Incarnation life : connections_->take_closed()) {
+        inbox_.add({.peer = protocol::worker_id, .life = life});
+    }
 }
 
 // The loop comes here with every heartbeat of this node, so this needs no alarm.

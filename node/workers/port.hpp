@@ -77,6 +77,7 @@ private:
     void send_frame(std::uint32_t id, std::span<const std::byte> frame);
     void rest(protocol::Time now);
     void wake();
+    void look_for_closed(protocol::Time now);
     void look_for_silence(protocol::Time now);
 
     Refusals refusals_{
@@ -100,6 +101,7 @@ private:
     std::string lack_of_descriptors_;
     protocol::Time rests_until_ = protocol::never;  // If set, the poller does not watch the socket.
     protocol::Time alert_until_ = protocol::long_ago;  // No rest until then.
+    protocol::Time next_look_for_closed_ = protocol::long_ago;
     protocol::Time next_look_ = protocol::long_ago;
     std::uint64_t keys_refused_ = 0;  // At the last look.
     protocol::Time key_refused_at_ = protocol::long_ago;

@@ -47,6 +47,16 @@ void PortConnections::note_admission(std::uint32_t id, bool is_admitted) {
     limiter_.keep(connection.fd, connection.ends, true);
 }
 
+std::vector<protocol::Incarnation> PortConnections::take_closed() {
+    std::vector<protocol::Incarnation> closed;
+    for (const auto& [life, id] : kept_) {
+        const PortConnection& connection = connections_.at(id);
+        if (!limiter_.is_open(connection.fd, connection.ends)) closed.push_back(life);
+    }
+    for (const protocol::Incarnation life : closed) kept_.erase(life);
+    return closed;
+}
+
 std::size_t PortConnections::drop_silent(std::size_t looks) {
     std::size_t closed = 0;
     for (auto each = connections_.begin(); each != connections_.end();) {

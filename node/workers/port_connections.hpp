@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <vector>
 
 #include <zmq.hpp>
 
@@ -46,6 +47,9 @@ public:
 
     // The core has answered a heartbeat of this known connection.
     void note_admission(std::uint32_t id, bool is_admitted);
+
+    // The admitted lives whose latest connection has closed since the last call.
+    [[nodiscard]] std::vector<protocol::Incarnation> take_closed();
 
     // Closes and forgets those that have sent nothing during so many calls, and returns how many were still open. It
     // counts calls and not time, so that a pause of this daemon closes none.

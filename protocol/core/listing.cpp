@@ -88,8 +88,8 @@ std::vector<const Life*> workers_called(const Host& host, std::string_view name)
         const bool is_called = name.starts_with(life.name) && (name == life.name || name == with_suffix(life.name, id));
         if (is_called) called.push_back(&life);
     }
-    const auto leaves = [](const Life* life) { return life->peer.last.leaving; };
-    if (!std::ranges::all_of(called, leaves)) std::erase_if(called, leaves);
+    const auto is_away = [](const Life* life) { return life->peer.last.leaving || life->is_silent; };
+    if (!std::ranges::all_of(called, is_away)) std::erase_if(called, is_away);
     return called;
 }
 
@@ -118,6 +118,8 @@ std::vector<ListedWorker> Node::workers(Time now) const {
         for (const NodeId voter : voters) {
             if (!life.reaches(voter)) listed.misses.push_back(host_.name_of(voter));
         }
+        if (life.is_missed()) listed.silent_for = now - life.peer.received_at;
+        listed.lease_left = std::max(life.peer.heard_until, now) - now;
         list_work_of(life, listed);
         all.push_back(std::move(listed));
     }
@@ -140,6 +142,8 @@ std::vector<std::byte> encode_workers(std::uint64_t id, const std::vector<Listed
         map.field("draining", worker.draining);
         map.field("unfit", worker.unfit);
         map.field("leaving", worker.leaving);
+        map.field("silent_for_ms", static_cast<std::uint64_t>(worker.silent_for / 1ms));
+        map.field("lease_left_ms", static_cast<std::uint64_t>(worker.lease_left / 1ms));
         map.list("misses", worker.misses);
         map.list("leads", worker.leads);
         map.maps("obstacles", worker.obstacles, [](MapWriter& entry, const WorkerObstacle& obstacle) {

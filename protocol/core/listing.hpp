@@ -32,6 +32,8 @@ struct ListedWorker {
     std::vector<WorkerObstacle> obstacles{};  // Without their lists of workers.
     std::vector<ElectionName> services{};  // For which it has a process that may lead. Without shards.
     std::uint64_t unix_s{};  // Its time of day; 0: not known.
+    Duration silent_for{};  // Since its last heartbeat; 0 unless it is silent.
+    Duration lease_left{};  // Until this voter gives it up, if no heartbeat comes.
 };
 
 // Adds the obstacle of a wrong clock, by the time of day of this voter.
@@ -39,7 +41,8 @@ void compare_clocks(std::vector<ListedWorker>& workers, std::uint64_t unix_s);
 // Replaces `names` and `services`, and adds the obstacles that are new.
 void add_listing(WorkersStatus& status, const std::vector<ListedWorker>& workers);
 
-// The lives that go by this name, which may have a suffix. One that leaves counts only if no other one does.
+// The lives that go by this name, which may have a suffix. One that leaves or is silent counts only if no other one
+// does.
 [[nodiscard]] std::vector<const Life*> workers_called(const Host& host, std::string_view name);
 
 // {type: "workers", id, workers: [...]}: docs/control.md lists the fields.

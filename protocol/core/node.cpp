@@ -89,7 +89,7 @@ Actions& Node::step(Time now, const Event& event) {
     host_.actions.clear();
     if (agenda_.leads_any()) gauge_.lead(host_.now, std::max(host_.now, now), host_.interval());
     wake(now, event);
-    if (reception_) forget_silent_workers(now);
+    if (reception_) check_clock_for_workers(now);
     if (host_.has_stood_still(now)) {
         host_.awake_since = now;
     }
@@ -118,6 +118,8 @@ Actions& Node::step(Time now, const Event& event) {
 
 void Node::on(const LinkDown& down) {
     host_.liveness.disconnect(down.peer, host_.last_sent());
+    host_.liveness.note_closed(host_.now, down.peer);
+    if (reception_) reception_->note_closed(host_.now, down.life);
     if (down.is_refused) host_.recovery.be_refused(down.peer, host_.now);
 }
 

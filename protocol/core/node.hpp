@@ -166,7 +166,7 @@ private:
     [[nodiscard]] Election* election_for_worker(const ElectionName& name, bool is_wanted);
     [[nodiscard]] bool is_leap(Term term);
     void on_vote_request_of_worker(const VoteRequest& request, Route route);
-    void forget_silent_workers(Time now);
+    void check_clock_for_workers(Time now);
     void answer_workers();
 
     // node_uplink.cpp

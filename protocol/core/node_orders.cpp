@@ -65,6 +65,7 @@ std::variant<const Life*, Answer> worker_named_by(const Host& host, const Comman
 std::string obstacle_of_worker(const Life& life, const ElectionName& election) {
     const Heartbeat& last = life.peer.last;
     const ElectionView* view = life.peer.is_last_believed() ? find_view(last, election) : nullptr;
+    if (life.is_silent && !last.leaving) return " is silent: it is down or cut off";
     if (view != nullptr && (view->eligible == Eligible::yes || view->stands == Stands::leading)) return "";
     if (last.leaving) return " is shutting down";
     if (last.draining) return " is drained";

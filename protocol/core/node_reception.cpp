@@ -69,8 +69,8 @@ void Node::hear_worker(const WorkerHeartbeat& message, Route route) {
                       .need = host_.setup.max_workers,
                       .worker = message.name});
     }
-    const std::set<ElectionName> news = reception_->hear(host_.now, completed ? *completed : message, route,
-                                                         is_believed, host_.now + host_.params().lease);
+    const std::set<ElectionName> news =
+        reception_->hear(host_.now, completed ? *completed : message, route, is_believed, host_.params());
     const Life& life = *reception_->find(heartbeat.incarnation);
     std::vector<ElectionName> repeated;
     std::ranges::set_difference(life.concerns, news, std::back_inserter(repeated));
@@ -167,12 +167,13 @@ void Node::on_vote_request_of_worker(const VoteRequest& request, Route route) {
 }
 
 // At the beginning of a step, before the elections compare their promises with the clock.
-void Node::forget_silent_workers(Time now) {
+void Node::check_clock_for_workers(Time now) {
     for (const Life& life : reception_->expire(now)) {
         host_.decide(
             {.rule = Rule::worker_gone, .peer = worker_id, .worker = life.name, .has_left = life.peer.last.leaving});
         for (const ElectionName& name : life.concerns) (void)find(name);
     }
+    for (const ElectionName& name : reception_->note_silences(now)) (void)find(name);
 }
 
 // 21.3: the voter's heartbeat, with an ack for this one life.

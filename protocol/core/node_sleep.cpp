@@ -6,13 +6,25 @@
 #include <utility>
 
 #include "protocol/core/node.hpp"
+#include "protocol/workers/reception.hpp"
 
 namespace bellwether::protocol {
 
 namespace {
 
+constexpr Duration shortest_stall = shortest_silence / 4;
+
+// 2.9. A node that has not run could not hear the others, so that time is no silence of theirs.
+void excuse_stall(Host& host, Duration late) {
+    if (late < shortest_stall) return;
+    host.liveness.excuse_silence(host.now, late);
+    if (host.reception != nullptr) host.reception->excuse_silence(late);
+}
+
 // Nothing changes by it that any other election goes by. (A vote lengthens a promise, which only moves deadlines.)
 bool is_for_one_election(const Event& event) {
+    // The closed connection of a worker only moves the moment at which that worker is silent.
+    if (const auto* down = std::get_if<LinkDown>(&event)) return down->life != Incarnation{};
     return std::holds_alternative<Received>(event) || std::holds_alternative<Hidden>(event) ||
            std::holds_alternative<Listened>(event) || std::holds_alternative<SessionEvent>(event) ||
            std::holds_alternative<Deadline>(event);
@@ -44,6 +56,7 @@ Election* Node::find(const ElectionName& name) {
 
 // At the beginning of a step.
 void Node::wake(Time now, const Event& event) {
+    if (now >= host_.now + shortest_stall) excuse_stall(host_, now - std::max(host_.now, next_deadline()));
     // Unless it has a new floor or list, a write matters only to the elections that wait for one.
     const bool is_write_of_votes =
         std::holds_alternative<Stored>(event) && floor_write_ == 0 && new_state_write_ == 0 && !coming_list_;

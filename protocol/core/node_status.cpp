@@ -72,6 +72,7 @@ PeerStatus status_of_peer(const Host& host, const Peer& peer, Time now) {
     for (const Ack& ack : peer.last.acks) {
         seen.hears.push_back(ack.peer);
     }
+    seen.is_silent = host.is_silent(id);
     seen.is_unlisted = member == nullptr;
     seen.voter_list = peer.last.voters;
     seen.report = peer.last.report;

@@ -129,10 +129,9 @@ std::size_t Node::sessions_without_shards() const {
     return static_cast<std::size_t>(std::ranges::count_if(host_.sessions, is_plain));
 }
 
-// A waiting worker only has to keep its links, which last for almost D. But only the answers bring it news.
 Duration Node::interval_of_worker() const {
     if (uplink_->is_busy) return host_.interval();
-    return std::min(host_.shortest_lease() / 2, std::max<Duration>(1s, 4 * host_.params().heartbeat));
+    return interval_of_waiting_worker(host_.params().heartbeat, host_.shortest_lease());
 }
 
 // Voters advise by the links of a worker, so they hear of a change soon. A voter that has left the list may still

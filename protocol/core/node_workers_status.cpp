@@ -26,7 +26,7 @@ public:
         if (is_new) {
             const Life* heard = host_.reception == nullptr ? nullptr : host_.reception->find(life);
             const bool is_taken = std::ranges::count(host_.setup.members, name, &Member::name) > 0;
-            const bool is_second = !names_.insert(name).second;
+            const bool is_second = is_replaced(heard) || !names_.insert(name).second;
             workers_.named.push_back({.id = next_id(),
                                       .name = is_taken || is_second ? with_suffix(name, life) : name,
                                       .version = heard == nullptr ? "" : heard->peer.last.version,
@@ -38,6 +38,14 @@ public:
     NodeId id_of(const Life& life) { return entry(life.peer.last.incarnation, life.name).id; }
 
 private:
+    // A worker that is back after a crash keeps its plain name, and its silent last life gets the suffix.
+    [[nodiscard]] bool is_replaced(const Life* life) const {
+        const auto replaces = [&](const auto& other) {
+            return !other.second.is_silent && other.second.name == life->name;
+        };
+        return life != nullptr && life->is_silent && std::ranges::any_of(host_.reception->lives(), replaces);
+    }
+
     [[nodiscard]] std::vector<NodeId> unreached_by(const Life* life) const {
         std::vector<NodeId> voters = host_.listed_voters();
         std::erase_if(voters, [&](NodeId voter) { return life == nullptr || life->reaches(voter); });
@@ -210,6 +218,7 @@ void Node::add_workers(Status& status) const {
         status.workers.count += life.peer.last.leaving ? 0U : 1U;
         std::vector<NodeId> missed = voters_missed_by(life, host_, status.now);
         if (!missed.empty()) roll.entry(id, life.name).misses = std::move(missed);
+        if (life.is_missed()) roll.entry(id, life.name).silent_for = status.now - life.peer.received_at;
         if (life.peer.is_last_believed()) note_processes(life, status, roll);
     }
     for (ShardSet& set : status.shard_sets) set.demanded_age = reception_->demanded_age(set.name.view());

@@ -68,7 +68,7 @@ bool Election::awaits_better_host() const {
     const Session* first = takes_sessions() ? sessions_.front() : nullptr;
     if (first == nullptr || host_.now >= first->patient_until) return false;
     return std::ranges::any_of(host_.possible_leaders(), [&](NodeId voter) {
-        if (voter == host_.self.node || !host_.is_linked(voter)) return false;
+        if (voter == host_.self.node || !host_.is_linked(voter) || host_.is_silent(voter)) return false;
         const Heartbeat& last = host_.liveness.find(voter)->last;
         const OtherNode* node = others_.find(voter);
         const bool has_process =

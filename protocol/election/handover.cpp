@@ -93,6 +93,9 @@ void Election::transfer(NodeId target, Duration hold, Requester requester) {
                              : "; for " + text(hold) + " no node preempts it, nor the one that follows if it fails"));
     } else if (runs_job()) {
         answer(context(), requester, false, "job_runs", job_text());
+    } else if (host_.is_linked(target) && host_.is_silent(target)) {
+        answer(context(), requester, false, "not_eligible",
+               host_.name_of(target) + " is silent: it is down or cut off");
     } else if (!others_.is_able(host_, target)) {
         answer(context(), requester, false, "not_eligible",
                (host_.means_workers(target) ? "that worker" : host_.name_of(target)) +

@@ -107,8 +107,8 @@ void Election::drive_leading(Leader& leader) {
 // The node that preempts this leader: the best-ranked eligible linked one, if its priority is strictly higher, and no
 // other.
 NodeId Election::challenger() const {
-    const NodeId best = others_.best_heir(host_);
-    if (!settings_.preempt || best == nobody) {
+    const NodeId best = others_.first_in_line(host_);
+    if (!settings_.preempt || best == nobody || host_.is_silent(best)) {
         return nobody;
     }
     const Priority theirs = others_.find(best)->view.priority;

@@ -18,7 +18,9 @@ bool has_made_room(const Heartbeat& news, const ElectionView& view, const Electi
 }
 
 // Workers count as eligible only while a voter that is heard says so.
-bool is_within_reach(const Host& host, NodeId node) { return host.means_workers(node) || host.is_linked(node); }
+bool is_within_reach(const Host& host, NodeId node) {
+    return host.means_workers(node) || (host.is_linked(node) && !host.is_silent(node));
+}
 
 }  // namespace
 
@@ -132,7 +134,9 @@ std::vector<std::pair<Eligible, Rank>> Others::candidates(const Host& host, bool
     return candidates;
 }
 
-bool Others::is_able(const Host& host, NodeId heir) const {
+bool Others::is_able(const Host& host, NodeId heir) const { return is_in_line(host, heir) && !host.is_silent(heir); }
+
+bool Others::is_in_line(const Host& host, NodeId heir) const {
     const OtherNode* node = find(heir);
     if (host.means_workers(heir)) return node != nullptr && node->view.eligible == Eligible::yes;
     return node != nullptr && node->view.eligible == Eligible::yes && heir != host.self.node && host.is_linked(heir) &&
@@ -147,6 +151,14 @@ NodeId Others::best_heir(const Host& host, const std::vector<NodeId>& except) co
         }
     }
     return best.node;
+}
+
+NodeId Others::first_in_line(const Host& host) const {
+    Rank first{};
+    for (const auto& [id, node] : nodes_) {
+        if (is_in_line(host, id)) first = std::max(first, Rank{node.view.priority, id});
+    }
+    return first.node;
 }
 
 NodeId Others::best_heir_without_wait(const Host& host) const {

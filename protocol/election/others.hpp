@@ -69,6 +69,8 @@ public:
     // It could take the lead now.
     [[nodiscard]] bool is_able(const Host& host, NodeId heir) const;
     [[nodiscard]] NodeId best_heir(const Host& host, const std::vector<NodeId>& except = {}) const;
+    // The same, but a silent node keeps its place, so that its outage lets no other node preempt.
+    [[nodiscard]] NodeId first_in_line(const Host& host) const;
     // The best of the nodes that need not wait, or else of those without a pause, or else of all.
     [[nodiscard]] NodeId best_heir_without_wait(const Host& host) const;
     // Whether it acked a heartbeat that was sent `preempt_delay` after the link came up and the node became eligible.
@@ -82,6 +84,7 @@ public:
     [[nodiscard]] Time end_of_waits(Time now) const;  // The first one after now.
 
 private:
+    [[nodiscard]] bool is_in_line(const Host& host, NodeId heir) const;  // It is able, or only silent.
     void lengthen(const Context& context, NodeId heir, Wait& wait) const;
 
     Duration preempt_delay_;

@@ -24,14 +24,14 @@ Incarnation Adviser::named_worker() const {
     if (!host.serves_workers() || !host.votes() || !facts_.takes_sessions) return {};
     const Reception::Queue& queue = host.reception->queue(context_.election);
     const auto named = std::ranges::find(queue, named_.life, &Applicant::life);
-    return named != queue.end() && named->eligible == Eligible::yes ? named_.life : Incarnation{};
+    return named != queue.end() && named->is_heard && named->eligible == Eligible::yes ? named_.life : Incarnation{};
 }
 
 void Adviser::note_ready_worker(Eligible own) {
     const Host& host = context_.host;
     const auto could_take_over = [&](const Applicant& worker) {
-        return facts_.takes_sessions && host.serves_workers() && worker.eligible == Eligible::yes && !worker.stands &&
-               !is_bound_to(worker.life);
+        return facts_.takes_sessions && host.serves_workers() && worker.is_heard && worker.eligible == Eligible::yes &&
+               !worker.stands && !is_bound_to(worker.life);
     };
     const Reception::Queue& queue = host.reception->queue(context_.election);
     const auto best = std::ranges::find_if(queue, could_take_over);
@@ -68,7 +68,7 @@ Incarnation Adviser::worker_to_advise(const Own& own) const {
     if (!is_free() || host.now < own.heir_wait_until || keeps_workers_from_shard(own.eligible)) return {};
     if (best.life == Incarnation{}) {
         const auto first = std::ranges::find(queue, false, &Applicant::is_for_shard);
-        if (first == queue.end()) return {};
+        if (first == queue.end() || !first->is_heard) return {};
         best = {.life = first->life, .priority = first->eligible == Eligible::yes ? first->priority : Priority{}};
     }
     const Rank of_worker{best.priority, worker_id};
@@ -117,6 +117,7 @@ std::uint32_t hold_ms_for_worker(const WorkerRemarks& said, const NamedWorker& n
 Priority best_ready_priority(const Host& host, const Others& others, bool is_leading) {
     Priority ready{};
     for (const auto& [id, node] : others.all()) {
+        if (host.is_silent(id)) continue;
         // A voter that does not support this worker may count it among those that wait.
         const bool may_mean_self = host.is_worker() && is_leading && node.view.supports != host.self;
         const Priority theirs = node.view.remarks.workers.ready;
@@ -130,6 +131,7 @@ Priority best_ready_priority(const Host& host, const Others& others, bool is_lea
 // 21.8. The voters may hear different workers, and so differ. Then the first one that gives advice decides.
 bool is_advised_to_campaign(const Host& host, const Others& others) {
     for (const NodeId voter : host.listed_voters()) {
+        if (host.is_silent(voter)) continue;
         const Incarnation advised =
             others.shows_free(host, voter) ? others.find(voter)->view.remarks.workers.advised : Incarnation{};
         if (advised != Incarnation{}) return advised == host.self.incarnation;

@@ -79,6 +79,7 @@ inline constexpr auto finding_kinds = std::to_array<FindingKind>({
     {"voter_lacks_workers",  Severity::warning,  "Misconfigured"},
     {"worker_key_refused",   Severity::warning,  "Misconfigured"},
 
+    {"host_silent",          Severity::info,     ""},
     {"lease_tight",          Severity::info,     ""},
     {"paused",               Severity::info,     ""},
     {"preemption_waits",     Severity::info,     ""},

@@ -57,6 +57,7 @@ Findings worst_first(Findings found) {
 // A worker sees too little to judge the mesh, and hundreds of them should not repeat what the voters report.
 void look_at_worker(Findings& found, const Status& status) {
     look_at_safety(found, status);
+    look_at_silence(found, status);
     look_at_pauses(found, status);
     look_at_leaders(found, status);
     look_at_links_of_worker(found, status);
@@ -137,6 +138,7 @@ Findings findings(const Status& status, const std::vector<const Status*>& others
         return worst_first(std::move(found));
     }
     look_at_safety(found, status);
+    look_at_silence(found, status);
     look_at_pauses(found, status);
     look_at_own_name(found, status);
     look_at_shard_names(found, status);

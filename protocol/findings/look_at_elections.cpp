@@ -9,6 +9,7 @@
 #include "protocol/findings/looks.hpp"
 #include "protocol/findings/mesh_forecast.hpp"
 #include "protocol/status/sets.hpp"
+#include "protocol/status/silence.hpp"
 #include "protocol/status/workers.hpp"
 
 namespace bellwether::protocol {
@@ -218,7 +219,7 @@ void look_at_leaders(Findings& found, const Status& status) {
 
 // Elections that only one node may lead. If the majority is at risk, other findings say why.
 void look_at_successors(Findings& found, const Status& status) {
-    const auto forecast = forecast_of(status);
+    const auto forecast = silent_hosts(status).empty() ? forecast_of(status) : forecast_of(without_silences(status));
     if (!forecast) return;
     // Scheduled jobs, paused work, work whose candidates come and go, and work that must not spread.
     std::set<std::string> exempt;

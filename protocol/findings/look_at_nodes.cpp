@@ -179,6 +179,7 @@ void look_at_peer(Findings& found, const Status& status, const PeerStatus& peer)
     if (const auto unheard = unheard_by(status, peer); peer.same_membership && !is_starting && !unheard.empty()) {
         add_to(found, {"link_down", peer.name + " does not hear " + joined(unheard),
                        "`bellwether status` on " + peer.name + " says what is wrong with the connection"});
+        found.back().host = peer.name;
     }
     look_at_settings(found, status, peer);
     if (peer.draining) found.push_back(drained_node(peer.name, /*stays=*/false));

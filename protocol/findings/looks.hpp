@@ -48,6 +48,9 @@ void look_at_voters(Findings& found, const Status& status);
 void look_at_peers(Findings& found, const Status& status);
 void look_at_self(Findings& found, const Status& status);
 
+// look_at_silence.cpp: voters and workers that are silent while their lease runs.
+void look_at_silence(Findings& found, const Status& status);
+
 // look_at_hosts.cpp: what the daemons report of their hosts.
 void look_at_own_host(Findings& found, const Status& status);
 void look_at_other_hosts(Findings& found, const Status& status);

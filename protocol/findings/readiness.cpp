@@ -5,6 +5,7 @@
 
 #include "protocol/base/shards.hpp"
 #include "protocol/base/wording.hpp"
+#include "protocol/status/silence.hpp"
 #include "protocol/status/workers.hpp"
 
 namespace bellwether::protocol {
@@ -43,6 +44,7 @@ std::string why_it_withholds(const Status& status, NodeId voter) {
 std::string why_peer_is_not_ready(const Status& status, const PeerStatus& peer) {
     if (!status.hears(peer)) return status.name + " does not hear it";
     if (peer.leaving) return "it is shutting down";
+    if (peer.is_silent) return "it has been silent for " + text(*peer.heard_ago);
     if (!peer.votes) return "it does not vote yet";
     if (!peer.same_membership || peer.other_mesh) return "it has another list of voters";
     if (!status.can_vote_for(peer.id, peer.id)) return "its disk cannot store a vote in time";
@@ -113,10 +115,12 @@ std::vector<std::string> what_is_missing(const Status& status) {
     for (const PeerStatus& peer : status.peers) {
         if (peer.voter) add_voter(peer.name, why_peer_is_not_ready(status, peer));
     }
+    const SilentHosts silent = silent_hosts(status);
     std::vector<ElectionName> stopped;
     for (const ElectionStatus& election : status.elections) {
         const bool is_taken = !election.set.empty() && election.shards == 0;
-        const bool runs = election.leader != nobody && !election.keeps_failing && !is_taken;
+        const bool runs =
+            election.leader != nobody && !silent.contains(election.leader) && !election.keeps_failing && !is_taken;
         if (election.required && !election.is_paused && !runs) stopped.push_back(election.name);
     }
     for (const ElectionGroup& work : status.grouped(stopped)) {

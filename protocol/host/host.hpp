@@ -109,6 +109,7 @@ public:
         return until > now + std::min(params().lease, std::max<Duration>(1500ms, setup.session_timeout / 2));
     }
     [[nodiscard]] bool is_linked(NodeId node) const { return node == self.node || liveness.is_linked(node, now); }
+    [[nodiscard]] bool is_silent(NodeId node) const { return liveness.is_silent(node, now); }
     [[nodiscard]] bool votes() const;
     [[nodiscard]] bool cannot_win() const { return doubt == Doubt::confirmed; }
     // What the others go by, if this node is so eligible by its own rules.

@@ -64,7 +64,8 @@ auto self_of(const Heartbeat& heartbeat) {
 
 bool Liveness::is_as_before(Time now, const Heartbeat& heartbeat) const {
     const Peer& peer = peers_.at(heartbeat.sender);
-    return now < peer.heard_until && peer.is_last_believed() && self_of(heartbeat) == self_of(peer.last);
+    return now < peer.heard_until && !peer.is_silent(now) && peer.is_last_believed() &&
+           self_of(heartbeat) == self_of(peer.last);
 }
 
 bool Liveness::hear(Time now, const Heartbeat& heartbeat, bool believed, bool repeats_list) {
@@ -78,9 +79,10 @@ bool Liveness::hear(Time now, const Heartbeat& heartbeat, bool believed, bool re
     if (repeats_list) list.swap(peer.last.elections);
     peer.last = heartbeat;
     if (repeats_list) list.swap(peer.last.elections);
-    const bool was_silent = now >= peer.received_at + params_.lease;
-    peer.disbelieved_since = believed ? never : std::min(now, was_silent ? never : peer.disbelieved_since);
+    const bool was_away = now >= peer.received_at + params_.lease;
+    peer.disbelieved_since = believed ? never : std::min(now, was_away ? never : peer.disbelieved_since);
     peer.received_at = now;
+    peer.silent_from = now + silent_after(interval_of(peer));
     if (const Ack* ack = ack_for(self_, heartbeat); believed && ack != nullptr) {
         if (ack->heard > peer.echoed) {
             peer.echoed = ack->heard;
@@ -112,6 +114,28 @@ void Liveness::disconnect(NodeId node, Sent last_sent) {
     if (place != peers_.end()) {
         place->second.broken_at = last_sent;
     }
+}
+
+// A worker hears a voter only in the answers to its own heartbeats.
+Duration Liveness::interval_of(const Peer& peer) const {
+    return self_.node == worker_id ? interval_of_waiting_worker(params_.heartbeat, peer.last.lease) : params_.heartbeat;
+}
+
+void Liveness::note_closed(Time now, NodeId node) {
+    if (const auto place = peers_.find(node); place != peers_.end()) {
+        place->second.silent_from = std::min(place->second.silent_from, now + shortest_silence);
+    }
+}
+
+void Liveness::excuse_silence(Time since, Duration span) {
+    for (auto& [id, peer] : peers_) {
+        if (!peer.is_silent(since)) peer.silent_from += span;
+    }
+}
+
+bool Liveness::is_silent(NodeId node, Time now) const {
+    const Peer* peer = find(node);
+    return peer != nullptr && peer->is_silent(now);
 }
 
 Time Liveness::promised_until(Instance instance) const {
@@ -171,6 +195,7 @@ Time Liveness::next_deadline(Time now) const {
     for (const auto& [id, peer] : peers_) {
         consider(link_until(peer));
         consider(peer.heard_until);
+        if (peer.silent_from < peer.heard_until) consider(peer.silent_from);
         for (const auto& promise : peer.earlier_promises) {
             consider(promise.until);
         }

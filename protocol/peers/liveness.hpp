@@ -16,6 +16,15 @@
 
 namespace bellwether::protocol {
 
+// 2.9: a host is silent when it has missed three heartbeats or its connection has closed, but not within a second.
+inline constexpr Duration shortest_silence = 1s;
+[[nodiscard]] inline Duration silent_after(Duration interval) { return std::max(shortest_silence, 3 * interval); }
+
+// 21.2. A waiting worker only has to keep its links, which last for almost D. But only the answers bring it news.
+[[nodiscard]] inline Duration interval_of_waiting_worker(Duration heartbeat, Duration lease) {
+    return std::min(lease / 2, std::max<Duration>(1s, 4 * heartbeat));
+}
+
 // What a node knows of one voter.
 struct Peer {
     Heartbeat last{};  // The newest of the newest incarnation; incarnation 0: never heard.
@@ -39,6 +48,9 @@ struct Peer {
     Time received_at = long_ago;  // `last`, believed or not.
     Time disbelieved_since = never;  // Since then it is heard, with another list or of another mesh.
 
+    Time silent_from = long_ago;  // Unless it is heard before (2.9).
+
+    [[nodiscard]] bool is_silent(Time now) const { return now >= silent_from; }
     [[nodiscard]] Instance instance() const { return {last.sender, last.incarnation}; }
     [[nodiscard]] bool is_last_believed() const { return heard == last.sent; }
 };
@@ -78,6 +90,12 @@ public:
     // A monitor saw the connection break: no link until an echo of something sent after that.
     void disconnect(NodeId node, Sent last_sent);
 
+    // 2.9. The peer is silent soon, unless it connects again.
+    void note_closed(Time now, NodeId node);
+    // 2.9. This node has not run for that span after `since`, so it could not hear its peers.
+    void excuse_silence(Time since, Duration span);
+    [[nodiscard]] bool is_silent(NodeId node, Time now) const;  // False for an id that is no peer.
+
     // Up to when this node supports the instance; long_ago if it never promised.
     [[nodiscard]] Time promised_until(Instance instance) const;
     [[nodiscard]] bool hears(Instance instance, Time now) const { return now < promised_until(instance); }
@@ -98,10 +116,12 @@ public:
     // What hearing this peer promises it: the shorter of its D and the own one.
     [[nodiscard]] Duration promise_to(const Peer& peer) const { return std::min(longest_promise_, peer.last.lease); }
 
-    // The earliest end of a link or promise after `now`.
+    // The first moment after `now` at which a link or a promise ends, or a peer falls silent.
     [[nodiscard]] Time next_deadline(Time now) const;
 
 private:
+    [[nodiscard]] Duration interval_of(const Peer& peer) const;
+
     Instance self_;
     Params params_;
     Duration longest_promise_;  // No node counts on an observer: it hears a leader for as long as that one's D.

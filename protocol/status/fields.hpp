@@ -151,6 +151,7 @@ void status_fields(auto& map, MaybeConst<PeerStatus> auto& peer) {
     map.field("unix_s", peer.unix_s);
     map.word("link_fault", peer.link_fault, LinkFault::other_mode);
     map.field("unlisted", peer.is_unlisted);
+    map.field("silent", peer.is_silent);
     if (map.has_workers()) map.field("serves_workers", peer.serves_workers);
 }
 
@@ -237,6 +238,7 @@ void status_fields(auto& map, MaybeConst<WorkerStatus> auto& worker) {
     map.field("awaited", worker.is_awaited);
     map.nodes("unreached", worker.unreached);
     map.field("unheard", worker.is_unheard);
+    map.time("silent_for_ms", worker.silent_for, 1ms);
 }
 
 void status_fields(auto& map, MaybeConst<WorkerObstacle> auto& obstacle) {

@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 
+#include "protocol/status/silence.hpp"
 #include "protocol/status/workers.hpp"
 
 namespace bellwether::protocol {
@@ -31,7 +32,9 @@ std::vector<KnownVoter> voters_of(const Status& status) {
         const bool heard = status.hears(peer);
         if (heard) self.hears.push_back(peer.id);
         if (!peer.voter) continue;
-        voters.push_back({.id = peer.id, .votes = will_vote(peer), .is_known = heard, .hears = peer.hears});
+        const bool is_missed = heard && peer.is_silent;  // The others still ack it, which shows nothing.
+        voters.push_back(
+            {.id = peer.id, .votes = will_vote(peer) && !is_missed, .is_known = heard, .hears = peer.hears});
     }
     if (status.voter) voters.push_back(std::move(self));
     for (KnownVoter& voter : voters) std::sort(voter.hears.begin(), voter.hears.end());
@@ -96,6 +99,7 @@ public:
 private:
     // A worker has no vote of its own. One that this node does not hear is taken to reach each voter that serves them.
     [[nodiscard]] std::vector<NodeId> reached_by(const WorkerStatus& worker) const {
+        if (worker.silent_for > Duration{}) return {};
         std::vector<NodeId> reached = serving_voters(status_);
         std::erase_if(reached, [&](NodeId voter) {
             const bool is_missed = std::ranges::count(worker.misses, voter) > 0 ||
@@ -196,6 +200,7 @@ std::size_t survivable_failures(const Status& status, const Mesh& mesh, const st
 Forecast forecast(const Status& status) {
     const Mesh links{status, Mesh::Need::hearing};
     const Mesh mesh{status, Mesh::Need::votes};
+    const SilentHosts silent = silent_hosts(status);
     Forecast forecast;
     const auto add_death = [&](const KnownVoter& dead, bool is_voter) {
         Death death{.voter = dead.id};
@@ -203,7 +208,10 @@ Forecast forecast(const Status& status) {
                                        [&](const KnownVoter& voter) { return mesh.can_lead_without(voter.id, dead); });
         for (const ElectionStatus& election : status.elections) {
             const bool may_change = is_voter || election.leader == dead.id;
-            death.leaders.push_back(may_change ? leader_without(dead, status, election, links, mesh) : election.leader);
+            const NodeId next = may_change ? leader_without(dead, status, election, links, mesh) : election.leader;
+            // The work of a silent leader needs a successor, but the death of another host is not why it moves.
+            const bool moves_anyway = next != nobody && election.leader != dead.id && silent.contains(election.leader);
+            death.leaders.push_back(moves_anyway ? election.leader : next);
             death.has_quorum |= death.leaders.back() != nobody;
         }
         forecast.deaths.push_back(std::move(death));

@@ -25,8 +25,8 @@ struct Forecast {
     std::size_t survivable_failures{};
 };
 
-// Counts what holds at this moment: a node that is drained, has priority 0 or no session does not lead, and links that
-// are down stay down.
+// Counts what holds at this moment: a node that is drained, has priority 0 or no session does not lead, links that
+// are down stay down, and a silent host stays away.
 [[nodiscard]] Forecast forecast(const Status& status);
 
 }  // namespace bellwether::protocol

@@ -127,6 +127,7 @@ struct PeerStatus {
     LinkFault link_fault{};
     bool is_unlisted{};  // The file of this node lacks it.
     bool serves_workers{};
+    bool is_silent{};  // Its heartbeats are missing (2.9), though its lease may still run.
 
     // By its last heartbeat, it hears that node.
     [[nodiscard]] bool acknowledges(NodeId node) const;
@@ -205,6 +206,7 @@ struct WorkerStatus {
     bool is_awaited{};  // Another voter supports it, and this one, which has just started, does not yet (21.12).
     std::vector<NodeId> unreached{};  // The voters to which it has no link at this moment, if this node hears it.
     bool is_unheard{};  // It leads by the word of other voters, and has not reached this one for a while.
+    Duration silent_for{};  // Since its last heartbeat; 0 unless it is silent (2.9).
 };
 
 // What is wrong with a worker, or keeps it from work.
@@ -239,7 +241,7 @@ struct ServiceWorkers {
 struct WorkersStatus {
     std::size_t limit{};  // So many this node serves; 0: none.
     std::size_t count{};  // That it hears.
-    std::vector<WorkerStatus> named{};  // Those that another member refers to, miss a voter or are awaited.
+    std::vector<WorkerStatus> named{};  // Those that another member refers to, miss a voter, are awaited or silent.
     std::uint64_t turned_away{};  // Heartbeats of workers for which it had no room.
     std::vector<NodeId> full_voters{};  // On a worker: those that have no room for it.
     // Since the start of this voter:

@@ -32,6 +32,7 @@ struct Received {
 struct LinkDown {
     NodeId peer{};
     bool is_refused{};  // The peer runs, in a mesh that does not know the key of this node.
+    Incarnation life{};  // If the peer is a worker: the life that has used this connection.
 };
 
 // Every write up to and including this one is on disk.

@@ -23,6 +23,14 @@ bool fails_on(const Life& life, const ElectionView& view) {
            });
 }
 
+bool stands_in(const ElectionView& view) { return view.stands != Stands::none; }
+
+// 21.2. A worker of 0.5.0, which tells no time of day, waits for half a lease however long that is.
+Duration interval_of(const Life& life, const Params& params) {
+    if (life.stands) return params.heartbeat;
+    return life.unix_s == 0 ? params.lease / 2 : interval_of_waiting_worker(params.heartbeat, params.lease);
+}
+
 }  // namespace
 
 bool Life::reaches(NodeId voter) const { return std::ranges::find(links, voter) != links.end(); }
@@ -54,8 +62,10 @@ std::optional<WorkerHeartbeat> Reception::complete(const WorkerHeartbeat& messag
 }
 
 std::set<ElectionName> Reception::hear(Time now, const WorkerHeartbeat& message, Route route, bool is_believed,
-                                       Time promise_until) {
+                                       const Params& params) {
     Life& life = lives_[message.heartbeat.incarnation];
+    std::set<ElectionName> news;
+    if (life.is_silent) set_silent(life, false, news);
     Peer& peer = life.peer;
     const bool is_short = message.list_since != Sent{};
     const bool was_believed = peer.is_last_believed();
@@ -67,7 +77,9 @@ std::set<ElectionName> Reception::hear(Time now, const WorkerHeartbeat& message,
     if (is_short) std::swap(peer.last.elections, list);
     if (!is_short) life.metadata = message.metadata;
     if (!is_short) life.works = message.works;
+    if (!is_short) life.stands = std::ranges::any_of(peer.last.elections, stands_in);
     life.unix_s = message.unix_s;
+    expect_by(life, now + silent_after(interval_of(life, params)));
     if (life.name.empty() || life.links != message.links) life.links_since = now;
     life.links = message.links;
     life.route = route;
@@ -79,10 +91,9 @@ std::set<ElectionName> Reception::hear(Time now, const WorkerHeartbeat& message,
     }
     if (is_believed) {
         peer.heard = peer.last.sent;
-        promise(life, promise_until);
+        promise(life, now + params.lease);
     }
 
-    std::set<ElectionName> news;
     if (is_short) return news;
     const auto note = [&](const ElectionView& view) { news.insert(view.name); };
     const std::vector<ElectionView> nothing;
@@ -118,11 +129,47 @@ void Reception::promise(Life& life, Time until) {
     promises_.emplace(life.peer.heard_until, id);
 }
 
+void Reception::expect_by(Life& life, Time silent_from) {
+    const Incarnation id = life.peer.last.incarnation;
+    silences_.erase({life.peer.silent_from, id});
+    life.peer.silent_from = silent_from;
+    silences_.emplace(silent_from, id);
+}
+
+void Reception::note_closed(Time now, Incarnation life) {
+    const auto place = lives_.find(life);
+    if (place == lives_.end() || place->second.is_silent) return;
+    expect_by(place->second, std::min(place->second.peer.silent_from, now + shortest_silence));
+}
+
+void Reception::excuse_silence(Duration span) {
+    for (auto& [id, life] : lives_) {
+        if (!life.is_silent) expect_by(life, life.peer.silent_from + span);
+    }
+}
+
+std::set<ElectionName> Reception::note_silences(Time now) {
+    std::set<ElectionName> changed;
+    while (first_silence() <= now) {
+        set_silent(lives_.at(silences_.begin()->second), true, changed);
+        silences_.erase(silences_.begin());
+    }
+    return changed;
+}
+
+void Reception::set_silent(Life& life, bool is_silent, std::set<ElectionName>& changed) {
+    const Applications before = applications_of(life);
+    life.is_silent = is_silent;
+    requeue(before, applications_of(life), changed);
+    spreads.set_silent(life.peer.last.incarnation, is_silent);
+}
+
 std::vector<Life> Reception::expire(Time now) {
     std::vector<Life> gone;
     while (first_promise_ends() <= now) {
         Life life = std::move(lives_.extract(promises_.begin()->second).mapped());
         promises_.erase(promises_.begin());
+        silences_.erase({life.peer.silent_from, life.peer.last.incarnation});
         requeue(applications_of(life), {}, life.concerns);
         spreads.forget(life.peer.last.incarnation, life.peer.last.leaving ? never : life.peer.received_at);
         life.peer.last.leaving ? lost.note_stop(life.name, now)
@@ -135,22 +182,22 @@ std::vector<Life> Reception::expire(Time now) {
 // One for each election for which this life is a candidate, with its place there.
 Reception::Applications Reception::applications_of(const Life& life) {
     const Heartbeat& last = life.peer.last;
-    const auto stands = [](const ElectionView& view) { return view.stands != Stands::none; };
-    const auto taken = static_cast<std::size_t>(std::ranges::count_if(last.elections, stands));
+    const auto taken = static_cast<std::size_t>(std::ranges::count_if(last.elections, stands_in));
     Applications all;
     for (const ElectionView& view : last.elections) {
         if (view.eligible == Eligible::no || !life.peer.is_last_believed()) continue;
-        Applicant place{.eligible = view.eligible,
+        Applicant place{.is_heard = !life.is_silent,
+                        .eligible = view.eligible,
                         .priority = view.priority,
                         .started = life.started,
                         .life = last.incarnation,
-                        .stands = stands(view),
+                        .stands = stands_in(view),
                         .is_for_shard = view.remarks.shards != 0};
         if (fails_on(life, view)) place.priority = Priority{1};  // 25.4: it preempts no host.
         if (!place.is_for_shard) {
             place.has_lasted = !last.quarantine;
             place.links = life.links.size();
-            place.room = max_elections - taken + (stands(view) ? 1U : 0U);
+            place.room = max_elections - taken + (stands_in(view) ? 1U : 0U);
         }
         all.emplace_back(view.name, place);
     }

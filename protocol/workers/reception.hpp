@@ -38,13 +38,18 @@ struct Life {
     Route route{};
     // The elections that hear each of its heartbeats: it stands in them, or the voter is bound to it there.
     std::set<ElectionName> concerns{};
+    bool stands{};  // In any election.
+    bool is_silent{};  // 2.9
 
+    // For people: a worker that has stopped cleanly is silent, too, but is not missed.
+    [[nodiscard]] bool is_missed() const { return is_silent && (stands || !peer.last.leaving); }
     [[nodiscard]] bool reaches(NodeId voter) const;
     [[nodiscard]] const std::vector<std::uint8_t>* metadata_of(std::uint32_t version) const;  // Null if it has none.
 };
 
-// 21.8: the larger goes first. All of it is the worker's own word, so voters that hear the same choose the same.
+// 21.8: the larger goes first. Voters that hear the same choose the same.
 struct Applicant {
+    bool is_heard{};  // It is not silent. All the rest is the worker's own word.
     Eligible eligible{};
     Priority priority{};
     bool has_lasted{};  // It has not just started, as one in a crash loop has.
@@ -69,17 +74,24 @@ public:
     // and so changes no queue. Nothing if this voter lacks what it leaves out.
     [[nodiscard]] std::optional<WorkerHeartbeat> complete(const WorkerHeartbeat& message) const;
     // Takes a heartbeat that is newer than the last one of its life; a short one only if it is a believed repetition.
-    // If it is believed, the voter supports the life until `promise_until`. Returns the elections for which it has
-    // news.
+    // If it is believed, the voter supports the life for a lease. Returns the elections for which it has news.
     [[nodiscard]] std::set<ElectionName> hear(Time now, const WorkerHeartbeat& message, Route route, bool is_believed,
-                                              Time promise_until);
+                                              const Params& params);
     // The voter has granted this life a vote.
     void hear_request(Incarnation life, const ElectionName& election, Time promise_until);
     void note_concern(Incarnation life, const ElectionName& election, bool is_concerned);
 
+    // 2.9, as `Liveness` has it for nodes.
+    void note_closed(Time now, Incarnation life);
+    void excuse_silence(Duration span);
+    // Marks the lives that have fallen silent by now, and returns the elections for which they wait.
+    [[nodiscard]] std::set<ElectionName> note_silences(Time now);
+
     // 21.4: nothing else removes a life. Returns those whose promise has ended.
     [[nodiscard]] std::vector<Life> expire(Time now);
-    [[nodiscard]] Time next_deadline() const { return std::min(first_promise_ends(), spreads.due()); }
+    [[nodiscard]] Time next_deadline() const {
+        return std::min({first_promise_ends(), first_silence(), spreads.due()});
+    }
 
     // Best first; empty if no worker is a candidate there.
     using Queue = std::set<Applicant, std::greater<>>;
@@ -108,6 +120,9 @@ public:
 private:
     void promise(Life& life, Time until);
     [[nodiscard]] Time first_promise_ends() const { return promises_.empty() ? never : promises_.begin()->first; }
+    void expect_by(Life& life, Time silent_from);
+    void set_silent(Life& life, bool is_silent, std::set<ElectionName>& changed);
+    [[nodiscard]] Time first_silence() const { return silences_.empty() ? never : silences_.begin()->first; }
     using Applications = std::vector<std::pair<ElectionName, Applicant>>;
     [[nodiscard]] static Applications applications_of(const Life& life);
     void requeue(const Applications& before, const Applications& now, std::set<ElectionName>& changed);
@@ -115,6 +130,7 @@ private:
     Time opened_at_;
     std::map<Incarnation, Life> lives_;
     std::set<std::pair<Time, Incarnation>> promises_;  // One for each life.
+    std::set<std::pair<Time, Incarnation>> silences_;  // One for each life that is not silent yet.
     std::map<ElectionName, Queue> queues_;
     std::vector<Owed> owed_;
 

@@ -54,7 +54,8 @@ private:
             }
             const std::size_t owner = shards_[shard].owner;
             if (failures_[shard] == 1 && stays(shard) && owner != last) has_own_failure_[last] = true;
-            if (stays(shard) && !has_failed(shard) && !fails(owner)) has_sound_work_[owner] = true;
+            if (stays(shard) && !has_failed(shard) && !fails(owner) && !workers_[owner].is_silent)
+                has_sound_work_[owner] = true;
             is_any_work_sound_ |= shards_[shard].is_trial && !has_failed(shard);  // It is between two owners.
         }
         is_any_work_sound_ |= std::ranges::count(has_sound_work_, true) > 0;
@@ -63,6 +64,7 @@ private:
     // Only workers with the best one get a shard that is free. One that has failed waits for a worker that shows, by
     // another shard, that the set works there: an idle worker could not tell that only this shard is at fault (25.5).
     [[nodiscard]] Claim claim(std::size_t worker, std::size_t shard) const {
+        if (workers_[worker].is_silent) return {};
         const Bid& said = bid(worker, shard);
         const bool is_failed = has_failed(shard);
         if (said.eligible == Eligible::no || (is_failed && is_any_work_sound_ && !has_sound_work_[worker])) return {};
@@ -97,7 +99,7 @@ private:
 
     // 25.4. Its failure would say nothing of the worker, unless the shard has just worked elsewhere.
     [[nodiscard]] bool may_try(std::size_t worker, std::size_t shard) const {
-        if (!workers_[worker].asks) return false;
+        if (!workers_[worker].asks || workers_[worker].is_silent) return false;
         if (!stays(shard)) return !has_failed(shard) && bid(worker, shard).eligible == Eligible::yes;
         return workers_[shards_[shard].owner].standing == Standing::works && may_move(worker, shard);
     }

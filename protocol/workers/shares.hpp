@@ -33,6 +33,7 @@ struct Shareholder {
     Standing standing = Standing::works;
     bool asks{};  // For a trial.
     std::string_view name{};
+    bool is_silent{};  // It keeps its shards, and gets no more.
 };
 
 inline constexpr std::size_t no_shareholder = std::numeric_limits<std::size_t>::max();

@@ -68,6 +68,11 @@ void Spread::forget(Incarnation life, Time failed) {
     due_ = long_ago;
 }
 
+void Spread::set_silent(Incarnation life, bool is_silent) {
+    bidders_.at(life).is_silent = is_silent;
+    due_ = long_ago;
+}
+
 ShardAdvice Spread::advice(std::size_t shard) const {
     return shard < shards_.size() ? shards_[shard].advice : ShardAdvice{};
 }
@@ -146,10 +151,15 @@ std::vector<Shareholder> Spread::shareholders(const Ranking& workers, Time now, 
                        .may_receive = !entry->lacks_links && has_come(receives_from, now),
                        .standing = entry->said.standing,
                        .asks = entry->said.asks,
-                       .name = entry->said.name});
+                       .name = entry->said.name,
+                       .is_silent = entry->is_silent});
     }
     const bool is_any_trusted = std::ranges::any_of(all, is_reliable);
+    // 22.9. The shards of a silent worker may be free soon, and then they even out the shares without a stop.
+    const bool is_any_owner_silent = std::ranges::any_of(
+        workers, [](const auto& worker) { return worker.second->is_silent && stands_in_any(worker.second->said); });
     for (Shareholder& worker : all) {
+        if (worker.is_silent || is_any_owner_silent) worker.may_receive = false;
         worker.may_receive = worker.may_receive && (worker.is_trusted || !is_any_trusted);
     }
     return all;

@@ -1,5 +1,5 @@
 // A voter's plan for one set of shards: which workers bid for it, and which of them should have each shard. It goes by
-// the workers' own word alone, and no safety rule depends on it. docs/internals/rules.md, "Shards on workers".
+// what it hears of the workers, and no safety rule depends on it. docs/internals/rules.md, "Shards on workers".
 #pragma once
 
 #include <algorithm>
@@ -42,6 +42,7 @@ public:
     void hear(Time now, Incarnation life, Bidder bidder);
     // `failed`: when it was heard last; never if it has left by plan.
     void forget(Incarnation life, Time failed);
+    void set_silent(Incarnation life, bool is_silent);
 
     // Returns the shards whose advice has changed. `delay` is the `preempt_delay` of the set. `can_vote` says that
     // a majority grants votes now, so that advice can be followed.
@@ -66,6 +67,7 @@ private:
         Time fails_since = never;  // By its own word.
         bool tries_again{};  // It has bid for a shard that had just failed there.
         bool is_owed_trial{};
+        bool is_silent{};
     };
     struct Shard {
         Incarnation owner{};

@@ -103,6 +103,13 @@ void Spreads::forget(Incarnation life, Time failed) {
     due_ = long_ago;
 }
 
+void Spreads::set_silent(Incarnation life, bool is_silent) {
+    const auto sets = sets_of_.find(life);
+    if (sets == sets_of_.end()) return;
+    for (const std::string& set : sets->second) sets_.at(set).set_silent(life, is_silent);
+    due_ = long_ago;
+}
+
 // Null if there are more sets than elections.
 Spread* Spreads::find_or_create(const std::string& set) {
     if (sets_.size() >= max_elections && !sets_.contains(set)) {

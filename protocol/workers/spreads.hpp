@@ -18,6 +18,7 @@ public:
     void hear(Time now, const WorkerHeartbeat& message);
     // `failed` is as for one set.
     void forget(Incarnation life, Time failed);
+    void set_silent(Incarnation life, bool is_silent);
 
     // Makes the plans that are due. Returns the shards whose advice has changed.
     struct News {

@@ -224,11 +224,13 @@ void Cluster::finish_write(Host& host, std::uint64_t life) {
 
 void Cluster::end_process(Host& host) {
     invariants_.died(now_, host.instance());
+    const LinkDown closed{.peer = host.id(),
+                          .life = host.setup.is_worker() ? host.instance().incarnation : Incarnation{}};
     host.die();
-    if (host.setup.is_worker()) return;  // A voter is not told that the connection of a worker broke.
     for (auto& [id, other] : hosts_) {
-        if (other.machine && !network_.is_cut({host.id(), {id}, Channel::heartbeats})) {
-            plan(other, now_ + 200us, LinkDown{host.id()});
+        if (host.setup.is_worker() && other.setup.is_worker()) continue;
+        if (other.machine && !network_.is_cut({host.address(), {id}, Channel::heartbeats})) {
+            plan(other, now_ + 200us, closed);
         }
     }
 }

@@ -124,9 +124,10 @@ void Inspector::describe(Canon& out, const Liveness& liveness, bool is_new) {
 }
 
 void Inspector::describe(Canon& out, const Peer& peer, NodeId self, bool is_new) {
-    // The last two are told to people only, and so is `round_trip` with the fixed campaign timeout of the explorer.
+    // `received_at` and `disbelieved_since` are told to people only, and so is `round_trip` with the fixed campaign
+    // timeout of the explorer.
     const auto& [last, heard_until, old_until, heard, earlier_promises, ceiling, echoed, round_trip, broken_at,
-                 link_was_up, link_up_since, received_at, disbelieved_since] = peer;
+                 link_was_up, link_up_since, received_at, disbelieved_since, silent_from] = peer;
     // Of the last heartbeat nothing else is looked at again: its views are kept by the elections, its acks in `echoed`,
     // and the files stay as they are. Its acks of other nodes only delay a step of the list (14.13).
     out.add(last.membership.generation);
@@ -140,6 +141,7 @@ void Inspector::describe(Canon& out, const Peer& peer, NodeId self, bool is_new)
     out.add(last.leaving);
     out.until(heard_until);
     out.until(old_until);
+    out.until(out.is_past(heard_until) ? long_ago : silent_from);
     out.sent(last.sender, heard);
     for (const Peer::Promise& promise : earlier_promises) {
         if (out.is_past(promise.until)) continue;

@@ -8,17 +8,18 @@ namespace bellwether::protocol {
 
 using explore::Canon;
 
-// The promises and the queues follow from the lives, and no answer is owed between steps. No term comes near the
+// Promises, silences and queues follow from the lives, and no answer is owed between steps. No term comes near the
 // bound, no process has shards, and the rest is for people.
 void Inspector::describe(Canon& out, const Reception& reception, const Host& host) {
-    const auto& [term_bound, term_bound_since, lost, spreads, list_age, turned_away, opened_at, lives, promises, queues,
-                 owed] = reception;
+    const auto& [term_bound, term_bound_since, lost, spreads, list_age, turned_away, opened_at, lives, promises,
+                 silences, queues, owed] = reception;
     describe(out, list_age, host.self.node);
     out.add(lives.size());
     for (const auto& [id, life] : lives) {
         // The name, the start and the route go with the life, and no process has metadata or is a shard. The times are
-        // for people, as `lost` is.
-        const auto& [peer, name, started, links, links_since, came, works, unix_s, metadata, route, concerns] = life;
+        // for people, as `lost` is. The last two follow from the peer.
+        const auto& [peer, name, started, links, links_since, came, works, unix_s, metadata, route, concerns, stands,
+                     is_silent] = life;
         describe(out, peer, host.self.node, false);
         describe_lists(out, peer, list_age, host.self);
         out.add(links);

@@ -236,12 +236,12 @@ TEST(LongLease, ALongerOneNeverBearsAShorterOutage) {
     EXPECT_EQ(stop_margin(15s) - kill_margin(15s), 3200ms);
 }
 
-TEST(LongLease, AHandOverThatWaitsForASilentSuccessorDoesNotDelayTheStop) {
+TEST(LongLease, AHandOverThatWaitsForADeafSuccessorDoesNotDelayTheStop) {
     WorkerMesh mesh{{.params = patient_timing}};
     const SessionId work = mesh.campaign(3);
     (void)mesh.campaign(2);
     mesh.elapse_until(acts(work), 20s);
-    mesh.isolate(3);
+    for (const Id voter : {Id{1}, Id{2}}) mesh.cut_one_way(3, voter);
     mesh.elapse(11s);
     const std::uint64_t order = mesh.stepdown(3);
     mesh.elapse(2s);

@@ -170,6 +170,7 @@ struct Plan {
     bool service_has_priorities = false;  // Else a worker that leads it has no better.
     std::optional<TrueTime> keeps_lease_from{};  // A worker leads the service from then to the end.
     std::optional<TrueTime> shards_rest_from{};  // The shares of workers are even from then, and no shard moves.
+    std::optional<TrueTime> work_goes_on_from{};  // From then on no election is without a leader for 2 s (L18).
     std::vector<Fault> faults;  // Sorted by time.
     // From then on the wires are good, and what must come to pass is asked.
     protocol::Expectation expectation;

@@ -114,6 +114,7 @@ Plan plan_variation(const Options& options) {
     plan.sayings.clear();
     plan.keeps_lease_from.reset();
     plan.shards_rest_from.reset();
+    plan.work_goes_on_from.reset();
     plan.expects_at_once = false;
     plan.expectation = {.since = plan.end + 1s};
     Variation{plan, dice}.vary();

@@ -273,6 +273,8 @@ void StoryReader::expect(StoryLine& line) {
         plan_.keeps_lease_from = since;
     } else if (line.takes("shards_rest")) {
         plan_.shards_rest_from = since;
+    } else if (line.takes("work_goes_on")) {
+        plan_.work_goes_on_from = since;
     } else {
         expect_leader(line, since);
     }

@@ -89,7 +89,7 @@ World::World(const Plan& plan, Teller teller)
     invariants_.restarts_hear_no_past = !remembers_;
     limit_messages();
     calendar_.plan(plan.expectation.since, {.what = Entry::What::quiet});
-    for (const auto& from : {plan.keeps_lease_from, plan.shards_rest_from}) {
+    for (const auto& from : {plan.keeps_lease_from, plan.shards_rest_from, plan.work_goes_on_from}) {
         if (from) calendar_.plan(*from, {.what = Entry::What::look});
     }
 }

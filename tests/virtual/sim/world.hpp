@@ -167,6 +167,7 @@ private:
     void roll_on();
     [[nodiscard]] bool is_ready(const Daemon& voter) const;
     void look_at_lease_of_worker();
+    void look_at_rests();
 
     using Hosts = std::ranges::subrange<std::deque<Daemon>::iterator>;
     [[nodiscard]] Hosts nodes() { return {daemons_.begin(), workers().begin()}; }

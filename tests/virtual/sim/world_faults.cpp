@@ -199,7 +199,7 @@ void World::touch_wires(const Fault& fault, bool is_cut) {
 void World::break_connections(NodeId one, NodeId other) {
     reconnect(daemon(one), daemon(other), dice_);
     for (const auto& [from, at] : {std::pair{one, other}, std::pair{other, one}}) {
-        if (plan_.is_worker(from)) continue;  // A voter's core is not told of a worker's connection.
+        if (plan_.is_worker(from)) continue;  // Here a voter misses a worker only by its heartbeats.
         calendar_.plan(now_ + 200us, {.what = Entry::What::link_down, .from = from, .at = at, .life = daemon(at).life});
     }
 }

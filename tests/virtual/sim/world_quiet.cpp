@@ -107,6 +107,7 @@ void World::look() {
     progress_.look(now_);
     service_.look(now_);
     look_at_lease_of_worker();
+    look_at_rests();
     if (is_quiet_ && !operator_.is_done()) return;
     if (is_quiet_) look_at_shards();
     if (plan_.has_spare_worker() || plan_.shards_rest_from) look_at_shares();

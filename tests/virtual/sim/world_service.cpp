@@ -1,4 +1,5 @@
 // What is expected of the service that workers run (L11), and the rolling restart that it must not notice (L12).
+// Nor must a silent standby hold it up (L18).
 #include <algorithm>
 
 #include "protocol/findings/readiness.hpp"
@@ -139,6 +140,17 @@ void World::look_at_lease_of_worker() {
                one.since <= *plan_.keeps_lease_from && one.until == end_of_time;
     });
     if (!lasts) violate("L12", "no worker has kept the service, though at most one voter was down at a time");
+}
+
+// --- L18 ---
+
+void World::look_at_rests() {
+    if (!plan_.work_goes_on_from || now_ < *plan_.work_goes_on_from) return;
+    std::map<ElectionName, TrueTime> led_until;
+    for (const Leadership& one : invariants_.leaderships()) led_until[one.election] = one.until;
+    for (const auto& [election, until] : led_until) {
+        if (until < now_ - 2s) violate("L18", election.str() + " has had no leader for 2 s");
+    }
 }
 
 }  // namespace bellwether::sim

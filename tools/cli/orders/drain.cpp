@@ -28,7 +28,7 @@ void warn_if_majority_needs(const protocol::Status& status) {
     if (!forecast || std::ranges::none_of(forecast->deaths, is_fatal)) return;
     std::vector<std::string> missing;
     for (const protocol::PeerStatus& peer : status.peers) {
-        if (peer.voter && (!status.hears(peer) || peer.leaving)) missing.push_back(peer.name);
+        if (peer.voter && (!status.hears(peer) || peer.is_silent || peer.leaving)) missing.push_back(peer.name);
     }
     run::say(
         "warning: the mesh has no majority without " + status.name + ", so all work stops if this host goes down; " +

@@ -76,7 +76,7 @@ void add_what_is_seen(Lines& lines, const Status& status) {
     const auto leaders = leaders_in(status);
     for (const PeerStatus& peer : status.peers) {
         Line line = line_of(peer, leaders);
-        if (!status.hears(peer)) {
+        if (!status.hears(peer) || peer.is_silent) {
             const bool was_heard = peer.incarnation != protocol::Incarnation{};
             line.state = {!was_heard ? "never heard" : peer.leaving ? "left" : "silent", Colour::bad};
             line.is_usual = false;

@@ -9,6 +9,7 @@
 
 #include "node/config/config_error.hpp"
 #include "protocol/base/wording.hpp"
+#include "protocol/status/silence.hpp"
 #include "protocol/status/workers.hpp"
 #include "tools/cli/status/shard_table.hpp"
 
@@ -34,7 +35,14 @@ constexpr std::array<SeverityLook, 3> severity_looks{SeverityLook{" is well", Co
                                                      SeverityLook{" is degraded", Colour::doubtful},
                                                      SeverityLook{" lacks a leader", Colour::bad}};
 
+// A silent host is no fault while its lease runs, but the mesh is not known to be well.
+bool is_in_doubt(const Summary& summary) {
+    return summary.severity == Severity::info &&
+           std::ranges::count(summary.findings, "host_silent", &Finding::code) > 0;
+}
+
 std::string_view verdict_by(const Summary& summary) {
+    if (is_in_doubt(summary)) return " misses a host";
     const Finding& worst = summary.findings.front();
     if (worst.is_unsafe()) return " is in danger";
     if (summary.is_of_worker && worst.code == "no_majority") return " does not serve this worker";
@@ -155,7 +163,7 @@ std::vector<std::string> voters_without_vote(const Status& status) {
 }
 
 std::string facts_of_voters(const Status& status, const MeshForecast* forecast) {
-    const std::size_t up = status.voters_up();
+    const std::size_t up = voters_answering(status);
     const std::size_t waiting = voters_without_vote(status).size();
     const std::string count = std::to_string(up + waiting) + " of " + protocol::amount(status.voters, "voter");
     if (waiting > 0) {
@@ -173,7 +181,8 @@ std::string facts_of_voters(const Status& status, const MeshForecast* forecast) 
 std::string facts_of(const Status& status, const MeshForecast* forecast, bool is_well) {
     if (!status.is_worker) return leadership(status, is_well) + ", " + facts_of_voters(status, forecast);
     if (status.voters == 0) return "no voter has accepted this worker yet";
-    return leadership(status, is_well) + ", this worker reaches " + std::to_string(status.linked) + " of " +
+    const std::size_t reached = std::min(status.linked, status.voters - silent_hosts(status).size());
+    return leadership(status, is_well) + ", this worker reaches " + std::to_string(reached) + " of " +
            protocol::amount(status.voters, "voter") + own_work(status);
 }
 
@@ -218,8 +227,9 @@ std::string headline(const std::string& cluster, const Summary& summary, const S
     const std::string line = wrapped(verdict + ": " + summary.facts, text_width(screen, 2), 2);
     // Colours count for no column, so they come after the line was broken.
     const bool is_whole = line.starts_with(verdict);
+    const Colour colour = is_in_doubt(summary) ? Colour::doubtful : look.colour;
     const std::string text =
-        is_whole ? screen.show(verdict, look.colour) + screen.show(line.substr(verdict.size())) : screen.show(line);
+        is_whole ? screen.show(verdict, colour) + screen.show(line.substr(verdict.size())) : screen.show(line);
     return text + '\n' + finding_lines(all ? summary.findings : for_people(summary.findings), screen, all);
 }
 
@@ -249,7 +259,7 @@ Verdict verdict(const std::string& cluster, const Summary& summary) {
     const protocol::Findings causes = for_people(summary.findings);
     const auto faults = static_cast<std::size_t>(
         std::ranges::count_if(causes, [](const Finding& each) { return each.severity != Severity::info; }));
-    if (faults > 0) {
+    if (faults > 0 || is_in_doubt(summary)) {
         const std::string& worst = causes.front().sentence;
         text +=
             std::string{protocol::cut(worst, longest_in_check)} + (worst.size() > longest_in_check ? "...; " : "; ");

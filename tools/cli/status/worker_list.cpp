@@ -46,6 +46,7 @@ std::string state_of_obstacle(const Json& obstacle) {
 
 std::vector<std::string> states_of_worker(const Json& worker) {
     std::vector<std::string> states;
+    if (number_of(worker, "silent_for_ms") > 0) states.emplace_back("silent");
     if (flag_of(worker, "leaving")) states.emplace_back("leaving");
     if (flag_of(worker, "draining")) states.emplace_back("drained");
     if (flag_of(worker, "unfit")) states.emplace_back("unfit");
@@ -66,6 +67,16 @@ std::string work_of_worker(const Json& worker) {
                                            : protocol::amount(shards.size(), "shard") + " of " + set);
     }
     return comma_list(parts);
+}
+
+// "w2 has been silent for 3 s; its lease for 6 shards of orders ends in 15 s"; "" if the worker is heard.
+std::string silence_of_worker(const Json& worker) {
+    const std::chrono::seconds span{number_of(worker, "silent_for_ms") / 1000};
+    const std::chrono::seconds left{number_of(worker, "lease_left_ms") / 1000 + 1};
+    if (span.count() == 0) return "";
+    const std::string work = work_of_worker(worker);
+    return text_of(worker, "name") + " has been silent for " + protocol::text(span) +
+           (work.empty() ? "" : "; its lease for " + work + " ends in " + protocol::text(left));
 }
 
 }  // namespace
@@ -92,12 +103,15 @@ std::string worker_table(const Json& workers, const Screen& screen) {
     std::vector<Row> rows{heading({"WORKER", "ADDRESS", "VERSION", "AGE", "STATE", "LEADS"})};
     for (std::size_t column = 0; column < 4; ++column) rows.front()[column].is_whole = true;
     std::map<std::string, std::size_t> counts;
+    std::string silences;
     for (const Json& worker : workers) {
         const std::vector<std::string> states = states_of_worker(worker);
         const std::string work = work_of_worker(worker);
         const std::chrono::seconds age{number_of(worker, "age_ms") / 1000};
         for (const std::string& state : states) ++counts[state];
-        if (!work.empty()) ++counts["at work"];
+        const std::string silence = silence_of_worker(worker);
+        if (!silence.empty()) silences += screen.show("- " + silence) + "\n";
+        if (!work.empty() && silence.empty()) ++counts["at work"];
         rows.push_back({text_of(worker, "name"), or_dash(text_of(worker, "address")),
                         or_dash(text_of(worker, "version")), age.count() == 0 ? "0 s" : protocol::text(age),
                         states.empty() ? Cell{"ok"} : Cell{comma_list(states), Colour::doubtful}, or_dash(work)});
@@ -111,7 +125,7 @@ std::string worker_table(const Json& workers, const Screen& screen) {
     }
     const std::string sum =
         protocol::amount(workers.size(), "worker") + (parts.empty() ? "" : ": ") + comma_list(parts);
-    return table(rows, screen) + "\n" + screen.show(sum) + "\n";
+    return table(rows, screen) + "\n" + screen.show(sum) + "\n" + silences;
 }
 
 }  // namespace bellwether::cli

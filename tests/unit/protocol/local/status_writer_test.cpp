@@ -139,7 +139,7 @@ TEST(StatusCodec, APeerIsShownWithWhomItHears) {
                          R"("knows_later_life":false,"failing_jobs":[],"hindered_jobs":[],"other_mesh":false,)"
                          R"("rival_list":false,"voter_list":[],"voter_list_ids":[],)"
                          R"("unreached":[],"unreached_ids":[],"troubles":[],"crashes":0,"unix_s":0,)"
-                         R"("link_fault":"none","unlisted":false})"))
+                         R"("link_fault":"none","unlisted":false,"silent":false})"))
         << shown(status);
 }
 
