@@ -88,8 +88,8 @@ std::vector<const Life*> workers_called(const Host& host, std::string_view name)
         const bool is_called = name.starts_with(life.name) && (name == life.name || name == with_suffix(life.name, id));
         if (is_called) called.push_back(&life);
     }
-    const auto is_away = [](const Life* life) { return life->peer.last.leaving || life->is_silent; };
-    if (!std::ranges::all_of(called, is_away)) std::erase_if(called, is_away);
+    const auto leaves = [](const Life* life) { return life->peer.last.leaving; };
+    if (!std::ranges::all_of(called, leaves)) std::erase_if(called, leaves);
     return called;
 }
 

@@ -41,8 +41,7 @@ void compare_clocks(std::vector<ListedWorker>& workers, std::uint64_t unix_s);
 // Replaces `names` and `services`, and adds the obstacles that are new.
 void add_listing(WorkersStatus& status, const std::vector<ListedWorker>& workers);
 
-// The lives that go by this name, which may have a suffix. One that leaves or is silent counts only if no other one
-// does.
+// The lives that go by this name, which may have a suffix. One that leaves counts only if no other one does.
 [[nodiscard]] std::vector<const Life*> workers_called(const Host& host, std::string_view name);
 
 // {type: "workers", id, workers: [...]}: docs/control.md lists the fields.

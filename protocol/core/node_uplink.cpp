@@ -46,14 +46,6 @@ void note_hindrance(const ElectionView& view, std::vector<WorkReport>& works) {
     }
 }
 
-// 22.4. Only its plan moves shards.
-bool is_first_voter(const Host& host, NodeId voter) {
-    const std::vector<NodeId>& voters = host.listed_voters();
-    const auto first = std::ranges::find_if(
-        voters, [&](NodeId each) { return host.is_linked(each) && host.liveness.find(each)->last.votes; });
-    return first != voters.end() && *first == voter;
-}
-
 // Voters need not hear that a service is well.
 bool is_plain_and_well(const WorkReport& work) {
     return work.shards == 0 && work.standing != Standing::fails && work.hindered == Hindered::no;
@@ -71,7 +63,7 @@ void Node::hear_answer(const WorkerAnswer& answer) {
         uplink_->full_voters.erase(voter);
     }
     for (const ElectionName& set : answer.trials) {
-        if (is_first_voter(host_, voter)) own_work_->expect_trial(host_.now, set);
+        if (voter == host_.first_voter()) own_work_->expect_trial(host_.now, set);
     }
     if (answer.list_since == Sent{}) {
         hear(answer.heartbeat);

@@ -212,6 +212,7 @@ void Node::change_voters() {
 void Node::take_step() {
     const auto is_voter_here = [&](NodeId node) {
         const Peer* peer = host_.liveness.find(node);
+        if (host_.is_silent(node)) return false;
         return peer != nullptr && host_.is_linked(node) && peer->last.votes && peer->last.membership == host_.mark;
     };
     const auto may_go = [&](NodeId node) { return node != host_.self.node && !leads_still(node); };

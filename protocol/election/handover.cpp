@@ -96,6 +96,8 @@ void Election::transfer(NodeId target, Duration hold, Requester requester) {
     } else if (host_.is_linked(target) && host_.is_silent(target)) {
         answer(context(), requester, false, "not_eligible",
                host_.name_of(target) + " is silent: it is down or cut off");
+    } else if (host_.is_quorum_silent()) {
+        answer(context(), requester, false, "not_eligible", "too many voters are silent to elect another leader");
     } else if (!others_.is_able(host_, target)) {
         answer(context(), requester, false, "not_eligible",
                (host_.means_workers(target) ? "that worker" : host_.name_of(target)) +
@@ -204,7 +206,9 @@ void Election::handover_failed(Leader& leader, Rule why) {
     HandOver& handover = *leader.handover;
     decide({.rule = why, .peer = handover.heir, .span = patience_for_heir(host_.params())});
     const Peer* heir = host_.liveness.find(handover.heir);  // Null for workers, of which the last one has just gone.
-    if (heir != nullptr && !heir->last.leaving && !heir->last.draining) {
+    const bool is_outage =
+        host_.is_quorum_silent() || (host_.is_linked(handover.heir) && host_.is_silent(handover.heir));
+    if (heir != nullptr && !is_outage && !heir->last.leaving && !heir->last.draining) {
         others_.pause_longer_for(context(), handover.heir);
     }
     if (const NodeId next = others_.best_heir(host_, handover.tried); handover.any_heir && next != nobody) {

@@ -108,7 +108,7 @@ void Election::drive_leading(Leader& leader) {
 // other.
 NodeId Election::challenger() const {
     const NodeId best = others_.first_in_line(host_);
-    if (!settings_.preempt || best == nobody || host_.is_silent(best)) {
+    if (!settings_.preempt || best == nobody || !others_.is_able(host_, best)) {
         return nobody;
     }
     const Priority theirs = others_.find(best)->view.priority;

@@ -134,7 +134,9 @@ std::vector<std::pair<Eligible, Rank>> Others::candidates(const Host& host, bool
     return candidates;
 }
 
-bool Others::is_able(const Host& host, NodeId heir) const { return is_in_line(host, heir) && !host.is_silent(heir); }
+bool Others::is_able(const Host& host, NodeId heir) const {
+    return is_in_line(host, heir) && !host.is_quorum_silent() && !host.is_silent(heir);
+}
 
 bool Others::is_in_line(const Host& host, NodeId heir) const {
     const OtherNode* node = find(heir);

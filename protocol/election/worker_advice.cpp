@@ -143,7 +143,7 @@ bool is_advised_to_campaign(const Host& host, const Others& others) {
 bool is_advised_to_let_go(const Host& host, const Others& others) {
     if (!others.is_able(host, worker_id) || others.is_paused(worker_id, host.now)) return false;
     for (const NodeId voter : host.listed_voters()) {
-        const OtherNode* node = host.is_linked(voter) ? others.find(voter) : nullptr;
+        const OtherNode* node = host.is_linked(voter) && !host.is_silent(voter) ? others.find(voter) : nullptr;
         if (node == nullptr || node->view.supports != host.self || !host.liveness.find(voter)->last.votes) continue;
         const Incarnation advised = node->view.remarks.workers.advised;
         return advised != Incarnation{} && advised != host.self.incarnation;
@@ -153,10 +153,8 @@ bool is_advised_to_let_go(const Host& host, const Others& others) {
 
 // 22.4. The plans of the voters may differ, and that of the first one counts.
 Duration wait_for_first_voter(const Host& host, const Others& others) {
-    const std::vector<NodeId>& voters = host.listed_voters();
-    const auto first = std::ranges::find_if(
-        voters, [&](NodeId voter) { return host.is_linked(voter) && host.liveness.find(voter)->last.votes; });
-    return first != voters.end() && !others.shows_free(host, *first) ? host.campaign_timeout() : Duration{};
+    const NodeId first = host.first_voter();
+    return first != nobody && !others.shows_free(host, first) ? host.campaign_timeout() : Duration{};
 }
 
 AdvisedCampaign advised_campaign(const Host& host, const Others& others, Reason reason) {

@@ -15,6 +15,10 @@ const Life* find_worker(const Host& host, Instance candidate) {
     return may_be_known ? host.reception->find(candidate.incarnation) : nullptr;
 }
 
+bool votes_and_answers(const Host& host, NodeId peer) {
+    return host.is_linked(peer) && !host.is_silent(peer) && host.liveness.find(peer)->last.votes;
+}
+
 }  // namespace
 
 Host::Host(Setup given, const Durable& stored, Time start)
@@ -141,6 +145,18 @@ bool Host::quorum_linked() const {
         const Heartbeat& last = liveness.find(voter)->last;
         return is_linked(voter) && last.votes && !last.leaving;
     });
+}
+
+bool Host::is_quorum_silent() const {
+    const auto answers = [&](NodeId voter) { return voter == self.node || votes_and_answers(*this, voter); };
+    return !quorum.reached(answers) && quorum_linked();
+}
+
+NodeId Host::first_voter() const {
+    assert(is_worker());
+    const auto first =
+        std::ranges::find_if(listed_voters(), [&](NodeId voter) { return votes_and_answers(*this, voter); });
+    return first == listed_voters().end() ? nobody : *first;
 }
 
 Time Host::quorum_linked_until() const {

@@ -121,6 +121,10 @@ public:
     }
     // Links up to a quorum of voters whose heartbeats say that they vote and stay, itself counted.
     [[nodiscard]] bool quorum_linked() const;
+    // Its links to a quorum still last, but too many of those voters are silent, so no successor could win now.
+    [[nodiscard]] bool is_quorum_silent() const;
+    // 22.4: the first voter of the list that votes and answers. A worker goes by its plan. `nobody` if there is none.
+    [[nodiscard]] NodeId first_voter() const;
     // Up to when the links to a quorum last without another echo, itself counted as in a lease.
     [[nodiscard]] Time quorum_linked_until() const;
     // Like quorum_linked(), counting voters that only have to end their quarantine or new state: a cold start.

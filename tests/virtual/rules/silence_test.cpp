@@ -122,6 +122,30 @@ TEST_F(Silence, TheOutageOfTheBestNodeDoesNotLetTheSecondBestPreempt) {
     mesh.elapse_until(acts(best), 1s);
 }
 
+TEST_F(Silence, NoWorkStopsWhileTooManyVotersAreSilentToElectASuccessor) {
+    const Working owner = mesh.join("owner");
+    (void)mesh.join("standby");
+    for (const Id voter : {Id{2}, Id{3}}) mesh.isolate(voter);
+    mesh.elapse(4s);
+    EXPECT_EQ(mesh.answer(mesh.drain(owner.host)).value().reason, "no_heir");
+    mesh.elapse_undisturbed(owner, 5s);
+}
+
+TEST_F(Silence, ADrainThatHasFailedBySilenceSucceedsAsSoonAsTheSuccessorIsBack) {
+    mesh.elapse_until(acts(mesh.campaign(3, {.stops_after = 3s})));
+    const SessionId standby = mesh.campaign(2);
+    mesh.elapse(1s);
+    const std::uint64_t first = mesh.drain(3);
+    mesh.elapse(900ms);
+    mesh.isolate(2);
+    mesh.elapse(2s);
+    ASSERT_FALSE(mesh.answer(first).value().done);
+    mesh.heal();
+    mesh.elapse(2s);
+    (void)mesh.drain(3);
+    mesh.elapse_until(acts(standby), 4s);
+}
+
 // --- A service with its owner, and a standby that dies or is cut off ---
 
 class SilentStandby : public Silence, public ::testing::WithParamInterface<std::tuple<bool, bool>> {
@@ -210,11 +234,15 @@ protected:
 
     Id add(const std::string& name) {
         const Id worker = mesh.add_worker(name);
+        run_on(worker);
+        return worker;
+    }
+
+    void run_on(Id worker) {
         for (int shard = 0; shard < 6; ++shard) {
             const std::string election = "orders-" + std::to_string(shard);
             lines[worker].push_back(mesh.campaign(worker, {.election = election, .is_service = true, .shards = 6}));
         }
-        return worker;
     }
 
     [[nodiscard]] long share(Id host) const {
@@ -277,6 +305,15 @@ TEST_F(SilentShareholder, ItsReplacementWaitsForItsShardsAndStopsNoOthers) {
     mesh.elapse(16s);
     EXPECT_EQ(share(replacement), 3);
     EXPECT_EQ(stops(), 0U);
+}
+
+TEST_F(SilentShareholder, TheNextVoterSpreadsTheShardsWhileTheFirstIsSilent) {
+    const Id third = mesh.add_worker("w3");
+    mesh.elapse(1s);
+    mesh.isolate(1);
+    run_on(third);
+    mesh.elapse(5s);
+    EXPECT_EQ(share(third), 2);
 }
 
 TEST_F(SilentShareholder, ManyShareOneSentence) {

@@ -42,7 +42,7 @@ bool is_in_doubt(const Summary& summary) {
 }
 
 std::string_view verdict_by(const Summary& summary) {
-    if (is_in_doubt(summary)) return " misses a host";
+    if (is_in_doubt(summary)) return " has a silent host";
     const Finding& worst = summary.findings.front();
     if (worst.is_unsafe()) return " is in danger";
     if (summary.is_of_worker && worst.code == "no_majority") return " does not serve this worker";
