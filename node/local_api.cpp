@@ -26,6 +26,9 @@ namespace {
 constexpr protocol::Duration patience_for_last_words = std::chrono::milliseconds{50};
 constexpr timespec time_for_zeromq{.tv_sec = 0, .tv_nsec = 50'000};
 
+// To the loop, each listing of HTTP is one more caller. Those of control.sock have 33 bits.
+constexpr std::uint64_t first_http_caller = std::uint64_t{1} << 63U;
+
 void bind_ipc(auto& server, const RunDirectory& directory, std::string_view name) {
     const std::filesystem::path path = directory.socket(name);
     try {
@@ -93,9 +96,7 @@ LocalApi::LocalApi(const Config& config, const NodeConfig& self, const protocol:
             [this](Overview::Form form) {
                 news_.post(StatusAsked{Interface::http, form == Overview::Form::readiness});
             },
-            [this](const protocol::ElectionName& job) {
-                news_.post(RunsAsked{Interface::http, job});
-            }},
+            [this](const ReplyCache::Question& question) { ask_for_http(question); }},
       http_port_{self.http ? self.http : config.http},
       limiter_{context_, refusals_, Strangers::processes} {
     leader_.guard_with(limiter_);
@@ -149,6 +150,15 @@ HttpSessions::Registry LocalApi::registry_for_http() {
     return {.hear = hear, .lose = lose};
 }
 
+void LocalApi::ask_for_http(const ReplyCache::Question& question) {
+    const Asking asking{.caller = first_http_caller + static_cast<std::uint64_t>(question.listing)};
+    switch (question.listing) {
+        case Listing::runs: return news_.post(RunsAsked{asking, question.election});
+        case Listing::workers: return news_.post(WorkersAsked{asking});
+        case Listing::history: return news_.post(HistoryAsked{asking, question.election, question.term});
+    }
+}
+
 void LocalApi::tell_process(Caller caller, const protocol::session::FromNode& message) {
     switch (caller.via) {
         case Interface::control: return control_.tell(caller.connection, message);
@@ -187,18 +197,17 @@ void LocalApi::reply(std::uint64_t caller, const protocol::ControlReply& answer)
 }
 
 void LocalApi::reply(std::uint64_t caller, const protocol::Frame& frame) {
-    worker_.post([this, caller, frame] { control_.reply(caller, frame); });
-}
-
-void LocalApi::reply(const RunsAsked& asked, const protocol::Frame& frame) {
-    if (asked.via == Interface::control) return reply(asked.asking.caller, frame);
-    worker_.post([this, job = asked.job, frame] { http_.show(job, frame); });
+    worker_.post([this, caller, copy = frame]() mutable {
+        if (caller < first_http_caller) return control_.reply(caller, copy);
+        http_.show(static_cast<Listing>(caller - first_http_caller), std::move(copy));
+    });
 }
 
 void LocalApi::reply(StatusAsked asked, protocol::Status status, std::vector<protocol::Counter> counters) {
     const std::vector<protocol::Counter> own = this->counters();
     counters.insert(counters.end(), own.begin(), own.end());
-    worker_.post([this, asked, status = std::move(status), counters = std::move(counters)] {
+    worker_.post([this, asked, status = std::move(status), counters = std::move(counters)]() mutable {
+        for (const protocol::Counter& counter : sessions_.counters()) counters.push_back(counter);
         http_.show(status, counters);
         if (asked.via == Interface::control) control_.show(status, counters);
     });

@@ -59,7 +59,6 @@ public:
     void end_turn();
     void reply(std::uint64_t caller, const protocol::ControlReply& answer);
     void reply(std::uint64_t caller, const protocol::Frame& frame);
-    void reply(const RunsAsked& asked, const protocol::Frame& frame);
     // Until then, what was announced last still holds: the loop of the node runs, and would have announced a change.
     void vouch_until(protocol::Time until) { http_.vouch_until(until); }
     // Adds its own counters.
@@ -78,6 +77,7 @@ public:
 private:
     [[nodiscard]] Worker::Rest turn();
     [[nodiscard]] HttpSessions::Registry registry_for_http();
+    void ask_for_http(const ReplyCache::Question& question);
     void tell_process(Caller caller, const protocol::session::FromNode& message);
     void pass_to_sessions(const auto& action) {
         of_this_turn_.emplace_back([this, action] { sessions_.perform(action); });

@@ -34,11 +34,10 @@ struct WorkersAsked {
     Asking asking{};
 };
 
-// Clients wait for the runs of a scheduled job.
+// A client waits for the runs of a scheduled job.
 struct RunsAsked {
-    Interface via{};
+    Asking asking{};
     protocol::ElectionName job{};
-    Asking asking{};  // On control.sock.
 };
 
 using LocalNews =

@@ -286,7 +286,7 @@ void Loop::serve(const ElectionAsked& asked) {
 }
 
 void Loop::serve(const RunsAsked& asked) {
-    parts_.local_api.reply(asked,
+    parts_.local_api.reply(asked.asking.caller,
                            protocol::jobs::encode_runs(asked.asking.request, parts_.core.runs(asked.job, moment())));
 }
 

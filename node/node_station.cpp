@@ -86,6 +86,14 @@ void NodeStation::perform(Time now, const protocol::Core::Effect& effect) {
     }
 }
 
+// HTTP asks its next question only after a reply, so none may be left out.
+void NodeStation::answer(Time now, const HistoryAsked& asked) {
+    if (parts_.history.ask(now, asked)) return;
+    const protocol::ControlReply refusal{
+        .id = asked.asking.request, .reason = "limit", .text = "the history waits for the disk: ask later"};
+    parts_.local_api.reply(asked.asking.caller, refusal);
+}
+
 void NodeStation::answer(Time now, const WorkersAsked& asked) {
     if (!parts_.transport.listens_for_workers()) {
         const protocol::ControlReply refusal{

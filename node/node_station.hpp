@@ -48,7 +48,7 @@ public:
     void perform(protocol::Time now, const protocol::Core::Effect& effect) override;
 
     [[nodiscard]] bool reload(std::optional<Asking> asking) override { return parts_.reload.ask(asking); }
-    void answer(protocol::Time now, const HistoryAsked& asked) override { parts_.history.ask(now, asked); }
+    void answer(protocol::Time now, const HistoryAsked& asked) override;
     void answer(protocol::Time now, const WorkersAsked& asked) override;
 
     [[nodiscard]] protocol::SelfReport report(protocol::Time now) const override;

@@ -71,13 +71,14 @@ History::History(const std::filesystem::path& state_directory, const protocol::S
 
 History::~History() { worker_.stop(); }
 
-void History::post(Worker::Job job) {
-    if (waiting_ >= max_waiting_accounts) return;
+bool History::post(Worker::Job job) {
+    if (waiting_ >= max_waiting_accounts) return false;
     ++waiting_;
     worker_.post([this, job = std::move(job)] {
         --waiting_;
         job();
     });
+    return true;
 }
 
 bool History::see(Time now, const protocol::Event& event) {
@@ -138,9 +139,10 @@ void History::tell_lost() {
     post([this, lost = std::move(*lost)] { archive_.note_lost(lost); });
 }
 
-void History::ask(Time now, const HistoryAsked& client) {
+bool History::ask(Time now, const HistoryAsked& client) {
     tell_lost();
-    post([this, now, client, reachable = recorder_.heard(now)] { archive_.ask_for_client(now, client, reachable); });
+    return post(
+        [this, now, client, reachable = recorder_.heard(now)] { archive_.ask_for_client(now, client, reachable); });
 }
 
 void History::end(const EndOfLife& end) {

@@ -51,8 +51,8 @@ public:
     [[nodiscard]] const protocol::LastTokens& last_tokens() const { return last_tokens_; }
     [[nodiscard]] const protocol::LastCounts& last_counts() const { return last_counts_; }
 
-    // Answers a client that wants to know the history.
-    void ask(protocol::Time now, const HistoryAsked& client);
+    // Answers a client that wants to know the history. Returns false instead if too much waits for the disk.
+    bool ask(protocol::Time now, const HistoryAsked& client);
 
     // Messages to other nodes. The descriptor is readable while there are some.
     [[nodiscard]] int event_fd() const { return to_send_.fd(); }
@@ -62,7 +62,7 @@ public:
     void end(const EndOfLife& end);
 
 private:
-    void post(Worker::Job job);
+    bool post(Worker::Job job);
     void tell_lost();
 
     LifeNote life_;

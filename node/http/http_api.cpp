@@ -73,14 +73,14 @@ SessionRoute take_session_route(std::string_view& path, const HttpRequest& reque
 }  // namespace
 
 HttpApi::HttpApi(Announcement blank, CommandAccess access, std::set<std::string> names, HttpSessions::Registry registry,
-                 const RecentChanges& changes, Overview::Ask ask_for_status, JobRuns::Ask ask_for_runs,
+                 const RecentChanges& changes, Overview::Ask ask_for_status, ReplyCache::Ask ask_for_listing,
                  const HttpWaits& waits)
     : blank_{std::move(blank)},
       names_{std::move(names)},
       longest_silence_{waits.announcement},
       sessions_{std::move(access), std::move(registry)},
       overview_{changes, std::move(ask_for_status), waits.answer},
-      runs_{std::move(ask_for_runs), waits.answer},
+      listings_{std::move(ask_for_listing), waits.answer},
       server_{[this](const HttpRequest& request) { return answer(request); }, waits.client} {}
 
 // /WORD/ELECTION, where the election may be left out.
@@ -97,15 +97,15 @@ HttpServer::Answer HttpApi::answer(const HttpRequest& request) {
     path.remove_prefix(std::min(word.size() + 1, path.size()));
     const SessionRoute report = word == "lead" ? take_session_route(path, request) : nullptr;
 
-    const bool is_of_node =
-        path.empty() && (word.empty() || word == "mesh" || word == "metrics" || word == "ready" || word == "live");
-    const bool is_read =
-        is_of_node || word == "elections" || word == "leader" || word == "events" || word == "runs" || word == "ready";
+    const bool is_of_node = path.empty() && (word.empty() || word == "mesh" || word == "metrics" || word == "ready" ||
+                                             word == "live" || word == "workers");
+    const bool is_read = is_of_node || word == "elections" || word == "leader" || word == "events" || word == "runs" ||
+                         word == "history" || word == "ready";
     if (!is_read && word != "lead") {
         return error(
             404, "no_path",
-            "there are /elections, /leader, /events, /runs, /lead and /ready, each with /NAME for one election, and /, "
-            "/mesh, /metrics and /live");
+            "there are /elections, /leader, /events, /runs, /history, /lead and /ready, each with /NAME for one "
+            "election, and /, /mesh, /workers, /metrics and /live");
     }
     // HAProxy checks with OPTIONS unless it is told otherwise.
     const bool is_get = request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS";
@@ -130,7 +130,8 @@ HttpServer::Answer HttpApi::answer(const HttpRequest& request) {
     if (word == "lead") return sessions_.lead(request, *election);
     if (word == "events" && request.method != "GET") return HttpReply{.type = "text/event-stream"};
     if (word == "events") return follow(*election);
-    if (word == "runs") return runs_.tell(*election, clock_now());
+    if (word == "runs") return listings_.tell({Listing::runs, *election}, clock_now());
+    if (word == "history") return tell_history(request, *election, !path.empty());
     return tell_leader(*election, word == "leader");
 }
 
@@ -140,11 +141,22 @@ HttpServer::Answer HttpApi::tell_of_node(std::string_view word, bool has_waited,
     if (word.empty()) return live_page();
     if (word == "mesh") return overview_.tell(Overview::Form::json, now, has_waited);
     if (word == "metrics") return overview_.tell(Overview::Form::metrics, now, has_waited);
+    if (word == "workers") return listings_.tell({Listing::workers}, now);
     // The loop vouches in each turn, and makes one at least for each announcement.
     const std::string_view trouble = now - longest_silence_ < vouched_until_.load() ? "" : "its main loop hangs";
     if (word == "live") return probe_reply("live", trouble);
     if (!trouble.empty()) return probe_reply("ready", trouble);
     return overview_.tell(Overview::Form::readiness, now, has_waited, work);
+}
+
+// The whole history takes long to read. It is one question for all elections, so it is read at most once a second.
+HttpServer::Answer HttpApi::tell_history(const HttpRequest& request, const ElectionName& election, bool is_named) {
+    const bool has_term = request.query.contains("term");
+    if (!is_named && !has_term) return listings_.tell({Listing::history}, clock_now());
+    const auto term =
+        read_number(has_term ? request.query.at("term") : "0", 0, static_cast<std::int64_t>(protocol::max_term.value));
+    if (!term) return error(400, "bad_request", "term must be the number of a term, or 0 for the newest change");
+    return listings_.tell({Listing::history, election, protocol::Term{static_cast<std::uint64_t>(*term)}}, clock_now());
 }
 
 bool HttpApi::is_meant_for_us(const HttpRequest& request) const {
@@ -221,6 +233,7 @@ void HttpApi::announce(const Announcement& announcement) {
     next_look_ = announcement.clock + look_every;
     keep_awake(announcement.clock);
     sessions_.keep_awake(announcement.clock);
+    listings_.drop_old(announcement.clock);
 }
 
 void HttpApi::show_to_probes(protocol::Status status) { overview_.show_to_probes(std::move(status), clock_now()); }
@@ -229,7 +242,7 @@ void HttpApi::show(protocol::Status status, std::vector<protocol::Counter> count
     overview_.show(std::move(status), std::move(counters), clock_now());
 }
 
-void HttpApi::show(const ElectionName& job, const protocol::Frame& runs) { runs_.show(job, runs, clock_now()); }
+void HttpApi::show(Listing listing, protocol::Frame reply) { listings_.show(listing, std::move(reply), clock_now()); }
 
 void HttpApi::keep_awake(protocol::Time now) {
     for (auto& [election, watchers] : watchers_) {

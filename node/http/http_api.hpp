@@ -18,8 +18,8 @@
 
 #include "node/history/recent_changes.hpp"
 #include "node/http/http_sessions.hpp"
-#include "node/http/job_runs.hpp"
 #include "node/http/overview.hpp"
+#include "node/http/reply_cache.hpp"
 #include "node/http/server.hpp"
 #include "node/os/descriptor.hpp"
 #include "node/sessions/command_access.hpp"
@@ -43,7 +43,7 @@ public:
     // show() soon. `changes` must outlive this object.
     HttpApi(protocol::Announcement blank, CommandAccess access, std::set<std::string> names,
             HttpSessions::Registry registry, const RecentChanges& changes, Overview::Ask ask_for_status,
-            JobRuns::Ask ask_for_runs, const HttpWaits& waits = {});
+            ReplyCache::Ask ask_for_listing, const HttpWaits& waits = {});
 
     // Throws std::runtime_error.
     void serve(Descriptor listener, bool is_local) { server_.serve(std::move(listener), is_local); }
@@ -56,7 +56,7 @@ public:
     void flush() { sessions_.flush(); }
     void show_to_probes(protocol::Status status);
     void show(protocol::Status status, std::vector<protocol::Counter> counters);
-    void show(const protocol::ElectionName& job, const protocol::Frame& runs);
+    void show(Listing listing, protocol::Frame reply);
 
 private:
     struct Watcher {
@@ -68,6 +68,7 @@ private:
     HttpServer::Answer tell_of_node(std::string_view word, bool has_waited,
                                     const std::optional<protocol::ElectionName>& work);
     HttpServer::Answer tell_leader(const protocol::ElectionName& election, bool must_lead);
+    HttpServer::Answer tell_history(const HttpRequest& request, const protocol::ElectionName& election, bool is_named);
     HttpServer::Answer follow(const protocol::ElectionName& election);
     [[nodiscard]] HttpReply list() const;
     [[nodiscard]] bool is_old(const protocol::Announcement& announcement, protocol::Time now) const;
@@ -80,7 +81,7 @@ private:
     const protocol::Duration longest_silence_;  // Of the loop.
     HttpSessions sessions_;
     Overview overview_;
-    JobRuns runs_;
+    ReplyCache listings_;
     std::atomic<protocol::Time> vouched_until_ = protocol::never;
     mutable std::mutex mutex_;
     std::map<protocol::ElectionName, protocol::Announcement> elections_;

@@ -6,6 +6,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -19,14 +20,15 @@ class LoopQuestion {
 public:
     static constexpr protocol::Duration usual_patience = std::chrono::seconds{2};
 
-    // If the loop has not answered within `patience`, requests are told that it hangs.
-    explicit LoopQuestion(protocol::Duration patience) : patience_{patience} {}
+    // If the loop has not answered within `patience`, requests are told that `suspect` hangs.
+    explicit LoopQuestion(protocol::Duration patience, const char* suspect = "its main loop")
+        : patience_{patience}, suspect_{suspect} {}
 
     // Lets a request wait. Unless the question is open already, releases the lock and calls `ask`.
     HttpServer::Answer wait(protocol::Time now, std::unique_lock<std::mutex>& lock, const std::function<void()>& ask) {
         if (asked_at_ && now - *asked_at_ > patience_) {
             end_pauses();
-            return error(503, "hangs", "the node does not answer: its main loop hangs");
+            return error(503, "hangs", "the node does not answer: " + suspect_ + " hangs");
         }
         const auto pause = waiting_.emplace_back(std::make_shared<HttpPause>());
         if (!asked_at_) {
@@ -51,6 +53,7 @@ private:
     }
 
     const protocol::Duration patience_;
+    const std::string suspect_;
     std::optional<protocol::Time> asked_at_;
     std::vector<std::shared_ptr<HttpPause>> waiting_;
 };

@@ -59,7 +59,7 @@ void ControlServer::serve(const ControlSocket::Asked& asked) {
     }
     if (asked.request.type == "reload") return loop_.post(asking);
     if (asked.request.type == "workers") return loop_.post(WorkersAsked{asking});
-    if (asked.request.type == "runs") return loop_.post(RunsAsked{Interface::control, asked.request.election, asking});
+    if (asked.request.type == "runs") return loop_.post(RunsAsked{asking, asked.request.election});
     if (asked.request.type == "history")
         return loop_.post(HistoryAsked{asking, asked.request.election, asked.request.term});
     const auto outcome = dispatcher_.accept(asked.caller, asked.request);
@@ -106,8 +106,7 @@ void ControlServer::ask_for_status() {
     loop_.post(StatusAsked{Interface::control});
 }
 
-void ControlServer::show(const protocol::Status& status, std::vector<protocol::Counter> counters) {
-    for (const protocol::Counter& counter : sessions_.counters()) counters.push_back(counter);
+void ControlServer::show(const protocol::Status& status, const std::vector<protocol::Counter>& counters) {
     // This thread also sends the deadlines, and a status may have a megabyte. Most clients use the same id.
     std::optional<std::uint64_t> id;
     protocol::Frame frame;

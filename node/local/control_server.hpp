@@ -44,7 +44,7 @@ public:
     void change(const std::vector<protocol::Member>& members) { dispatcher_.change(members); }
 
     void perform(const protocol::Answer& answer);
-    void show(const protocol::Status& status, std::vector<protocol::Counter> counters);
+    void show(const protocol::Status& status, const std::vector<protocol::Counter>& counters);
     void tell(std::uint64_t caller, const protocol::session::FromNode& message);
     // Sends the extensions of bundles. Call it after the messages of one turn of the loop.
     void flush();

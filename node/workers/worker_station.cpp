@@ -121,7 +121,8 @@ void WorkerStation::answer(Time /*now*/, const WorkersAsked& asked) {
     local_api_.reply(asked.asking.caller,
                      protocol::ControlReply{.id = asked.asking.request,
                                             .reason = "no_workers",
-                                            .text = "a worker does not know the others: run this command on a voter"});
+                                            .text = "a worker does not know the others: run this command on a voter, "
+                                                    "or give --url the HTTP port of one"});
 }
 
 protocol::SelfReport WorkerStation::report(Time /*now*/) const {

@@ -143,7 +143,7 @@ private:
          [](std::uint64_t /*caller*/) {}},
         changes_,
         [this](node::Overview::Form /*form*/) { api_.show(status_of_a_node(), {}); },
-        [this](const protocol::ElectionName& job) { api_.show(job, protocol::Frame{}); }};
+        [this](const node::ReplyCache::Question& question) { api_.show(question.listing, protocol::Frame{}); }};
     Client leader_{api_, true, "POST /lead/orders?shards=3 HTTP/1.1\r\nHost: localhost\r\n\r\n"};
 };
 

@@ -92,7 +92,7 @@ protected:
                         }},
                    changes,
                    [this](Overview::Form /*form*/) { ++asked; },
-                   [](const protocol::ElectionName& /*job*/) {},
+                   [](const ReplyCache::Question& /*question*/) {},
                    waits};
 };
 
