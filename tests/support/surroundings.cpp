@@ -59,8 +59,8 @@ std::filesystem::path choose_temporary_base() {
 }
 
 void drop_variables() {
-    for (const char* name : {"BELLWETHER_RUN_DIR", "BELLWETHER_CRASH_AT", "NOTIFY_SOCKET", "WATCHDOG_PID",
-                             "WATCHDOG_USEC", "JOURNAL_STREAM", "SUDO_USER", "LANGUAGE", "BASH_ENV"}) {
+    for (const char* name : {"BELLWETHER_RUN_DIR", "BELLWETHER_URL", "BELLWETHER_CRASH_AT", "NOTIFY_SOCKET",
+                             "WATCHDOG_PID", "WATCHDOG_USEC", "JOURNAL_STREAM", "SUDO_USER", "LANGUAGE", "BASH_ENV"}) {
         ::unsetenv(name);
     }
     std::vector<std::string> of_daemons;

@@ -44,8 +44,15 @@ int explain(const CLI::App& app, const CLI::ParseError& error) {
     std::ostringstream complaint;
     const int status = app.exit(error, help, complaint);
     std::cout << (error.get_name() == "CallForVersion" ? help.str() : bellwether::node::fitted_help(help.str()));
-    std::cerr << bellwether::node::printable_lines(complaint.str());
     if (status == 0) return bellwether::cli::exit_done;
+    const auto is_url = [](const std::string& word) { return word == "--url" || word.starts_with("--url="); };
+    if (std::ranges::any_of(app.remaining(/*recurse=*/true), is_url)) {
+        bellwether::run::say(
+            "--url only reads: write it after status, workers, jobs, why, history or forecast, and run other "
+            "subcommands on a host of the mesh");
+    } else {
+        std::cerr << bellwether::node::printable_lines(complaint.str());
+    }
     // `run` keeps the lower numbers for the exit status of its command.
     return app.got_subcommand("run") ? bellwether::cli::exit_run_bad_call : bellwether::cli::exit_bad_call;
 }

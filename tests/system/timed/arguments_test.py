@@ -25,6 +25,8 @@ class Arguments(harness.TestCase):
                 self.assertIn(f'"{name}"', told)
                 self.assertNotIn('"default"', told)
         self.assertIn('no election "typo"', a.cli("status", "typo", status=3).err)
+        for node in "a", "b":
+            self.assertRegex(a.cli("status", node, status=3).err, f"{node} is a node, not an election.*--node {node}")
         self.assertRegex(a.cli("why", 1, "--json", status=None).text, "election.{1,3}default")
         b.cli("stepdown", "orders")
         mesh.until_leads(a, "orders")
@@ -49,6 +51,7 @@ class Arguments(harness.TestCase):
                            ("bellwether why one --election two", "named already"),
                            ("bellwether history mesh.toml", "no valid name"),
                            ("bellwether status --ready orders", "excludes"),
+                           ("bellwether transfer orders --to b", "bellwether transfer b --election orders"),
                            ("bellwether forget one --election two", "--election"),
                            ("bellwetherd one.toml --config two.toml", "--config")):
             self.assertIn(hint, harness.run(*call.split(), status=2).err)

@@ -14,6 +14,7 @@
 #include "tools/cli/history/history_runs.hpp"
 #include "tools/cli/history/history_tables.hpp"
 #include "tools/cli/options/daemon_options.hpp"
+#include "tools/cli/options/url_option.hpp"
 #include "tools/cli/subcommands.hpp"
 #include "tools/cli/text/json_line.hpp"
 #include "tools/cli/text/terminal.hpp"
@@ -67,10 +68,9 @@ void print_for_people(const HistoryReply& reply, const HistoryOptions& options) 
     if (left_out > 0) run::say(std::to_string(left_out) + " earlier changes are left out; see them with --since 365d");
 }
 
-int show_history(const HistoryOptions& options) {
-    const std::filesystem::path run_dir = locate_any_daemon(options.daemon);
-    HistoryReply reply = ask_history(run_dir, chosen_election(options));
-    if (!options.json) reply.changes = with_runs(reply.changes, run_dir);
+int show_history(const Source& source, const HistoryOptions& options) {
+    HistoryReply reply = ask_history(source, chosen_election(options));
+    if (!options.json) reply.changes = with_runs(reply.changes, source);
     if (options.since) drop_older_than(*options.since, reply.changes);
     if (options.json) {
         for (const Json& change : reply.changes) {
@@ -95,6 +95,7 @@ void add_history(CLI::App& app, int& exit_status) {
             "List all changes of this time, such as 12h or 7d (default: the last 20)")
         ->type_name("DURATION");
     add_election_options(*history, *options);
+    add_url_option(*history);
     add_election_argument(*history, options->election);
     CLI::Option* election = history->get_option("--election");
     election->default_str("")->description("Only the changes of this election or set of shards (default: of all)");
@@ -106,7 +107,8 @@ void add_history(CLI::App& app, int& exit_status) {
         "  bellwether history --since 1d");
     history->callback([options, history, &exit_status] {
         options->of_one_election = names_election(*history);
-        exit_status = show_history(*options);
+        exit_status = with_source(*history, options->daemon, history_timeout,
+                                  [&](const Source& source) { return show_history(source, *options); });
     });
 }
 

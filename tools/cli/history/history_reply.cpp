@@ -1,7 +1,6 @@
 #include "tools/cli/history/history_reply.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <utility>
 #include <variant>
 
@@ -17,25 +16,23 @@ namespace bellwether::cli {
 
 namespace {
 
-// The daemon waits up to a second for the other nodes.
-constexpr std::chrono::milliseconds patience{5000};
-
-void refuse_on_worker(const std::filesystem::path& run_dir) {
-    const auto answer = read_status(run_dir, answer_timeout);
+void refuse_on_worker(const Source& source) {
+    const auto answer = read_status(source, answer_timeout);
     const auto* reply = std::get_if<StatusReply>(&answer);
     if (reply != nullptr && reply->status.is_worker)
         throw Failure{exit_no, ask_a_voter(reply->status, "keeps no history")};
 }
 
-Json reply_of(const std::filesystem::path& run_dir, const protocol::ControlRequest& request) {
-    const auto answer = client::ask(run_dir, request, patience);
+Json reply_of(const Source& source, const protocol::ControlRequest& request) {
+    const auto answer = source.ask(request, history_timeout);
     if (const auto* none = std::get_if<client::NoReply>(&answer)) throw Failure{exit_no_daemon, none->text};
     const auto text = protocol::to_json(std::get<protocol::Frame>(answer));
     Json reply = Json::parse(text.value_or(""), nullptr, /*allow_exceptions=*/false);
-    if (!reply.is_object() || list_of(reply, "changes").empty()) refuse_on_worker(run_dir);
+    if (!reply.is_object() || list_of(reply, "changes").empty()) refuse_on_worker(source);
     if (reply.is_object() && reply.contains("changes")) return reply;
     const std::string said = reply.is_object() ? text_of(reply, "text") : "";
-    throw Failure{exit_no, "the daemon at " + run_dir.string() + " tells no history; is it an older version?" +
+    if (text_of(reply, "reason") == "limit") throw Failure{exit_no, said};
+    throw Failure{exit_no, "the daemon at " + source.place() + " tells no history; is it an older version?" +
                                (said.empty() ? "" : " It said: " + said)};
 }
 
@@ -45,10 +42,10 @@ void add_once(std::vector<std::string>& names, std::string name) {
 
 }  // namespace
 
-HistoryReply ask_history(const std::filesystem::path& run_dir, const std::optional<protocol::ElectionName>& election,
+HistoryReply ask_history(const Source& source, const std::optional<protocol::ElectionName>& election,
                          std::optional<protocol::Term> term) {
     const Json reply = reply_of(
-        run_dir, {.id = 1, .type = "history", .election = election.value_or(protocol::ElectionName{}), .term = term});
+        source, {.id = 1, .type = "history", .election = election.value_or(protocol::ElectionName{}), .term = term});
     HistoryReply history;
     for (const Json& change : list_of(reply, "changes")) {
         const std::string name = text_of(change, "election");

@@ -18,17 +18,16 @@ namespace {
 // A host may run several slots in one term.
 using RunsOfTerm = std::multimap<std::uint64_t, Json>;
 
-std::map<std::string, RunsOfTerm> runs_of_jobs_in(const std::vector<Json>& changes,
-                                                  const std::filesystem::path& run_dir) {
+std::map<std::string, RunsOfTerm> runs_of_jobs_in(const std::vector<Json>& changes, const Source& source) {
     std::set<std::string> names;
     for (const Json& change : changes) names.insert(text_of(change, "election"));
     std::map<std::string, RunsOfTerm> all;
-    const auto answer = read_status(run_dir, answer_timeout);
+    const auto answer = read_status(source, answer_timeout);
     const auto* reply = std::get_if<StatusReply>(&answer);
     if (reply == nullptr) return all;
     for (const protocol::JobStatus& job : reply->status.jobs) {
         if (!names.contains(job.election.str())) continue;
-        const Json list = ask_runs(run_dir, job.election, answer_timeout).value_or(Json::object());
+        const Json list = ask_runs(source, job.election, answer_timeout).value_or(Json::object());
         for (const Json& run : list_of(list, "runs")) {
             const protocol::Term term = protocol::term_of({number_of(run, "token")});
             if (term != protocol::Term{}) all[job.election.str()].emplace(term.value, run);
@@ -72,8 +71,8 @@ Json as_run(Json change, const Json& run, const std::vector<Json>& changes) {
 }  // namespace
 
 // Changes from before the oldest run that is kept stay as they are: the name may have been that of a service.
-std::vector<Json> with_runs(const std::vector<Json>& changes, const std::filesystem::path& run_dir) {
-    const std::map<std::string, RunsOfTerm> jobs = runs_of_jobs_in(changes, run_dir);
+std::vector<Json> with_runs(const std::vector<Json>& changes, const Source& source) {
+    const std::map<std::string, RunsOfTerm> jobs = runs_of_jobs_in(changes, source);
     if (jobs.empty()) return changes;
     std::set<std::pair<std::string, std::uint64_t>> told;
     std::vector<Json> all;

@@ -1,7 +1,6 @@
 // bellwether why: explains a change of leader.
 #include <algorithm>
 #include <cstdint>
-#include <filesystem>
 #include <memory>
 #include <string>
 #include <variant>
@@ -18,6 +17,7 @@
 #include "tools/cli/history/history_runs.hpp"
 #include "tools/cli/history/history_tables.hpp"
 #include "tools/cli/options/daemon_options.hpp"
+#include "tools/cli/options/url_option.hpp"
 #include "tools/cli/status/shard_table.hpp"
 #include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/subcommands.hpp"
@@ -53,8 +53,8 @@ std::string why_not_found(const HistoryReply& reply, const WhyOptions& options) 
 }
 
 // The history tells why the last leader went. Only the status knows that none can follow; "" if one can.
-std::string why_none_follows(const std::filesystem::path& run_dir, const protocol::ElectionName& name) {
-    const auto answer = read_status(run_dir, answer_timeout);
+std::string why_none_follows(const Source& source, const protocol::ElectionName& name) {
+    const auto answer = read_status(source, answer_timeout);
     const auto* reply = std::get_if<StatusReply>(&answer);
     const protocol::ElectionStatus* election = reply == nullptr ? nullptr : reply->status.find(name);
     if (election == nullptr || election->leader != protocol::nobody) return "";
@@ -68,8 +68,8 @@ std::string why_none_follows(const std::filesystem::path& run_dir, const protoco
     return reply->status.name + " hears no node that may lead now, and may not lead itself: " + election->hindrance;
 }
 
-bool names_a_set(const std::filesystem::path& run_dir, const protocol::ElectionName& name) {
-    const auto answer = read_status(run_dir, answer_timeout);
+bool names_a_set(const Source& source, const protocol::ElectionName& name) {
+    const auto answer = read_status(source, answer_timeout);
     const auto* reply = std::get_if<StatusReply>(&answer);
     return reply != nullptr && reply->status.set_named(name) != nullptr;
 }
@@ -93,13 +93,13 @@ void explain_set(const std::vector<Json>& changes, const WhyOptions& options) {
 }
 
 // Of a scheduled job: the run of that term, or the last one. Returns whether there is one.
-bool explain_run(const std::filesystem::path& run_dir, const WhyOptions& options) {
-    const auto answer = read_status(run_dir, answer_timeout);
+bool explain_run(const Source& source, const WhyOptions& options) {
+    const auto answer = read_status(source, answer_timeout);
     const auto* reply = std::get_if<StatusReply>(&answer);
     if (reply == nullptr ||
         std::ranges::count(reply->status.jobs, options.election, &protocol::JobStatus::election) == 0)
         return false;
-    std::vector<Json> runs = with_runs(ask_history(run_dir, options.election).changes, run_dir);
+    std::vector<Json> runs = with_runs(ask_history(source, options.election).changes, source);
     std::erase_if(runs, [&](const Json& run) {
         return !is_run(run) || (options.term != 0 && number_of(run, "term") != options.term);
     });
@@ -115,19 +115,18 @@ bool explain_run(const std::filesystem::path& run_dir, const WhyOptions& options
     return true;
 }
 
-int explain(const WhyOptions& options) {
-    const auto run_dir = locate_any_daemon(options.daemon);
-    if (!options.json && explain_run(run_dir, options)) return exit_done;
+int explain(const Source& source, const WhyOptions& options) {
+    if (!options.json && explain_run(source, options)) return exit_done;
     // The name of a set may have been led without shards before.
-    HistoryReply reply = names_a_set(run_dir, options.election)
+    HistoryReply reply = names_a_set(source, options.election)
                              ? HistoryReply{}
-                             : ask_history(run_dir, options.election, protocol::Term{options.term});
+                             : ask_history(source, options.election, protocol::Term{options.term});
     if (reply.changes.empty() && options.term != 0) {  // It may be a token.
-        reply = ask_history(run_dir, options.election, protocol::Term{options.term / 1000});
+        reply = ask_history(source, options.election, protocol::Term{options.term / 1000});
     }
     // To say what there is instead: other terms, or else other elections, for which the daemon reads all that it has.
-    if (reply.changes.empty() && options.term != 0) reply = ask_history(run_dir, options.election, protocol::Term{});
-    if (reply.changes.empty()) reply = ask_history(run_dir, options.election);
+    if (reply.changes.empty() && options.term != 0) reply = ask_history(source, options.election, protocol::Term{});
+    if (reply.changes.empty()) reply = ask_history(source, options.election);
     if (!reply.changes.empty() && text_of(reply.changes.back(), "election") != options.election.view()) {
         explain_set(reply.changes, options);
         if (const std::string silence = about_silence(reply); !silence.empty()) run::say(silence);
@@ -142,7 +141,7 @@ int explain(const WhyOptions& options) {
     } else {
         (void)print_shown(explanation(*change, Screen::of_output()));
         const std::string obstacle =
-            text_of(*change, "leader").empty() ? why_none_follows(run_dir, options.election) : "";
+            text_of(*change, "leader").empty() ? why_none_follows(source, options.election) : "";
         if (!obstacle.empty()) (void)print_line(obstacle);
     }
     if (const std::string silence = about_silence(reply); !silence.empty()) run::say(silence);
@@ -179,6 +178,7 @@ void add_why(CLI::App& app, int& exit_status) {
     why->add_option_function<std::string>("TERM", take, "The term that began with the change (default: the last one)")
         ->type_name("");
     add_election_options(*why, *options);
+    add_url_option(*why);
     why->add_flag("--json", options->json, "Print the change as one JSON object");
     why->footer(
         "What happened to a host that is gone is known when its daemon runs again.\n"
@@ -187,7 +187,10 @@ void add_why(CLI::App& app, int& exit_status) {
         "Examples:\n"
         "  bellwether why\n"
         "  bellwether why backups 17");
-    why->callback([options, &exit_status] { exit_status = explain(*options); });
+    why->callback([options, why, &exit_status] {
+        exit_status = with_source(*why, options->daemon, history_timeout,
+                                  [&](const Source& source) { return explain(source, *options); });
+    });
 }
 
 }  // namespace bellwether::cli

@@ -1,5 +1,7 @@
 // bellwether transfer: makes a given node the leader.
 #include <memory>
+#include <string>
+#include <vector>
 
 #include "node/config/values.hpp"
 #include "protocol/base/params.hpp"
@@ -9,14 +11,25 @@
 
 namespace bellwether::cli {
 
+namespace {
+
+// In `transfer orders --to b`, the first word has become the target before the parser sees --to.
+std::string objection_to_targets(const std::vector<std::string>& names) {
+    if (names.size() < 2) return "";
+    return "both " + names[0] + " and " + names[1] + " are given as the target; if " + names[0] +
+           " is the election, write: bellwether transfer " + names[1] + " --election " + names[0];
+}
+
+}  // namespace
+
 void add_transfer(CLI::App& app, int& exit_status) {
     auto options = std::make_shared<OrderOptions>();
     options->any_node = true;
     CLI::App* transfer = app.add_subcommand(
         "transfer", "Make the node or worker TARGET the leader; the daemon of any node accepts this");
-    transfer->add_option("--to,target", options->target, "Node or worker that should lead")
-        ->required()
-        ->type_name("NAME");
+    CLI::Option* target = transfer->add_option("--to,target", options->target, "Node or worker that should lead");
+    target->required()->type_name("NAME")->check(
+        [target](const std::string& /*name*/) { return objection_to_targets(target->results()); });
     add_hold(
         *transfer, options->hold,
         "Keep nodes of a higher priority from taking over for this long, also from the next leader if TARGET fails "

@@ -14,6 +14,7 @@
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/options/duration_option.hpp"
+#include "tools/cli/options/url_option.hpp"
 #include "tools/cli/status/forecast_table.hpp"
 #include "tools/cli/status/shard_table.hpp"
 #include "tools/cli/status/status_reply.hpp"
@@ -61,8 +62,8 @@ std::string as_text(const Status& status, const MeshForecast& forecast, const pr
            forecast_table(status, forecast, screen);
 }
 
-int run_forecast(const ForecastOptions& options) {
-    const auto answer = read_status(locate_any_daemon(options.daemon), options.timeout);
+int run_forecast(const Source& source, const ForecastOptions& options) {
+    const auto answer = read_status(source, options.timeout);
     if (const auto* none = std::get_if<client::NoReply>(&answer)) throw Failure{exit_no_daemon, none->text};
     Status status = std::get<StatusReply>(answer).status;
     if (status.is_worker) throw Failure{exit_unknown, ask_a_voter(status, "does not know which other hosts may lead")};
@@ -102,6 +103,7 @@ void add_forecast(CLI::App& app, int& exit_status) {
     auto options = std::make_shared<ForecastOptions>();
     CLI::App* forecast = app.add_subcommand("forecast", "Show which node would lead if a host failed now");
     add_election_options(*forecast, *options);
+    add_url_option(*forecast);
     add_election_argument(*forecast, options->election);
     add_duration(*forecast, "--timeout", options->timeout, "Wait up to this long for the answer");
     forecast->add_flag("--json", options->json, "Print one JSON object");
@@ -113,7 +115,8 @@ void add_forecast(CLI::App& app, int& exit_status) {
         "  bellwether forecast || echo 'do not restart a host now'");
     forecast->callback([options, forecast, &exit_status] {
         options->is_for_one = names_election(*forecast);
-        exit_status = run_forecast(*options);
+        exit_status = with_source(*forecast, options->daemon, options->timeout,
+                                  [&](const Source& source) { return run_forecast(source, *options); });
     });
 }
 

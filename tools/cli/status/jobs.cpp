@@ -11,6 +11,7 @@
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/options/duration_option.hpp"
+#include "tools/cli/options/url_option.hpp"
 #include "tools/cli/status/job_table.hpp"
 #include "tools/cli/status/run_list.hpp"
 #include "tools/cli/status/status_reply.hpp"
@@ -61,8 +62,8 @@ protocol::ElectionName job_named(const std::string& name, const protocol::Status
                                (names.empty() ? ", nor any other" : "; the mesh knows " + protocol::joined(names))};
 }
 
-void print_runs(const std::filesystem::path& run_dir, const protocol::ElectionName& job, const JobsOptions& options) {
-    const auto reply = ask_runs(run_dir, job, options.timeout);
+void print_runs(const Source& source, const protocol::ElectionName& job, const JobsOptions& options) {
+    const auto reply = ask_runs(source, job, options.timeout);
     if (!reply) throw Failure{exit_no, "the daemon is an older version that keeps no runs: upgrade and restart it"};
     const Json& runs = list_of(*reply, "runs");
     if (options.json) {
@@ -82,9 +83,8 @@ void print_jobs(const StatusReply& reply, bool as_json) {
     }
 }
 
-int run_jobs(const JobsOptions& options) {
-    const std::filesystem::path run_dir = locate_any_daemon(options.daemon);
-    const auto answer = read_status(run_dir, options.timeout);
+int run_jobs(const Source& source, const JobsOptions& options) {
+    const auto answer = read_status(source, options.timeout);
     if (const auto* none = std::get_if<client::NoReply>(&answer)) throw Failure{exit_no_daemon, none->text};
     const auto& reply = std::get<StatusReply>(answer);
     const protocol::Status& status = reply.status;
@@ -92,7 +92,7 @@ int run_jobs(const JobsOptions& options) {
     if (options.name.empty()) {
         print_jobs(reply, options.json);
     } else {
-        print_runs(run_dir, job_named(options.name, status), options);
+        print_runs(source, job_named(options.name, status), options);
     }
     if (std::ranges::any_of(status.jobs, &protocol::JobStatus::is_uncertain))
         run::say("this node cannot ask a majority, so other hosts may know more runs");
@@ -106,6 +106,7 @@ void add_jobs(CLI::App& app, int& exit_status) {
     CLI::App* jobs = app.add_subcommand("jobs", "List the scheduled jobs, or the last runs of one");
     jobs->add_option("--election,NAME", options->name, "The election of a job");
     add_daemon_options(*jobs, options->daemon);
+    add_url_option(*jobs);
     add_duration(*jobs, "--timeout", options->timeout, "Wait up to this long for the answer");
     jobs->add_flag("--json", options->json, "Print one JSON object");
     jobs->footer(
@@ -115,7 +116,10 @@ void add_jobs(CLI::App& app, int& exit_status) {
         "Examples:\n"
         "  bellwether jobs\n"
         "  bellwether jobs backups");
-    jobs->callback([options, &exit_status] { exit_status = run_jobs(*options); });
+    jobs->callback([options, jobs, &exit_status] {
+        exit_status = with_source(*jobs, options->daemon, options->timeout,
+                                  [&](const Source& source) { return run_jobs(source, *options); });
+    });
 }
 
 }  // namespace bellwether::cli

@@ -12,9 +12,9 @@
 
 namespace bellwether::cli {
 
-std::optional<Json> ask_runs(const std::filesystem::path& run_dir, const protocol::ElectionName& job,
+std::optional<Json> ask_runs(const Source& source, const protocol::ElectionName& job,
                              std::chrono::milliseconds timeout) {
-    const auto answer = client::ask(run_dir, {.id = 1, .type = "runs", .election = job}, timeout);
+    const auto answer = source.ask({.id = 1, .type = "runs", .election = job}, timeout);
     if (const auto* none = std::get_if<client::NoReply>(&answer)) throw Failure{exit_no_daemon, none->text};
     const auto text = protocol::to_json(std::get<protocol::Frame>(answer));
     Json reply = Json::parse(text.value_or(""), nullptr, /*allow_exceptions=*/false);

@@ -2,17 +2,17 @@
 #pragma once
 
 #include <chrono>
-#include <filesystem>
 #include <optional>
 
 #include "protocol/base/types.hpp"
+#include "tools/cli/source/source.hpp"
 #include "tools/cli/text/json_fields.hpp"
 #include "tools/cli/text/table.hpp"
 
 namespace bellwether::cli {
 
 // Nothing if the daemon is of a version that keeps no runs. Throws Failure if it does not answer.
-[[nodiscard]] std::optional<Json> ask_runs(const std::filesystem::path& run_dir, const protocol::ElectionName& job,
+[[nodiscard]] std::optional<Json> ask_runs(const Source& source, const protocol::ElectionName& job,
                                            std::chrono::milliseconds timeout);
 
 // "succeeded", "failed (3): out of memory", "not called, nor in the next 2 slots"

@@ -18,6 +18,7 @@
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/options/duration_option.hpp"
+#include "tools/cli/options/url_option.hpp"
 #include "tools/cli/status/job_table.hpp"
 #include "tools/cli/status/mesh_table.hpp"
 #include "tools/cli/status/shard_table.hpp"
@@ -141,8 +142,12 @@ Verdict check(const std::vector<Account>& accounts) {
     return verdict(best->cluster, summary_of(accounts, forecast ? &*forecast : nullptr));
 }
 
+std::vector<Account> account_from(const Source& source, const StatusOptions& options) {
+    return {{.node = {}, .answer = read_status(source, options.timeout)}};
+}
+
 std::vector<Account> account_of_one(const StatusOptions& options) {
-    return {{.node = {}, .answer = read_status(locate_any_daemon(options.daemon), options.timeout)}};
+    return account_from(Source{locate_any_daemon(options.daemon)}, options);
 }
 
 std::vector<Account> accounts_of_file(const StatusOptions& options) {
@@ -221,8 +226,7 @@ int run_ready(const std::vector<Account>& accounts, const std::optional<protocol
 }
 
 // Throws Failure if no daemon answers.
-std::vector<std::string> what_is_missing(const StatusOptions& options) {
-    const std::vector<Account> accounts = accounts_of(options);
+std::vector<std::string> what_is_missing(const std::vector<Account>& accounts) {
     const protocol::Status* best = best_status(accounts);
     if (best == nullptr) {
         const auto& none = std::get<client::NoReply>(accounts.front().answer);
@@ -233,19 +237,27 @@ std::vector<std::string> what_is_missing(const StatusOptions& options) {
     return what_is_missing(*best);
 }
 
-// The daemon of this host may be starting, too.
-int run_wait(const StatusOptions& options, protocol::Duration limit) {
-    for (const protocol::Time give_up_at = client::now() + limit;; (void)::poll(nullptr, 0, look_every_ms)) {
+int report_wait(const std::vector<std::string>& missing, protocol::Duration limit) {
+    if (missing.empty()) (void)print_line("all voters are ready, and all required work runs or is paused");
+    for (const std::string& sentence : missing) run::say("after " + protocol::text(limit) + ", " + sentence);
+    return missing.empty() ? exit_done : exit_no;
+}
+
+// The daemon may be starting, too. Each look chooses among the URLs again, because a deployment restarts the voters.
+int run_wait(const StatusOptions& options, const std::vector<node::Endpoint>& urls, protocol::Duration limit) {
+    const protocol::Time give_up_at = client::now() + limit;
+    // Until then, a port may repeat a status from before this call.
+    if (!urls.empty()) (void)::poll(nullptr, 0, remote_answers_last_ms);
+    for (;; (void)::poll(nullptr, 0, urls.empty() ? look_every_ms : remote_answers_last_ms)) {
         const bool is_last_look = client::now() >= give_up_at;
         try {
-            const std::vector<std::string> missing = what_is_missing(options);
-            if (missing.empty()) {
-                (void)print_line("all voters are ready, and all required work runs or is paused");
-                return exit_done;
-            }
-            if (!is_last_look) continue;
-            for (const std::string& sentence : missing) run::say("after " + protocol::text(limit) + ", " + sentence);
-            return exit_no;
+            std::optional<RemoteVoter> voter;
+            if (!urls.empty()) voter = choose_voter(urls, options.timeout);
+            const auto missing = what_is_missing(voter ? account_from(Source{*voter}, options) : accounts_of(options));
+            if (!missing.empty() && !is_last_look) continue;
+            const int exit_status = report_wait(missing, limit);
+            if (voter) run::say(voter->introduction);
+            return exit_status;
         } catch (const Failure& failure) {
             const bool may_come =
                 failure.status == exit_no_daemon && dynamic_cast<const NoAccess*>(&failure) == nullptr;
@@ -254,12 +266,29 @@ int run_wait(const StatusOptions& options, protocol::Duration limit) {
     }
 }
 
+int run_status(const CLI::App& app, const StatusOptions& options) {
+    // A probe speaks for its own host, whatever BELLWETHER_URL says.
+    if ((options.check || options.ready) && app.count("--url") > 0) {
+        throw Failure{
+            exit_bad_call,
+            "--check, --ready and --ready-for ask only the daemon of this host: leave out --url, or use --wait"};
+    }
+    if (options.check) return run_check(options);
+    if (options.ready) return run_ready(accounts_of(options), options.ready_for);
+    const std::vector<node::Endpoint> urls = urls_of(app);
+    if (options.wait) return run_wait(options, urls, *options.wait);
+    if (urls.empty()) return show(accounts_of(options), options);
+    return with_source(app, options.daemon, options.timeout,
+                       [&](const Source& source) { return show(account_from(source, options), options); });
+}
+
 }  // namespace
 
 void add_status(CLI::App& app, int& exit_status) {
     auto options = std::make_shared<StatusOptions>();
     CLI::App* status = app.add_subcommand("status", "Show the mesh: what is wrong, the nodes and the elections");
     add_election_options(*status, *options);
+    add_url_option(*status);
     add_duration(*status, "--timeout", options->timeout, "Wait up to this long for the answer");
     status->add_flag("--verbose", options->verbose, "Also show which nodes hear each other, times and counters");
     status->add_flag("--all", options->all, "The same, with counters that are zero");
@@ -290,7 +319,7 @@ void add_status(CLI::App& app, int& exit_status) {
     add_election_argument(*status, options->election)->excludes("--check", "--ready", "--ready-for", "--wait");
     status->footer(
         "Asks the node of this host, or all nodes of one mesh that run here, below --run-dir or as --config names "
-        "them.\n"
+        "them. --check, --ready and --ready-for ignore BELLWETHER_URL.\n"
         "A set of shards is one line. --election with its name lists each shard, and all need a leader for status 0.\n"
         "Exit status: 0 if a leader is known, 3 if none is known or the nodes name different ones or this worker "
         "reaches no majority, 4 if no daemon "
@@ -307,10 +336,7 @@ void add_status(CLI::App& app, int& exit_status) {
         "  bellwether status --config configs/five-nodes.toml");
     status->callback([options, status, &exit_status] {
         options->has_election = names_election(*status);
-        exit_status = options->check   ? run_check(*options)
-                      : options->wait  ? run_wait(*options, *options->wait)
-                      : options->ready ? run_ready(accounts_of(*options), options->ready_for)
-                                       : show(accounts_of(*options), *options);
+        exit_status = run_status(*status, *options);
     });
 }
 

@@ -1,5 +1,6 @@
 #include "tools/cli/status/status_reply.hpp"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -14,19 +15,24 @@ Json StatusReply::json() const {
     return reply.contains("status") ? reply["status"] : Json::object();
 }
 
-std::variant<StatusReply, client::NoReply> read_status(const std::filesystem::path& run_dir,
-                                                       std::chrono::milliseconds timeout,
+std::variant<StatusReply, client::NoReply> read_status(const Source& source, std::chrono::milliseconds timeout,
                                                        const std::optional<protocol::ElectionName>& only) {
     const protocol::ControlRequest request{
         .id = 1, .type = "status", .election = only.value_or(protocol::ElectionName{}), .is_brief = only.has_value()};
-    auto answer = client::ask(run_dir, request, timeout);
+    auto answer = source.ask(request, timeout);
     if (auto* none = std::get_if<client::NoReply>(&answer)) return std::move(*none);
     auto& frame = std::get<protocol::Frame>(answer);
     if (auto status = protocol::decode_status(frame)) return StatusReply{std::move(*status), std::move(frame)};
     const auto refusal = protocol::decode_reply(frame);
     return client::NoReply{client::NoReply::Why::lost,
-                           "the daemon at " + run_dir.string() + " did not answer with a status: " +
+                           "the daemon at " + source.place() + " did not answer with a status: " +
                                (refusal ? refusal->text : protocol::to_json(frame).value_or("no msgpack"))};
+}
+
+std::variant<StatusReply, client::NoReply> read_status(const std::filesystem::path& run_dir,
+                                                       std::chrono::milliseconds timeout,
+                                                       const std::optional<protocol::ElectionName>& only) {
+    return read_status(Source{run_dir}, timeout, only);
 }
 
 std::string why_unknown(const std::vector<const protocol::Status*>& statuses, const protocol::ElectionName& election) {
@@ -46,6 +52,12 @@ std::string why_unknown(const std::vector<const protocol::Status*>& statuses, co
         }
     }
     if (statuses.empty()) return "";
+    const protocol::Status& first = *statuses.front();
+    if (first.name == election.view() ||
+        std::ranges::count(first.peers, election.str(), &protocol::PeerStatus::name) > 0) {
+        return election.str() + " is a node, not an election: leave the name out, or write --node " + election.str() +
+               " on the host of that node";
+    }
     std::string names;
     for (const std::string& name : known) names += (names.empty() ? "" : ", ") + name;
     return "no election \"" + election.str() + "\" is known; there " +

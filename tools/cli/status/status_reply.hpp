@@ -12,6 +12,7 @@
 #include "protocol/base/types.hpp"
 #include "protocol/local/local_codec.hpp"
 #include "protocol/status/status.hpp"
+#include "tools/cli/source/source.hpp"
 #include "tools/cli/text/json_fields.hpp"
 
 namespace bellwether::cli {
@@ -31,9 +32,11 @@ struct StatusReply {
 [[nodiscard]] std::variant<StatusReply, client::NoReply> read_status(
     const std::filesystem::path& run_dir, std::chrono::milliseconds timeout,
     const std::optional<protocol::ElectionName>& only = {});
+[[nodiscard]] std::variant<StatusReply, client::NoReply> read_status(
+    const Source& source, std::chrono::milliseconds timeout, const std::optional<protocol::ElectionName>& only = {});
 
 // Returns "" if one of these nodes knows the election, or if there are no nodes; otherwise a sentence that lists the
-// known elections, or says that this is a set of shards.
+// known elections, or says that this is a set of shards or a node.
 [[nodiscard]] std::string why_unknown(const std::vector<const protocol::Status*>& statuses,
                                       const protocol::ElectionName& election);
 

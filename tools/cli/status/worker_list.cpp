@@ -81,19 +81,19 @@ std::string silence_of_worker(const Json& worker) {
 
 }  // namespace
 
-Json ask_workers(const std::filesystem::path& run_dir, std::chrono::milliseconds timeout) {
-    const auto answer = client::ask(run_dir, {.id = 1, .type = "workers"}, timeout);
+Json ask_workers(const Source& source, std::chrono::milliseconds timeout) {
+    const auto answer = source.ask({.id = 1, .type = "workers"}, timeout);
     if (const auto* none = std::get_if<client::NoReply>(&answer)) throw Failure{exit_no_daemon, none->text};
     const auto text = protocol::to_json(std::get<protocol::Frame>(answer));
     const Json reply = Json::parse(text.value_or(""), nullptr, /*allow_exceptions=*/false);
     if (reply.contains("workers")) return list_of(reply, "workers");
     if (text_of(reply, "reason") == "no_workers") throw Failure{exit_no, text_of(reply, "text")};
-    throw Failure{exit_no, "the daemon at " + run_dir.string() + " lists no workers: is it 0.4.0 or older?"};
+    throw Failure{exit_no, "the daemon at " + source.place() + " lists no workers: is it 0.4.0 or older?"};
 }
 
 Json workers_if_any(const std::filesystem::path& run_dir) {
     try {
-        return ask_workers(run_dir, answer_timeout);
+        return ask_workers(Source{run_dir}, answer_timeout);
     } catch (const Failure&) {
         return Json::array();
     }

@@ -4,6 +4,7 @@
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/options/duration_option.hpp"
+#include "tools/cli/options/url_option.hpp"
 #include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/status/worker_list.hpp"
 #include "tools/cli/subcommands.hpp"
@@ -20,8 +21,8 @@ struct WorkersOptions {
     bool json{};
 };
 
-int run_workers(const WorkersOptions& options) {
-    const Json workers = ask_workers(locate_any_daemon(options.daemon), options.timeout);
+int run_workers(const Source& source, const WorkersOptions& options) {
+    const Json workers = ask_workers(source, options.timeout);
     (void)(options.json ? print_value(json_line(Json{{"workers", workers}}))
                         : print_shown(worker_table(workers, Screen::of_output())));
     return exit_done;
@@ -34,6 +35,7 @@ void add_workers(CLI::App& app, int& exit_status) {
     CLI::App* workers =
         app.add_subcommand("workers", "List the workers that this voter hears, with their state and what they lead");
     add_daemon_options(*workers, options->daemon);
+    add_url_option(*workers);
     add_duration(*workers, "--timeout", options->timeout, "Wait up to this long for the answer");
     workers->add_flag("--json", options->json, "Print one JSON object");
     workers->footer(
@@ -41,7 +43,10 @@ void add_workers(CLI::App& app, int& exit_status) {
         "Exit status: 0 if the voter has answered, 1 if this node serves no workers, 4 if no daemon answered.\n"
         "Example:\n"
         "  bellwether workers");
-    workers->callback([options, &exit_status] { exit_status = run_workers(*options); });
+    workers->callback([options, workers, &exit_status] {
+        exit_status = with_source(*workers, options->daemon, options->timeout,
+                                  [&](const Source& source) { return run_workers(source, *options); });
+    });
 }
 
 }  // namespace bellwether::cli

@@ -1,0 +1,195 @@
+"""The reading commands through a URL, and the host of the operators, as docs/operations.md describes them."""
+
+import json
+import re
+import signal
+import time
+
+import harness
+from harness import manual, until
+from harness.scheduled import job_of, line
+from system.steady.url_test import OK, only_line, refusal, serve, url_of
+
+REQUIRED = '[elections.orders]\ncandidate = "session"\nrequired = true\n'
+TIME_SPAN = re.compile(r"[\d.]+ (us|ms|s|min)\b( \d+ s\b)?")
+
+
+def without_clock(value):
+    """Keeps all keys and their order, but not the numbers that change from one moment to the next."""
+    if isinstance(value, dict):
+        return [(key, list(each) if key == "counters" else None if key.endswith(("_ms", "_us", "_ns"))
+                 else without_clock(each)) for key, each in value.items()]
+    if isinstance(value, list):
+        return list(map(without_clock, value))
+    return TIME_SPAN.sub("TIME", value).split() if isinstance(value, str) else value
+
+
+class _Readers(harness.TestCase):
+    def assert_same(self, voter, call):
+        """A port repeats its answer for a second, so the two may differ for that long after a change."""
+        def essence(result):
+            out = result.out
+            if not call.startswith(("history", "why")):
+                out = without_clock(list(map(json.loads, out.splitlines())) if "--json" in call else out)
+            return result.status, out
+
+        for _ in range(4):
+            here = voter.cli(*call.split(), status=None)
+            there = harness.run("bellwether", *call.split(), "--url", url_of(voter), status=None)
+            if essence(here) == essence(there):
+                break
+            time.sleep(1)
+        self.assertEqual(essence(there), essence(here), call)
+        self.assertEqual(there.err, f"{here.err}bellwether: this is the answer of {voter} at {url_of(voter)}\n")
+        return there
+
+
+class ManyShards(_Readers):
+    def test_each_reader_gives_the_same_as_on_the_voter(self):
+        a, b, _ = mesh = self.mesh(config='[local]\nsession_timeout = "1h"', workers=4, http=True, lease=18,
+                                   judged=False, synced=False)
+        web = mesh.worker("web")
+        web.start()
+        mesh.job("indexer").run_on(b).working()
+        a.run(*line("exit 3"), status=3)
+        job_of(a, "failed")
+        web.until_ready()
+        web.stream("/lead/orders?shards=256").until("granted", 256)
+        until(lambda: len(a.control("history")["changes"]) > 258, "the history has all shards", pause=1)
+
+        for call, status in {"status": 0, "status orders": 0, "status unknown": 3, "forecast": 1, "forecast orders": 0,
+                             "jobs": 0, "jobs backups": 0, "jobs unknown": 1, "workers": 0, "history": 0,
+                             "history indexer": 0, "why": 0, "why orders": 0, "why orders-255": 0, "why indexer 1": 0,
+                             "why indexer 1001": 1, "why unknown 5": 1}.items():
+            for form in (call, f"{call} --json"):
+                with self.subTest(form):
+                    self.assertEqual(self.assert_same(a, form).status, status)
+        self.assertIn("failed", self.assert_same(a, "why backups").out)
+        self.assert_same(a, "status --wait 30s")
+        self.assertIn("--url", web.cli("why", status=1).err)
+        self.assertIn("256 shards of orders", web.cli("workers", env={"BELLWETHER_URL": url_of(*mesh)}).out)
+
+
+class OneVoter(_Readers):
+    def test_the_routes_only_read_and_check_the_host_name(self):
+        a, = self.mesh("a", http=True)
+        self.assertIn("serves no workers", self.assert_same(a, "workers").err)
+        for path, status in {"/history": 200, "/history/default": 200, "/history?term=1": 200, "/history?term=-1": 400,
+                             "/history/a.b": 404, "/workers": 404, "/workers/web": 404}.items():
+            self.assertEqual(harness.request(a.http_port, path).status, status, path)
+        self.assertEqual([change["leader"] for change in a.http("/history/default").json["changes"]], ["a"])
+        for path in ("/history", "/workers"):
+            self.assertEqual(harness.request(a.http_port, path, "POST").status, 405)
+            self.assertEqual(harness.request(a.http_port, path, headers={"Host": "other"}).status, 421)
+
+    def test_wait_does_not_believe_a_status_from_before_its_start(self):
+        a, = mesh = self.mesh("a", REQUIRED, http=True)
+        job = mesh.job("orders").run_on(a)
+        job.working()
+        a.http("/mesh")
+        job.runs["a"].stop()
+        self.assertIn("orders is required", a.cli("status", "--wait", "1ms", "--url", url_of(a), status=1).err)
+
+    def test_a_limit_is_waited_out_and_control_characters_are_spelled_out(self):
+        a, = self.mesh("a")
+        refusals = [refusal(503, "limit", "too many")] * 3
+
+        def relay(path):
+            if path == "/history" and refusals:
+                return refusals.pop()
+            return [OK, a.http(path).text.replace('"a"', r'"a\u001b[2J"').encode()]
+
+        url = serve(self, relay)
+        for reader in ("history", "why", "status", "forecast"):
+            said = a.cli(reader, "--url", url, status=None)
+            self.assertIn(r"a\x1b[2J", said.out)
+            self.assertNotIn("\x1b", said.text)
+
+    def test_a_slow_answer_ends_at_the_timeout_or_by_ctrl_c(self):
+        def trickle(_):
+            yield OK
+            while True:
+                time.sleep(0.05)
+                yield b" "
+
+        url = serve(self, trickle)
+        waiting = harness.Process(["bellwether", "status", "--wait", "1h", "--url", url], self.folder() / "log")
+        self.addCleanup(waiting.close)
+        self.assertIn("did not finish its answer within 2", only_line("status", "--url", url))
+        self.assertEqual(waiting.stop(signal.SIGINT), -signal.SIGINT)
+        self.assertIn("too many", only_line("jobs", "--url", serve(self, lambda _: refusal(503, "limit", "too many"))))
+
+
+class AnOlderVoter(_Readers):
+    def test_it_serves_three_readers_and_the_others_ask_for_an_upgrade(self):
+        a, = mesh = self.mesh("a", http=True, start=False)
+        a.bin = harness.release("a1c7d34f")
+        mesh.boot()
+        a.run(*line("true"))
+        a.bin = harness.BIN
+        for call in ("status", "forecast", "jobs backups"):
+            self.assert_same(a, call)
+        for reader in ("workers", "history", "why"):
+            self.assertRegex(only_line(reader, "--url", url_of(a)), "0.6.0 or older.*upgrade it")
+
+
+class APipeline(harness.TestCase):
+    def test_the_lines_of_the_guide_pass_over_dead_and_cut_off_voters(self):
+        (table,), (script,) = (manual.blocks("docs/operations.md", kind, "See it from any host")
+                               for kind in ("toml", "sh"))
+        a, b, c = mesh = self.mesh(config=f'{REQUIRED}{table}names = ["voters"]', lan=True)
+        pipeline = mesh["pipeline"]
+        (pipeline.home / "hosts").write_text("".join(f"{node.address} {node} voters unlisted\n" for node in mesh))
+        pipeline.confine("env", "RESOLV_MULTI=on", "unshare", "--mount", "sh", "-c",
+                         f'mount --bind {pipeline.home}/hosts /etc/hosts && exec "$@"', "sh")
+        mesh.job("orders").run_on(c).working()
+        self.assertIn("all required work runs", pipeline.run("sh", "-c", script).out)
+        self.assertIn("add the name to [http] names",
+                      pipeline.cli("status", "--wait", "1h", "--url", "http://unlisted:7180", status=4).err)
+
+        def why(url="http://a:7180,http://b:7180", status=0):
+            return pipeline.cli("why", "orders", "--url", url, status=status).err
+
+        a.pause()
+        self.assertRegex(why(), "answer of b .*http://a:7180 .* did not answer within 5")
+        a.resume()
+        for peer in (b, c):
+            a.run("ip", "route", "add", "blackhole", peer.address)
+        until(lambda: "a hears no majority" in why(), "a is passed over, long before its lease ends", 15, pause=1)
+        self.assertIn("answer of b", until(why))
+        self.assertRegex(until(lambda: why("http://a:7180")), "answer of a .*a hears no majority")
+        a.kill()
+        self.assertRegex(why(), "answer of b .*Connection refused")
+        b.kill()
+        self.assertEqual(why(status=4).count("Connection refused"), 2)
+        self.assertIn(f"answer of c at http://voters:7180 ({c.address})", why("http://voters:7180"))
+
+
+class TheOperatorsHost(harness.TestCase):
+    def test_an_observer_pauses_and_resumes_the_work_of_a_worker(self):
+        a, _, _ = mesh = self.mesh(workers=4, http=True, lease=10)
+        web, ops = mesh.worker("web"), mesh["ops"]
+        web.start()
+        job = mesh.job("indexer").run_on(web)
+        first = job.working()
+
+        script, = manual.blocks("docs/operations.md", "sh", "A host for the operators")
+        (ops.home / "keys/ops.secret").unlink()
+        ops.file.write_text(a.file.read_text())
+        ops.run("sh", "-c", script.replace(" ops ", f" ops=127.0.0.1:{harness.free_port(3)} "))
+        mesh.reload(ops.file.read_text())
+        ops.start()
+        ops.until_ready()
+        until(lambda: ops.election("indexer").get("leader"), "ops knows the work")
+
+        ops.cli("pause", "indexer")
+        self.assertEqual(job.lines()[-1].word, "stop")
+        ops.cli("resume", "indexer")
+        job.working(after=first)
+        self.assertIn("on a voter", ops.cli("drain", "web", status=1).err)
+        self.assertIn("on a voter", ops.cli("workers", status=1).err)
+        self.assertIn("web", ops.cli("workers", "--url", url_of(a)).out)
+
+
+if __name__ == "__main__":
+    harness.main()
