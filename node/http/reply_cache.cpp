@@ -32,26 +32,26 @@ struct ReplyCache::Kept {
 
 ReplyCache::ReplyCache(Ask ask, protocol::Duration patience)
     : ask_{std::move(ask)},
-      queues_{{Listing::runs, {LoopQuestion{patience}, most_jobs_a_second}},
-              {Listing::workers, {LoopQuestion{patience}, 1}},
-              {Listing::history, {LoopQuestion{2 * patience, "its main loop or its disk"}, most_histories_a_second}}} {}
+      lanes_{{Listing::runs, {LoopQuestion{patience}, most_jobs_a_second}},
+             {Listing::workers, {LoopQuestion{patience}, 1}},
+             {Listing::history, {LoopQuestion{2 * patience, "its main loop or its disk"}, most_histories_a_second}}} {}
 
 HttpServer::Answer ReplyCache::tell(const Question& question, protocol::Time now) {
     drop_old(now);
     std::unique_lock lock{mutex_};
-    Queue& queue = queues_.at(question.listing);
-    if (const auto found = queue.kept.find(question); found != queue.kept.end()) {
+    Lane& lane = lanes_.at(question.listing);
+    if (const auto found = lane.kept.find(question); found != lane.kept.end()) {
         const std::shared_ptr<Kept> kept = found->second;
         lock.unlock();
         const std::lock_guard writing{kept->mutex};
         if (!kept->reply) kept->reply = as_http_reply(std::exchange(kept->frame, {}));
         return *kept->reply;
     }
-    if (queue.kept.size() >= queue.most_a_second) {
+    if (lane.kept.size() >= lane.most_a_second) {
         return error(503, "limit", "this node gets too many different questions: ask again in a second");
     }
-    if (!queue.waiting.is_open()) queue.asked = question;
-    return queue.waiting.wait(now, lock, [&] { ask_(question); });
+    if (!lane.waiting.is_open()) lane.asked = question;
+    return lane.waiting.wait(now, lock, [&] { ask_(question); });
 }
 
 void ReplyCache::show(Listing listing, protocol::Frame reply, protocol::Time now) {
@@ -59,15 +59,15 @@ void ReplyCache::show(Listing listing, protocol::Frame reply, protocol::Time now
     kept->at = now;
     kept->frame = std::move(reply);
     const std::lock_guard lock{mutex_};
-    Queue& queue = queues_.at(listing);
-    queue.kept[queue.asked] = std::move(kept);
-    queue.waiting.close();
+    Lane& lane = lanes_.at(listing);
+    lane.kept[lane.asked] = std::move(kept);
+    lane.waiting.close();
 }
 
 void ReplyCache::drop_old(protocol::Time now) {
     const std::lock_guard lock{mutex_};
-    for (auto& [listing, queue] : queues_) {
-        std::erase_if(queue.kept, [&](const auto& each) { return now - each.second->at >= replies_are_kept_for; });
+    for (auto& [listing, lane] : lanes_) {
+        std::erase_if(lane.kept, [&](const auto& each) { return now - each.second->at >= replies_are_kept_for; });
     }
 }
 

@@ -44,7 +44,7 @@ public:
 private:
     struct Kept;
     // Each listing has its own, so that no other listing waits while the history waits for a peer or the disk.
-    struct Queue {
+    struct Lane {
         LoopQuestion waiting;
         std::size_t most_a_second{};
         Question asked{};
@@ -53,7 +53,7 @@ private:
 
     const Ask ask_;
     std::mutex mutex_;
-    std::map<Listing, Queue> queues_;
+    std::map<Listing, Lane> lanes_;
 };
 
 }  // namespace bellwether::node
