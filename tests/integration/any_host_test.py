@@ -4,6 +4,7 @@ import json
 import re
 import signal
 import time
+from itertools import zip_longest
 
 import harness
 from harness import manual, until
@@ -11,35 +12,35 @@ from harness.scheduled import job_of, line
 from system.steady.url_test import OK, only_line, refusal, serve, url_of
 
 REQUIRED = '[elections.orders]\ncandidate = "session"\nrequired = true\n'
+MOVING = re.compile(r"(?<!unix)_(ms|us|ns)$|\.counters\.")
 TIME_SPAN = re.compile(r"[\d.]+ (us|ms|s|min)\b( \d+ s\b)?")
 
 
-def without_clock(value):
-    """Keeps all keys and their order, but not the numbers that change from one moment to the next."""
-    if isinstance(value, dict):
-        return [(key, list(each) if key == "counters" else None if key.endswith(("_ms", "_us", "_ns"))
-                 else without_clock(each)) for key, each in value.items()]
-    if isinstance(value, list):
-        return list(map(without_clock, value))
-    return TIME_SPAN.sub("TIME", value).split() if isinstance(value, str) else value
+def leaves(value, path=""):
+    """All keys in their order, with their values, but for those that change from one moment to the next."""
+    if isinstance(value, (dict, list)) and value:
+        for key, each in value.items() if isinstance(value, dict) else enumerate(value):
+            yield from leaves(each, f"{path}.{key}")
+    else:
+        yield path, None if MOVING.search(path) else TIME_SPAN.sub("TIME", repr(value))
 
 
 class _Readers(harness.TestCase):
     def assert_same(self, voter, call):
         """A port repeats its answer for a second, so the two may differ for that long after a change."""
         def essence(result):
-            out = result.out
-            if not call.startswith(("history", "why")):
-                out = without_clock(list(map(json.loads, out.splitlines())) if "--json" in call else out)
-            return result.status, out
+            if "--json" in call:
+                return result.status, *leaves(list(map(json.loads, result.out.splitlines())))
+            return result.status, *TIME_SPAN.sub("TIME", result.out).split()
 
-        for _ in range(4):
+        for _ in range(3):
             here = voter.cli(*call.split(), status=None)
             there = harness.run("bellwether", *call.split(), "--url", url_of(voter), status=None)
-            if essence(here) == essence(there):
+            differences = [pair for pair in zip_longest(essence(here), essence(there)) if pair[0] != pair[1]]
+            if not differences:
                 break
             time.sleep(1)
-        self.assertEqual(essence(there), essence(here), call)
+        self.assertFalse(differences[:6], call)
         self.assertEqual(there.err, f"{here.err}bellwether: this is the answer of {voter} at {url_of(voter)}\n")
         return there
 
