@@ -122,7 +122,7 @@ void WorkerStation::answer(Time /*now*/, const WorkersAsked& asked) {
                      protocol::ControlReply{.id = asked.asking.request,
                                             .reason = "no_workers",
                                             .text = "a worker does not know the others: run this command on a voter, "
-                                                    "or give --url the HTTP port of one"});
+                                                    "or ask one with --url http://HOST:PORT"});
 }
 
 protocol::SelfReport WorkerStation::report(Time /*now*/) const {

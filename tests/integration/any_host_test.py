@@ -144,7 +144,7 @@ class APipeline(harness.TestCase):
         pipeline.confine("env", "RESOLV_MULTI=on", "unshare", "--mount", "sh", "-c",
                          f'mount --bind {pipeline.home}/hosts /etc/hosts && exec "$@"', "sh")
         mesh.job("orders").run_on(c).working()
-        self.assertIn("all required work runs", pipeline.run("sh", "-c", script).out)
+        self.assertIn("all required work runs", pipeline.run("sh", "-ec", script).out)
         self.assertIn("add the name to [http] names",
                       pipeline.cli("status", "--wait", "1h", "--url", "http://unlisted:7180", status=4).err)
 

@@ -26,7 +26,7 @@ class Arguments(harness.TestCase):
                 self.assertNotIn('"default"', told)
         self.assertIn('no election "typo"', a.cli("status", "typo", status=3).err)
         for node in "a", "b":
-            self.assertRegex(a.cli("status", node, status=3).err, f"{node} is a node, not an election.*--node {node}")
+            self.assertRegex(a.cli("status", node, status=3).err, f"to ask the node {node}, write --node {node}")
         self.assertRegex(a.cli("why", 1, "--json", status=None).text, "election.{1,3}default")
         b.cli("stepdown", "orders")
         mesh.until_leads(a, "orders")

@@ -54,8 +54,8 @@ bool line_names_local_daemon(const CLI::App& app) {
 void add_url_option(CLI::App& app) {
     app.add_option("--url")
         ->description(
-            "Ask a voter at its [http] listen, as in http://a:7180; separate several with commas. Without the three "
-            "options above, the default is BELLWETHER_URL")
+            "Ask a voter at its [http] listen, as in http://a:7180; separate several with commas. Without "
+            "--run-dir, --config and --node, the default is BELLWETHER_URL")
         ->type_name("URL")
         ->group(app.get_option("--run-dir")->get_group());
 }

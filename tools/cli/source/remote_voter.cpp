@@ -59,7 +59,7 @@ protocol::Frame get_reply(const HttpPort& port, const protocol::ControlRequest& 
 }
 
 // How much an address can tell of the mesh, from the least to the most.
-enum class Insight : std::uint8_t { wrong_name, no_answer, worker, cut_off, observer, voter };
+enum class Insight : std::uint8_t { no_answer, wrong_name, worker, cut_off, observer, voter };
 
 // With a long lease, the links of a voter last for many seconds after it was cut off. Its peers' silence shows sooner.
 bool hears_majority_now(const protocol::Status& status) {
@@ -71,6 +71,7 @@ bool hears_majority_now(const protocol::Status& status) {
 
 std::pair<Insight, std::string> insight_of(const protocol::Status& status) {
     if (status.is_worker) return {Insight::worker, " is a worker"};
+    if (status.leaving) return {Insight::cut_off, " is shutting down"};
     if (!hears_majority_now(status)) return {Insight::cut_off, " hears no majority"};
     if (!status.voter) return {Insight::observer, " is an observer"};
     if (!status.quorum_linked) return {Insight::cut_off, " is not linked to a majority"};

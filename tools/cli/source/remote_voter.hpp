@@ -23,7 +23,7 @@ struct RemoteVoter {
 };
 
 // Gives each address `timeout` in turn, until a voter answers that hears a majority. If there is none, takes the daemon
-// that knows most. Throws Failure if no daemon answers, and NoAccess if all refuse the host name.
+// that knows most. Throws Failure if no daemon answers, and NoAccess if one refuses the host name, too.
 [[nodiscard]] RemoteVoter choose_voter(const std::vector<node::Endpoint>& urls, std::chrono::milliseconds timeout);
 
 }  // namespace bellwether::cli

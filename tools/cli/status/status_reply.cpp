@@ -53,16 +53,14 @@ std::string why_unknown(const std::vector<const protocol::Status*>& statuses, co
     }
     if (statuses.empty()) return "";
     const protocol::Status& first = *statuses.front();
-    if (first.name == election.view() ||
-        std::ranges::count(first.peers, election.str(), &protocol::PeerStatus::name) > 0) {
-        return election.str() + " is a node, not an election: leave the name out, or write --node " + election.str() +
-               " on the host of that node";
-    }
+    const std::string word = election.str();
+    const bool is_node = first.name == word || std::ranges::count(first.peers, word, &protocol::PeerStatus::name) > 0;
+    const std::string hint = is_node ? "; to ask the node " + word + ", write --node " + word + " on its host" : "";
     std::string names;
     for (const std::string& name : known) names += (names.empty() ? "" : ", ") + name;
     return "no election \"" + election.str() + "\" is known; there " +
            (known.size() == 1 && names.find(' ') == std::string::npos ? "is " : "are ") +
-           (names.empty() ? "none" : names);
+           (names.empty() ? "none" : names) + hint;
 }
 
 }  // namespace bellwether::cli

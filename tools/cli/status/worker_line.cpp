@@ -52,7 +52,7 @@ std::string worker_line(const Status& status) {
 std::string ask_a_voter(const Status& status, const std::string& lack) {
     const auto voter = std::ranges::max_element(status.peers, {}, &protocol::PeerStatus::link_up);
     return status.name + " is a worker, and " + lack + ": run this command on a voter" +
-           (voter == status.peers.end() ? "" : ", such as " + voter->name) + ", or give --url the HTTP port of one";
+           (voter == status.peers.end() ? "" : ", such as " + voter->name) + ", or ask one with --url http://HOST:PORT";
 }
 
 }  // namespace bellwether::cli

@@ -24,8 +24,8 @@ TEST(WorkerLine, OnAWorkerPointsToAVoterThatIsUp) {
     protocol::Status status = protocol::seen_by_worker();
     status.peers.front().link_up = false;
     EXPECT_EQ(ask_a_voter(status, "keeps no history"),
-              "web-2 is a worker, and keeps no history: run this command on a voter, such as charlie, or give --url "
-              "the HTTP port of one");
+              "web-2 is a worker, and keeps no history: run this command on a voter, such as charlie, or ask one with "
+              "--url http://HOST:PORT");
 }
 
 }  // namespace
