@@ -5,6 +5,7 @@
 
 #include "protocol/base/shards.hpp"
 #include "protocol/core/node.hpp"
+#include "protocol/step/ending.hpp"
 #include "protocol/workers/limits.hpp"
 #include "protocol/workers/own_work.hpp"
 #include "protocol/workers/uplink.hpp"
@@ -95,15 +96,9 @@ void Node::give_up_if_stranded(Time since) {
 
 // Before the election hears of it.
 void Node::note_end_of_work(const Election& election, const SessionEvent& event) {
-    WorkEnd end{.election = election.name(), .token = election.token_of_session(event.session)};
-    if (const auto* resign = std::get_if<SessionResign>(&event.news)) {
-        end.exit_status = resign->exit_status;
-        end.failure = resign->failure;
-        end.late = resign->late;
-    }
-    const auto* lost = std::get_if<SessionLost>(&event.news);
-    end.died =
-        std::holds_alternative<SessionGone>(event.news) || (lost != nullptr && lost->why == SessionLost::Why::died);
+    WorkEnd end = end_told_by(event).value_or(WorkEnd{});
+    end.election = election.name();
+    end.token = election.token_of_session(event.session);
     end.froze = end.token == election.token_of_frozen_session();
     auto& ends = uplink_->ends;
     const auto is_same = [&](const auto& told) {

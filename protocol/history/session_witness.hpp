@@ -36,15 +36,11 @@ public:
 
 private:
     struct Seen {
-        Cause cause{};  // unknown: the session goes on.
-        Time last_sign{};
+        End end{};  // Its cause is unknown while the session goes on.
         Time killed_at = long_ago;  // Its time was nearly over then.
-        std::uint8_t exit_status{};
-        bool has_died{};  // The process has ended without a word.
-        session::Failure failure{};
     };
 
-    void note_end(Time now, Seen& seen, const SessionResign& report) const;
+    void note_end(Time now, Seen& seen, const WorkEnd& told) const;
 
     Duration lease_;
     std::map<SessionId, Seen> sessions_;

@@ -1,29 +1,11 @@
 #include "protocol/workers/own_work.hpp"
 
 #include <algorithm>
-#include <string>
 #include <utility>
-#include <variant>
 
 #include "protocol/base/shards.hpp"
 
 namespace bellwether::protocol {
-
-namespace {
-
-// "" if the work has not failed.
-std::string failure_in(const SessionResign& resignation) {
-    switch (resignation.failure) {
-        case session::Failure::early: return "ended soon after its start";
-        case session::Failure::out_of_memory: return "was killed for lack of memory";
-        case session::Failure::stuck: return "was stuck";
-        case session::Failure::none: break;
-    }
-    const std::uint8_t status = resignation.exit_status.value_or(0);
-    return status == 0 || resignation.was_stopped() ? "" : "ended with status " + std::to_string(status);
-}
-
-}  // namespace
 
 void OwnWork::join(Time now, const Setup& setup, SessionId id, const SessionJoin& wish) {
     if (wish.once) return;
@@ -51,24 +33,10 @@ void OwnWork::hear(Time now, const SessionEvent& event) {
     const auto found = seats_.find(event.session);
     if (found == seats_.end()) return;
     Seat& seat = found->second;
-    const auto* lost = std::get_if<SessionLost>(&event.news);
-    const bool has_died =
-        std::holds_alternative<SessionGone>(event.news) || (lost != nullptr && lost->why == SessionLost::Why::died);
-    if (const auto* resignation = std::get_if<SessionResign>(&event.news)) {
-        resign(now, seat, *resignation);
-    } else if (has_died && now >= seat.spared_until) {
-        fail(now, seat, "died");
-    }
-}
-
-// The function of a package may return when it has nothing more to do.
-void OwnWork::resign(Time now, Seat& seat, const SessionResign& resignation) {
-    Work& work = works_.at(seat.work);
-    work.was_stopped |= resignation.was_stopped();
-    if (resignation.late) return;
-    if (std::string how = failure_in(resignation); !how.empty()) return fail(now, seat, std::move(how));
-    const bool has_returned = seat.is_of_package && resignation.exit_status == 0;
-    if (has_returned && std::exchange(seat.runs, false)) work.record.succeed(now, seat.shard);
+    const std::optional<WorkEnd> end = end_told_by(event);
+    if (!end) return;
+    works_.at(seat.work).was_stopped |= is_clean_stop(*end);
+    if (!end->died || now >= seat.spared_until) judge(now, seat, *end);
 }
 
 void OwnWork::see(Time now, Duration lease, const Decision& decision) {
@@ -83,11 +51,11 @@ void OwnWork::see(Time now, Duration lease, const Decision& decision) {
             return;
         case Rule::session_revoked: seat.spared_until = never; return;
         case Rule::session_killed: seat.spared_until = std::max(seat.spared_until, now + lease); return;
-        case Rule::session_silent: return fail(now, seat, "froze");
+        case Rule::session_silent: return judge(now, seat, {.froze = true});
         case Rule::session_stopped:
-        case Rule::session_ran_out: return end_run(now, seat);
+        case Rule::session_ran_out: return judge(now, seat, {});
         case Rule::session_left:
-            end_run(now, seat);
+            judge(now, seat, {});
             leave(now, seat);
             seats_.erase(found);
             return;
@@ -95,14 +63,17 @@ void OwnWork::see(Time now, Duration lease, const Decision& decision) {
     }
 }
 
-void OwnWork::fail(Time now, Seat& seat, std::string how) {
-    if (std::exchange(seat.runs, false)) works_.at(seat.work).record.fail(now, seat.shard, std::move(how));
-}
-
-void OwnWork::end_run(Time now, Seat& seat) {
+// The first end of a run counts. Only the function of a package may return when it has nothing more to do.
+void OwnWork::judge(Time now, Seat& seat, const WorkEnd& end) {
     if (!std::exchange(seat.runs, false)) return;
-    TrackRecord& record = works_.at(seat.work).record;
-    now < seat.spared_until ? record.end(now, seat.shard) : record.give_up(now, seat.shard);
+    Work& work = works_.at(seat.work);
+    Ending ending = ending_of(end);
+    if (is_failure(ending)) {
+        work.last_failure = end;
+    } else if (ending != Ending::succeeded || !seat.is_of_package) {
+        ending = now < seat.spared_until ? Ending::interrupted : Ending::given_up;
+    }
+    work.record.end(now, seat.shard, ending);
 }
 
 // 25.6. After a clean stop, the next process may be of another release. One that ends because of its failures was
@@ -148,6 +119,7 @@ std::vector<WorkStatus> OwnWork::status(Time now) const {
         if (!is_kept(work, now) || (work.sessions == 0 && !work.is_service)) continue;
         all.push_back({.name = name, .shards = work.shards, .is_service = work.is_service, .sessions = work.sessions});
         work.record.add_to(all.back(), now);
+        if (all.back().failures > 0) all.back().last_failure = how_it_failed(work.last_failure);
     }
     return all;
 }

@@ -33,6 +33,7 @@ private:
         std::size_t sessions{};
         bool was_stopped{};  // Cleanly, since the last session joined.
         Time left_at{};  // The last session.
+        WorkEnd last_failure{};
     };
     struct Seat {
         ElectionName work{};
@@ -43,9 +44,7 @@ private:
         Time spared_until = long_ago;  // The daemon ends its work, so a death is no failure.
     };
 
-    void resign(Time now, Seat& seat, const SessionResign& resignation);
-    void fail(Time now, Seat& seat, std::string how);
-    void end_run(Time now, Seat& seat);
+    void judge(Time now, Seat& seat, const WorkEnd& end);
     void leave(Time now, const Seat& seat);
     [[nodiscard]] static bool is_kept(const Work& work, Time now);
 

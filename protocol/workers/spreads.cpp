@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "protocol/base/shards.hpp"
+#include "protocol/step/ending.hpp"
 
 namespace bellwether::protocol {
 
@@ -63,14 +64,13 @@ Bidders bidders_in(const WorkerHeartbeat& message) {
     return bidders;
 }
 
-// Its process has died, or has ended with an error that no person caused by a signal. An error does not end a process
-// that tries again, so there the standing alone says whether the fault is that of the worker or of one shard.
+// An error does not end a process that tries again, so there the standing alone says whether the fault is that of the
+// worker or of one shard.
 bool has_failed_in(const WorkerHeartbeat& message, std::string_view set, bool tries_again) {
     return std::ranges::any_of(message.ends, [&](const WorkEnd& end) {
         const auto shard = split_shard_name(end.election);
-        const std::uint8_t status = end.exit_status.value_or(0);
-        const bool is_fatal = !tries_again && status != 0 && status != 130 && status != 143;
-        return shard && shard->set == set && (end.died || end.froze || is_fatal);
+        const Ending ending = ending_of(end);
+        return shard && shard->set == set && is_failure(ending) && (ending != Ending::failed || !tries_again);
     });
 }
 

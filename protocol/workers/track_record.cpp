@@ -1,14 +1,13 @@
 #include "protocol/workers/track_record.hpp"
 
 #include <algorithm>
-#include <utility>
 
 namespace bellwether::protocol {
 
 // --- Runs ---
 
 void TrackRecord::begin(Time now, std::uint16_t shard, Duration lateness) {
-    end(now, shard);  // After a failed hand-over, the shard goes on under a new token.
+    end(now, shard, Ending::interrupted);  // After a failed hand-over, the shard goes on under a new token.
     const bool is_trial = asks(now);
     runs_[shard] = {.began = now,
                     .lateness = lateness,
@@ -17,39 +16,29 @@ void TrackRecord::begin(Time now, std::uint16_t shard, Duration lateness) {
                     .is_last_resort = standing_ == Standing::fails && !is_trial};
 }
 
-void TrackRecord::end(Time now, std::uint16_t shard) {
+void TrackRecord::end(Time now, std::uint16_t shard, Ending ending) {
     remember(now);
-    if (runs_.erase(shard) > 0) active_at_ = now;
-}
-
-// Runs that end without an error count together, so a function that returns soon still passes its trial.
-void TrackRecord::succeed(Time now, std::uint16_t shard) {
-    end(now, shard);
-    succeeds_since_ = std::min(succeeds_since_, now);
-    if (now >= succeeds_since_ + trial_) standing_ = Standing::works;
-}
-
-// Each trial stops sound work, so one that has shown nothing is not repeated at once.
-void TrackRecord::give_up(Time now, std::uint16_t shard) {
-    const bool was_trial = runs_.contains(shard) && runs_.at(shard).is_trial;
-    end(now, shard);
-    if (!was_trial || standing_ == Standing::works) return;
-    wait_longer(now);
-    expect_trial(asks_from_);
-}
-
-// 25.2
-void TrackRecord::fail(Time now, std::uint16_t shard, std::string how) {
     if (!runs_.contains(shard)) return;
-    const Run run = runs_.at(shard);
-    end(now, shard);
+    const Run run = runs_.extract(shard).mapped();
+    active_at_ = now;
+    if (is_failure(ending)) {
+        fail(now, shard, run);
+    } else if (ending == Ending::succeeded) {  // Such runs count together, so a function may return soon.
+        succeeds_since_ = std::min(succeeds_since_, now);
+        if (now >= succeeds_since_ + trial_) standing_ = Standing::works;
+    } else if (ending == Ending::given_up && run.is_trial && standing_ != Standing::works) {
+        wait_longer(now);  // Each trial stops sound work, so one that has shown nothing is not repeated at once.
+        expect_trial(asks_from_);
+    }
+}
+
+void TrackRecord::fail(Time now, std::uint16_t shard, const Run& run) {
     std::erase_if(failed_shards_, [&](const auto& entry) { return now >= entry.second + early(); });
     failed_shards_[shard] = now;
     first_failed_at_ = std::min(first_failed_at_, now);
     failed_at_ = now;
     succeeds_since_ = never;
     ++failures_;
-    last_failure_ = std::move(how);
 
     const bool is_only_shard = failed_shards_.size() == 1 && (run.had_company || !runs_.empty());
     const Duration ran = now < run.began + early() ? now - run.began - run.lateness : Duration{};
@@ -64,12 +53,13 @@ void TrackRecord::fail(Time now, std::uint16_t shard, std::string how) {
 }
 
 // 25.1. Work that fails after 15 s would otherwise pass each trial.
+Duration TrackRecord::time_to_last(const Run& run) const {
+    return std::max(trial_, 2 * longest_early_run_) + run.lateness;
+}
+
 bool TrackRecord::is_any_lasting(Time now) const {
-    const Duration needed = std::max(trial_, 2 * longest_early_run_);
-    return std::ranges::any_of(runs_, [&](const auto& entry) {
-        const Run& run = entry.second;
-        return now >= run.began + needed + run.lateness;
-    });
+    return std::ranges::any_of(runs_,
+                               [&](const auto& run) { return now >= run.second.began + time_to_last(run.second); });
 }
 
 // Whether the fault may be that of the shard, or a single mishap, and not that of the host.
@@ -90,7 +80,6 @@ void TrackRecord::remember(Time now) {
     if (standing_ == Standing::fails || now < std::max(failed_at_, asks_from_ - wait_) + memory()) return;
     failures_ = 0;
     first_failed_at_ = never;
-    last_failure_.clear();
     longest_early_run_ = wait_ = {};
 }
 
@@ -142,13 +131,10 @@ void TrackRecord::add_to(WorkReport& report, Time now) const {
 void TrackRecord::add_to(WorkStatus& status, Time now) const {
     status.standing = standing(now);
     status.runs = runs_.size();
-    status.lasts_after = std::max(trial_, 2 * longest_early_run_);
-    if (!runs_.empty()) status.lasts_after += runs_.begin()->second.lateness;
+    status.lasts_after = time_to_last(runs_.empty() ? Run{} : runs_.begin()->second);
     status.awaits_trial = status.shards != 0 && status.standing == Standing::untried && now < trial_expected_until(now);
     if (status.standing == Standing::fails) status.next_trial = std::max(asks_from_, now) - now;
-    if (status.standing != Standing::fails && now >= failed_at_ + memory()) return;
-    status.failures = failures_;
-    status.last_failure = last_failure_;
+    if (status.standing == Standing::fails || now < failed_at_ + memory()) status.failures = failures_;
 }
 
 }  // namespace bellwether::protocol

@@ -4,10 +4,10 @@
 
 #include <cstdint>
 #include <map>
-#include <string>
 
 #include "protocol/messages/messages.hpp"
 #include "protocol/status/status.hpp"
+#include "protocol/step/ending.hpp"
 
 namespace bellwether::protocol {
 
@@ -19,10 +19,7 @@ public:
 
     // `lateness`: so long after it has happened, a failure of this run may be told.
     void begin(Time now, std::uint16_t shard, Duration lateness);
-    void end(Time now, std::uint16_t shard);  // By plan, or for want of a lease.
-    void succeed(Time now, std::uint16_t shard);  // It has done all that there was to do.
-    void give_up(Time now, std::uint16_t shard);  // Its process has ended it, and has named no failure.
-    void fail(Time now, std::uint16_t shard, std::string how);
+    void end(Time now, std::uint16_t shard, Ending ending);
 
     void note_offer(Time now);  // This host could take the work now.
     void note_pause(Time now);  // An operator keeps it from running now.
@@ -46,6 +43,8 @@ private:
         bool is_last_resort{};  // The work failed here, and the host had not asked.
     };
 
+    void fail(Time now, std::uint16_t shard, const Run& run);
+    [[nodiscard]] Duration time_to_last(const Run& run) const;
     [[nodiscard]] bool is_any_lasting(Time now) const;
     [[nodiscard]] bool is_excused(Time now, const Run& run, bool is_only_shard) const;
     void remember(Time now);
@@ -67,7 +66,6 @@ private:
     std::size_t failures_ = 0;
     Time first_failed_at_ = never;
     Time failed_at_ = long_ago;
-    std::string last_failure_;
     Duration longest_early_run_{};
     Duration wait_{};
     Time asks_from_ = long_ago;

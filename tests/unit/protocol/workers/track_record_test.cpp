@@ -10,7 +10,7 @@ protected:
     void fail_after(Duration run, std::uint16_t shard = 0) {
         record.begin(now, shard, {});
         now += run;
-        record.fail(now, shard, "ended with status 1");
+        record.end(now, shard, Ending::failed);
     }
 
     // Until it asks for a trial.
@@ -44,7 +44,7 @@ TEST_F(ATrackRecord, KeepsItsWaitShortWhileItGetsShardsWithoutAsking) {
 
 TEST_F(ATrackRecord, WaitsAfterATrialThatItsProcessHasGivenUp) {
     record.begin(now, 0, {});
-    record.give_up(now, 0);
+    record.end(now, 0, Ending::given_up);
     EXPECT_EQ(record.standing(now), Standing::untried);
     EXPECT_EQ(wait(), 10s);
 }
