@@ -103,6 +103,7 @@ public:
     // With Campaign::once, call started() when the job has begun: the calls on other hosts wait for that. Call ended()
     // in place of resign() if the job has run to its end; 0 is success. Both ways to end such a session wait until
     // the daemon has read them, for 2 s at most.
+    // With Campaign::reports_start, call started() when the work gives its first sign of life with a new token.
     void started();
     void ended(std::uint8_t exit_status);
     void ended(std::uint8_t exit_status, protocol::session::Failure failure);

@@ -57,8 +57,9 @@ SessionRoute take_session_route(std::string_view& path, const HttpRequest& reque
         path = {};
         return &HttpSessions::stop;
     }
-    constexpr std::array<std::pair<std::string_view, SessionRoute>, 4> reports{
+    constexpr std::array<std::pair<std::string_view, SessionRoute>, 5> reports{
         {{"/started", &HttpSessions::start},
+         {"/ended", &HttpSessions::end},
          {"/stopped", &HttpSessions::stop},
          {"/leaving", &HttpSessions::leave},
          {"/ready", &HttpSessions::stand_again}}};

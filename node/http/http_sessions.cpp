@@ -68,6 +68,14 @@ std::variant<Seats::Outcome, Mistake> outcome_of(const HttpRequest& request) {
     return outcome;
 }
 
+EndOfRun end_of_run(const HttpRequest& request, protocol::Token token, const Seats::Outcome& outcome) {
+    const bool is_like_stop = protocol::SessionResign{.exit_status = outcome.status}.was_stopped();
+    return {.token = token,
+            .status = outcome.status.value_or(1),
+            .failure = outcome.is_stuck ? session::Failure::stuck : session::Failure::none,
+            .is_unasked = is_like_stop && parameter_of(request, "failure") == "unasked"};
+}
+
 HttpReply no_such_stream() {
     return error(404, "no_session",
                  "no stream stands for this set with this secret: write ?secret= and that of `joined`");
@@ -145,31 +153,44 @@ HttpServer::Answer HttpSessions::lead(const HttpRequest& request, const Election
     return lead.stream;
 }
 
-// The scheduled job of the process has started.
+// The scheduled job of the process has started, or its run has given the first sign of life.
 HttpServer::Answer HttpSessions::start(const HttpRequest& request, const ElectionName& election) {
-    const PeerProcess sender = process_at(request.connection);
     const std::lock_guard lock{mutex_};
-    const auto found = holder_of(request, election);
-    if (!found)
-        return error(404, "no_session",
-                     "no process leads here with this token: write ?token= and the one that was granted");
-    const auto& [lead, place, token] = *found;
-    if (!is_same_secret(parameter_of(request, "secret"), lead.secret) && !lead.is_of_process(sender.pid)) {
-        return error(403, "forbidden", "add &secret= and the secret of the line `joined`");
-    }
+    const auto found = proven_holder_of(request, election);
+    if (const auto* refusal = std::get_if<HttpReply>(&found)) return *refusal;
+    const auto& [lead, place, token] = std::get<Holder>(found);
     registry_.hear(lead.key + place, lead.process, session::Alive{.has_started = true});
     return HttpReply{.text = started_line(token)};
 }
 
-// The process acts with this token no more, or with any token of its set. Tokens are public, so this is believed only
-// from the process itself, or with the secret of its session.
+// The run has ended, but parts of it may still act. So its seat keeps the token, and need not know.
+HttpServer::Answer HttpSessions::end(const HttpRequest& request, const ElectionName& election) {
+    const auto read = outcome_of(request);
+    if (const auto* wrong = std::get_if<Mistake>(&read)) return error(400, wrong->code, wrong->text);
+    const auto& outcome = std::get<Seats::Outcome>(read);
+    if (!outcome.status && !outcome.is_stuck) {
+        return error(400, "bad_request",
+                     "say how the run has ended: add &status= and an exit status, or &failure=stuck");
+    }
+    const std::lock_guard lock{mutex_};
+    const auto found = proven_holder_of(request, election);
+    if (const auto* refusal = std::get_if<HttpReply>(&found)) return *refusal;
+    const auto& [lead, place, token] = std::get<Holder>(found);
+    if (lead.seats.campaign().once) return error(400, "bad_request", "a scheduled job reports its end with /stopped");
+    registry_.hear(lead.key + place, lead.process, end_of_run(request, token, outcome));
+    return HttpReply{.text = ended_line(token)};
+}
+
+// The process acts with this token no more, or with any token of its stream. Tokens are public, so this is believed
+// only from the process itself, or with the secret of its session.
 HttpServer::Answer HttpSessions::stop(const HttpRequest& request, const ElectionName& election) {
     const auto outcome = outcome_of(request);
     if (const auto* wrong = std::get_if<Mistake>(&outcome)) return error(400, wrong->code, wrong->text);
     const PeerProcess sender = process_at(request.connection);
     const std::lock_guard lock{mutex_};
-    if (Lead* of_set = stream_of(request, election.view())) {
-        perform(*of_set, of_set->seats.stop_all());
+    Lead* whole = stream_of(request, election.view());
+    if (whole != nullptr && (whole->seats.has_shards() || !request.query.contains("token"))) {
+        perform(*whole, whole->seats.stop_all());
         return HttpReply{.text = stopped_line({})};
     }
     const auto found = holder_of(request, election);
@@ -183,14 +204,19 @@ HttpServer::Answer HttpSessions::stop(const HttpRequest& request, const Election
         registry_.hear(lead.key + place, lead.process, Hearsay{token});
         return HttpReply{.text = hearsay_line(token)};
     }
-    perform(lead, lead.seats.stop(clock_now(), place, std::get<Seats::Outcome>(outcome)));
+    Seats::Outcome told = std::get<Seats::Outcome>(outcome);
+    if (const EndOfRun run = end_of_run(request, token, told); run.is_unasked && !lead.seats.campaign().once) {
+        registry_.hear(lead.key + place, lead.process, run);
+        told.status.reset();  // In a resignation, that status would be a clean stop.
+    }
+    perform(lead, lead.seats.stop(clock_now(), place, told));
     return HttpReply{.text = stopped_line(token)};
 }
 
 HttpServer::Answer HttpSessions::leave(const HttpRequest& request, const ElectionName& set) {
     const std::lock_guard lock{mutex_};
     Lead* lead = stream_of(request, set.view());
-    if (lead == nullptr) return no_such_stream();
+    if (lead == nullptr || !lead->seats.has_shards()) return no_such_stream();
     perform(*lead, lead->seats.leave());
     return HttpReply{.text = std::string{accepted_line}};
 }
@@ -199,7 +225,7 @@ HttpServer::Answer HttpSessions::stand_again(const HttpRequest& request, const E
     const auto name = protocol::split_shard_name(shard);
     const std::lock_guard lock{mutex_};
     Lead* lead = name ? stream_of(request, name->set) : nullptr;
-    if (lead == nullptr || name->shard >= lead->seats.size()) return no_such_stream();
+    if (lead == nullptr || name->shard >= lead->seats.campaign().shards) return no_such_stream();
     perform(*lead, lead->seats.stand_again(clock_now(), name->shard));
     return HttpReply{.text = std::string{accepted_line}};
 }
@@ -242,9 +268,21 @@ std::optional<HttpSessions::Holder> HttpSessions::holder_of(const HttpRequest& r
     return std::nullopt;
 }
 
-HttpSessions::Lead* HttpSessions::stream_of(const HttpRequest& request, std::string_view set) {
+std::variant<HttpSessions::Holder, HttpReply> HttpSessions::proven_holder_of(const HttpRequest& request,
+                                                                             const ElectionName& election) {
+    const auto found = holder_of(request, election);
+    if (!found) {
+        return error(404, "no_session",
+                     "no process leads here with this token: write ?token= and the one that was granted");
+    }
+    const bool has_secret = is_same_secret(parameter_of(request, "secret"), found->lead.secret);
+    if (has_secret || found->lead.is_of_process(process_at(request.connection).pid)) return *found;
+    return error(403, "forbidden", "add &secret= and the secret of the line `joined`");
+}
+
+HttpSessions::Lead* HttpSessions::stream_of(const HttpRequest& request, std::string_view name) {
     for (auto& [key, lead] : leads_) {
-        if (!lead.seats.has_shards() || lead.seats.campaign().election.view() != set) continue;
+        if (lead.seats.campaign().once || lead.seats.campaign().election.view() != name) continue;
         if (is_same_secret(parameter_of(request, "secret"), lead.secret)) return &lead;
     }
     return nullptr;

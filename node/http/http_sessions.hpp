@@ -12,6 +12,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <variant>
 
 #include "node/http/seats.hpp"
 #include "node/http/server.hpp"
@@ -35,9 +36,10 @@ public:
     HttpSessions(CommandAccess access, Registry registry)
         : access_{std::move(access)}, registry_{std::move(registry)} {}
 
-    // Answers to /lead/ELECTION, and to /started, /stopped, /leaving and /ready below it.
+    // Answers to /lead/ELECTION, and to /started, /ended, /stopped, /leaving and /ready below it.
     HttpServer::Answer lead(const HttpRequest& request, const protocol::ElectionName& election);
     HttpServer::Answer start(const HttpRequest& request, const protocol::ElectionName& election);
+    HttpServer::Answer end(const HttpRequest& request, const protocol::ElectionName& election);
     HttpServer::Answer stop(const HttpRequest& request, const protocol::ElectionName& election);
     HttpServer::Answer leave(const HttpRequest& request, const protocol::ElectionName& set);
     HttpServer::Answer stand_again(const HttpRequest& request, const protocol::ElectionName& shard);
@@ -71,8 +73,11 @@ private:
 
     // The session that was granted the token in the request.
     [[nodiscard]] std::optional<Holder> holder_of(const HttpRequest& request, const protocol::ElectionName& election);
-    // The stream of this set whose secret is in the request, or null.
-    [[nodiscard]] Lead* stream_of(const HttpRequest& request, std::string_view set);
+    // The same, or a refusal unless the request comes from that session's process or has its secret.
+    [[nodiscard]] std::variant<Holder, HttpReply> proven_holder_of(const HttpRequest& request,
+                                                                   const protocol::ElectionName& election);
+    // The stream of this set or service whose secret is in the request, or null.
+    [[nodiscard]] Lead* stream_of(const HttpRequest& request, std::string_view name);
     void perform(const Lead& lead, const Seats::Actions& actions) const;
 
     const CommandAccess access_;

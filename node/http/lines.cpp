@@ -58,6 +58,7 @@ struct LineWriter {
         ordered_json line{{"event", "joined"}, {"session", joined.session}, {"secret", secret}};
         if (joined.slot) line["slot"] = joined.slot->time_since_epoch().count();
         if (joined.shards != 0) line["shards"] = joined.shards;
+        line["reports"] = true;
         return line;
     }
     ordered_json operator()(const session::Pending& pending) const {
@@ -157,6 +158,7 @@ std::string hearsay_line(protocol::Token token) {
 
 std::string list_line(const std::vector<std::string>& elections) { return text_of({{"elections", elections}}); }
 std::string started_line(protocol::Token token) { return text_of({{"started", token.value}}); }
+std::string ended_line(protocol::Token token) { return text_of({{"ended", token.value}}); }
 std::string stopped_line(protocol::Token token) { return text_of({{"stopped", token.value}}); }
 
 HttpReply probe_reply(const char* quality, std::string_view why_not) {
@@ -219,6 +221,10 @@ std::variant<session::Campaign, Mistake> read_campaign(const Query& query, std::
             campaign.priority = protocol::Priority{static_cast<std::uint16_t>(*number)};
         } else if (key == "forks" && number && *number <= 1) {
             campaign.forks = *number == 1;
+        } else if (key == "reports_start" || key == "reports_end") {
+            if (campaign.once) return Mistake{"a scheduled job always reports its start and its end: leave out " + key};
+            if (value != "1") return Mistake{"write " + key + "=1, or leave it out"};
+            (key == "reports_start" ? campaign.reports_start : campaign.reports_end) = true;
         } else if (key == "grace_ms") {
             const auto grace = read_number(value, 0, protocol::max_hold / std::chrono::milliseconds{1});
             if (!grace) return Mistake{"grace_ms must be whole milliseconds, at most 24 h"};
@@ -233,7 +239,7 @@ std::variant<session::Campaign, Mistake> read_campaign(const Query& query, std::
             // The packages up to 0.3.0 look for the first two words.
             return Mistake{
                 "write ?priority= with a number from 0 to 1000, ?forks=1, ?once_per= with a duration, "
-                "?shards= with a count, ?grace_ms= with a number, or none",
+                "?shards= with a count, ?grace_ms= with a number, ?reports_start=1, ?reports_end=1, or none",
                 key == "priority" || key == "forks" ? "bad_request" : "unknown_parameter"};
         }
     }

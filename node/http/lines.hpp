@@ -26,6 +26,7 @@ inline constexpr std::string_view accepted_line = "{}\n";
 [[nodiscard]] HttpReply error(unsigned status, std::string_view code, std::string_view text);
 [[nodiscard]] std::string list_line(const std::vector<std::string>& elections);
 [[nodiscard]] std::string started_line(protocol::Token token);
+[[nodiscard]] std::string ended_line(protocol::Token token);
 [[nodiscard]] std::string stopped_line(protocol::Token token);
 [[nodiscard]] std::string hearsay_line(protocol::Token token);
 

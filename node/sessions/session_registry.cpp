@@ -54,6 +54,7 @@ void SessionRegistry::hear(Time now, Caller caller, const PeerProcess& process, 
     }
     if (const auto* forbidden = std::get_if<Forbidden>(&said)) return refuse(caller, "forbidden", forbidden->text);
     if (const auto* hearsay = std::get_if<Hearsay>(&said)) return on(caller, *hearsay, now);
+    if (const auto* end = std::get_if<EndOfRun>(&said)) return on(caller, *end);
     const auto& message = std::get<session::FromProcess>(said);
     const auto known = of_caller_.find(caller);
     if (const auto* campaign = std::get_if<session::Campaign>(&message)) {
@@ -140,7 +141,9 @@ void SessionRegistry::join(Caller caller, const Newcomer& newcomer) {
                                        .stands_back = wish.stands_back,
                                        .pid = newcomer.who.pid,
                                        .grace = wish.grace,
-                                       .is_of_package = caller.via == Interface::http}});
+                                       .is_of_package = caller.via == Interface::http,
+                                       .reports_start = wish.reports_start,
+                                       .reports_end = wish.reports_end}});
 }
 
 void SessionRegistry::forget_newcomer(Caller caller) {
@@ -213,6 +216,13 @@ void SessionRegistry::on(Caller caller, Hearsay hearsay, Time now) {
         sessions_.at(known->second).works_unseen = true;
         expel(caller, "stopped", hearsay_text);
     }
+}
+
+void SessionRegistry::on(Caller caller, const EndOfRun& end) {
+    const auto known = of_caller_.find(caller);
+    if (known == of_caller_.end() || sessions_.at(known->second).lease.token != end.token) return;
+    report_({known->second,
+             protocol::SessionAlive{.exit_status = end.status, .failure = end.failure, .is_unasked = end.is_unasked}});
 }
 
 // Processes in another pid namespace cannot be looked up, so it is never known that the session's work has ended, and

@@ -36,11 +36,19 @@ struct Hearsay {
     protocol::Token token{};
 };
 
+// The run with this token has ended so. Its session keeps the token.
+struct EndOfRun {
+    protocol::Token token{};
+    std::uint8_t status{};
+    protocol::session::Failure failure{};
+    bool is_unasked{};  // As in protocol::SessionAlive.
+};
+
 class SessionRegistry {
 public:
     using Tell = std::function<void(Caller, const protocol::session::FromNode&)>;  // To a process.
     using Report = std::function<void(protocol::SessionEvent)>;  // To the state machine.
-    using Said = std::variant<protocol::session::FromProcess, protocol::BadRequest, Forbidden, Hearsay>;
+    using Said = std::variant<protocol::session::FromProcess, protocol::BadRequest, Forbidden, Hearsay, EndOfRun>;
 
     SessionRegistry(Tell tell, Report report);
 
@@ -126,6 +134,7 @@ private:
     void on_newcomer(Caller caller, const protocol::session::FromProcess& message);
     void on(protocol::SessionId id, const protocol::session::FromProcess& message);
     void on(Caller caller, Hearsay hearsay, protocol::Time now);
+    void on(Caller caller, const EndOfRun& end);
     void hold(protocol::SessionId id, const protocol::session::Holds& holds);
 
     void join(Caller caller, const Newcomer& newcomer);

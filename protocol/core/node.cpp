@@ -49,7 +49,7 @@ bool is_mere_sign_of_life(const Election& election, const SessionEvent& event) {
 }  // namespace
 
 Node::Node(const Setup& setup, const Durable& stored, Time now, LastTokens last_tokens, const LastCounts& last_counts)
-    : host_(setup, in_effect(stored, setup), now), own_work_{std::make_unique<OwnWork>()} {
+    : host_(setup, in_effect(stored, setup), now), own_work_{std::make_unique<OwnWork>(setup.trial)} {
     floor_on_disk_ = host_.floor;
     host_.last_tokens = std::move(last_tokens);
     if (host_.is_worker()) uplink_ = std::make_unique<Uplink>(Uplink{.began_at = now});
@@ -101,9 +101,8 @@ Actions& Node::step(Time now, const Event& event) {
     for (Election* election : agenda_.awake()) {
         if (election->name() != voters_election()) election->announce();
     }
-    for (const Action& action : host_.actions) {
-        if (const auto* decision = std::get_if<Decision>(&action))
-            own_work_->see(host_.now, host_.params().lease, *decision);
+    for (Action& action : host_.actions) {
+        if (auto* decision = std::get_if<Decision>(&action)) own_work_->see(host_.now, host_.params().lease, *decision);
     }
     leave();
     store_if_wanted();
@@ -165,9 +164,10 @@ void Node::on(const SessionEvent& event) {
     const auto place = host_.sessions.find(event.session);
     if (place != host_.sessions.end()) {  // Else it is over, and these words were on their way.
         Election& election = elections_.at(place->second);
-        if (!is_mere_sign_of_life(election, event)) wake(election);
-        if (uplink_) note_end_of_work(election, event);
-        own_work_->hear(host_.now, event);
+        const auto end = own_work_->hear(host_.now, event, election.settings().required);
+        const bool is_news = election.note_repeated_failure(own_work_->repeated_failure(host_.now, election.name()));
+        if (is_news || !is_mere_sign_of_life(election, event)) wake(election);
+        if (uplink_) note_end_of_work(election, event.session, end.value_or(WorkEnd{}));
         election.on_session(event);
         own_work_->note_wait(host_.now, event.session, election.eligible() == Eligible::yes, election.is_paused());
     }
@@ -210,7 +210,8 @@ void Node::join(SessionId id, const SessionJoin& wish) {
         if (objection.empty()) {
             if (uplink_ && wish.once && (wish.once->again || wish.once->makes_up)) host_.publish_within({});  // 23.3
             host_.sessions.emplace(id, wish.election);
-            own_work_->join(host_.now, host_.setup, id, wish);
+            own_work_->join(host_.now, id, wish);
+            election->note_repeated_failure(own_work_->repeated_failure(host_.now, wish.election));
             election->join(id, wish);
             return own_work_->note_wait(host_.now, id, election->eligible() == Eligible::yes, election->is_paused());
         }

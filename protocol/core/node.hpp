@@ -173,7 +173,7 @@ private:
     void hear_answer(const WorkerAnswer& answer);
     void note_verdict(const VoteReply& reply);
     void give_up_if_stranded(Time since);
-    void note_end_of_work(const Election& election, const SessionEvent& event);
+    void note_end_of_work(const Election& election, SessionId session, WorkEnd end);
     [[nodiscard]] Duration interval_of_worker() const;
     void note_links_of_worker();
     void send_worker_heartbeats();

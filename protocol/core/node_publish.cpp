@@ -3,6 +3,7 @@
 
 #include "protocol/core/node.hpp"
 #include "protocol/workers/limits.hpp"
+#include "protocol/workers/own_work.hpp"
 
 namespace bellwether::protocol {
 
@@ -30,7 +31,8 @@ Heartbeat Node::heartbeat_without_list() {
                    .mesh = host_.membership.mesh,
                    .lacks_records = !host_.has_records(),
                    .report = report(),
-                   .serves_workers = host_.serves_workers()};
+                   .serves_workers = host_.serves_workers(),
+                   .outages = own_work_->past_outages(host_.now)};
     for (Ack& ack : beat.acks) {
         ack.first_boot = host_.recovery.booted_with({ack.peer, ack.incarnation});
     }

@@ -3,6 +3,7 @@
 
 #include "protocol/core/node.hpp"
 #include "protocol/wire/codec.hpp"
+#include "protocol/workers/own_work.hpp"
 
 namespace bellwether::protocol {
 
@@ -91,6 +92,7 @@ void Node::hear(const Heartbeat& heartbeat, bool repeats_list) {
     if (same_voters) {
         create_elections(whole);
         tell_elections(whole);
+        own_work_->hear_of(host_.now, heartbeat.outages, /*passes_them_on=*/false);
         if (!host_.is_worker()) keep_pace(heartbeat);
         measure_lease();
     }

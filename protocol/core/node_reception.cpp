@@ -7,6 +7,7 @@
 #include "protocol/core/node.hpp"
 #include "protocol/peers/voter_steps.hpp"
 #include "protocol/workers/limits.hpp"
+#include "protocol/workers/own_work.hpp"
 #include "protocol/workers/reception.hpp"
 
 namespace bellwether::protocol {
@@ -81,6 +82,7 @@ void Node::hear_worker(const WorkerHeartbeat& message, Route route) {
     }
     tell_elections_of(life, {news.begin(), news.end()}, false);
     tell_elections_of(life, repeated, true);
+    own_work_->hear_of(host_.now, heartbeat.outages, /*passes_them_on=*/true);
 }
 
 // A repetition is small, so it must not cost much: it wakes only the elections in which it can change something.

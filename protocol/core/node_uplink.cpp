@@ -5,7 +5,6 @@
 
 #include "protocol/base/shards.hpp"
 #include "protocol/core/node.hpp"
-#include "protocol/step/ending.hpp"
 #include "protocol/workers/limits.hpp"
 #include "protocol/workers/own_work.hpp"
 #include "protocol/workers/uplink.hpp"
@@ -95,10 +94,9 @@ void Node::give_up_if_stranded(Time since) {
 }
 
 // Before the election hears of it.
-void Node::note_end_of_work(const Election& election, const SessionEvent& event) {
-    WorkEnd end = end_told_by(event).value_or(WorkEnd{});
+void Node::note_end_of_work(const Election& election, SessionId session, WorkEnd end) {
     end.election = election.name();
-    end.token = election.token_of_session(event.session);
+    end.token = election.token_of_session(session);
     end.froze = end.token == election.token_of_frozen_session();
     auto& ends = uplink_->ends;
     const auto is_same = [&](const auto& told) {

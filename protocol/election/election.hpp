@@ -195,6 +195,7 @@ public:
     void on_listened(bool is_heard);
     void join(SessionId id, const SessionJoin& wish);
     void on_session(const SessionEvent& event);  // The session has joined and is not over.
+    bool note_repeated_failure(Token token) { return sessions_.note_repeated_failure(token); }
     void raise_floor();
     void keep_lease();  // Before the list of voters changes.
     void voters_changed();

@@ -239,6 +239,9 @@ void Election::depart(Leader& leader, NodeId heir, Reason reason) {
                            .requester = leader.handover->requester};
     if (reason == Reason::stepdown) {
         stepped_down_until_ = host_.now + leader.handover->hold;
+    } else if (reason == Reason::session_ended && heir != nobody && sessions_.front() != nullptr &&
+               sessions_.repeated_failure() == leader.token()) {
+        stepped_down_until_ = departure_->until;  // 25.8. By its rank, this host might win again at once.
     }
     if (!involves_worker) heir_wait_until_ = host_.now + patience;
     if (const Incarnation named = departure_->requester.named_life; named != Incarnation{} && !host_.is_worker()) {

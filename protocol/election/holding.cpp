@@ -33,6 +33,12 @@ Time next_extension(const Holder& holder, const Host& host) {
     return holder.told_at - early + host.interval();
 }
 
+// 17.8. With `forks`, or after an exception, a package gives a shard back only when its last deadline has passed.
+Duration time_to_give_back(const Session& session, const ElectionSettings& settings, const Host& host) {
+    const bool may_be_late = session.is_of_package && session.shards != 0;
+    return may_be_late && settings.timeout_follows_grace && !host.leaving ? host.params().lease : Duration{};
+}
+
 void Holding::tell(SessionId session, session::FromNode message) {
     host_.actions.emplace_back(TellSession{session, std::move(message)});
 }
@@ -58,7 +64,8 @@ void Holding::join(SessionId id, const SessionJoin& wish, bool is_led) {
                           .shards = wish.shards,
                           .stands_back = wish.stands_back,
                           .pid = wish.pid,
-                          .grace = wish.grace};
+                          .grace = wish.grace,
+                          .is_of_package = wish.is_of_package};
     sessions_.join(joining);
     if ((wish.is_service || wish.shards != 0) && !is_led) service_.note(joining);
     tell(id, session::Joined{.session = id.value, .shards = wish.shards, .grace = wish.grace});
@@ -73,6 +80,10 @@ void Holding::hear(const SessionEvent& event) {
     const bool resigns = std::holds_alternative<SessionResign>(event.news);
     if (alive != nullptr) {
         sessions_.hear(event.session, host_.now, alive->condition, alive->priority);
+        if (is_holder && alive->exit_status &&
+            !alive->is_unasked) {  // 17.15. Parts of the work may go on, so the holder stays.
+            note_resignation(holder->session, {.exit_status = alive->exit_status, .failure = alive->failure});
+        }
     } else if (revoked != nullptr) {
         sessions_.hear(event.session, host_.now);
         if (is_holder) holder->session.has_ignored_revoke = false;
@@ -305,12 +316,14 @@ Holding::Stop Holding::stop(Reason reason, IfLate if_late) {
     holder->is_awaited = if_late == IfLate::is_awaited;
     const Duration allowed = time_to_stop(settings_, holder->session.grace);
     const Time stop_by = host_.now + (host_.leaving_at_once ? Duration{} : allowed);
+    const Duration extra = if_late == IfLate::leads_on ? time_to_give_back(holder->session, settings_, host_) : 0s;
+    holder->is_awaited |= extra > 0s && host_.now - extra < holder->stop_by;
     if (holder->stop_by == never) {
         revoke(*holder, reason, stop_by);
-    } else if (host_.now >= holder->stop_by && if_late == IfLate::leads_on) {
+    } else if (host_.now >= holder->stop_by + extra && if_late == IfLate::leads_on) {
         decide({.rule = Rule::session_late,
                 .term = leader_->term,
-                .span = allowed,
+                .span = allowed + extra,
                 .reason = reason,
                 .session = holder->session.id,
                 .overrun = Overrun::ran_on});
@@ -354,6 +367,7 @@ Time next_session_deadline(const Host& host, const Sessions& sessions, const Lea
     if (holder->end == SessionEnd::none) {
         consider(silent_at(holder->session.heard_at));
         consider(holder->stop_by);
+        if (holder->is_awaited && holder->session.is_of_package) consider(holder->stop_by + host.params().lease);
     }
     if (agenda_extends) {
         return next;  // The agenda has the rest.

@@ -80,6 +80,8 @@ private:
 // When the holder is asked to stop, unless it is extended by then; never if the lease is short.
 [[nodiscard]] Time early_stop(const Holder& holder, const Leader* leader, const Host& host);
 [[nodiscard]] Time next_extension(const Holder& holder, const Host& host);
+// How long a hand-over waits for this session beyond the deadline in `revoke`.
+[[nodiscard]] Duration time_to_give_back(const Session& session, const ElectionSettings& settings, const Host& host);
 // When Holding next has something to do though nothing happens.
 [[nodiscard]] Time next_session_deadline(const Host& host, const Sessions& sessions, const Leader* leader,
                                          bool agenda_extends);

@@ -164,10 +164,11 @@ NodeId Others::first_in_line(const Host& host) const {
 }
 
 NodeId Others::best_heir_without_wait(const Host& host) const {
-    std::tuple<bool, bool, Rank> best{};
+    std::tuple<bool, bool, bool, Rank> best{};
     for (const auto& [id, node] : nodes_) {
         if (is_able(host, id)) {
-            best = std::max(best, {!is_paused(id, host.now), !has_to_wait(id, host.now), Rank{node.view.priority, id}});
+            best = std::max(best, {!is_paused(id, host.now), !node.view.remarks.keeps_failing,
+                                   !has_to_wait(id, host.now), Rank{node.view.priority, id}});
         }
     }
     return std::get<Rank>(best).node;

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "protocol/base/health.hpp"
@@ -36,6 +37,7 @@ struct Session {
     bool has_ignored_revoke{};  // For people, too.
     Duration grace{};  // So long its work may need to stop.
     bool knows_pause{};  // It was told that its work is paused.
+    bool is_of_package{};
 };
 
 // Why a session that may still act stands no more.
@@ -57,7 +59,8 @@ struct Holder {
     SessionEnd end{};
     bool killed{};          // What it named was, since it was last told a valid_until.
     Time revoked_at{};      // With stop_by. For people.
-    bool is_awaited{};      // It is extended beyond stop_by, as paused work (24.3) or a scheduled job (17.14).
+    // It is extended beyond stop_by: paused work (24.3), a scheduled job (17.14), or a shard of a package (17.8).
+    bool is_awaited{};
 };
 
 class Sessions {
@@ -113,6 +116,10 @@ public:
     [[nodiscard]] Overrun overrun() const { return overrun_; }
     [[nodiscard]] Duration killed_after() const { return killed_after_; }
 
+    // The service keeps failing here, last with this token; 0: it does not (25.8). Returns whether that is news.
+    bool note_repeated_failure(Token token) { return std::exchange(repeated_failure_, token) != token; }
+    [[nodiscard]] Token repeated_failure() const { return repeated_failure_; }
+
 private:
     [[nodiscard]] std::deque<Session>::const_iterator next() const;
 
@@ -122,6 +129,7 @@ private:
     bool was_stopped_ = false;
     Duration killed_after_{};
     Overrun overrun_{};
+    Token repeated_failure_{};
 
     friend struct Inspector;
 };

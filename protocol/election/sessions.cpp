@@ -28,6 +28,9 @@ bool Election::has_work() const {
     // 20.2. If two counts have begun at the same moment, the higher one gives way.
     if (const auto rival = rival_count(); rival && (sessions_.holder() == nullptr || rival->count < first->shards))
         return false;
+    // 25.8. The next process of this host would probably fail, too.
+    const bool has_failed_again = sessions_.repeated_failure() == std::get<Leader>(role_).token();
+    if (has_failed_again && sessions_.holder() == nullptr && relief() != nobody) return false;
     if (!first->is_job || sessions_.holder() != nullptr) return true;
     return !is_drained() && condition().health == Health::passes && preemptor() == nobody;
 }
@@ -54,7 +57,8 @@ void Election::drive_holding(Leader& leader) {
 Duration Election::handover_time() const {
     if (is_leading()) {
         const Session* speaker = sessions_.speaker();
-        return time_to_stop(settings_, speaker == nullptr ? Duration{} : speaker->grace);
+        if (speaker == nullptr) return time_to_stop(settings_, {});
+        return time_to_stop(settings_, speaker->grace) + time_to_give_back(*speaker, settings_, host_);
     }
     // 17.8, by the word of the leader, if this node hears it.
     const KnownLeader leader = known_leader();

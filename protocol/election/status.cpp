@@ -187,7 +187,8 @@ Remarks Election::remarks() const {
                 .killed_after_ms = static_cast<std::uint32_t>(killed_after() / 1ms),
                 .overrun = overrun(),
                 .workers = relayed_,
-                .paused = host_.pause_of(name_)};
+                .paused = host_.pause_of(name_),
+                .keeps_failing = first != nullptr && sessions_.repeated_failure() != Token{}};
     if (is_leading() && handover_time() > settings_.handover_timeout) {
         own.handover_s = static_cast<std::uint32_t>(std::chrono::ceil<std::chrono::seconds>(handover_time()).count());
     }

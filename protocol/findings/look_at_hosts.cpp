@@ -35,6 +35,7 @@ constexpr auto known_troubles = std::to_array<TroubleWords>({
     {"limit_near", "% is near a limit", "raise that limit on %, and restart its daemon"},
     {"revoke_ignored", "a process on % does not stop when it is told to, so no hand-over can finish",
      "end that process on %, and another one takes over; if it only needs more time, raise its grace"},
+    {"job_failed", "work has failed on %, and rests until its last deadline", "the output of the job on % says why"},
     {"shard_name_taken", "a service on % does not start, because a shard has its name",
      "give that service another election on all hosts"},
     {"worker_key_refused", "% refuses the key of a worker",

@@ -31,7 +31,8 @@ std::string remedy_with(const Status& status, const JobStatus& job, const MakeUp
     const bool is_paused = std::ranges::count(status.pauses, job.election, &PauseStatus::name) > 0;
     const std::string resume = "first `bellwether resume " + operand(name) + (status.is_worker ? "` on a voter" : "`");
     return "; " + how.when + ": " + (is_paused ? resume + ", then " : "") + "`bellwether run --election " + name +
-           " --once-per " + jobs::period_text(std::chrono::seconds{job.period_s}) + " " + how.options + "-- COMMAND`";
+           " --once-per " + jobs::period_text(std::chrono::seconds{job.period_s}) + " " + how.options + "-- COMMAND`" +
+           (how.options.starts_with("--slot") ? ", or make_up in a package" : "");
 }
 
 // A node that cannot ask the others does not know whether one of them has run the job.

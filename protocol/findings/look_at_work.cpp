@@ -71,6 +71,8 @@ std::string remedy_for_failure(const Loss& loss, const std::string& hosts) {
     switch (loss.failure) {
         case session::Failure::out_of_memory: return "give it more memory";
         case session::Failure::early:
+            if (loss.exit_status != 0)
+                return "find out what sends it SIGTERM or SIGINT on " + hosts + ", or why it exits with that status";
             return "start the program with its option for the foreground; for one that is meant to end, use --once-per";
         case session::Failure::stuck:
             return "find out on " + hosts +

@@ -88,13 +88,19 @@ bool is_by_silent_worker(const Change& change) { return change.was_worker && cha
 
 // What the elections of one finding have in common. Work fails wherever it runs, and a host takes along whatever it
 // leads. Workers that vanish, or lose shards alike, count as one host. Work without a leader is named apart, so that
-// the sentence of one is true of all.
-auto subject_of_loss(LossKind kind, const Change& change) {
+// the sentence of one is true of all. So are services whose processes have died or frozen unequally often.
+auto subject_of_loss(LossKind kind, const Change& change, std::size_t times) {
     const bool is_of_work = kind == LossKind::job_failed || (kind == LossKind::job_died && change.shards != 0);
     const std::string work = change.shards == 0 ? change.election.str() : set_of(change);
     const bool is_of_group = is_by_silent_worker(change) || (change.was_worker && change.shards != 0);
     const std::string host = is_of_group ? "workers: " + std::string{to_string(change.cause)} : change.previous;
-    return std::tuple{kind, is_of_work ? work : host, is_of_work, change.failure, !is_of_work && change.leader.empty()};
+    const bool is_of_process = change.shards == 0 && (kind == LossKind::job_died || kind == LossKind::job_froze);
+    return std::tuple{kind,
+                      is_of_work ? work : host,
+                      is_of_work,
+                      change.failure,
+                      !is_of_work && change.leader.empty(),
+                      is_of_process ? times : 0};
 }
 
 // The losses of one kind in one election.
@@ -183,10 +189,12 @@ void add_losses(Status& status, const std::vector<Change>& changes, std::uint64_
         if (series.empty()) newest.push_back(&change);
         if (series.empty() || is_loss_within(loss_memory, change, unix_ms)) series.push_back(&change);
     }
-    std::map<decltype(subject_of_loss({}, {})), std::pair<std::size_t, const Change*>> places;
+    std::map<decltype(subject_of_loss({}, {}, {})), std::pair<std::size_t, const Change*>> places;
     for (const Change* change : newest) {
         const LossKind kind = *loss_by(*change);
-        const auto [place, is_new] = places.try_emplace(subject_of_loss(kind, *change), status.losses.size(), change);
+        const LossSeries& series = all[{change->election, kind, is_by_silent_worker(*change)}];
+        const auto [place, is_new] =
+            places.try_emplace(subject_of_loss(kind, *change, series.size()), status.losses.size(), change);
         if (is_new) {
             status.losses.push_back({.kind = kind,
                                      .ago = time_since(*change, unix_ms),
@@ -197,7 +205,7 @@ void add_losses(Status& status, const std::vector<Change>& changes, std::uint64_
                                      .by_silent_workers = is_by_silent_worker(*change)});
         }
         const auto& [index, first] = place->second;
-        add_series(status.losses[index], *first, all[{change->election, kind, is_by_silent_worker(*change)}], unix_ms);
+        add_series(status.losses[index], *first, series, unix_ms);
     }
     for (ElectionStatus& election : status.elections) {
         for (const LossKind kind : {LossKind::job_failed, LossKind::job_died}) {

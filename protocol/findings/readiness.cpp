@@ -91,8 +91,11 @@ std::string why_trial_is_to_come(const Status& status, const WorkStatus& work) {
 }  // namespace
 
 std::string why_not_ready_for(const Status& status, const ElectionName& name) {
-    if (std::string why = why_not_ready(status); !why.empty()) return why;
     const auto work = std::ranges::find(status.work, name, &WorkStatus::name);
+    // A run ends with its lease. Until then it works on while voters restart, and must keep its traffic.
+    const bool works_on = work != status.work.end() && work->standing == Standing::works && work->runs > 0;
+    if (works_on && status.is_worker && !status.leaving) return "";
+    if (std::string why = why_not_ready(status); !why.empty()) return why;
     if (work != status.work.end() && work->standing == Standing::fails) {
         return name.str() + " fails here: its last run " + work->last_failure;
     }
@@ -102,6 +105,7 @@ std::string why_not_ready_for(const Status& status, const ElectionName& name) {
         return is_called ? "" : "this host has no process for " + name.str();
     }
     if (work->standing == Standing::works) return "";
+    if (work->awaits_sign) return name.str() + " has started here, and has given no sign of life yet";
     if (work->runs > 0) return name.str() + " has not run here for " + text(work->lasts_after) + " yet";
     return why_trial_is_to_come(status, *work);
 }

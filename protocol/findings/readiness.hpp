@@ -15,7 +15,8 @@ namespace bellwether::protocol {
 [[nodiscard]] std::string why_not_ready(const Status& status);
 
 // The same for one service or set, so that a rollout can tell a bad release: the node is ready, this host has a process
-// for that work, and the work has lasted here or no trial is to come (25.7).
+// for that work, and the work has lasted here or no trial is to come (25.7). On a worker it is enough that work which
+// has lasted still runs.
 [[nodiscard]] std::string why_not_ready_for(const Status& status, const ElectionName& name);
 
 // One sentence for each voter that is not ready, and for the required work that is not paused and does not run. Past

@@ -162,6 +162,7 @@ void Recorder::note_grant(Time now, const Decision& grant, Track& track) {
         account.session_silence = now - end.last_sign;
         account.exit_status = end.exit_status;
         account.failure = end.failure;
+        account.process_died = end.has_died;
     }
     add_own_part(now, track, account);
     told_.push_back(std::move(account));

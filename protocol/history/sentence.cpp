@@ -159,7 +159,8 @@ std::string failure_text(const std::string& host, session::Failure failure, std:
     if (failure == Failure::out_of_memory) return "the kernel killed " + job + memory_ran_out;
     if (failure == Failure::stuck) return job + " was stuck: it gave no sign of life for too long";
     std::string end = job + " ended with status " + std::to_string(exit_status);
-    return failure == Failure::early ? end + ended_early + "; a service must stay in the foreground" : end;
+    if (failure != Failure::early) return end;
+    return end + ended_early + (exit_status == 0 ? "; a service must stay in the foreground" : "");
 }
 
 bool is_planned(Cause cause) {

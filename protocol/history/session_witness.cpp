@@ -12,7 +12,10 @@ SessionWitness::End end_for_history(Time now, const WorkEnd& end) {
     switch (ending_of(end)) {
         case Ending::froze: return {.cause = Cause::session_silent, .last_sign = now};
         case Ending::interrupted: return {.cause = Cause::lease_late, .last_sign = now};
-        case Ending::died: return {.cause = Cause::session_ended, .last_sign = now, .has_died = true};
+        case Ending::died:
+            return {.cause = end.hung_up ? Cause::session_closed : Cause::session_ended,
+                    .last_sign = now,
+                    .has_died = true};
         case Ending::given_up:
         case Ending::succeeded: return {.cause = Cause::session_ended, .last_sign = now};
         case Ending::failed: break;
@@ -59,7 +62,7 @@ std::optional<SessionWitness::End> SessionWitness::see(Time now, const Decision&
     Seen& seen = found->second;
     if (decision.rule == Rule::session_granted) {
         leaders_[decision.election] = decision.session;
-        seen.killed_at = long_ago;
+        seen = {.end{.last_sign = seen.end.last_sign}};
     } else if (decision.rule == Rule::session_killed && seen.end.cause == Cause::unknown) {
         seen.killed_at = now;
     } else if (decision.rule == Rule::session_silent) {
@@ -67,6 +70,10 @@ std::optional<SessionWitness::End> SessionWitness::see(Time now, const Decision&
     } else if (decision.rule == Rule::session_left) {
         End end = seen.end;
         if (end.cause == Cause::unknown) end.cause = Cause::session_ended;
+        // Only the runs before tell whether an end without a reason is a failure.
+        const bool lacks_reason =
+            end.cause == Cause::session_closed || (end.cause == Cause::session_ended && !end.has_died);
+        if (lacks_reason && decision.failure) end = end_for_history(end.last_sign, *decision.failure);
         sessions_.erase(found);
         const auto leader = leaders_.find(decision.election);
         if (leader == leaders_.end() || leader->second != decision.session) return std::nullopt;

@@ -82,7 +82,8 @@ public:
         if (all.was_worker && has_lacked_lease && are_too_many_down(all.lost)) change.cause = Cause::no_majority;
         change.by_stops = change.cause == Cause::no_majority && is_lost_by_stops(all.lost);
         if (change.cause == Cause::session_ended && all.is_process_known) change.cause = witness.session_end;
-        change.process_died = change.cause == Cause::session_ended && witness.process_died;
+        change.process_died =
+            (change.cause == Cause::session_ended || change.cause == Cause::session_closed) && witness.process_died;
         if (change.gap && witness.session_silence) change.process_gap = *change.gap + *witness.session_silence;
         change.is_doubtful = change.cause == Cause::silent && !all.missing.empty() && setup_.voters().size() > 2;
         change.failure = all.failure;

@@ -124,6 +124,7 @@ void write(MapWriter& map, const Campaign& campaign) {
     if (campaign.once) write(map, *campaign.once);
     if (campaign.is_service) map.field("service", true);
     if (campaign.stands_back) map.field("stands_back", true);
+    if (campaign.reports_start) map.field("reports_start", true);
     write_span(map, "grace_ms", campaign.grace);
     if (campaign.shards == 0) return;
     map.field("shards", campaign.shards);
@@ -154,6 +155,7 @@ std::string read(const ReceivedMap& map, Campaign& campaign) {
     if (!map.read("news", campaign.news)) return "news must be true or false";
     if (!map.read("service", campaign.is_service)) return "service must be true or false";
     if (!map.read("stands_back", campaign.stands_back)) return "stands_back must be true or false";
+    if (!map.read("reports_start", campaign.reports_start)) return "reports_start must be true or false";
     if (std::string wrong = read_span(map, "grace_ms", campaign.grace); !wrong.empty()) return wrong;
     std::optional<Condition> condition;
     std::string wrong = read(map, condition);

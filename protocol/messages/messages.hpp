@@ -92,6 +92,7 @@ struct Remarks {
     Overrun overrun{};  // With killed_after_ms. Without it, `ran_on` says that the work may still run (24.10).
     WorkerRemarks workers{};
     Paused paused{};  // By the records of the sender.
+    bool keeps_failing{};  // The service has failed early twice in a row on its host (25.8).
 
     // A shard stands back only while a function that was given up still runs. That holds no lease.
     [[nodiscard]] bool has_hung_shard() const { return shards != 0 && stands_back; }
@@ -123,6 +124,14 @@ struct ElectionView {
     return view.stands == Stands::leading ? token_of(view.term, view.holder) : Token{};
 }
 
+// A service lasts on a host where it had failed before (25.9).
+struct PastOutage {
+    ElectionName service{};
+    std::uint32_t first_failure_ms{};  // So long ago.
+    std::uint32_t last_failure_ms{};
+    friend bool operator==(const PastOutage&, const PastOutage&) = default;
+};
+
 // PUB -> one conflating SUB a peer, one frame. It is complete: an election not listed is one in which the sender
 // neither stands nor supports.
 struct Heartbeat {
@@ -151,6 +160,7 @@ struct Heartbeat {
     bool lacks_records{};  // It has not copied the records of scheduled jobs since it took its list (19.9).
     SelfReport report{};
     bool serves_workers{};  // Its port for workers is open.
+    std::vector<PastOutage> outages{};  // Of its own host, and of the workers that it serves.
     friend bool operator==(const Heartbeat&, const Heartbeat&) = default;
 };
 
@@ -324,6 +334,7 @@ struct WorkEnd {
     bool late{};  // It was killed, because the lease was not extended in time.
     bool died{};  // The process of its session died.
     bool froze{};  // That process was silent for longer than session_timeout.
+    bool hung_up{};  // With `died`: the daemon has only seen its connection close.
     friend bool operator==(const WorkEnd&, const WorkEnd&) = default;
 };
 

@@ -60,6 +60,8 @@ struct Campaign {
     std::uint16_t shard{};  // and the session stands for this one of them.
     bool stands_back{};  // It asks for a low priority, because its work keeps failing on this host. For the status.
     Duration grace{};  // So long its work may need to stop after a revoke; 0: it does not say.
+    bool reports_start{};  // It says `started` at the first sign of life of each run. A trial counts from then.
+    bool reports_end{};  // It tells at once how each run has ended. Only HTTP needs a word for it.
     friend bool operator==(const Campaign&, const Campaign&) = default;
 };
 
@@ -79,7 +81,7 @@ struct Answer {
 // Once a second, unless it says something else: silence for session_timeout ends the session.
 struct Alive {
     std::optional<Condition> condition{};  // Nothing: as before.
-    bool has_started{};  // The scheduled job for which it was granted a token.
+    bool has_started{};  // The work for which it was granted a token: a scheduled job, or with `reports_start`.
     std::optional<Priority> priority{};  // It asks for this one from now on, and stands back no more.
     friend bool operator==(const Alive&, const Alive&) = default;
 };
@@ -96,7 +98,7 @@ struct Revoked {
 // What the exit status of a job does not say.
 enum class Failure : std::uint8_t {
     none,
-    early,  // A service has ended with status 0 soon after its start, and not for the first time.
+    early,  // A service has ended with status 0, 130 or 143 soon after its start, and not for the first time.
     out_of_memory,  // The kernel has killed it.
     stuck,  // It gave no sign of life for too long.
 };

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -103,6 +104,7 @@ struct Decision {
     std::string worker{};  // The name of `peer`, if that is a worker.
     bool is_disk_slow{};  // A campaign or a rehearsal has ended before the own write.
     bool has_left{};  // A worker that is forgotten had said that it leaves.
+    std::optional<WorkEnd> failure{};  // Of the last run of a session that leaves.
 };
 
 // "3 grants of 3, lease running for 294 ms -> lead term 4"

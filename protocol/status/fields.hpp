@@ -265,6 +265,7 @@ void status_fields(auto& map, MaybeConst<WorkStatus> auto& work) {
     map.time("next_trial_ms", work.next_trial, 1ms);
     map.field("failures", work.failures);
     map.field("last_failure", work.last_failure);
+    map.field("awaits_sign", work.awaits_sign);
 }
 
 void status_fields(auto& map, MaybeConst<WorkersStatus> auto& workers) {

@@ -270,6 +270,7 @@ struct WorkStatus {
     Duration next_trial{};  // If a set fails on a worker: so long it waits until it asks for a shard.
     std::size_t failures{};  // Since there was none for ten minutes.
     std::string last_failure{};  // "ended with status 1"
+    bool awaits_sign{};  // Each run that is under way owes its first sign of life.
 };
 
 // Times are seconds since 1970.

@@ -16,7 +16,7 @@ enum class Ending : std::uint8_t {
     given_up,  // The process has ended the run and names no failure, as at a clean stop.
     succeeded,
     failed,  // The process says so.
-    died,
+    died,  // Or it has hung up unasked, and not for the first time.
     froze,
 };
 

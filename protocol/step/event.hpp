@@ -118,12 +118,17 @@ struct SessionJoin {
     bool stands_back{};
     std::uint32_t pid{};  // For people; 0: not known.
     Duration grace{};  // So long its work may need to stop; 0: it does not say.
-    bool is_of_package{};  // It comes by HTTP. Its work is a function, whose failure is told up to a lease late.
+    bool is_of_package{};  // It comes by HTTP. Its work is a function, whose failure may be told a lease late.
+    bool reports_start{};  // As in session::Campaign.
+    bool reports_end{};  // Likewise.
 };
 struct SessionAlive {
     std::optional<Condition> condition{};  // Nothing: as before.
     std::optional<Priority> priority{};  // Nothing: as before.
-    bool has_started{};  // Its scheduled job.
+    bool has_started{};  // Its scheduled job has, or its run has given the first sign of life.
+    std::optional<std::uint8_t> exit_status{};  // Its run has ended so. Parts may still act, so it keeps the token.
+    session::Failure failure{};  // With exit_status.
+    bool is_unasked{};  // With exit_status: that looks like a clean stop, but no signal has asked for one.
 };
 struct SessionRevoked {  // It acts with this token no more.
     Token token{};
@@ -139,8 +144,10 @@ struct SessionResign {
     Duration killed_after{};  // As in SessionRevoked.
     Overrun overrun{};  // Likewise.
 
-    // A job that ends by SIGINT or SIGTERM was stopped by a person or a service manager.
-    [[nodiscard]] bool was_stopped() const { return exit_status == 130 || exit_status == 143; }
+    // A job that ends by SIGINT or SIGTERM was stopped by a person or a service manager, unless it names a failure.
+    [[nodiscard]] bool was_stopped() const {
+        return (exit_status == 130 || exit_status == 143) && failure == session::Failure::none;
+    }
 };
 struct SessionLost {  // Its process is dead or out of sight; those that it named may act on.
     enum class Why : std::uint8_t { died, closed, dismissed };

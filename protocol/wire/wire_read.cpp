@@ -137,6 +137,7 @@ Remarks remarks(MsgpackReader& in) {
         if (in.has_more()) read_worker_remarks(in, said.workers);
         if (in.has_more()) said.paused = enumerator(in, Paused::yes);
         said.workers.ran_on = in.has_more() && in.boolean();
+        said.keeps_failing = in.has_more() && in.boolean();
     });
     return said;
 }
@@ -166,6 +167,10 @@ void read_trouble(MsgpackReader& in, Trouble& trouble) {
         trouble.code = in.text(max_trouble_code);
         trouble.text = in.text(max_trouble_text);
     });
+}
+
+void read_outage(MsgpackReader& in, PastOutage& outage) {
+    in.array([&] { outage = {election(in), hold_ms(in), hold_ms(in)}; });
 }
 
 void read_flags(MsgpackReader& in, Heartbeat& heartbeat) {
@@ -205,6 +210,7 @@ void read_end(MsgpackReader& in, WorkEnd& end) {
         end.late = in.boolean();
         end.died = in.boolean();
         end.froze = in.has_more() && in.boolean();
+        end.hung_up = in.has_more() && in.boolean();
     });
 }
 
@@ -264,6 +270,8 @@ void read_after_list(MsgpackReader& in, Heartbeat& m) {
     if (in.has_more()) in.list(m.report.unreached, max_nodes, [&](NodeId& peer) { peer = node(in); });
     if (in.has_more()) in.list(m.report.troubles, max_troubles, [&](Trouble& trouble) { read_trouble(in, trouble); });
     m.serves_workers = in.has_more() && in.boolean();
+    m.outages.clear();
+    if (in.has_more()) in.list(m.outages, max_past_outages, [&](PastOutage& outage) { read_outage(in, outage); });
 }
 
 void read(MsgpackReader& in, VoteRequest& m) {

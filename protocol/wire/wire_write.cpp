@@ -33,6 +33,7 @@ void put(Packer& out, const Ack& ack);
 void put(Packer& out, const Remarks& remarks);
 void put(Packer& out, const ElectionView& view);
 void put(Packer& out, const Trouble& trouble);
+void put(Packer& out, const PastOutage& outage);
 void put(Packer& out, const WorkEnd& end);
 void put(Packer& out, const WorkReport& work);
 void put(Packer& out, const FollowedJob& job);
@@ -46,6 +47,7 @@ void put_list(Packer& out, const std::vector<Element>& elements) {
 
 void put(Packer& out, const std::vector<Ack>& acks) { put_list(out, acks); }
 void put(Packer& out, const std::vector<Trouble>& troubles) { put_list(out, troubles); }
+void put(Packer& out, const std::vector<PastOutage>& outages) { put_list(out, outages); }
 void put(Packer& out, const std::vector<NodeId>& nodes) { put_list(out, nodes); }
 void put(Packer& out, const std::vector<WorkEnd>& ends) { put_list(out, ends); }
 void put(Packer& out, const std::vector<WorkReport>& works) { put_list(out, works); }
@@ -89,6 +91,7 @@ void put(Packer& out, const Remarks& remarks) {
                   std::string_view{workers.name}, workers.reason, workers.metadata_version, workers.has_let_go,
                   workers.ready, workers.advised, workers.shards, more...);
     };
+    if (remarks.keeps_failing) return pack_with_workers(workers.heir, remarks.paused, workers.ran_on, true);
     if (workers.ran_on) return pack_with_workers(workers.heir, remarks.paused, true);
     if (remarks.paused != Paused::no) return pack_with_workers(workers.heir, remarks.paused);
     if (workers.heir != Incarnation{}) return pack_with_workers(workers.heir);
@@ -108,11 +111,16 @@ void put(Packer& out, const Trouble& trouble) {
 
 void put(Packer& out, const FollowedJob& job) { pack_fields(out, job.election, job.after); }
 
+void put(Packer& out, const PastOutage& outage) {
+    pack_fields(out, outage.service, outage.first_failure_ms, outage.last_failure_ms);
+}
+
 void put(Packer& out, const WorkEnd& end) {
     const auto pack_with = [&](const auto&... more) {
         pack_fields(out, end.election, end.token, end.exit_status.has_value(), end.exit_status.value_or(0), end.failure,
                     end.late, end.died, more...);
     };
+    if (end.hung_up) return pack_with(end.froze, end.hung_up);
     end.froze ? pack_with(end.froze) : pack_with();
 }
 
@@ -141,14 +149,18 @@ std::uint8_t flags_of(const Heartbeat& heartbeat) {
                                      (heartbeat.lacks_records ? lacks_records_bit : 0));
 }
 
-// It is left out if it is empty and no field follows it.
-bool has_report(const Heartbeat& heartbeat) { return heartbeat.report != SelfReport{} || heartbeat.serves_workers; }
+// Of the four last values, those are left out that are empty and have no other behind them.
+std::uint32_t last_values_of(const Heartbeat& heartbeat) {
+    if (!heartbeat.outages.empty()) return 4;
+    if (heartbeat.serves_workers) return 3;
+    return heartbeat.report != SelfReport{} ? 2 : 0;
+}
 
 // So many values a frame has that holds this heartbeat and nothing else.
 std::uint32_t values_of(const Heartbeat& heartbeat) {
     constexpr std::uint32_t envelope = 3;
     constexpr std::uint32_t before_list = 11;
-    const std::uint32_t after_list = (has_report(heartbeat) ? 6U : 4U) + (heartbeat.serves_workers ? 1U : 0U);
+    const std::uint32_t after_list = 4 + last_values_of(heartbeat);
     return envelope + before_list + 1 + after_list;
 }
 
@@ -192,8 +204,10 @@ void write_list(Packer& out, const std::vector<ElectionView>& elections) {
 void write_after_list(Packer& out, const Heartbeat& m) {
     assert(m.version.size() <= max_version_bytes);
     put_each(out, std::string_view{m.version}, m.voters, m.wanted, m.mesh);
-    if (has_report(m)) put_each(out, m.report.unreached, m.report.troubles);
-    if (m.serves_workers) put(out, true);
+    const std::uint32_t last_values = last_values_of(m);
+    if (last_values >= 2) put_each(out, m.report.unreached, m.report.troubles);
+    if (last_values >= 3) put(out, m.serves_workers);
+    if (last_values >= 4) put(out, m.outages);
 }
 
 void write(Packer& out, std::uint64_t cluster, const VoteRequest& m) {

@@ -195,6 +195,7 @@ Reception::Applications Reception::applications_of(const Life& life) {
                         .is_for_shard = view.remarks.shards != 0};
         if (fails_on(life, view)) place.priority = Priority{1};  // 25.4: it preempts no host.
         if (!place.is_for_shard) {
+            place.is_sound = !view.remarks.keeps_failing;
             place.has_lasted = !last.quarantine;
             place.links = life.links.size();
             place.room = max_elections - taken + (stands_in(view) ? 1U : 0U);

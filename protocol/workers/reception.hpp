@@ -52,6 +52,7 @@ struct Applicant {
     bool is_heard{};  // It is not silent. All the rest is the worker's own word.
     Eligible eligible{};
     Priority priority{};
+    bool is_sound{};  // The service does not keep failing there (25.8).
     bool has_lasted{};  // It has not just started, as one in a crash loop has.
     std::size_t links{};
     std::size_t room{};  // The fewer elections it stands in, the more.

@@ -6,14 +6,23 @@ namespace bellwether::protocol {
 
 // --- Runs ---
 
-void TrackRecord::begin(Time now, std::uint16_t shard, Duration lateness) {
+void TrackRecord::begin(Time now, std::uint16_t shard, Duration lateness, bool awaits_sign) {
     end(now, shard, Ending::interrupted);  // After a failed hand-over, the shard goes on under a new token.
     const bool is_trial = asks(now);
-    runs_[shard] = {.began = now,
+    runs_[shard] = {.began = awaits_sign ? never : now,
                     .lateness = lateness,
                     .had_company = !runs_.empty(),
                     .is_trial = is_trial,
                     .is_last_resort = standing_ == Standing::fails && !is_trial};
+}
+
+void TrackRecord::note_sign_of_life(Time now, std::uint16_t shard) {
+    if (runs_.contains(shard) && runs_.at(shard).began == never) runs_.at(shard).began = now;
+}
+
+void TrackRecord::note_hang_up(Time now, std::uint16_t shard) {
+    remember(now);
+    if (runs_.contains(shard)) runs_.at(shard).has_hung_up = true;
 }
 
 void TrackRecord::end(Time now, std::uint16_t shard, Ending ending) {
@@ -25,7 +34,7 @@ void TrackRecord::end(Time now, std::uint16_t shard, Ending ending) {
         fail(now, shard, run);
     } else if (ending == Ending::succeeded) {  // Such runs count together, so a function may return soon.
         succeeds_since_ = std::min(succeeds_since_, now);
-        if (now >= succeeds_since_ + trial_) standing_ = Standing::works;
+        if (now >= succeeds_since_ + time_to_last(run)) standing_ = Standing::works;
     } else if (ending == Ending::given_up && run.is_trial && standing_ != Standing::works) {
         wait_longer(now);  // Each trial stops sound work, so one that has shown nothing is not repeated at once.
         expect_trial(asks_from_);
@@ -41,9 +50,10 @@ void TrackRecord::fail(Time now, std::uint16_t shard, const Run& run) {
     ++failures_;
 
     const bool is_only_shard = failed_shards_.size() == 1 && (run.had_company || !runs_.empty());
-    const Duration ran = now < run.began + early() ? now - run.began - run.lateness : Duration{};
+    const Duration ran = run.age(now) < early() ? run.age(now) - run.lateness : Duration{};
     if (!is_only_shard) longest_early_run_ = std::max(longest_early_run_, ran);
-    if (is_excused(now, run, is_only_shard)) return;
+    const bool is_first_crash = run.age(now) >= early() && now < first_failed_at_ + trial_;
+    if (is_any_lasting(now) || is_only_shard || is_first_crash) return;  // The fault may not be that of the host.
     if (run.is_last_resort) {  // 25.3. The work fails everywhere, so this host is no worse than the others.
         longest_early_run_ = ran;
         wait_ = {};
@@ -58,14 +68,9 @@ Duration TrackRecord::time_to_last(const Run& run) const {
 }
 
 bool TrackRecord::is_any_lasting(Time now) const {
-    return std::ranges::any_of(runs_,
-                               [&](const auto& run) { return now >= run.second.began + time_to_last(run.second); });
-}
-
-// Whether the fault may be that of the shard, or a single mishap, and not that of the host.
-bool TrackRecord::is_excused(Time now, const Run& run, bool is_only_shard) const {
-    const bool is_first_crash = now >= run.began + early() && now < first_failed_at_ + trial_;
-    return is_any_lasting(now) || is_only_shard || is_first_crash;
+    return std::ranges::any_of(runs_, [&](const auto& run) {
+        return !run.second.has_hung_up && run.second.age(now) >= time_to_last(run.second);
+    });
 }
 
 void TrackRecord::wait_longer(Time now) {
@@ -130,8 +135,10 @@ void TrackRecord::add_to(WorkReport& report, Time now) const {
 
 void TrackRecord::add_to(WorkStatus& status, Time now) const {
     status.standing = standing(now);
-    status.runs = runs_.size();
+    for (const auto& [shard, run] : runs_) status.runs += run.has_hung_up ? 0U : 1U;
     status.lasts_after = time_to_last(runs_.empty() ? Run{} : runs_.begin()->second);
+    status.awaits_sign =
+        !runs_.empty() && std::ranges::all_of(runs_, [](const auto& run) { return run.second.began == never; });
     status.awaits_trial = status.shards != 0 && status.standing == Standing::untried && now < trial_expected_until(now);
     if (status.standing == Standing::fails) status.next_trial = std::max(asks_from_, now) - now;
     if (status.standing == Standing::fails || now < failed_at_ + memory()) status.failures = failures_;

@@ -18,7 +18,10 @@ public:
     explicit TrackRecord(Duration trial) : trial_{trial} {}
 
     // `lateness`: so long after it has happened, a failure of this run may be told.
-    void begin(Time now, std::uint16_t shard, Duration lateness);
+    // `awaits_sign`: the run counts only from its first sign of life.
+    void begin(Time now, std::uint16_t shard, Duration lateness, bool awaits_sign = false);
+    void note_sign_of_life(Time now, std::uint16_t shard);
+    void note_hang_up(Time now, std::uint16_t shard);  // The run cannot last any more.
     void end(Time now, std::uint16_t shard, Ending ending);
 
     void note_offer(Time now);  // This host could take the work now.
@@ -30,29 +33,34 @@ public:
     [[nodiscard]] bool has_just_failed(Time now) const {
         return standing(now) == Standing::fails && now < failed_at_ + trial_;
     }
+    [[nodiscard]] bool fails_without_run(Time now) const { return runs_.empty() && standing(now) == Standing::fails; }
+    [[nodiscard]] bool is_any_lasting(Time now) const;
+    [[nodiscard]] Duration age_of(Time now, std::uint16_t shard) const {
+        return runs_.contains(shard) ? runs_.at(shard).age(now) : Duration{};
+    }
+    [[nodiscard]] Duration early() const { return 6 * trial_; }
     [[nodiscard]] Duration memory() const { return 60 * trial_; }
     void add_to(WorkReport& report, Time now) const;
     void add_to(WorkStatus& status, Time now) const;
 
 private:
     struct Run {
-        Time began{};
+        Time began{};  // never: it owes its first sign of life.
         Duration lateness{};
         bool had_company{};  // Another shard ran here when it began.
         bool is_trial{};  // The host had asked for it.
         bool is_last_resort{};  // The work failed here, and the host had not asked.
+        bool has_hung_up{};
+
+        [[nodiscard]] Duration age(Time now) const { return began == never ? Duration{} : now - began; }
     };
 
     void fail(Time now, std::uint16_t shard, const Run& run);
     [[nodiscard]] Duration time_to_last(const Run& run) const;
-    [[nodiscard]] bool is_any_lasting(Time now) const;
-    [[nodiscard]] bool is_excused(Time now, const Run& run, bool is_only_shard) const;
     void remember(Time now);
     void wait_longer(Time now);
     [[nodiscard]] bool has_faded(Time now) const;
     [[nodiscard]] Time trial_expected_until(Time now) const;
-
-    [[nodiscard]] Duration early() const { return 6 * trial_; }
 
     Duration trial_;
     Standing standing_ = Standing::untried;

@@ -132,6 +132,8 @@ public:
     protocol::SessionId campaign(Id node, ProcessOptions options = {});
     void resign(protocol::SessionId session, protocol::SessionResign words = {});
     void revoked(protocol::SessionId session, protocol::Token token);  // It says so by itself.
+    void report(protocol::SessionId session, const protocol::SessionAlive& news);
+    void hang_up(protocol::SessionId session);  // Its work may go on until its last deadline.
     void kill_process(protocol::SessionId session);
     void hush(protocol::SessionId session) { processes_.at(session).is_hushed = true; }
     [[nodiscard]] const Process& process(protocol::SessionId session) const { return processes_.at(session); }

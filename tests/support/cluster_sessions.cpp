@@ -42,6 +42,9 @@ SessionId Cluster::campaign(Id node, ProcessOptions options) {
     join.shards = process.options.shards;
     join.stands_back = process.options.stands_back;
     join.grace = process.options.grace;
+    join.is_of_package = process.options.is_of_package;
+    join.reports_start = process.options.reports_start;
+    join.reports_end = process.options.reports_end;
     if (const auto& call = process.options.call) {
         const jobs::TimeOfDay time = call->slot.value_or(host(node).moment(now_).time_of_day);
         process.slot = jobs::Slot::at(time, call->per, call->utc_offset);
@@ -88,6 +91,16 @@ void Cluster::revoked(SessionId session, Token token) {
     const ProcessOptions& options = process(session).options;
     const Duration killed_after = options.kills ? options.stops_after.value_or(0s) : 0s;
     say(session, saying_takes, SessionRevoked{.token = token, .killed_after = killed_after});
+}
+
+void Cluster::report(SessionId session, const SessionAlive& news) {
+    step(host(process(session).node), SessionEvent{session, news});
+}
+
+void Cluster::hang_up(SessionId session) {
+    tell("session " + std::to_string(session.value) + " hangs up");
+    hush(session);
+    step(host(process(session).node), SessionEvent{session, SessionLost{SessionLost::Why::closed}});
 }
 
 void Cluster::kill_process(SessionId session) {

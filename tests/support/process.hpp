@@ -44,6 +44,9 @@ struct ProcessOptions {
     Duration grace{};
     bool kills = false;  // It says that its work had to be killed when `stops_after` was over.
     bool stands_back = false;
+    bool is_of_package = false;
+    bool reports_start = false;
+    bool reports_end = false;
 };
 
 struct Process {

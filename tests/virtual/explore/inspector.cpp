@@ -351,7 +351,8 @@ void Inspector::describe(Canon& out, const Leader& leader, const Host& host) {
 
 // What they say of themselves is for people. They never time out, so it does not matter when they were heard.
 void Inspector::describe(Canon& out, const Sessions& sessions, const Params& params) {
-    const auto& [queue, holder, heard_since, was_stopped, killed_after, overrun] = sessions;
+    const auto& [queue, holder, heard_since, was_stopped, killed_after, overrun, repeated_failure] = sessions;
+    out.add(repeated_failure != Token{});
     out.add(was_stopped);
     const auto describe_one = [&](const Session& session) {
         out.add(session.id);

@@ -97,7 +97,7 @@ TEST(AJobThatHangs, HasTwoFindingsThatAdviseTheSameCommand) {
     mesh.elapse(8s);
     mesh.end_of(mesh.call(2, {.per = 10s, .wait = 2s}));
     mesh.elapse(3s);
-    const std::string command = "--once-per 10s --slot 2026-01-01T00:00:10Z -- COMMAND`\n";
+    const std::string command = "--once-per 10s --slot 2026-01-01T00:00:10Z -- COMMAND`, or make_up in a package\n";
     EXPECT_THAT(mesh.warnings(3), AllOf(HasSubstr(command + "job_overdue"), ::testing::EndsWith(command)));
 }
 

@@ -368,10 +368,11 @@ TEST(MakingUp, TheRemedyOfAnOverdueJobNamesTheSlotThatItLacks) {
     mesh.declare({.overdue_after = 20h});
     mesh.run_today();
     EXPECT_THAT(mesh.warnings(2), EndsWith("use that slot: `bellwether run --election backups --once-per 1d --slot "
-                                           "2026-01-02T00:00:00Z -- COMMAND`\n"))
+                                           "2026-01-02T00:00:00Z -- COMMAND`, or make_up in a package\n"))
         << "only today's call is late";
     mesh.next_day();
-    EXPECT_THAT(mesh.warnings(2), EndsWith("--once-per 1d --slot 2026-01-02T00:00:00Z -- COMMAND`\n"));
+    EXPECT_THAT(mesh.warnings(2),
+                EndsWith("--once-per 1d --slot 2026-01-02T00:00:00Z -- COMMAND`, or make_up in a package\n"));
     EXPECT_EQ(mesh.end_of(mesh.make_up(3, 1)), "ran");
     EXPECT_EQ(mesh.warnings(2), "");
     EXPECT_EQ(mesh.end_of(mesh.call(1, {.per = 24h})), "ran");

@@ -42,6 +42,15 @@ TEST(RecentLosses, OfDifferentHostsAreToldApartAndCountedTogether) {
     EXPECT_EQ(losses[1].ago, 5s);
 }
 
+TEST(RecentLosses, OfServicesThatHaveDiedUnequallyOftenAreToldApart) {
+    const Change often{.previous = "a", .cause = Cause::session_ended, .process_died = true};
+    Change once = often;
+    once.election = *ElectionName::parse("other");
+    const auto losses = recent_losses({often, often, once}, 0);
+    ASSERT_EQ(losses.size(), 2U);
+    EXPECT_EQ(losses[1].times, 1U);
+}
+
 TEST(RecentLosses, NameNoSuccessorIfThereAreSeveral) {
     const Change first{.leader = "b", .previous = "a", .cause = Cause::crashed, .sentence = "b took over from a: so"};
     Change second = first;

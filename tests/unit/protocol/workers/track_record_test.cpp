@@ -56,6 +56,21 @@ TEST_F(ATrackRecord, ExcusesOneCrashAfterALongRunAndNotTheSecond) {
     EXPECT_EQ(record.standing(now), Standing::fails);
 }
 
+TEST_F(ATrackRecord, DoesNotExcuseALongRunWithoutASignOfLife) {
+    record.begin(now, 0, {}, /*awaits_sign=*/true);
+    record.end(now + 90s, 0, Ending::failed);
+    EXPECT_EQ(record.standing(now + 90s), Standing::fails);
+}
+
+TEST_F(ATrackRecord, PassesAFunctionThatReturnsNoSoonerThanOneThatRuns) {
+    for (const Time began = now; now <= began + 28s; now += 1s) {
+        EXPECT_EQ(record.standing(now), Standing::untried);
+        record.begin(now, 0, 18s);
+        record.end(now, 0, Ending::succeeded);
+    }
+    EXPECT_EQ(record.standing(now), Standing::works);
+}
+
 TEST_F(ATrackRecord, ExcusesOneShardBesideOthersAndNotTwo) {
     record.begin(now, 9, {});
     fail_after(1s, 1);
