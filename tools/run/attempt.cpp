@@ -79,6 +79,7 @@ Time Attempt::gives_up_at() const {
 void Attempt::take_reports() {
     if (outcome_) return;
     command_.take_reports();
+    if (command_.has_shown_life()) seat_.note_sign_of_life();
     if (command_.end()) finish_with(*command_.end());
 }
 
@@ -243,7 +244,7 @@ void Attempt::on(const protocol::Announcement& announcement) {
 void Attempt::finish_with(const Command::End& end) {
     using Kind = Command::End::Kind;
     Outcome outcome{.was_told_to_end = end.was_told, .was_typed = end.was_typed};
-    if (end.kind != Kind::stuck && (revoked_ || end.was_told)) seat_.note_kill(end.killed_after);
+    if (end.kind != Kind::stuck && (revoked_ || end.was_told || seat_.is_call())) seat_.note_kill(end.killed_after);
     if (end.kind == Kind::guardian_died || end.kind == Kind::guardian_late) {
         outcome.kind = Outcome::Kind::broken;
         outcome.text =

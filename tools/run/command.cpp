@@ -26,6 +26,11 @@ std::string advice_on_watchdog_pid(const Program& program) {
                   : "if its library reports only when WATCHDOG_PID is set, add --watchdog-pid";
 }
 
+bool was_killed(const Report& end) {
+    const auto status = static_cast<int>(end.value);
+    return WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
+}
+
 }  // namespace
 
 Command::Command(Surroundings& around, const Plan& plan, const Program& program, std::unique_ptr<Guardian>& guardian)
@@ -103,6 +108,7 @@ void Command::take(const Report& report) {
     switch (report.kind) {
         case Report::Kind::ready: pid_ = static_cast<pid_t>(report.value); return;
         case Report::Kind::stopped: return on_stopped(report);
+        case Report::Kind::alive: has_shown_life_ = true; return;
         case Report::Kind::never_started:
         case Report::Kind::never_fed:
         case Report::Kind::stuck: return on_silent(report);
@@ -165,28 +171,30 @@ void Command::on_silent(const Report& report) {
 
 void Command::on_ended(const Report& report) {
     const bool has_expired = report.kind == Report::Kind::expired || has_run_out_of_time(report);
+    // What a scheduled job leaves in the background has the grace to finish, unless the command itself was killed.
+    const bool has_lost_tasks = plan_.campaign.once && report.had_left_others && !has_expired && !was_killed(report);
     if (report.kind == Report::Kind::overdue) {
         const std::string cut =
             grace_ == program_.grace ? "" : "the " + protocol::text(grace_) + " that the daemon allowed in place of ";
         say("processes of the command were killed, as they had not ended within " + cut + "--grace (" +
             protocol::text(program_.grace) + ')');
     } else if (report.had_left_others && !has_expired) {
-        say("the command has ended, and what it had left in the background was killed; a service must stay in the "
-            "foreground");
+        say("the command has ended, and what it had left in the background was killed; " +
+            std::string{has_lost_tasks ? "let the job wait for its tasks, or raise --grace"
+                                       : "a service must stay in the foreground"});
     }
     const End::Kind kind = is_stuck_ ? End::Kind::stuck : has_expired ? End::Kind::expired : End::Kind::ended;
     finish({.kind = kind,
             .time = report.time,
             .wait_status = static_cast<int>(report.value),
-            .killed_after = report.kind == Report::Kind::overdue ? std::max<Duration>(grace_, 1ms) : 0ms});
+            .killed_after =
+                report.kind == Report::Kind::overdue || has_lost_tasks ? std::max<Duration>(grace_, 1ms) : 0ms});
 }
 
 // The daemon takes its margin from the whole lease, of which a grant shows only what is left. So with a long lease it
 // kills the command before kill_at().
 bool Command::has_run_out_of_time(const Report& end) const {
-    const auto status = static_cast<int>(end.value);
-    const bool was_killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
-    return end.time >= (was_killed ? lease_.kill_at() - lease_.margin() : lease_.kill_at());
+    return end.time >= (was_killed(end) ? lease_.kill_at() - lease_.margin() : lease_.kill_at());
 }
 
 void Command::watch_the_time() {
@@ -238,6 +246,9 @@ protocol::session::Failure Command::failure_of(int exit_status) const {
         say("the kernel has killed the command, as memory had run out");
         return Failure::out_of_memory;
     }
+    const bool is_like_stop = exit_status == 128 + SIGTERM || exit_status == 128 + SIGINT;
+    if (is_like_stop && !end_->was_told && around_.terminations.is_repeated(client::now(), age()))
+        return Failure::early;
     return exit_status == 0 && age() < plan_.too_short ? Failure::early : Failure::none;
 }
 

@@ -81,6 +81,7 @@ public:
     void watch_the_time();
 
     [[nodiscard]] bool has_started() const { return began_.has_value(); }
+    [[nodiscard]] bool has_shown_life() const { return has_shown_life_; }
     [[nodiscard]] protocol::Duration age() const;  // Since its start.
     // It was killed with its guardian, its lease is over, and the kernel has not ended all its processes yet.
     [[nodiscard]] bool lingers() const { return lingers_; }
@@ -108,6 +109,7 @@ private:
     std::optional<protocol::Time> began_;
     std::uint64_t memory_kills_{};  // Until then.
     std::set<int> passed_on_;
+    bool has_shown_life_{};
     bool is_stopping_{};
     bool is_stuck_{};
     protocol::Time complain_at_ = protocol::never;  // That it has not ended.

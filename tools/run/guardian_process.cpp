@@ -219,11 +219,13 @@ void GuardianProcess::send_due_signals() {
 void GuardianProcess::listen_to_the_command() {
     if (!notify_socket_) return;
     const Time now = client::now();
+    const bool had_started = life_.silence.has_started();
     for (int count = 0; count < most_notifications_at_once; ++count) {
         const auto message = notify_socket_->next();
         if (!message) break;
         life_.silence.hear(now, *message);
     }
+    if (!had_started && life_.silence.has_started()) report(Report::Kind::alive, 0);
     if (notify_socket_->mend()) life_.silence.excuse_missed_report(now);
     if (now < life_.silence.stuck_at()) return;
     const Silence silence = std::exchange(life_.silence, {});

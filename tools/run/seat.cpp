@@ -43,6 +43,10 @@ void Seat::begin() {
     if (is_call_) session_.started();
 }
 
+void Seat::note_sign_of_life() {
+    if (plan_.campaign.reports_start && !std::exchange(has_shown_life_, true)) session_.started();
+}
+
 // A service that was told to end may give any status.
 void Seat::leave_after(int exit_status, protocol::session::Failure failure, bool was_told) {
     if (was_told && !is_call_) return leave(was_told);

@@ -38,6 +38,7 @@ public:
     [[nodiscard]] bool risks_slot() const { return is_call_ && !has_begun_ && token() != protocol::Token{}; }
     void give_back();  // The command does not act with the token. The seat stays.
     void begin();  // The command has started.
+    void note_sign_of_life();  // The daemon hears of the first one.
     void note_kill(protocol::Duration grace) { session_.note_kill(grace); }  // Goes with the next of these words.
 
     // These end the seat. Only the first one counts.
@@ -57,6 +58,7 @@ private:
     client::SessionBundle& bundle_;
     client::Session session_;
     bool has_begun_{};
+    bool has_shown_life_{};
 };
 
 }  // namespace bellwether::run

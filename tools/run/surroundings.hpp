@@ -11,6 +11,7 @@
 #include "tools/run/reaper.hpp"
 #include "tools/run/signals.hpp"
 #include "tools/run/terminal.hpp"
+#include "tools/run/terminations.hpp"
 #include "tools/run/voice.hpp"
 
 namespace bellwether::run {
@@ -24,6 +25,7 @@ struct Surroundings {
     Voice voice;
     Terminal terminal;
     MemoryKills memory_kills;
+    Terminations terminations;
     zmq::context_t context;
     client::SessionBundle bundle;  // Of the seats of shards.
 };

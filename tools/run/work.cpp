@@ -76,6 +76,7 @@ std::vector<Work> lay_out(Work asked) {
     const protocol::session::Campaign campaign = asked.plan.campaign;
     asked.plan.again = campaign.is_service ? Plan::Again::always : Plan::Again::never;
     asked.plan.may_stand_back = campaign.is_service;
+    asked.plan.campaign.reports_start = !campaign.once && asked.program.silence.stuck_after > protocol::Duration{};
     if (campaign.shards != 0) return for_each_shard(std::move(asked));
     return {with_election(campaign.once ? scheduled(std::move(asked)) : std::move(asked), campaign.election)};
 }
