@@ -146,13 +146,13 @@ bool Others::is_in_line(const Host& host, NodeId heir) const {
 }
 
 NodeId Others::best_heir(const Host& host, const std::vector<NodeId>& except) const {
-    Rank best{};
+    std::pair<bool, Rank> best{};
     for (const auto& [id, node] : nodes_) {
         if (is_able(host, id) && std::find(except.begin(), except.end(), id) == except.end()) {
-            best = std::max(best, Rank{node.view.priority, id});
+            best = std::max(best, {!node.view.remarks.keeps_failing, Rank{node.view.priority, id}});
         }
     }
-    return best.node;
+    return best.second.node;
 }
 
 NodeId Others::first_in_line(const Host& host) const {

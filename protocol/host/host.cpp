@@ -148,7 +148,9 @@ bool Host::quorum_linked() const {
 }
 
 bool Host::is_quorum_silent() const {
-    const auto answers = [&](NodeId voter) { return voter == self.node || votes_and_answers(*this, voter); };
+    const auto answers = [&](NodeId voter) {
+        return voter == self.node || (votes_and_answers(*this, voter) && !liveness.find(voter)->last.leaving);
+    };
     return !quorum.reached(answers) && quorum_linked();
 }
 

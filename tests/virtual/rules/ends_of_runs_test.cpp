@@ -222,6 +222,17 @@ TEST_P(EndsOfRuns, TwoBrokenHostsDoNotKeepAServiceFromASoundOne) {
     EXPECT_TRUE(mesh.acts(sound));
 }
 
+TEST_P(EndsOfRuns, ADaemonThatStopsPassesOverTheBrokenHost) {
+    const SessionId broken = lead_on(best);
+    const SessionId standby = wait_on(second);
+    retry(retry(broken));
+    ASSERT_TRUE(mesh.acts(standby));
+    const SessionId sound = wait_on(third);
+    (void)mesh.command(second, {.kind = CommandKind::shutdown});
+    mesh.elapse(1s);
+    EXPECT_TRUE(mesh.acts(sound));
+}
+
 TEST_P(EndsOfRuns, AFailingServiceStaysIfNoOtherHostIsAble) {
     EXPECT_TRUE(mesh.acts(retry(retry(lead_on(best)))));
     EXPECT_EQ(mesh.decisions(Rule::handover_let_go), 0U);
