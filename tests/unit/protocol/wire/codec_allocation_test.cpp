@@ -38,7 +38,6 @@ TEST(CodecAllocation, AHeartbeatInASteadyStateAllocatesNothing) {
     Heartbeat largest = messages.heartbeat(9, 9);
     largest.version = std::string(max_version_bytes, '1');
     largest.voters = largest.wanted = std::vector<NodeId>(9, NodeId{1});
-    largest.outages.resize(2);
     codec.encode(largest, frame);
     ASSERT_EQ(codec.decode(frame, decoded), DecodeError::none);
 

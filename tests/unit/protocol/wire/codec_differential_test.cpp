@@ -34,6 +34,15 @@ TEST(CodecDifferential, BothAgreeOnGoodFrames) {
     }
 }
 
+TEST(CodecDifferential, BothReadWhatAHeartbeatSaysOfFailures) {
+    WorkerHeartbeat beat = tests::a_worker_heartbeat();
+    beat.heartbeat.elections = {{.remarks{.keeps_failing = true}}};
+    beat.heartbeat.outages = {{.first_failure_ms = 70'000, .last_failure_ms = 12'000}};
+    beat.ends = {{.token{1001}, .died = true, .hung_up = true}};
+    EXPECT_EQ(naive_decode(encoded(beat)), Message{beat});
+    expect_agreement(encoded(beat));
+}
+
 TEST(CodecDifferential, BothAgreeOnEveryChangedByte) {
     for (const Message& message : tests::one_of_each()) {
         Bytes frame = encoded(message);
