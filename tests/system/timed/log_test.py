@@ -88,11 +88,18 @@ class Mistakes(harness.TestCase):
         for keys, port in ((False, "heartbeat"), (False, "vote"), (True, "heartbeat")):
             a, = self.mesh("a", keys=keys, start=False)
             a.start()
-            with zmq.Context.instance().socket(zmq.SUB) as socket:
-                socket.linger = 0
-                socket.subscribe("leader/default/")
-                socket.connect(a.settings[port])
-                until_logs(a, f"listener for {port}s", "programs subscribe to the leader at leader.sock")
+            until(lambda: self.is_subscriber_noticed(a, port), f"a notices a subscriber on its port for {port}s")
+            until_logs(a, f"listener for {port}s", "programs subscribe to the leader at leader.sock")
+
+    @staticmethod
+    def is_subscriber_noticed(node, port):
+        """If both ends read the wrong type of socket, libzmq reports nothing, and the subscriber stays away."""
+        with zmq.Context.instance().socket(zmq.SUB) as socket:
+            socket.linger = 0
+            socket.subscribe("leader/default/")
+            socket.connect(node.settings[port])
+            socket.poll(500)
+        return f"listener for {port}s" in node.log()
 
     def test_one_node_that_is_left_of_three_says_how_to_begin_anew(self):
         a, _, _ = mesh = self.mesh(lease=2, judged=False)
