@@ -229,10 +229,10 @@ TEST(LongLease, OneOfTenSecondsEndsWithoutAnEarlyStop) {
 }
 
 TEST(LongLease, ALongerOneNeverBearsAShorterOutage) {
-    const auto borne = [](Duration lease) {
-        return Params{.clock_drift_ppm = 100'000}.counted(lease) - std::max(kill_margin(lease), stop_margin(lease));
+    const auto borne = [](Duration length) {
+        return Params{.clock_drift_ppm = 100'000}.counted(length) - std::max(kill_margin(length), stop_margin(length));
     };
-    for (Duration lease = 1s; lease < max_lease; lease += 100ms) EXPECT_GT(borne(lease + 100ms), borne(lease));
+    for (Duration length = 1s; length < max_lease; length += 100ms) EXPECT_GT(borne(length + 100ms), borne(length));
     EXPECT_EQ(stop_margin(15s) - kill_margin(15s), 3200ms);
 }
 
