@@ -84,7 +84,8 @@ class Linters(_SmallProject):
                 self.expect(1, f"tools/lint/run.sh {check} clients", name, f"{check} +FAILED", "clients +passed")
 
     def test_each_linter_of_the_clients_finds_its_fault(self):
-        for folder in ("client/go", "client/node", "client/java", "client/examples", "tests/integration/clients"):
+        for folder in ("client/go", "client/node", "client/java", "client/examples", "tests/integration/clients",
+                       "tests/integration/ends"):
             shutil.copytree(ROOT / folder, self.root / folder)
         shutil.copy(ROOT / "tools/lint/clients.sh", self.root / "tools/lint")
         self.write("client/go/bad.go", 'package bellwether\nimport "fmt"\nfunc bad() { fmt.Printf("%d") }\n')
