@@ -56,7 +56,11 @@ Election* Node::find(const ElectionName& name) {
 
 // At the beginning of a step.
 void Node::wake(Time now, const Event& event) {
-    if (now >= host_.now + shortest_stall) excuse_stall(host_, now - std::max(host_.now, next_deadline()));
+    if (now >= host_.now + shortest_stall) {
+        // The deadlines of the elections are left out, because no rule may depend on which of them sleep.
+        const Time due = std::min(shared_deadline(), speaks() ? next_publish() : never);
+        if (due < now) excuse_stall(host_, now - std::max(host_.now, due));
+    }
     // Unless it has a new floor or list, a write matters only to the elections that wait for one.
     const bool is_write_of_votes =
         std::holds_alternative<Stored>(event) && floor_write_ == 0 && new_state_write_ == 0 && !coming_list_;
