@@ -122,7 +122,7 @@ std::vector<std::string> steps_for_voters(const node::Config& config, const Conf
 
 // Neither a shell nor a program takes this word for anything but a path.
 std::string path_as_argument(const std::filesystem::path& path) {
-    const std::string text = (path.string().starts_with('-') ? "./" : "") + path.string();
+    std::string text = (path.string().starts_with('-') ? "./" : "") + path.string();
     const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0 || c == '/' || c == '.' || c == '-'; };
     if (std::ranges::all_of(text, is_plain)) return text;
     std::string word = "'";
