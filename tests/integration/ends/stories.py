@@ -26,13 +26,17 @@ def until_fails(work):
     until(lambda: work.fails_on(work.host), "the host knows of the failure", work.soon)
 
 
-def error(work):
+def fail_on_one_host(work):
     since = begin(work)
     work.fault(work.host, "fails").touch()
     until_fails(work)
     work.ask_status()
     work.ask_where(since)
     work.ask_rest(since)
+
+
+def error(work):
+    fail_on_one_host(work)
     work.ask_ready()
 
 
@@ -105,12 +109,7 @@ def outage(work):
 
 def rollback(work):
     """The host gets a release that fails, and then the good one again."""
-    since = begin(work)
-    work.fault(work.host, "fails").touch()
-    until_fails(work)
-    work.ask_status()
-    work.ask_where(since)
-    work.ask_rest(since)
+    fail_on_one_host(work)
     harness.holds(lambda: not work.is_ready(work.host), "the bad release stays unready", TRIAL + 3, pause=0.5)
     work.stop(work.host)
     work.fault(work.host, "fails").unlink()
