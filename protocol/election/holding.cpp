@@ -80,8 +80,8 @@ void Holding::hear(const SessionEvent& event) {
     const bool resigns = std::holds_alternative<SessionResign>(event.news);
     if (alive != nullptr) {
         sessions_.hear(event.session, host_.now, alive->condition, alive->priority);
-        if (is_holder && alive->exit_status &&
-            !alive->is_unasked) {  // 17.15. Parts of the work may go on, so the holder stays.
+        // 17.15. Parts of the work may go on, so the holder stays.
+        if (is_holder && alive->exit_status && !alive->is_unasked) {
             note_resignation(holder->session, {.exit_status = alive->exit_status, .failure = alive->failure});
         }
     } else if (revoked != nullptr) {
