@@ -132,6 +132,16 @@ stage_analyser() {
 install_for() {
     tools/install-dependencies.sh "$@"
     update_copy
+    drop_stale_precompiled_headers
+}
+
+# apt gives an upgraded header the time of its package, which may be before the last build. Then a kept build takes its
+# precompiled headers for current, but clang refuses them.
+drop_stale_precompiled_headers() {
+    local file
+    for file in {,build/ci/}build/*/tests/CMakeFiles/*/*.pch; do
+        [[ ! -f $file ]] || clang++-16 -cc1 -x c++ -std=c++20 -verify-pch "$file" 2>/dev/null || rm "$file"
+    done
 }
 
 need_micromamba() { command -v micromamba || refuse "this stage takes programs from conda-forge: install micromamba"; }

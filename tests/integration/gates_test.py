@@ -213,6 +213,21 @@ class WholeRun(_SmallProject):
         (self.root / "node/two.cpp").touch()
         self.assertNotIn("two.cpp", self.expect(0, ".ci/run", "Building .*one.cpp"))
 
+    def test_a_kept_build_bears_the_upgrade_of_a_precompiled_header(self):
+        header = self.root / "library.hpp"
+        header.write_text("#define ONE 1\n")
+        self.write("CMakeLists.txt", PROJECT + "add_subdirectory(tests)")
+        self.write("tests/CMakeLists.txt", f"""add_library(more more.cpp)
+            set_target_properties(more PROPERTIES CXX_STANDARD 20)
+            target_precompile_headers(more PRIVATE {header})
+            add_dependencies(quick_tests more)""")
+        self.write("tests/more.cpp", "")
+        self.expect(0, ".ci/run sanitizers", "cmake_pch")
+        self.assertNotIn("cmake_pch", self.expect(0, ".ci/run sanitizers"))
+        os.utime(header, (1, 1))  # apt also gives it a time in the past.
+        self.write("tests/more.cpp", "int more() { return ONE; }\n")
+        self.expect(0, ".ci/run sanitizers")
+
     def test_a_failed_build_ends_its_stage_but_not_the_next(self):
         self.write("node/one.cpp", "mistake\n")
         self.assertNotIn("gate: steady", self.expect(1, ".ci/run gate analyser", "analyser: tidy +passed"))
