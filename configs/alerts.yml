@@ -153,7 +153,7 @@ groups:
           summary: "{{ $labels.instance }} and {{ $labels.peer }} do not hear each other"
           description: "`bellwether status` on both hosts says what is wrong with the connection."
 
-      # A service that is deployed again is also elected again. Daemons of 0.3.0 know that no fault was the cause.
+      # A service that is deployed again is also elected again. Since 0.3.0, daemons know that no fault was the cause.
       # Work that fails has an alert of its own.
       - alert: BellwetherLeaderKeepsChanging
         expr: |
