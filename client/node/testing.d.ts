@@ -28,7 +28,7 @@ export class FakeNode {
   /** Tells a call of once() that the job of its slot has started on another host. */
   skip(): Promise<void>;
 
-  /** Waits until the process says that it has stopped. Resolves to the status of a job or a shard, if it gave one. */
+  /** Waits until the process says that it has stopped. Resolves to the status of its work, if it gave one. */
   stopped(token: number): Promise<number | undefined>;
   hasStopped(token: number): boolean;
   /** Whether the process has given up this token because of `stuckAfter`. Its status is 1 then. */

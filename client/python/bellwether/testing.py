@@ -126,7 +126,7 @@ class FakeNode:
         return token in self._started
 
     def status(self, token: int) -> int | None:
-        """How the job of once() or the work of a shard has ended: 0 for success, None if it did not say."""
+        """How the work with this token has ended: 0 for success, None if it did not say."""
         return self._stopped.get(token)
 
     def was_stuck(self, token: int) -> bool:
