@@ -20,6 +20,7 @@
 #include "protocol/messages/messages.hpp"
 #include "protocol/step/durable.hpp"
 #include "tools/cli/exit_status.hpp"
+#include "tools/cli/options/url_option.hpp"
 #include "tools/cli/subcommands.hpp"
 #include "tools/run/say.hpp"
 
@@ -118,6 +119,10 @@ int main(int argc, char** argv) {
         return explain(app, error);
     } catch (const bellwether::cli::Failure& failure) {
         if (*failure.what() != '\0') bellwether::run::say(failure.what());
+        if (failure.status == bellwether::cli::exit_no_daemon) {
+            for (const CLI::App* subcommand : app.get_subcommands())
+                bellwether::cli::say_if_url_is_ignored(*subcommand);
+        }
         return failure.status;
     } catch (const std::exception& error) {
         bellwether::run::say(error.what());

@@ -7,6 +7,7 @@ from contextlib import suppress
 
 import harness
 from harness import until
+from harness.places import environment
 
 READERS = ("status", "forecast", "jobs", "workers", "history", "why")
 OK = b"HTTP/1.1 200 OK\r\n\r\n"
@@ -68,6 +69,13 @@ class TheVariable(harness.SteadyCase):
 
 
 class Mistakes(harness.TestCase):
+    def test_a_command_that_finds_no_daemon_says_that_it_ignores_the_variable(self):
+        for url in f"http://127.0.0.1:{harness.free_port()}", "":
+            env = environment() | {"BELLWETHER_URL": url, "BELLWETHER_RUN_DIR": str(self.folder())}
+            for command in "pause", "leader", "why":
+                said = harness.run("bellwether", command, "work", env=env, status=4).err
+                self.assertEqual("ignores BELLWETHER_URL" in said, bool(url) and command != "why", said)
+
     def test_a_wrong_call_is_told_what_would_be_right(self):
         place = f"127.0.0.1:{harness.free_port()}"
         for line, remedy in {f"why --url https://{place}": "use http://",

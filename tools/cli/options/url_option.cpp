@@ -15,6 +15,11 @@ namespace {
 
 constexpr const char* url_variable = "BELLWETHER_URL";
 
+std::string value_of_url_variable() {
+    const char* value = std::getenv(url_variable);
+    return value == nullptr ? "" : value;
+}
+
 node::Endpoint parse_url(const std::string& origin, const std::string& url) {
     constexpr std::string_view http = "http://";
     const auto wrong = [&](const char* why) { return Failure{exit_bad_call, origin + ": " + node::quote(url) + why}; };
@@ -63,12 +68,17 @@ void add_url_option(CLI::App& app) {
 std::vector<node::Endpoint> urls_of(const CLI::App& app) {
     const bool is_local = line_names_local_daemon(app);
     if (app.count("--url") == 0) {
-        const char* list = std::getenv(url_variable);
-        if (is_local || list == nullptr || *list == '\0') return {};
+        const std::string list = value_of_url_variable();
+        if (is_local || list.empty()) return {};
         return parse_urls(url_variable, list);
     }
     if (is_local) throw Failure{exit_bad_call, "--url chooses the daemon: leave out --run-dir, --config and --node"};
     return parse_urls("--url", app.get_option("--url")->as<std::string>());
+}
+
+void say_if_url_is_ignored(const CLI::App& app) {
+    if (value_of_url_variable().empty() || app.get_option_no_throw("--url") != nullptr) return;
+    run::say(app.get_name() + " needs a daemon on this host, and ignores " + url_variable);
 }
 
 int with_source(const CLI::App& app, const DaemonOptions& local, std::chrono::milliseconds timeout,

@@ -74,7 +74,7 @@ std::pair<Insight, std::string> insight_of(const protocol::Status& status) {
     if (status.leaving) return {Insight::cut_off, " is shutting down"};
     if (!hears_majority_now(status)) return {Insight::cut_off, " hears no majority"};
     if (!status.voter) return {Insight::observer, " is an observer"};
-    if (!status.quorum_linked) return {Insight::cut_off, " is not linked to a majority"};
+    if (!status.quorum_linked) return {Insight::cut_off, " reaches no majority that can vote"};
     return {Insight::voter, ""};
 }
 

@@ -269,9 +269,9 @@ int run_wait(const StatusOptions& options, const std::vector<node::Endpoint>& ur
 int run_status(const CLI::App& app, const StatusOptions& options) {
     // A probe speaks for its own host, whatever BELLWETHER_URL says.
     if ((options.check || options.ready) && app.count("--url") > 0) {
-        throw Failure{
-            exit_bad_call,
-            "--check, --ready and --ready-for ask only the daemon of this host: leave out --url, or use --wait"};
+        throw Failure{exit_bad_call,
+                      "--check, --ready and --ready-for ask only the daemon of this host: run them on the host that "
+                      "you mean, without --url"};
     }
     if (options.check) return run_check(options);
     if (options.ready) return run_ready(accounts_of(options), options.ready_for);

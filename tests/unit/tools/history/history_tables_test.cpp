@@ -31,5 +31,9 @@ TEST(AnExplanation, BeginsWithTheSentence) {
     EXPECT_THAT(text, HasSubstr("charlie  bravo      5     stale term  -\n"));
 }
 
+TEST(AnExplanation, DoesNotCallSeveralShardsAnElection) {
+    EXPECT_THAT(explanation(change("4 shards of orders", "5"), {}), HasSubstr(", 4 shards of orders"));
+}
+
 }  // namespace
 }  // namespace bellwether::cli
