@@ -8,6 +8,7 @@ from itertools import zip_longest
 
 import harness
 from harness import manual, until
+from harness.consumers import Consumers
 from harness.scheduled import job_of, line
 from system.steady.url_test import OK, only_line, refusal, serve, url_of
 
@@ -164,6 +165,45 @@ class APipeline(harness.TestCase):
         b.kill()
         self.assertEqual(why(status=4).count("Connection refused"), 2)
         self.assertIn(f"answer of c at http://voters:7180 ({c.address})", why("http://voters:7180"))
+
+
+class ARelease(harness.TestCase):
+    def test_the_line_of_the_guide_tells_a_bad_one_from_its_rollback_while_a_voter_is_down(self):
+        script, = manual.blocks("docs/operations.md", "sh", "Check a release from a pipeline")
+        a, _, _ = mesh = self.mesh(config=REQUIRED, workers=4, http=True, lease=18, judged=False, synced=False)
+        orders = Consumers("orders", 6, self.folder())
+        pipeline, env = mesh["pipeline"], {"BELLWETHER_URL": url_of(*mesh)}
+
+        def deploy(name, **release):
+            worker = mesh.worker(name)
+            worker.start()
+            orders.start(worker, **release)
+            return worker
+
+        def passes():
+            return pipeline.run("sh", "-c", script, env=env, status=None).status == 0
+
+        def says(*words):
+            return pipeline.cli(*words, env=env, status=None).out
+
+        old = deploy("old")
+        until(lambda: old.http("/ready/orders").status == 200, "the old release has lasted", pause=0.5)
+        a.kill()
+        self.assertTrue(passes())
+
+        bad = deploy("bad", fails_after=1)
+        until(lambda: "orders fails on the worker bad" in says("status", "orders"), "the release shows", pause=0.5)
+        until(lambda: "on bad ended with status 1" in says("why", "orders"), "the cause shows", pause=0.5)
+        self.assertFalse(passes())
+        old.stop()
+        for _ in range(20):  # Now the bad release owns all shards between its crashes.
+            self.assertFalse(passes())
+            time.sleep(0.5)
+
+        back = deploy("back")
+        bad.stop()
+        until(passes, "the rollback shows", pause=0.5)
+        orders.until_even(back)
 
 
 class TheOperatorsHost(harness.TestCase):
