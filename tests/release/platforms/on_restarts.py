@@ -72,8 +72,8 @@ class Restarts(Hosts):
         self.assertNotEqual(show(host, "MainPID", "a-worker"), worker)
 
     def upgrade_during_job(self, host, options):
-        """Returns the command that the installer prints. The job is outside all units, as needrestart restarts them."""
-        host.sh(f"rm -f /run/finished; setsid --fork systemd-run --scope bellwether run {options} -- {JOB} &>/run/job")
+        """Returns the command that the installer prints."""
+        host.sh(f"rm -f /run/finished; systemd-run --collect --unit backup bellwether run {options} -- {JOB}")
         host.until("test -e /run/begun")
         said = host.sh(UPGRADE[host.name])
         self.assertRegex(said, "keeps running the old version, because .* the scheduled job (backup|report)")
@@ -86,9 +86,11 @@ class Restarts(Hosts):
 
     def check_needrestart(self, host):
         """The installer has replaced the programs. As on Ubuntu, needrestart asks no questions."""
+        host.sh(f"cat >/etc/needrestart/conf.d/own.conf <<'END'\n{printed('override_rc')}END")
         restarted, deferred = host.sh("needrestart -l -r a -m a 2>&1").split("being deferred")
         self.assertIn("bellwether-run@indexer", restarted)
         self.assertIn(f"bellwetherd@{host.name}", deferred)
+        self.assertIn("backup.service", deferred)
         settings = "do q(/etc/needrestart/needrestart.conf); print keys %{$nrconf{override_rc}}"
         self.assertIn("dbus", host.sh(f"perl -e '{settings}'"))
 
