@@ -22,6 +22,15 @@ std::vector<std::string> voters_that_miss_it(const Status& status) {
     return names;
 }
 
+// A worker with a bad release leads between its crashes, and says that the work fails until a run has lasted.
+bool fails_on_leader(const Status& status, const ElectionStatus& election) {
+    const WorkerStatus* leader = named_worker(status, election.leader);
+    return leader != nullptr && std::ranges::any_of(status.workers.obstacles, [&](const WorkerObstacle& obstacle) {
+               return obstacle.fault == WorkerFault::work_fails && obstacle.work == work_of(election) &&
+                      std::ranges::count(obstacle.workers, leader->name) > 0;
+           });
+}
+
 std::string why_worker_is_not_ready(const Status& status) {
     if (status.quorum_linked) return "";
     const std::vector<NodeId>& full = status.workers.full_voters;
@@ -123,8 +132,8 @@ std::vector<std::string> what_is_missing(const Status& status) {
     std::vector<ElectionName> stopped;
     for (const ElectionStatus& election : status.elections) {
         const bool is_taken = !election.set.empty() && election.shards == 0;
-        const bool runs =
-            election.leader != nobody && !silent.contains(election.leader) && !election.keeps_failing && !is_taken;
+        const bool fails = election.keeps_failing || fails_on_leader(status, election);
+        const bool runs = election.leader != nobody && !silent.contains(election.leader) && !fails && !is_taken;
         if (election.required && !election.is_paused && !runs) stopped.push_back(election.name);
     }
     for (const ElectionGroup& work : status.grouped(stopped)) {

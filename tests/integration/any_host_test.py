@@ -205,6 +205,17 @@ class ARelease(harness.TestCase):
         until(passes, "the rollback shows", pause=0.5)
         orders.until_even(back)
 
+    def test_wait_does_not_count_the_runs_between_its_crashes(self):
+        a, = mesh = self.mesh("a", REQUIRED, workers=4, lease=18, judged=False, synced=False)
+        orders, web = Consumers("orders", 2, self.folder()), mesh.worker("web")
+        web.start()
+        orders.start(web, fails_after=3)
+        until(lambda: "orders fails on the worker web" in a.cli("status").out, "the release has failed", pause=0.5)
+        self.assertIn("orders are required", a.cli("status", "--wait", "10s", status=1).err)
+        orders.processes[web].stop()
+        orders.start(web)
+        a.cli("status", "--wait", "1m")
+
 
 class TheOperatorsHost(harness.TestCase):
     def test_an_observer_pauses_and_resumes_the_work_of_a_worker(self):

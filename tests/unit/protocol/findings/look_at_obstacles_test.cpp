@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "protocol/findings/readiness.hpp"
 #include "tests/unit/protocol/status/seen_mesh.hpp"
 
 namespace bellwether::protocol {
@@ -33,6 +34,19 @@ TEST(ObstaclesOfWorkers, HaveTheCodesOfNodes) {
     EXPECT_EQ(codes_of(WorkerFault::crashes), "warning node_crashes");
     EXPECT_EQ(codes_of(WorkerFault::old_key), "info workers_have_old_key");
     EXPECT_EQ(codes_of(WorkerFault::trouble, "reload_refused"), "warning reload_refused");
+}
+
+TEST(ObstaclesOfWorkers, KeepRequiredWorkMissingOnlyIfItFailsOnItsLeader) {
+    const auto is_missing = [](WorkerFault fault, const std::string& work, const std::string& worker) {
+        Status status = seen_with_workers();
+        status.elections.back().required = true;
+        status.workers.obstacles = {{fault, work, "", {worker}}};
+        return !what_is_missing(status).empty();
+    };
+    EXPECT_TRUE(is_missing(WorkerFault::work_fails, "indexer", "web-1"));
+    EXPECT_FALSE(is_missing(WorkerFault::work_fails, "indexer", "web-2"));
+    EXPECT_FALSE(is_missing(WorkerFault::work_fails, "mailer", "web-1"));
+    EXPECT_FALSE(is_missing(WorkerFault::check_fails, "indexer", "web-1"));
 }
 
 TEST(ObstaclesOfWorkers, ComeFirstForPeopleAndProgramsGetWhatFollows) {
