@@ -113,10 +113,11 @@ class Compose(boxes.TestCase):
             return pack + command.replace("docker run", "docker run --network container_default")
 
         self.assertIn("migrated", self.host.sh(in_network(printed("echo migrated"))))
-        for tag in boxes.VERSION, "archive":
+        for tag, user in (boxes.VERSION, ""), ("archive", ""), ("archive", "--user 1000"):
             start = in_network(printed("--entrypoint with-worker")).replace(boxes.VERSION, tag)
-            self.host.sh(start.replace("--detach", "--detach --name sidecar --read-only --read-only-tmpfs=false"))
-            self.host.until(f"docker run --rm --network none --volume sockets:/run/bellwether "
+            options = f"--detach --name sidecar --read-only --read-only-tmpfs=false {user}"
+            self.host.sh(start.replace("--detach", options))
+            self.host.until(f"docker run --rm {user} --network none --volume sockets:/run/bellwether "
                             f"bellwether-consumer:{boxes.VERSION} bellwether status --ready")
             self.assertEqual(self.host.sh("docker stop sidecar >/dev/null; docker wait sidecar"), "0")
             self.assertIn("the key goes to /dev/shm", self.host.sh("docker logs sidecar 2>&1"))
