@@ -25,10 +25,15 @@ std::vector<std::string> voters_that_miss_it(const Status& status) {
 // A worker with a bad release leads between its crashes, and says that the work fails until a run has lasted.
 bool fails_on_leader(const Status& status, const ElectionStatus& election) {
     const WorkerStatus* leader = named_worker(status, election.leader);
-    return leader != nullptr && std::ranges::any_of(status.workers.obstacles, [&](const WorkerObstacle& obstacle) {
-               return obstacle.fault == WorkerFault::work_fails && obstacle.work == work_of(election) &&
-                      std::ranges::count(obstacle.workers, leader->name) > 0;
-           });
+    if (leader == nullptr) return false;
+    // While two workers have one name, as after a restart, an obstacle gives both a suffix. The leader may have none.
+    const auto may_be_leader = [&](const std::string& name) {
+        return name == leader->name || name.starts_with(leader->name + '~');
+    };
+    return std::ranges::any_of(status.workers.obstacles, [&](const WorkerObstacle& obstacle) {
+        return obstacle.fault == WorkerFault::work_fails && obstacle.work == work_of(election) &&
+               std::ranges::any_of(obstacle.workers, may_be_leader);
+    });
 }
 
 std::string why_worker_is_not_ready(const Status& status) {

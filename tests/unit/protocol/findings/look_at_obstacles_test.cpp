@@ -44,7 +44,8 @@ TEST(ObstaclesOfWorkers, KeepRequiredWorkMissingOnlyIfItFailsOnItsLeader) {
         return !what_is_missing(status).empty();
     };
     EXPECT_TRUE(is_missing(WorkerFault::work_fails, "indexer", "web-1"));
-    EXPECT_FALSE(is_missing(WorkerFault::work_fails, "indexer", "web-2"));
+    EXPECT_TRUE(is_missing(WorkerFault::work_fails, "indexer", "web-1~3f9a"));
+    EXPECT_FALSE(is_missing(WorkerFault::work_fails, "indexer", "web-12"));
     EXPECT_FALSE(is_missing(WorkerFault::work_fails, "mailer", "web-1"));
     EXPECT_FALSE(is_missing(WorkerFault::check_fails, "indexer", "web-1"));
 }
