@@ -139,7 +139,7 @@ install_for() {
 # precompiled headers for current, but clang refuses them.
 drop_stale_precompiled_headers() {
     local file
-    for file in {,build/ci/}build/*/tests/CMakeFiles/*/*.pch; do
+    for file in {,build/ci/}build/*/*/CMakeFiles/*/*.pch; do
         [[ ! -f $file ]] || clang++-16 -cc1 -x c++ -std=c++20 -verify-pch "$file" 2>/dev/null || rm "$file"
     done
 }
