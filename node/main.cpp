@@ -14,6 +14,7 @@
 #include <optional>
 #include <sstream>
 #include <string>
+#include <system_error>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -25,6 +26,7 @@
 #include "build_version.hpp"
 #include "node/config/config.hpp"
 #include "node/config/help_text.hpp"
+#include "node/config/join_variable.hpp"
 #include "node/config/secret.hpp"
 #include "node/config/setup.hpp"
 #include "node/config/strict_values.hpp"
@@ -259,6 +261,9 @@ ExitStatus run_worker(const Options& options, const Config& file) {
 }
 
 ExitStatus run(const Options& options) {
+    if (std::error_code ignored; has_join_variable() && !std::filesystem::exists(options.config, ignored)) {
+        std::cerr << "bellwetherd: " << join_needs_with_worker << '\n';
+    }
     if (options.config.empty()) throw WrongCall("CONFIG is required: name the file of the mesh, or try --dev");
     const auto config = read_config(options.config);
     if (!config) return ExitStatus::wrong_call;

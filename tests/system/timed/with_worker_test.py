@@ -51,6 +51,20 @@ class WithWorker(harness.TestCase):
         self.assertEqual(said.count("BELLWETHERD_NODE=w"), 2)
         self.assertNotIn(self.join, said)
 
+    def test_a_program_that_starts_without_the_script_names_the_script(self):
+        self.prepare()
+        hint = "only if the container starts with `with-worker`"
+        for line, status in {"bellwetherd": 2, "bellwetherd missing.toml": 2, "bellwether status": 4,
+                             "bellwether run -- true": 122}.items():
+            with self.subTest(line):
+                env = self.env | {"BELLWETHERD_CONFIG": ""}
+                said = self.host.run(*line.split(), env=env, status=status).err
+                self.assertIn(hint, said)
+                self.assertNotIn(self.join, said)
+                env["BELLWETHER_JOIN"] = ""
+                self.assertNotIn(hint, self.host.run(*line.split(), env=env, status=status).err)
+        self.host.spawn("bellwether", "run", "--restart", "--", "true", env=self.env).until_says(hint)
+
     def test_a_stop_ends_the_command_while_the_worker_still_answers(self):
         self.prepare()
         service = "trap 'sleep 1; bellwether status --json; exit' TERM; echo begun; while sleep 0.1; do :; done"

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "client/locate.hpp"
+#include "node/config/join_variable.hpp"
 #include "protocol/workers/names.hpp"
 #include "tools/cli/exit_status.hpp"
 
@@ -105,7 +106,9 @@ std::filesystem::path locate(const DaemonOptions& options, bool any) {
     if (const auto* missing = std::get_if<client::NotFound>(&located)) {
         using Why = client::NotFound::Why;
         if (missing->why == Why::forbidden) throw NoAccess{missing->text};
-        throw Failure{missing->why == Why::ambiguous ? exit_bad_call : exit_no_daemon, missing->text};
+        if (missing->why == Why::ambiguous) throw Failure{exit_bad_call, missing->text};
+        const std::string hint = node::has_join_variable() ? std::string{"; "} + node::join_needs_with_worker : "";
+        throw Failure{exit_no_daemon, missing->text + hint};
     }
     return std::get<std::filesystem::path>(std::move(located));
 }
