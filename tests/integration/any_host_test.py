@@ -166,6 +166,16 @@ class APipeline(harness.TestCase):
         self.assertEqual(why(status=4).count("Connection refused"), 2)
         self.assertIn(f"answer of c at http://voters:7180 ({c.address})", why("http://voters:7180"))
 
+    def test_a_voter_says_so_if_the_others_run_but_cannot_vote(self):
+        a, b, c = self.mesh(http=True, lease=1)
+        b.kill()
+        c.kill()
+        b.wipe()  # A voter with a new disk must hear both others before it votes.
+        b.start()
+        until(lambda: "b does not vote" in a.cli("status", status=None).out, "a hears b", pause=0.5)
+        until(lambda: "a reaches no majority that can vote" in a.cli("status", "--url", url_of(a), status=None).err,
+              "the port has that status", pause=0.5)
+
 
 class ARelease(harness.TestCase):
     def test_the_line_of_the_guide_tells_a_bad_one_from_its_rollback_while_a_voter_is_down(self):
@@ -206,8 +216,14 @@ class ARelease(harness.TestCase):
         orders.until_even(back)
 
     def test_wait_does_not_count_the_runs_between_its_crashes(self):
-        a, = mesh = self.mesh("a", REQUIRED, workers=4, lease=18, judged=False, synced=False)
-        orders, web = Consumers("orders", 2, self.folder()), mesh.worker("web")
+        self.check_wait_between_crashes(lease=18, package=None)
+
+    def test_wait_does_not_count_the_runs_of_a_package_with_a_short_lease(self):
+        self.check_wait_between_crashes(lease=1, package=Consumers.PACKAGE)
+
+    def check_wait_between_crashes(self, lease, package):
+        a, = mesh = self.mesh("a", REQUIRED, workers=4, lease=lease, judged=False, synced=False)
+        orders, web = Consumers("orders", 2, self.folder(), package=package), mesh.worker("web")
         web.start()
         orders.start(web, fails_after=3)
         until(lambda: "orders fails on the worker web" in a.cli("status").out, "the release has failed", pause=0.5)
