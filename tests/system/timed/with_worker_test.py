@@ -64,6 +64,7 @@ class WithWorker(harness.TestCase):
                 env["BELLWETHER_JOIN"] = ""
                 self.assertNotIn(hint, self.host.run(*line.split(), env=env, status=status).err)
         self.host.spawn("bellwether", "run", "--restart", "--", "true", env=self.env).until_says(hint)
+        self.assertNotIn(hint, self.host.cli("status", "--node", "typo", env=self.env, status=4).err)
 
     def test_a_stop_ends_the_command_while_the_worker_still_answers(self):
         self.prepare()

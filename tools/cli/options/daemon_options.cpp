@@ -107,8 +107,10 @@ std::filesystem::path locate(const DaemonOptions& options, bool any) {
         using Why = client::NotFound::Why;
         if (missing->why == Why::forbidden) throw NoAccess{missing->text};
         if (missing->why == Why::ambiguous) throw Failure{exit_bad_call, missing->text};
-        const std::string hint = node::has_join_variable() ? std::string{"; "} + node::join_needs_with_worker : "";
-        throw Failure{exit_no_daemon, missing->text + hint};
+        // With a wrong name, a worker may run all the same: `docker exec` gets the variable, too.
+        const bool lacks_worker = node::has_join_variable() && !wanted.node && !wanted.cluster;
+        throw Failure{exit_no_daemon,
+                      lacks_worker ? missing->text + "; " + node::join_needs_with_worker : missing->text};
     }
     return std::get<std::filesystem::path>(std::move(located));
 }
