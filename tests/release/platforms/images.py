@@ -33,6 +33,7 @@ class Images(boxes.TestCase):
             self.derive("bellwether-consumer:orders", CONSUMER,
                         "RUN apt-get update && apt-get install --yes --no-install-recommends postgresql-client",
                         "COPY tests/release/platforms/consumer.sh /usr/local/bin/consumer")
+            self.build_last_release(box)
         if boxes.PLATFORMS & {"compose", "kubernetes"}:
             self.build_services(box, build_web)
         # Docker and containerd take a short name for one of these.
@@ -45,6 +46,13 @@ class Images(boxes.TestCase):
     def derive(self, name, base, *steps):
         self.builder.sh("\n".join([f"docker build -t {name} -f - . <<'END'", f"FROM {base}", *steps, "END"]))
         self.names.add(name)
+
+    def build_last_release(self, box):
+        box.sh("""cd "$(mktemp -d)"; tar -xf /share/old.tar.gz --strip-components 1
+            docker build -f packaging/container/archive.Dockerfile -t bellwether:last .""")
+        self.names.add("bellwether:last")
+        self.derive("bellwether-consumer:last", "bellwether-consumer:orders",
+                    "COPY --from=bellwether:last /usr/bin/bellwether /usr/bin/")
 
     def build_services(self, box, build_web):
         self.derive("python:3.12-slim", "debian:12-slim", "RUN apt-get update && apt-get install --yes "

@@ -50,6 +50,7 @@ class Deployment(Cluster):
             self.node.sh(printed("kubectl delete pod"))
         with self.subTest("no planned step has left a warning"):
             self.node.sh("kubectl exec bellwether-0 -- bellwether status --check")
+        self.check_way_back()
         with self.moves("two evictions at once, the first after a drain", replicas=4):
             first, second, *_ = self.pods()
             self.node.sh(f"""kubectl wait pdb/consumer --for 'jsonpath={{.status.disruptionsAllowed}}=1' --timeout 2m
@@ -67,6 +68,26 @@ class Deployment(Cluster):
         self.check_restart_while_one_is_down()
         self.check_spread(["a", "a", "a", "a", "b", "c"], zones=3)
         self.check_spread([None] * 3, zones=1)
+
+    def check_way_back(self):
+        """As docs/versions.md says, only the tags change. The workers go back first, and are upgraded last."""
+        self.tag_workers("last", consumer="last")
+        self.tag_voters("last")
+        images = self.node.sh("kubectl get pods --output jsonpath={.items[*].spec..image}")
+        self.assertEqual(set(images.split()), {"bellwether:last", "bellwether-consumer:last"})
+        self.tag_voters(boxes.VERSION)
+        self.tag_workers(boxes.VERSION, consumer="orders")
+
+    def tag_workers(self, tag, consumer):
+        with self.moves(f"the workers get the tag {tag}", replicas=4):
+            self.node.sh(f"""sed -Ei 's/(image: bellwether):.*/\\1:{tag}/' deployment.yaml
+                sed -Ei 's/(image: bellwether-consumer):.*/\\1:{consumer}/' deployment.yaml
+                {boxes.printed("versions.md", "rollout status deployment")}""")
+
+    def tag_voters(self, tag):
+        with self.moves(f"the voters get the tag {tag}", replicas=4, moves_shards=False):
+            self.node.sh(f"""sed -i 's/newTag: [^}}]*/newTag: {tag}/' kustomization.yaml
+                {boxes.printed("versions.md", "rollout status statefulset")}""")
 
     def check_restart_while_one_is_down(self):
         others = "kubectl get pod/bellwether-{1,2} --ignore-not-found --output jsonpath={..metadata.uid}"

@@ -23,7 +23,7 @@ Runs the commands of the manual on these platforms, or on all:
   restarts    restarts of a patient mesh by systemctl, by both installers and by needrestart
   compose     Docker Compose
   kubernetes  the StatefulSet, on one node
-  deployment  a consumer of shards that scales there
+  deployment  a consumer of shards that scales there, and goes back to the last release
   rollout     good and bad releases of that consumer
   nodes       drains, scaling and upgrades of the manifests, on three nodes that run no containers
 
@@ -80,7 +80,7 @@ earlier() {
 [[ $package || ! ${platforms[*]} =~ archive|systemd|restarts|compose|kubernetes ]] ||
     package=$root/$("$root/tools/package.sh" | grep /bellwether_)
 [[ $archive ]] || archive=$root/$("$root/tools/release.sh")
-[[ $old_archive || ${platforms[*]} != *upgrade* ]] || old_archive=$(earlier "$last_release" tools/release.sh)
+[[ $old_archive || ! ${platforms[*]} =~ upgrade|deployment ]] || old_archive=$(earlier "$last_release" tools/release.sh)
 [[ $old_package || ! ${platforms[*]} =~ systemd|compose|kubernetes ]] ||
     old_package=$(earlier 2b569dc tools/package.sh | grep /bellwether_)
 
