@@ -2,8 +2,7 @@
 
 namespace bellwether::protocol {
 
-// 7.9: a deadline that has passed, as after a freeze, is not renewed. The campaign could otherwise outlast the
-// quarantine of a voter that has lost its vote with its disk, and has given that term to another node since.
+// 7.9: a deadline that has passed, as after a freeze, is not renewed. The campaign would go on binding its voters.
 void Candidate::count_own_vote(const Context& context, Duration timeout) {
     if (!own_vote_counted && context.host.is_stored(write) && context.host.now <= deadline) {
         own_vote_counted = true;
@@ -36,9 +35,9 @@ void Candidate::count(const Context& context, const VoteReply& reply) {
     }
 }
 
-// 9.2: the vote must still be the voter's last. An old claim may have bound a voter that has voted higher since.
+// 9.2: the voter must still show this vote. A floor may have replaced it, as after a start with --tokens-above.
 void Candidate::count_support(const Heartbeat& news, const ElectionView& view, Sent echo, Duration worth) {
-    if (view.voted == term && tally.granted_by(news.sender)) {
+    if (view.voted == term) {
         lease.count(news.sender, echo, worth);
     }
 }

@@ -34,7 +34,7 @@ struct Candidate {
     // If the vote is on disk by the deadline. From then on the other voters have `timeout` to answer.
     void count_own_vote(const Context& context, Duration timeout);
     void count(const Context& context, const VoteReply& reply);
-    // A heartbeat of a voter that supports this node echoes what it had said.
+    // A heartbeat of a voter whose vote still counts supports this node, and echoes what it had said.
     void count_support(const Heartbeat& news, const ElectionView& view, Sent echo, Duration worth);
     [[nodiscard]] CampaignEnd end(const Host& host, bool is_manned) const;
 };

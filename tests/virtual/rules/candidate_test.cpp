@@ -73,8 +73,41 @@ TEST(ACandidate, CountsNoHeartbeatOfAVoterThatHasNotGranted) {
     stage.peer(1).view.voted = stage.peer(2).view.voted = without_ack.term;
     stage.peer(2).support(stage.self());
     EXPECT_EQ(stage.role(), RoleName::candidate);
+}
+
+// Of five voters, 1 grants at once, and 2 only after the promise of that grant has run out.
+RoleName role_after_a_slow_campaign(Duration support_of_1_after) {
+    Stage stage{{.self = 5, .nodes = 5, .params = {.campaign_timeout = 200ms}, .in_quarantine = true}};
+    stage.silence();
+    stage.hold_disk();
+    stage.let_it_stand();
+    const VoteReply first = stage.reply_of(1, Verdict::granted);
+    stage.hear(1, first);
+    stage.elapse(200ms);
+    stage.let_disk_go();
+    stage.elapse(support_of_1_after - 200ms);
+    stage.peer(1).view.voted = first.term;
     stage.peer(1).support(stage.self());
-    EXPECT_EQ(stage.role(), RoleName::leader);
+    stage.elapse(350ms - support_of_1_after);
+    VoteReply second = stage.reply_of(2, Verdict::granted);
+    second.ack = stage.last_sent();
+    stage.hear(2, second);
+    return stage.role();
+}
+
+TEST(ACandidate, CountsNoHeartbeatOfAVoterWhoseVoteHasRunOut) {
+    EXPECT_EQ(role_after_a_slow_campaign(250ms), RoleName::leader);
+    EXPECT_EQ(role_after_a_slow_campaign(310ms), RoleName::candidate);
+}
+
+TEST(ACandidate, ThatWakesAfterItsDeadlineLetsGo) {
+    Stage stage{best_of_three()};
+    stage.silence();
+    stage.hold_disk();
+    stage.let_it_stand();
+    stage.stand_still(1s);
+    stage.step(Stored{stage.of<Store>().back().write});
+    EXPECT_EQ(stage.role(), RoleName::follower);
 }
 
 // "...and its lease is running."
