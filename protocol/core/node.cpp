@@ -135,7 +135,8 @@ void Node::on(const Stored& stored) {
         host_.recovery.end_new(host_.now, host_.shortest_lease());
     }
     for (Election* election : agenda_.awake()) election->on_stored();
-    if (coming_list_ && host_.is_stored(list_write_)) {
+    // Others take the list with the floor that is shown beside it. Forgetting may have moved that to a later write.
+    if (coming_list_ && host_.is_stored(std::max(list_write_, floor_write_))) {
         go_by_coming_list();
     }
     if (last_write_of_life_ != 0 && host_.is_stored(last_write_of_life_) && !left_) {
@@ -351,6 +352,7 @@ void Node::forget(const std::vector<ElectionName>& names) {
             host_.floor = std::max(host_.floor, election.record().term);
             floor_write_ = host_.write();
         }
+        forgotten_term_ = std::max(forgotten_term_, election.voted_on_disk());
         host_.last_forgotten_seq = std::max(host_.last_forgotten_seq, election.last_seq());
         const Duration idle = std::min(forget_after, host_.now - election.last_event());
         host_.decide({.election = name, .rule = Rule::forgotten, .term = host_.floor, .span = idle});
@@ -389,7 +391,8 @@ void Node::store_if_wanted() {
     }
 }
 
-Term Node::ceiling() const { return std::max(floor_on_disk_, agenda_.highest_vote()); }
+// A voter with a replaced disk takes its floor from the ceilings of the others, so a ceiling must never fall.
+Term Node::ceiling() const { return std::max({floor_on_disk_, forgotten_term_, agenda_.highest_vote()}); }
 
 Time Node::next_deadline() const {
     Time next = std::min(shared_deadline(), self_test_.deadline());

@@ -47,6 +47,7 @@ struct NodeState {
     bool is_count_new_ = false;  // A heartbeat has told of it (20.2), and the elections have not woken since.
     bool shown_cannot_win_ = false;
     Rehearsal self_test_;
+    Term forgotten_term_{};  // The highest one. It is on disk: in its record, until the floor has it.
 };
 
 class Node : NodeState {

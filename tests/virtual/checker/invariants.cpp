@@ -199,6 +199,7 @@ void Invariants::time_beliefs_of(const Instance& host, const LocalClock& clock) 
 
 void Invariants::went_back(const Instance& self) {
     for (auto& [name, watched] : elections_) watched.last_seq.erase(self);
+    least_ceilings_.erase(self.node);
 }
 
 void Invariants::was_led(const ElectionName& election, Term term) {
@@ -291,6 +292,17 @@ bool Invariants::has_led(const ElectionName& election, const Instance& node) con
                        [&](const Leadership& past) { return past.leader == node && past.election == election; });
 }
 
+// The proof assumes that a ceiling tells of each vote that may have counted.
+void Invariants::ceiling_stays(const Heartbeat& heartbeat) {
+    Term& least = least_ceilings_[heartbeat.sender];
+    for (const ElectionView& view : heartbeat.elections) least = std::max(least, view.voted);
+    if (heartbeat.ceiling < least) {
+        breach("S7",
+               text(heartbeat.sender) + " shows the ceiling " + text(heartbeat.ceiling) + " after term " + text(least));
+    }
+    least = heartbeat.ceiling;
+}
+
 // "What it shows of votes is on disk."
 void Invariants::published(const Heartbeat& heartbeat, const Durable& disk, const Durable* under_way) {
     const auto who = [&] { return "heartbeat of " + text(heartbeat.sender); };
@@ -301,6 +313,7 @@ void Invariants::published(const Heartbeat& heartbeat, const Durable& disk, cons
     if (heartbeat.ceiling > highest_term(disk) || heartbeat.floor > disk.floor) {
         breach("S6", who() + " shows a ceiling or floor that is not on its disk");
     }
+    ceiling_stays(heartbeat);
     if (disk.new_state && heartbeat.votes) {
         breach("S6", who() + " votes while its disk still says new state");
     }
@@ -333,7 +346,9 @@ void Invariants::sent(const Send& send, const Durable& disk) {
     const Instance candidate{send.to, reply->incarnation};
     const ElectionRecord record = record_of(disk, reply->election);
     const bool is_there = record.term == reply->term && record.vote == candidate;
-    if (!is_there && !probes_.contains({candidate, reply->request})) {
+    if (probes_.contains({candidate, reply->request})) return;
+    least_ceilings_[reply->sender] = std::max(least_ceilings_[reply->sender], reply->term);
+    if (!is_there) {
         breach("S6", text(reply->sender) + " grants term " + text(reply->term) + " to " + text(send.to) +
                          ", which is not on its disk");
     }
@@ -363,6 +378,7 @@ void Invariants::vote_stays(NodeId node, const ElectionRecord& record) {
 
 void Invariants::disk_replaced(NodeId node) {
     on_disk_.erase(node);
+    least_ceilings_.erase(node);
     ++disks_[node];
 }
 

@@ -155,6 +155,7 @@ private:
     void nobody_else_is_believed(TrueTime now, const Watched& watched, const Belief& own);
     void is_news(Watched& watched, const Instance& speaker, const Announcement& announcement);
     void exists(const Watched& watched, const Instance& speaker, const Announcement& announcement);
+    void ceiling_stays(const Heartbeat& heartbeat);
     void vote_stays(NodeId node, const ElectionRecord& record);
     [[nodiscard]] bool was_won(const ElectionName& election, Term term, const Instance& by) const;
     void breach(std::string_view number, const std::string& what) const { report_(number, what); }
@@ -169,6 +170,7 @@ private:
     std::map<NodeId, Durable> on_disk_;
     std::map<NodeId, unsigned> disks_;  // Replaced so often.
     std::set<std::pair<Instance, std::uint64_t>> probes_;  // By their sender and request id.
+    std::map<NodeId, Term> least_ceilings_;  // The highest term that each node has shown or granted with this disk.
 
     friend struct Inspector;
 };

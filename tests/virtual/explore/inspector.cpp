@@ -41,13 +41,14 @@ void Inspector::describe(Canon& out, const Node& node) {
     // `refused` and `gauge` are told to people only, `kept` is on disk, and `leads` sums up the elections.
     const auto& [floor_write, floor_on_disk, new_state_write, published_at, shown_votes, shown_new, drain_commands,
                  drained_before, answers_after_write, drain_write, left, later_life, last_write_of_life, leads, refused,
-                 coming_list, list_write, settled_from, kept, gauge, is_count_new, shown_cannot_win, self_test] =
-        static_cast<const NodeState&>(node);
+                 coming_list, list_write, settled_from, kept, gauge, is_count_new, shown_cannot_win, self_test,
+                 forgotten_term] = static_cast<const NodeState&>(node);
     describe(out, host);
     if (node.reception_) describe(out, *node.reception_, host);
     if (node.uplink_) describe(out, *node.uplink_, host);
     describe_write(out, floor_write, host);
     out.add(floor_on_disk);
+    out.add(forgotten_term);
     describe_write(out, new_state_write, host);
     out.since(published_at, host.params().heartbeat);
     out.add(shown_votes);

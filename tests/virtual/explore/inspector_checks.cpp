@@ -12,7 +12,7 @@ using explore::Canon;
 std::uint64_t Inspector::fingerprint(const Invariants& invariants, const explore::Setting& setting, std::uint32_t at) {
     Canon out{setting, at, {}};
     const auto& [clocks_are_in_bounds, restarts_hear_no_past, lists_of, voters, report, leaderships, present, elections,
-                 voted, on_disk, disks, probes] = invariants;
+                 voted, on_disk, disks, probes, least_ceilings] = invariants;
     for (const auto& [name, watched] : elections) {
         describe(out, watched, leaderships, at);
     }

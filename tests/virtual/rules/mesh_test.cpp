@@ -85,6 +85,54 @@ TEST(Forgetting, AnElectionInWhichNothingHappenedForAnHourIsForgottenAndTheFloor
     EXPECT_TRUE(knows(stage, "default")) << "the elections of the file stay";
 }
 
+// The checker tests each heartbeat.
+TEST(Forgetting, TheCeilingKeepsTheTermWhileTheFloorIsBeingWritten) {
+    Cluster cluster{{.asleep = {3}, .election = {.candidate = Candidacy::session}}};
+    const SessionId first = cluster.campaign(1, {.election = "nightly"});
+    cluster.elapse_until(acts(first));
+    cluster.resign(first);
+    cluster.elapse(1s);
+    cluster.kill(2);
+    cluster.wipe(2);
+    cluster.kill(1);
+    cluster.start(1);
+    cluster.elapse(1s);
+    cluster.stall_disk(1);
+    cluster.suspend_all(61min);
+    cluster.elapse(1s);
+    ASSERT_EQ(cluster.decisions(Rule::forgotten, 1), 1U);
+
+    cluster.start(2);
+    cluster.start(3);
+    cluster.elapse(3s);
+    cluster.elapse_until(acts(cluster.campaign(2, {.election = "nightly"})));
+    EXPECT_GT(cluster.leaderships().back().token, cluster.leaderships().front().token);
+}
+
+TEST(Forgetting, ANewListIsNeverShownWithoutItsFloor) {
+    Sparing sparing;
+    Stage& stage = sparing.stage;
+    stage.stand_still(1h - 1s);
+    stage.hold_disk();
+    const Membership next{.generation = 2000, .lists = {{{1}, {2}, {3}}}};
+    stage.peer(3).heartbeat.membership = next.mark();
+    stage.peer(3).heartbeat.voters = next.lists.front();
+    stage.peer(3).heartbeat.floor = {40};
+    stage.peer(3).beat();
+    const Stored list_is_written{stage.of<Store>().back().write};
+    ASSERT_TRUE(knows(stage, "spare"));
+    stage.elapse(2s);
+    ASSERT_FALSE(knows(stage, "spare"));
+
+    stage.step(list_is_written);
+    stage.elapse(100ms);
+    EXPECT_NE(stage.heartbeat().membership, next.mark());
+    stage.let_disk_go();
+    stage.elapse(100ms);
+    EXPECT_EQ(stage.heartbeat().membership, next.mark());
+    EXPECT_EQ(stage.heartbeat().floor, Term{40});
+}
+
 // "an election that comes again under its name numbers its announcements onwards": its subscribers drop what is older.
 TEST(Forgetting, AnElectionThatComesAgainNumbersItsAnnouncementsOnwards) {
     Sparing sparing;
