@@ -100,11 +100,19 @@ Poll Jobs::poll(const Call& call, std::uint64_t position, Time since) const {
     for (const NodeId voter : own_.voters) {
         const Exchange::Partner* partner = voter == self_.node ? &own : exchange_.find(voter, now_.steady);
         if (call.make_up && exchange_.is_without_marks(voter)) partner = &older;
-        const bool is_for_claim_of_worker =
-            setup_.is_worker() && position != 0 && partner != nullptr && partner != &older;
-        result.count(voter, is_for_claim_of_worker && !counts_for_claim(*partner) ? &unanswered : partner);
+        const bool is_answer_to_claim = position != 0 && partner != nullptr && partner != &own && partner != &older;
+        result.count(voter, is_answer_to_claim && !counts_for_claim(*partner) ? &unanswered : partner);
     }
     return result;
+}
+
+// 19.3 and 23.4. The voter may have lost its disk since it answered. A slow disk takes longer than a lease to answer,
+// so a node also goes by the echoes in the heartbeats. A worker asks again instead, as its list may be out of date.
+bool Jobs::counts_for_claim(const Exchange::Partner& voter) const {
+    const Duration lease = setup_.params.counted(std::min(setup_.params.lease, voter.lease));
+    const bool is_fresh = now_.steady < voter.receipt.asked_at + lease;
+    if (setup_.is_worker()) return is_fresh && voter.receipt.list == own_.list;
+    return is_fresh || now_.steady < voter.echoed + lease;
 }
 
 // Of the other claims of its slot, the one that has come furthest. A repetition has no rival in earlier rounds.

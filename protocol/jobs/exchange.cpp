@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <utility>
 
+#include "protocol/peers/liveness.hpp"
 #include "protocol/wire/codec.hpp"
 
 namespace bellwether::protocol::jobs {
@@ -61,6 +62,7 @@ bool Exchange::hear(const Heartbeat& heartbeat, Time now) {
     partner.heard_until = now + heartbeat.lease;
     partner.lease = heartbeat.lease;
     partner.voters = heartbeat.voters;
+    if (const Ack* ack = ack_for(self_, heartbeat)) partner.echoed = std::min(now, at_ns(ack->heard.value));
     return is_anew;
 }
 

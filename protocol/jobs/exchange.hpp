@@ -52,6 +52,7 @@ public:
         bool is_hurried{};
         std::map<ElectionName, std::uint64_t> read_of_jobs{};  // On a worker, in place of `read`.
         std::vector<NodeId> voters{};  // The list by which it goes.
+        Time echoed = long_ago;  // It has heard what this node sent then, so it still had its disk.
     };
 
     explicit Exchange(Instance self, bool is_worker = false) : self_{self}, is_worker_{is_worker} {}

@@ -127,6 +127,7 @@ private:
     Time drive(Call& call);
     Time drive_granted(Call& call);
     [[nodiscard]] Poll poll(const Call& call, std::uint64_t position, Time since = long_ago) const;
+    [[nodiscard]] bool counts_for_claim(const Exchange::Partner& voter) const;
     [[nodiscard]] const Record* rival_of(const Call& call) const;
     [[nodiscard]] std::optional<Hindrance> hindrance_by_pause(const Call& call) const;
     [[nodiscard]] std::optional<Hindrance> hindrance(const Call& call) const;
@@ -191,7 +192,6 @@ private:
     [[nodiscard]] bool is_informed(const Call& call) const;
     [[nodiscard]] bool has_heard_voters_since(Time since) const;
     [[nodiscard]] Time turn_of(const Call& call) const;
-    [[nodiscard]] bool counts_for_claim(const Exchange::Partner& voter) const;
     [[nodiscard]] bool has_delivered() const;
     // These return when to look again.
     Time press_claim();

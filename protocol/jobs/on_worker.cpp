@@ -76,12 +76,6 @@ Time Jobs::turn_of(const Call& call) const {
     return call.called_at + call.patience * below / max_priority;
 }
 
-// 23.4. The voter may have lost its disk since, or the list that counts it may have been replaced.
-bool Jobs::counts_for_claim(const Exchange::Partner& voter) const {
-    const Duration lease = setup_.params.counted(std::min(setup_.params.lease, voter.lease));
-    return voter.receipt.list == own_.list && now_.steady < voter.receipt.asked_at + lease;
-}
-
 // The answers of a majority must count at the same moment, so a worker does not wait for one before it asks again.
 Time Jobs::press_claim() {
     const Duration interval = std::max(setup_.params.heartbeat, least_between_requests);

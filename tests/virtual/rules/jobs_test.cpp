@@ -215,5 +215,50 @@ TEST(ScheduledJob, ACallBeyondTheLimitIsRefusedAtOnce) {
     EXPECT_EQ(mesh.starts(), 1U);
 }
 
+TEST(ScheduledJob, AnAnswerCountsOnlyWhileItsVoterIsKnownToHaveItsDisk) {
+    JobCluster mesh{5};
+    const Process& first = mesh.call(1, {.wait = 1min});
+    mesh.on_wire([&](Id from, Id to, const Message& message) {
+        const bool has_records =
+            std::holds_alternative<JobsRequest>(message) || std::holds_alternative<JobsReply>(message);
+        const bool has_claimed = mesh.election(1, "backups").role == RoleName::leader;
+        return !(has_records && has_claimed && from <= 2 && to > 2 && mesh.host(from).life == 1);
+    });
+    mesh.elapse(200ms);
+    ASSERT_EQ(mesh.host(2).records.content.size(), 1U);
+
+    // Only 1 and 2 have the claim. 2 gets an empty disk, while a heartbeat of its last life is on its way to 1.
+    mesh.hold(2, 1, Channel::heartbeats);
+    std::optional<Heartbeat> late;
+    mesh.be_witnessed([&](const auto& host, Time, Time, const Event&, const Actions& actions) {
+        for (const Action& action : actions) {
+            const auto* published = std::get_if<Publish>(&action);
+            if (published != nullptr && host.id() == NodeId{2} && !late) late = published->heartbeat;
+        }
+    });
+    mesh.elapse(100ms);
+    mesh.cut(1, 2);
+    mesh.kill(2);
+    mesh.wipe(2);
+    mesh.start(2);
+    mesh.elapse(2s);
+    ASSERT_TRUE(mesh.status(2).votes && mesh.host(2).records.content.empty());
+
+    // With that heartbeat and the answer of 3, node 1 would have three of five.
+    mesh.inject(1, {.from = {2}, .message = late.value()});
+    mesh.on_wire([](Id from, Id to, const Message&) { return from == 1 ? to == 3 : from != 3 || to == 1; });
+    mesh.elapse(290ms);
+    ASSERT_EQ(mesh.host(3).records.content.size(), 1U);
+    mesh.split({1, 3}, {2, 4, 5});
+    EXPECT_EQ(mesh.end_of(mesh.call(4, {})), "ran");
+    EXPECT_EQ(first.starts, 0U);
+}
+
+TEST(ScheduledJob, StartsThoughEachWriteOfARecordTakesManyLeases) {
+    JobCluster mesh{5};
+    for (const Id node : mesh.nodes()) mesh.host(node).record_write = node * 2s;
+    EXPECT_EQ(mesh.end_of(mesh.call(1, {.wait = 7s})), "ran");
+}
+
 }  // namespace
 }  // namespace bellwether::tests
