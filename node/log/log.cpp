@@ -115,15 +115,14 @@ spdlog::logger& logger_for_decisions() {
 }
 
 spdlog::level::level_enum level_of(const Decision& decision) {
+    constexpr std::array faults{Rule::lease_lost, Rule::deposed, Rule::clock_broken};
+    if (std::ranges::count(faults, decision.rule) > 0) return spdlog::level::warn;
     return is_notable(decision.rule) ? spdlog::level::info : spdlog::level::debug;
 }
 spdlog::level::level_enum level_of(const RoleChange& /*change*/) { return spdlog::level::info; }
 
-// The level of the plain words. The JSON log keeps the levels of the trace.
-spdlog::level::level_enum level_for_operator(const Decision* decision) {
-    constexpr std::array faults{Rule::lease_lost, Rule::deposed, Rule::clock_broken};
-    const bool is_fault = decision != nullptr && std::ranges::count(faults, decision->rule) > 0;
-    return is_fault ? spdlog::level::warn : spdlog::level::info;
+spdlog::level::level_enum level_of(const std::variant<Decision, RoleChange>& word) {
+    return std::visit([](const auto& said) { return level_of(said); }, word);
 }
 
 // The log uses the time of day, the loop uses CLOCK_BOOTTIME.
@@ -257,7 +256,7 @@ void DecisionLog::write() {
         if (format == LogFormat::json) continue;
         for (const std::string& line : lines_for_operator(entry)) {
             if (is_abridged && is_counted(entry, line)) continue;
-            logger.log(time_in_log(entry.time), {}, level_for_operator(std::get_if<Decision>(&entry.word)), line);
+            logger.log(time_in_log(entry.time), {}, level_of(entry.word), line);
         }
     }
     entries_.clear();
@@ -303,8 +302,8 @@ bool DecisionLog::is_counted(const Entry& entry, const std::string& line) {
     const std::string set = group_of(entry);
     if (set.empty()) return false;
     const std::string likeness = std::visit([](const auto& said) { return likeness_of(said); }, entry.word);
-    const auto [place, is_first] =
-        like_lines_.try_emplace(set + ' ' + likeness, LikeLines{entry.time + counted_for, 0, line, set});
+    const auto [place, is_first] = like_lines_.try_emplace(
+        set + ' ' + likeness, LikeLines{entry.time + counted_for, 0, line, set, level_of(entry.word)});
     if (is_first) return false;
     ++place->second.count;
     place->second.last = line;
@@ -325,7 +324,7 @@ void DecisionLog::write_counts(Time until) {
         const std::string remark =
             fmt::format(" ({} about {} left out in the last {})", protocol::amount(others, "similar line"), lines.set,
                         protocol::text(counted_for));
-        logger_for_decisions().info("{}{}", lines.last, others == 0 ? "" : remark);
+        logger_for_decisions().log(lines.level, "{}{}", lines.last, others == 0 ? "" : remark);
         lines.until += counted_for;
     }
 }

@@ -78,6 +78,7 @@ private:
         std::size_t count;  // Since the first, which was written.
         std::string last;
         std::string set;
+        spdlog::level::level_enum level;
     };
     [[nodiscard]] bool is_repetition(protocol::Time now, const protocol::Decision& decision);
     [[nodiscard]] std::string group_of(const Entry& entry) const;

@@ -271,5 +271,21 @@ TEST_F(ALog, ThatNobodyReadsStallsNobody) {
     EXPECT_LT(std::chrono::steady_clock::now() - begin, tests::is_benchmark() ? 5s : tests::patience);
 }
 
+TEST_F(ALog, OfWarningsHasEachWarningInBothFormats) {
+    const auto lose_two_shards = [] {
+        DecisionLog log{{1}};
+        log.add(clock_now(), win());
+        for (const char* name : {"orders-0", "orders-1"}) {
+            const protocol::ElectionName shard = protocol::ElectionName::parse(name).value();
+            log.note_set({.announcement = {.election = shard}, .shards = 2});
+            log.add(clock_now(), Decision{.election = shard, .rule = Rule::lease_lost});
+        }
+    };
+    EXPECT_THAT(lines(LogLevel::warn, LogFormat::text, lose_two_shards),
+                ElementsAre(HasSubstr("orders-0: 1 stops leading"), HasSubstr("orders-1: 1 stops leading")));
+    EXPECT_THAT(lines(LogLevel::warn, LogFormat::json, lose_two_shards),
+                ElementsAre(HasSubstr("lease_lost"), HasSubstr("lease_lost")));
+}
+
 }  // namespace
 }  // namespace bellwether::node
