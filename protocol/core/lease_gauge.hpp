@@ -22,7 +22,7 @@ public:
     [[nodiscard]] bool is_waiting() const { return led_until_ > confirmed_; }
     // `confirmed` is when the node sent the newest heartbeat that a majority has acknowledged.
     void renew(Time now, Time confirmed, Duration lease);
-    // A voter has restarted, so the present wait says nothing about the network.
+    // A voter has restarted, or the voters have changed, so the present wait says nothing about the network.
     void excuse() { led_until_ = long_ago; }
 
     // The largest use within the window; nothing if the node has not led in it.

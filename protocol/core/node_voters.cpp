@@ -113,6 +113,7 @@ void Node::go_by_coming_list() {
     host_.go_by(*coming_list_);
     coming_list_.reset();
     settled_from_ = never;
+    gauge_.excuse();
     host_.decide({.rule = Rule::voters_changed, .have = host_.listed_voters().size()});
     host_.actions.emplace_back(VotersChanged{host_.listed_voters()});
     host_.publish_within({});
