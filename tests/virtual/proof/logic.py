@@ -12,6 +12,8 @@ Kind = Any
 Flag = Annotated[Value, z3.BoolSort()]
 Time = Annotated[Value, z3.RealSort()]
 Step = Callable[..., None]
+Facts = Iterator[Flag]
+Part = Callable[..., Facts]  # Of an invariant.
 
 ALL = object()  # As an index in an assignment: all entries.
 

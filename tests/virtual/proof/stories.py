@@ -1,4 +1,4 @@
-"""Reads stories.txt, and turns a story into formulas about a mesh of three voters."""
+"""Reads the stories of both models, and turns a story into formulas about a mesh of three voters."""
 
 import re
 import sys
@@ -10,15 +10,19 @@ from pathlib import Path
 from z3 import And, Const, Consts, Distinct, FreshConst, Not, Or
 
 import model
-from logic import Flag, Step, Value, parameters, sort_of
+import slot_model
+from logic import Flag, Machine, Step, Value, parameters, sort_of
 from state import NOBODY, Campaign, Life, Quorum, State, Voter, life, member
 
-STEPS = {step.__name__: step for step in model.STEPS}
+STEPS = {step.__name__: step for step in model.STEPS + slot_model.STEPS}
 # {life} is the life of the campaign {1}, and {new} is a message that has no other name.
 SHORTHANDS = {
     "vote": "judge {0} {1}; store {0}; grant {0} {1} {new}; count {1} {new}",
     "elect": "campaign {0}; vote {1} {0}; vote {2} {0}; win {0}",
     "renew": "publish {new} {1}; hear {0} {new}; support {0} {life} {new}; count {1} {new}",
+    "confirm": "learn {0} {1}; record {0} {1}; answer {0} {new}; count_answer {1} {new}",
+    "run": "confirm {1} {0}; confirm {2} {0}; start {0}",
+    "fetch": "answer {1} {new}; copy {0} {new}",
 }
 
 
@@ -36,15 +40,15 @@ def read_steps(text: str, numbers: Iterator[int]) -> Iterator[tuple[Step, list[s
         elif name in STEPS:
             yield STEPS[name], words
         else:
-            sys.exit(f"stories.txt: {name} is no step. The steps are: {', '.join([*STEPS, *SHORTHANDS])}")
+            sys.exit(f"A story has {name}, which is no step. The steps are: {', '.join([*STEPS, *SHORTHANDS])}")
 
 
-def read_stories() -> Iterator[Story]:
-    _, *paragraphs = Path(__file__).with_name("stories.txt").read_text(encoding="utf-8").split("\n\n")
+def read_stories(file: str) -> Iterator[Story]:
+    _, *paragraphs = Path(__file__).with_name(file).read_text(encoding="utf-8").split("\n\n")
     for paragraph in paragraphs:
         parts = re.fullmatch(r"story (.+)\n((?:without .+: \w+\n)*)((?: .+\n?)+)", paragraph)
         if not parts:
-            sys.exit(f'stories.txt: expected "story TITLE", "without RULE: BUG" and indented steps in:\n{paragraph}')
+            sys.exit(f'{file}: expected "story TITLE", "without RULE: BUG" and indented steps in:\n{paragraph}')
         yield Story(parts[1], dict(re.findall(r"without (.+): (\w+)", parts[2])), list(read_steps(parts[3], count())))
 
 
@@ -53,7 +57,15 @@ def arguments(step: Step, words: list[str]) -> list[Value]:
     return [Const(words[i], sort) if i < len(words) else FreshConst(sort) for i, sort in enumerate(sorts)]
 
 
-def play(story: Story, without: str = "") -> tuple[Flag, Flag]:
+def confine(s: Machine, chosen: list[Value], voters: list[Value], quorums: list[Value], *others: list[Value]) -> None:
+    """Each chosen value is one of the group of its sort. The name of a quorum spells its voters."""
+    for group in voters, quorums, *others:
+        s.need(Distinct(group))
+        s.need(*(Or([value == each for each in group]) for value in chosen if value.sort() == group[0].sort()))
+    s.need(*(member(v, quorum) == (str(v) in str(quorum)) for v in voters for quorum in quorums))
+
+
+def play_election(story: Story, without: str) -> tuple[Flag, Flag]:
     """The formulas for "the story happens" and for "a theorem is false at its end"."""
     calls = [(step, arguments(step, words)) for step, words in story.steps]
     c, d, q, r = (FreshConst(sort_of(kind)) for kind in (Campaign, Campaign, Quorum, Quorum))
@@ -65,13 +77,25 @@ def play(story: Story, without: str = "") -> tuple[Flag, Flag]:
     lives += [values[1] for step, values in calls if step in (model.restart, model.replace_disk)]
 
     s = State(is_first=True, without=without, cast=[*voters, *quorums, *campaigns, *lives])
-    for group in voters, quorums, campaigns, [*lives, NOBODY]:
-        s.need(Distinct(group))
-        s.need(*(Or([value == each for each in group]) for value in chosen if value.sort() == group[0].sort()))
-    s.need(*(member(v, quorum) == (str(v) in str(quorum)) for v in voters for quorum in quorums))
+    confine(s, chosen, voters, quorums, campaigns, [*lives, NOBODY])
     s.need(*(s.life[v] == x for v, x in zip(voters, lives)))
     s.need(*(life(each) == Const(str(each)[0].upper(), sort_of(Life)) for each in campaigns))
     model.assume(s)
     for step, values in calls:
         s.take(step, *values)
     return And(s.facts), Not(And(model.never_two(s, c, d, q, r), model.terms_rise(s, c, d, q)))
+
+
+def play_slot(story: Story, without: str) -> tuple[Flag, Flag]:
+    """The same for the model of a slot."""
+    calls = [(step, arguments(step, words)) for step, words in story.steps]
+    voters = Consts("a b c", sort_of(Voter))
+    quorums = Consts("ab ac bc", sort_of(Quorum))
+    claims = Consts("x y", sort_of(slot_model.Claim))
+
+    s = slot_model.Slot(is_first=True, without=without, cast=[*voters, *quorums, *claims])
+    confine(s, [value for _, values in calls for value in values], voters, quorums, claims)
+    slot_model.assume(s)
+    for step, values in calls:
+        s.take(step, *values)
+    return And(s.facts), Not(slot_model.starts_once(s, *claims))

@@ -260,5 +260,42 @@ TEST(ScheduledJob, StartsThoughEachWriteOfARecordTakesManyLeases) {
     EXPECT_EQ(mesh.end_of(mesh.call(1, {.wait = 7s})), "ran");
 }
 
+void replace_disk_of_2(JobCluster& mesh) {
+    mesh.kill(2);
+    mesh.wipe(2);
+    mesh.start(2);
+}
+
+TEST(ScheduledJob, AVoterOfNewStateConfirmsNoClaim) {
+    JobCluster mesh{3};
+    mesh.cut(2, 3);
+    replace_disk_of_2(mesh);
+    mesh.host(3).record_write = 1h;
+    EXPECT_EQ(mesh.end_of(mesh.call(1, {})), "recording");
+}
+
+TEST(ScheduledJob, AReplacedDiskCopiesTheRecordsAfterItsQuarantine) {
+    JobCluster mesh{3};
+    replace_disk_of_2(mesh);
+    mesh.elapse(1s);
+    mesh.on_wire([](Id, Id, const Message& message) { return !std::holds_alternative<JobsReply>(message); });
+    mesh.elapse(2s);
+    EXPECT_FALSE(mesh.status(2).votes);
+    mesh.on_wire({});
+    mesh.elapse(1s);
+    EXPECT_TRUE(mesh.status(2).votes);
+}
+
+TEST(ScheduledJob, AReplacedDiskVotesOnlyWhenItHasWrittenTheRecords) {
+    JobCluster mesh{3};
+    ASSERT_EQ(mesh.end_of(mesh.call(1, {})), "ran");
+    mesh.host(2).record_write = 3s;
+    replace_disk_of_2(mesh);
+    mesh.elapse(2s);
+    EXPECT_FALSE(mesh.status(2).votes);
+    mesh.elapse(2s);
+    EXPECT_TRUE(mesh.status(2).votes);
+}
+
 }  // namespace
 }  // namespace bellwether::tests
