@@ -51,7 +51,7 @@ set(seconds_a_test 1800)
 set(unit_test_programs protocol_tests node_tests client_tests tools_tests checker_tests scenario_tests rule_tests)
 if(NOT BELLWETHER_ALL_TESTS)
     # The tests in these programs to which labels.cmake gives another kind.
-    set(only_unit_tests TEST_FILTER -*AYearOf*:*Flood*:ConnectionLimiterInRealTime.*)
+    set(only_unit_tests TEST_FILTER -*AYearOf*:AllEdits.*:*Flood*:ConnectionLimiterInRealTime.*)
 endif()
 
 # bellwether_test_program(NAME SOURCES... LINK... OPTIMISED... PROPERTIES...), the properties those of each of its tests.

@@ -9,7 +9,7 @@ set(flood
     ThatNeverReadsItsHeartbeats ARotationOfAllKeys IsToldTheLeaderAtOnce)
 
 # They search through random or all histories.
-set(long AYearOf "^explore_tests" "^sim_tests")
+set(long AYearOf AllEdits "^explore_tests" "^sim_tests")
 
 # They need other programs, or an installation.
 set(integration IsOneThatSystemdTakes "ClientExampleInRealTime\\.(AWorker|AProgramInC)")

@@ -115,7 +115,8 @@ spdlog::logger& logger_for_decisions() {
 }
 
 spdlog::level::level_enum level_of(const Decision& decision) {
-    constexpr std::array faults{Rule::lease_lost, Rule::deposed, Rule::clock_broken};
+    constexpr std::array faults{Rule::lease_lost, Rule::deposed, Rule::clock_broken, Rule::other_mesh,
+                                Rule::stands_aside};
     if (std::ranges::count(faults, decision.rule) > 0) return spdlog::level::warn;
     return is_notable(decision.rule) ? spdlog::level::info : spdlog::level::debug;
 }
@@ -252,6 +253,10 @@ void DecisionLog::write() {
     const LogFormat format = spdlog::get(json_logger) ? LogFormat::json : LogFormat::text;
     const bool is_abridged = !logger.should_log(spdlog::level::debug);
     for (const Entry& entry : entries_) {
+        if (const auto* decision = std::get_if<Decision>(&entry.word)) {
+            if (decision->rule == Rule::stands_aside) stands_aside_ = true;
+            if (decision->rule == Rule::stands_aside_no_more) stands_aside_ = false;
+        }
         write_trace(entry, format);
         if (format == LogFormat::json) continue;
         for (const std::string& line : lines_for_operator(entry)) {
@@ -276,7 +281,9 @@ void DecisionLog::write_trace(const Entry& entry, LogFormat format) const {
 
 std::vector<std::string> DecisionLog::lines_for_operator(const Entry& entry) const {
     std::vector<std::string> lines;
-    const auto add_words = [&](const auto& said, protocol::NodeId other) {
+    const auto add_words = [&](auto said, protocol::NodeId other) {
+        // To stand aside has the reason of an outage. An earlier line has given the true one.
+        if (stands_aside_ && said.reason == protocol::Reason::no_quorum) said.reason = protocol::Reason::unknown;
         const std::string sentence = plain_words(said, name_of(self_), name_of_other(other, said.worker));
         if (!sentence.empty()) lines.push_back(election_prefix(said.election) + sentence);
     };

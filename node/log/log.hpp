@@ -11,6 +11,8 @@
 #include <variant>
 #include <vector>
 
+#include <spdlog/common.h>
+
 #include "protocol/base/time.hpp"
 #include "protocol/messages/trace.hpp"
 #include "protocol/step/action.hpp"
@@ -101,6 +103,7 @@ private:
     std::map<Judgement, protocol::Time> judged_;
     protocol::NodeId self_;
     bool has_node_with_id_of_workers_ = false;
+    bool stands_aside_ = false;
 };
 
 }  // namespace bellwether::node

@@ -9,6 +9,7 @@
 
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/findings.hpp"
+#include "protocol/findings/two_meshes.hpp"
 
 namespace bellwether::node {
 
@@ -48,6 +49,7 @@ bool reaches_majority(const protocol::Status& status) {
 
 // The words after "waiting". They have no time in them, so they stay the same for as long as the wait does.
 std::string what_is_awaited(const protocol::Status& status) {
+    if (!status.stands_aside_for.empty()) return "";  // That has its own line.
     if (status.voters == 0) return "for the first answer of a voter";
     if (!status.first_boot_waits_for.empty()) {
         return "for " + protocol::joined(status.names_of(status.first_boot_waits_for)) +
@@ -100,6 +102,7 @@ void MeshLog::see(const protocol::Status& status) {
     std::erase_if(peers_,
                   [&](const auto& each) { return std::ranges::count(status.peers, each.first, &PeerStatus::id) == 0; });
     see_own_vote(status);
+    see_other_mesh(status);
     see_wait(status);
 }
 
@@ -142,15 +145,26 @@ void MeshLog::see_own_vote(const protocol::Status& status) {
 void MeshLog::see_wait(const protocol::Status& status) {
     const bool has_majority = reaches_majority(status);
     has_had_majority_ = has_had_majority_ || has_majority;
-    if (std::string sentence = what_is_awaited(status); sentence != wait_.sentence) {
-        wait_ = {.sentence = std::move(sentence), .since = status.now, .next_line = status.now + worth_a_line_after};
-    }
-    if (wait_.sentence.empty() || status.now < wait_.next_line) return;
-    const protocol::Duration waited = status.now - wait_.since;
+    if (!wait_.is_due(status.now, what_is_awaited(status))) return;
     spdlog::log(has_had_majority_ && !has_majority ? spdlog::level::warn : spdlog::level::info, "{}waiting {}",
-                wait_.is_logged ? "after " + protocol::text(waited) + ", still " : "", wait_.sentence);
-    wait_.is_logged = true;
-    wait_.next_line = status.now + std::clamp(waited, least_between_reminders, most_between_reminders);
+                wait_.lines > 1 ? "after " + protocol::text(status.now - wait_.since) + ", still " : "",
+                wait_.sentence);
+}
+
+void MeshLog::see_other_mesh(const protocol::Status& status) {
+    const auto found = protocol::finding_of_two_meshes(status);
+    if (two_meshes_.is_due(status.now, found ? found->sentence : "") && found) {
+        spdlog::error("{}. To get one mesh, {}", found->sentence, found->remedy);
+    }
+}
+
+bool MeshLog::Lasting::is_due(protocol::Time now, std::string present) {
+    if (present != sentence)
+        *this = {.sentence = std::move(present), .since = now, .next_line = now + worth_a_line_after};
+    if (sentence.empty() || now < next_line) return false;
+    next_line = now + std::clamp(now - since, least_between_reminders, most_between_reminders);
+    ++lines;
+    return true;
 }
 
 }  // namespace bellwether::node

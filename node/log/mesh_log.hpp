@@ -2,6 +2,7 @@
 // from comparing one status with the last.
 #pragma once
 
+#include <cstddef>
 #include <map>
 #include <string>
 
@@ -22,18 +23,24 @@ private:
         bool is_connected = false;
         bool is_explained = false;  // The log has said why it is not connected.
     };
-    struct Wait {
-        std::string sentence;  // "": this host waits for nothing.
+    // Something that is logged if it lasts, and then again and again.
+    struct Lasting {
+        std::string sentence;  // "": there is nothing to say.
         protocol::Time since{};
         protocol::Time next_line{};
-        bool is_logged = false;
+        std::size_t lines = 0;
+
+        // Takes what is true now, and returns whether to log it.
+        [[nodiscard]] bool is_due(protocol::Time now, std::string present);
     };
     void see_peer(const protocol::Status& status, const protocol::PeerStatus& peer);
     void see_own_vote(const protocol::Status& status);
+    void see_other_mesh(const protocol::Status& status);
     void see_wait(const protocol::Status& status);
 
     std::map<protocol::NodeId, Peer> peers_;
-    Wait wait_;
+    Lasting wait_;
+    Lasting two_meshes_;
     bool is_in_quarantine_ = false;
     bool votes_ = false;
     bool has_had_majority_ = false;

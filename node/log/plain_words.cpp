@@ -36,7 +36,10 @@ std::string plain_words_of_hosts(const Decision& d, const std::string& self, con
                    " knows of it, as after a restore: it votes again when it has heard enough other voters";
         case Rule::outlived: return peer + " knows a later start of " + self + ", so this daemon starts again";
         case Rule::counted_as_voter: return peer + " counts " + self + " as a voter, so this daemon restarts as one";
-        case Rule::other_mesh: return peer + " belongs to another mesh of the same name, and is ignored";
+        case Rule::other_mesh: return peer + " belongs to another mesh of the same name";
+        case Rule::stands_aside:
+            return self + " stands aside for another mesh: it stops its work, and supports no worker";
+        case Rule::stands_aside_no_more: return self + " no longer stands aside for another mesh, and may lead again";
         case Rule::cannot_win: return self + " cannot be elected: its disk does not write, or no majority answers it";
         case Rule::can_win_again: return self + " can be elected again";
         case Rule::worker_joined:

@@ -298,6 +298,7 @@ void Node::settle() {
 void Node::settle_once() {
     recover();
     host_.liveness.note_links(host_.now);
+    if (consider_standing_aside(host_)) wake_all();
     change_voters();
     agenda_.settle(host_);
     test_self(host_, self_test_);

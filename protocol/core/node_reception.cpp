@@ -54,7 +54,9 @@ void Node::hear_worker(const WorkerHeartbeat& message, Route route) {
     const Heartbeat& heartbeat = message.heartbeat;
     const Life* known = reception_->find(heartbeat.incarnation);
     if (known != nullptr && heartbeat.sent <= known->peer.last.sent) return;
-    const bool is_believed = heartbeat.membership == host_.mark && !host_.is_of_other_mesh(heartbeat);
+    // A worker cannot know that its voters stand aside. Without their promises, its work ends as in an outage.
+    const bool is_believed =
+        heartbeat.membership == host_.mark && !host_.is_of_other_mesh(heartbeat) && !host_.stands_aside();
     const bool is_full = known == nullptr && !has_room_for({worker_id, heartbeat.incarnation});
     const bool is_short = message.list_since != Sent{};
     const auto completed = is_short && is_believed ? reception_->complete(message) : std::nullopt;

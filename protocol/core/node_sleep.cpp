@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "protocol/core/node.hpp"
+#include "protocol/host/identity.hpp"
 #include "protocol/workers/reception.hpp"
 
 namespace bellwether::protocol {
@@ -107,6 +108,7 @@ void Node::wake_all() {
 Time Node::shared_deadline() const {
     Time next = std::min(host_.liveness.next_deadline(host_.now), host_.shard_counts.next_deadline(host_.now));
     if (host_.stores()) next = std::min(next, host_.recovery.next_deadline(host_.now));
+    if (host_.stands_aside()) next = std::min(next, next_look_at_other_mesh(host_));
     if (host_.draining()) next = std::min(next, host_.drained_until);
     return next;
 }

@@ -81,6 +81,20 @@ PeerStatus status_of_peer(const Host& host, const Peer& peer, Time now) {
     return seen;
 }
 
+// What an operator needs in order to join the meshes.
+void add_other_meshes(Status& status, const Host& host, Term highest) {
+    status.other_mesh_is_idle = true;
+    for (const PeerStatus& peer : status.peers) {
+        if (!peer.other_mesh) continue;
+        const Heartbeat& last = host.liveness.find(peer.id)->last;
+        if (last.mesh == host.stands_aside_for) status.stands_aside_for.push_back(peer.id);
+        status.other_mesh_is_idle &=
+            std::ranges::all_of(last.elections, [](const ElectionView& view) { return view.supports == Instance{}; });
+        highest = std::max(highest, last.ceiling);
+    }
+    status.tokens_up_to = token_of(highest, max_holder);
+}
+
 // 6.8 and 14.6, while no voter of a running mesh is heard.
 std::vector<NodeId> missing_for_first_boot(const Host& host, Time now) {
     if (!host.recovery.is_new() || host.setup.established) return {};
@@ -181,6 +195,8 @@ Status Node::status(Time now, const std::optional<ElectionName>& only) const {
         status.linked += seen.link_up && seen.votes && seen.voter ? 1U : 0U;
         status.peers.push_back(std::move(seen));
     }
+    if (std::ranges::any_of(status.peers, &PeerStatus::other_mesh))
+        add_other_meshes(status, host_, highest_known_term());
     if (only) return status;
     status.work = own_work_->status(now);
     status.tells_of_work = true;

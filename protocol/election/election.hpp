@@ -58,6 +58,7 @@ enum class Obstacle : std::uint8_t {
     nothing_to_change,
     other_count,
     paused,
+    other_mesh,
 };
 
 // Whether this node may lead, and the first thing that is in the way.

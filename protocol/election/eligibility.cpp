@@ -56,6 +56,7 @@ Eligibility Election::eligibility(bool as_last_resort) const {
         const bool awaits_check = sessions_.first_waiting() != nullptr && condition().health != Health::passes;
         return {Eligible::no, awaits_check ? Obstacle::unfit : Obstacle::no_session};
     }
+    if (host_.stands_aside()) return {Eligible::no, Obstacle::other_mesh};
     if (rival_count()) return {Eligible::no, Obstacle::other_count};
     if (!host_.is_possible_leader(host_.self.node)) return {Eligible::no, Obstacle::not_listed};
     if (name_ == voters_election() && !host_.is_list_unfinished()) return {Eligible::no, Obstacle::nothing_to_change};

@@ -78,12 +78,16 @@ void Election::drive_leading(Leader& leader) {
         }
         leader.handover = HandOver{.reason = Reason::no_quorum, .phase = HandOver::Phase::expiring};
     }
+    // Older nodes and clients refuse a reason that they do not know, and this one also stops a scheduled job.
+    if (host_.stands_aside() && !leader.handover) {
+        leader.handover = HandOver{.reason = Reason::no_quorum, .phase = HandOver::Phase::expiring};
+    }
     // A hand-over for lack of a session ends without a word when one stands again, so no further round would follow.
     const bool was_handing_over = leader.handover && (leader.handover->reason != Reason::session_ended || !has_work());
     if (leader.handover) {
         drive_handover(leader);
     }
-    if (takes_sessions() && leads_without_handover() && !host_.leaving) {
+    if (takes_sessions() && leads_without_handover() && !host_.leaving && !host_.stands_aside()) {
         drive_holding(leader);
     }
     const bool waits_for_job = runs_job() && !host_.leaving;  // 19.7

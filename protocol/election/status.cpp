@@ -10,6 +10,7 @@
 #include "protocol/election/election.hpp"
 #include "protocol/election/holding.hpp"
 #include "protocol/election/worker_advice.hpp"
+#include "protocol/host/identity.hpp"
 
 namespace bellwether::protocol {
 
@@ -130,6 +131,7 @@ std::string Election::hindrance() const {
         case Obstacle::to_leave_voters: return "it is to leave the voters of the mesh";
         case Obstacle::other_count: return "this name is led with another count of shards";
         case Obstacle::paused: return "it is paused: `bellwether resume` on a voter ends that";
+        case Obstacle::other_mesh: return stands_aside_text;
         case Obstacle::nothing_to_change:
         case Obstacle::none: break;
     }

@@ -138,6 +138,10 @@ Findings findings(const Status& status, const std::vector<const Status*>& others
         return worst_first(std::move(found));
     }
     look_at_safety(found, status);
+    if (!status.stands_aside_for.empty()) {  // So no work runs in this mesh, and no other advice would change that.
+        look_at_own_host(found, status);
+        return worst_first(std::move(found));
+    }
     look_at_silence(found, status);
     look_at_pauses(found, status);
     look_at_own_name(found, status);

@@ -3,26 +3,11 @@
 
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/looks.hpp"
+#include "protocol/findings/two_meshes.hpp"
 
 namespace bellwether::protocol {
 
 namespace {
-
-Finding of_other_mesh(const Status& status, const PeerStatus& peer) {
-    if (status.is_worker) {
-        return {
-            "other_mesh",
-            peer.name + " is of another mesh than the one that " + status.name + " has joined: both are named " +
-                status.cluster,
-            "stop the voters of the mesh that is not wanted; a worker that has no majority for a minute begins anew"};
-    }
-    return {"other_mesh",
-            peer.name + " has the state of another mesh than " + status.name + ": both are named " + status.cluster +
-                ", and they ignore each other, so each may have a leader",
-            "stop the daemon whose state came from elsewhere or is the younger one, delete its state directory, and "
-            "start it again. If resources have seen its tokens, add --tokens-above the highest, and then restart the "
-            "other daemons one by one, so that each leader gets a higher token"};
-}
 
 constexpr const char* remedy_for_rivals =
     "choose the side that stays; stop the daemons of the other, delete their state directories, and start them "
@@ -70,10 +55,10 @@ Finding of_fallen_token(const Status& status, const ElectionStatus& election) {
 }  // namespace
 
 void look_at_safety(Findings& found, const Status& status) {
+    if (auto two_meshes = finding_of_two_meshes(status)) found.push_back(std::move(*two_meshes));
     for (const PeerStatus& peer : status.peers) {
-        if (peer.other_mesh) {
-            found.push_back(of_other_mesh(status, peer));
-        } else if (peer.rival_list) {
+        if (peer.other_mesh) continue;
+        if (peer.rival_list) {
             found.push_back(of_rival_list(status, peer));
         } else if (shuts_majority_out(status, peer)) {
             found.push_back(of_unheard_rival(status, peer));

@@ -5,6 +5,7 @@
 
 #include "protocol/base/shards.hpp"
 #include "protocol/base/wording.hpp"
+#include "protocol/host/identity.hpp"
 #include "protocol/status/silence.hpp"
 #include "protocol/status/workers.hpp"
 
@@ -152,6 +153,7 @@ std::vector<std::string> what_is_missing(const Status& status) {
 std::string why_not_ready(const Status& status) {
     const auto& wanted = status.wanted_voters;
     if (status.leaving) return "it is shutting down";
+    if (!status.stands_aside_for.empty()) return stands_aside_text;
     if (status.is_worker) return why_worker_is_not_ready(status);
     if (!status.voter && std::find(wanted.begin(), wanted.end(), status.self) != wanted.end()) {
         return "it is not among the voters of the mesh yet";

@@ -88,9 +88,15 @@ void Recorder::see(Time now, const Decision& d) {
             return;
         case Rule::lease_lost: return end_own(now, d.span, tracks_[d.election]);
         case Rule::session_revoked:
-            if (d.reason != Reason::no_quorum) return;
+            if (d.reason != Reason::no_quorum || tracks_[d.election].own_end == Cause::health) return;
             tracks_[d.election].outage = absent(now);  // The voters may be back before the work has stopped.
             return end_own(now, {}, tracks_[d.election]);
+        // Each version knows this cause, and tells it with the text of the account.
+        case Rule::stands_aside:
+            for (auto& [election, track] : tracks_) {
+                if (track.leader == setup_.self && !track.loss) track.own_end = Cause::health;
+            }
+            return;
         case Rule::deposed: return end_own(now, {}, tracks_[d.election]);
         case Rule::clock_broken:
             end_own(now, {}, tracks_[d.election]);

@@ -100,7 +100,7 @@ private:
         Term term{};
         bool is_of_last_life{};  // As the disk says; not confirmed yet.
         std::optional<Loss> loss{};
-        Cause own_end{};  // Why this node leads no more.
+        Cause own_end{};  // Why this node leads no more. `health`: it stands aside for another mesh.
         Time led_until{};
         // The leader has stopped its work in an outage (17.14). If it is this node, it missed these voters then.
         std::optional<std::vector<Account::Absence>> outage{};

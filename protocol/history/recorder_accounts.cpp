@@ -4,6 +4,7 @@
 
 #include "protocol/history/recorder.hpp"
 #include "protocol/history/sentence.hpp"
+#include "protocol/host/identity.hpp"
 
 namespace bellwether::protocol {
 
@@ -75,6 +76,10 @@ void Recorder::lose(Time now, const Announcement& said, Track& track) {
         if (track.leader != setup_.self) return;
         account.cause = past_.end;
         account.lost_ms = past_.last_seen_ms;
+    } else if (track.leader == setup_.self && track.own_end == Cause::health) {
+        account.cause = Cause::health;
+        account.own_text = stands_aside_text;
+        loss.last_sign = now;
     } else if (track.leader == setup_.self) {
         account.cause = track.own_end;
         account.absent = track.outage.value_or(absent(now));

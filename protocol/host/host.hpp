@@ -62,6 +62,8 @@ public:
     ShardCounts shard_counts;
     Reception* reception = nullptr;  // The table of workers, if it has served any in this life. The node owns it.
 
+    MeshId stands_aside_for{};  // 14.15: another mesh that goes before its own, if it hears one.
+
     Actions actions;
     Time publish_by = never;  // When something is to be shown that has changed.
 
@@ -119,6 +121,7 @@ public:
     [[nodiscard]] bool is_of_other_mesh(const Heartbeat& heartbeat) const {
         return are_different_meshes(heartbeat.mesh, membership.mesh);
     }
+    [[nodiscard]] bool stands_aside() const { return stands_aside_for != MeshId{}; }
     // Links up to a quorum of voters whose heartbeats say that they vote and stay, itself counted.
     [[nodiscard]] bool quorum_linked() const;
     // Its links to a quorum still last, but too many of those voters are silent, so no successor could win now.

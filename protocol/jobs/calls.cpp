@@ -218,6 +218,7 @@ Hindrance Jobs::delay(const Call& call) const {
         return {"earlier_job",
                 "the job of an earlier slot (" + run->slot.text() + ") still runs on " + host_name(setup_, *run)};
     }
+    if (stands_aside_) return {"not_leading", "the host stands aside for another mesh, so it starts no job"};
     if (call.condition.health != Health::passes)
         return {"not_leading", "the check of the job " + words(call.condition)};
     if (own_.is_unfit) return {"not_leading", "the host does not pass its check, so it starts no job"};

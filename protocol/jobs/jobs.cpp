@@ -171,6 +171,9 @@ bool Jobs::take(const Action& action) {
         calls_.erase(over->session);
     } else if (const auto* own = std::get_if<Publish>(&action)) {
         hear_own(own->heartbeat);
+    } else if (const auto* decision = std::get_if<Decision>(&action)) {
+        if (decision->rule == Rule::stands_aside) stands_aside_ = true;
+        if (decision->rule == Rule::stands_aside_no_more) stands_aside_ = false;
     } else if (const auto* announce = std::get_if<Announce>(&action)) {
         const Announcement& said = announce->announcement;
         // The end of a run is sent only to the nodes that its host hears.

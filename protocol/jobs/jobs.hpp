@@ -211,6 +211,7 @@ private:
         bool is_unfit{};
         bool is_drained{};
     } own_;
+    bool stands_aside_ = false;  // Only to tell a call why it waits.
     std::optional<RecordsCopied> copied_;  // As the state machine was told last.
     std::map<ElectionName, Token> leading_;  // As announced last.
     Time last_run_left_at_ = long_ago;  // The leader of a job has gone then.

@@ -86,6 +86,8 @@ std::string words_of_node(const NamedDecision& d) {
         case Rule::membership_differs: return "voter list of " + d.peer_name + " differs -> believe none of its votes";
         case Rule::counted_as_voter: return "the newer list of " + d.peer_name + " counts me -> restart as a voter";
         case Rule::other_mesh: return "the state of " + d.peer_name + " is of another mesh -> ignore it";
+        case Rule::stands_aside: return "a majority of a mesh that goes first is heard -> stand aside";
+        case Rule::stands_aside_no_more: return "no mesh goes first any more -> stop standing aside";
         case Rule::leaving: return "shutdown requested -> leave";
         default: return {};
     }
@@ -271,7 +273,8 @@ std::string_view to_string(Rule rule) {
                                                              "worker_gone",       "worker_advised",
                                                              "campaign_advised",  "worker_stranded",
                                                              "shard_to_move",     "workers_keep_failing",
-                                                             "cannot_win",        "can_win_again"};
+                                                             "cannot_win",        "can_win_again",
+                                                             "stands_aside",      "stands_aside_no_more"};
     return names.at(static_cast<std::size_t>(rule));
 }
 

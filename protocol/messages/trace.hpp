@@ -81,8 +81,10 @@ enum class Rule : std::uint8_t {
     workers_keep_failing,  // new workers keep failing -> give shards first to those that are 20 s old
     cannot_win,  // the disk does not write, or no majority answers -> let no host wait for me
     can_win_again,  // the disk writes, and a majority answers -> show that I may lead
+    stands_aside,  // a majority of a mesh that goes first is heard -> stand aside
+    stands_aside_no_more,  // no mesh goes first any more -> stop standing aside
 };
-inline constexpr std::size_t rule_count = 66;
+inline constexpr std::size_t rule_count = 68;
 
 struct Decision {
     NodeId self{};

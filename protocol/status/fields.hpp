@@ -335,6 +335,9 @@ void status_fields(auto& map, MaybeConst<Status> auto& status) {
     map.field("forgotten", status.forgotten);
     map.parts("work", status.work);
     map.field("tells_of_work", status.tells_of_work);
+    map.nodes("stands_aside_for", status.stands_aside_for);
+    map.field("other_mesh_is_idle", status.other_mesh_is_idle);
+    map.field("tokens_up_to", status.tokens_up_to);
     map.field("counters", status.counters);
     if (!map.has_workers()) return;
     map.field("worker", status.is_worker);

@@ -342,6 +342,10 @@ struct Status {
     std::vector<ElectionName> forgotten{};  // The work that `bellwether forget` keeps out of this status.
     std::vector<WorkStatus> work{};  // For which this host has a process, or has had one lately.
     bool tells_of_work{};  // Daemons before 0.6.0 do not.
+    // While a peer is of another mesh:
+    std::vector<NodeId> stands_aside_for{};  // The nodes that it hears of the mesh that goes first.
+    bool other_mesh_is_idle{};  // No node that it hears of another mesh supports a leader.
+    Token tokens_up_to{};  // No side has given a higher token, as far as this node has heard.
 
     // "" for `nobody`. It knows the workers of `workers.named`, too. A node without a name in the configuration is
     // shown by its number.

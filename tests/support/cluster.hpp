@@ -49,6 +49,7 @@ struct ClusterOptions {
     bool keeps_jobs = false;  // Else no records travel, as between versions without scheduled jobs.
     bool keeps_story = true;
     std::size_t max_workers = 0;  // That each voter serves.
+    bool is_one_mesh = true;  // Else the invariants need not hold, and the test judges for itself.
 };
 
 class Cluster;

@@ -42,8 +42,9 @@ std::string end_by_request(protocol::Reason reason) {
     using protocol::Reason;
     std::string planned = "the command has stopped as asked";
     switch (reason) {
-        case Reason::lease_lost:
-        case Reason::no_quorum: return "leadership is lost: no majority of the voters has renewed the lease";
+        case Reason::lease_lost: return "leadership is lost: no majority of the voters has renewed the lease";
+        case Reason::no_quorum:
+            return "leadership is lost: no majority of the voters answers, or they stand aside for another mesh";
         case Reason::stepdown:
         case Reason::transfer: return planned + ": an operator moves the work to another host";
         case Reason::drain: return planned + ": this host is drained, or the work is paused";

@@ -190,7 +190,7 @@ class Deployment(harness.TestCase):
         yield
         c.start()
 
-    @fault("other_mesh", "has the state of another mesh", "delete its state directory, and start it again", "InDanger",
+    @fault("other_mesh", "has the state of another mesh", "delete the state directory of c", "InDanger",
            "critical", work="")
     def test_a_host_has_the_disk_of_a_trial(stage, a, b, c):
         trial = harness.Mesh("a b c d")

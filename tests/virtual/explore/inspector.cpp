@@ -92,12 +92,13 @@ void Inspector::describe(Canon& out, const Host& host) {
     const auto& [setup, wanted_voters, self, is_voter, has_new_disk, membership, mark, quorum, now, liveness, recovery,
                  floor, largest_promise, drained_until, condition, leaving, may_change_voters, is_to_go,
                  leaving_at_once, leaves_for, clock_alarms, last_forgotten_seq, sessions, doubt, awake_since,
-                 last_tokens, copied, report, shard_counts, reception, actions, publish_by, last_sent, last_request,
-                 last_write, stored_write, write_wanted, metadata_versions] = host;
+                 last_tokens, copied, report, shard_counts, reception, stands_aside_for, actions, publish_by, last_sent,
+                 last_request, last_write, stored_write, write_wanted, metadata_versions] = host;
     out.add(self);
     out.add(mark.generation);
     out.add(mark.voters_hash);
     out.add(membership.mesh);
+    out.add(stands_aside_for);
     out.add(wanted_voters == host.listed_voters());
     if (recovery.is_new()) out.compare(moments_of(recovery, liveness));
     describe(out, liveness, recovery.is_new());

@@ -95,6 +95,7 @@ TEST(StatusCodec, ANodeIsShownWithUnitsInItsNames) {
         R"("lease_used_ms":null,"lease_used_paused_ms":0,"lease_used_ago_ms":0,)"
         R"("unreached":[],"unreached_ids":[],"troubles":[],"unix_s":0,"job_records":0,"shard_sets":[],)"
         R"("losses":[],"elections":[],"peers":[],"jobs":[],"pauses":[],"forgotten":[],"work":[],"tells_of_work":false,)"
+        R"("stands_aside_for":[],"stands_aside_for_ids":[],"other_mesh_is_idle":false,"tokens_up_to":0,)"
         R"("counters":{"frames_refused":3}}})");
 }
 

@@ -46,6 +46,8 @@ const std::vector<Line> lines{
     {"3 failures in a row -> cool down for 300 ms", {.rule = Rule::cool_down, .span = 300ms, .have = 3}},
     {"the disk does not write, or no majority answers -> let no host wait for me", {.rule = Rule::cannot_win}},
     {"the disk writes, and a majority answers -> show that I may lead", {.rule = Rule::can_win_again}},
+    {"a majority of a mesh that goes first is heard -> stand aside", {.rule = Rule::stands_aside}},
+    {"no mesh goes first any more -> stop standing aside", {.rule = Rule::stands_aside_no_more}},
     {"a claim was heard -> end cool-down", {.rule = Rule::cool_down_over}},
     {"claim of 1, term 4, heard while free -> support it", {.rule = Rule::bind_to_claim, .peer{1}, .term{4}}},
     {"1 let go -> free", {.rule = Rule::free_let_go, .peer{1}}},

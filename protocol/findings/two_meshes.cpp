@@ -1,0 +1,86 @@
+#include "protocol/findings/two_meshes.hpp"
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "protocol/base/wording.hpp"
+#include "protocol/host/identity.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+// The names of the nodes that are heard, sorted so that all nodes say the same.
+struct Sides {
+    std::vector<std::string> own;  // If it stands aside, all that are not of the mesh that goes first.
+    std::vector<std::string> other;
+};
+
+Sides sides_of(const Status& status) {
+    Sides sides{.own = {status.name}, .other = {}};
+    const std::vector<NodeId>& first = status.stands_aside_for;
+    for (const PeerStatus& peer : status.peers) {
+        if (first.empty() ? peer.other_mesh : std::ranges::count(first, peer.id) > 0) {
+            sides.other.push_back(peer.name);
+        } else if (peer.other_mesh || status.hears(peer)) {
+            sides.own.push_back(peer.name);
+        }
+    }
+    std::ranges::sort(sides.own);
+    std::ranges::sort(sides.other);
+    return sides;
+}
+
+std::string are_apart(const Status& status, const std::vector<std::string>& one,
+                      const std::vector<std::string>& other) {
+    return joined(one) + (one.size() == 1 ? " has" : " have") + " the state of another mesh than " + joined(other) +
+           ": both are named " + status.cluster;
+}
+
+// The side that stays gets the option, too. It could otherwise begin an election before it hears of the higher token.
+std::string steps_to_join(const Status& status, const std::string& hosts_that_yield) {
+    const std::string token =
+        status.tokens_up_to == Token{} ? "the highest token of both sides" : text(status.tokens_up_to);
+    return "stop all daemons, delete the state directory of " + hosts_that_yield +
+           ", and start each daemon once with --tokens-above " + token + ", so that no token falls";
+}
+
+Finding only_one_side_leads(const Status& status, const std::vector<std::string>& leads,
+                            const std::vector<std::string>& yields) {
+    return {"other_mesh", are_apart(status, yields, leads) + ", and only the side of " + joined(leads) + " leads now",
+            steps_to_join(status, joined(yields)) + ". If no resource has seen a token of " + joined(yields) +
+                ", the other daemons can run on"};
+}
+
+// A stray may be the only one to lead while the real mesh lacks a voter. It must not advise to delete that mesh.
+bool has_precedence(const Status& status) {
+    return std::ranges::all_of(status.peers, [&](const PeerStatus& peer) {
+        return !peer.other_mesh || status.voter_list == status.wanted_voters ||
+               goes_before(status.voter_list, peer.voter_list);
+    });
+}
+
+}  // namespace
+
+std::optional<Finding> finding_of_two_meshes(const Status& status) {
+    if (std::ranges::none_of(status.peers, &PeerStatus::other_mesh)) return std::nullopt;
+    const auto [own, other] = sides_of(status);
+    if (status.is_worker) {
+        return Finding{
+            "other_mesh",
+            joined(other) + (other.size() == 1 ? " is" : " are") + " of another mesh than the one that " + status.name +
+                " has joined: both are named " + status.cluster,
+            "stop the voters of the mesh that is not wanted; a worker that has no majority for a minute begins anew"};
+    }
+    if (!status.stands_aside_for.empty()) return only_one_side_leads(status, other, own);
+    const bool can_elect = status.voters_up() >= status.quorum;
+    if (can_elect && status.other_mesh_is_idle && has_precedence(status))
+        return only_one_side_leads(status, own, other);
+    const std::string state =
+        can_elect ? "each side may have a leader" : "the side of " + joined(own) + " has no majority that votes";
+    return Finding{"other_mesh", are_apart(status, other, own) + ", and " + state,
+                   "choose the side that stays; " + steps_to_join(status, "each host of the other side")};
+}
+
+}  // namespace bellwether::protocol

@@ -1,0 +1,116 @@
+"""A file that was edited between runs makes two meshes. One stands aside, and the printed remedy joins them."""
+
+import itertools
+import re
+
+import harness
+from harness import holds, until
+
+REMEDY = r"stop all daemons, delete the state directory of (.+), and start each daemon once with (--tokens-above \d+)"
+
+
+class _Case(harness.TestCase):
+    def setUp(self):
+        self.highest_token = 0
+
+    def hosts(self, **options):
+        """Tokens fall when the lead changes sides, so the harness must not judge them."""
+        return self.mesh("a b c", lease=1, start=False, judged=False, synced=False, **options)
+
+    def note_token(self, node):
+        self.highest_token = max(self.highest_token, node.election().get("token", 0))
+
+    def try_alone(self, mesh, node, runs=1):
+        for _ in range(runs):
+            node.start(file=mesh.file([node]))
+            until(node.leads, f"{node} leads alone")
+            self.note_token(node)
+            node.stop()
+
+    def only_leader(self, mesh, node):
+        until(lambda: mesh.leaders() == [node], f"only {node} leads")
+        holds(lambda: mesh.leaders() in ([], [node]), "no other node leads", 2 * mesh.lease)
+        self.note_token(node)
+
+    def follow_the_remedy(self, mesh, side):
+        for node in mesh:
+            until(lambda: re.search(f"error.*only the side of {side} leads.*{REMEDY}", node.log()), f"{node} logs it")
+            self.assertIn(f"only the side of {side} leads", node.cli("status", "--check", status=2).text)
+        (names, option), = {re.search(REMEDY, node.until_finding("other_mesh")["remedy"]).groups() for node in mesh}
+        mesh.stop()
+        for name in names.split(" and "):
+            mesh[name].wipe()
+        mesh.start("c b a", *option.split())
+
+    def assert_sound(self, mesh):
+        mesh.until_voters("a b c")
+        self.assertGreater(mesh.settle().token, self.highest_token)
+        for node in mesh:
+            until(lambda: node.cli("status", "--check", status=None).status == 0, f"all is well on {node}")
+
+
+class OneNodeGrowsToThree(_Case):
+    def test_each_order_of_the_starts_ends_with_one_leader(self):
+        for order in itertools.permutations("abc"):
+            with self.subTest(order):
+                self.setUp()
+                a, b, _ = mesh = self.hosts()
+                self.try_alone(mesh, a, runs=3)
+                for name in order[:2]:
+                    mesh[name].start("--log-level", "error", file=mesh.file())
+                until(mesh.leaders, "the first two have a leader")
+                mesh[order[2]].start("--log-level", "error", file=mesh.file())
+                if order[2] == "a":
+                    self.only_leader(mesh, b)
+                    self.assertEqual(a.election()["wins"], 0)
+                    self.follow_the_remedy(mesh, "b and c")
+                self.assert_sound(mesh)
+                mesh.close()
+
+
+class ThreeNodesRanAlone(_Case):
+    def test_the_lowest_id_leads(self):
+        a, *_ = mesh = self.hosts()
+        for runs, node in enumerate(mesh, 1):
+            self.try_alone(mesh, node, runs)
+        mesh.start("c b a", file=mesh.file())
+        self.only_leader(mesh, a)
+        self.follow_the_remedy(mesh, "a")
+        self.assert_sound(mesh)
+
+
+class TheSideThatStandsAside(_Case):
+    def test_stops_all_kinds_of_work_and_says_why(self):
+        a, b, _ = mesh = self.hosts(workers=4)
+        self.try_alone(mesh, a)
+        mesh.start("b c", file=mesh.file())
+        mesh.leader()
+        mesh.stop()
+        a.start(file=mesh.file())
+        worker = mesh.worker("w")
+        worker.start()
+        shards = self.shard_set(2)
+        shards.run_on(a)
+        lasting = [mesh.job("indexer").run_on(a), mesh.job("mailer").run_on(worker), *shards.jobs]
+        backup = mesh.job("backup").run_on(a, options=("--once-per", "1d"))
+        for job in (*lasting, backup):
+            job.working()
+
+        mesh.start("b c")
+        self.only_leader(mesh, b)
+        for job in (*lasting, backup):
+            self.assertLess(job.acts()[-1].end, harness.now() - 10**9, f"{job.election} works on")
+        self.assertEqual(backup.lines()[-1].word, "stop")
+        self.assertIn("stand aside", backup.runs["a"].output())
+        self.assertIn("stands aside", a.cli("status", "--ready", status=1).text)
+        self.assertIn("stands aside", a.cli("why", status=None).text)
+        self.assertNotIn("undrain", a.cli("status", status=None).text)
+        self.assertNotRegex(a.log().partition("stands aside")[2], "no majority")
+
+        mesh.stop("b c")
+        for job in lasting:
+            job.working()
+
+
+if __name__ == "__main__":
+    harness.main()
