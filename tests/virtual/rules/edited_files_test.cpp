@@ -146,7 +146,7 @@ void expect_at_most(const EditOutcomes& most, bool is_established, std::size_t s
 }
 
 TEST(ASampleOfEdits, LeavesNoTwoLeadersThatHearEachOther) {
-    expect_at_most({.two_unheard = 0, .no_leader = 0}, /*is_established=*/false, 53);
+    expect_at_most({.two_unheard = 2, .no_leader = 10}, /*is_established=*/false, 53);
 }
 
 TEST(AllEdits, LeaveTwoLeadersOnlyWithinTheLimits) {

@@ -7,8 +7,8 @@
 namespace bellwether::tests {
 namespace {
 
+using namespace protocol;
 using namespace std::chrono_literals;
-using protocol::CommandKind;
 
 TEST(ScheduledJob, StartsOnceAndTheOtherCallsLearnOfIt) {
     JobCluster mesh{3};

@@ -112,7 +112,7 @@ TEST(Forgetting, TheCeilingKeepsTheTermWhileTheFloorIsBeingWritten) {
 TEST(Forgetting, ANewListIsNeverShownWithoutItsFloor) {
     Sparing sparing;
     Stage& stage = sparing.stage;
-    stage.stand_still(1h - 1s);
+    stage.elapse(1h - 1s);
     stage.hold_disk();
     const Membership next{.generation = 2000, .lists = {{{1}, {2}, {3}}}};
     stage.peer(3).heartbeat.membership = next.mark();

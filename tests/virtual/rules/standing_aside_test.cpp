@@ -90,11 +90,14 @@ TEST_F(TheShorterList, SupportsNoWorker) {
 
 TEST_F(TheShorterList, AndTheOtherSideGiveTheSameAdvice) {
     start("bc", "abc");
+    const Token token = cluster.status(1).tokens_up_to;
     for (const Id node : {Id{1}, Id{2}, Id{3}}) {
         const Finding first = findings(cluster.status(node)).front();
         EXPECT_EQ(first.severity, Severity::critical);
         EXPECT_THAT(first.sentence, HasSubstr("only the side of b and c leads"));
-        EXPECT_THAT(first.remedy, HasSubstr("directory of a, and start each daemon once with --tokens-above 2999"));
+        EXPECT_THAT(first.remedy, HasSubstr("directory of a, and start each daemon once with --tokens-above " +
+                                            std::to_string(token.value)));
+        for (const Leadership& past : cluster.leaderships()) EXPECT_GT(token, past.token);
     }
     EXPECT_EQ(findings(cluster.status(1)).size(), 1U);
     EXPECT_THAT(why_not_ready(cluster.status(1)), HasSubstr("stands aside"));
