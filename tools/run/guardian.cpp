@@ -31,8 +31,7 @@ Guardian::Guardian(const Program& program, Reaper& reaper) : reaper_{reaper} {
     // was killed together with its guardian.
     const std::string name = std::to_string(::getpid()) + '-' + std::to_string(protocol::ns_of(client::now()));
     cgroup_ = Cgroup::make("bellwether-run-" + name);
-    means_ = cgroup_ ? "cgroup " + cgroup_->path().string()
-                     : "its process group, and by adopting processes that leave the group";
+    if (cgroup_) means_ = "cgroup " + cgroup_->path().string();
     if (program.reports) notify_socket_ = std::make_unique<NotifySocket>();
     node::Child child = node::Child::fork([&](node::Descriptor channel) {
         close_descriptors_of_run(channel.get());

@@ -75,7 +75,7 @@ public:
     Guardian& operator=(const Guardian&) = delete;
 
     [[nodiscard]] pid_t pid() const { return pid_; }
-    // Says for people how the processes of the command are kept together.
+    // Names the cgroup of the command for people. Empty if there is none.
     [[nodiscard]] const std::string& means() const { return means_; }
     [[nodiscard]] int fd() const { return channel_.get(); }
 

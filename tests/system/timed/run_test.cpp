@@ -315,8 +315,6 @@ TEST_F(RunInRealTime, RestartedWithANewGuardianItMeetsSignalsAsBefore) {
     const auto lines = await_lines(4);
     EXPECT_EQ(lines[2], lines[0]);
     EXPECT_EQ(lines[3], lines[1]);
-    EXPECT_NE(content_of(errors_).find("\nbellwether: the processes of the command are tracked by "),
-              std::string::npos);
 }
 
 TEST_F(RunInRealTime, RestartsAcrossARestartOfTheDaemon) {
