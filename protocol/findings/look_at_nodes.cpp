@@ -118,6 +118,10 @@ Finding new_disk(const std::string& name, const Status& status) {
                 "line out and reload. If all disks were lost, take it out as well, and start the nodes once with "
                 "--tokens-above and the highest token that any resource has seen"};
     }
+    if (status.voters < 2) {
+        return {"new_disk", name + " does not vote: it has no stored state, and is still joining the mesh",
+                "if this lasts, give all nodes the same file, and reload them"};
+    }
     std::size_t new_disks = status.new_state ? 1 : 0;
     bool is_first_start = status.new_state;
     for (const PeerStatus& peer : status.peers) {
@@ -125,7 +129,7 @@ Finding new_disk(const std::string& name, const Status& status) {
         new_disks += peer.new_state ? 1 : 0;
         is_first_start = is_first_start && peer.new_state;
     }
-    std::string needed = amount(std::min(status.quorum, status.voters - 1), "voter") + " that kept theirs";
+    std::string needed = amount(std::min(status.quorum, status.voters - 1), "voter") + " with stored state";
     if (is_first_start && new_disks < status.quorum) {
         needed += ", or any " + text(status.quorum - 1) + " if this is the first start of the mesh";
     }

@@ -106,6 +106,15 @@ std::string remedy_for_lost_lease(const Status& status, const Loss& loss) {
     return "if this happens again, take load off the host, repair the network, or raise timing.lease";
 }
 
+// Names such as "default" and "jobs" would read as words of the sentence. A label with shards explains itself.
+std::string leader_of(const std::vector<ElectionName>& names, const std::string& label) {
+    std::vector<std::string> plain;
+    plain.reserve(names.size());
+    for (const ElectionName& name : names) plain.push_back(name.str());
+    if (label != joined(plain)) return "the leader of " + label;
+    return (names.size() == 1 ? "the leader of the election " : "the leader of the elections ") + label;
+}
+
 Finding finding_of(const Status& status, const Loss& loss) {
     std::vector<ElectionName> names = loss.elections;
     std::sort(names.begin(), names.end());
@@ -127,12 +136,12 @@ Finding finding_of(const Status& status, const Loss& loss) {
             return {"grace_too_short", "the job of " + which + " overran its grace at a planned step " + how,
                     remedy_for_kill};
         case LossKind::lease_lost:
-            if (!loss.by_stops) return {"lease_lost", "the leader of " + which + " lost its lease " + how, steadier};
-            return {"lease_lost", "the leader of " + which + " was left without a majority " + how,
+            if (!loss.by_stops) return {"lease_lost", leader_of(names, which) + " lost its lease " + how, steadier};
+            return {"lease_lost", leader_of(names, which) + " was left without a majority " + how,
                     "ask `bellwether forecast` before you stop a daemon; to stop all hosts, stop their work first"};
         case LossKind::leader_died: break;
     }
-    return {"leader_died", "the leader of " + which + " died " + how, "the logs of that host say why"};
+    return {"leader_died", leader_of(names, which) + " died " + how, "the logs of that host say why"};
 }
 
 // Workers may vanish at any time. That needs a person if their work has had to wait, or one of them does it again and

@@ -149,7 +149,7 @@ class DeadLeaders(harness.TestCase):
         leader.run(*(yield)[0].split())
         stage.mesh.until_leads(a)
 
-    @fault("leader_died", "the leader of default died", severity="info", why="a has the higher priority", work="")
+    @fault("leader_died", "the election default died", severity="info", why="a has the higher priority", work="")
     def test_a_crash_that_heals_at_once_pages_no_one(stage, a, b, c):
         a.kill()
         stage.mesh.until_leads(b)
@@ -157,7 +157,7 @@ class DeadLeaders(harness.TestCase):
         stage.mesh.until_leads(a)
         yield
 
-    @fault("leader_died", "the leader of default died", severity="info", config=STAYING, work="",
+    @fault("leader_died", "the election default died", severity="info", config=STAYING, work="",
            why="the kernel killed the daemon of a, as memory had run out")
     def test_the_kernel_kills_a_daemon_for_its_memory(stage, a, b, c):
         with little_memory() as entrance:
