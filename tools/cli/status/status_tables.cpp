@@ -148,7 +148,7 @@ std::string link_table(const Status& status, const Screen& screen) {
 }
 
 std::string peer_table(const Status& status, const Screen& screen) {
-    std::vector<Row> rows{heading({"PEER", "HEARD", "ROUND TRIP", "CONNECTION"})};
+    std::vector<Row> rows{heading({"PEER", "HEARD", "ROUND TRIP + HEARTBEAT", "CONNECTION"})};
     for (const PeerStatus& peer : status.peers) {
         rows.push_back({peer.name, peer.heard_ago ? protocol::text(*peer.heard_ago) + " ago" : "never",
                         in_milliseconds(peer.round_trip), or_dash(peer.security)});

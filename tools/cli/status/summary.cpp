@@ -164,10 +164,12 @@ std::vector<std::string> voters_without_vote(const Status& status) {
 
 std::string facts_of_voters(const Status& status, const MeshForecast* forecast) {
     const std::size_t up = voters_answering(status);
-    const std::size_t waiting = voters_without_vote(status).size();
+    const std::vector<std::string> not_voting = voters_without_vote(status);
+    const std::size_t waiting = not_voting.size();
     const std::string count = std::to_string(up + waiting) + " of " + protocol::amount(status.voters, "voter");
     if (waiting > 0) {
-        return count + (up + waiting == 1 ? " runs" : " run") + ", but " + std::to_string(waiting) + " cannot vote yet";
+        return count + (up + waiting == 1 ? " runs" : " run") + ", but " + protocol::joined(not_voting) +
+               " cannot vote yet";
     }
     std::string facts = count + (up == 1 ? " is up" : " are up");
     if (up < status.quorum) return facts + ", but a majority is " + std::to_string(status.quorum);

@@ -193,7 +193,9 @@ TEST(ASummary, NamesWhatDiffersAndWhatDoesNotVote) {
     status.peers[0].votes = false;
     EXPECT_THAT(
         shown(status),
-        HasSubstr("bravo does not vote: it has no stored state, so it must first hear 2 voters that kept theirs"));
+        HasSubstr("bravo does not vote: it has no stored state, so it must first hear 2 voters with stored state"));
+    status.voters = status.quorum = 1;
+    EXPECT_THAT(shown(status), HasSubstr("bravo does not vote: it has no stored state, and is still joining"));
 }
 
 TEST(ASummary, SaysWhatTheFirstNodeOfANewMeshWaitsFor) {
@@ -204,10 +206,10 @@ TEST(ASummary, SaysWhatTheFirstNodeOfANewMeshWaitsFor) {
     status.elections[0] = {};
     for (protocol::PeerStatus& peer : status.peers) peer.heard_ago.reset();
     EXPECT_THAT(shown(status),
-                HasSubstr("- alpha does not vote: it has no stored state, so it must first hear 2 voters that "
-                          "kept theirs, or any 1 if this is the first start of the mesh\n"));
+                HasSubstr("- alpha does not vote: it has no stored state, so it must first hear 2 voters with "
+                          "stored state, or any 1 if this is the first start of the mesh\n"));
     status.peers[0].heard_ago = 12ms;
-    EXPECT_THAT(shown(status), HasSubstr("must first hear 2 voters that kept theirs\n"));
+    EXPECT_THAT(shown(status), HasSubstr("must first hear 2 voters with stored state\n"));
 }
 
 TEST(ASummary, HasWhatANodeSaysOfItself) {
@@ -219,7 +221,7 @@ TEST(ASummary, HasWhatANodeSaysOfItself) {
     status = seen_mesh();
     status.quarantine_left = 200ms;
     status.votes = false;
-    EXPECT_THAT(shown(status), HasSubstr("demo is well: alpha leads, 3 of 3 voters run, but 1 cannot vote yet\n"));
+    EXPECT_THAT(shown(status), HasSubstr("demo is well: alpha leads, 3 of 3 voters run, but alpha cannot vote yet\n"));
     EXPECT_THAT(shown(status), HasSubstr("- alpha has just started, and votes in 200 ms\n"));
 }
 
