@@ -49,8 +49,8 @@ int explain(const CLI::App& app, const CLI::ParseError& error) {
     const auto is_url = [](const std::string& word) { return word == "--url" || word.starts_with("--url="); };
     if (std::ranges::any_of(app.remaining(/*recurse=*/true), is_url)) {
         bellwether::run::say(
-            "--url only reads: write it after status, workers, jobs, why, history or forecast, and run other "
-            "subcommands on a host of the mesh");
+            "--url does not work here: write it after status, workers, jobs, why, history or forecast. `bellwether "
+            "status --url URL` names the leaders; run other subcommands on a host of the mesh");
     } else {
         std::cerr << bellwether::node::printable_lines(complaint.str());
     }

@@ -86,8 +86,9 @@ class Mistakes(harness.TestCase):
                              f"why --url http://{place} --node a": "leave out --run-dir",
                              f"status --ready --url http://{place}": "only the daemon of this host",
                              f"status --check --url http://{place}": "only the daemon of this host",
-                             f"pause work --url http://{place}": "--url only reads",
-                             f"drain --url=http://{place}": "--url only reads",
+                             f"pause work --url http://{place}": "on a host of the mesh",
+                             f"leader --url http://{place}": "`bellwether status --url URL` names the leaders",
+                             f"drain --url=http://{place}": "on a host of the mesh",
                              f"--url http://{place} status": "write it after status"}.items():
             with self.subTest(line):
                 said = only_line(*line.split(), status=2)
