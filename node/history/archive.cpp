@@ -127,6 +127,7 @@ void Archive::add(Accounts accounts) {
     for (const Account& account : accounts) {
         if (account.age != protocol::Duration{}) continue;  // It is no new change, and show() logs its cause.
         for (const Change& change : protocol::tell(setup_, {account})) {
+            if (change.cause == protocol::Cause::unknown) continue;  // Another node may know it: see show().
             change.shards == 0 ? log({change}, "") : unlogged_.push_back(change);
         }
     }
