@@ -161,6 +161,8 @@ Daemon::Daemon(const Config& config, const NodeConfig& self, const Directories& 
     own_keys_.reset();
     ids_.remember(config, self);
     log_start(directories);
+    const bool lacks_state = self_.is_voter() && record_.new_state && record_.floor == protocol::Term{};
+    if (lacks_state && !orders.skips_quarantine) log_lack_of_state(setup_);  // --dev knows that its start is the first.
 }
 
 std::optional<ExitStatus> Daemon::run() { return exit_status_of(run_loop(), setup_); }
@@ -190,7 +192,6 @@ void Daemon::log_start(const Directories& directories) const {
     }
     log_local_addresses(config_, self_, directories.run);
     spdlog::info("{} stores its state in {}", self_.name, directories.state.string());
-    if (self_.is_voter() && record_.new_state && record_.floor == protocol::Term{}) log_lack_of_state(setup_);
 }
 
 }  // namespace bellwether::node

@@ -272,7 +272,10 @@ void log_local_addresses(const Config& config, const NodeConfig& self, const std
             "docs/troubleshooting.md",
             local.group.empty() ? "its group" : "the group " + local.group);
     }
-    if (const auto& http = self.http ? self.http : config.http) spdlog::info("the address for HTTP is {}", http->str());
+    if (const auto& http = self.http ? self.http : config.http) {
+        spdlog::info("the address for HTTP and for the page is http://{}:{}/",
+                     http->is_ipv6() ? '[' + http->host + ']' : http->host, http->port);
+    }
 }
 
 }  // namespace bellwether::node

@@ -17,6 +17,28 @@
 
 namespace bellwether::node {
 
+namespace {
+
+// The list changes by one voter at a time, so it may still lack some voters of the file.
+void log_list_of_voters(const std::vector<protocol::NodeId>& voters, const Reload& reload) {
+    std::vector<std::string> names;
+    names.reserve(voters.size());
+    for (const protocol::NodeId voter : voters) names.push_back(reload.name_of(voter));
+    std::vector<std::string> missing;
+    const Config config = reload.config();
+    for (const NodeConfig& node : config.nodes) {
+        if (node.is_voter() && std::ranges::count(voters, node.id) == 0) missing.push_back(node.name);
+    }
+    if (missing.empty()) {
+        spdlog::info("the voters are now {}", fmt::join(names, ", "));
+    } else {
+        spdlog::info("the list of voters has {} so far; the file also names {}", fmt::join(names, ", "),
+                     fmt::join(missing, ", "));
+    }
+}
+
+}  // namespace
+
 using protocol::Time;
 
 void NodeStation::watch_with(Poller& poller) {
@@ -66,10 +88,7 @@ bool NodeStation::deliver(Stepper& loop) {
 void NodeStation::settle(Stepper& loop) {
     if (!new_voters_) return;
     const std::vector<protocol::NodeId> voters = *std::exchange(new_voters_, std::nullopt);
-    std::vector<std::string> names;
-    names.reserve(voters.size());
-    for (const protocol::NodeId voter : voters) names.push_back(parts_.reload.name_of(voter));
-    spdlog::info("the voters are now {}", fmt::join(names, ", "));
+    log_list_of_voters(voters, parts_.reload);
     if (!parts_.reload.note_voters(voters)) return;
     const Config config = parts_.reload.config();
     apply({.config = config, .self = *config.find(parts_.setup.own().name), .own = nullptr}, loop);

@@ -76,7 +76,7 @@ std::string what_is_awaited(const protocol::Status& status) {
         return "for " + (missing.empty() ? "voters that have their state" : missing) + ": " + status.name +
                " has no stored state, and must learn the last token before it votes; `bellwether status` says more";
     }
-    if (!status.change.empty()) return "for the change of the voters, which " + status.change;
+    if (!status.change.empty()) return "for a new list of voters. The change " + status.change;
     const protocol::ElectionStatus* usual = status.find({});
     const bool may_none_lead =
         status.voter && usual != nullptr && status.lacks_leader(*usual) && usual->candidates.empty();

@@ -8,6 +8,7 @@ import shutil
 import harness
 import zmq
 from harness import ROOT, until
+from harness.user import NewUser
 
 WORDS_OF_THE_RULES = r"->|\b(floor|whole|free|bound|promise|linked|roster|life|advised|quarantine|incarnation)\b"
 
@@ -73,6 +74,23 @@ class DefaultLog(harness.TestCase):
         a = self.mesh(config="established = true", start=False)["a"]
         a.start()
         until_logs(a, "warn a has no stored state", "--tokens-above")
+
+    def test_a_node_for_development_gets_no_advice_about_lost_disks(self) -> None:
+        node = NewUser(self).start_dev_node()
+        node.until_says("dev leads")
+        self.assertNotIn("--tokens-above", node.output())
+
+    def test_a_node_that_has_missed_a_clean_stop_does_not_speak_for_all(self) -> None:
+        a, b, c = mesh = self.mesh(lease=2)
+        a.stop()
+        until(b.leads, "b leads")
+        b.stop()
+        c.stop()
+        mesh.start()
+        until(lambda: a.leads() and "b was told to stop" in a.cli("history").out, "a leads, and knows why")
+        mesh.stop()
+        for node in mesh:
+            self.assertNotIn("no node knows why", node.log())
 
     def test_json_has_the_trace_at_the_default_level(self):
         a, = self.mesh("a", lease=1, start=False)
