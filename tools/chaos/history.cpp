@@ -46,6 +46,7 @@ void History::follow_belief(Source& source, Time received, const Announcement& a
         source.open.reset();
     }
     if (!is_believable(announcement, received)) return;
+    last_begin_ = received;
     source.open = Believed{.election = announcement.election,
                            .node = announcement.node,
                            .token = announcement.token,

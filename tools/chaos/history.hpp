@@ -65,6 +65,7 @@ public:
 
     // Sorted by `begin`. Deadlines may lie in the future.
     [[nodiscard]] std::vector<Believed> believed() const;
+    [[nodiscard]] protocol::Time last_begin() const { return last_begin_; }  // Of the last of believed().
     [[nodiscard]] const std::vector<Told>& told() const { return told_; }
     [[nodiscard]] const std::vector<Mark>& marks() const { return marks_; }
     [[nodiscard]] const std::vector<Late>& lates() const { return lates_; }
@@ -86,6 +87,7 @@ private:
     std::vector<Told> told_;
     std::vector<Mark> marks_;
     std::vector<Late> lates_;
+    protocol::Time last_begin_{};
     std::size_t announcements_{};
 };
 

@@ -5,6 +5,7 @@
 #include <exception>
 #include <filesystem>
 #include <fstream>
+#include <iostream>
 #include <memory>
 #include <optional>
 #include <sstream>
@@ -18,7 +19,9 @@
 #include "node/config/help_text.hpp"
 #include "node/config/values.hpp"
 #include "protocol/base/shards.hpp"
+#include "protocol/base/wording.hpp"
 #include "tools/chaos/mark_source.hpp"
+#include "tools/chaos/narrator.hpp"
 #include "tools/chaos/observer.hpp"
 #include "tools/chaos/picture.hpp"
 #include "tools/chaos/report.hpp"
@@ -111,7 +114,7 @@ void print_report(const chaos::Observation& seen, const std::optional<chaos::Set
     const std::string timeline =
         set ? chaos::set_timeline(history, *set, begin) : chaos::timeline(history, report, begin);
     const std::string summary = set ? chaos::set_summary(history, report, *set) : chaos::summary(history, report);
-    std::printf("%s\n%zu nodes observed for %.1f s\n%s", timeline.c_str(), nodes.size(),
+    std::printf("\n%s\n%s observed for %.1f s\n%s", timeline.c_str(), protocol::amount(nodes.size(), "node").c_str(),
                 std::chrono::duration<double>{end - begin}.count(), summary.c_str());
 }
 
@@ -132,7 +135,15 @@ int observe(const Options& options) {
     const protocol::Time begin = client::now();
     const auto began_at = std::chrono::system_clock::now();
     chaos::Observer observer{options.run_dirs, record.is_open() ? &record : nullptr};
-    observer.run(options.length ? begin + *options.length : protocol::never, *marks, [] { return stop_asked != 0; });
+    chaos::Narrator narrator;
+    const auto name_leaders = [&](protocol::Time now) {
+        if (!options.json && options.set.shards == 0) std::cout << narrator.news(observer.history(), now) << std::flush;
+    };
+    observer.run(options.length ? begin + *options.length : protocol::never, *marks, [&] {
+        name_leaders(client::now());
+        return stop_asked != 0;
+    });
+    name_leaders(protocol::never);
 
     const protocol::Time end = client::now();
     const chaos::Report report = chaos::make_report(observer.history());
@@ -157,7 +168,7 @@ int observe(const Options& options) {
 }  // namespace
 
 int main(int argc, char** argv) {
-    CLI::App app{"Records which leader each node of a mesh announces, and reports gaps and faults at the end"};
+    CLI::App app{"Subscribes to all nodes of a mesh, names each new leader, and reports gaps and faults at the end"};
     Options options;
     add_options(app, options);
     try {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <utility>
 
 namespace bellwether::chaos {
 
@@ -170,6 +171,13 @@ Report make_report(const History& history) {
         whole.elections.push_back(std::move(report));
     }
     return whole;
+}
+
+std::vector<Gap> gaps_of(std::vector<Believed> leaders, const History& history) {
+    ElectionReport report;
+    report.believed = std::move(leaders);
+    add_gaps_and_faults(report, history);
+    return std::move(report.gaps);
 }
 
 std::optional<Spread> spread_of(std::vector<Duration> lengths) {

@@ -30,6 +30,9 @@ struct Gap {
 
     // True if the same leader goes on after its deadline had passed for a while.
     [[nodiscard]] bool is_lapse() const { return before.token == after.token && before.node == after.node; }
+    [[nodiscard]] bool is_preemption() const {
+        return !cause && before.node != after.node && after.reason == protocol::Reason::preempted;
+    }
 };
 
 // A leader was silenced, and another node took over.
@@ -79,6 +82,9 @@ struct Report {
 };
 
 [[nodiscard]] Report make_report(const History& history);
+
+// The gaps between these leaders, who have followed each other in one election.
+[[nodiscard]] std::vector<Gap> gaps_of(std::vector<Believed> leaders, const History& history);
 
 struct Spread {
     std::size_t count{};

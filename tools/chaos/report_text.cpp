@@ -31,7 +31,7 @@ std::string about_leader(const Believed& believed) {
 }
 
 std::string about_gap(const Gap& gap) {
-    const std::string length = (gap.is_inexact ? "about " : "") + exact_text(gap.since_start());
+    const std::string length = length_text(gap);
     if (gap.is_lapse()) return leadership(gap.after) + " is still the leader, but could not act for " + length;
     if (gap.cause) return about_leader(gap.after) + "; " + length + " after " + what_happened(*gap.cause);
     return about_leader(gap.after) + (gap.length > Duration{} ? "; no leader for " + length : "");

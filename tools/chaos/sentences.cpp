@@ -46,6 +46,8 @@ std::string exact_text(Duration duration) {
     return figure;
 }
 
+std::string length_text(const Gap& gap) { return (gap.is_inexact ? "about " : "") + exact_text(gap.since_start()); }
+
 std::string what_happened(const Mark& fault) {
     return (fault.node.empty() ? "all nodes were " : fault.node + " was ") + participle(fault);
 }
@@ -56,13 +58,15 @@ std::vector<std::string> sentences_about(const ElectionReport& report) {
         if (gap.cause) failovers.push_back(gap.since_start());
     }
     const std::size_t survived = report.faults.size() - failovers.size() - (report.final_fault ? 1U : 0U);
-    const std::size_t other_changes = report.changes - failovers.size();
+    const auto preemptions = static_cast<std::size_t>(std::ranges::count_if(report.gaps, &Gap::is_preemption));
+    const std::size_t other_changes = report.changes - failovers.size() - preemptions;
 
     std::vector<std::string> all;
     if (!report.faults.empty()) all.push_back(about_faults(report.faults));
     if (!failovers.empty()) all.push_back(about_failovers(failovers));
     if (survived > 0) all.push_back("The leader kept the lead through " + protocol::amount(survived, "fault") + '.');
     if (report.final_fault) all.push_back("No node led after " + what_happened(*report.final_fault) + '.');
+    if (preemptions > 0) all.push_back("The leader gave way to a better-ranked node " + times(preemptions) + '.');
     if (other_changes > 0) {
         all.push_back("The leader changed " + times(other_changes) + (all.empty() ? "." : " for another reason."));
     }

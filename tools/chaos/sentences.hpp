@@ -17,6 +17,9 @@ namespace bellwether::chaos {
 // "268 ms", "18.042 s": a long time keeps its milliseconds.
 [[nodiscard]] std::string exact_text(protocol::Duration duration);
 
+// "268 ms", or "about 268 ms" if the machine was busy.
+[[nodiscard]] std::string length_text(const Gap& gap);
+
 // "alpha was killed"
 [[nodiscard]] std::string what_happened(const Mark& fault);
 

@@ -206,6 +206,8 @@ TEST(Report, AHandOverAfterASurvivedFaultIsNoFailover) {
     next.reason = protocol::Reason::preempted;
     history.hear(at(905ms), next);
     EXPECT_EQ(report_of(history).gaps.back().since_start(), 5ms);
+    EXPECT_EQ(sentences_about(report_of(history)).back(), "The leader gave way to a better-ranked node once.");
+    history.hear(at(3s), leads("charlie", 3000, at(4s)));
     EXPECT_EQ(sentences_about(report_of(history)).back(), "The leader changed once for another reason.");
 }
 

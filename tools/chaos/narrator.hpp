@@ -1,0 +1,23 @@
+// Names each new leader while the observer still runs, with the figure that the report will have.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "protocol/base/time.hpp"
+#include "protocol/base/types.hpp"
+#include "tools/chaos/history.hpp"
+
+namespace bellwether::chaos {
+
+class Narrator {
+public:
+    // A line for each leader that no earlier call has named. It returns at once if there is none.
+    [[nodiscard]] std::string news(const History& history, protocol::Time now);
+
+private:
+    protocol::Time told_until_{};
+    std::map<protocol::ElectionName, protocol::Time> leader_since_;  // When the last leadership that was named began.
+};
+
+}  // namespace bellwether::chaos
