@@ -74,7 +74,7 @@ configure dev -DCMAKE_COMPILE_WARNING_AS_ERROR=OFF
 cmake --build --preset dev --target bellwetherd bellwether bellwether-observe
 
 say "Starting the five nodes of $config; alpha has the highest priority"
-tools/mesh.sh up "$config"
+tools/mesh.sh up "$config" >/dev/null
 cluster=$(basename "$BELLWETHER_MESH_DIR"/*)
 echo_run_dir=$BELLWETHER_MESH_DIR/$cluster/run/$cluster/echo
 
@@ -90,7 +90,7 @@ tools/mesh.sh kill "$config" --node alpha
 await bravo
 
 say "Starting alpha again: it takes the lead back within a few seconds"
-tools/mesh.sh up "$config" --node alpha
+tools/mesh.sh up "$config" --node alpha >/dev/null
 await alpha
 
 say "Done; stopping all nodes"

@@ -33,7 +33,8 @@ find_programs() {
     fail "cannot find $1 in ${candidates[*]}; build it first: cmake --preset release && cmake --build --preset release"
 }
 
-# Sets cluster, all_nodes, base and mesh. `bellwether check` reads the file, so its errors look as those of the daemon.
+# Sets cluster, all_nodes, last_to_lead, base and mesh. `bellwether check` reads the file, so its errors look as those of
+# the daemon.
 read_config() {
     local facts words
     if ! facts=$("$bin/bellwether" check "$1" --json); then
@@ -43,12 +44,22 @@ read_config() {
     words=$(/usr/bin/python3 -c '
 import json, sys
 facts = json.loads(sys.stdin.readline())
-print(facts["cluster"], *(node["name"] for node in facts["nodes"]))' <<<"$facts")
-    read -r cluster words <<<"$words"
+last = min(facts["nodes"], key=lambda node: (node["role"] != "observer", node["priority"], node["id"]))
+print(facts["cluster"], last["name"], *(node["name"] for node in facts["nodes"]))' <<<"$facts")
+    # shellcheck disable=SC2034 # Used by the scripts that source this file.
+    read -r cluster last_to_lead words <<<"$words"
     # shellcheck disable=SC2034 # Used by the scripts that source this file.
     read -ra all_nodes <<<"$words"
     base=$BELLWETHER_MESH_DIR
     mesh=$base/$cluster
+}
+
+make_directories() {
+    # Any user could have created this directory in /tmp.
+    mkdir -p "$base"
+    [[ -O $base ]] || fail "$base belongs to another user; set BELLWETHER_MESH_DIR to a directory of your own"
+    chmod 700 "$base"
+    mkdir -p "$mesh"/{state,run,log,pid}
 }
 
 # --- One process ---

@@ -6,7 +6,7 @@ usage() {
     cat <<'EOF'
 Usage: tools/mesh.sh up|down|restart|status|kill CONFIG [--node NAME]...
 
-  up       start the nodes that do not run yet, and wait until each of them answers
+  up       start the nodes that do not run yet, and wait until each of them answers; then say how to reach them
   down     stop them with SIGTERM, and after 15 s with SIGKILL
   restart  down, then up
   status   show which nodes run; exit status 1 if one does not
@@ -57,16 +57,19 @@ unrecorded() {
         "lost; end that process first (kill $holder)" >&2
 }
 
+# Sets daemon to the command line of node $1.
+command_of() { daemon=("$bin/bellwetherd" "$config" --node "$1" --state-dir "$mesh/state" --run-dir "$mesh/run"); }
+
 start() {
     local node=$1
-    local start_time
+    local start_time daemon
+    command_of "$node"
     # A crash leaves the old socket behind. Without it, a socket that exists belongs to a daemon that answers.
     rm -f "$mesh/run/$cluster/$node/control.sock"
     # The daemon must not inherit our lock.
     (
         exec {mesh_lock}<&-
-        exec setsid nohup "$bin/bellwetherd" "$config" --node "$node" --state-dir "$mesh/state" \
-            --run-dir "$mesh/run" >>"$mesh/log/$node.log" 2>&1 </dev/null
+        exec setsid nohup "${daemon[@]}" >>"$mesh/log/$node.log" 2>&1 </dev/null
     ) &
     find_start_time $! || true # If it has ended already, start_time is empty, and the node counts as not running.
     echo "$! $start_time" >"$mesh/pid/$node"
@@ -96,14 +99,31 @@ lock_mesh() {
         fail "another tools/mesh.sh has been using $mesh for $lock_seconds s; try again when it has ended"
 }
 
+# show_command WORD...: prints a line that can be pasted into a shell.
+show_command() { echo "   $(printf ' %q' "$@")"; }
+
+# describe NODE...: names the nodes that were just started. The node to ask is the one that kill_leader.sh kills last.
+describe() {
+    local daemon names="$*" contact=$last_to_lead pid started run_dir
+    if (($# > 0)); then
+        command_of "$1"
+        echo "mesh: started ${names// /, }. The command for $1 was:"
+        show_command bellwetherd "${daemon[@]:1}"
+    else
+        echo "mesh: the nodes run already. After a change of the file, use tools/mesh.sh restart"
+    fi
+    running "$contact" || contact=${nodes[0]}
+    run_dir=$(realpath "$mesh/run/$cluster/$contact")
+    echo "mesh: the logs are in $mesh/log"
+    echo "mesh: subscribe to leader/default/ at ipc://$run_dir/leader.sock"
+    echo "mesh: with this line, commands such as \`bellwether status\` ask $contact:"
+    show_command export "BELLWETHER_RUN_DIR=$run_dir"
+}
+
 up() {
     local node pid started failed=0
     local -a fresh=()
-    # Any user could have created this directory in /tmp.
-    mkdir -p "$base"
-    [[ -O $base ]] || fail "$base belongs to another user; set BELLWETHER_MESH_DIR to a directory of your own"
-    chmod 700 "$base"
-    mkdir -p "$mesh"/{state,run,log,pid}
+    make_directories
     lock_mesh
     for node in "${nodes[@]}"; do
         if running "$node"; then
@@ -118,7 +138,8 @@ up() {
     for node in ${fresh[@]+"${fresh[@]}"}; do
         wait_until_up "$node" || failed=1
     done
-    return "$failed"
+    ((failed == 0)) || return 1
+    describe ${fresh[@]+"${fresh[@]}"}
 }
 
 signal_all() {
@@ -189,11 +210,12 @@ status() {
 # --- ---
 
 main() {
-    local command='' config='' bin cluster base mesh mesh_lock=''
+    local command='' config='' bin cluster last_to_lead base mesh mesh_lock=''
     local -a all_nodes nodes=()
     while (($# > 0)); do
         case $1 in
             -h | --help) usage && exit 0 ;;
+            --node=*) nodes+=("${1#*=}") ;;
             --node)
                 (($# > 1)) || fail "--node needs a name" 2
                 nodes+=("$2")
