@@ -23,7 +23,7 @@ from collections.abc import Iterator
 from contextlib import ExitStack
 from pathlib import Path
 
-from chaos import faults, side_by_side
+from chaos import durations, faults, side_by_side
 from lab import etcd
 from lab.benchmark import argument_parser
 from lab.network import NETWORKS, Lan, Namespace, require_namespaces
@@ -141,7 +141,7 @@ def main() -> None:
     parser.add_argument("--rounds", type=int, default=10, help="how often the leader is killed (default 10)")
     parser.add_argument("--seconds", type=int, default=30, help="length of the idle time or of the faults (default 30)")
     parser.add_argument("--fault", action=faults.AddFaults, help="see below")
-    parser.add_argument("--every", type=faults.seconds, default="5s", metavar="5s", help="time between two faults")
+    parser.add_argument("--every", type=durations.seconds, default="5s", metavar="5s", help="time between two faults")
     options = parser.parse_args()
     if os.geteuid() != 0:
         parser.error("must run as root, for network namespaces")

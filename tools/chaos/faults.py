@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from lab.process import wait_for
 
 from .cluster import Cluster, Run
+from .durations import seconds
 
 HELP = """faults, which commas combine:
   partition       again and again, cuts off the host of the job until another one runs it
@@ -20,21 +21,7 @@ HELP = """faults, which commas combine:
   loss=5          all links lose so many percent of the packets, in each direction
   delay=80ms      a round trip takes so long, give or take a fifth
 """
-# As the configuration spells them.
-UNITS = {name: size for names, size in (
-    ("ns nsec", 1e-9), ("us usec \u00b5s \u03bcs", 1e-6), ("ms msec", 1e-3), ("s sec secs second seconds", 1),
-    ("m min mins minute minutes", 60), ("h hr hrs hour hours", 3600), ("d day days", 86400), ("w week weeks", 604800))
-    for name in names.split()}
 SETTLING_S = 3  # TCP learns the round trip, and the best host takes over.
-
-
-def seconds(text: str) -> float:
-    part = rf"([0-9]+(?:\.[0-9]*)?|\.[0-9]+) *({'|'.join(UNITS)})(?![a-z]) *"
-    parts = re.findall(part, text) if re.fullmatch(f"(?:{part})+", text) else []
-    value = sum(float(number) * UNITS[unit] for number, unit in parts)
-    if not 0.001 <= value <= 24 * 3600:
-        raise argparse.ArgumentTypeError(f"{text!r} is not a duration from 1ms to 24h, such as 150ms or 5s")
-    return value
 
 
 def percent(text: str) -> float:

@@ -12,13 +12,15 @@ random one of them every few seconds. Half an interval later it starts or contin
 same nodes. Before the next signal it waits until the mesh has recovered. At the end it reports how long each failover
 took, and whether there were ever two leaders.
 
-If CONFIG is for other hosts, or its nodes run already, the script runs a copy on loopback. It signals only daemons
-that it or tools/mesh.sh has started.
+It names each new leader at once, and Ctrl-C gives the report so far. Write a duration as 500ms, 1.5s, 1m30s or 1h.
+
+If CONFIG is for other hosts, or you have started its nodes by hand, the script runs a copy on loopback. It signals
+only daemons that it or tools/mesh.sh has started.
 
 --report also writes this as a picture: one file for a browser, which needs no server.
 
 Exit status: 0 if there were never two leaders and tokens only grew, 1 if not or if the mesh did not start, 2 for a
-wrong call or file.
+wrong call or file, 130 after Ctrl-C.
 
 Example: tools/chaos/kill_random.sh configs/five-nodes.toml --for 60s --every 2s --seed 7
 EOT

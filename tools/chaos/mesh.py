@@ -11,7 +11,7 @@ from lab.ports import free_port
 from lab.process import Command, Failure, Result, run
 
 from .cluster import Cluster
-from .faults import seconds
+from .durations import seconds
 
 ELECTION = "chaos-job"
 JOB = "trap 'echo stopped; exit' TERM; echo started; while :; do sleep 3600 & wait; done"

@@ -9,28 +9,33 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
 config='' length=60 every=5 signal=KILL seed=$RANDOM page=''
 
-# Converts "5s", "500ms", "2m" or a plain number of seconds to seconds.
+# seconds_of OPTION DURATION
 seconds_of() {
-    local number=${1%%[a-z]*}
-    [[ $number =~ ^[0-9]+$ ]] || fail "\"$1\" is not a duration such as 5s" 2
-    case ${1#"$number"} in
-        s | '') echo "$number" ;;
-        ms) printf '%d.%03d\n' $((number / 1000)) $((number % 1000)) ;;
-        m) echo $((number * 60)) ;;
-        *) fail "\"$1\" is not a duration such as 5s" 2 ;;
+    local answer
+    answer=$(/usr/bin/python3 -I "$root/tools/chaos/durations.py" "$2" 2>&1) || fail "$1: $answer" 2
+    echo "$answer"
+}
+
+signal_of() {
+    case ${1^^} in
+        KILL | SIGKILL | 9) echo KILL ;;
+        TERM | SIGTERM | 15) echo TERM ;;
+        STOP | SIGSTOP | 19) echo STOP ;;
+        *) fail "--signal must be KILL, TERM or STOP" 2 ;;
     esac
 }
 
 parse_arguments() {
     while (($# > 0)); do
+        [[ $1 != --*=* ]] || set -- "${1%%=*}" "${1#*=}" "${@:2}"
         case $1 in
             -h | --help) usage && exit 0 ;;
             --for | --every | --signal | --seed | --report)
                 (($# > 1)) || fail "$1 needs a value" 2
                 case $1 in
-                    --for) length=$(seconds_of "$2") || exit 2 ;;
-                    --every) every=$(seconds_of "$2") || exit 2 ;;
-                    --signal) signal=${2#SIG} ;;
+                    --for) length=$(seconds_of "$1" "$2") || exit 2 ;;
+                    --every) every=$(seconds_of "$1" "$2") || exit 2 ;;
+                    --signal) signal=$(signal_of "$2") || exit 2 ;;
                     --seed) seed=$2 ;;
                     --report) page=$2 ;;
                 esac
@@ -46,7 +51,6 @@ parse_arguments() {
     done
     [[ -n $config ]] || { usage >&2 && exit 2; }
     [[ -r $config ]] || fail "cannot read $config" 2
-    [[ $signal =~ ^(KILL|TERM|STOP)$ ]] || fail "--signal must be KILL, TERM or STOP" 2
     [[ $seed =~ ^[0-9]+$ ]] || fail "--seed must be a number" 2
     [[ -z $page ]] || true 2>/dev/null >"$page" || fail "cannot write $page" 2
     RANDOM=$seed
@@ -54,8 +58,8 @@ parse_arguments() {
 
 # --- The mesh and its observer ---
 
-started_mesh=false made_mesh=false is_copy=false observer='' struck='' struck_pid='' struck_start=''
-obstacle='' about_copy='' lease='' last_to_lead='' # prepare.py sets these. The lease is in seconds, rounded up.
+started_mesh=false made_mesh=false is_copy=false claim='' observer='' verdict=0 struck='' struck_pid='' struck_start=''
+obstacle='' about_copy='' lease='' # prepare.py sets these. The lease is in seconds, rounded up.
 
 # Before Python 3.11, which reads TOML, there is no copy, and the waits are those of the longest lease.
 prepare() {
@@ -65,14 +69,35 @@ prepare() {
     eval "$variables"
 }
 
+# The daemons must not inherit the lock on the mesh.
+start_nodes() { "$root/tools/mesh.sh" up "$config" "$@" >/dev/null {claim}<&-; }
+
+has_running_node() {
+    local node pid started
+    for node in "${all_nodes[@]}"; do
+        ! running "$node" || return 0
+    done
+    return 1
+}
+
+# Locks the mesh until this script ends. Two scripts would strike and stop each other's nodes.
+claim_mesh() {
+    local is_new=true
+    [[ ! -d $mesh ]] || is_new=false
+    failure=$(make_directories 2>&1) || return 1
+    exec {claim}<"$mesh/pid"
+    failure="another chaos script uses the nodes of that file"
+    flock --nonblock "$claim" || return 1
+    made_mesh=$is_new
+    has_running_node || started_mesh=true
+}
+
 # Sets failure to the reason, and is false, if a node does not start.
 start_mesh() {
     read_config "$config"
-    "$root/tools/mesh.sh" status "$config" >/dev/null 2>&1 || started_mesh=true
-    [[ -d $mesh ]] || made_mesh=true
-    failure=$("$root/tools/mesh.sh" up "$config" 2>&1) && return
+    claim_mesh && failure=$(start_nodes 2>&1) && return
     failure=${failure%%$'\n'*}
-    failure=${failure#mesh: }
+    failure=${failure#*: }
     return 1
 }
 
@@ -111,20 +136,22 @@ begin() {
 
     prepare
     start_file_or_copy
-    local socket=$mesh/run/$cluster/${last_to_lead:-${all_nodes[-1]}}/leader.sock
+    $started_mesh || echo "$name: using the nodes that tools/mesh.sh has started; they run on afterwards"
+    local socket=$mesh/run/$cluster/$last_to_lead/leader.sock
     echo "$name: subscribe to leader/default/ at ipc://$(realpath "$socket")"
+    echo "$name: SIG$signal every $every s for $length s, seed $seed; Ctrl-C ends the run with its report"
     if $made_mesh && ((${lease:-0} > 1)); then
         echo "$name: a new mesh elects its first leader after four leases, so this takes about $((4 * lease)) s"
     fi
     # Opened for reading and writing, because opening a pipe only for writing waits for a reader.
     mkfifo "$directory/marks"
     exec {marks}<>"$directory/marks"
-    "$bin/bellwether-observe" --run-dir "$mesh/run" --marks "$directory/marks" ${page:+--report "$page"} \
-        >"$directory/report" &
+    # The observer prints each new leader, and its report when it ends. It also ends if this script is killed.
+    setpriv --pdeathsig TERM "$bin/bellwether-observe" --run-dir "$mesh/run" --marks "$directory/marks" \
+        ${page:+--report "$page"} &
     observer=$!
     await_recovery "${all_nodes[@]}"
     sleep 0.5 # Let the observer hear every node before the first fault.
-    echo "$name: $leader leads ${#all_nodes[@]} nodes; SIG$signal every $every s for $length s, seed $seed"
 }
 
 # --- Waiting ---
@@ -185,11 +212,14 @@ revive() {
     [[ -n $struck ]] || return 0
     if [[ $signal == STOP ]]; then
         echo "cont $struck" >&"$marks"
+        echo "$name: cont $struck"
         signal_process CONT "$struck_pid" "$struck_start" || true
     else
         eventually has_ended || fail "$struck still runs $(patience) s after SIG$signal"
+        [[ -e $mesh/pid/$struck ]] || fail "tools/mesh.sh has stopped $struck meanwhile, so the run ends"
         echo "restart $struck" >&"$marks"
-        "$root/tools/mesh.sh" up "$config" --node "$struck"
+        echo "$name: restart $struck"
+        start_nodes --node "$struck"
     fi
     struck=''
 }
@@ -214,41 +244,40 @@ inject_faults() {
         await_leader
         choose_victim "$1"
         strike "$victim"
-        sleep "$pause"
+        sleep "$pause" {claim}<&- # It would keep the lock after a kill of this script.
         revive
-        sleep "$pause"
+        sleep "$pause" {claim}<&-
         await_recovery "$victim"
         ((SECONDS < deadline)) || break
     done
 }
 
-# Ends the observer and prints its report. Its exit status becomes that of the script.
-report() {
-    local status=0 ended=$observer
+# The observer prints its report, and its exit status is the verdict. After Ctrl-C it may have ended already.
+end_observer() {
+    [[ -n $observer ]] || return 0
+    kill -s TERM "$observer" 2>/dev/null || true
+    wait "$observer" || verdict=$?
     observer=''
-    sleep 1 # Let the last change reach all nodes.
-    kill -s TERM "$ended"
-    wait "$ended" || status=$?
-    cat "$directory/report"
-    [[ -z $page ]] || echo "$name: open $page in a browser to see it"
-    ((status != 1)) || echo "$name: the logs are in $mesh/log"
-    return "$status"
+    [[ ! -s $page ]] || echo "$name: open $page in a browser to see it"
+    ((verdict != 1)) || echo "$name: the logs are in $mesh/log"
 }
 
 clean_up() {
     local status=$?
-    trap '' INT TERM # Do not interrupt the clean-up.
+    # Do not interrupt the clean-up. Ctrl-C also ends a reader of the output, such as tee.
+    trap '' INT TERM PIPE
+    set +e
+    if [[ -n $observer ]]; then
+        end_observer
+        ((status != 1)) || echo "$name: the run has failed; the reason is above the report" >&2
+    fi
     if [[ -n $struck && $signal == STOP ]]; then
-        signal_process CONT "$struck_pid" "$struck_start" || true
+        signal_process CONT "$struck_pid" "$struck_start"
     elif [[ -n $struck ]] && ! $started_mesh && ((status != 1)); then
         # The mesh of the user runs on, and needs that node. The node must not inherit the ignored signals.
-        (trap - INT TERM && revive) || true
+        (trap - INT TERM PIPE && revive >/dev/null)
     fi
-    if [[ -n $observer ]]; then
-        kill -s TERM "$observer" 2>/dev/null || true
-        wait "$observer" || true
-    fi
-    if ((status == 1)); then # After a failure, the logs are worth a look.
+    if ((status == 1 || verdict == 1)); then # After a failure, the logs are worth a look.
         stop_mesh keep
         $is_copy || rm -rf "$directory"
     else
@@ -264,5 +293,7 @@ main() {
     parse_arguments "$@"
     begin
     inject_faults "$whom"
-    report
+    sleep 1 # Let the last change reach all nodes.
+    end_observer
+    return "$verdict"
 }

@@ -17,6 +17,7 @@ from lab.network import Lan, require_namespaces
 from lab.process import Process, cleaning_up, run, temporary_folder
 
 from . import faults
+from .durations import run_seconds
 from .mesh import Mesh, read_config
 
 EPILOG = f"""{faults.HELP}
@@ -31,9 +32,9 @@ def parse_arguments() -> argparse.Namespace:
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("config", type=Path, metavar="CONFIG")
     parser.add_argument("--fault", action=faults.AddFaults, required=True, help="see below")
-    parser.add_argument("--for", dest="length", type=faults.seconds, default="60s", metavar="60s",
+    parser.add_argument("--for", dest="length", type=run_seconds, default="60s", metavar="60s",
                         help="length of the run")
-    parser.add_argument("--every", type=faults.seconds, default="5s", metavar="5s", help="time between two faults")
+    parser.add_argument("--every", type=run_seconds, default="5s", metavar="5s", help="time between two faults")
     parser.add_argument("--report", type=Path, metavar="FILE.html", help="also write a picture, for a browser")
     return parser.parse_args()
 
@@ -66,7 +67,7 @@ def disturb(stack: ExitStack, options: argparse.Namespace) -> int:
     picture = ["--report", options.report] if options.report else []
     observer = stack.enter_context(closing(Process(
         [programs / "bellwether-observe", "--run-dir", mesh.run_dir, *picture],
-        stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=None)))
+        stdin=subprocess.PIPE, stdout=None, stderr=None)))
     print(f"network: {first.host} runs the job; {options.fault.text} for {options.length:g} s", flush=True)
 
     def mark(words: str) -> None:
@@ -77,7 +78,7 @@ def disturb(stack: ExitStack, options: argparse.Namespace) -> int:
         outcome = faults.Trial(mesh, options.fault, mark).run(options.length, options.every)
     finally:  # Also a run that ends early may have seen two leaders.
         observer.terminate()
-        print(observer.communicate()[0], end="")
+        observer.wait()
     print(f"  the job ran {outcome.running_percent:.1f} % of the time; kills: {outcome.kills}, "
           f"needless: {outcome.needless_kills}")
     if not options.fault.partition:  # That lasts longer than any lease.

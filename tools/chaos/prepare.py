@@ -56,7 +56,7 @@ def obstacles(programs: Path, file: Path, config: Table) -> Iterator[str]:
              if node.get("role") != "observer"]
     for name, url in ports:
         if not is_of_this_host(url.hostname):
-            yield f"the address of {name}, {url.hostname}, is not one of this host"
+            yield f"node {name} belongs on another host ({url.geturl()})"
 
     ours = set(re.findall(r"(?m)^(\S+) +running, pid \d+$", run(MESH_SH, "status", file, status=None).out))
     for name, url in ports:
@@ -98,12 +98,7 @@ def about_copy(config: Table) -> str:
     if needs_processes(config):
         omitted.append("candidate of [election]")
     keys = " and new keys" if has_keys(config) else ""
-    return f"the copy has free ports{keys}, and omits {', '.join(omitted) or 'nothing'}"
-
-
-def last_to_lead(config: Table) -> str:
-    return str(min(config["node"], key=lambda node: (node.get("role") != "observer", node.get("priority", 1),
-                                                     node["id"]))["name"])
+    return f"the copy has free ports{keys}" + (f", and omits {', '.join(omitted)}" if omitted else "")
 
 
 def main(script: str, file: Path, folder: Path) -> None:
@@ -112,7 +107,7 @@ def main(script: str, file: Path, folder: Path) -> None:
         config = read_config(programs, file, folder)
         write_copy(programs, config, folder / "copy.toml")
         variables = {"obstacle": next(obstacles(programs, file, config), ""), "about_copy": about_copy(config),
-                     "lease": math.ceil(lease_of(config)), "last_to_lead": last_to_lead(config)}
+                     "lease": math.ceil(lease_of(config))}
         for name, value in variables.items():
             print(f"{name}={shlex.quote(str(value))}")
 

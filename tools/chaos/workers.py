@@ -22,7 +22,7 @@ from pathlib import Path
 
 from lab.process import Command, Failure, Process, cleaning_up, temporary_folder
 
-from .faults import seconds
+from .durations import run_seconds, seconds
 from .group import SET, Group
 from .mesh import lease_of, read_config
 
@@ -48,8 +48,9 @@ def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="tools/chaos/workers.sh", description=__doc__, epilog=EPILOG,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("config", type=Path, metavar="CONFIG")
-    parser.add_argument("--for", dest="length", type=seconds, default="60s", metavar="60s", help="length of the run")
-    parser.add_argument("--every", type=seconds, default="2s", metavar="2s", help="time between two steps")
+    parser.add_argument("--for", dest="length", type=run_seconds, default="60s", metavar="60s",
+                        help="length of the run")
+    parser.add_argument("--every", type=run_seconds, default="2s", metavar="2s", help="time between two steps")
     parser.add_argument("--workers", type=number(2, 32), default=6, metavar="6", help="the most workers at one time")
     parser.add_argument("--shards", type=number(1, 256), default=12, metavar="12", help="size of the set")
     parser.add_argument("--max-wait", type=seconds, metavar="DURATION",

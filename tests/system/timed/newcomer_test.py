@@ -1,5 +1,6 @@
 """The three uses of the README together, on a file of one's own."""
 
+import os
 import re
 import shutil
 import signal
@@ -10,7 +11,7 @@ import msgpack
 import zmq
 
 import harness
-from harness import BIN, ROOT, now, until
+from harness import BIN, ROOT, manual, now, until
 from harness.places import environment
 from harness.process import living_processes
 from harness.user import NewUser
@@ -56,8 +57,8 @@ class _OwnFile(harness.TestCase):
         return harness.run(ROOT / f"tools/chaos/{script}.sh", self.file, *ONCE, *words, env=self.env, status=status,
                            timeout=150).text
 
-    def mesh_sh(self, command):
-        harness.run(ROOT / "tools/mesh.sh", command, self.file, env=self.env)
+    def mesh_sh(self, command, *words):
+        harness.run(ROOT / "tools/mesh.sh", command, self.file, *words, env=self.env)
 
     def assert_failover(self, report, *phrases):
         for phrase in ("The leader was killed once.", "The next one led after", SAFE, *phrases):
@@ -81,7 +82,7 @@ class Newcomer(_OwnFile):
         second = self.next_leader(socket, above=first["token"])
         watch.until_says("b leads")
 
-        self.assert_failover(self.chaos("kill_leader"), "running a copy", "of b is in use", "omits nothing")
+        self.assert_failover(self.chaos("kill_leader"), "running a copy", "of b is in use", "has free ports\n")
         self.assertIn(SAFE, self.chaos("kill_random", "--signal", "TERM"))
         self.assertIn(SAFE, self.chaos("workers", "--workers", 2, "--shards", 2, "--max-wait", "1m"))
         with self.subTest("network.sh"):
@@ -124,7 +125,7 @@ class Copies(_OwnFile):
         (self.home / "keys/a.secret").chmod(0)
         before = self.file.read_text()
         report = NewUser(self).run(ROOT / "tools/chaos/kill_leader.sh", self.file, *ONCE).out
-        self.assert_failover(report, "is not one of this host", "new keys, and omits established, [health], [workers]")
+        self.assert_failover(report, "belongs on another host", "new keys, and omits established, [health], [workers]")
         self.assertEqual(self.file.read_text(), before)
 
     def test_a_file_with_fewer_nodes_than_mesh_sh_has_run(self):
@@ -157,6 +158,7 @@ class NoCopy(_OwnFile):
         self.write()
         self.mesh_sh("up")
         self.addCleanup(self.mesh_sh, "down")
+        self.mesh_sh("kill", "--node=b")
         self.assert_failover(self.chaos("kill_leader"), "/m/mine/run/mine/c/leader.sock")
         self.mesh_sh("status")
 
@@ -185,22 +187,77 @@ class NoCopy(_OwnFile):
             self.assertIn("mine.toml:2:", self.chaos("kill_random", status=2))
 
 
+class WhileItRuns(_OwnFile):
+    def start_script(self, every: str = "1m30s") -> harness.Process:
+        script = self.spawn("env", "--default-signal=INT", ROOT / "tools/chaos/kill_leader.sh", self.file, "--for=1h",
+                            "--every", every, "--signal", 9)
+        script.until_says("kill_leader: kill ")
+        return script
+
+    def press_ctrl_c(self, script: harness.Process) -> str:
+        os.killpg(script.pid, signal.SIGINT)
+        self.assertEqual(script.wait(), 130, script.output())
+        return script.output()
+
+    def test_it_names_the_next_leader_keeps_its_mesh_from_a_second_script_and_reports_at_ctrl_c(self) -> None:
+        self.write()
+        script = self.start_script()
+        figure = until(lambda: re.search(r"leads after (.*), token", script.output()), "the next leader is named")[1]
+        self.assert_failover(self.chaos("kill_leader"), "running a copy", "another chaos script uses the nodes")
+        self.assert_failover(self.press_ctrl_c(script), f"; {figure} after ", "SIGKILL every 90 s for 3600 s")
+        self.assertFalse((self.home / "m").exists())
+
+    def test_an_unsafe_run_keeps_its_logs_after_ctrl_c(self) -> None:
+        self.write()
+        script = self.start_script()
+        script.until_says("leads after")
+        other = self.home / "other.toml"
+        other.write_text('cluster = "other"\n[[node]]\nname = "z"\nid = 1\n' +
+                         "".join(f'{key} = "tcp://127.0.0.1:{harness.free_port()}"\n' for key in ("heartbeat", "vote")))
+        self.spawn("bellwetherd", other, "--node", "z", "--run-dir", self.home / "m/mine/run", "--state-dir", self.home)
+        script.until_says("z leads")
+        logs = re.search(r"UNSAFE\n.*the logs are in (.*)", self.press_ctrl_c(script))[1]
+        self.assertIn("leads", Path(logs, "b.log").read_text())
+
+    def test_it_starts_no_node_after_mesh_sh_has_stopped_them(self) -> None:
+        self.write(nodes="a")
+        self.mesh_sh("up")
+        script = self.start_script("10s")
+        script.send_signal(signal.SIGSTOP)
+        self.mesh_sh("down")
+        self.assertEqual(script.stop(signal.SIGCONT), 1)
+        self.assertIn("tools/mesh.sh has stopped a meanwhile", script.output())
+        self.assertEqual(list((self.home / "m/mine/pid").iterdir()), [])
+
+
+class Durations(_OwnFile):
+    def test_all_scripts_take_the_same(self) -> None:
+        good = [f"--{flag}={time}" for flag in ("for", "every") for time in ("0", "60", "1.5s", "1m30s", "5min", "2d")]
+        for script in "kill_leader", "kill_random", "network", "workers":
+            self.assertIn("Example:", self.chaos(script, *good, "--help"))
+            for bad in "", "soon", "-1s", "1m30":
+                self.assertIn(f"--for: '{bad}' is not a duration such as", self.chaos(script, f"--for={bad}", status=2))
+
+
 class SlowSubscriber(harness.TestCase):
     def test_each_example_skips_what_has_queued_up_while_it_worked(self):
-        for page, topic in ("README.md", b"leader/default/"), ("docs/announcements.md", b"view/default/"):
-            with self.subTest(page), zmq.Context.instance().socket(zmq.XPUB) as daemon:
-                folder = self.folder()
+        harness.need("g++")
+        folder = self.folder()
+        harness.run("g++", "-std=c++20", "-DMSGPACK_NO_BOOST", ROOT / "client/examples/subscriber.cpp", "-lzmq",
+                    cwd=folder, timeout=180)
+        in_python, = manual.blocks("docs/announcements.md", "python")
+        for topic, *command in ((b"leader/default/", folder / "a.out", f"ipc://{folder}/leader.sock"),
+                                (b"view/default/", harness.PYTHON, "-c", in_python, folder)):
+            with self.subTest(command[0]), zmq.Context() as context, context.socket(zmq.XPUB) as daemon:
                 daemon.linger = 0
                 daemon.bind(f"ipc://{folder}/leader.sock")
-                example = re.search(r"(?s)```python\n(.*?)```", (ROOT / page).read_text())[1]
-                slowly = "import time\ndef print(*words, show=print, **how): show(*words, **how); time.sleep(1)\n"
-                program = slowly + re.sub(r"ipc://.*/leader", f"ipc://{folder}/leader", example)
-                subscriber = harness.Process([harness.PYTHON, "-c", program], folder / "log")
+                # Each line is longer than the pipe, so the example waits for its slow reader.
+                subscriber = harness.Process(command, folder / "log", stdout=subprocess.PIPE, pipesize=4096)
                 self.addCleanup(subscriber.close)
                 self.assertTrue(daemon.poll(1000 * harness.PATIENCE), "the example subscribes")
-                for leader in ["old"] * 500 + ["new"]:
-                    daemon.send_multipart([topic, msgpack.packb({"leader": leader, "token": 1, "reason": "elected"})])
-                subscriber.until_says("new")
+                for token, leader in enumerate(["old" * 5000] * 500 + ["new"]):
+                    daemon.send_multipart([topic, msgpack.packb({"leader": leader, "token": token, "reason": ""})])
+                until(lambda: subscriber.stdout.readline().startswith("new"), "it names the newest leader", pause=1)
 
 
 if __name__ == "__main__":
