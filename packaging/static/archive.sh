@@ -45,8 +45,8 @@ add_manual() {
 # The README of the repository begins with a build and its tests, for which the archive has no source.
 adapt_readme() {
     sed -i -e '/^\*\*See it\./r packaging/static/see_it.txt' \
-        -e '/^\*\*See it\./,/^\*\*Use it\./{/^\*\*Use it\./!d}' \
-        -e 's|^After the demo,\(.*\)/build/dev/bin|In the folder of the archive,\1|' "$folder/README.md"
+        -e '/^\*\*See it\./,/^## /{/^## /!d}' \
+        -e '/^export PATH=/s|/build/dev/bin||' "$folder/README.md"
 }
 
 # The pages come from --help, so programs of another architecture run in an emulator.

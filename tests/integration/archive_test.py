@@ -83,7 +83,9 @@ class Archive(harness.TestCase):
     def test_the_readme_begins_with_a_command_of_the_archive_and_names_no_build(self):
         readme = (self.files / "README.md").read_text()
         self.assertNotRegex(readme, "build/|cmake")
-        for script in re.findall(r"tools/\S+\.sh", readme):
+        story = re.search(r"(?ms)^## Three uses.*?^## ", (ROOT / "README.md").read_text())[0]
+        self.assertIn(story.replace("/build/dev/bin", ""), readme)
+        for script in re.findall(r"tools/\S+\.sh|client/\S+\.cpp", readme):
             self.assertTrue((self.files / script).exists(), script)
         command = re.search(r"(?s)\*\*See it\..*?```\n(.*?)```", readme)[1]
         alone = {"PATH": os.defpath, "BELLWETHER_MESH_DIR": str(self.folder())}

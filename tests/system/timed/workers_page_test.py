@@ -49,7 +49,7 @@ BACKUP = "#!/bin/sh\necho backed up\n"
 class Page(harness.TestCase):
     def start_voters(self):
         self.admin = NewUser(self)
-        ports = itertools.count(harness.free_port(9))  # `keygen` chooses the last three.
+        ports = itertools.count(harness.free_port(10))  # `keygen` chooses the last three.
         config = re.sub(r':\d+"', lambda _: f':{next(ports)}"', (ROOT / "configs/three-nodes.toml").read_text())
         (self.admin.home / "mesh.toml").write_text(config + '[timing]\nlease = "3s"\n')
         self.admin.run("bellwether", "keygen", "--mesh", "mesh.toml")

@@ -1,69 +1,52 @@
-"""The three uses at the top of the README, run as they are printed, but for their ports and folder."""
+"""The three uses of the README, with free ports, a folder of their own, a longer lease and one kill."""
 
 import re
 import shlex
+import shutil
 import subprocess
+import tomllib
 
 import harness
-from harness import ROOT, until
-from system.uses import README
+from harness import ROOT, manual, until
+from system.uses import README, story
 
 
-def section(heading):
-    found = re.search(rf"(?ms)^### {heading}\n(.*?)^##", README)
-    assert found, f"the README has lost the use {heading!r}"
-    return found[1]
-
-
-def code_in(heading):
-    return re.search(r"(?ms)^```(?:sh|python)\n(.*?)^```", section(heading))[1]
-
-
-class _Uses(harness.TestCase):
-    def shell(self):
-        """In a copy of the repository whose meshes have free ports, and a lease that a busy host seldom uses up."""
-        self.home = self.folder()
-        (self.home / "tools").symlink_to(ROOT / "tools")
-        (self.home / "configs").mkdir()
-        for name in ("configs/three-nodes.toml", "configs/five-nodes.toml"):
-            text = re.sub(r':\d+"', lambda _: f':{harness.free_port()}"', (ROOT / name).read_text())
-            (self.home / name).write_text(text + '[timing]\nlease = "1s"\n')
-        return self.spawn("env", f"BELLWETHER_BIN={harness.BIN}", f"BELLWETHER_MESH_DIR={self.home}/mesh", "bash")
-
-    def spawn(self, *command):
-        process = harness.Process(command, self.folder() / "terminal.log", stdin=subprocess.PIPE, cwd=self.home)
+class Story(harness.TestCase):
+    def terminal(self) -> harness.Process:
+        process = harness.Process(["env", f"BELLWETHER_MESH_DIR={self.home}/m", "bash"],
+                                  self.folder() / "terminal.log", stdin=subprocess.PIPE, cwd=self.home)
         self.addCleanup(process.close)
         return process
 
-    def type_into(self, process, text):
-        print(text.replace("/tmp/three", str(self.home)), file=process.stdin, flush=True)
+    def test_nodes_start_from_a_file_and_a_subscriber_follows_while_a_script_kills_them(self) -> None:
+        compiler = "g++" if shutil.which("g++") else "c++"
+        harness.need(compiler, "curl")
+        self.home = self.folder().resolve()
+        story.make_clone(self.home)
+        file = self.home / story.FILE
+        ports = {port: f":{harness.free_port()}" for port in re.findall(r":\d+", file.read_text())}
 
+        def adapt(text: str) -> str:
+            text = re.sub(r":\d+", lambda port: ports[port[0]], text).replace("g++", compiler)
+            text = re.sub("--for .* --every .*", "--for 1s --every 2s", text)
+            return text.replace("/tmp/bellwether-mesh-$UID", f"{self.home}/m")
 
-class FileAndTopic(_Uses):
-    def test_nodes_start_from_a_file_and_a_subscriber_sees_a_failover(self):
-        shell = self.shell()
-        self.type_into(shell, code_in("Start nodes from a config file"))
-        until(lambda: re.search(r"(?m)^(alpha|bravo|charlie)$", shell.output()), "a leader is printed")
-        subscriber = self.spawn(harness.PYTHON)
-        self.type_into(subscriber, code_in("Subscribe to the leader topic"))
-        subscriber.stdin.close()
-        kill, stop = re.findall(r"`(kill .*?)`", section("Subscribe to the leader topic"))
-        first = until(lambda: re.search(r"alpha (\d+)\n$", subscriber.output()), "alpha leads")
-        self.type_into(shell, kill)
-        second = until(lambda: re.search(r"bravo (\d+)\n$", subscriber.output()), "bravo leads")
-        self.assertGreater(int(second[1]), int(first[1]))
-        self.assertNotIn("None", subscriber.output())
-        self.type_into(shell, f"{stop}; wait; exit")
-        self.assertEqual(shell.wait(), 0, shell.output())
+        file.write_text(adapt(file.read_text()) + '[timing]\nlease = "1s"\n')
+        first, second = self.terminal(), self.terminal()
+        said = story.tell(first, second, adapt)
+        self.assertIn("of 3 voters", said.answers)
 
+        last = max(story.leaders_in(said.subscriber))
+        print(f"tools/mesh.sh up {story.FILE}", file=first.stdin, flush=True)
+        until(lambda: max(story.leaders_in(second.output())) > last, "the subscriber hears its new daemon")
+        print(f"tools/mesh.sh kill {story.FILE}; exit", file=first.stdin, flush=True)
+        self.assertEqual(first.wait(), 0, first.output())
 
-class Chaos(_Uses):
-    def test_a_chaos_script_kills_leaders_and_judges_the_mesh(self):
-        shell = self.shell()
-        self.type_into(shell, code_in("Kill nodes with a chaos script") + "exit")
-        self.assertEqual(shell.wait(120), 0, shell.output())
-        verdict = re.search(r"ends with `(.*?)`", section("Kill nodes with a chaos script"))[1]
-        self.assertRegex(shell.output(), rf"(?s)kill \w+.* leads, elected.*{verdict}")
+    def test_the_node_and_the_subscriber_are_those_of_the_files(self) -> None:
+        node, = tomllib.loads(*manual.blocks("README.md", "toml"))["node"]
+        self.assertIn(node, tomllib.loads((ROOT / story.FILE).read_text())["node"])
+        for code in *manual.blocks("README.md", "cpp"), *story.SUBSCRIBE.splitlines():
+            self.assertIn(code, (ROOT / "client/examples/subscriber.cpp").read_text())
 
 
 class Commands(harness.TestCase):
