@@ -73,6 +73,7 @@ class Lead(Leadership):
     def __enter__(self) -> Lead:
         self._start()
         try:
+            _threads.wait(lambda seconds: concurrent.futures.wait([self._leads], seconds).done)
             self._leads.result()
         except BaseException as error:
             self._stop_waiting(error)
@@ -90,7 +91,8 @@ class Lead(Leadership):
     async def __aenter__(self) -> Lead:
         self._start()
         try:
-            await asyncio.wrap_future(self._leads)
+            with _threads.waking_loop():
+                await asyncio.wrap_future(self._leads)
         except BaseException as error:
             await _threads.aside(functools.partial(self._stop_waiting, error))
             raise
@@ -99,6 +101,11 @@ class Lead(Leadership):
     async def __aexit__(self, kind: type[BaseException] | None, error: BaseException | None,
                         trace: TracebackType | None) -> None:
         await _threads.aside(lambda: self.__exit__(kind, error, trace))
+
+    async def ended(self) -> str:
+        """Returns the reason when the leadership ends."""
+        with _threads.waking_loop():
+            return await super().ended()
 
     def _start(self) -> None:
         if self._pid:

@@ -61,7 +61,7 @@ class Leadership:
         with self._changed:
             self._awaiting += 1
             try:
-                self._changed.wait_for(lambda: self.reason or self.seconds_left() > 0)
+                self._wait_for(lambda: self.reason or self.seconds_left() > 0)
             finally:
                 self._awaiting -= 1
             return self.reason is None
@@ -76,11 +76,15 @@ class Leadership:
     def wait(self, timeout: float | None = None) -> str | None:
         """Sleeps until the leadership ends, and returns the reason; or None after `timeout` seconds."""
         with self._changed:
-            return self._changed.wait_for(lambda: self.reason, timeout)
+            self._wait_for(lambda: self.reason, timeout)
+            return self.reason
 
     async def ended(self) -> str:
         """Returns the reason when the leadership ends."""
         return await asyncio.wrap_future(self._ends)
+
+    def _wait_for(self, condition: Callable[[], object], timeout: float | None = None) -> None:
+        _threads.wait(lambda seconds: self._changed.wait_for(condition, seconds), timeout)
 
     def _extend(self, valid_until: float, extension_due: float) -> None:
         if self._is_frozen:

@@ -20,7 +20,6 @@ from bellwether._session import Session, pause_after, request
 from bellwether._share import Shard, Share
 
 TOO_OLD = "this daemon is too old for shards: upgrade bellwetherd to 0.3.0 or later"
-LOOK_EVERY = 0.2  # Seconds. No thread can wait for two events at once.
 
 
 def lead_shards(election: str, shards: int, work: Callable[[Shard], object], *,
@@ -59,7 +58,7 @@ def lead_shards(election: str, shards: int, work: Callable[[Shard], object], *,
     try:
         done = _threads.start(candidacy.run)
         while not (stop and stop.is_set()):
-            if concurrent.futures.wait([done], LOOK_EVERY if stop else None).done:
+            if concurrent.futures.wait([done], _threads.LOOK_EVERY).done:
                 return done.result()
     finally:
         candidacy.leave()

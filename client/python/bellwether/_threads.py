@@ -4,10 +4,16 @@ from __future__ import annotations
 
 import asyncio
 import concurrent.futures
+import contextlib
+import math
 import threading
-from collections.abc import Callable
+import time
+from collections.abc import Callable, Iterator
 
 NAME = "bellwether"
+# Seconds. The kernel may give a signal to any thread, and Python runs its handler only when the main thread wakes. So
+# that thread never sleeps for longer than this.
+LOOK_EVERY = 0.2
 
 
 def start(function: Callable[[], object], name: str = NAME) -> concurrent.futures.Future[None]:
@@ -29,7 +35,35 @@ def start(function: Callable[[], object], name: str = NAME) -> concurrent.future
 
 async def aside(function: Callable[[], object]) -> None:
     """Neither blocks the event loop nor waits for its executor. It is done even if the task is cancelled."""
-    await asyncio.wrap_future(start(function))
+    with waking_loop():
+        await asyncio.wrap_future(start(function))
+
+
+def wait(until: Callable[[float | None], object], timeout: float | None = None) -> None:
+    """Calls `until` with a time limit, until it returns a true value or `timeout` has passed."""
+    if threading.current_thread() is not threading.main_thread():
+        until(timeout)
+        return
+    end = time.monotonic() + (math.inf if timeout is None else timeout)
+    while not until(min(LOOK_EVERY, end - time.monotonic())) and time.monotonic() < end:
+        pass
+
+
+@contextlib.contextmanager
+def waking_loop() -> Iterator[None]:
+    """A signal wakes the event loop by itself only if its handler was set with add_signal_handler()."""
+    loop = asyncio.get_running_loop()
+    timer: asyncio.TimerHandle
+
+    def wake() -> None:
+        nonlocal timer
+        timer = loop.call_later(LOOK_EVERY, wake)
+
+    timer = loop.call_later(LOOK_EVERY, wake)
+    try:
+        yield
+    finally:
+        timer.cancel()
 
 
 def are_alone() -> bool:
