@@ -1,6 +1,16 @@
 #!/bin/bash
 # The program `with-worker` of the images; see docs/containers.md.
 
+# These come first, because the first process of a container gets no signal for which it has no handler.
+service='' worker=''
+trap 'exit 143' TERM
+trap 'exit 130' INT
+trap 'exit 131' QUIT
+pass_on() { [[ ! $service ]] || kill "-$1" "$service" 2>/dev/null; }
+trap 'pass_on HUP' HUP
+trap 'pass_on USR1' USR1
+trap 'pass_on USR2' USR2
+
 usage() {
     cat <<'END'
 Usage: with-worker [COMMAND...]
@@ -8,6 +18,7 @@ Usage: with-worker [COMMAND...]
 Starts a worker. When the worker listens, starts the command. Both run until one of them ends or the container is
 stopped. The command stops first, so that the worker can hand its work over. Give such a container no CPU limit,
 because a throttled worker loses its leases. Without a command, only the worker runs.
+TERM, INT and QUIT stop both. HUP, USR1 and USR2 go to the command alone.
 
   BELLWETHER_JOIN     the two files of a worker: tar -cz workers.toml keys/workers.secret | base64 -w0
   BELLWETHERD_CONFIG  the path of a mounted workers.toml, if BELLWETHER_JOIN is not set
@@ -67,8 +78,8 @@ worker_listens() {
 }
 
 stop() {
-    trap '' TERM INT
-    for each in $service $worker; do
+    trap '' TERM INT QUIT HUP USR1 USR2
+    for each in $! $worker; do # The signal may have come before the pid of the newest process was stored.
         kill "$each" 2>/dev/null && wait "$each"
     done
     [[ ! -O $files ]] || rm -rf "$files"
@@ -85,10 +96,7 @@ need bellwetherd
 
 scratch=/tmp && [[ -w $scratch ]] || scratch=/dev/shm
 files=${TMPDIR:-$scratch}/bellwether-join.$$
-service='' worker=''
 trap stop EXIT
-trap 'exit 143' TERM
-trap 'exit 130' INT
 
 recipe="the output of \`tar -cz workers.toml keys/workers.secret | base64 -w0\`"
 if [[ ${BELLWETHER_JOIN-} ]]; then
@@ -120,4 +128,9 @@ until worker_listens; do
 done
 "$@" <&0 &
 service=$!
-wait -n
+# A signal that is passed on ends the wait, too.
+while kill -0 $service 2>/dev/null; do
+    kill -0 $worker 2>/dev/null || { wait $worker; exit; }
+    wait -n
+done
+wait $service

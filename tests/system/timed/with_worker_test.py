@@ -69,12 +69,27 @@ class WithWorker(harness.TestCase):
     def test_a_stop_ends_the_command_while_the_worker_still_answers(self):
         self.prepare()
         service = "trap 'sleep 1; bellwether status --json; exit' TERM; echo begun; while sleep 0.1; do :; done"
-        for by in signal.SIGTERM, signal.SIGINT:
+        for by in signal.SIGTERM, signal.SIGINT, signal.SIGQUIT:
             process = self.start("sh", "-c", service)
             process.until_says("begun")
             self.assertEqual(process.stop(by), 128 + by)
             self.assertIn('"node":"w"', process.output())
             self.host.cli("status", env=self.env, status=4)
+
+    def test_the_signals_for_a_reload_go_to_the_command_alone(self):
+        self.prepare()
+        service = "trap 'echo got 1' HUP; trap 'echo got 2' USR1; echo got 0; while sleep 0.1; do :; done"
+        process = self.start("sh", "-c", service)
+        for count, by in enumerate((signal.SIGHUP, signal.SIGUSR1, signal.SIGUSR2)):
+            process.until_says(f"got {count}")
+            process.send_signal(by)
+        self.assertEqual(process.wait(), 128 + signal.SIGUSR2, "the command has no handler for the last one")
+        self.assertNotIn("reload", process.output())
+
+    def test_it_ends_with_the_status_of_a_worker_that_dies(self):
+        self.prepare()
+        self.call("sh", "-c", "read -r worker _ </proc/$PPID/task/$PPID/children; kill -9 $worker; exec sleep 600",
+                  status=137)
 
     def test_without_a_command_it_becomes_the_worker_and_a_restart_leaves_no_old_copy(self):
         self.prepare()
