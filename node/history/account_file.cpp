@@ -41,10 +41,11 @@ constexpr const char* history_tables = R"(
     PRAGMA user_version = 1;
 )";
 
-// The oldest of the election that has most. A job that runs each minute would else push out all others within a day.
-constexpr const char* drop_one_account = R"(
-    DELETE FROM account WHERE number =
-        (SELECT min(number) AS oldest FROM account GROUP BY election ORDER BY count(*) DESC, oldest LIMIT 1)
+// The oldest of the elections that have most. A job that runs each minute would else push out all others within a day.
+constexpr const char* drop_accounts = R"(
+    DELETE FROM account WHERE number IN (
+        SELECT number FROM account
+        ORDER BY row_number() OVER (PARTITION BY election ORDER BY number DESC) DESC, number LIMIT ?)
 )";
 
 // The column `previous_term`. A term has one end, but may have many replacements: theirs is the token, negated.
@@ -113,10 +114,15 @@ void AccountFile::add(const std::vector<Account>& accounts, std::uint64_t positi
                 .bind(bytes)
                 .run();
         }
-        while (std::cmp_greater(database_->number("SELECT count(*) FROM account"), max_accounts)) {
-            database_->execute(drop_one_account);
+        std::size_t count = at_most_ + accounts.size();
+        if (count > max_accounts) {
+            count = static_cast<std::size_t>(database_->number("SELECT count(*) FROM account"));
+            if (count > kept_accounts)
+                Statement{*database_, drop_accounts}.bind(std::uint64_t{count - kept_accounts}).run();
+            count = std::min(count, kept_accounts);
         }
         database_->execute("COMMIT");
+        at_most_ = count;
     } catch (const DatabaseError&) {
         try {
             database_->execute("ROLLBACK");

@@ -20,7 +20,9 @@ namespace bellwether::node {
 
 class AccountFile {
 public:
-    static constexpr std::size_t max_accounts = 5000;
+    // Finding the accounts to drop takes a pass over all of them, so many are dropped at once.
+    static constexpr std::size_t kept_accounts = 5000;
+    static constexpr std::size_t max_accounts = 5250;
 
     // ":memory:" is forgotten with this object. Replaces a damaged file. Throws DatabaseError.
     explicit AccountFile(std::filesystem::path file);
@@ -73,6 +75,7 @@ private:
 
     std::filesystem::path file_;
     std::optional<Database> database_;
+    std::size_t at_most_ = max_accounts;  // The file has no more accounts than this.
 };
 
 }  // namespace bellwether::node

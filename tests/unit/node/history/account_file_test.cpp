@@ -84,13 +84,22 @@ TEST_F(AnAccountFile, IsReadByOthersPageByPage) {
 TEST_F(AnAccountFile, KeepsOnlyTheNewest) {
     AccountFile file{path_};
     std::vector<Account> all;
-    for (std::uint64_t term = 1; term <= AccountFile::max_accounts + 10; ++term)
+    for (std::uint64_t term = 1; term <= AccountFile::kept_accounts + 10; ++term)
         all.push_back(account_of(own_node, term));
     file.add(all, all.size());
     const auto kept = file.newest(2 * all.size());
-    EXPECT_EQ(kept.size(), AccountFile::max_accounts);
+    EXPECT_EQ(kept.size(), AccountFile::kept_accounts);
     EXPECT_EQ(kept.back().previous_term.value, 11U);
     file.tidy();
+}
+
+TEST_F(AnAccountFile, DropsManyAtOnceAndOnlyThen) {
+    AccountFile file{":memory:"};
+    std::uint64_t term = 1;
+    for (; term <= AccountFile::max_accounts; ++term) file.add({account_of(own_node, term)}, term);
+    EXPECT_EQ(file.newest(term).size(), AccountFile::max_accounts);
+    file.add({account_of(own_node, term)}, term);
+    EXPECT_EQ(file.newest(term).size(), AccountFile::kept_accounts);
 }
 
 TEST_F(AnAccountFile, ABusyElectionPushesOutNoQuietOne) {
