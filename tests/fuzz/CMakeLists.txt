@@ -21,6 +21,10 @@ set(mutations_of_http_fuzz 1000)
 set(mutations_of_worker_fuzz 1000)
 set(mutations_of_worker_port_fuzz 1000)
 
+# The whole command line would take minutes to build for these two sources.
+set(sources_of_url_fuzz ${PROJECT_SOURCE_DIR}/tools/cli/source/http_reader.cpp
+                        ${PROJECT_SOURCE_DIR}/tools/cli/source/from_json.cpp)
+
 bellwether_sources(fuzzers tests/fuzz/*_fuzz.cpp)
 foreach(source IN LISTS fuzzers)
     get_filename_component(program ${source} NAME_WE)
@@ -28,12 +32,12 @@ foreach(source IN LISTS fuzzers)
     set(corpus ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${program})
     set(dictionary ${CMAKE_CURRENT_SOURCE_DIR}/dictionaries/${program}.dict)
     if(BELLWETHER_SANITIZE MATCHES "fuzzer")
-        bellwether_program(${program} SOURCES ${source} LINK bellwether_fuzz)
+        bellwether_program(${program} SOURCES ${source} ${sources_of_${program}} LINK bellwether_fuzz)
         target_link_options(${program} PRIVATE -fsanitize=fuzzer)
         # libFuzzer adds what it finds to the first directory, so that one is not ours.
         continue()
     endif()
-    bellwether_program(${program} SOURCES ${source} LINK bellwether_smoke bellwether_fuzz)
+    bellwether_program(${program} SOURCES ${source} ${sources_of_${program}} LINK bellwether_smoke bellwether_fuzz)
     if(NOT BELLWETHER_ALL_TESTS)
         continue()
     elseif(DEFINED mutations_of_${program})

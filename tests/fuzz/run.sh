@@ -40,7 +40,7 @@ mkdir -p "$work/$target"
 # Short inputs are many inputs; what needs longer ones says so.
 declare -A longest=([wire_codec_fuzz]=512 [codec_differential_fuzz]=512 [local_codec_fuzz]=256 [config_fuzz]=1024
     [control_request_fuzz]=256 [step_fuzz]=64 [state_file_fuzz]=512 [http_fuzz]=512 [greeting_fuzz]=1200
-    [zap_fuzz]=128 [roster_fuzz]=512 [worker_fuzz]=256 [worker_port_fuzz]=256)
+    [zap_fuzz]=128 [roster_fuzz]=512 [worker_fuzz]=256 [worker_port_fuzz]=256 [url_fuzz]=512)
 
 [[ -f $build/build.ninja ]] || cmake --preset fuzz -B "$build"
 cmake --build "$build" --target "$target"

@@ -123,6 +123,7 @@ std::map<std::string, Seeds> all_seeds() {
             {"codec_differential_fuzz", wire_seeds()},
             {"config_fuzz", config_seeds()},
             {"control_request_fuzz", control_seeds()},
+            {"url_fuzz", url_seeds()},
             {"greeting_fuzz", greeting_seeds()},
             {"http_fuzz", http_seeds()},
             {"local_codec_fuzz", local_seeds()},

@@ -19,6 +19,7 @@ using Seeds = std::map<std::string, Input>;
 [[nodiscard]] Seeds state_seeds();    // state_file_fuzz: a way, then a file or changes to one.
 [[nodiscard]] Seeds http_seeds();     // http_fuzz: who asks, then requests.
 [[nodiscard]] Seeds greeting_seeds();  // greeting_fuzz: how it is read, then the beginning of a connection.
+[[nodiscard]] Seeds url_seeds();       // url_fuzz: how it is read, then a response.
 [[nodiscard]] Seeds zap_seeds();       // zap_fuzz: parts, each after its length.
 [[nodiscard]] Seeds roster_seeds();    // roster_fuzz: a frame, or the content of one.
 [[nodiscard]] Seeds worker_seeds();    // worker_fuzz: what happens to a worker.

@@ -1,4 +1,5 @@
-// What clients send to the HTTP interface, and to a socket between nodes before they have shown a key.
+// What clients send to the HTTP interface, and to a socket between nodes before they have shown a key. Also what
+// servers answer to `--url`.
 #include <initializer_list>
 #include <string>
 #include <string_view>
@@ -63,6 +64,15 @@ Seeds http_seeds() {
             {"set_leaves", local(http_request("POST /lead/orders/leaving?secret=$SECRET") +
                                  http_request("POST /lead/orders-1/stopped?token=1001") +
                                  http_request("POST /lead/orders/stopped?secret=$SECRET"))}};
+}
+
+Seeds url_seeds() {
+    const std::string ok = "\2HTTP/1.1 200 OK\r\n";
+    return {
+        {"until_the_close", as_input(ok + "\r\n" + R"({"type":"status","status":{"cluster":"a","peers":[{"id":1}]}})")},
+        {"length", as_input(ok + "Content-Length: 9\r\n\r\n[-1,null]")},
+        {"chunks", as_input(ok + "transfer-encoding: chunked\r\n\r\n1;a=b\r\n{\r\n1\r\n}\r\n0\r\nA: b\r\n\r\n")},
+        {"hints", as_input("\7HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.0 204\r\n\r\n")}};
 }
 
 Seeds greeting_seeds() {

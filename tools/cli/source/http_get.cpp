@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <climits>
 #include <cstring>
 #include <string_view>
@@ -46,15 +45,21 @@ public:
         }
     }
 
-    [[nodiscard]] std::string read_all() const {
-        std::string text;
+    // A proxy may keep the connection open after its answer.
+    void read_into(HttpReader& reader) const {
         std::array<char, 65'536> part{};
-        while (text.size() <= largest_response_mib << 20U) {
-            wait_for(POLLIN, text.empty() ? "did not answer" : "did not finish its answer");
+        for (std::size_t received = 0; received <= largest_response_mib << 20U;) {
+            if (reader.state() != HttpReader::State::incomplete) return;
+            wait_for(POLLIN, received == 0 ? "did not answer" : "did not finish its answer");
             const ssize_t size = ::recv(socket_.get(), part.data(), part.size(), 0);
-            if (size == 0) return text;
-            if (size < 0) check_errno("broke the connection");
-            if (size > 0) text.append(part.data(), static_cast<std::size_t>(size));
+            if (size == 0 && received == 0) throw HttpError{port_, "closed the connection without an answer"};
+            if (size == 0) return reader.note_close();
+            if (size < 0) {
+                check_errno("broke the connection");
+                continue;
+            }
+            reader.read({part.data(), static_cast<std::size_t>(size)});
+            received += static_cast<std::size_t>(size);
         }
         throw HttpError{port_, "sends more than " + std::to_string(largest_response_mib) + " MiB, as no daemon does"};
     }
@@ -107,18 +112,17 @@ std::vector<HttpPort> ports_of(const node::Endpoint& url) {
 
 HttpResponse http_get(const HttpPort& port, const std::string& path, std::chrono::milliseconds timeout) {
     const TimedConnection connection{port, timeout};
-    connection.send("GET " + path + " HTTP/1.0\r\nHost: " + host_and_port(port.url) + "\r\nConnection: close\r\n\r\n");
-    const std::string text = connection.read_all();
-    if (text.empty()) throw HttpError{port, "closed the connection without an answer"};
-
-    constexpr std::string_view empty_line = "\r\n\r\n";
-    const std::size_t head = text.find(empty_line);
-    unsigned status = 0;
-    if (text.starts_with("HTTP/1.") && head != std::string::npos && text.find(' ') < head) {
-        std::from_chars(&text[text.find(' ') + 1], &text[head], status);
+    connection.send("GET " + path + " HTTP/1.1\r\nHost: " + host_and_port(port.url) + "\r\nConnection: close\r\n\r\n");
+    HttpReader reader;
+    connection.read_into(reader);
+    switch (reader.state()) {
+        case HttpReader::State::incomplete: throw HttpError{port, "closed the connection before the end of its answer"};
+        case HttpReader::State::no_http:
+            throw HttpError{port, "does not speak HTTP: name the port of a voter's [http] listen"};
+        case HttpReader::State::malformed: throw HttpError{port, "sends an answer with a wrong length or encoding"};
+        case HttpReader::State::complete: break;
     }
-    if (status == 0) throw HttpError{port, "does not speak HTTP: name the port of a voter's [http] listen"};
-    return {status, text.substr(head + empty_line.size())};
+    return reader.take();
 }
 
 }  // namespace bellwether::cli

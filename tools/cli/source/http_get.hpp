@@ -1,4 +1,4 @@
-// One GET of HTTP/1.0, with a deadline and a limit on its size. It knows no TLS, redirect or proxy.
+// One GET of HTTP/1.1, with a deadline and a limit on its size. It knows no TLS, redirect or `http_proxy`.
 #pragma once
 
 #include <chrono>
@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "node/config/values.hpp"
+#include "tools/cli/source/http_reader.hpp"
 
 namespace bellwether::cli {
 
@@ -26,15 +27,10 @@ struct HttpError : std::runtime_error {
     unsigned status;  // Of a daemon that has refused the request; otherwise 0.
 };
 
-struct HttpResponse {
-    unsigned status{};
-    std::string body;
-};
-
 // Waits for the name server as long as the system does. Throws HttpError if the host has no address.
 [[nodiscard]] std::vector<HttpPort> ports_of(const node::Endpoint& url);
 
-// Throws HttpError unless the server has answered and closed the connection within `timeout`.
+// Throws HttpError unless the server has sent its whole answer within `timeout`.
 [[nodiscard]] HttpResponse http_get(const HttpPort& port, const std::string& path, std::chrono::milliseconds timeout);
 
 }  // namespace bellwether::cli
