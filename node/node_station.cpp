@@ -163,6 +163,7 @@ void NodeStation::add_connections_to(protocol::Status& status) const {
             peer.security = safety->security;
             peer.hindrance = safety->hindrance;
             peer.link_fault = safety->fault;
+            peer.is_unreachable = safety->is_unreachable;
         }
     }
 }

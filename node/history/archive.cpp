@@ -264,7 +264,8 @@ void Archive::show() {
         const auto now = std::find_if(changes.begin(), changes.end(), [&](const Change& change) {
             return change.token == before.token && change.election == before.election && !change.leader.empty();
         });
-        if (now == changes.end() || now->cause == before.cause || !is_final(now->cause)) continue;
+        if (now == changes.end() || !is_final(now->cause)) continue;
+        if (now->cause == before.cause && (before.process_died || !now->process_died)) continue;
         now->shards == 0 ? log({*now}, more_is_known) : unlogged_causes_.push_back(*now);
     }
     shown_.show(std::move(changes));

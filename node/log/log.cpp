@@ -121,8 +121,10 @@ spdlog::level::level_enum level_of(const RoleChange& /*change*/) { return spdlog
 
 // The level of the plain words. The JSON log keeps the levels of the trace.
 spdlog::level::level_enum level_for_operator(const Decision* decision) {
-    constexpr std::array faults{Rule::lease_lost, Rule::deposed, Rule::clock_broken};
-    const bool is_fault = decision != nullptr && std::ranges::count(faults, decision->rule) > 0;
+    constexpr std::array faults{Rule::lease_lost,    Rule::deposed,     Rule::clock_broken,
+                                Rule::worker_silent, Rule::worker_gone, Rule::session_silent};
+    const bool is_fault = decision != nullptr && !decision->has_left &&
+                          (decision->failure || std::ranges::count(faults, decision->rule) > 0);
     return is_fault ? spdlog::level::warn : spdlog::level::info;
 }
 
@@ -187,13 +189,14 @@ std::string fields_of(const RoleChange& change) {
 }
 
 bool tells_of_crowd(const Decision& decision) {
-    return decision.rule == Rule::worker_joined || decision.rule == Rule::worker_gone;
+    return decision.rule == Rule::worker_joined || decision.rule == Rule::worker_gone ||
+           decision.rule == Rule::worker_silent || decision.rule == Rule::worker_back;
 }
 
 std::string likeness_of(const Decision& decision) {
-    return fmt::format("{} {} {} {} {} {} {}", to_string(decision.rule), decision.peer.value,
+    return fmt::format("{} {} {} {} {} {} {} {}", to_string(decision.rule), decision.peer.value,
                        to_string(decision.verdict), to_string(decision.reason), decision.word, decision.is_disk_slow,
-                       decision.has_left);
+                       decision.has_left, decision.failure.has_value());
 }
 
 std::string likeness_of(const RoleChange& change) {

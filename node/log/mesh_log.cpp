@@ -99,6 +99,7 @@ void MeshLog::see(const protocol::Status& status) {
     for (const PeerStatus& peer : status.peers) see_peer(status, peer);
     std::erase_if(peers_,
                   [&](const auto& each) { return std::ranges::count(status.peers, each.first, &PeerStatus::id) == 0; });
+    if (!status.is_worker) see_troubles(status);
     see_own_vote(status);
     see_wait(status);
 }
@@ -118,9 +119,21 @@ void MeshLog::see_peer(const protocol::Status& status, const PeerStatus& peer) {
         known = {.since = status.now, .incarnation = known.incarnation, .is_explained = peer.leaving};
     } else if (!known.is_explained && status.now >= known.since + worth_a_line_after) {
         // A connection logs a failed handshake itself, and the dialer of a worker logs all that fails.
-        if (status.is_worker || !peer.hindrance.starts_with("cannot reach")) return;
+        if (status.is_worker || !peer.is_unreachable) return;
         spdlog::info("{} keeps trying to connect to {}: {}", status.name, peer.name, peer.hindrance);
         known.is_explained = true;
+    }
+}
+
+// The text of a trouble may change with each measurement, so only its code tells whether it is new.
+void MeshLog::see_troubles(const protocol::Status& status) {
+    const auto known = std::exchange(troubles_, {});
+    for (const PeerStatus& peer : status.peers) {
+        for (const protocol::Trouble& trouble : peer.report.troubles) {
+            if (!troubles_.emplace(peer.id, trouble.code).second || known.contains({peer.id, trouble.code})) continue;
+            const protocol::Finding finding = protocol::finding_of(peer.name, trouble);
+            if (finding.severity != protocol::Severity::info) spdlog::warn("{}", finding.sentence);
+        }
     }
 }
 

@@ -1,9 +1,11 @@
-// Logs which peers have come and gone, and what this host waits for. No rule decides these things, so the lines come
-// from comparing one status with the last.
+// Logs which peers have come and gone, which faults they report, and what this host waits for. No rule decides these
+// things, so the lines come from comparing one status with the last.
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
+#include <utility>
 
 #include "protocol/status/status.hpp"
 
@@ -29,10 +31,12 @@ private:
         bool is_logged = false;
     };
     void see_peer(const protocol::Status& status, const protocol::PeerStatus& peer);
+    void see_troubles(const protocol::Status& status);
     void see_own_vote(const protocol::Status& status);
     void see_wait(const protocol::Status& status);
 
     std::map<protocol::NodeId, Peer> peers_;
+    std::set<std::pair<protocol::NodeId, std::string>> troubles_;  // The codes that each peer has reported last.
     Wait wait_;
     bool is_in_quarantine_ = false;
     bool votes_ = false;

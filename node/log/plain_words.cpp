@@ -2,6 +2,7 @@
 
 #include "protocol/base/wording.hpp"
 #include "protocol/election/kill_text.hpp"
+#include "protocol/step/ending.hpp"
 
 namespace bellwether::node {
 
@@ -42,7 +43,12 @@ std::string plain_words_of_hosts(const Decision& d, const std::string& self, con
         case Rule::worker_joined:
             return "the worker " + peer + " has connected, as number " + protocol::text(d.have) + " of at most " +
                    protocol::text(d.need);
-        case Rule::worker_gone: return "the worker " + peer + (d.has_left ? " has shut down" : " has fallen silent");
+        case Rule::worker_gone:
+            if (d.has_left) return "the worker " + peer + " has shut down";
+            return "the worker " + peer + " has been silent for " + protocol::text(d.span) +
+                   ", and its lease has ended";
+        case Rule::worker_silent: return self + " has lost the connection to the worker " + peer;
+        case Rule::worker_back: return self + " is connected to the worker " + peer + " again";
         case Rule::worker_stranded:
             return "no majority has accepted this worker for " + protocol::text(d.span) + ", so it starts again";
         case Rule::workers_keep_failing:
@@ -72,8 +78,9 @@ std::string plain_words_of_leaders(const Decision& d, const std::string& self, c
     }
 }
 
-std::string plain_words_of_processes(const Decision& d, const std::string& self, const std::string& /*peer*/) {
+std::string plain_words_of_processes(const Decision& d, const std::string& self, const std::string& peer) {
     const auto process = [&] { return "a process on " + self; };
+    const std::string how = d.failure ? ": it " + how_it_failed(*d.failure) : "";
     switch (d.rule) {
         case Rule::session_joined: return process() + " waits to lead";
         case Rule::session_granted: return process() + " may work now, with token " + text(d.token);
@@ -88,7 +95,9 @@ std::string plain_words_of_processes(const Decision& d, const std::string& self,
             return "the process that led on " + self + " has died or hung up: waiting up to " + protocol::text(d.span) +
                    ", until its work cannot act any more";
         case Rule::session_killed: return "killing what is left of the work with token " + text(d.token);
-        case Rule::session_left: return process() + " has left the election";
+        case Rule::session_left: return process() + " has left the election" + how;
+        case Rule::run_failed:
+            return "the work with token " + text(d.token) + " has failed on " + (d.worker.empty() ? self : peer) + how;
         default: return "";
     }
 }

@@ -52,12 +52,14 @@ Hindrance hindrance_of_handshake(const Failure& failure, const std::string& name
 }
 
 Hindrance hindrance_of_reaching(const std::optional<Failure>& failure, const std::string& place) {
-    const std::string text = "cannot reach " + place;
-    if (!failure) return {LinkFault::other, text};
+    const auto unreachable = [&](LinkFault fault, const std::string& why) {
+        return Hindrance{.fault = fault, .text = "cannot reach " + place + why, .is_unreachable = true};
+    };
+    if (!failure) return unreachable(LinkFault::other, "");
     const std::string error = why_no_route(failure->attempt.address.host);
-    if (!error.empty()) return {LinkFault::other, text + ": " + error};
-    if (failure->cause == Failure::Cause::unanswered) return {LinkFault::no_answer, text + ": no answer"};
-    return {LinkFault::other, text + ": connection refused"};
+    if (!error.empty()) return unreachable(LinkFault::other, ": " + error);
+    if (failure->cause == Failure::Cause::unanswered) return unreachable(LinkFault::no_answer, ": no answer");
+    return unreachable(LinkFault::other, ": connection refused");
 }
 
 std::string misdirection_of(const std::string& name, const std::string& address) {

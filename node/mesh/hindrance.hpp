@@ -12,6 +12,7 @@ namespace bellwether::node {
 struct Hindrance {
     protocol::LinkFault fault{};
     std::string text{};
+    bool is_unreachable{};  // No connection comes about, so no handshake has failed.
 };
 
 // `name` is the host as the configuration has it.

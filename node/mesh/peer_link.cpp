@@ -203,7 +203,8 @@ Safety PeerLink::safety() const {
                         : is_up_and(false) ? "curve"
                                            : "none",
             .hindrance = why.text,
-            .fault = why.fault};
+            .fault = why.fault,
+            .is_unreachable = why.is_unreachable};
 }
 
 void PeerLink::resolved(const Resolved& answer) {

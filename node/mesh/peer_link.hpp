@@ -28,6 +28,7 @@ struct Safety {
     std::string_view security;  // "curve", "plain", or "none" without a connection.
     std::string hindrance;  // Why the peer cannot be reached, as a sentence; empty if nothing is known to be wrong.
     protocol::LinkFault fault{};
+    bool is_unreachable{};
 };
 
 class PeerLink {

@@ -6,11 +6,33 @@
 
 #include "protocol/core/node.hpp"
 #include "protocol/peers/voter_steps.hpp"
+#include "protocol/step/ending.hpp"
 #include "protocol/workers/limits.hpp"
 #include "protocol/workers/own_work.hpp"
 #include "protocol/workers/reception.hpp"
 
 namespace bellwether::protocol {
+
+namespace {
+
+// For the log. The history tells of a failed run only when its token is free, which may be a lease later.
+void report_news_of(const Life& life, const WorkerHeartbeat& message, Host& host) {
+    if (life.is_missed()) host.decide({.rule = Rule::worker_back, .peer = worker_id, .worker = life.name});
+    for (const WorkEnd& end : message.ends) {
+        if (!is_failure(ending_of(end)) || std::ranges::count(life.ends, end) > 0) continue;
+        const ElectionView* view =
+            find_view(message.list_since == Sent{} ? message.heartbeat : life.peer.last, end.election);
+        if (view == nullptr || view->stands != Stands::leading) continue;
+        host.decide({.election = end.election,
+                     .rule = Rule::run_failed,
+                     .peer = worker_id,
+                     .token = end.token,
+                     .worker = life.name,
+                     .failure = end});
+    }
+}
+
+}  // namespace
 
 // The table stays when a new file has no workers, because its promises run on (21.4).
 void Node::open_reception() {
@@ -69,6 +91,8 @@ void Node::hear_worker(const WorkerHeartbeat& message, Route route) {
                       .have = reception_->lives().size() + 1,
                       .need = host_.setup.max_workers,
                       .worker = message.name});
+    } else if (is_believed) {
+        report_news_of(*known, completed ? *completed : message, host_);
     }
     const std::set<ElectionName> news =
         reception_->hear(host_.now, completed ? *completed : message, route, is_believed, host_.params());
@@ -171,11 +195,22 @@ void Node::on_vote_request_of_worker(const VoteRequest& request, Route route) {
 // At the beginning of a step, before the elections compare their promises with the clock.
 void Node::check_clock_for_workers(Time now) {
     for (const Life& life : reception_->expire(now)) {
-        host_.decide(
-            {.rule = Rule::worker_gone, .peer = worker_id, .worker = life.name, .has_left = life.peer.last.leaving});
+        host_.decide({.rule = Rule::worker_gone,
+                      .peer = worker_id,
+                      .span = now - life.peer.received_at,
+                      .worker = life.name,
+                      .has_left = life.peer.last.leaving});
         for (const ElectionName& name : life.concerns) (void)find(name);
     }
-    for (const ElectionName& name : reception_->note_silences(now)) (void)find(name);
+    const Reception::Silences silences = reception_->note_silences(now);
+    for (const Life* life : silences.lives) {
+        if (!life->is_missed()) continue;
+        host_.decide({.rule = Rule::worker_silent,
+                      .peer = worker_id,
+                      .span = now - life->peer.received_at,
+                      .worker = life->name});
+    }
+    for (const ElectionName& name : silences.elections) (void)find(name);
 }
 
 // 21.3: the voter's heartbeat, with an ack for this one life.

@@ -135,7 +135,7 @@ void note_last_lost(const Reception& reception, Time now, WorkersStatus& workers
         if (each.at + 1min > last) names.insert(each.name);
     }
     workers.last_lost = {names.begin(), names.end()};
-    workers.last_lost_ago = now - last;
+    workers.last_lost_ago = now - lost.back().heard_at;
 }
 
 // Between two crashes it is in no list.

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocol/step/ending.hpp"
+
 namespace bellwether::protocol {
 
 namespace {
@@ -81,6 +83,8 @@ void Holding::hear(const SessionEvent& event) {
     if (alive != nullptr) {
         sessions_.hear(event.session, host_.now, alive->condition, alive->priority);
         // 17.15. Parts of the work may go on, so the holder stays.
+        if (const auto end = end_told_by(event); is_holder && end && is_failure(ending_of(*end)))
+            decide({.rule = Rule::run_failed, .peer = host_.self.node, .token = holder->token, .failure = end});
         if (is_holder && alive->exit_status && !alive->is_unasked) {
             note_resignation(holder->session, {.exit_status = alive->exit_status, .failure = alive->failure});
         }

@@ -83,6 +83,7 @@ std::string cause(const Change& change, const Circumstances& circumstances) {
             return node + " found itself unfit to lead" + (failure.empty() ? "" : ": " + failure);
         }
         case Cause::session_ended:
+            if (change.process_died) return process + " has died without resigning";
             return (circumstances.is_process_known ? "" : "the session of ") + process + " has ended";
         case Cause::lease_late:
             return "the job on " + node + " was killed, because its lease was not extended in time" +
@@ -111,9 +112,13 @@ std::string cause(const Change& change, const Circumstances& circumstances) {
 
 bool is_within_a_term(const Change& change) { return change.term != Term{} && change.term == change.previous_term; }
 
+std::string gap_text(const Change& change) {
+    return (is_gap_a_bound(change.cause) ? "up to " : "") + text(*change.gap);
+}
+
 std::string opening(const Change& change, const std::string& self) {
     if (change.leader.empty()) {
-        return self + (change.gap ? " has known no leader for " + text(*change.gap) : " knows no leader");
+        return self + (change.gap ? " has known no leader for " + gap_text(change) : " knows no leader");
     }
     if (change.previous.empty()) return change.leader + " leads";
     if (is_within_a_term(change)) {
@@ -130,7 +135,7 @@ std::string opening(const Change& change, const std::string& self) {
 std::string sentence(const Change& change, const Circumstances& circumstances) {
     std::string said = opening(change, circumstances.self);
     if (change.gap && !change.leader.empty() && !is_within_a_term(change))
-        said += " after " + text(*change.gap) + (is_planned(change.cause) ? "" : " without a leader");
+        said += " after " + gap_text(change) + (is_planned(change.cause) ? "" : " without a leader");
     if (change.process_gap && !is_planned(change.cause)) {
         said += ", " + text(*change.process_gap) + " after the old process was last heard";
     }
@@ -161,6 +166,11 @@ std::string failure_text(const std::string& host, session::Failure failure, std:
     std::string end = job + " ended with status " + std::to_string(exit_status);
     if (failure != Failure::early) return end;
     return end + ended_early + (exit_status == 0 ? "; a service must stay in the foreground" : "");
+}
+
+bool is_gap_a_bound(Cause cause) {
+    return cause == Cause::silent || cause == Cause::cut_off || cause == Cause::unheard ||
+           cause == Cause::no_majority || cause == Cause::clock;
 }
 
 bool is_planned(Cause cause) {

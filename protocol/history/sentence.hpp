@@ -47,11 +47,14 @@ inline constexpr const char* ended_early = " soon after its start, again and aga
 // "the job on a ended with status 1"
 [[nodiscard]] std::string failure_text(const std::string& host, session::Failure failure, std::uint8_t exit_status);
 
+// A gap begins at the last sign of the old leader. One that was only out of reach has led on for a part of it.
+[[nodiscard]] bool is_gap_a_bound(Cause cause);
+
 // Whether people or the configuration wanted the change: nothing is wrong then.
 [[nodiscard]] bool is_planned(Cause cause);
-// The same, and the work has stopped in time.
+// The same, and the work has stopped in time and in good order.
 [[nodiscard]] inline bool is_clean(const Change& change) {
-    return is_planned(change.cause) && change.killed_after == Duration{};
+    return is_planned(change.cause) && change.killed_after == Duration{} && !change.process_died;
 }
 
 }  // namespace bellwether::protocol

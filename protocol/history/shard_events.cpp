@@ -112,7 +112,7 @@ ShardEvent event_at(const ChangePlaces& places, const std::vector<Change>& chang
 // Each process of a set ends alike, as far as other hosts know at first.
 bool may_be_repeated(const Change& change) {
     return change.cause == Cause::job_failed ||
-           (change.cause == Cause::session_ended && change.shards != 0 && is_clean(change));
+           (change.cause == Cause::session_ended && change.shards != 0 && change.killed_after == Duration{});
 }
 
 // The newest of them stands for all.
@@ -150,13 +150,13 @@ std::vector<ShardEvent> events_of(const std::vector<Change>& changes) {
 
 std::vector<ShardEvent> with_repetitions_folded(const std::vector<ShardEvent>& events) {
     std::vector<std::vector<const ShardEvent*>> runs;
-    std::map<std::pair<std::string, Cause>, std::size_t> open;
+    std::map<std::tuple<std::string, Cause, bool>, std::size_t> open;
     for (const ShardEvent& event : events) {
         const Change& change = event.summary;
         std::size_t run = runs.size();
         if (may_be_repeated(change)) {
             const std::string work = change.shards == 0 ? change.election.str() : set_of(change);
-            std::size_t& last = open.try_emplace({work, change.cause}, run).first->second;
+            std::size_t& last = open.try_emplace({work, change.cause, change.process_died}, run).first->second;
             if (last < run && runs[last].back()->summary.unix_ms + longest_pause_in_repetition_ms < change.unix_ms)
                 last = run;
             run = last;

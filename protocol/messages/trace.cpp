@@ -205,6 +205,11 @@ std::string words_of_session(const NamedDecision& d) {
         case Rule::worker_joined:
             return d.peer_name + " is heard, " + text(d.have) + " of at most " + text(d.need) + " workers -> serve it";
         case Rule::worker_gone: return d.peer_name + (d.has_left ? " has left" : " is silent") + " -> forget it";
+        case Rule::worker_silent:
+            return d.peer_name + " has not been heard for " + text(d.span) + " -> give it no more work";
+        case Rule::worker_back: return d.peer_name + " is heard again -> count on it";
+        case Rule::run_failed:
+            return "the run with token " + text(d.token) + " on " + d.peer_name + " has failed -> report it";
         case Rule::worker_advised:
             return "free, and " + d.peer_name + " is the best of " + text(d.have) + " -> advise it to campaign";
         case Rule::campaign_advised:
@@ -271,7 +276,9 @@ std::string_view to_string(Rule rule) {
                                                              "worker_gone",       "worker_advised",
                                                              "campaign_advised",  "worker_stranded",
                                                              "shard_to_move",     "workers_keep_failing",
-                                                             "cannot_win",        "can_win_again"};
+                                                             "cannot_win",        "can_win_again",
+                                                             "worker_silent",     "worker_back",
+                                                             "run_failed"};
     return names.at(static_cast<std::size_t>(rule));
 }
 

@@ -81,8 +81,11 @@ enum class Rule : std::uint8_t {
     workers_keep_failing,  // new workers keep failing -> give shards first to those that are 20 s old
     cannot_win,  // the disk does not write, or no majority answers -> let no host wait for me
     can_win_again,  // the disk writes, and a majority answers -> show that I may lead
+    worker_silent,  // a has not been heard for 1 s -> give it no more work
+    worker_back,  // a is heard again -> count on it
+    run_failed,  // the run with token 4001 on a has failed -> report it
 };
-inline constexpr std::size_t rule_count = 66;
+inline constexpr std::size_t rule_count = 69;
 
 struct Decision {
     NodeId self{};
@@ -104,7 +107,7 @@ struct Decision {
     std::string worker{};  // The name of `peer`, if that is a worker.
     bool is_disk_slow{};  // A campaign or a rehearsal has ended before the own write.
     bool has_left{};  // A worker that is forgotten had said that it leaves.
-    std::optional<WorkEnd> failure{};  // Of the last run of a session that leaves.
+    std::optional<WorkEnd> failure{};  // Of the last run of a session that leaves, and of run_failed.
 };
 
 // "3 grants of 3, lease running for 294 ms -> lead term 4"

@@ -128,6 +128,7 @@ struct PeerStatus {
     bool is_unlisted{};  // The file of this node lacks it.
     bool serves_workers{};
     bool is_silent{};  // Its heartbeats are missing (2.9), though its lease may still run.
+    bool is_unreachable{};  // `hindrance` is that no connection comes about. Only the log of this node reads it.
 
     // By its last heartbeat, it hears that node.
     [[nodiscard]] bool acknowledges(NodeId node) const;

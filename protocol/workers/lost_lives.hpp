@@ -16,7 +16,8 @@ public:
     struct Lost {
         Incarnation life{};
         std::string name{};
-        Time at{};
+        Time at{};  // Its lease has ended then.
+        Time heard_at{};
     };
 
     void note(Lost lost) {

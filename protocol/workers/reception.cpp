@@ -78,6 +78,7 @@ std::set<ElectionName> Reception::hear(Time now, const WorkerHeartbeat& message,
     if (!is_short) life.metadata = message.metadata;
     if (!is_short) life.works = message.works;
     if (!is_short) life.stands = std::ranges::any_of(peer.last.elections, stands_in);
+    life.ends = message.ends;
     life.unix_s = message.unix_s;
     expect_by(life, now + silent_after(interval_of(life, params)));
     if (life.name.empty() || life.links != message.links) life.links_since = now;
@@ -148,13 +149,15 @@ void Reception::excuse_silence(Duration span) {
     }
 }
 
-std::set<ElectionName> Reception::note_silences(Time now) {
-    std::set<ElectionName> changed;
+Reception::Silences Reception::note_silences(Time now) {
+    Silences found;
     while (first_silence() <= now) {
-        set_silent(lives_.at(silences_.begin()->second), true, changed);
+        Life& life = lives_.at(silences_.begin()->second);
+        set_silent(life, true, found.elections);
+        found.lives.push_back(&life);
         silences_.erase(silences_.begin());
     }
-    return changed;
+    return found;
 }
 
 void Reception::set_silent(Life& life, bool is_silent, std::set<ElectionName>& changed) {
@@ -173,7 +176,7 @@ std::vector<Life> Reception::expire(Time now) {
         requeue(applications_of(life), {}, life.concerns);
         spreads.forget(life.peer.last.incarnation, life.peer.last.leaving ? never : life.peer.received_at);
         life.peer.last.leaving ? lost.note_stop(life.name, now)
-                               : lost.note({life.peer.last.incarnation, life.name, now});
+                               : lost.note({life.peer.last.incarnation, life.name, now, life.peer.received_at});
         gone.push_back(std::move(life));
     }
     return gone;

@@ -33,6 +33,7 @@ struct Life {
     Time links_since{};
     Time came{};
     std::vector<WorkReport> works{};
+    std::vector<WorkEnd> ends{};  // It repeats them for a while, and the log names each one once.
     std::uint64_t unix_s{};  // When its last heartbeat came; 0: it does not say.
     std::vector<std::vector<std::uint8_t>> metadata{};
     Route route{};
@@ -85,8 +86,12 @@ public:
     // 2.9, as `Liveness` has it for nodes.
     void note_closed(Time now, Incarnation life);
     void excuse_silence(Duration span);
-    // Marks the lives that have fallen silent by now, and returns the elections for which they wait.
-    [[nodiscard]] std::set<ElectionName> note_silences(Time now);
+    // Marks the lives that have fallen silent by now, and returns them with the elections for which they wait.
+    struct Silences {
+        std::vector<const Life*> lives;
+        std::set<ElectionName> elections;
+    };
+    [[nodiscard]] Silences note_silences(Time now);
 
     // 21.4: nothing else removes a life. Returns those whose promise has ended.
     [[nodiscard]] std::vector<Life> expire(Time now);

@@ -150,7 +150,7 @@ class Interruptions(harness.TestCase):
         for node in (a, b, c):
             stage.service.working(on=node)
             if node == b:
-                stage.why(b, "^b took over.*the process that led through a has ended", "indexer")
+                stage.why(b, "^b took over.*the process that led through a has died", "indexer")
             stage.stop_service(node, by=signal.SIGKILL)
         stage.start_service(a, b, c)
         yield

@@ -69,6 +69,27 @@ class DefaultLog(harness.TestCase):
         until_logs(a, "the worker w has connected", "jobs: w leads with token", "the worker w has shut down")
         self.check_words_and_order(a, worker)
 
+    def test_a_voter_warns_of_a_crash_on_a_worker_and_of_its_silence_within_the_lease(self):
+        a, = mesh = self.mesh("a", workers=1, lease=5)
+        worker = mesh.worker("w")
+        worker.start()
+        service = mesh.job().run_on(worker)
+        service.working()
+        service.runs["w"].kill()
+        until_logs(worker, "warn jobs: a process on w has left the election: it died")
+        until_logs(a, r"warn jobs: [^\n]*the process that led through w has died")
+        worker.kill()
+        until_logs(a, "warn a has lost the connection to the worker w", "warn the worker w has been silent for")
+        self.check_words_and_order(a, worker)
+
+    def test_all_voters_warn_of_an_exception_while_its_work_keeps_the_token(self):
+        a, b, _ = self.mesh(lease=30)
+        program = "import bellwether\nwith bellwether.lead('mail', forks=True): 1 / 0"
+        a.run(harness.PYTHON, "-Bc", program, env={"PYTHONPATH": str(ROOT / "client/python")}, status=1)
+        until_logs(a, r"warn mail: the work with token \d+ has failed on a: it ended with status 1")
+        until_logs(b, "warn work has failed on a, and rests until its last deadline: mail")
+        self.assertEqual(b.log().count("work has failed"), 1)
+
     def test_a_lack_of_state_is_a_warning_in_a_mesh_that_has_run(self):
         a = self.mesh(config="established = true", start=False)["a"]
         a.start()

@@ -16,10 +16,10 @@ void Inspector::describe(Canon& out, const Reception& reception, const Host& hos
     describe(out, list_age, host.self.node);
     out.add(lives.size());
     for (const auto& [id, life] : lives) {
-        // The name, the start and the route go with the life, and no process has metadata or is a shard. The times are
-        // for people, as `lost` is. The last two follow from the peer.
-        const auto& [peer, name, started, links, links_since, came, works, unix_s, metadata, route, concerns, stands,
-                     is_silent] = life;
+        // The name, the start and the route go with the life, and no process has metadata or is a shard. The times and
+        // the ends are for people, as `lost` is. The last two follow from the peer.
+        const auto& [peer, name, started, links, links_since, came, works, ends, unix_s, metadata, route, concerns,
+                     stands, is_silent] = life;
         describe(out, peer, host.self.node, false);
         describe_lists(out, peer, list_age, host.self);
         out.add(links);

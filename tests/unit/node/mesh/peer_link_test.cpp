@@ -149,6 +149,7 @@ TEST_F(PeerLinkInRealTime, SaysWhichPortIsClosedWhereTheOtherIsOpen) {
         return refusals.of("ports_unreachable") == 1;
     }));
     EXPECT_EQ(link.safety().hindrance, "cannot reach " + peer.vote.str() + " (votes): connection refused");
+    EXPECT_TRUE(link.safety().is_unreachable);
 }
 
 TEST_F(PeerLinkInRealTime, RefusesAnAnswerInAnothersName) {

@@ -83,10 +83,10 @@ TEST_F(HistoryOfWorkers, NeverTakesACrashForTheReasonThatTheSuccessorNames) {
     announce("web-3", {3001}, Reason::shutdown);  // Another voter has passed on the claim of web-2 until now.
     const std::vector<Change> all = changes();
     EXPECT_EQ(all.at(0).cause, Cause::silent);
-    EXPECT_EQ(
-        all.at(1).sentence,
-        "web-2 took over from web-1 after 1.3 s without a leader: the worker web-1 fell silent: it crashed, stood "
-        "still, or was cut off from the voters");
+    EXPECT_EQ(all.at(1).sentence,
+              "web-2 took over from web-1 after up to 1.3 s without a leader: the worker web-1 fell silent: it "
+              "crashed, stood "
+              "still, or was cut off from the voters");
 }
 
 TEST_F(HistoryOfWorkers, DoubtsTheirSilenceOnlyAfterALongPauseOfTheVoters) {

@@ -65,5 +65,13 @@ TEST(OnlyWhatWasWanted, IsPlanned) {
     EXPECT_FALSE(is_planned(Cause::ended));
 }
 
+TEST(TheSentence, TellsACrashFromACleanStop) {
+    Change change = from_alpha_to_bravo(Cause::session_ended);
+    EXPECT_TRUE(is_clean(change));
+    change.process_died = true;
+    EXPECT_FALSE(is_clean(change));
+    EXPECT_TRUE(sentence(change, {}).ends_with("the process that led through alpha has died without resigning"));
+}
+
 }  // namespace
 }  // namespace bellwether::protocol
