@@ -1,6 +1,7 @@
 """--url and BELLWETHER_URL: what they change, what they never change, and servers that are no daemon."""
 
 import json
+import re
 import socketserver
 import threading
 from contextlib import suppress
@@ -21,11 +22,11 @@ def serve(test, answer):
     """The URL of a server that sends the parts which `answer(path)` gives."""
     class Handler(socketserver.StreamRequestHandler):
         def handle(self):
-            path = self.rfile.readline().split()[1].decode()
+            _, path, version = self.rfile.readline().decode().split()
             while self.rfile.readline().strip():
                 pass
             with suppress(OSError):
-                for part in answer(path):
+                for part in answer(path) if version == "HTTP/1.1" else [b"HTTP/1.1 426 Upgrade Required\r\n\r\n"]:
                     self.wfile.write(part)
 
     server = socketserver.ThreadingTCPServer(("127.0.0.1", 0), Handler)
@@ -68,6 +69,50 @@ class TheVariable(harness.SteadyCase):
                          ("no scheduled jobs\n", f"bellwether: this is the answer of a at {url_of(a)}\n"))
 
 
+class BehindAProxy(harness.SteadyCase):
+    def proxy(self, node, change=lambda text: text):
+        """It sends chunks, and keeps the connection open. `self.asked` has the paths."""
+        self.asked, is_over = [], threading.Event()
+        self.addCleanup(is_over.set)
+
+        def answer(path):
+            self.asked.append(path)
+            reply = node.http(path)
+            body = change(reply.text).encode()
+            yield b"HTTP/1.1 %d -\r\nTransfer-Encoding: chunked\r\n\r\n" % reply.status
+            yield from (b"%x\r\n%s\r\n" % (len(part), part) for part in (body[:1], body[1:], b""))
+            is_over.wait()
+
+        return "--url", serve(self, answer)
+
+    def test_the_history_asks_only_for_the_runs_that_it_needs(self):
+        a, = self.mesh("a", http=True)
+        for job in range(24):
+            a.cli("run", "--election", f"job{job}", "--once-per", "1d", "--", "sh", "-c", f"exit {job % 2}",
+                  status=job % 2)
+        url = self.proxy(a)
+
+        def is_short_and_right(lines, *words):
+            self.asked.clear()
+            table = a.cli("history", *url, *words, status=None).out
+            return (table.startswith("a ran job23 for the slot") and self.asked == ["/mesh", "/history", "/runs/job23"]
+                    and table.count("run succeeded") == table.count("run failed") == lines // 2)
+
+        until(lambda: is_short_and_right(20), "the history has its last lines")
+        until(lambda: is_short_and_right(24, "--since", "1d"), "the history has all lines")
+
+    def test_no_text_of_a_server_moves_the_cursor(self):
+        a, = mesh = self.mesh("a", http=True, workers=1)
+        mesh.worker("w").start()
+        a.cli("run", "--election", "job", "--once-per", "1d", "--", "true")
+        a.cli("run", "--election", "lock", "--", "true")
+        texts = r'("(cluster|node|name|host|version|sentence|hindrance|slot_text|previous)":"(?!default|job|lock)[^"]+)'
+        url = self.proxy(a, lambda text: re.sub(texts, r"\1\\u001b[2J\\nforged", text))
+        for line in *READERS, "status --verbose", "why lock", "jobs job":
+            said = until(lambda: a.cli(*line.split(), *url, status=None).out, f"{line} has an answer")
+            self.assertNotRegex(said, "\x1b|\nforged", line)
+
+
 class Mistakes(harness.TestCase):
     def test_a_command_that_finds_no_daemon_says_that_it_ignores_the_variable(self):
         for url in f"http://127.0.0.1:{harness.free_port()}", "":
@@ -103,6 +148,8 @@ class Mistakes(harness.TestCase):
                              ([OK, b'{"status": {"cluster": "de'], "whole reply"),
                              ([OK, b"[" * 10**6], "whole reply"),
                              ([OK] + [b" " * 2**20] * 10**5, "more than 32 MiB"),
+                             ([b"HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n{}"], "before the end"),
+                             ([b"HTTP/1.1 200 OK\r\nContent-Length: many\r\n\r\n"], "wrong length"),
                              ([b"SSH-2.0\r\n"], "does not speak HTTP"),
                              ([], "without an answer"),
                              (refusal(503, "hangs", "two\nlines \x1b[2J"), r"lines \x1b[2J")):

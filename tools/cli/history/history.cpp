@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <variant>
 
 #include "node/config/values.hpp"
@@ -55,10 +56,18 @@ std::optional<protocol::ElectionName> chosen_election(const HistoryOptions& opti
     return options.of_one_election ? std::optional{options.election} : std::nullopt;
 }
 
-void print_for_people(const HistoryReply& reply, const HistoryOptions& options) {
-    std::vector<Json> changes = as_events(reply.changes);
+// Returns the lines of the table, and how many earlier ones are left out.
+std::pair<std::vector<Json>, std::size_t> lines_to_show(std::vector<Json> changes, const HistoryOptions& options) {
+    if (options.since) drop_older_than(*options.since, changes);
+    changes = as_events(changes);
     const std::size_t left_out = options.since || changes.size() <= usual_lines ? 0 : changes.size() - usual_lines;
     changes.erase(changes.begin(), changes.begin() + static_cast<std::ptrdiff_t>(left_out));
+    return {std::move(changes), left_out};
+}
+
+void print_for_people(const HistoryReply& reply, const Source& source, const HistoryOptions& options) {
+    const auto shown = [&](std::vector<Json> all) { return lines_to_show(std::move(all), options).first; };
+    const auto [changes, left_out] = lines_to_show(with_runs(reply.changes, source, shown), options);
     if (changes.empty()) {
         const bool are_all_older = options.since && !reply.elections.empty();
         return run::say(are_all_older ? "no change of leader in that time"
@@ -70,14 +79,13 @@ void print_for_people(const HistoryReply& reply, const HistoryOptions& options) 
 
 int show_history(const Source& source, const HistoryOptions& options) {
     HistoryReply reply = ask_history(source, chosen_election(options));
-    if (!options.json) reply.changes = with_runs(reply.changes, source);
-    if (options.since) drop_older_than(*options.since, reply.changes);
     if (options.json) {
+        if (options.since) drop_older_than(*options.since, reply.changes);
         for (const Json& change : reply.changes) {
             if (!print_value(json_line(change))) return exit_done;
         }
     } else {
-        print_for_people(reply, options);
+        print_for_people(reply, source, options);
     }
     if (const std::string silence = about_silence(reply); !silence.empty()) run::say(silence);
     return exit_done;

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstdint>
 
+#include "protocol/history/sentence.hpp"
 #include "protocol/history/shard_events.hpp"
 
 namespace bellwether::cli {
@@ -43,6 +44,8 @@ protocol::Change change_in(const Json& change) {
 }  // namespace
 
 std::string set_of_change(const Json& change) { return set_of(change_in(change)); }
+
+bool has_bound_as_gap(const Json& change) { return is_gap_a_bound(cause_named(text_of(change, "cause"))); }
 
 std::vector<Json> as_events(const std::vector<Json>& changes) {
     std::vector<protocol::Change> read;

@@ -15,4 +15,7 @@ namespace bellwether::cli {
 // orders".
 [[nodiscard]] std::vector<Json> as_events(const std::vector<Json>& changes);
 
+// The old leader may have led on for a part of the gap.
+[[nodiscard]] bool has_bound_as_gap(const Json& change);
+
 }  // namespace bellwether::cli

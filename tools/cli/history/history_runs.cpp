@@ -17,23 +17,26 @@ namespace {
 
 // A host may run several slots in one term.
 using RunsOfTerm = std::multimap<std::uint64_t, Json>;
+using RunsOfJobs = std::map<std::string, RunsOfTerm>;
 
-std::map<std::string, RunsOfTerm> runs_of_jobs_in(const std::vector<Json>& changes, const Source& source) {
-    std::set<std::string> names;
-    for (const Json& change : changes) names.insert(text_of(change, "election"));
-    std::map<std::string, RunsOfTerm> all;
-    const auto answer = read_status(source, answer_timeout);
-    const auto* reply = std::get_if<StatusReply>(&answer);
-    if (reply == nullptr) return all;
-    for (const protocol::JobStatus& job : reply->status.jobs) {
-        if (!names.contains(job.election.str())) continue;
-        const Json list = ask_runs(source, job.election, answer_timeout).value_or(Json::object());
-        for (const Json& run : list_of(list, "runs")) {
-            const protocol::Term term = protocol::term_of({number_of(run, "token")});
-            if (term != protocol::Term{}) all[job.election.str()].emplace(term.value, run);
-        }
+RunsOfTerm all_runs_of(const protocol::ElectionName& job, const Source& source) {
+    RunsOfTerm runs;
+    const Json list = ask_runs(source, job, answer_timeout).value_or(Json::object());
+    for (const Json& run : list_of(list, "runs")) {
+        const protocol::Term term = protocol::term_of({number_of(run, "token")});
+        if (term != protocol::Term{}) runs.emplace(term.value, run);
     }
-    return all;
+    return runs;
+}
+
+// The status has all that a row of the table shows of a last run, unless the run has a cause.
+RunsOfTerm last_run_of(const protocol::JobStatus& job, std::uint64_t last_term) {
+    const bool has_no_cause =
+        job.result == "succeeded" || (job.result == "failed" && !job.is_out_of_memory && !job.was_stuck);
+    if (!has_no_cause || protocol::term_of(job.token).value != last_term) return {};
+    RunsOfTerm runs;
+    runs.emplace(last_term, Json{{"token", job.token.value}, {"result", job.result}, {"exit_status", job.exit_status}});
+    return runs;
 }
 
 std::string sentence_of_run(const std::string& job, const Json& run) {
@@ -68,18 +71,16 @@ Json as_run(Json change, const Json& run, const std::vector<Json>& changes) {
     return change;
 }
 
-}  // namespace
-
 // Changes from before the oldest run that is kept stay as they are: the name may have been that of a service.
-std::vector<Json> with_runs(const std::vector<Json>& changes, const Source& source) {
-    const std::map<std::string, RunsOfTerm> jobs = runs_of_jobs_in(changes, source);
+std::vector<Json> with_known_runs(const std::vector<Json>& changes, const RunsOfJobs& jobs) {
     if (jobs.empty()) return changes;
     std::set<std::pair<std::string, std::uint64_t>> told;
     std::vector<Json> all;
     for (const Json& change : changes) {
         const auto job = jobs.find(text_of(change, "election"));
         const std::uint64_t term = number_of(change, "term");
-        if (job == jobs.end() || std::max(term, number_of(change, "previous_term")) < job->second.begin()->first) {
+        if (job == jobs.end() || job->second.empty() ||
+            std::max(term, number_of(change, "previous_term")) < job->second.begin()->first) {
             all.push_back(change);
             continue;
         }
@@ -89,6 +90,42 @@ std::vector<Json> with_runs(const std::vector<Json>& changes, const Source& sour
     }
     std::ranges::stable_sort(all, {}, [](const Json& change) { return number_of(change, "unix_ms"); });
     return all;
+}
+
+}  // namespace
+
+std::vector<Json> with_runs(const std::vector<Json>& changes, const Source& source, const ShownLines& shown) {
+    const auto answer = read_status(source, answer_timeout);
+    const auto* reply = std::get_if<StatusReply>(&answer);
+    if (reply == nullptr) return changes;
+    std::map<std::string, std::uint64_t> last_terms;
+    for (const Json& change : changes) {
+        std::uint64_t& last = last_terms[text_of(change, "election")];
+        last = std::max(last, number_of(change, "term"));
+    }
+    RunsOfJobs jobs;
+    std::map<std::string, protocol::ElectionName> unasked;
+    for (const protocol::JobStatus& job : reply->status.jobs) {
+        const std::string name = job.election.str();
+        if (!last_terms.contains(name)) continue;
+        // A later run of a term has no change of its own, so only the list of runs has its place in time.
+        const bool is_later_run = job.token > protocol::token_of(protocol::term_of(job.token), 1);
+        const bool can_wait = shown && !is_later_run;
+        jobs[name] = can_wait ? last_run_of(job, last_terms.at(name)) : all_runs_of(job.election, source);
+        if (can_wait) unasked.emplace(name, job.election);
+    }
+    // The runs of a job replace its changes, which may bring older lines into view.
+    for (;;) {
+        std::vector<Json> all = with_known_runs(changes, jobs);
+        const std::size_t before = unasked.size();
+        const std::vector<Json> lines = unasked.empty() ? std::vector<Json>{} : shown(all);
+        for (const Json& line : lines) {
+            if (is_run(line) && &line != &lines.back()) continue;
+            if (const auto job = unasked.extract(text_of(line, "election")))
+                jobs[job.key()] = all_runs_of(job.mapped(), source);
+        }
+        if (unasked.size() == before) return all;
+    }
 }
 
 bool is_run(const Json& change) { return change.contains("run"); }

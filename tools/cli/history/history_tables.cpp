@@ -5,9 +5,11 @@
 #include <set>
 #include <utility>
 
+#include "node/config/config_error.hpp"
 #include "node/os/clock.hpp"
 #include "protocol/base/slot.hpp"
 #include "protocol/base/wording.hpp"
+#include "tools/cli/history/history_events.hpp"
 #include "tools/cli/history/history_runs.hpp"
 #include "tools/cli/text/table.hpp"
 
@@ -27,8 +29,13 @@ std::string span(const Json& map, std::string_view key) {
     return protocol::text(protocol::Duration{std::chrono::microseconds{found->get<std::uint64_t>()}});
 }
 
-std::string how_long(const Json& change) {
+std::string gap_of(const Json& change) {
     const std::string gap = span(change, "gap_us");
+    return (!gap.empty() && has_bound_as_gap(change) ? "up to " : "") + gap;
+}
+
+std::string how_long(const Json& change) {
+    const std::string gap = gap_of(change);
     const std::string detection = span(change, "detection_us");
     const std::string vote = span(change, "vote_us");
     const std::string announce = span(change, "announce_us");
@@ -105,7 +112,7 @@ std::string history_table(const std::vector<Json>& changes, const Screen& screen
                                          term == 0 ? "-" : std::to_string(term),
                                          or_dash(text_of(change, "leader")),
                                          or_dash(text_of(change, "previous")),
-                                         or_dash(span(change, "gap_us")),
+                                         or_dash(gap_of(change)),
                                          {cause_of(change), colour_of(change)}});
         if (has_processes) row.insert(row.end() - 1, or_dash(span(change, "process_gap_us")));
         if (are_several) row.insert(row.begin() + 1, text_of(change, "election"));
@@ -121,7 +128,7 @@ std::string explanation(const Json& change, const Screen& screen) {
         facts += ", term " + std::to_string(number_of(change, "term")) + ", token " +
                  std::to_string(number_of(change, "token"));
     }
-    std::string text = sentence_of(change, screen) + "\n" + screen.show(facts) + "\n";
+    std::string text = sentence_of(change, screen) + "\n" + screen.show(node::printable(facts)) + "\n";
     if (const std::string spans = how_long(change); !spans.empty()) text += wrapped(spans, screen.width, 0) + "\n";
     if (const std::string unheard = span(change, "process_gap_us"); !unheard.empty()) {
         text += unheard + " since the old process was last heard\n";

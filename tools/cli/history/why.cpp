@@ -59,7 +59,7 @@ std::string why_none_follows(const Source& source, const protocol::ElectionName&
     const protocol::ElectionStatus* election = reply == nullptr ? nullptr : reply->status.find(name);
     if (election == nullptr || election->leader != protocol::nobody) return "";
     if (const protocol::PauseStatus* pause = reply->status.pause_of(*election))
-        return node::printable(protocol::jobs::pause_text(*pause));
+        return protocol::jobs::pause_text(*pause);
     if (reply->status.is_scheduled(*election)) {
         return name.str() + " is a scheduled job, and needs no leader between its runs: `bellwether status` shows " +
                "how the last one ended";
@@ -142,7 +142,7 @@ int explain(const Source& source, const WhyOptions& options) {
         (void)print_shown(explanation(*change, Screen::of_output()));
         const std::string obstacle =
             text_of(*change, "leader").empty() ? why_none_follows(source, options.election) : "";
-        if (!obstacle.empty()) (void)print_line(obstacle);
+        if (!obstacle.empty()) (void)print_line(node::printable(obstacle));
     }
     if (const std::string silence = about_silence(reply); !silence.empty()) run::say(silence);
     return exit_done;

@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "node/config/config_error.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/findings.hpp"
 #include "protocol/findings/mesh_forecast.hpp"
@@ -57,7 +58,7 @@ std::string as_text(const Status& status, const MeshForecast& forecast, const pr
                          protocol::amount(forecast.survivable_failures, involves_workers(status) ? "voter" : "host")
                    : " may not survive the next failure";
     const std::string sets = shard_table(status, screen);
-    return screen.show(status.cluster + sentence, survives ? Colour::good : Colour::bad) + "\n" +
+    return screen.show(node::printable(status.cluster + sentence), survives ? Colour::good : Colour::bad) + "\n" +
            finding_lines(faults, screen, /*all=*/false) + "\n" + (sets.empty() ? "" : sets + "\n") +
            forecast_table(status, forecast, screen);
 }

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "node/config/config_error.hpp"
 #include "protocol/base/wording.hpp"
 #include "tools/cli/status/shard_table.hpp"
 #include "tools/cli/text/table.hpp"
@@ -167,8 +168,8 @@ std::string counter_table(const Status& status, const Screen& screen, bool all) 
 }
 
 std::string details(const Status& status, const Screen& screen, bool all_counters) {
-    std::string text =
-        status.name + ": heartbeat " + protocol::text(status.heartbeat) + ", lease " + protocol::text(status.lease);
+    std::string text = node::printable(status.name) + ": heartbeat " + protocol::text(status.heartbeat) + ", lease " +
+                       protocol::text(status.lease);
     if (const auto& used = status.lease_use.used)
         text += ", at most " + protocol::text(*used) + " of it used in the last hour, apart from outages";
     text += '\n';

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "client/control.hpp"
+#include "node/config/config_error.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/local/local_codec.hpp"
 #include "tools/cli/exit_status.hpp"
@@ -110,7 +111,7 @@ std::string worker_table(const Json& workers, const Screen& screen) {
         const std::chrono::seconds age{number_of(worker, "age_ms") / 1000};
         for (const std::string& state : states) ++counts[state];
         const std::string silence = silence_of_worker(worker);
-        if (!silence.empty()) silences += screen.show("- " + silence) + "\n";
+        if (!silence.empty()) silences += screen.show("- " + node::printable(silence)) + "\n";
         if (!work.empty() && silence.empty()) ++counts["at work"];
         rows.push_back({text_of(worker, "name"), or_dash(text_of(worker, "address")),
                         or_dash(text_of(worker, "version")), age.count() == 0 ? "0 s" : protocol::text(age),
@@ -125,7 +126,7 @@ std::string worker_table(const Json& workers, const Screen& screen) {
     }
     const std::string sum =
         protocol::amount(workers.size(), "worker") + (parts.empty() ? "" : ": ") + comma_list(parts);
-    return table(rows, screen) + "\n" + screen.show(sum) + "\n" + silences;
+    return table(rows, screen) + "\n" + screen.show(node::printable(sum)) + "\n" + silences;
 }
 
 }  // namespace bellwether::cli
