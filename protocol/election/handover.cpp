@@ -35,6 +35,21 @@ Holding::IfLate if_late(const Host& host, const HandOver& handover, bool is_paus
     return is_wish ? Holding::IfLate::leads_on : Holding::IfLate::runs_out;
 }
 
+// 11.17. Whether a hand-over goes on though its heir is not able now. Nothing is lost by that while the work stops.
+// Hosts return from an outage one by one, so the heir gets some time beyond the silence of the majority.
+bool bears_silence(const Host& host, const Others& others, HandOver& handover, bool is_work_stopping) {
+    if (host.leaving) return false;
+    const bool may_return =
+        host.means_workers(handover.heir) || (host.is_linked(handover.heir) && host.is_silent(handover.heir));
+    if (host.is_quorum_silent() || (may_return && is_work_stopping)) {
+        handover.deadline = never;
+        return true;
+    }
+    if (!may_return || (handover.any_heir && others.best_heir(host, handover.tried) != nobody)) return false;
+    handover.deadline = std::min(handover.deadline, host.now + host.params().lease / 6);
+    return host.now < handover.deadline;
+}
+
 }  // namespace
 
 std::string Election::job_text() const {
@@ -134,6 +149,7 @@ void Election::prepare(HandOver& handover, NodeId heir) {
     decide({.rule = Rule::handover_prepare, .peer = heir, .reason = handover.reason});
     if (host_.is_worker() || host_.means_workers(heir)) {
         handover.phase = HandOver::Phase::expiring;  // 21.14: the links that the heir reports answer the question.
+        handover.deadline = never;
         host_.publish_within(host_.params().publish_patience());
         return;
     }
@@ -167,6 +183,7 @@ void Election::on_transfer(const Transfer& transfer) {
         return;
     }
     leader->handover->phase = HandOver::Phase::expiring;
+    leader->handover->deadline = never;
 }
 
 void Election::drive_handover(Leader& leader) {
@@ -188,8 +205,10 @@ void Election::drive_handover(Leader& leader) {
         return;
     }
     if (handover.heir != nobody && !others_.is_able(host_, handover.heir)) {
-        handover_failed(leader, Rule::handover_refused);
-        return;
+        const bool is_work_stopping = sessions_.holder() != nullptr && !works_on(*sessions_.holder(), leader);
+        if (!bears_silence(host_, others_, handover, is_work_stopping))
+            return handover_failed(leader, Rule::handover_refused);
+        if (!is_work_stopping) return;  // No work is stopped or let go for an heir that may be dead.
     }
     switch (holding().stop(handover.reason, if_late(host_, handover, is_paused(), runs_job()))) {
         case Holding::Stop::done: return depart(leader, handover.heir, handover.reason);

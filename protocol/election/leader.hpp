@@ -15,7 +15,7 @@ struct HandOver {
     NodeId heir{};
     Reason reason{};
     Phase phase = Phase::probing;
-    Time deadline{};  // The heir has to answer before it.
+    Time deadline{};  // The heir has to answer before it, or to be heard again after a silence.
     std::uint64_t request{};
     Duration hold{};
     std::vector<NodeId> tried{};  // All heirs asked in this hand-over, the present one included.

@@ -140,8 +140,8 @@ Time Election::deadline() const {
         if (!sleep_.is_lease_shared) consider(lease_until());  // The end of a link wakes all.
         consider(steady_from(*leader));
         if (leader->handover) {
-            consider(leader->handover->phase == HandOver::Phase::probing ? leader->handover->deadline
-                                                                         : leader->believed_until());
+            consider(leader->handover->deadline);
+            if (leader->handover->phase != HandOver::Phase::probing) consider(leader->believed_until());
         }
         consider(others_.end_of_waits(host_.now));
         consider(others_.workers_well_from(host_));

@@ -1,4 +1,4 @@
-// docs/internals/rules.md 2.9, 2.10 and 22.9: hosts that are silent while their lease runs.
+// docs/internals/rules.md 2.9, 2.10, 11.17 and 22.9: hosts that are silent while their lease runs.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -61,6 +61,21 @@ TEST_F(Silence, AClosedConnectionCountsAfterASecond) {
 TEST_F(Silence, AWorkerThatHasStoppedCleanlyIsNotMissed) {
     (void)mesh.shutdown(mesh.join("w").host);
     mesh.elapse_without(is_any_silent(), 5s);
+    EXPECT_EQ(mesh.decisions(Rule::worker_silent), 0U);
+}
+
+TEST_F(Silence, TheLogAndTheStatusDateTheSilenceOfAWorkerToItsBeginning) {
+    const Id worker = mesh.join("w").host;
+    mesh.elapse(1s);
+    mesh.isolate(worker);
+    mesh.elapse(2s);
+    EXPECT_EQ(mesh.decisions(Rule::worker_silent, 1), 1U);
+    mesh.heal();
+    mesh.elapse(2s);
+    EXPECT_EQ(mesh.decisions(Rule::worker_back, 1), 1U);
+    mesh.kill(worker);
+    mesh.elapse(23s);
+    EXPECT_GE(mesh.status(1).workers.last_lost_ago, 23s);
 }
 
 TEST_F(Silence, AWaitingWorkerOfAnOlderVersionHasHalfALeaseBetweenItsHeartbeats) {
@@ -138,7 +153,7 @@ TEST_F(Silence, ADrainThatHasFailedBySilenceSucceedsAsSoonAsTheSuccessorIsBack) 
     const std::uint64_t first = mesh.drain(3);
     mesh.elapse(900ms);
     mesh.isolate(2);
-    mesh.elapse(2s);
+    mesh.elapse(5500ms);
     ASSERT_FALSE(mesh.answer(first).value().done);
     mesh.heal();
     mesh.elapse(2s);
@@ -224,6 +239,80 @@ TEST_F(Silence, AWorkerGetsFreeWorkAsSoonAsItIsHeardAgain) {
     mesh.elapse(1s);
     mesh.heal();
     mesh.elapse_until(acts(standby.session), 1100ms);
+}
+
+// --- 11.17: a drain has begun, and its work needs 6 s to stop ---
+
+class SilenceInADrain : public Silence, public ::testing::WithParamInterface<bool> {
+protected:
+    SilenceInADrain() : owner{stand("owner", 3)} {}
+
+    Working stand(const std::string& name, Id voter) {
+        const ProcessOptions slow{.stops_after = 6s};
+        const Working one = GetParam() ? mesh.join(name, slow) : Working{voter, mesh.campaign(voter, slow)};
+        mesh.elapse(2s);
+        return one;
+    }
+
+    void begin() {
+        heir = stand("heir", 2);
+        drain = mesh.drain(owner.host);
+        mesh.elapse(500ms);
+    }
+
+    void expect_move_to(const Working& next, Duration within) {
+        mesh.elapse_until(acts(next.session), within);
+        mesh.elapse(1s);
+        EXPECT_TRUE(mesh.answer(drain).value().done);
+        EXPECT_EQ(mesh.decisions(Rule::session_granted, owner.host), 1U);
+    }
+
+    Working owner;
+    Working heir{};
+    std::uint64_t drain{};
+};
+
+INSTANTIATE_TEST_SUITE_P(On, SilenceInADrain, ::testing::Bool(),
+                         [](const auto& on) { return on.param ? "Workers" : "Voters"; });
+
+TEST_P(SilenceInADrain, OfTheHeirDoesNotCountWhileTheWorkStops) {
+    begin();
+    mesh.isolate(heir.host);
+    mesh.elapse(4s);
+    mesh.heal();
+    expect_move_to(heir, 2s);
+}
+
+TEST_P(SilenceInADrain, OfAllHostsIsAwaitedAlsoIfTheHeirReturnsLast) {
+    begin();
+    for (const Id host : mesh.nodes()) mesh.isolate(host);
+    mesh.elapse(10s);
+    mesh.heal();
+    mesh.isolate(heir.host);
+    mesh.elapse(1500ms);
+    mesh.heal();
+    expect_move_to(heir, 2s);
+}
+
+TEST_P(SilenceInADrain, OfTheHeirAloneLetsAnotherHostTakeOver) {
+    const Working other = stand("other", 1);
+    begin();
+    mesh.isolate(heir.host);
+    expect_move_to(other, 6s);
+}
+
+TEST_P(SilenceInADrain, OfTheOnlyHeirLetsTheWorkStartAgainWhereItWas) {
+    begin();
+    mesh.isolate(heir.host);
+    mesh.elapse(9s);
+    EXPECT_FALSE(mesh.answer(drain).value().done);
+    EXPECT_TRUE(mesh.acts(owner.session));
+}
+
+TEST_P(SilenceInADrain, OfTheMajorityIsAwaitedNoLongerThanTheLease) {
+    begin();
+    mesh.isolate(owner.host);
+    expect_move_to(heir, 20s);
 }
 
 // --- 22.9 ---
