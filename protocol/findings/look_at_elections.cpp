@@ -7,6 +7,7 @@
 #include "protocol/base/operand.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/looks.hpp"
+#include "protocol/findings/losses.hpp"
 #include "protocol/findings/mesh_forecast.hpp"
 #include "protocol/status/sets.hpp"
 #include "protocol/status/silence.hpp"
@@ -250,6 +251,12 @@ void look_at_successors(Findings& found, const Status& status) {
         if (const auto names = hindered_workers(status, *status.find(elections.front())); !names.empty())
             found.back().remedy = "remove the obstacle of " + joined(names);
         if (is_on_worker) found.back().severity = Severity::info;  // A group may have scaled down to one.
+        // A process that ends its run after each batch is no candidate for a moment.
+        const auto has_just_moved = [&](const ElectionName& name) {
+            const ElectionStatus& election = *status.find(name);
+            return election.reason == Reason::session_ended && election.unchanged_for.value_or(brief_gap) < brief_gap;
+        };
+        if (std::ranges::all_of(elections, has_just_moved)) found.back().severity = Severity::info;
     }
 }
 

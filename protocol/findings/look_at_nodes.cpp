@@ -169,8 +169,12 @@ void look_at_peer(Findings& found, const Status& status, const PeerStatus& peer)
     }
     if (peer.leaving) return found.push_back(leaving_peer(peer));
     if (!peer.hindrance.empty()) {
+        // A daemon that was killed counts as heard for one more lease.
+        const bool may_be_down = (peer.is_silent || !peer.link_up) && remedy_for_running(status, peer).empty();
         add_to(found, {"connection_fails", "a connection fails to " + peer.name + ": " + peer.hindrance,
-                       "check the addresses and the key of " + peer.name + ", and the firewall for both of its ports"});
+                       may_be_down ? remedy_for_silent(status, peer, /*runs=*/false)
+                                   : "check the addresses and the key of " + peer.name +
+                                         ", and the firewall for both of its ports"});
         found.back() = std::move(found.back()).about_voter(peer.name, text(peer.link_fault));
     }
     if (!peer.namesakes.empty()) found.push_back(cloned_node(peer.name, peer.namesakes));

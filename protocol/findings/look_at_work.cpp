@@ -124,8 +124,7 @@ Finding finding_of(const Status& status, const Loss& loss) {
             return {"job_died", "the job of " + which + " died " + how,
                     "the log of that process, or of the kernel, says why"};
         case LossKind::grace_too_short:
-            return {"grace_too_short", "the job of " + which + " overran its grace at a planned step " + how,
-                    remedy_for_kill};
+            return {"grace_too_short", "the job of " + which + " overran its grace " + how, remedy_for_kill};
         case LossKind::lease_lost:
             if (!loss.by_stops) return {"lease_lost", "the leader of " + which + " lost its lease " + how, steadier};
             return {"lease_lost", "the leader of " + which + " was left without a majority " + how,
@@ -149,8 +148,8 @@ Finding lost_workers(const Status& status, const Loss& loss) {
     const std::string who = loss.hosts.size() == 1 ? "the worker " + loss.hosts.front() + " fell silent " + ago
                                                    : text(loss.hosts.size()) + " workers fell silent, the last one " +
                                                          ago + ": " + joined(loss.hosts);
-    return Finding{"worker_lost", who + "; that interrupted " + status.label_of(names) + " for " + text(loss.gap)}.of(
-        loss.elections);
+    return Finding{"worker_lost", who + "; that interrupted " + status.label_of(names) + " for up to " + text(loss.gap)}
+        .of(loss.elections);
 }
 
 // The finding on the last run of a scheduled job ends with its next success, and not minutes later. Of a worker that

@@ -214,9 +214,10 @@ Hindrance Jobs::delay(const Call& call) const {
         return {"not_leading", "the check of the job " + words(call.condition)};
     if (own_.is_unfit) return {"not_leading", "the host does not pass its check, so it starts no job"};
     if (own_.is_drained) return {"not_leading", "the host is drained, so it starts no job"};
-    return {"not_leading",
-            "no host has claimed the slot, and this call does not lead: its priority may be 0, or another process or a "
-            "host of higher priority goes first"};
+    const std::string why = call.priority == Priority{}
+                                ? "its priority is 0"
+                                : "`bellwether status` names what is wrong with the mesh, or who leads instead";
+    return {"not_leading", "no host has claimed the slot, and this call does not lead: " + why};
 }
 
 // 19.3. `hindrance` has found no other claim in the replies. A lease that is not being extended would waste the slot.

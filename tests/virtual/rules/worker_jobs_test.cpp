@@ -134,6 +134,18 @@ TEST(JobsOnWorkers, ASuccessOnAWorkerEndsTheFindingOfAnOverdueJob) {
     EXPECT_THAT(mesh.warnings(1), IsEmpty());
 }
 
+TEST(JobsOnWorkers, ACallThatDoesNotLeadIsToldOfItsPriorityOnlyIfThatIsTheCause) {
+    CallingWorkers mesh;
+    const Id web = mesh.worker("web");
+    const Process& first = mesh.call(web, {.per = 1s});
+    ASSERT_EQ(mesh.end_of(first), "ran");
+    mesh.elapse_until(acts(mesh.campaign(web, {.election = first.election.str()})));
+    mesh.elapse(2s);
+    const Process& call = mesh.call(web, {.per = 1s});
+    EXPECT_EQ(mesh.end_of(call), "not_leading");
+    EXPECT_THAT(call.text, ::testing::Not(HasSubstr("priority")));
+}
+
 TEST(JobsOnWorkers, NoHandOverInterruptsARunAndADrainedWorkerBeginsNone) {
     CallingWorkers mesh;
     const Id web = mesh.worker("web");

@@ -13,6 +13,16 @@ TEST(LookingAtElections, FindsOneThatASingleNodeMayLead) {
     EXPECT_EQ(codes_found(status), "warning no_successor");
 }
 
+TEST(LookingAtElections, GivesAProcessThatHasEndedItsRunAMomentToStandAgain) {
+    Status status = seen_mesh();
+    status.elections[0].candidates = {{1}};
+    status.elections[0].reason = Reason::session_ended;
+    status.elections[0].unchanged_for = 1s;
+    EXPECT_EQ(codes_found(status), "info no_successor");
+    status.elections[0].unchanged_for = 4s;
+    EXPECT_EQ(codes_found(status), "warning no_successor");
+}
+
 TEST(LookingAtElections, AdvisesToWaitWhileTheVotersOfAMajorityAreOnlyStarting) {
     Status status = seen_mesh();
     status.votes = false;

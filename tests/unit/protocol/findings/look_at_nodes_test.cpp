@@ -51,5 +51,15 @@ TEST(LookingAtNodes, NamesTheModeIfAHandshakeFailsForNoKnownReason) {
                 ::testing::ContainsRegex("^see that the daemon of charlie runs.*If it does.*security.mode"));
 }
 
+TEST(LookingAtNodes, DoesNotBlameTheKeyOfAVoterThatHasJustBeenKilled) {
+    Status status = seen_mesh();
+    status.peers[1].link_up = false;
+    status.peers[1].hindrance = "cannot reach it: connection refused";
+    const Findings found = findings(status);
+    const auto finding = std::ranges::find(found, "connection_fails", &Finding::code);
+    ASSERT_NE(finding, found.end());
+    EXPECT_THAT(finding->remedy, ::testing::StartsWith("start the daemon of charlie"));
+}
+
 }  // namespace
 }  // namespace bellwether::protocol

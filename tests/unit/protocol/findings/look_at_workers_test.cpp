@@ -78,7 +78,7 @@ TEST(FindingsOfWorkers, AreOneNoteForAllThatVanishWhileOthersTakeOver) {
     const Status status = after_losses_of({"w1", "w2", "w3", "w4"}, 1s);
     EXPECT_EQ(codes_found(status), "info worker_lost");
     EXPECT_EQ(findings(status).front().sentence,
-              "4 workers fell silent, the last one 3 s ago: w1, w2 and 2 more; that interrupted indexer for 1 s");
+              "4 workers fell silent, the last one 3 s ago: w1, w2 and 2 more; that interrupted indexer for up to 1 s");
 }
 
 TEST(FindingsOfWorkers, AreOneWarningIfManyLoseTheirShardsAlike) {
