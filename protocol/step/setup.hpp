@@ -11,6 +11,8 @@
 
 namespace bellwether::protocol {
 
+inline constexpr Duration usual_trial = 10s;  // Work that has run for so long has lasted (25.1).
+
 struct Member {
     NodeId id{};
     std::string name{};
@@ -43,7 +45,7 @@ struct Setup {
     // Not 0: this node is a worker, and `self` is `worker_id`. Its life has no order, so its announcements and its
     // status carry this incarnation, which rises from start to start.
     Incarnation worker_start{};
-    Duration trial = 10s;  // Work that has run for so long has lasted (25.1). Only simulations change it.
+    Duration trial = usual_trial;  // Only simulations change it.
 
     [[nodiscard]] bool is_worker() const { return worker_start != Incarnation{}; }
     [[nodiscard]] const Member& member(NodeId id) const;  // Must exist.

@@ -15,8 +15,10 @@ public:
     // Runs that were under way together, like the shards of one process, count as one.
     void add(Time now, Time granted_at, Duration ran) {
         if (is_forgotten(now)) interrupt();
-        if (granted_at >= last_) ++early_in_a_row_;
-        if (ran >= minute_) interrupt();
+        if (granted_at >= counted_at_ || ran >= minute_) {
+            early_in_a_row_ = ran < minute_ ? early_in_a_row_ + 1 : 0;
+            counted_at_ = now;
+        }
         if (now > last_ + 2 * minute_) first_ = now;
         last_ = now;
     }
@@ -32,6 +34,7 @@ public:
 private:
     Duration minute_;
     std::size_t early_in_a_row_ = 0;
+    Time counted_at_ = long_ago;  // Not `last_`: if shards end in turn, each was under way at the last end.
     Time first_ = long_ago;
     Time last_ = long_ago;
 };

@@ -92,7 +92,9 @@ WorkEnd OwnWork::hear_unasked_stop(Time now, Seat& seat, WorkEnd end) {
 bool OwnWork::count_unasked_end(Time now, const Seat& seat) {
     if (!seat.run.is_open || now < seat.run.spared_until) return false;
     Work& work = works_.at(seat.work);
-    const Duration ran = work.record.age_of(now, seat.shard);
+    // The slow start of a run that has lasted counts, too, so that an operator's restarts do not look early.
+    const Duration tried = work.record.age_of(now, seat.shard);
+    const Duration ran = tried < trial_ ? tried : now - seat.run.granted_at;
     work.failures.add(now, seat.run.granted_at, ran);
     work.last_counted = seat.run.token;
     work.unasked_ends.add(now, seat.run.granted_at, ran);
@@ -105,7 +107,9 @@ void OwnWork::hear_end(Time now, Seat& seat, const WorkEnd& end) {
     if (!seat.run.end) seat.run.end = end;
     const bool is_spared = now < seat.run.spared_until;
     if (!seat.run.is_open || (end.died && is_spared)) return;
-    judge(now, seat, end);
+    // A package gives no status when a service returns. One of 0.6.0 or older may give none after an error either.
+    const bool has_returned = end == WorkEnd{} && seat.is_of_package && !seat.tells_late && seat.shards == 0;
+    judge(now, seat, has_returned && !is_spared ? WorkEnd{.exit_status = 0} : end);
     if (is_failure(ending_of(end)) || end.late || is_spared) return;
     work.failures.interrupt();
     work.unasked_ends.interrupt();
@@ -123,7 +127,10 @@ void OwnWork::see(Time now, Duration lease, Decision& decision) {
     switch (decision.rule) {
         case Rule::session_revoked: run.spared_until = never; return;
         case Rule::session_killed: run.spared_until = std::max(run.spared_until, now + lease); return;
-        case Rule::session_silent: return judge(now, seat, {.froze = true});
+        case Rule::session_silent:
+            if (!run.is_open) return;
+            resting_.insert(decision.session);
+            return hear_end(now, seat, {.froze = true});
         case Rule::session_granted:
             works_.at(seat.work).record.begin(now, seat.shard, seat.tells_late ? lease : Duration{},
                                               seat.reports_start);
@@ -142,16 +149,17 @@ void OwnWork::see(Time now, Duration lease, Decision& decision) {
     resting_.erase(decision.session);
 }
 
-// The first end of a run counts. Only the function of a package may return when it has nothing more to do.
+// The first end of a run counts. Only the function of a package may return before its trial is over.
 void OwnWork::judge(Time now, Seat& seat, const WorkEnd& end) {
     if (!std::exchange(seat.run.is_open, false)) return;
     Work& work = works_.at(seat.work);
+    const Duration ran = work.record.age_of(now, seat.shard);
     Ending ending = ending_of(end);
     if (is_failure(ending)) {
         work.last_failure = end;
         work.last_counted = seat.run.token;
-        work.failures.add(now, seat.run.granted_at, work.record.age_of(now, seat.shard));
-    } else if (ending != Ending::succeeded || !seat.is_of_package) {
+        work.failures.add(now, seat.run.granted_at, ran);
+    } else if (ending != Ending::succeeded || (!seat.is_of_package && ran < trial_)) {
         ending = now < seat.run.spared_until ? Ending::interrupted : Ending::given_up;
     }
     work.record.end(now, seat.shard, ending);

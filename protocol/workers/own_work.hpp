@@ -91,7 +91,7 @@ private:
     Duration trial_;
     std::map<ElectionName, Work> works_;
     std::map<SessionId, Seat> seats_;
-    std::set<SessionId> resting_;  // They have reported a failure, and keep their tokens.
+    std::set<SessionId> resting_;  // They have frozen or reported a failure, and keep their tokens.
     PastOutages outages_;
 };
 

@@ -267,8 +267,10 @@ void Attempt::finish_with(const Command::End& end) {
     } else {
         outcome.kind = Outcome::Kind::ended;
         outcome.wait_status = end.kind == Kind::stuck ? W_EXITCODE(exit_stuck, 0) : end.wait_status;
-        const int status = as_a_shell_says(outcome.wait_status);
-        seat_.leave_after(status, command_.failure_of(status), end.was_told);
+        const auto status = static_cast<std::uint8_t>(as_a_shell_says(outcome.wait_status));
+        const protocol::session::Failure failure = command_.failure_of(status);
+        outcome.ending = protocol::ending_of({.exit_status = status, .failure = failure});
+        seat_.leave_after(status, failure, end.was_told);
     }
     finish(std::move(outcome));
 }

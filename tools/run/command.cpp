@@ -108,7 +108,7 @@ void Command::take(const Report& report) {
     switch (report.kind) {
         case Report::Kind::ready: pid_ = static_cast<pid_t>(report.value); return;
         case Report::Kind::stopped: return on_stopped(report);
-        case Report::Kind::alive: has_shown_life_ = true; return;
+        case Report::Kind::alive: first_sign_ = std::min(first_sign_, client::now()); return;
         case Report::Kind::never_started:
         case Report::Kind::never_fed:
         case Report::Kind::stuck: return on_silent(report);
@@ -239,17 +239,25 @@ void Command::finish(End end) {
     end_ = end;
 }
 
-protocol::session::Failure Command::failure_of(int exit_status) const {
+protocol::session::Failure Command::failure_of(std::uint8_t exit_status) const {
     using protocol::session::Failure;
     if (is_stuck_) return Failure::stuck;
     if (exit_status == 128 + SIGKILL && around_.memory_kills.claim(*pid_, memory_kills_)) {
         say("the kernel has killed the command, as memory had run out");
         return Failure::out_of_memory;
     }
-    const bool is_like_stop = exit_status == 128 + SIGTERM || exit_status == 128 + SIGINT;
-    if (is_like_stop && !end_->was_told && around_.terminations.is_repeated(client::now(), age()))
-        return Failure::early;
-    return exit_status == 0 && age() < plan_.too_short ? Failure::early : Failure::none;
+    if (end_->was_told) return Failure::none;
+    const Time now = client::now();
+    const Duration tried = plan_.campaign.reports_start ? now - std::min(now, first_sign_) : age();
+    const bool has_lasted = tried >= protocol::usual_trial;
+    const bool is_too_short = exit_status == 0 && plan_.campaign.is_service && !has_lasted;
+    // A person may have caused one such end. If it repeats itself, the program or a wrapper is at fault.
+    if (is_too_short || protocol::is_clean_stop({.exit_status = exit_status})) {
+        around_.early_ends.add(now, *began_, has_lasted ? age() : tried);
+        return around_.early_ends.repeats(now) ? Failure::early : Failure::none;
+    }
+    if (exit_status == 0 || tried >= BackOff::steady) around_.early_ends.interrupt();
+    return Failure::none;
 }
 
 }  // namespace bellwether::run

@@ -81,12 +81,12 @@ public:
     void watch_the_time();
 
     [[nodiscard]] bool has_started() const { return began_.has_value(); }
-    [[nodiscard]] bool has_shown_life() const { return has_shown_life_; }
+    [[nodiscard]] bool has_shown_life() const { return first_sign_ != protocol::never; }
     [[nodiscard]] protocol::Duration age() const;  // Since its start.
     // It was killed with its guardian, its lease is over, and the kernel has not ended all its processes yet.
     [[nodiscard]] bool lingers() const { return lingers_; }
     [[nodiscard]] const std::optional<End>& end() const { return end_; }
-    [[nodiscard]] protocol::session::Failure failure_of(int exit_status) const;
+    [[nodiscard]] protocol::session::Failure failure_of(std::uint8_t exit_status) const;
 
 private:
     void take(const Report& report);
@@ -109,7 +109,7 @@ private:
     std::optional<protocol::Time> began_;
     std::uint64_t memory_kills_{};  // Until then.
     std::set<int> passed_on_;
-    bool has_shown_life_{};
+    protocol::Time first_sign_ = protocol::never;  // Of life.
     bool is_stopping_{};
     bool is_stuck_{};
     protocol::Time complain_at_ = protocol::never;  // That it has not ended.

@@ -7,6 +7,7 @@
 
 #include "protocol/base/time.hpp"
 #include "protocol/messages/session_messages.hpp"
+#include "protocol/step/ending.hpp"
 
 namespace bellwether::run {
 
@@ -25,7 +26,6 @@ struct Plan {
     bool is_quiet{};  // Only failures are printed.
     protocol::Time lead_before{protocol::never};  // If this host does not lead by then, give up.
     bool yields{};  // Give up as soon as another host leads.
-    protocol::Duration too_short{};  // A run that ends by itself within this time has failed.
     // The command is killed so much earlier, because many others of this process may have to be killed with it.
     protocol::Duration time_for_the_others{};
 
@@ -53,6 +53,7 @@ struct Outcome {
     // The signal was typed on the terminal while the command had it, so only the command received it.
     bool was_typed{};
     protocol::Duration ran{};  // How long the command ran.
+    protocol::Ending ending = protocol::Ending::interrupted;  // The verdict on a command that has `ended`.
     std::string text{};
 };
 

@@ -6,12 +6,13 @@
 #include <zmq.hpp>
 
 #include "client/session_bundle.hpp"
+#include "protocol/workers/failure_series.hpp"
+#include "tools/run/back_off.hpp"
 #include "tools/run/check_process.hpp"
 #include "tools/run/memory_kills.hpp"
 #include "tools/run/reaper.hpp"
 #include "tools/run/signals.hpp"
 #include "tools/run/terminal.hpp"
-#include "tools/run/terminations.hpp"
 #include "tools/run/voice.hpp"
 
 namespace bellwether::run {
@@ -25,7 +26,8 @@ struct Surroundings {
     Voice voice;
     Terminal terminal;
     MemoryKills memory_kills;
-    Terminations terminations;
+    // All shards share it, because a host on trial gets another shard each time.
+    protocol::FailureSeries early_ends{BackOff::steady};
     zmq::context_t context;
     client::SessionBundle bundle;  // Of the seats of shards.
 };

@@ -58,6 +58,11 @@ protected:
         return next;
     }
 
+    // As a program that leaves its block after each second of work.
+    void return_from_batches(int count) {
+        for (int batch = 0; batch < count; ++batch) mesh.resign(lead_on(best));
+    }
+
     void use_shard() {
         program.election = "orders-0";
         program.shards = 1;
@@ -98,12 +103,70 @@ TEST_P(EndsOfRuns, AReportedErrorShowsAtOnceOnOtherHostsAndCountsOnce) {
     mesh.elapse(1s);
     EXPECT_EQ(why_unready(best), "default fails here: its last run ended with status 7");
     EXPECT_TRUE(finds_failure(best) && finds_failure(1));
+    EXPECT_EQ(mesh.decisions(Rule::run_failed, best), 1U);
     wait_on(best);
     mesh.kill_process(failed);
     mesh.elapse_without(acts(standby), 1s);
     EXPECT_EQ(mesh.status(best).work.at(0).failures, 1U);
     EXPECT_TRUE(mesh.status(best).report.troubles.empty());
     EXPECT_EQ(history.newest().exit_status, 7);
+}
+
+TEST_P(EndsOfRuns, AFrozenProcessShowsAtOnceAndKeepsItsToken) {
+    const SessionId frozen = lead_on(best);
+    const SessionId standby = wait_on(second);
+    mesh.hush(frozen);
+    mesh.elapse_until({"it is given up", [](const Cluster& all) { return all.decisions(Rule::session_silent) > 0; }},
+                      1min);
+    mesh.elapse_without(acts(standby), 2s);
+    EXPECT_TRUE(finds_failure(best) && finds_failure(1));
+    EXPECT_EQ(mesh.decisions(Rule::run_failed, 1), GetParam() ? 1U : 0U);
+    mesh.elapse(lease);
+    EXPECT_TRUE(mesh.acts(standby));
+    EXPECT_EQ(history.newest().cause, Cause::session_silent);
+    EXPECT_TRUE(mesh.status(best).report.troubles.empty());
+}
+
+TEST_P(EndsOfRuns, GoodBatchesInARowCountTogetherAndAFewClearNothing) {
+    for (int round = 0; round < 4; ++round) {
+        end(lead_on(best), 1);
+        return_from_batches(2);
+        EXPECT_EQ(standing(best), Standing::fails);
+    }
+    return_from_batches(10);
+    EXPECT_EQ(standing(best), Standing::works);
+}
+
+TEST_P(EndsOfRuns, TheBatchesOfAPackageThatMayHideItsErrorsDoNotCount) {
+    program.reports_end = false;
+    return_from_batches(16);
+    EXPECT_EQ(standing(best), Standing::untried);
+}
+
+TEST_P(EndsOfRuns, CommandsThatSucceedCountTogetherOnlyIfEachHasOutlastedATrial) {
+    program = {.is_service = true};
+    const auto run_for = [&](Duration span, std::uint8_t status) {
+        const SessionId session = lead_on(best);
+        mesh.elapse(span - 1s);
+        end(session, status);
+    };
+    run_for(9s, 1);
+    for (int round = 0; round < 3; ++round) run_for(9s, 0);
+    EXPECT_EQ(standing(best), Standing::fails);
+    for (int round = 0; round < 3; ++round) run_for(11s, 0);
+    EXPECT_EQ(standing(best), Standing::works) << "though no run took twice as long as the failed one";
+}
+
+TEST_P(EndsOfRuns, ASlowStartDoesNotMakeRestartsEarly) {
+    program.reports_start = true;
+    for (int round = 0; round < 2; ++round) {
+        const SessionId session = lead_on(best);
+        mesh.elapse(30s);
+        mesh.report(session, SessionAlive{.has_started = true});
+        mesh.elapse(30s);
+        mesh.hang_up(session);
+    }
+    EXPECT_EQ(standing(best), Standing::works);
 }
 
 TEST_P(EndsOfRuns, ADeathAfterAReportedStopIsNoFailure) {

@@ -32,5 +32,10 @@ TEST_F(AFailureSeries, CountsTheShardsOfOneProcessAsOne) {
     EXPECT_FALSE(series.repeats(now + 1s));
 }
 
+TEST_F(AFailureSeries, CountsShardsThatEndInTurn) {
+    for (const Duration end : {4s, 6s, 8s}) series.add(now + end, now + end - 4s, 4s);
+    EXPECT_TRUE(series.repeats(now + 8s));
+}
+
 }  // namespace
 }  // namespace bellwether::protocol

@@ -25,7 +25,7 @@ TEST(BackingOff, BeginsAgainAfterAMinuteOfRunning) {
 
 TEST(BackingOff, DoesNotCountALostLeadership) {
     BackOff back_off;
-    for (int i = 0; i < 10; ++i) EXPECT_EQ(back_off.after(1s, BackOff::End::lost_leadership), 100ms);
+    for (int i = 0; i < 10; ++i) EXPECT_EQ(back_off.after(1s, protocol::Ending::interrupted), 100ms);
     EXPECT_FALSE(back_off.keeps_failing());
     EXPECT_EQ(back_off.after(1s), 100ms);
 }
@@ -38,6 +38,20 @@ TEST(BackingOff, TakesTwoFailuresWithinTenMinutesOfRunningForABrokenHost) {
     EXPECT_TRUE(back_off.keeps_failing());
     (void)back_off.after(10min);
     EXPECT_FALSE(back_off.keeps_failing());
+}
+
+TEST(BackingOff, StartsACommandAtOnceThatHasLastedAndSucceeded) {
+    BackOff back_off;
+    (void)back_off.after(9s, protocol::Ending::succeeded);
+    EXPECT_EQ(back_off.after(9s, protocol::Ending::succeeded), 200ms);
+    EXPECT_EQ(back_off.after(10s, protocol::Ending::succeeded), 100ms);
+}
+
+TEST(BackingOff, PausesLongerAfterCleanStopsButCountsNoFailure) {
+    BackOff back_off;
+    (void)back_off.after(63s, protocol::Ending::given_up);
+    EXPECT_EQ(back_off.after(2s, protocol::Ending::given_up), 200ms);
+    EXPECT_FALSE(back_off.has_failed());
 }
 
 }  // namespace
