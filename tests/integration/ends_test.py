@@ -1,4 +1,4 @@
-"""Each way to lead meets each end of a run: the table of docs/ends.md. The folder ends/ has its parts.
+"""Each way to lead meets each end of a run: the tables of docs/ends.md. The folder ends/ has their parts.
 
 The cells of a class run side by side. BELLWETHER_CELLS chooses some by a regular expression, such as `Go_kill`.
 BELLWETHER_ROUND, from 0 to 7, gives each way and end another kind, host and timing.
@@ -10,13 +10,13 @@ import re
 import traceback
 from collections import defaultdict
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing
+from contextlib import ExitStack, closing
 
 import harness
-from integration.ends import stories, table
+from integration.ends import healthy, stories, table
 from integration.ends.shared_mesh import SharedMesh
 from integration.ends.ways import Programs
-from integration.ends.work import Work
+from integration.ends.work import Work, until
 
 RELEASE = "a1c7d34f"  # 0.6.0, the last one in which a package could not report an end and keep its token.
 AT_ONCE = 20  # More cells overload two processors. All that share a drain must fit.
@@ -33,7 +33,7 @@ class Table(harness.TestCase):
 
     def test_the_manual_shows_it(self):
         shown = re.findall(r"(?m)^\|.*", (harness.ROOT / "docs/ends.md").read_text())
-        self.assertEqual("\n".join(shown), table.as_markdown())
+        self.assertEqual("\n".join(shown), table.as_markdown() + "\n" + healthy.as_markdown())
 
 
 def play(work):
@@ -47,12 +47,17 @@ def play(work):
 
 
 class _Cells(harness.TestCase):
-    def play_all(self, cells, *, clients=None, daemons=None):
+    def grouped(self, cells):
+        """Those of one group share a mesh."""
         groups = defaultdict(list)
         for cell in dict.fromkeys(cells):
             if re.search(os.environ.get("BELLWETHER_CELLS", ""), cell.name):
                 groups[cell.hosts, cell.timing, cell.end.story is stories.drain].append(cell)
         self.assertTrue(groups, "BELLWETHER_CELLS matches no cell")
+        return groups
+
+    def play_all(self, cells, *, clients=None, daemons=None):
+        groups = self.grouped(cells)
         installed = harness.release(daemons) if daemons else harness.BIN
         programs = Programs(self.folder(), clients)
         meshes = [SharedMesh(self, group, installed) for group in groups.values()]
@@ -73,6 +78,58 @@ class _Cells(harness.TestCase):
 class ThisVersion(_Cells):
     def test_all_cells(self):
         self.play_all(table.common_cells() + table.RELEASES_ON_ERROR + table.SLOW_DRAINS)
+
+
+def play_to_the_end(work):
+    """Returns what has gone wrong. The work goes on, so that the status of the whole mesh can be checked."""
+    try:
+        work.cell.end.story(work)
+        if work.cell.ending in healthy.HEALTHY:
+            work.start(work.other)
+            for host in work.other, work.host:
+                until(lambda: work.is_ready(host), f"{host} is ready")
+    except AssertionError as failure:
+        return f"--- {work.cell.name}: {failure}\n{work.evidence()}\n"
+    return ""
+
+
+def is_well(host):
+    """A host that stalls for a second loses the leases of `cloud`, and that is no verdict on the work."""
+    if host.cli("status", "--check", status=None).status == 0:
+        return True
+    warnings = {each["code"] for each in host.findings() if each["severity"] != "info"}
+    return bool(warnings) and warnings <= {"lease_lost", "job_killed", "lease_tight"}
+
+
+class HealthyWork(_Cells):
+    def play_rows(self, rows, check):
+        def play_group(mesh, cells):
+            mesh.boot()
+            with ExitStack() as at_end, ThreadPoolExecutor(len(cells)) as threads:
+                works = [at_end.enter_context(closing(Work(cell, mesh, programs, self.folder(), is_mixed=False)))
+                         for cell in cells]
+                return "".join(threads.map(play_to_the_end, works)) or check(mesh)
+
+        programs = Programs(self.folder())
+        groups = self.grouped(healthy.cells(rows)).values()
+        meshes = [SharedMesh(self, group, harness.BIN, voters="a b c") for group in groups]
+        with ThreadPoolExecutor(2) as pairs:  # Two meshes have about AT_ONCE cells.
+            if faults := "".join(pairs.map(play_group, meshes, groups)):
+                self.fail("\n" + faults)
+
+    def test_each_host_is_ready_and_the_mesh_is_well(self):
+        def check(mesh):
+            for host in mesh.voter, *mesh.hosts:
+                try:
+                    until(lambda: is_well(host), "all is well", 30)
+                except AssertionError:
+                    return host.cli("status", status=None).text
+            return ""
+
+        self.play_rows(healthy.HEALTHY, check)
+
+    def test_bad_releases_that_resemble_it_halt(self):
+        self.play_rows(healthy.BAD, lambda mesh: "")
 
 
 def cells_that_0_6_0_passes():

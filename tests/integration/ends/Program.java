@@ -7,7 +7,9 @@ import java.io.FileWriter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 public class Program {
@@ -23,7 +25,7 @@ public class Program {
         while (true) {
             try {
                 (shards > 0 ? election.leadShards(shards, Program::work) : election.lead(Program::work)).await();
-                return;
+                if (shards > 0 || number("STEPS") == 0) return;
             } catch (BellwetherException e) {
                 if (!ENV.containsKey("CATCHES")) throw e;
                 Thread.sleep(500);
@@ -36,16 +38,29 @@ public class Program {
             step(lead);
             new Semaphore(0).acquireUninterruptibly();
         }
-        for (; lead.mayAct(); LockSupport.parkNanos(250_000_000)) {
+        take(number("START_TAKES"));
+        for (int steps = 0; lead.mayAct(); LockSupport.parkNanos(250_000_000)) {
             if (has("fails")) throw new IOException("the work has failed");
             if (has("exits")) System.exit(143);
             step(lead);
+            if (++steps == number("STEPS")) return;
         }
+        take(number("STOP_TAKES"));
         if (has("fails-at-stop")) throw new IOException("the stop has failed");
     }
 
     private static boolean has(String fault) {
-        return new File(ENV.get("HOST") + "." + fault).exists();
+        String file = ENV.get("HOST") + "." + fault;
+        return new File(file).exists() || new File(file + "-once").delete();
+    }
+
+    private static int number(String variable) {
+        return Integer.parseInt(ENV.getOrDefault(variable, "0"));
+    }
+
+    /** Sleeps through an interrupt, too. */
+    private static void take(int seconds) {
+        if (seconds > 0) new CompletableFuture<>().completeOnTimeout(null, seconds, TimeUnit.SECONDS).join();
     }
 
     private static void step(Leadership lead) throws IOException {

@@ -20,7 +20,12 @@ var journal, _ = os.OpenFile("journal", os.O_WRONLY|os.O_APPEND, 0)
 
 func has(fault string) bool {
 	_, err := os.Stat(host + "." + fault)
-	return err == nil
+	return err == nil || os.Remove(host+"."+fault+"-once") == nil
+}
+
+func number(variable string) int {
+	value, _ := strconv.Atoi(os.Getenv(variable))
+	return value
 }
 
 func step(lead *bellwether.Leadership) {
@@ -32,7 +37,8 @@ func work(_ context.Context, lead *bellwether.Leadership) error {
 		step(lead)
 		time.Sleep(time.Hour)
 	}
-	for ; lead.MayAct(); time.Sleep(250 * time.Millisecond) {
+	time.Sleep(time.Duration(number("START_TAKES")) * time.Second)
+	for steps := 0; lead.MayAct(); time.Sleep(250 * time.Millisecond) {
 		if has("fails") {
 			return errors.New("the work has failed")
 		}
@@ -40,7 +46,11 @@ func work(_ context.Context, lead *bellwether.Leadership) error {
 			os.Exit(143)
 		}
 		step(lead)
+		if steps++; steps == number("STEPS") {
+			return nil
+		}
 	}
+	time.Sleep(time.Duration(number("STOP_TAKES")) * time.Second)
 	if has("fails-at-stop") {
 		return errors.New("the stop has failed")
 	}
@@ -50,7 +60,7 @@ func work(_ context.Context, lead *bellwether.Leadership) error {
 func lead(ctx context.Context) error {
 	election := bellwether.Election{Name: os.Getenv("ELECTION"), Forks: os.Getenv("FORKS") != ""}
 	election.StuckAfter, _ = time.ParseDuration(os.Getenv("STUCK_AFTER") + "s")
-	if shards, _ := strconv.Atoi(os.Getenv("SHARDS")); shards > 0 {
+	if shards := number("SHARDS"); shards > 0 {
 		return election.LeadShards(ctx, shards, work)
 	}
 	return election.Lead(ctx, work)
@@ -60,7 +70,7 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
 	for err := lead(ctx); ctx.Err() == nil; err = lead(ctx) {
-		if os.Getenv("CATCHES") == "" {
+		if err != nil && os.Getenv("CATCHES") == "" {
 			log.Fatal(err)
 		}
 		time.Sleep(500 * time.Millisecond)

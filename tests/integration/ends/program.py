@@ -14,6 +14,14 @@ HOST, ELECTION, SHARDS = os.environ["HOST"], os.environ["ELECTION"], int(os.envi
 OPTIONS = {name.lower(): int(os.environ[name]) for name in ("STUCK_AFTER", "FORKS", "RELEASE_ON_ERROR")
            if name in os.environ}
 CAUGHT = [OSError] if "CATCHES" in os.environ else []
+STEPS, START_TAKES, STOP_TAKES = (int(os.environ.get(name, 0)) for name in ("STEPS", "START_TAKES", "STOP_TAKES"))
+
+
+def has(fault: str) -> bool:
+    with contextlib.suppress(FileNotFoundError):
+        os.unlink(f"{HOST}.{fault}-once")
+        return True
+    return os.path.exists(f"{HOST}.{fault}")
 
 
 def step(lead):
@@ -23,17 +31,22 @@ def step(lead):
 
 def pauses(lead):
     """Does the work, and yields the seconds to sleep between its steps."""
-    if os.path.exists(f"{HOST}.hangs"):
+    if has("hangs"):
         step(lead)
         yield 3600
+    yield START_TAKES
+    steps = 0
     while lead.may_act():
-        if os.path.exists(f"{HOST}.fails"):
+        if has("fails"):
             raise OSError("the work has failed")
-        if os.path.exists(f"{HOST}.exits"):
+        if has("exits"):
             sys.exit(143)
         step(lead)
         yield 0.25
-    if os.path.exists(f"{HOST}.fails-at-stop"):
+        if (steps := steps + 1) == STEPS:
+            return
+    yield STOP_TAKES
+    if has("fails-at-stop"):
         raise OSError("the stop has failed")
 
 

@@ -23,20 +23,20 @@ def _shared(ask):
 
 
 class SharedMesh:
-    def __init__(self, test, cells, daemons):
+    def __init__(self, test, cells, daemons, voters=""):
         """All cells have the same hosts and timing."""
         has_workers = cells[0].hosts == "workers"
         tables = "".join(f'[elections.{cell.name}]\ncandidate = "session"\nrequired = true\n' for cell in cells)
-        mesh = test.mesh("a" if has_workers else "a b", tables, workers=2 * has_workers, start=False, judged=False,
-                         synced=False)
+        mesh = test.mesh(voters or ("a" if has_workers else "a b"), tables, workers=4 * has_workers, start=False,
+                         judged=False, synced=False)
         file = harness.run("bellwether", "init", "--hosts", "a", "--network", cells[0].timing).out
         mesh.timing = tomllib.loads(file)["timing"]
         mesh.give(mesh.file())
         self.lease = float(mesh.timing["lease"].removesuffix("s"))
         self._mesh = mesh
         self._workers = [mesh.worker(name) for name in ("w1", "w2") if has_workers]
-        self.hosts = self._workers or list(mesh)
-        voter = list(mesh)[-1]  # It is never the host on which the run ends.
+        self.hosts = self._workers or list(mesh)[:2]
+        self.voter = voter = list(mesh)[-1]  # It is never the host on which the run ends.
         for host in *mesh, *self._workers:
             host.bin = daemons
         self._drains = threading.Barrier(len(cells), self._drain)

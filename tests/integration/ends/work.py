@@ -66,9 +66,9 @@ class Work:
     def stop(self, host):
         self._supervisors.pop(host).stop()
 
-    def kill(self, host):
+    def kill(self, host, by=signal.SIGKILL):
         for pid in {step.pid for step in self._last_steps() if step.host == host.name}:
-            os.kill(pid, signal.SIGKILL)
+            os.kill(pid, by)
 
     def fault(self, host, name):
         return self._folder / f"{host}.{name}"
