@@ -115,9 +115,10 @@ spdlog::logger& logger_for_decisions() {
 }
 
 spdlog::level::level_enum level_of(const Decision& decision) {
-    constexpr std::array faults{Rule::lease_lost, Rule::deposed, Rule::clock_broken, Rule::other_mesh,
-                                Rule::stands_aside};
-    if (std::ranges::count(faults, decision.rule) > 0) return spdlog::level::warn;
+    constexpr std::array faults{Rule::lease_lost,   Rule::deposed,       Rule::clock_broken, Rule::other_mesh,
+                                Rule::stands_aside, Rule::worker_silent, Rule::worker_gone,  Rule::session_silent};
+    const bool is_fault = decision.failure || std::ranges::count(faults, decision.rule) > 0;
+    if (is_fault && !decision.has_left) return spdlog::level::warn;
     return is_notable(decision.rule) ? spdlog::level::info : spdlog::level::debug;
 }
 spdlog::level::level_enum level_of(const RoleChange& /*change*/) { return spdlog::level::info; }
@@ -187,13 +188,14 @@ std::string fields_of(const RoleChange& change) {
 }
 
 bool tells_of_crowd(const Decision& decision) {
-    return decision.rule == Rule::worker_joined || decision.rule == Rule::worker_gone;
+    return decision.rule == Rule::worker_joined || decision.rule == Rule::worker_gone ||
+           decision.rule == Rule::worker_silent || decision.rule == Rule::worker_back;
 }
 
 std::string likeness_of(const Decision& decision) {
-    return fmt::format("{} {} {} {} {} {} {}", to_string(decision.rule), decision.peer.value,
+    return fmt::format("{} {} {} {} {} {} {} {}", to_string(decision.rule), decision.peer.value,
                        to_string(decision.verdict), to_string(decision.reason), decision.word, decision.is_disk_slow,
-                       decision.has_left);
+                       decision.has_left, decision.failure.has_value());
 }
 
 std::string likeness_of(const RoleChange& change) {

@@ -1,10 +1,12 @@
-// Logs which peers have come and gone, and what this host waits for. No rule decides these things, so the lines come
-// from comparing one status with the last.
+// Logs which peers have come and gone, which faults they report, and what this host waits for. No rule decides these
+// things, so the lines come from comparing one status with the last.
 #pragma once
 
 #include <cstddef>
 #include <map>
+#include <set>
 #include <string>
+#include <utility>
 
 #include "protocol/status/status.hpp"
 
@@ -34,11 +36,13 @@ private:
         [[nodiscard]] bool is_due(protocol::Time now, std::string present);
     };
     void see_peer(const protocol::Status& status, const protocol::PeerStatus& peer);
+    void see_troubles(const protocol::Status& status);
     void see_own_vote(const protocol::Status& status);
     void see_other_mesh(const protocol::Status& status);
     void see_wait(const protocol::Status& status);
 
     std::map<protocol::NodeId, Peer> peers_;
+    std::set<std::pair<protocol::NodeId, std::string>> troubles_;  // The codes that each peer has reported last.
     Lasting wait_;
     Lasting two_meshes_;
     bool is_in_quarantine_ = false;
