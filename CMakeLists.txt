@@ -17,6 +17,13 @@ if(NOT PROJECT_IS_TOP_LEVEL)
     return()
 endif()
 
+set(oldest_GNU 11)
+set(oldest_Clang 14)
+if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS "${oldest_${CMAKE_CXX_COMPILER_ID}}")
+    message(FATAL_ERROR " bellwether needs at least gcc ${oldest_GNU} or clang ${oldest_Clang}, and "
+                        "${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_VERSION}: set CXX, and use a new build folder.")
+endif()
+
 include(CTest)
 include(GNUInstallDirs)
 

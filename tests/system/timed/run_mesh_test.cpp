@@ -8,7 +8,6 @@
 #include <iostream>
 #include <map>
 #include <memory>
-#include <ranges>
 #include <regex>
 #include <sstream>
 #include <stdexcept>
@@ -99,8 +98,9 @@ protected:
     Line await_start(std::uint64_t above) {
         for (const Time deadline = client::now() + patience; client::now() < deadline;
              std::this_thread::sleep_for(1ms)) {
-            const auto all = lines();
-            for (const Line& line : std::views::reverse(all)) {
+            auto all = lines();
+            std::ranges::reverse(all);
+            for (const Line& line : all) {
                 if (line.word == "start" && line.token > above) return line;
             }
         }

@@ -101,7 +101,8 @@ void World::switch_on_later(Daemon& daemon, Duration after) {
 
 // A worker that leads is running.
 const Daemon& World::daemon_of(const Instance& leader) {
-    return leader.node == worker_id ? *std::ranges::find(workers(), leader, &Daemon::instance) : daemon(leader.node);
+    const Hosts lives = workers();
+    return leader.node == worker_id ? *std::ranges::find(lives, leader, &Daemon::instance) : daemon(leader.node);
 }
 
 Processes::World World::for_processes() {
