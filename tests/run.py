@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Runs kinds of tests with ctest. The summary names each test that failed or was skipped. No test gets a second try.
 
+It shows the progress and each failure, and writes the whole output of ctest to build/PRESET/tests.log.
 tests/README.md says what each kind is.
 
 Example: tests/run.py dev unit uses
@@ -13,9 +14,11 @@ import re
 import subprocess
 import sys
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from pathlib import Path
+from threading import Thread
+from typing import TextIO
 from xml.etree import ElementTree
 
 from support.stalls import RUNS, STANDS, stall_until_end
@@ -109,7 +112,19 @@ def result_of(case: ElementTree.Element) -> Result:
     return Result(case.get("name", ""), output, failed, skipped)
 
 
-def run(kind: str, names: str, options: argparse.Namespace) -> list[Result]:
+def show_progress(kind: str, lines: Iterable[str], log: TextIO) -> None:
+    """A line for each tenth of the tests, and for each test that fails."""
+    for line in lines:
+        log.write(line)
+        if ended := re.match(r" *(\d+)/(\d+) Test +#\d+: (\S+)", line):
+            done, total = int(ended[1]), int(ended[2])
+            if re.search(r"\*\*\*(?!Skipped)", line):
+                print(f"{kind}: {ended[3]} has not passed: {' '.join(line.partition('***')[2].split())}", flush=True)
+            if 10 * done // total > 10 * (done - 1) // total:
+                print(f"{kind}: {done} of {total} tests have run", flush=True)
+
+
+def run(kind: str, names: str, options: argparse.Namespace, log: TextIO) -> list[Result]:
     variables = {"BELLWETHER_PROGRAMS": options.programs or ""}
     if kind == "benchmark":
         variables["BELLWETHER_BENCHMARK"] = "1"
@@ -119,12 +134,22 @@ def run(kind: str, names: str, options: argparse.Namespace) -> list[Result]:
                    "--tests-regex", names, "--exclude-regex", options.without or "^$",
                    "--parallel", str(AT_A_TIME[kind]), "--output-junit", str(report),
                    "--test-output-size-passed", MOST_OUTPUT, "--test-output-size-failed", MOST_OUTPUT]
-        with subprocess.Popen(command, env=os.environ | variables, stdin=subprocess.DEVNULL) as ctest:
-            if options.stalls:
-                stall_until_end(ctest)
+        with subprocess.Popen(command, env=os.environ | variables, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                              encoding="utf-8", errors="replace") as ctest:
+            progress = Thread(target=show_progress, args=(kind, ctest.stdout, log), daemon=True)
+            progress.start()
+            try:
+                if options.stalls:
+                    stall_until_end(ctest)
+                ctest.wait()
+            finally:  # Ctrl-C ends ctest, too. Its pipe must stay open for as long as the thread reads.
+                progress.join()
         results = [result_of(case) for case in ElementTree.parse(report).iter("testcase")] if report.exists() else []
     if not results or (ctest.returncode != 0 and not any(result.failed for result in results)):
         results.append(Result(f"ctest, for the {kind} tests", "", failed=True, skipped=False))
+    for result in results:
+        if result.failed:
+            print(f"-- the output of {result.name}\n{result.output}", flush=True)
     return results
 
 
@@ -146,14 +171,17 @@ def main() -> int:
     record = Path("build", options.preset, "skipped.txt")  # A line has a kind and a name.
     skipped_before = [line.split(" ", 1) for line in record.read_text().splitlines()] if options.skipped else []
     skipped = []
-    for kind in options.kinds:
-        again = "|".join(f"^{re.escape(name)}$" for its_kind, name in skipped_before if its_kind == kind)
-        if names := again if options.skipped else options.only or (IN_PYTHON if options.programs else "."):
-            results = run(kind, names, options)
-            summary.results += results
-            skipped += [f"{kind} {result.name}\n" for result in results if result.skips()]
-    if record.parent.exists():
-        record.write_text("".join(skipped))
+    if not record.parent.exists():
+        parser.error(f"{record.parent} does not exist: build the preset {options.preset} first")
+    with record.with_name("tests.log").open("w", buffering=1, encoding="utf-8") as log:
+        print(f"The whole output goes to {log.name}", flush=True)
+        for kind in options.kinds:
+            again = "|".join(f"^{re.escape(name)}$" for its_kind, name in skipped_before if its_kind == kind)
+            if names := again if options.skipped else options.only or (IN_PYTHON if options.programs else "."):
+                results = run(kind, names, options, log)
+                summary.results += results
+                skipped += [f"{kind} {result.name}\n" for result in results if result.skips()]
+    record.write_text("".join(skipped))
     print(summary)
     if path := os.environ.get("BELLWETHER_SUMMARY"):  # For .ci/run, which repeats all summaries at its end.
         with open(path, "a", encoding="utf-8") as file:

@@ -68,10 +68,12 @@ await() {
     say "echo heard it: $leader leads ($took ms)"
 }
 
+say "Looking for missing packages"
 tools/install-dependencies.sh || echo "demo: going on with the libraries that this host has" >&2
-say "Building"
-configure dev -DCMAKE_COMPILE_WARNING_AS_ERROR=OFF
-cmake --build --preset dev --target bellwetherd bellwether bellwether-observe
+say "Building the programs"
+configure_for_users -DCMAKE_COMPILE_WARNING_AS_ERROR=OFF
+echo "On two cores, the first build takes about 5 minutes."
+cmake --build --preset dev --parallel "$(nproc)" --target bellwetherd bellwether bellwether-observe
 
 say "Starting the five nodes of $config; alpha has the highest priority"
 tools/mesh.sh up "$config" >/dev/null

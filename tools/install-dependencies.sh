@@ -26,7 +26,7 @@ EOF
 }
 
 build_packages=(
-    cmake g++ ninja-build pkg-config
+    cmake g++ make ninja-build pkg-config
     cppzmq-dev libzmq3-dev libmsgpack-cxx-dev            # Messages between nodes.
     libcli11-dev libtomlplusplus-dev nlohmann-json3-dev  # Arguments, configuration files and JSON.
     libfmt-dev libspdlog-dev libsqlite3-dev              # The daemon's log and votes.
@@ -39,7 +39,7 @@ test_packages=(
     python3-msgpack python3-zmq  # For a second, small implementation of the wire.
 )
 gate_packages=(
-    git make rsync
+    git rsync
     clang-16 clang-format-16 clang-tidy-16 libclang-rt-16-dev  # Versions differ in their results.
     flake8 mypy shellcheck                                     # For Python and shell scripts.
     python3-z3                                                 # Checks the proof.
@@ -63,7 +63,7 @@ ci_packages=(
 program_packages=(celery gunicorn python3-redis redis-server ruby-sidekiq) # For the lines of docs/run.md.
 package_packages=(dpkg-dev file help2man) # For the dependencies of a package, the types of files, and the man pages.
 release_packages=(
-    dpkg-dev make                                          # Unpack and build Debian's sources.
+    dpkg-dev                                               # Unpack and build Debian's sources.
     default-jdk-headless python3-setuptools python3-wheel  # Build the jar and the wheel.
     help2man
 )

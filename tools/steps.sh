@@ -44,3 +44,11 @@ configure() {
     local said
     said=$(cmake --preset "$@" 2>&1) || { echo "$said" && return 1; }
 }
+
+# configure_for_users OPTION...: configures build/dev for the two commands of the README.
+configure_for_users() {
+    configure dev "$@" && return
+    echo "bellwether needs CMake 3.25 or later, and libraries as new as those of Debian 12." \
+        "Debian 12 and 13 have them, also in a virtual machine or a container." >&2
+    return 1
+}

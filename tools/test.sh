@@ -32,11 +32,13 @@ for argument in "$@"; do
 done
 
 build() {
-    configure dev -DCMAKE_COMPILE_WARNING_AS_ERROR=$strict
+    configure_for_users -DCMAKE_COMPILE_WARNING_AS_ERROR=$strict
+    echo "On two cores, the first build takes about 9 minutes, or 4 after the demo."
     cmake --build --preset dev --parallel "$(nproc)" --target "${targets[@]}"
 }
 
 need_linux
+echo "== missing packages"
 tools/install-dependencies.sh --test || echo "test: going on with the libraries that this host has" >&2
 step build build
 if ((${#failed_steps[@]} == 0)); then

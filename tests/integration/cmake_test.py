@@ -18,6 +18,13 @@ class UnfitHosts(harness.TestCase):
     def test_the_programs_need_no_googletest(self):
         self.assertIn("libgtest-dev", self.configure("-DCMAKE_DISABLE_FIND_PACKAGE_GTest=ON", status=0))
 
+    def test_a_compiler_that_is_too_old_is_refused_in_one_line(self):
+        harness.need("clang++-16")
+        old = self.folder() / "clang++"
+        run("install", "/dev/stdin", old, input='#!/bin/sh\nexec clang++-16 -w -D__clang_major__=13 "$@"')
+        said = run("cmake", "-S", ROOT, "-B", self.folder(), f"-DCMAKE_CXX_COMPILER={old}", status=1, timeout=600).err
+        self.assertRegex(said, "needs at least gcc .* or clang 14, and .* is 13.*set CXX")
+
     def test_another_system_is_named_first(self):
         self.assertRegex(self.configure("-DCMAKE_SYSTEM_NAME=Darwin", status=1), "needs Linux .* is for Darwin")
         programs = self.folder()

@@ -132,6 +132,21 @@ class TestCommand(_SmallProject):
         self.write("node/one.cpp", "mistake\n")
         self.expect(1, "tools/test.sh", "build +FAILED")
 
+    def test_an_old_cmake_gets_the_names_of_systems_that_work(self):
+        self.script("bin/cmake", "exit 1")
+        self.expect(1, "PATH=$PWD/bin:$PATH tools/test.sh", "CMake 3.25 .* Debian 12 and 13")
+
+    def test_many_tests_give_few_lines_and_a_failure_all_of_its_own(self):
+        self.write("CMakeLists.txt", PROJECT + """foreach(i RANGE 300)
+            add_test(NAME more.${i} COMMAND true)
+            set_tests_properties(more.${i} PROPERTIES LABELS unit)
+            endforeach()""")
+        said = self.expect(0, "tools/test.sh", "unit: 302 of 302", "build/dev/tests.log")
+        self.assertLess(len(said.splitlines()), 36)
+        self.assertIn("more.123", (self.root / "build/dev/tests.log").read_text())
+        self.script("kinds/unit", "seq 5000; exit 1")
+        self.assertIn("\n".join(map(str, range(1, 5001))), self.expect(1, "tools/test.sh"))
+
     def test_no_failure_gets_a_second_try(self):
         for kind, option in (("unit", ""), ("uses", ""), ("timed", "--all")):
             for fault in (FAILED, "kill -SEGV $$"):

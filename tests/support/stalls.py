@@ -40,7 +40,7 @@ def _stall(root: int) -> None:
         time.sleep(STANDS)
 
 
-def stall_until_end(process: subprocess.Popen[bytes]) -> None:
+def stall_until_end(process: subprocess.Popen[str]) -> None:
     while process.returncode is None:
         try:
             process.wait(RUNS)
