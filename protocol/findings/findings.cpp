@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "protocol/findings/looks.hpp"
+#include "protocol/findings/two_meshes.hpp"
 #include "protocol/status/workers.hpp"
 
 namespace bellwether::protocol {
@@ -138,7 +139,7 @@ Findings findings(const Status& status, const std::vector<const Status*>& others
         return worst_first(std::move(found));
     }
     look_at_safety(found, status);
-    if (!status.stands_aside_for.empty()) {  // So no work runs in this mesh, and no other advice would change that.
+    if (whole_side_stands_aside(status)) {  // So no work runs in this mesh, and no other advice would change that.
         look_at_own_host(found, status);
         return worst_first(std::move(found));
     }

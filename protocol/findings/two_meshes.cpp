@@ -1,6 +1,8 @@
 #include "protocol/findings/two_meshes.hpp"
 
 #include <algorithm>
+#include <cstddef>
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -11,7 +13,7 @@ namespace bellwether::protocol {
 
 namespace {
 
-// The names of the nodes that are heard, sorted so that all nodes say the same.
+// The names of the nodes, sorted so that all nodes say the same.
 struct Sides {
     std::vector<std::string> own;  // If it stands aside, all that are not of the mesh that goes first.
     std::vector<std::string> other;
@@ -23,7 +25,7 @@ Sides sides_of(const Status& status) {
     for (const PeerStatus& peer : status.peers) {
         if (first.empty() ? peer.other_mesh : std::ranges::count(first, peer.id) > 0) {
             sides.other.push_back(peer.name);
-        } else if (peer.other_mesh || status.hears(peer)) {
+        } else if (peer.other_mesh || status.hears(peer) || (peer.voter && !first.empty())) {
             sides.own.push_back(peer.name);
         }
     }
@@ -38,19 +40,34 @@ std::string are_apart(const Status& status, const std::vector<std::string>& one,
            ": both are named " + status.cluster;
 }
 
-// The side that stays gets the option, too. It could otherwise begin an election before it hears of the higher token.
+// Unlike joined(), it leaves no name out.
+std::string each_of(const std::vector<std::string>& names) {
+    std::string all = names.front();
+    for (std::size_t i = 1; i < names.size(); ++i) all += (i + 1 == names.size() ? " and " : ", ") + names[i];
+    return all;
+}
+
+// Elections go on until the operator has stopped the daemons, so the number leaves room for a thousand more.
+std::string token_above_both_sides(const Status& status) {
+    constexpr std::uint64_t room = 1'000'000;
+    if (status.tokens_up_to == Token{}) return "the highest token of both sides";
+    return std::to_string((status.tokens_up_to.value / room + 2) * room);
+}
+
+// The side that yields would lead again if the other stopped first. The side that stays gets the option, too: it could
+// otherwise begin an election before it hears of the higher token.
 std::string steps_to_join(const Status& status, const std::string& hosts_that_yield) {
-    const std::string token =
-        status.tokens_up_to == Token{} ? "the highest token of both sides" : text(status.tokens_up_to);
-    return "stop all daemons, delete the state directory of " + hosts_that_yield +
-           ", and start each daemon once with --tokens-above " + token + ", so that no token falls";
+    return "stop the daemon and delete the state directory of " + hosts_that_yield +
+           ". Then stop all other daemons, and start each daemon once with --tokens-above " +
+           token_above_both_sides(status) + ", so that no token falls";
 }
 
 Finding only_one_side_leads(const Status& status, const std::vector<std::string>& leads,
                             const std::vector<std::string>& yields) {
-    return {"other_mesh", are_apart(status, yields, leads) + ", and only the side of " + joined(leads) + " leads now",
-            steps_to_join(status, joined(yields)) + ". If no resource has seen a token of " + joined(yields) +
-                ", the other daemons can run on"};
+    return {"other_mesh",
+            are_apart(status, yields, leads) + ", and only the side of " + joined(leads) + " may lead now",
+            steps_to_join(status, each_of(yields)) + ". To keep the records of jobs and the pauses of " +
+                joined(yields) + ", delete the other side instead"};
 }
 
 // A stray may be the only one to lead while the real mesh lacks a voter. It must not advise to delete that mesh.
@@ -63,6 +80,15 @@ bool has_precedence(const Status& status) {
 
 }  // namespace
 
+bool whole_side_stands_aside(const Status& status) {
+    const auto has_other_file = [&](const PeerStatus& peer) { return peer.voter && peer.link_up && !peer.same_config; };
+    const auto is_led_by_peer = [&](const ElectionStatus& election) {
+        return election.leader != nobody && election.leader != status.self;
+    };
+    return !status.stands_aside_for.empty() && std::ranges::none_of(status.peers, has_other_file) &&
+           std::ranges::none_of(status.elections, is_led_by_peer);
+}
+
 std::optional<Finding> finding_of_two_meshes(const Status& status) {
     if (std::ranges::none_of(status.peers, &PeerStatus::other_mesh)) return std::nullopt;
     const auto [own, other] = sides_of(status);
@@ -73,7 +99,7 @@ std::optional<Finding> finding_of_two_meshes(const Status& status) {
                 " has joined: both are named " + status.cluster,
             "stop the voters of the mesh that is not wanted; a worker that has no majority for a minute begins anew"};
     }
-    if (!status.stands_aside_for.empty()) return only_one_side_leads(status, other, own);
+    if (whole_side_stands_aside(status)) return only_one_side_leads(status, other, own);
     const bool can_elect = status.voters_up() >= status.quorum;
     if (can_elect && status.other_mesh_is_idle && has_precedence(status))
         return only_one_side_leads(status, own, other);

@@ -8,6 +8,9 @@
 
 namespace bellwether::protocol {
 
+// This node stands aside, and so do the other voters of its mesh. One with an older file or version would not.
+[[nodiscard]] bool whole_side_stands_aside(const Status& status);
+
 // Nothing if the node hears no peer of another mesh.
 [[nodiscard]] std::optional<Finding> finding_of_two_meshes(const Status& status);
 

@@ -6,7 +6,7 @@ import re
 import harness
 from harness import holds, until
 
-REMEDY = r"stop all daemons, delete the state directory of (.+), and start each daemon once with (--tokens-above \d+)"
+REMEDY = r"delete the state directory of (.+)\. Then stop all other daemons, .* once with (--tokens-above \d+)"
 
 
 class _Case(harness.TestCase):
@@ -34,12 +34,13 @@ class _Case(harness.TestCase):
 
     def follow_the_remedy(self, mesh, side):
         for node in mesh:
-            until(lambda: re.search(f"error.*only the side of {side} leads.*{REMEDY}", node.log()), f"{node} logs it")
-            self.assertIn(f"only the side of {side} leads", node.cli("status", "--check", status=2).text)
+            until(lambda: re.search(f"error.*side of {side} may lead.*{REMEDY}", node.log()), f"{node} logs it")
+            self.assertIn(f"only the side of {side} may lead", node.cli("status", "--check", status=2).text)
         (names, option), = {re.search(REMEDY, node.until_finding("other_mesh")["remedy"]).groups() for node in mesh}
-        mesh.stop()
         for name in names.split(" and "):
+            mesh[name].stop()
             mesh[name].wipe()
+        mesh.stop()
         mesh.start("c b a", *option.split())
 
     def assert_sound(self, mesh):

@@ -90,14 +90,13 @@ TEST_F(TheShorterList, SupportsNoWorker) {
 
 TEST_F(TheShorterList, AndTheOtherSideGiveTheSameAdvice) {
     start("bc", "abc");
-    const Token token = cluster.status(1).tokens_up_to;
     for (const Id node : {Id{1}, Id{2}, Id{3}}) {
-        const Finding first = findings(cluster.status(node)).front();
+        const Status status = cluster.status(node);
+        const Finding first = findings(status).front();
         EXPECT_EQ(first.severity, Severity::critical);
-        EXPECT_THAT(first.sentence, HasSubstr("only the side of b and c leads"));
-        EXPECT_THAT(first.remedy, HasSubstr("directory of a, and start each daemon once with --tokens-above " +
-                                            std::to_string(token.value)));
-        for (const Leadership& past : cluster.leaderships()) EXPECT_GT(token, past.token);
+        EXPECT_THAT(first.sentence, HasSubstr("only the side of b and c may lead"));
+        EXPECT_THAT(first.remedy, ::testing::ContainsRegex("directory of a. Then .* --tokens-above 2000000,"));
+        for (const Leadership& past : cluster.leaderships()) EXPECT_GT(status.tokens_up_to, past.token);
     }
     EXPECT_EQ(findings(cluster.status(1)).size(), 1U);
     EXPECT_THAT(why_not_ready(cluster.status(1)), HasSubstr("stands aside"));
@@ -115,10 +114,20 @@ TEST_F(TheShorterList, HasTheCauseAndTheGapInItsHistory) {
 
 TEST(OfListsOfOneLength, ThatWithTheLowestIdsLeads) {
     EditedMesh mesh;
-    for (const char* host : {"a", "b", "c"}) mesh.start(host, host);
-    mesh.start("cba", "abc");
+    for (const char* host : {"a", "b", "c", "d", "e"}) mesh.start(host, host);
+    mesh.start("edcba", "abcde");
     EXPECT_EQ(mesh.leaders(), "a");
-    EXPECT_THAT(findings(mesh.cluster.status(3)).front().remedy, HasSubstr("state directory of b and c,"));
+    EXPECT_THAT(findings(mesh.cluster.status(3)).front().remedy, HasSubstr("state directory of b, c, d and e."));
+}
+
+TEST(AVoterThatAloneStandsAside, DoesNotAdviseToDeleteItsMesh) {
+    EditedMesh mesh;
+    mesh.start("abc", "abc");
+    mesh.start("defg", "defg");
+    mesh.start("defga", "abcdefg");
+    ASSERT_EQ(mesh.leaders().size(), 2U);
+    ASSERT_FALSE(mesh.cluster.status(1).stands_aside_for.empty());
+    EXPECT_THAT(findings(mesh.cluster.status(1)).front().sentence, HasSubstr("each side may have a leader"));
 }
 
 TEST(GrowthFromOneVoter, UsesLittleOfTheLease) {
