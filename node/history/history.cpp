@@ -83,6 +83,9 @@ bool History::post(Worker::Job job) {
 
 bool History::see(Time now, const protocol::Event& event) {
     if (const auto* received = std::get_if<protocol::Received>(&event)) {
+        // The nodes that are heard get asked for their accounts, and those of another mesh tell of other leaders.
+        const auto* heartbeat = std::get_if<protocol::Heartbeat>(&received->message);
+        if (heartbeat != nullptr && protocol::are_different_meshes(heartbeat->mesh, mesh_)) return false;
         if (const auto* request = std::get_if<protocol::HistoryRequest>(&received->message)) {
             post([this, request = *request, route = received->route] { archive_.serve(request, route); });
             return true;
@@ -106,6 +109,7 @@ void History::see(Time now, const protocol::Action& action) {
         recorder_.see(now, *announce);
     } else if (const auto* publish = std::get_if<protocol::Publish>(&action)) {
         recorder_.see_voters(publish->heartbeat.voters);
+        mesh_ = publish->heartbeat.mesh;
     }
 }
 

@@ -74,6 +74,7 @@ private:
     protocol::LastTokens last_tokens_;
     protocol::LastCounts last_counts_;
     protocol::Recorder recorder_;
+    protocol::MeshId mesh_{};
     std::atomic<std::size_t> waiting_ = 0;  // Jobs.
     Worker worker_;  // Last, because its thread uses the others.
 };

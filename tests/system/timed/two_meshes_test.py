@@ -76,6 +76,7 @@ class ThreeNodesRanAlone(_Case):
             self.try_alone(mesh, node, runs)
         mesh.start("c b a", file=mesh.file())
         self.only_leader(mesh, a)
+        self.assertNotRegex(a.cli("history").out, r"\b[bc]\b")
         self.follow_the_remedy(mesh, "a")
         self.assert_sound(mesh)
 
