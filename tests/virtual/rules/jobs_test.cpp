@@ -222,7 +222,8 @@ TEST(ScheduledJob, AnAnswerCountsOnlyWhileItsVoterIsKnownToHaveItsDisk) {
         const bool has_records =
             std::holds_alternative<JobsRequest>(message) || std::holds_alternative<JobsReply>(message);
         const bool has_claimed = mesh.election(1, "backups").role == RoleName::leader;
-        return !(has_records && has_claimed && from <= 2 && to > 2 && mesh.host(from).life == 1);
+        const bool would_spread_claim = has_records && has_claimed && from <= 2 && to > 2 && mesh.host(from).life == 1;
+        return !would_spread_claim;
     });
     mesh.elapse(200ms);
     ASSERT_EQ(mesh.host(2).records.content.size(), 1U);
