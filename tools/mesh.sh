@@ -14,6 +14,7 @@ Usage: tools/mesh.sh up|down|restart|status|kill CONFIG [--node NAME]...
 
 Applies to all nodes of CONFIG, or only to those named with --node. The files of a mesh are in
 ${BELLWETHER_MESH_DIR:-/tmp/bellwether-mesh-$UID}/<cluster>/, in the directories state/, run/, log/ and pid/.
+The state outlasts down. To begin anew, as after a change of the ids, run down and delete the directory of the cluster.
 The programs are taken from $BELLWETHER_BIN or, if that is not set, from build/release/bin, build/dev/bin or build/bin.
 The daemons get all BELLWETHER_… variables, for example BELLWETHER_LOG_LEVEL=debug.
 
