@@ -156,7 +156,7 @@ TEST(AllEdits, LeaveTwoLeadersOnlyWithinTheLimits) {
 
 // More end without a leader, because empty disks found no mesh then.
 TEST(AllEdits, OfAnEstablishedMeshLeaveTwoLeadersOnlyWithinTheLimits) {
-    expect_at_most({.two_for_good = 38, .two_unheard = 82, .two_for_a_moment = 35, .no_leader = 928},
+    expect_at_most({.two_for_good = 38, .two_unheard = 68, .two_for_a_moment = 35, .no_leader = 928},
                    /*is_established=*/true, 1);
 }
 
