@@ -296,6 +296,7 @@ TEST(Invariants, S6AHeartbeatShowsWhatIsOnDisk) {
     heartbeat.elections.clear();
     heartbeat.ceiling = {4};
     watch.invariants.published(heartbeat, disk);
+    watch.invariants.disk_replaced({1});
     heartbeat.ceiling = {};
     heartbeat.incarnation = {101};
     watch.invariants.published(heartbeat, disk);
@@ -303,7 +304,15 @@ TEST(Invariants, S6AHeartbeatShowsWhatIsOnDisk) {
     fresh.new_state = true;
     heartbeat.incarnation = one.incarnation;
     watch.invariants.published(heartbeat, fresh);
-    EXPECT_THAT(watch.reports, ElementsAre("S6", "S6", "S6", "S6"));
+    EXPECT_THAT(watch.reports, ElementsAre("S7", "S6", "S6", "S6", "S6"));  // The vote 4 is above the ceiling, too.
+}
+
+TEST(Invariants, S7ACeilingDoesNotFall) {
+    Watch watch;
+    const Durable disk = Watch::record(one, {3}, two);
+    watch.invariants.published({.sender = {1}, .ceiling = {3}}, disk);
+    watch.invariants.published({.sender = {1}, .ceiling = {2}}, disk);
+    EXPECT_THAT(watch.reports, ElementsAre("S7"));
 }
 
 TEST(Invariants, S6AVoterOfNewStateDoesNotVoteHoweverItShowsThat) {
