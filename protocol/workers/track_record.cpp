@@ -8,6 +8,9 @@ namespace bellwether::protocol {
 
 void TrackRecord::begin(Time now, std::uint16_t shard, Duration lateness, bool awaits_sign) {
     end(now, shard, Ending::interrupted);  // After a failed hand-over, the shard goes on under a new token.
+    // Otherwise two good runs with a long wait between them would pass the trial.
+    if (runs_.empty() && succeeds_since_ != never)
+        succeeds_since_ += std::max(now - active_at_ - trial_ / 5, Duration{});
     const bool is_trial = asks(now);
     runs_[shard] = {.began = awaits_sign ? never : now,
                     .lateness = lateness,

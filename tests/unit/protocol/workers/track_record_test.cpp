@@ -87,5 +87,15 @@ TEST_F(ATrackRecord, ForgetsAFailureAfterTenMinutesThatWereNoPause) {
     EXPECT_EQ(record.standing(now + 19min), Standing::untried);
 }
 
+TEST(GoodRunsWithLongWaitsBetween, PassTheTrialOnlyIfTheyAreMany) {
+    TrackRecord record{10s};
+    Time now{1h};
+    for (int runs = 1; runs <= 6; ++runs, now += 11s) {
+        record.begin(now, 0, {}, /*awaits_sign=*/false);
+        record.end(now, 0, Ending::succeeded);
+        EXPECT_EQ(record.standing(now) == Standing::works, runs == 6) << runs;
+    }
+}
+
 }  // namespace
 }  // namespace bellwether::protocol
