@@ -54,6 +54,7 @@ void write_fields(MapWriter& map, const Change& change) {
         field_us(entry, "after_us", vote.after);
     });
     if (change.shards != 0) map.field("shards", change.shards);
+    if (change.process_died) map.field("process_died", true);
     if (change.killed_after > Duration{}) {
         field_us(map, "killed_after_us", change.killed_after);
         map.field("overrun", to_string(change.overrun));

@@ -83,7 +83,7 @@ struct Change {
     std::vector<Vote> votes{};  // Refusals included.
     // As `gap`, but from the last sign of the process that led, if its session has ended.
     std::optional<Duration> process_gap{};
-    bool process_died{};  // It has not resigned, or has hung up again and again. Only for the status.
+    bool process_died{};  // It has not resigned, or has hung up again and again.
     bool is_doubtful{};  // This node hears no majority, so the leader may lead on. Only for the status.
     std::uint16_t shards{};  // The election was one of so many; 0: it was no shard.
     session::Failure failure{};  // With job_failed. Only for the status.

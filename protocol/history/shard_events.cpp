@@ -39,7 +39,8 @@ auto kind_of_event(const Change& change) {
                       change.leader.empty(),
                       change.leader == change.previous,
                       change.killed_after > Duration{},
-                      change.overrun};
+                      change.overrun,
+                      change.process_died};
 }
 
 // A failure hits all shards at once, however long each waits for its next owner.

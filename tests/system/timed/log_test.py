@@ -79,6 +79,7 @@ class DefaultLog(harness.TestCase):
         service.runs["w"].kill()
         until_logs(worker, "warn jobs: a process on w has left the election: it died")
         until_logs(a, r"warn jobs: [^\n]*the process that led through w has died")
+        self.assertIn("process died", a.cli("history", "--election", "jobs").out)
         worker.kill()
         until_logs(a, "warn a has lost the connection to the worker w", "warn the worker w has been silent for")
         self.check_words_and_order(a, worker)

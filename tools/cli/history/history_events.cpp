@@ -36,6 +36,7 @@ protocol::Change change_in(const Json& change) {
             .cause = cause_named(text_of(change, "cause")),
             .sentence = text_of(change, "sentence"),
             .gap = std::chrono::microseconds{number_of(change, "gap_us")},
+            .process_died = change.contains("process_died"),
             .shards = static_cast<std::uint16_t>(number_of(change, "shards")),
             .killed_after = std::chrono::microseconds{number_of(change, "killed_after_us")},
             .overrun = overrun_named(text_of(change, "overrun"))};

@@ -62,7 +62,7 @@ std::string cause_of_end(const Json& change, const Json& run, const std::vector<
 Json as_run(Json change, const Json& run, const std::vector<Json>& changes) {
     const bool is_first_of_term = number_of(change, "token") == number_of(run, "token");
     if (!is_first_of_term && number_of(run, "started") != 0) change["unix_ms"] = 1000 * number_of(run, "started");
-    for (const char* key : {"previous", "gap_us", "process_gap_us", "detection_us", "killed_after_us"})
+    for (const char* key : {"previous", "gap_us", "process_gap_us", "detection_us", "killed_after_us", "process_died"})
         change.erase(key);
     change["token"] = number_of(run, "token");
     change["cause"] = "run " + outcome_of_run(run).text;

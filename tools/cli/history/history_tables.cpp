@@ -73,12 +73,13 @@ Colour colour_of(const Json& change) {
     }
     static const std::set<std::string> wanted{"first",     "stepdown", "transfer",      "drain",      "shutdown",
                                               "preempted", "removed",  "session_ended", "work_paused"};
-    return wanted.contains(text_of(change, "cause")) && !was_work_killed(change) ? Colour::none : Colour::doubtful;
+    const bool has_ended_badly = was_work_killed(change) || change.contains("process_died");
+    return wanted.contains(text_of(change, "cause")) && !has_ended_badly ? Colour::none : Colour::doubtful;
 }
 
 std::string cause_of(const Json& change) {
     const std::string repetition = text_of(change, "repetition");
-    return in_words(text_of(change, "cause")) +
+    return in_words(text_of(change, "cause")) + (change.contains("process_died") ? ", process died" : "") +
            (was_work_killed(change) ? ", work " + in_words(text_of(change, "overrun")) : "") +
            (repetition.empty() ? "" : ", " + repetition);
 }

@@ -83,7 +83,7 @@ void explain_set(const std::vector<Json>& changes, const WhyOptions& options) {
     if (options.json) return (void)print_line(json_line(changes.back()));
     const std::vector<Json> events = as_events(changes);
     const auto fault = std::find_if(events.rbegin(), events.rend(), [](const Json& event) {
-        return !event.value("planned", true) || was_work_killed(event);
+        return !event.value("planned", true) || was_work_killed(event) || event.contains("process_died");
     });
     std::string text = explanation(events.back(), Screen::of_output());
     if (fault != events.rend() && fault != events.rbegin()) {
