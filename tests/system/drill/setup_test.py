@@ -190,7 +190,7 @@ class Deployment(harness.TestCase):
         yield
         c.start()
 
-    @fault("other_mesh", "has the state of another mesh", "delete the state directory of c", "InDanger",
+    @fault("other_mesh", "the state of another mesh", "stop the daemon and delete the state directory", "InDanger",
            "critical", work="")
     def test_a_host_has_the_disk_of_a_trial(stage, a, b, c):
         trial = harness.Mesh("a b c d")

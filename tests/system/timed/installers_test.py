@@ -7,7 +7,7 @@ WORK = ["--", "sh", "-c", "echo begun; while test ! -e finish; do sleep 0.2; don
 
 def call(host, commands):
     script = harness.ROOT / "packaging/restarts.sh"
-    return host.run("sh", "-euc", 'bin=$1; say() { echo "$*"; }; . "$0"; ' + commands, script, host.bin)
+    return host.run("sh", "-euc", 'bin=$1; say() { echo "$*"; }; . "$0"; ' + commands, script, harness.plain(host.bin))
 
 
 def running_jobs(host):

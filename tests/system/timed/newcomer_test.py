@@ -258,6 +258,8 @@ class SlowSubscriber(harness.TestCase):
                 for token, leader in enumerate(["old" * 5000] * 500 + ["new"]):
                     daemon.send_multipart([topic, msgpack.packb({"leader": leader, "token": token, "reason": ""})])
                 until(lambda: subscriber.stdout.readline().startswith("new"), "it names the newest leader", pause=1)
+                subscriber.kill()  # Otherwise it would subscribe in the place of the next example.
+                subscriber.wait()
 
 
 if __name__ == "__main__":
