@@ -112,6 +112,10 @@ class MixedWitha1c7d34f(MixedWithb5445a6e):
     RELEASE = "a1c7d34f"
 
 
+class MixedWith7ca99a3f(MixedWithb5445a6e):
+    RELEASE = "7ca99a3f"
+
+
 class StateOf70c10ed(_State):
     RELEASE = "70c10ed"
 
@@ -201,6 +205,10 @@ class StateOfa1c7d34f(StateOfd66b8d2):
     RELEASE = "a1c7d34f"
 
 
+class StateOf7ca99a3f(StateOfd66b8d2):
+    RELEASE = "7ca99a3f"
+
+
 class WorkersWithb5445a6e(harness.TestCase):
     RELEASE = "b5445a6e"
 
@@ -236,6 +244,10 @@ class WorkersWithb5445a6e(harness.TestCase):
 
 class WorkersWitha1c7d34f(WorkersWithb5445a6e):
     RELEASE = "a1c7d34f"
+
+
+class WorkersWith7ca99a3f(WorkersWithb5445a6e):
+    RELEASE = "7ca99a3f"
 
 
 class HistoryWithAnOlderVersion(harness.TestCase):
