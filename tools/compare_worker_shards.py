@@ -8,6 +8,7 @@
   need not move;
 - the processor time of a worker and of a voter. Beside it stands that of an etcd server with as many clients, which
   all campaign for each shard. With `patient` and up to 20 workers, a voter may take no more than that server.
+  The time of etcd varies, so the script takes several samples of both, prints their ranges and compares their medians.
 
 Before that, it measures three idle voters with `cloud` beside three idle etcd servers, with the same limit.
 
@@ -21,7 +22,9 @@ import signal
 import sys
 import time
 from collections import Counter
+from collections.abc import Sequence
 from contextlib import ExitStack
+from statistics import median
 from typing import NamedTuple
 
 from lab import etcd
@@ -131,8 +134,8 @@ class Owners:
         return Step(len(moved), 1000 * max(gaps, default=0), len(gaps) - len(must_move), 1000 * (last - begin))
 
 
-def measure_workers(stack: ExitStack, options: argparse.Namespace, report: Report) -> float:
-    """Returns the processor time of a voter."""
+def measure_workers(stack: ExitStack, options: argparse.Namespace, report: Report) -> Sequence[float]:
+    """Returns samples of the processor time of a voter."""
     fleet = Fleet(stack, options.bellwether, network=options.network)
     for voter_name in VOTERS:
         fleet.until_ready(voter_name)
@@ -148,9 +151,9 @@ def measure_workers(stack: ExitStack, options: argparse.Namespace, report: Repor
     report.line("the shares are even", f"after {starts[-1].at - begin:.1f} s and {len(starts)} starts")
 
     groups = [list(each.values()) for each in (fleet.voters, owners.daemons, owners.clients)]
-    voter, worker, client = owners.idle_percent(groups, options.seconds)
-    report.load("a voter", voter)
-    report.line("the daemon of a worker, and its client", f"{worker:.2f} + {client:.2f} % of a core")
+    voter, worker, client = zip(*(owners.idle_percent(groups, options.seconds) for _ in range(options.samples)))
+    report.loads("a voter", voter)
+    report.line("the daemon of a worker, and its client", f"{median(worker):.2f} + {median(client):.2f} % of a core")
 
     kills, stops, joins = [], [], []
     for _ in range(options.rounds):
@@ -177,13 +180,14 @@ def compare_idle(stack: ExitStack, options: argparse.Namespace, report: Report) 
     for name in VOTERS:
         fleet.until_ready(name)
     time.sleep(CALM_S)
-    voter, server = percent_of_a_core([list(fleet.voters.values()), servers], options.seconds)
-    report.load("an idle voter with `cloud`", voter)
-    report.load("an idle etcd server", server)
-    report.ratio("the idle voter beside it", voter / server, LIMIT_BESIDE_ETCD)
+    groups = [list(fleet.voters.values()), servers]
+    voter, server = zip(*(percent_of_a_core(groups, options.seconds) for _ in range(options.samples)))
+    report.loads("an idle voter with `cloud`", voter)
+    report.loads("an idle etcd server", server)
+    report.ratio("the idle voter beside it", median(voter) / median(server), LIMIT_BESIDE_ETCD)
 
 
-def measure_etcd(stack: ExitStack, options: argparse.Namespace) -> float:
+def measure_etcd(stack: ExitStack, options: argparse.Namespace) -> Sequence[float]:
     site, urls = Site(stack), etcd.client_urls()
     program = etcd.build_client(OWNERS / "etcd.go", site.folder)
     servers, clients = etcd.start_servers(site, urls), []
@@ -192,10 +196,10 @@ def measure_etcd(stack: ExitStack, options: argparse.Namespace) -> float:
         clients.append(site.start(f"client{number}", [*etcd.DIRECT, program, url, options.shards]))
         until(lambda: "campaigns for all" in clients[-1].output(), "a client of etcd campaigns for all shards")
     time.sleep(CALM_S)
-    percent, = percent_of_a_core([servers], options.seconds)
+    samples = [percent_of_a_core([servers], options.seconds)[0] for _ in range(options.samples)]
     if any(client.poll() is not None for client in clients):
         raise Failure("a client of etcd has lost its session: this host is too busy")
-    return percent
+    return samples
 
 
 def main() -> int:
@@ -204,10 +208,13 @@ def main() -> int:
     parser.add_argument("--workers", type=int, default=USUAL_WORKERS, help=f"default: {USUAL_WORKERS}")
     parser.add_argument("--network", choices=LEASES_MS, default="cloud", help="the timing (default: cloud)")
     parser.add_argument("--rounds", type=int, default=4, help="of SIGTERM, join, kill -9 and join (default 4)")
-    parser.add_argument("--seconds", type=int, default=30, help="length of each idle time (default 30)")
+    parser.add_argument("--seconds", type=int, default=15, help="length of each sample (default 15)")
+    parser.add_argument("--samples", type=int, default=5, help="of each processor time (default 5)")
     options = parser.parse_args()
-    if min(options.rounds, options.seconds) < 1 or not 2 <= options.workers <= options.shards <= MOST_SHARDS:
-        parser.error(f"rounds and seconds must be 1 or more, and 2 <= workers <= shards <= {MOST_SHARDS}")
+    if min(options.rounds, options.seconds, options.samples) < 1:
+        parser.error("rounds, seconds and samples must be 1 or more")
+    if not 2 <= options.workers <= options.shards <= MOST_SHARDS:
+        parser.error(f"it must hold that 2 <= workers <= shards <= {MOST_SHARDS}")
     report = Report()
     if etcd.is_installed():
         with cleaning_up("compare_worker_shards", status=2) as stack:
@@ -217,9 +224,10 @@ def main() -> int:
     if etcd.is_installed():
         with cleaning_up("compare_worker_shards", status=2) as stack:
             server = measure_etcd(stack, options)
-        report.load(f"an etcd server with {options.workers} clients", server)
+        report.loads(f"an etcd server with {options.workers} clients", server)
         has_limit = options.network == "patient" and options.workers <= USUAL_WORKERS
-        report.ratio("the voter with workers beside it", voter / server, LIMIT_BESIDE_ETCD if has_limit else math.inf)
+        report.ratio("the voter with workers beside it", median(voter) / median(server),
+                     LIMIT_BESIDE_ETCD if has_limit else math.inf)
     else:
         print(etcd.LEFT_OUT)
     return 1 if report.misses else 0

@@ -78,5 +78,9 @@ class Report:
     def load(self, what: str, percent: float, holds: bool = True, limit: str = "") -> None:
         self.line(what, f"{percent:.2f} % of a core", holds, limit)
 
+    def loads(self, what: str, percents: Sequence[float]) -> None:
+        self.line(what, f"{min(percents):.2f} to {max(percents):.2f} % of a core, "
+                        f"median {statistics.median(percents):.2f}")
+
     def ratio(self, what: str, ratio: float, limit: float = math.inf) -> None:
         self.line(what, f"{ratio:.2f} times as much", ratio <= limit, f"{limit} times")
