@@ -21,16 +21,8 @@ Instance host_of(const Instance& instance) { return instance.node == worker_id ?
 
 // An election without a record has term = floor, vote spent.
 ElectionRecord record_of(const Durable& disk, const ElectionName& name) {
-    const auto place = std::find_if(disk.elections.begin(), disk.elections.end(),
-                                    [&](const ElectionRecord& record) { return record.name == name; });
-    return place == disk.elections.end() ? ElectionRecord{name, disk.floor, {}} : *place;
-}
-
-Term term_of(const Durable& disk, const ElectionName& name) {
-    for (const ElectionRecord& record : disk.elections) {
-        if (record.name == name) return record.term;
-    }
-    return disk.floor;
+    const auto place = std::ranges::lower_bound(disk.elections, name, {}, &ElectionRecord::name);
+    return place != disk.elections.end() && place->name == name ? *place : ElectionRecord{name, disk.floor, {}};
 }
 
 Term highest_term(const Durable& disk) {
@@ -318,10 +310,11 @@ void Invariants::published(const Heartbeat& heartbeat, const Durable& disk, cons
         breach("S6", who() + " votes while its disk still says new state");
     }
     for (const ElectionView& view : heartbeat.elections) {
-        if (const Term term = term_of(disk, view.name); view.voted > term) {
-            breach("S6", who() + " shows a vote of term " + text(view.voted) + ", its disk has term " + text(term));
-        }
         const ElectionRecord record = record_of(disk, view.name);
+        if (view.voted > record.term) {
+            breach("S6",
+                   who() + " shows a vote of term " + text(view.voted) + ", its disk has term " + text(record.term));
+        }
         if (under_way != nullptr && !view.pending) {
             const ElectionRecord next = record_of(*under_way, view.name);
             // A floor that rises spends votes, and gives none.
@@ -400,7 +393,7 @@ void Invariants::is_on_disk(NodeId node, const Durable& record) {
         }
     }
     for (const ElectionRecord& election : before.elections) {
-        if (const Term term = term_of(record, election.name); term < election.term) {
+        if (const Term term = record_of(record, election.name).term; term < election.term) {
             breach("S7", "the term of " + text(node) + " falls to " + text(term));
         }
     }

@@ -80,7 +80,10 @@ TEST(Bounds, ALeaderIsThereWithinTwoDWhereAllHearOnlyOne) {
                 }
             }
             EXPECT_LE(time_until(cluster, leads(hub), 2s), 2 * lease) << "hub " << hub;
-            cluster.elapse_without(nobody_leads(), 10s);
+            const auto has_lost_the_lead = [&](const Cluster& mesh) {
+                return mesh.election(hub).role != protocol::RoleName::leader;
+            };
+            cluster.elapse_without({"the hub leads no more", has_lost_the_lead}, 10s);
         }
     }
 }
