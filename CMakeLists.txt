@@ -68,6 +68,9 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 # as well. Debug is the quickest to build. -g1 names the functions and lines of a stack; variables, for a debugger, take
 # a quarter more of the time to build: RelWithDebInfo has them.
 set(CMAKE_CXX_FLAGS_DEBUG "-Og")
+if(CMAKE_CXX_COMPILER_ID STREQUAL Clang)  # For clang, -Og means -O1, which takes three times as long as -O0.
+    set(CMAKE_CXX_FLAGS_DEBUG "-O0")
+endif()
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1")
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g")
 set(CMAKE_CXX_FLAGS_MINSIZEREL "-Os")
@@ -85,6 +88,14 @@ if(NOT BELLWETHER_SANITIZE AND CMAKE_BUILD_TYPE MATCHES "Rel")
     # The daemon parses network input.
     add_compile_options(-fstack-protector-strong -fstack-clash-protection -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2)
     add_link_options(LINKER:-z,relro,-z,now)
+endif()
+if(NOT BELLWETHER_SANITIZE AND CMAKE_BUILD_TYPE STREQUAL Debug)
+    # Code that is hardly optimised has many symbols, and gold links it in a third of the time.
+    include(CheckLinkerFlag)
+    check_linker_flag(CXX -fuse-ld=gold BELLWETHER_HAS_GOLD)
+    if(BELLWETHER_HAS_GOLD AND NOT CMAKE_EXE_LINKER_FLAGS MATCHES "-fuse-ld")
+        add_link_options(-fuse-ld=gold)
+    endif()
 endif()
 if(BELLWETHER_SANITIZE)
     string(REPLACE "fuzzer-no-link," "" link_sanitize "${BELLWETHER_SANITIZE}")
@@ -121,9 +132,9 @@ endif()
 bellwether_needs(libmicrohttpd_FOUND libmicrohttpd libmicrohttpd-dev libmicrohttpd-devel)
 
 include(client/cmake/library.cmake)  # With protocol/. It adds its own needs, and stops if any library is missing.
-# -Og leaves too little inlining for the millions of steps of a simulation.
+# Debug leaves too little inlining for the millions of steps of a simulation.
 set(flags_of_simulation $<$<CONFIG:Debug>:-O1>)
-target_compile_options(bellwether_protocol PRIVATE ${flags_of_simulation})
+target_compile_options(bellwether_rules PRIVATE ${flags_of_simulation})
 
 # --- How our targets are made ---
 

@@ -88,20 +88,22 @@ function(bellwether_test_program name)
     set_property(GLOBAL APPEND PROPERTY bellwether_test_programs ${name})
 endfunction()
 
-set(virtual_mesh protocol checker test_support)
+set(virtual_mesh rules checker protocol test_support)
+
+# The rules of the protocol page, and the attacks on them.
+bellwether_sources(sources tests/virtual/rules/*_test.cpp)
+# The slowest unit tests start first.
+bellwether_test_program(rule_tests SOURCES ${sources} OPTIMISED ${virtual_mesh} PROPERTIES COST 5)
+
+# The large programs come first, so that the small ones keep all processors busy until the end of the build.
 set(link_of_tools LINK bellwether_cli bellwether_chaos)
-foreach(folder IN ITEMS protocol node client tools checker)
+foreach(folder IN ITEMS node protocol tools client checker)
     bellwether_sources(sources tests/unit/${folder}/*_test.cpp tests/unit/${folder}/*/*_test.cpp)
     bellwether_test_program(${folder}_tests SOURCES ${sources} ${link_of_${folder}} OPTIMISED ${virtual_mesh})
 endforeach()
 
 bellwether_sources(sources tests/virtual/scenarios/*.cpp)
 bellwether_test_program(scenario_tests SOURCES ${sources} OPTIMISED ${virtual_mesh})
-
-# The rules of the protocol page, and the attacks on them.
-bellwether_sources(sources tests/virtual/rules/*_test.cpp)
-# The slowest unit tests start first.
-bellwether_test_program(rule_tests SOURCES ${sources} OPTIMISED ${virtual_mesh} PROPERTIES COST 5)
 
 # The simulator and the explorer: a library each, its tests, its programs
 # (tests/virtual/sim/simulate_main.cpp is bin/simulate).
@@ -116,7 +118,7 @@ foreach(folder IN ITEMS sim explore)
         LINK bellwether_${folder} bellwether_protocol CLI11::CLI11 nlohmann_json::nlohmann_json)
     bellwether_sources(sources tests/virtual/${folder}/*_test.cpp)
     bellwether_test_program(
-        ${folder}_tests SOURCES ${sources} LINK bellwether_${folder} OPTIMISED protocol checker ${folder})
+        ${folder}_tests SOURCES ${sources} LINK bellwether_${folder} OPTIMISED rules checker ${folder} protocol)
 endforeach()
 target_compile_options(bellwether_sim PRIVATE ${flags_of_simulation})
 target_compile_options(bellwether_explore PRIVATE ${flags_of_simulation})

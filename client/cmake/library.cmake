@@ -28,7 +28,15 @@ list(TRANSFORM patterns PREPEND ${PROJECT_SOURCE_DIR}/protocol/)
 list(TRANSFORM patterns APPEND /*.cpp)
 file(GLOB protocol_sources CONFIGURE_DEPENDS ${patterns})
 list(SORT protocol_sources)
-add_library(bellwether_protocol STATIC ${protocol_sources})
+# The rules are a part of that library which is compiled apart, so that a quick build need optimise nothing else.
+set(of_rules "/protocol/(base|messages|peers|step|host|election|core)/[^/]*$")
+set(rule_sources ${protocol_sources})
+set(other_sources ${protocol_sources})
+list(FILTER rule_sources INCLUDE REGEX ${of_rules})
+list(FILTER other_sources EXCLUDE REGEX ${of_rules})
+add_library(bellwether_rules OBJECT ${rule_sources})
+add_library(bellwether_protocol STATIC ${other_sources} $<TARGET_OBJECTS:bellwether_rules>)
+target_link_libraries(bellwether_rules PRIVATE bellwether_msgpack)
 target_link_libraries(bellwether_protocol PUBLIC bellwether_msgpack)
 target_link_libraries(bellwether_client PUBLIC bellwether_protocol cppzmq Threads::Threads)
 
@@ -44,7 +52,7 @@ set_target_properties(
 if(NOT PROJECT_IS_TOP_LEVEL)
     set(BELLWETHER_UNITY ON)
 endif()
-set(libraries bellwether_protocol bellwether_client bellwether_c)
+set(libraries bellwether_rules bellwether_protocol bellwether_client bellwether_c)
 set_target_properties(${libraries} PROPERTIES POSITION_INDEPENDENT_CODE ON UNITY_BUILD ${BELLWETHER_UNITY})
 
 # The headers as programs include them, <bellwether/client/session.hpp> and <bellwether.h>.
@@ -62,6 +70,7 @@ add_custom_target(bellwether_headers DEPENDS ${bellwether_include}/bellwether.h)
 add_dependencies(bellwether_client bellwether_headers)
 
 if(PROJECT_IS_TOP_LEVEL)
+    target_include_directories(bellwether_rules PRIVATE ${PROJECT_SOURCE_DIR})
     target_include_directories(bellwether_protocol PUBLIC ${PROJECT_SOURCE_DIR})
     return()
 endif()

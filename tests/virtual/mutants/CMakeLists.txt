@@ -5,13 +5,12 @@ if(NOT BELLWETHER_PLANTED_BUGS)
     return()
 endif()
 
-get_target_property(originals bellwether_protocol SOURCES)
-string(REPLACE "${PROJECT_SOURCE_DIR}/protocol/" "${CMAKE_CURRENT_BINARY_DIR}/protocol/" copies "${originals}")
+string(REPLACE "${PROJECT_SOURCE_DIR}/protocol/" "${CMAKE_CURRENT_BINARY_DIR}/protocol/" copies "${protocol_sources}")
 bellwether_sources(bugs tests/virtual/mutants/bugs/*.txt)
 add_custom_command(
     OUTPUT ${copies} all_mutants.cpp
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/plant.py --into ${CMAKE_CURRENT_BINARY_DIR}
-    DEPENDS plant.py ${bugs} ${originals}
+    DEPENDS plant.py ${bugs} ${protocol_sources}
     COMMENT "Planting bugs in a copy of protocol/"
     VERBATIM)
 
