@@ -11,7 +11,9 @@ programs          25  run, shards or workers                     crowds, long ca
 search            25  protocol/ or a parser                      all seeds, years of cron, planted bugs, fuzzers
 sanitizers        40  threads, lifetimes or a parser             all unit tests under ASan, UBSan and TSan
 style             45  many headers, or .clang-tidy               clang-tidy on all sources; each header alone
-compilers         35  the CMake files                            the README's plain CMake with gcc and with clang
+compilers         50  the CMake files                            plain CMake with gcc and clang; all with clang 14
+debian13          20  the CMake files, or the list of packages   the README's two commands on a minimal Debian 13
+files                            the README's plain CMake with gcc and with clang
 files             40  packaging/                                 builds the files of a release, and tries them
 static            40  packaging/static/                          the tests of system, on the static programs
 static_more       45  packaging/static/                          the tests of integration, on the static programs
@@ -25,7 +27,7 @@ END
 stage_gate() {
     prepare install install_for --gate
     check linters tools/lint/run.sh
-    prepare tools/test.sh in_copy as_ordinary_user tools/test.sh --strict
+    prepare tools/test.sh in_copy as_ordinary_user env CXX=g++ tools/test.sh --strict
     check skipped in_copy tests/run.py dev unit uses --skipped
     check steady run_kinds steady
     check compatibility meet_last_release
@@ -77,9 +79,15 @@ stage_style() {
 }
 
 stage_compilers() {
-    prepare install install_for --gate
+    prepare install install_for --ci
     check gcc plain_cmake g++
     check clang plain_cmake clang++-16
+    check "clang 14" two_commands clang++-14
+}
+
+stage_debian13() {
+    prepare install install_for --ci
+    check "two commands" tests/release/debian13_test.sh
 }
 
 stage_files() {
@@ -185,6 +193,15 @@ plain_cmake() {
     line=$(grep '^cmake -B build ' README.md)
     CXX=$1 CTEST_OUTPUT_ON_FAILURE=1 sh -c "${line// build/ $folder}"
     ctest --test-dir "$folder" --show-only --label-exclude '^(unit|uses)$' | grep -x 'Total Tests: 0'
+}
+
+# Runs the two commands of the README with this compiler, in a copy of their own. Then it builds all other targets.
+two_commands() {
+    rsync --archive --delete --exclude /build ./ "build/with-$1"
+    cd "build/with-$1" || return
+    CXX=$1 tools/demo.sh
+    tools/test.sh --strict
+    cmake --build --preset dev
 }
 
 on_platforms() {

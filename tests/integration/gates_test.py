@@ -132,6 +132,16 @@ class TestCommand(_SmallProject):
         self.write("node/one.cpp", "mistake\n")
         self.expect(1, "tools/test.sh", "build +FAILED")
 
+    def test_it_takes_a_fitting_clang_unless_the_user_has_chosen(self):
+        harness.need("clang++-16")
+        command = "env -u CXX PATH=$PWD/bin:$PATH {} tools/test.sh"
+        for clang, choice, taken in (("exit 1", "", "gcc"), ('exec clang++-16 "$@"', "", "clang"),
+                                     ('exec clang++-16 "$@"', "CXX=g++", "gcc")):
+            shutil.rmtree(self.root / "build", ignore_errors=True)
+            self.script("bin/clang++", clang)
+            self.expect(0, command.format(choice), f"With {taken} .* minutes")
+        self.expect(0, command.format(""), "With gcc")
+
     def test_an_old_cmake_gets_the_names_of_systems_that_work(self):
         self.script("bin/cmake", "exit 1")
         self.expect(1, "PATH=$PWD/bin:$PATH tools/test.sh", "CMake 3.25 .* Debian 12 and 13")
