@@ -108,8 +108,11 @@ if [[ ${BELLWETHER_JOIN-} ]]; then
         refuse "cannot store the files of the worker: set TMPDIR to a folder that is writable and not full"
     # The messages of the tools might quote the secret.
     unpack 2>/dev/null || refuse "BELLWETHER_JOIN is cut off or wrong: set it to $recipe"
-    # Without an exec, the string would stay in /proc/PID/environ.
-    exec env -u BELLWETHER_JOIN BELLWETHERD_CONFIG="$files/workers.toml" "$BASH" "$0" -- "$@"
+    # Without an exec, the string would stay in /proc/PID/environ. No trap is set until the new shell has read its
+    # first lines, so no other program comes in between.
+    unset BELLWETHER_JOIN
+    export BELLWETHERD_CONFIG=$files/workers.toml
+    exec "$BASH" "$0" -- "$@"
 fi
 [[ -e ${BELLWETHERD_CONFIG-} ]] ||
     refuse "the worker has no files: set BELLWETHER_JOIN to $recipe, or BELLWETHERD_CONFIG to a mounted workers.toml"

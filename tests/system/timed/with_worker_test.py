@@ -76,6 +76,21 @@ class WithWorker(harness.TestCase):
             self.assertIn('"node":"w"', process.output())
             self.host.cli("status", env=self.env, status=4)
 
+    def test_a_stop_is_not_lost_in_any_program_that_runs_before_the_worker(self):
+        """Each program signals the script, which leads its session. One that has replaced the script drops the signal,
+        as the first process of a container does."""
+        self.prepare()
+        for program in "mkdir", "tar", "ln", "env":
+            fake = self.folder() / program
+            fake.write_text(f"""#!/bin/sh
+                trap : QUIT; touch "$0.ran"; kill -QUIT $(cut -d' ' -f6 /proc/$$/stat)
+                exec {self.sh(f"command -v {program}")} "$@"\n""")
+            fake.chmod(0o755)
+            path = f"{fake.parent}:{self.sh('printenv PATH')}"
+            status = self.host.spawn(SCRIPT, "true", env=self.env | {"PATH": path}).wait()
+            self.assertEqual(status, 131 if fake.with_suffix(".ran").exists() else 0, program)
+            self.assertEqual(list(self.scratch.iterdir()), [])
+
     def test_the_signals_for_a_reload_go_to_the_command_alone(self):
         self.prepare()
         service = "trap 'echo got 1' HUP; trap 'echo got 2' USR1; echo got 0; while sleep 0.1; do :; done"
