@@ -9,6 +9,9 @@ namespace bellwether::protocol {
 
 namespace {
 
+// No name and no duration has it. The command lines of earlier releases look for it, too.
+constexpr std::string_view before_cause = ": ";
+
 std::string list(const std::vector<std::string>& names) {
     std::string all;
     for (std::size_t i = 0; i < names.size(); ++i) {
@@ -139,7 +142,8 @@ std::string sentence(const Change& change, const Circumstances& circumstances) {
     if (change.process_gap && !is_planned(change.cause)) {
         said += ", " + text(*change.process_gap) + " after the old process was last heard";
     }
-    said += ": " + cause(change, circumstances);
+    said += before_cause;
+    said += cause(change, circumstances);
     if (change.killed_after > Duration{})
         said += "; " + kill_text("the work on " + change.previous, change.killed_after, change.overrun);
     if (!circumstances.missing.empty() && change.cause != Cause::cut_off && change.cause != Cause::no_majority) {
@@ -156,6 +160,11 @@ std::string sentence(const Change& change, const Circumstances& circumstances) {
 
 std::string after_opening(const Change& change) {
     return change.sentence.substr(std::min(opening(change, "").size(), change.sentence.size()));
+}
+
+std::string cause_in_sentence(std::string_view said) {
+    const std::size_t found = said.find(before_cause);
+    return found == std::string_view::npos ? "" : std::string{said.substr(found + before_cause.size())};
 }
 
 std::string failure_text(const std::string& host, session::Failure failure, std::uint8_t exit_status) {

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "protocol/base/time.hpp"
@@ -43,6 +44,9 @@ inline constexpr const char* ended_early = " soon after its start, again and aga
 
 // The sentence of a change that has a leader, after its opening, which names the hosts.
 [[nodiscard]] std::string after_opening(const Change& change);
+
+// The part of a sentence that says why. A client cannot make it anew, because it does not get the circumstances.
+[[nodiscard]] std::string cause_in_sentence(std::string_view said);
 
 // "the job on a ended with status 1"
 [[nodiscard]] std::string failure_text(const std::string& host, session::Failure failure, std::uint8_t exit_status);

@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "protocol/base/wording.hpp"
+#include "protocol/history/sentence.hpp"
 #include "tools/cli/status/run_list.hpp"
 #include "tools/cli/status/status_reply.hpp"
 
@@ -46,7 +47,7 @@ std::string sentence_of_run(const std::string& job, const Json& run) {
            (duration.count() == 0 ? "" : ", after " + protocol::text(duration));
 }
 
-// Of a run that has not ended by itself: "; the daemon of a was killed". The next change tells that, after its opening.
+// Of a run that has not ended by itself: "; the daemon of a was killed". The next change tells that.
 std::string cause_of_end(const Json& change, const Json& run, const std::vector<Json>& changes) {
     const std::string result = text_of(run, "result");
     if (result != "interrupted" && result != "unknown" && result != "claimed") return "";
@@ -54,9 +55,8 @@ std::string cause_of_end(const Json& change, const Json& run, const std::vector<
         return number_of(each, "previous_term") == number_of(change, "term") &&
                text_of(each, "election") == text_of(change, "election");
     });
-    const std::string sentence = next == changes.end() ? "" : text_of(*next, "sentence");
-    const std::size_t opening = sentence.find(": ");
-    return opening == std::string::npos ? "" : "; " + sentence.substr(opening + 2);
+    const std::string cause = next == changes.end() ? "" : protocol::cause_in_sentence(text_of(*next, "sentence"));
+    return cause.empty() ? "" : "; " + cause;
 }
 
 Json as_run(Json change, const Json& run, const std::vector<Json>& changes) {

@@ -32,6 +32,23 @@ TEST(TheSentence, SaysWhoFollowedWhomHowLongThatTookAndWhy) {
               "the next leader is being elected");
 }
 
+TEST(TheSentence, GivesItsWholeCauseBackAfterEachOpening) {
+    const Circumstances circumstances{.self = "charlie", .previous = {"alpha", Cause::disk_failed, 2s, "no space"}};
+    Change change = from_alpha_to_bravo(Cause::disk_failed);
+    change.gap = 90min;
+    change.process_gap = 91min;
+    change.previous_term = {4};
+    for (const char* leader : {"alpha", "bravo", ""}) {
+        for (const Term term : {Term{4}, Term{5}}) {
+            change.leader = leader;
+            change.term = term;
+            EXPECT_EQ(cause_in_sentence(sentence(change, circumstances)),
+                      "the daemon of alpha could not write to its disk: no space");
+        }
+    }
+    EXPECT_EQ(cause_in_sentence("alpha leads"), "");
+}
+
 TEST(TheSentence, DiffersForEachCause) {
     std::set<std::string> all;
     for (std::uint8_t code = 0; code < cause_count; ++code) {
