@@ -7,7 +7,7 @@ function changes(drawing, election) {
     html('td', { class: 'time' }, drawing.isLive ? moment(change.at) : `${(change.at / second).toFixed(1)} s`),
     html('td', {}, html('button', { type: 'button', click: () => choose(index) }, change.text)),
     html('td', {}, change.leader),
-    html('td', { class: 'number' }, change.gap ? length(change.gap) : '')));
+    html('td', { class: 'number' }, change.gap ? (change.isBound ? 'up to ' : '') + length(change.gap) : '')));
 
   function choose(index) {
     chosen.change = election.changes[index].at;

@@ -79,7 +79,8 @@ function drawLanes(plot, drawing, election, view) {
   if (view.told) explain(plot, x, y, led.filter(({ shards }) => !shards), away, view);
 }
 
-const lengthOf = ({ from, until, inexact }) => (inexact ? '≈ ' : '') + length(until - from);
+const lengthOf = ({ from, until, inexact, isBound }) =>
+  (isBound ? 'up to ' : inexact ? '≈ ' : '') + length(until - from);
 const words = (gap) => `${gap.kind === 'two' ? 'two leaders' : gap.lack ?? 'no leader'} for ${lengthOf(gap)}`;
 const ledText = ({ node, token, shards, workers }) => (!shards ? `${node} led${token ? ` with token ${token}` : ''}` :
   `${workers ? amount(workers, 'worker') : node} owned ${amount(shards, 'shard')}`);

@@ -109,7 +109,8 @@ function electionOf(election, allChanges, now) {
     const at = change.unix_ms * millisecond;
     if (change.leader) led.push({ node: change.leader, from: at, until, token: change.token });
     if (wantsLeader(change.cause) && (!change.leader || change.gap_us > 0)) {
-      gaps.push({ from: endOf(change), until: change.leader ? at : until, kind: 'gap' });
+      const isBound = isGapABound(change.cause);
+      gaps.push({ from: endOf(change), until: change.leader ? at : until, kind: 'gap', isBound });
     }
     until = endOf(change);
   }
@@ -142,6 +143,7 @@ function changeOf(change) {
   return {
     at,
     gap,
+    isBound: isGapABound(change.cause),
     leader: change.leader,
     text: change.sentence,
     details: stagesOf(change),

@@ -59,6 +59,9 @@ function gainOf(host, moves) {
 // After the end of a session there may have been no process that wanted to lead.
 const wantsLeader = (cause) => cause !== 'session_ended' && cause !== 'work_paused';
 
+// A gap begins at the last sign of the old leader. One that was only out of reach has led on for a part of it.
+const isGapABound = (cause) => ['silent', 'cut_off', 'unheard', 'no_majority', 'clock'].includes(cause);
+
 // All workers share one lane. `nodes` has the names of the other hosts; it is missing in a mesh without workers.
 function barsOf(owners, nodes) {
   const bars = sharesOf(owners).map(([node, { length: shards }]) => ({ node, shards }));
@@ -102,11 +105,13 @@ function timelineOfSet(set, allEvents, now, nodes) {
     const lost = planned ? null : moves[0].previous;
     if (lost) marks.push({ node: lost, election: set.name, at: end, text: sentence });
     if (leaders.length === 0) continue;
-    if (gap > 0 && wantsLeader(cause)) gaps.push({ from: end, until: at, kind: 'gap', lack });
+    const isBound = isGapABound(cause);
+    if (gap > 0 && wantsLeader(cause)) gaps.push({ from: end, until: at, kind: 'gap', lack, isBound });
     const margin = Math.max(20 * millisecond, gap / 3);
     changes.unshift({
       at,
       gap,
+      isBound,
       leader: joined(leaders),
       text: sentence,
       details: leaders.length > mostRows ? `${leaders.length} hosts got ${amount(moves.length, 'shard')}.` :

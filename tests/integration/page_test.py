@@ -242,6 +242,23 @@ class Shards(_Page):
         until(lambda: "shards of orders: " in b.log(), "the log tells events")
         self.expect_quiet(origin)
 
+    def test_the_gap_after_a_silent_leader_is_a_bound(self):
+        a, b, c = self.mesh(http=True, lease=3)
+        for node in (a, b, c):
+            node.stream("/lead/orders?shards=3")
+        until(lambda: "a 1, b 1, c 1" in b.cli("status", status=None).text, "status has the shares")
+        self.browser.open(f"http://127.0.0.1:{b.http_port}/")
+        a.pause()
+        gap = "document.querySelector('.changes td.number')?.textContent"
+        for election, lack in ("orders", "1 shard without an owner"), ("default", "no leader"):
+            self.browser.wait_for(f"!!document.querySelector('option[value={election}]')")
+            self.browser.run(f"Object.assign(document.querySelector('.choices select'), {{value: '{election}'}})"
+                             ".dispatchEvent(new Event('change'))")
+            self.browser.wait_for(f"{gap}.startsWith('up to ')")
+            self.browser.wait_for(f"document.querySelector('.close svg').textContent.includes('{lack} for up to ')")
+        b.cli("transfer", "c")
+        self.browser.wait_for(f"/^[0-9]/.test({gap})")
+
     def test_a_phone_shows_jobs_and_200_elections_on_a_short_page(self):
         tables = "".join(f"[elections.web-{number}]\n" for number in range(199))
         a, = self.mesh("a", tables, http=True, judged=False)
