@@ -18,7 +18,8 @@ from integration.ends.shared_mesh import SharedMesh
 from integration.ends.ways import Programs
 from integration.ends.work import Work, until
 
-RELEASE = "a1c7d34f"  # 0.6.0, the last one in which a package could not report an end and keep its token.
+RELEASE_060 = "a1c7d34f"  # 0.6.0, the last one in which a package could not report an end and keep its token.
+RELEASE_070 = "7ca99a3f"  # 0.7.0, the last one in which `run` judged early ends by a rule of its own.
 AT_ONCE = 20  # More cells overload two processors. All that share a drain must fit.
 
 
@@ -61,7 +62,7 @@ class _Cells(harness.TestCase):
         installed = harness.release(daemons) if daemons else harness.BIN
         programs = Programs(self.folder(), clients)
         meshes = [SharedMesh(self, group, installed) for group in groups.values()]
-        works = [Work(cell, mesh, programs, self.folder(), is_mixed=bool(clients or daemons))
+        works = [Work(cell, mesh, programs, self.folder(), is_mixed=RELEASE_060 in (clients, daemons))
                  for mesh, group in zip(meshes, groups.values()) for cell in group]
         # Those of a drain wait for each other, and those with `patient` take longest.
         works.sort(key=lambda work: (work.cell.end.story is not stories.drain, work.cell.timing != "patient"))
@@ -101,22 +102,25 @@ def is_well(host):
     return bool(warnings) and warnings <= {"lease_lost", "job_killed", "lease_tight"}
 
 
-class HealthyWork(_Cells):
-    def play_rows(self, rows, check):
-        def play_group(mesh, cells):
+class _Rows(_Cells):
+    def play_rows(self, cells, check=lambda mesh: "", *, clients=None, daemons=None):
+        def play_group(mesh, group):
             mesh.boot()
-            with ExitStack() as at_end, ThreadPoolExecutor(len(cells)) as threads:
+            with ExitStack() as at_end, ThreadPoolExecutor(len(group)) as threads:
                 works = [at_end.enter_context(closing(Work(cell, mesh, programs, self.folder(), is_mixed=False)))
-                         for cell in cells]
+                         for cell in group]
                 return "".join(threads.map(play_to_the_end, works)) or check(mesh)
 
-        programs = Programs(self.folder())
-        groups = self.grouped(healthy.cells(rows)).values()
-        meshes = [SharedMesh(self, group, harness.BIN, voters="a b c") for group in groups]
+        installed = harness.release(daemons) if daemons else harness.BIN
+        programs = Programs(self.folder(), clients)
+        groups = self.grouped(cells).values()
+        meshes = [SharedMesh(self, group, installed, voters="a b c") for group in groups]
         with ThreadPoolExecutor(2) as pairs:  # Two meshes have about AT_ONCE cells.
             if faults := "".join(pairs.map(play_group, meshes, groups)):
                 self.fail("\n" + faults)
 
+
+class HealthyWork(_Rows):
     def test_each_host_is_ready_and_the_mesh_is_well(self):
         def check(mesh):
             for host in mesh.voter, *mesh.hosts:
@@ -126,10 +130,10 @@ class HealthyWork(_Cells):
                     return host.cli("status", status=None).text
             return ""
 
-        self.play_rows(healthy.HEALTHY, check)
+        self.play_rows(healthy.cells(healthy.HEALTHY), check)
 
     def test_bad_releases_that_resemble_it_halt(self):
-        self.play_rows(healthy.BAD, lambda mesh: "")
+        self.play_rows(healthy.cells(healthy.BAD))
 
 
 def cells_that_0_6_0_passes():
@@ -142,13 +146,40 @@ def cells_that_0_6_0_passes():
 class DaemonsOf060(_Cells):
     def test_the_new_clients_do_as_well_as_the_old_and_free_no_token_early(self):
         self.play_all(cells_that_0_6_0_passes() + table.RELEASES_ON_ERROR
-                      + table.patient_cells("error", table.WITH_EXCEPTIONS, ["set"]), daemons=RELEASE)
+                      + table.patient_cells("error", table.WITH_EXCEPTIONS, ["set"]), daemons=RELEASE_060)
 
 
 class ClientsOf060(_Cells):
     def test_they_do_as_well_as_before_leave_a_broken_host_and_can_be_drained(self):
         self.play_all(cells_that_0_6_0_passes() + table.SLOW_DRAINS
-                      + table.patient_cells("caught", table.WITH_EXCEPTIONS, ["service"]), clients=RELEASE)
+                      + table.patient_cells("caught", table.WITH_EXCEPTIONS, ["service"]), clients=RELEASE_060)
+
+
+def quick_cells(make, *pairs):
+    """They all fit into one mesh with a short lease."""
+    return [make(way, ending, kind, "workers", "cloud") for way, ending in pairs for kind in table.KINDS]
+
+
+CHANGED_SINCE_070 = quick_cells(table.Cell, ("run", "error"), ("run", "exit"), ("run", "sigterm"),
+                                ("Python", "sigterm"), ("Python", "kill"), ("Python", "drain"))
+
+
+class DaemonsOf070(_Rows):
+    def test_the_ends_of_the_new_clients(self):
+        self.play_all(CHANGED_SINCE_070, daemons=RELEASE_070)
+
+    def test_work_under_the_new_run_may_renew_itself_but_not_too_soon(self):
+        self.play_rows(quick_cells(healthy.Cell, ("run", "renews"), ("run", "soon")), daemons=RELEASE_070)
+
+
+class ClientsOf070(_Rows):
+    def test_their_ends(self):
+        """Its package for Python can lose a SIGTERM on a busy host."""
+        self.play_all([cell for cell in CHANGED_SINCE_070 if "Python_sigterm" not in cell.name], clients=RELEASE_070)
+
+    def test_good_batches_make_up_for_one_error_and_bad_releases_halt(self):
+        self.play_rows(quick_cells(healthy.Cell, ("Python", "slip"), ("Python", "mostly"), ("run", "soon")),
+                       clients=RELEASE_070)
 
 
 if __name__ == "__main__":
