@@ -59,9 +59,11 @@ class Alerts(harness.TestCase):
     def test_the_trial_sends_a_mail_and_its_end_another(self):
         box = self.host()
         page = (ROOT / PAGE).read_text()
-        restart, _, load, trial = manual.blocks(PAGE, "sh")
+        _, load, trial = manual.blocks(PAGE, "sh")
+        restart, = re.findall(r"`(sudo systemctl restart .*?)`", (ROOT / "docs/operations.md").read_text())
         port, = manual.blocks(PAGE, "toml")
         box.sh(f"cat >>/etc/bellwether/mesh.toml <<'END'\n{port}END\n{restart}")
+        box.until("bellwether status --ready")
         for file in manual.blocks(PAGE, "yaml"):
             hurried = re.sub(r"(_interval|_wait): \d+\w", r"\1: 1s", file)
             box.sh(f"cat >{file.split()[1]} <<'END'\n{hurried}END")

@@ -179,7 +179,7 @@ class APipeline(harness.TestCase):
 
 class ARelease(harness.TestCase):
     def test_the_line_of_the_guide_tells_a_bad_one_from_its_rollback_while_a_voter_is_down(self):
-        script, = manual.blocks("docs/operations.md", "sh", "Check a release from a pipeline")
+        script, = manual.blocks("docs/ends.md", "sh", "Check a release from a pipeline")
         a, _, _ = mesh = self.mesh(config=REQUIRED, workers=4, http=True, lease=18, judged=False, synced=False)
         orders = Consumers("orders", 6, self.folder())
         pipeline, env = mesh["pipeline"], {"BELLWETHER_URL": url_of(*mesh)}

@@ -128,7 +128,8 @@ class Python(packages.Python, Pace, Exceptions, Conformance, harness.TestCase):
 class Go(packages.Go, Pace, Cancellation, harness.TestCase):
     def samples(self):
         service, *parts, _ = self.readme("go")
-        return [service, *(service[:service.index("\tjobs :=")] + part + "}\n" for part in parts)]
+        programs = [service, *(service[:service.index("\tjobs :=")] + part + "}\n" for part in parts)]
+        return [each.replace('"log"', '"fmt"; "log"') if "fmt." in each else each for each in programs]
 
     def test_a_panic_is_reported_and_keeps_the_token(self):
         node, process = self.offering(program=self.program(self.project("panic", self.from_archive), GO_PANIC))

@@ -33,8 +33,9 @@ class Table(harness.TestCase):
                          set(itertools.product(*values)))
 
     def test_the_manual_shows_it(self):
-        shown = re.findall(r"(?m)^\|.*", (harness.ROOT / "docs/ends.md").read_text())
-        self.assertEqual("\n".join(shown), table.as_markdown() + "\n" + healthy.as_markdown())
+        paragraphs = (harness.ROOT / "docs/ends.md").read_text().split("\n\n")
+        self.assertIn(table.as_markdown(), paragraphs)
+        self.assertIn(healthy.as_markdown(), paragraphs)
 
 
 def play(work):

@@ -1,4 +1,4 @@
-"""A program that uses the public names of a release still compiles, but for the breaks that docs/versions.md lists."""
+"""A program that uses the public names of a release still compiles, but for the breaks that the changelog lists."""
 
 import re
 
@@ -70,7 +70,7 @@ class Headers(harness.TestCase):
         assert_names_compile(self, set(RELEASES) - {WITH_OTHER_PATHS})
 
     def test_the_page_names_each_break(self):
-        table = (ROOT / "docs/versions.md").read_text().partition("| what no longer compiles |")[2].split("\n\n")[0]
+        table = "".join(re.findall(r"(?s)\| what no longer compiles \|.*?\n\n", (ROOT / "CHANGELOG.md").read_text()))
         for name in re.findall(r"[A-Z][\w:]+", " ".join(LISTED.values())):
             self.assertIn(name, table)
 

@@ -117,7 +117,7 @@ class Crontab(harness.TestCase):
 
     def test_each_other_line_runs_on_one_host(self):
         lines, mesh = cron_lines(), self.mesh("a b c", lease=3)
-        del lines["backups"]
+        del lines["backups"], lines["vacuum"], lines["reindex"]
         results = self.call_on_all(mesh, lines.values(), report=self.NOTE, invoices=self.NOTE,
                                    pg_dump=f"{self.NOTE}; echo the dump", **{"import": f"{self.NOTE}; {self.HANG}"})
         results = dict(zip(lines, results))

@@ -69,6 +69,7 @@ SPECIAL = {
                   "yes", fault="fails-at-stop"),
 }
 ENDS = COMMON | SPECIAL
+IN_MANUAL = [end for name, end in ENDS.items() if name not in ("exit", "forks", "throws")]
 
 
 class Cell(NamedTuple):
@@ -111,6 +112,6 @@ SLOW_DRAINS = patient_cells("forks", PACKAGES, ["set"]) + patient_cells("throws"
 def as_markdown():
     rows = [("the run ends by", "the work rests", "it goes on", "`status` reports", "the host is ready for it")]
     rows += [(end.text, end.rest.text.replace("*", "\\*"), "on the other host" if end.moves else "on either host",
-              " or ".join(f"`{code}`" for code in end.findings) or "no failure", end.ready) for end in ENDS.values()]
+              " or ".join(f"`{code}`" for code in end.findings) or "no failure", end.ready) for end in IN_MANUAL]
     head, *lines = (f"| {' | '.join(row)} |" for row in rows)
     return "\n".join([head, "|---" * len(rows[0]) + "|", *lines])

@@ -149,7 +149,7 @@ class _InAUnit(_Program):
         harness.need_root("to run systemd")
 
     def start_unit(self, node, line, settings=""):
-        unit, = manual.blocks("docs/run.md", "ini")
+        unit, _ = manual.blocks("docs/run.md", "ini")
         unit = re.sub("ExecStart=.*", f"ExecStart=/usr/bin/{line}\nWorkingDirectory={node.home}\n{settings}", unit)
         systemd = Systemd(node, {"work.service": unit})
         systemd.ctl("start", "work")

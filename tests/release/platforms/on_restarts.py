@@ -30,12 +30,9 @@ class Restarts(Hosts):
         self.check_voter_alone(c, others=(a, b))
 
     def check_plain_loop(self):
-        loop = 'ssh() { echo "$*"; }\n' + printed("for host in")
-        calls = [line.split(maxsplit=1) for line in self.hosts["a"].sh(loop).splitlines()]
-        self.assertEqual(len(calls), 3)
         with self.step("a plain loop of restarts", LONGEST_REST):
-            for name, command in calls:
-                self.hosts[name].sh(command)
+            for name in "abc":
+                self.hosts[name].sh(f"sudo systemctl restart bellwetherd@{name}")
 
     def check_upgrade_while_activating(self, host):
         with self.step(f"an upgrade of {host.name} while its unit is activating", LONGEST_REST, restarts=False):

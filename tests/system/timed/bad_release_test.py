@@ -7,7 +7,7 @@ from harness import holds, until
 from harness.consumers import Consumers, seconds
 
 PATIENCE = 180  # A worker that has failed waits for a trial, and then its work must last.
-GATE = re.search(r"(?m)^timeout 2m .*", (harness.ROOT / "docs/workers.md").read_text())[0]
+GATE = re.search(r"(?m)^timeout 2m .*", (harness.ROOT / "docs/ends.md").read_text())[0]
 
 
 def is_ready_for(host, name):

@@ -126,7 +126,7 @@ class Runner(harness.TestCase):
             self.assertEqual("\nSKIPPED Some.test_0: no-such-program is not installed\n" in test.output(), bool(bodies))
 
     def test_the_example_of_the_manual_passes(self):
-        example = re.search(r"(?ms)^```python\n(.*?)^```", (harness.ROOT / "docs/contributing.md").read_text())[1]
+        example = re.search(r"(?ms)^```python\n(.*?)^```", (harness.ROOT / "tests/README.md").read_text())[1]
         harness.run(harness.PYTHON, "-Bc", example, env=os.environ, timeout=5 * harness.PATIENCE)
 
     def test_nothing_is_left_after_sigterm(self):

@@ -39,7 +39,7 @@ class DefaultLog(harness.TestCase):
         alpha.kill()
         until_logs(bravo, "lost the connection to alpha", "for the lease of alpha", "bravo leads with", "took over")
 
-        shown = re.search(r"(?ms)^```text\n(.*?)^```", (ROOT / "docs/getting-started.md").read_text())[1]
+        shown = re.search(r"(?ms)^```text\n(.*?)^```", (ROOT / "docs/troubleshooting.md").read_text())[1]
         for line in shown.splitlines():
             fixed_parts = re.split(r"[\d.]+ m?s\b|\d+|…", line.partition(" ")[2])
             self.assertRegex(bravo.log(), ".*".join(map(re.escape, fixed_parts)))

@@ -35,8 +35,7 @@ def shards_of(user):
 KEY_STEPS = (ROOT / "docs/security.md").read_text().partition("### Replacing or revoking the key")[2]
 PAGE = (ROOT / "docs/workers.md").read_text() + KEY_STEPS
 BLOCKS = re.findall(r"(?ms)^```sh\n(.*?)^```", PAGE)
-# bad_release_test.py runs the fourth block.
-(KEYGEN,), (DAEMON, SERVICE), (SHARDS, JOB), _, (LIST, TRANSFER, DRAIN, UNDRAIN), ROTATION = map(commands_in, BLOCKS)
+(KEYGEN,), (DAEMON, SERVICE), (SHARDS, JOB), (LIST, TRANSFER, DRAIN, UNDRAIN), ROTATION = map(commands_in, BLOCKS)
 VOTERS = ("alpha", "bravo", "charlie")
 INDEXER = '#!/bin/sh\necho "indexing with token $BELLWETHER_TOKEN"\nexec sleep 600\n'
 CONSUMER = """#!/bin/sh
