@@ -63,9 +63,10 @@ def prose_of(page: str) -> str:
 
 
 def anchors_of(page: str) -> set[str]:
-    """As GitHub makes them of the headings."""
+    """As GitHub makes them of the headings, and those that a page sets itself."""
     headings = re.findall(r"(?m)^#+ (.*)", prose_of(page))
-    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
+    explicit = set(re.findall(r'<a id="(.*?)">', prose_of(page)))
+    return explicit | {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
 
 def dead_links(page: str, text: str) -> Iterator[str]:
@@ -78,8 +79,21 @@ def dead_links(page: str, text: str) -> Iterator[str]:
             yield f"{page}: {link}: no such heading"
 
 
+# Released programs, manifests and packages name these, so they must stay.
+RELEASED_LINKS = """
+    announcements.md#fields containers.md#on-a-laptop containers.md#restarting-the-voters containers.md#stopping
+    contributing.md#a-release fencing.md#the-token http.md#the-grace-of-a-package http.md#work-that-is-stuck
+    install.md#the-packages-for-your-programs jobs.md#run-it-again jobs.md#slots packages.md#after-an-error
+    packages.md#installing packages.md#scheduled-jobs packages.md#shards packages.md#the-grace
+    packages.md#work-that-is-stuck recipes.md#sharing-the-load run.md#the-grace versions.md#040 versions.md#upgrading
+    workers.md#work-that-fails
+"""
+
+
 def links() -> Iterator[str]:
     """Those of the pages, and the pages that programs and comments name."""
+    for link in RELEASED_LINKS.split():
+        yield from (f"a release names docs/{link}" for _ in dead_links("docs/README.md", f"]({link})"))
     patterns = "*.md", "client/*/README.md", "tests/**/README.md", "tools/README.md"
     readmes = [path.relative_to(ROOT).as_posix() for pattern in patterns for path in ROOT.glob(pattern)]
     for page in [*sorted(readmes), *files(".md", folders=("docs",))]:
