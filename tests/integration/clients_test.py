@@ -2,6 +2,7 @@
 """The tests that only one package needs. clients/conformance.py has those of all four."""
 
 import os
+import re
 
 import harness
 from harness import ROOT, run
@@ -130,6 +131,19 @@ class Go(packages.Go, Pace, Cancellation, harness.TestCase):
         service, *parts, _ = self.readme("go")
         programs = [service, *(service[:service.index("\tjobs :=")] + part + "}\n" for part in parts)]
         return [each.replace('"log"', '"fmt"; "log"') if "fmt." in each else each for each in programs]
+
+    def test_the_readme_keeps_the_other_shards_working_beside_a_panic(self):
+        sample, = (each for each in self.samples() if "recover()" in each)
+        poisoned = sample.replace("time.Sleep(", 'if lead.Shard == 1 { panic("a bad message") }; time.Sleep(')
+        a, = self.mesh("a")
+        consumer = self.start(a, program=self.program(self.project("recover", self.from_archive), poisoned))
+        harness.until(lambda: consumer.output().count("panic: a bad message") >= 2, "the bad shard is tried again")
+        a.until_finding("job_failed")
+        so_far = len(consumer.output())
+        for shard in 0, *range(2, 12):
+            step = re.compile(rf"shard {shard} with token (\d+)\n")
+            harness.until(lambda step=step: step.search(consumer.output(), so_far), f"shard {shard} works on")
+            self.assertEqual(len(set(step.findall(consumer.output()))), 1, "it has never stopped")
 
     def test_a_panic_is_reported_and_keeps_the_token(self):
         node, process = self.offering(program=self.program(self.project("panic", self.from_archive), GO_PANIC))

@@ -128,6 +128,20 @@ class Crontab(harness.TestCase):
         self.assertEqual(self.ran(), ["import", "invoices", "pg_dump shop", "report"])
         self.assertEqual((self.srv / "shop.sql").read_text(), "the dump\n")
 
+    def test_two_jobs_on_two_hosts_wait_for_their_common_lock(self):
+        a, b, _ = self.mesh("a b c")
+        lines, self.srv = cron_lines(), self.folder()
+        scripts = {"vacuum": f"touch /srv/begun; until test -e /srv/end; do sleep 0.1; done; {self.NOTE}",
+                   "reindex": self.NOTE}
+        first = Cron(b, lines["vacuum"], scripts, self.srv, noon())
+        until((self.srv / "begun").exists, "the first job runs")
+        second = Cron(a, lines["reindex"], scripts, self.srv, noon())
+        until(lambda: "a" in b.election("db-lock")["candidates"], "the host of higher priority asks for the lock")
+        harness.holds(lambda: not (self.srv / "ran").exists(), "the second job waits beyond preempt_delay", 4)
+        (self.srv / "end").touch()
+        self.assertEqual([first.result()[0], second.result()[0]], [0, 0])
+        self.assertEqual((self.srv / "ran").read_text().split(), ["vacuum", "reindex"])
+
     def test_each_duration_is_the_longest_that_is_not_above_the_shortest_gap(self):
         day = 86400
         allowed = [span for span in range(1, day) if (3600 if span <= 3600 else day) % span == 0]

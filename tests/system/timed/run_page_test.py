@@ -222,6 +222,39 @@ class ManyCommands(harness.TestCase):
         self.assertIn("jobs-1: the command is stuck", run.stderr.read())
 
 
+class Batches(harness.TestCase):
+    def test_the_loop_makes_short_batches_a_healthy_service_and_still_shows_an_error(self):
+        a, = self.mesh("a")
+        install(a, "next-batch", "#!/bin/sh\necho batch $BELLWETHER_TOKEN; test ! -e broken\n")
+        line, = manual.blocks("docs/ends.md", "sh", "Healthy work")
+        service = a.spawn("sh", "-c", f"PATH=.:$PATH; exec {line}")
+        until(lambda: a.cli("status", "--ready-for", "import", status=None).status == 0, "the host is ready")
+        tokens = re.findall(r"batch (\d+)\n", service.output())
+        self.assertGreater(len(tokens), 2)
+        self.assertEqual(len(set(tokens)), 1)
+        self.assertNotIn("job_failed", str(a.findings()))
+        (a.home / "broken").touch()
+        a.until_finding("job_failed")
+
+
+class HardenedUnits(harness.TestCase):
+    def test_the_command_runs_under_the_printed_filters_and_under_no_stricter_one(self):
+        a, = self.mesh("a")
+        _, filters = manual.blocks("docs/run.md", "ini")
+        units = {"printed": filters, "calls": filters + "SystemCallFilter=~@resources",
+                 "families": filters.replace("AF_UNIX", "")}
+        systemd = harness.Systemd(a, {f"{name}.service": f"""[Service]
+            Type=oneshot
+            LimitCORE=0
+            Delegate=yes
+            ExecStart=/usr/bin/bellwether run --election {name} --stuck-after 1m -- touch {a.home}/{name}
+            {text}""" for name, text in units.items()})
+        systemd.ctl("start", "printed")
+        systemd.ctl("start", "calls", "families", status=1)
+        self.assertEqual([name for name in units if (a.home / name).exists()], ["printed"])
+        self.assertEqual(int(systemd.show("calls", "ExecMainStatus")), signal.SIGSYS)
+
+
 class Locks(harness.TestCase):
     def test_a_better_host_waits_for_the_holder_or_gives_up_at_once(self):
         a, b = self.mesh("a b", PATIENT)

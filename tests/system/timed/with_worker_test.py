@@ -1,6 +1,7 @@
 """`with-worker` of the images, without a container: a worker from BELLWETHER_JOIN or from files, and its command."""
 
 import re
+import shutil
 import signal
 from pathlib import Path
 
@@ -37,6 +38,16 @@ class WithWorker(harness.TestCase):
         line = "bellwether run --election migration -- echo migrated".split()
         self.assertEqual(self.call(*line).out, "migrated\n")
         self.assertEqual(self.call(*line, BELLWETHER_JOIN="", BELLWETHERD_CONFIG="workers.toml").out, "migrated\n")
+
+    def test_the_string_is_short_with_each_tar_and_holds_a_key_that_is_a_link(self):
+        self.prepare(start=True)
+        self.sh("mv keys/workers.secret stored; ln -s ../stored keys/workers.secret")
+        for tar in filter(shutil.which, ("tar", "bsdtar")):  # The second is the tar of macOS.
+            with self.subTest(tar):
+                join = self.sh(PACK.replace("tar", tar) + "printenv BELLWETHER_JOIN")
+                self.assertLess(len(join), 2000)
+                line = f"bellwether run --election {tar} -- echo joined".split()
+                self.assertEqual(self.call(*line, BELLWETHER_JOIN=join).out, "joined\n")
 
     def test_the_command_keeps_its_input_its_umask_and_its_exit_status_while_no_voter_is_up(self):
         self.prepare()
