@@ -25,7 +25,7 @@ class DefaultLog(harness.TestCase):
             times = [line.split()[0] for line in host.log().splitlines()]
             self.assertEqual(times, sorted(times))
 
-    def test_it_has_the_lines_of_the_guide_for_a_first_start_and_a_kill(self):
+    def test_it_has_the_lines_of_the_manual_for_a_first_start_and_a_kill(self):
         alpha, bravo, charlie = mesh = self.mesh("alpha bravo charlie", start=False)
         bravo.start()
         until_logs(bravo, re.escape(f"ipc://{bravo.run_dir}/leader.sock"), "--tokens-above", "waiting for a majority")
