@@ -1,4 +1,4 @@
-"""What docs/run.md promises of stops, hung commands, many commands and locks. Its lines run as it prints them."""
+"""What docs/run.md and docs/ends.md promise of `run`. Their lines run as they print them."""
 
 import os
 import re
@@ -235,6 +235,26 @@ class Batches(harness.TestCase):
         self.assertNotIn("job_failed", str(a.findings()))
         (a.home / "broken").touch()
         a.until_finding("job_failed")
+
+
+class ReleasesOnVoters(harness.TestCase):
+    def test_the_probe_tells_a_bad_release_from_a_good_one(self):
+        a, b, _ = self.mesh("a b c")
+        gate, = manual.blocks("docs/ends.md", "sh", "Bad releases")
+
+        def roll_out(name, options, release):
+            line = ("bellwether", "run", "--election", name, "--restart", *options, "--", "sh", "-c")
+            a.spawn(*line, "echo STARTED; exec sleep 600").until_says("STARTED")
+            b.spawn(*line, release)
+            if not options:
+                until(lambda: "b" in a.election(name)["candidates"], "b could take over")
+                a.cli("transfer", "b", "--election", name, "--for", "1h")
+            return b.spawn("sh", "-c", gate.replace("orders", name).replace("2m", "25s"))
+
+        probes = [roll_out(f"{quality}_{kind}", options, release)
+                  for quality, release in (("good", "exec sleep 600"), ("bad", "sleep 2; exit 1"))
+                  for kind, options in (("service", ()), ("set", ("--shards", "6")))]
+        self.assertEqual([probe.wait() for probe in probes], [0, 0, 124, 124])
 
 
 class HardenedUnits(harness.TestCase):
