@@ -20,7 +20,7 @@ stopped. The command stops first, so that the worker can hand its work over. Giv
 because a throttled worker loses its leases. Without a command, only the worker runs.
 TERM, INT and QUIT stop both. HUP, USR1 and USR2 go to the command alone.
 
-  BELLWETHER_JOIN     the two files of a worker: tar -cz workers.toml keys/workers.secret | base64 -w0
+  BELLWETHER_JOIN     the two files of a worker: tar -chf - workers.toml keys/workers.secret | gzip | base64 -w0
   BELLWETHERD_CONFIG  the path of a mounted workers.toml, if BELLWETHER_JOIN is not set
   BELLWETHERD_NODE    the name of the worker; default: the host name
   TMPDIR              where the files are unpacked; default: /tmp, or /dev/shm if /tmp is read-only
@@ -98,7 +98,7 @@ scratch=/tmp && [[ -w $scratch ]] || scratch=/dev/shm
 files=${TMPDIR:-$scratch}/bellwether-join.$$
 trap stop EXIT
 
-recipe="the output of \`tar -cz workers.toml keys/workers.secret | base64 -w0\`"
+recipe="the output of \`tar -chf - workers.toml keys/workers.secret | gzip | base64 -w0\`"
 if [[ ${BELLWETHER_JOIN-} ]]; then
     need base64 grep gzip sed tar tr
     [[ ${TMPDIR-} || $scratch == /tmp ]] ||

@@ -172,7 +172,7 @@ void add_keygen(CLI::App& app, int& exit_status) {
         "overwritten, and existing keys stay, so a repeated call changes nothing. docs/security.md has the steps for "
         "replacing a key; the key of the workers has the name `workers` there.\n"
         "A container that starts `with-worker` can take the files of a worker from the secret variable "
-        "BELLWETHER_JOIN. Set it to the output of `tar -cz workers.toml keys/workers.secret | base64 -w0`.\n"
+        "BELLWETHER_JOIN. Set it to the output of `tar -chf - workers.toml keys/workers.secret | gzip | base64 -w0`.\n"
         "Exit status: 0 done, 1 failed and nothing was changed, 2 wrong arguments or an error in the configuration.\n"
         "\n"
         "Examples:\n"

@@ -134,8 +134,8 @@ std::string step_for_containers(const node::Config& config) {
     const std::string files =
         path_as_argument(workers_file_of(config)) + ' ' + path_as_argument(node::workers_secret_file(config));
     return "a container needs neither file if it starts `with-worker`: set its secret variable BELLWETHER_JOIN to the "
-           "output of `tar -cz " +
-           files + " | base64 -w0`";
+           "output of `tar -chf - " +
+           files + " | gzip | base64 -w0`";
 }
 
 std::vector<std::string> steps_for_workers(const node::Config& config) {
