@@ -60,8 +60,7 @@ void Recorder::hear_of_outage(Time now, const WorkerHeartbeat& message, const El
     const bool has_led =
         track.life == Incarnation{} ? track.worker == message.name : track.life == message.heartbeat.incarnation;
     if (!has_led) return;
-    track.outage.reset();
-    if (leads) return;
+    if (leads) return track.outage.reset();
     track.outage.emplace();
     if (!track.loss || std::exchange(track.loss->account.cause, Cause::cut_off) == Cause::cut_off) return;
     is_lost_new_ = true;
