@@ -72,7 +72,7 @@ say "Looking for missing packages"
 tools/install-dependencies.sh || echo "demo: going on with the libraries that this host has" >&2
 say "Building the programs"
 configure_for_users -DCMAKE_COMPILE_WARNING_AS_ERROR=OFF
-say_build_time 3 5
+say_build_time 3 4
 cmake --build --preset dev --parallel "$(nproc)" --target bellwetherd bellwether bellwether-observe
 
 say "Starting the five nodes of $config; alpha has the highest priority"
