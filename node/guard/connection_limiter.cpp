@@ -65,9 +65,13 @@ bool matters(const MonitorEvent& failure, Strangers strangers) {
            was_refused_by_us(failure);
 }
 
-const char* fault_of(const MonitorEvent& failure) {
-    return was_refused_by_us(failure) ? "a client connected that claims a reserved routing id, or does not speak ZMTP 3"
-                                      : "a client connected that does not speak the protocol of this port";
+std::string fault_of(const MonitorEvent& failure, Strangers strangers) {
+    if (failure.what == ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL && failure.value == ZMQ_PROTOCOL_ERROR_ZMTP_CRYPTOGRAPHIC)
+        return "a client connected whose handshake the key of this node cannot decrypt";
+    const std::string fault = was_refused_by_us(failure)
+                                  ? "a client connected that claims a reserved routing id, or does not speak ZMTP 3"
+                                  : "a client connected that does not speak the protocol of this port";
+    return strangers == Strangers::hosts ? fault + ". " + where_to_subscribe : fault;
 }
 
 }  // namespace
@@ -261,8 +265,7 @@ void ConnectionLimiter::drain(Listener& listener) {
         const int fd = static_cast<int>(event->value);
         if (is_handshake_failure(*event)) {
             if (!matters(*event, strangers_)) continue;
-            const std::string hint = strangers_ == Strangers::hosts ? std::string{". "} + where_to_subscribe : "";
-            refusals_.report(handshakes_refused_, "listener for " + listener.what, fault_of(*event) + hint);
+            refusals_.report(handshakes_refused_, "listener for " + listener.what, fault_of(*event, strangers_));
         } else if (event->what == ZMQ_EVENT_LISTENING) {
             limit_reads_of_listener(fd, listener.allowance.reads);
         } else {

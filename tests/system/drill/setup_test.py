@@ -75,6 +75,7 @@ class KeysAndNames(harness.TestCase):
            "LinkDown", asked="b")
     def test_a_host_has_a_wrong_key_for_another(stage, a, b, c):
         c.restart(file=stage.mesh.file(b={"public_key": stage.mesh["stranger"].settings["public_key"]}))
+        until(lambda: "the key of this node cannot decrypt" in b.log(), "the log of b names the key")
         reload_all(stage, (yield))
 
     @fault("node_silent", "c runs, and is not heard", "give all hosts the same security.mode", "LinkDown", asked="a b",
