@@ -4,7 +4,7 @@
 #
 # Sources are globbed, so a new file needs no change here, and a target exists as soon as its folder has a source.
 cmake_minimum_required(VERSION 3.25)
-project(bellwether VERSION 0.7.0 DESCRIPTION "A brokerless peer mesh that elects a leader" LANGUAGES NONE)
+project(bellwether VERSION 0.8.0 DESCRIPTION "A brokerless peer mesh that elects a leader" LANGUAGES NONE)
 if(NOT CMAKE_SYSTEM_NAME STREQUAL Linux)
     message(FATAL_ERROR "bellwether needs Linux 5.3 or later, and this build is for ${CMAKE_SYSTEM_NAME}. "
                         "Build it in a virtual machine or a container with Linux.")
