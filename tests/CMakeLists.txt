@@ -138,9 +138,14 @@ bellwether_sources(sources tests/system/timed/*_test.cpp tests/system/flood/*_te
 bellwether_test_program(system_tests SOURCES ${sources} LINK bellwether_real_mesh)
 add_dependencies(system_tests bellwetherd bellwether bellwether-observe bellwether_c candidate-process only-one)
 
+# The subscriber of the README is built here, so that no compiler runs beside the daemons of `uses`.
+bellwether_program(example-subscriber SOURCES ${PROJECT_SOURCE_DIR}/client/examples/subscriber.cpp
+                   LINK bellwether_msgpack cppzmq)
+
 # All that the kinds `unit` and `uses` need.
 add_custom_target(quick_tests ALL)
-add_dependencies(quick_tests ${unit_test_programs} canary bellwetherd bellwether bellwether-observe bellwether_c)
+add_dependencies(quick_tests ${unit_test_programs} canary bellwetherd bellwether bellwether-observe bellwether_c
+                 example-subscriber)
 if(NOT BELLWETHER_ALL_TESTS)  # The other targets are built only if they are named.
     get_directory_property(others BUILDSYSTEM_TARGETS)
     get_directory_property(fuzzers DIRECTORY fuzz BUILDSYSTEM_TARGETS)

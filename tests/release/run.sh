@@ -56,7 +56,10 @@ run_kinds() {
         --without '\.(cmake|gates|headers|release|stages)_test'
 }
 
-check_uses() { run_kinds uses; }
+check_uses() {
+    g++ -std=c++20 -DMSGPACK_NO_BOOST client/examples/subscriber.cpp -lzmq -o "$BELLWETHER_BIN/example-subscriber"
+    run_kinds uses
+}
 
 check_contents() { python tests/release/contents_test.py Amd64; }
 
