@@ -13,7 +13,6 @@ sanitizers        40  threads, lifetimes or a parser             all unit tests 
 style             45  many headers, or .clang-tidy               clang-tidy on all sources; each header alone
 compilers         50  the CMake files                            plain CMake with gcc and clang; all with clang 14
 debian13          20  the CMake files, or the list of packages   the README's two commands on a minimal Debian 13
-files                            the README's plain CMake with gcc and with clang
 files             40  packaging/                                 builds the files of a release, and tries them
 static            40  packaging/static/                          the tests of system, on the static programs
 static_more       45  packaging/static/                          the tests of integration, on the static programs

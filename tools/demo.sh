@@ -11,7 +11,7 @@ Usage: tools/demo.sh
 
 Installs the Debian packages that are needed, builds, and runs configs/five-nodes.toml on this host. Then it kills the
 leader and starts it again, and shows what a process on another node hears. Only build/dev is left at the end;
-tools/test.sh goes on from there. The build takes the compiler of CXX, or else clang if that is installed, or gcc.
+tools/test.sh goes on from there. A new build/dev takes the compiler of CXX, or else clang++ if that fits, or gcc.
 
 Example: tools/demo.sh
 EOF

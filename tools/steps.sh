@@ -57,12 +57,12 @@ END
 # configure_for_users OPTION...: configures build/dev for the two commands of the README. A new folder gets clang, which
 # builds much faster than gcc, unless CXX names a compiler.
 configure_for_users() {
-    if [[ -z ${CXX:-} && ! -f build/dev/CMakeCache.txt ]] && has_fitting_clang; then
+    if [[ -z ${CXX:-} ]] && ! grep -qs '^CMAKE_CXX_COMPILER:' build/dev/CMakeCache.txt && has_fitting_clang; then
         set -- "$@" -DCMAKE_CXX_COMPILER=clang++
     fi
     configure dev "$@" && return
-    echo "bellwether needs CMake 3.25 or later, and libraries as new as those of Debian 12." \
-        "Debian 12 and 13 have them, also in a virtual machine or a container." >&2
+    echo "If CMake or a library is too old: bellwether needs CMake 3.25 or later. Debian 12 and 13 have all that it" \
+        "needs, also in a virtual machine or a container." >&2
     return 1
 }
 
@@ -72,5 +72,6 @@ say_build_time() {
     if grep -qs 'COMPILER_ID "Clang"' build/dev/CMakeFiles/*/CMakeCXXCompiler.cmake; then
         compiler=clang minutes=$1
     fi
-    echo "With $compiler on two cores, the first build takes about $minutes minutes."
+    echo "With $compiler on two cores, the first build takes about $minutes minutes." \
+        "For another compiler, remove build/dev and set CXX."
 }

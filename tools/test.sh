@@ -14,7 +14,7 @@ Usage: tools/test.sh [--all] [--strict] | --full
 
 Builds, and runs all unit tests and a test with real daemons for each use that the README names. Installs the Debian
 packages that are missing, which alone needs root. The summary names each test that was skipped. Exit status 0 if no
-test failed. The build takes the compiler of CXX, or else clang if that is installed, or gcc.
+test failed. A new build/dev takes the compiler of CXX, or else clang++ if that fits, or gcc.
 
 Example: tools/test.sh
 END

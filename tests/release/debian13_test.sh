@@ -19,6 +19,7 @@ cat >"$root/commands.sh" <<'END'
 cd /bellwether
 tools/demo.sh
 tools/test.sh
+cmake --preset dev >/dev/null # The two commands hide the warnings of CMake.
 cmake -B build >/dev/null
 cmake --build build --target bellwether_headers
 END

@@ -26,7 +26,9 @@ def names(pattern, file):
 class Stages(harness.TestCase):
     def setUp(self):
         """Runs the stages with a stand-in for each script that they call."""
-        self.minutes = dict(line.split()[:2] for line in run(ROOT / ".ci/run", "--list").out.splitlines()[1:])
+        rows = run(ROOT / ".ci/run", "--list").out.splitlines()[1:]
+        self.minutes = dict(row.split()[:2] for row in rows)
+        self.assertEqual(len(self.minutes), len(rows), "a stage is listed twice")
         folder = self.folder()
         shutil.copytree(ROOT / ".ci", folder / ".ci")
         for script in names(r"\b(?:tools|tests)/[\w/.-]+", ".ci/stages.sh"):
