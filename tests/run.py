@@ -173,8 +173,8 @@ def main() -> int:
     skipped = []
     if not record.parent.exists():
         parser.error(f"{record.parent} does not exist: build the preset {options.preset} first")
-    mode = "a" if "BELLWETHER_SUMMARY" in os.environ else "w"  # .ci/run calls this script several times.
-    with record.with_name("tests.log").open(mode, buffering=1, encoding="utf-8") as log:
+    is_in_stage = "BELLWETHER_SUMMARY" in os.environ  # .ci/run calls this script several times.
+    with record.with_name("tests.log").open("a" if is_in_stage else "w", buffering=1, encoding="utf-8") as log:
         print(f"The whole output goes to {log.name}", flush=True)
         for kind in options.kinds:
             again = "|".join(f"^{re.escape(name)}$" for its_kind, name in skipped_before if its_kind == kind)
