@@ -61,7 +61,8 @@ std::vector<StopRelay::Delivery> StopRelay::take_due(Time now) {
         const Track was = std::exchange(track, {});
         const Delivery delivery =
             signal == SIGTERM && stop_signal_ ? Delivery{*stop_signal_, false} : Delivery{signal, true};
-        const bool may_have_it = delivery.signal == signal && now < was.heard_at + memory_of_a_signal;
+        // By the due time, because the host may have stood still since then.
+        const bool may_have_it = delivery.signal == signal && was.due < was.heard_at + memory_of_a_signal;
         if (may_have_it && was.is_from_systemd) continue;
         if (may_have_it && !was.is_in_doubt) {
             track = {.due = std::min(now + grace_, doubt_until_), .is_in_doubt = true};

@@ -48,6 +48,12 @@ TEST_F(AStopRelay, NeverRepeatsWhatSystemdHasSentToAll) {
     EXPECT_EQ(within(1h), Deliveries{});
 }
 
+TEST_F(AStopRelay, RepeatsNoSignalAfterAStallOfTheHost) {
+    relay.hear(now, SIGTERM, true);
+    relay.pass_on(now, SIGTERM);
+    EXPECT_EQ(relay.take_due(now + 4s), Deliveries{});
+}
+
 TEST_F(AStopRelay, SendsAfterTheGraceWhatAnotherSenderMayHaveSentToAll) {
     relay.hear(now, SIGTERM, false);
     relay.pass_on(now, SIGTERM);
