@@ -206,8 +206,8 @@ void Inspector::describe(Canon& out, const ElectionState& election, const Host& 
     out.add(backoff.timeout_);
     out.until(backoff.until_);
     out.add(std::min(backoff.failures_, failures_before_cooldown + 2));
+    const bool is_last_resort = !out.is_past(stepped_down_until) || host.condition.health != Health::passes;
     out.maybe(may_since, [&](Time since) {
-        const bool is_last_resort = !out.is_past(stepped_down_until) || host.condition.health != Health::passes;
         out.since(since, static_cast<std::int64_t>(host.setup.members.size()) * params.campaign_timeout +
                              (is_last_resort ? 3 : 0) * params.lease);
     });
