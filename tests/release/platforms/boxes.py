@@ -36,6 +36,15 @@ def patient(commands):
     return commands.replace("bellwether init ", "bellwether init --network patient ")
 
 
+def during_backup(enter: str, commands: str) -> str:
+    """A script that runs the commands while a scheduled job runs in a container, and fails if they interrupt it."""
+    backup = "sh -c 'echo began; sleep 20; echo finished'"
+    return f"""{enter} bellwether run --election backup --once-per 1h -- {backup} >/run/backup &
+        until grep began /run/backup; do kill -0 $!; sleep 1; done
+        {commands}
+        grep finished /run/backup"""
+
+
 class Box:
     def __init__(self, name):
         self.name = name

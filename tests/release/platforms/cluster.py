@@ -30,6 +30,15 @@ class Cluster(boxes.TestCase):
     def get(self, what):
         return json.loads(self.node.sh(f"kubectl get {what} --output json"))
 
+    def replace_voters(self, script):
+        """Runs a script that must give each voter a new pod. A loop that ends early may still exit with 0."""
+        def pods():
+            return {pod["metadata"]["uid"] for pod in self.get("pods --selector app=bellwether")["items"]}
+
+        before = pods()
+        output = self.node.sh(f"exec 2>&1\n{script}")
+        self.assertEqual(len(pods() - before), 3, output)
+
     def evict(self, pod, status):
         eviction = json.dumps({"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": pod}})
         path = f"/api/v1/namespaces/default/pods/{pod}/eviction"

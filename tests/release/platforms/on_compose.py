@@ -34,8 +34,10 @@ class Compose(boxes.TestCase):
         with self.step("job and daemon are killed") as act:
             self.host.sh(f"docker compose kill {act.node} web-{act.node}")
         self.start_again(act.node)
+        before = self.containers()
         with self.step("all restart"):
-            self.host.sh(printed("--force-recreate"))
+            self.host.sh(boxes.during_backup("docker compose exec web-a", printed("--force-recreate")))
+        self.assertEqual(len(self.containers() - before), 6)
         self.host.sh(printed("--entrypoint tar") + "diff -r archives /srv/build/archives")
         self.check_bare_image()
         self.check_revoked_key()
@@ -99,6 +101,9 @@ class Compose(boxes.TestCase):
     def tag(self, source, target):
         for name in "docker.io/library/bellwether", "docker.io/library/bellwether-web":
             self.host.sh(f"docker tag {name}:{source} {name}:{target}")
+
+    def containers(self):
+        return set(self.host.sh("docker compose --profile web ps --quiet").split())
 
     def versions(self):
         return self.host.sh("for each in {,web-}{a,b,c}; do docker compose exec $each bellwether --version; done")

@@ -47,7 +47,7 @@ class Deployment(Cluster):
         self.check_network_policy()
         self.assertIn("consumer-", self.node.sh(printed("bellwether why")))
         with self.moves("the voters restart", replicas=4, moves_shards=False):
-            self.node.sh(printed("kubectl delete pod"))
+            self.replace_voters(printed("kubectl delete pod"))
         with self.subTest("no planned step has left a warning"):
             self.node.sh("kubectl exec bellwether-0 -- bellwether status --check")
         self.check_way_back()

@@ -28,9 +28,10 @@ class Kubernetes(Cluster):
         self.node.sh(UNPACK + printed("cat settings.toml"))
         self.check_callers()
         self.check_disruption_budget()
-        for _ in range(3):
+        restart = printed("kubectl delete pod")
+        for script in restart, restart, boxes.during_backup("kubectl exec bellwether-2 -c web --", restart):
             with self.step("a rolling restart", boxes.LEASE):
-                self.node.sh(printed("kubectl delete pod"))
+                self.replace_voters(script)
         self.check_scaling()
         with self.step("the job is killed", boxes.LEASE) as act:
             self.kill(act.node, "web")
