@@ -128,8 +128,8 @@ class Crontab(harness.TestCase):
         self.assertEqual(self.ran(), ["import", "invoices", "pg_dump shop", "report"])
         self.assertEqual((self.srv / "shop.sql").read_text(), "the dump\n")
 
-    def test_two_jobs_on_two_hosts_wait_for_their_common_lock(self):
-        a, b, _ = self.mesh("a b c")
+    def contend_for_lock(self, a, b):
+        """The job on `b` holds the lock until /srv/end exists, and the job on `a` waits for the lock."""
         lines, self.srv = cron_lines(), self.folder()
         scripts = {"vacuum": f"touch /srv/begun; until test -e /srv/end; do sleep 0.1; done; {self.NOTE}",
                    "reindex": self.NOTE}
@@ -137,6 +137,22 @@ class Crontab(harness.TestCase):
         until((self.srv / "begun").exists, "the first job runs")
         second = Cron(a, lines["reindex"], scripts, self.srv, noon())
         until(lambda: "a" in b.election("db-lock")["candidates"], "the host of higher priority asks for the lock")
+        return first, second
+
+    def test_a_job_on_a_drained_host_gets_its_lock_only_after_undrain(self):
+        a, b, _ = self.mesh("a b c")
+        first, second = self.contend_for_lock(a, b)
+        a.spawn("bellwether", "drain")
+        until(lambda: "a" not in b.election("db-lock")["candidates"], "the drain has begun")
+        (self.srv / "end").touch()
+        self.assertEqual(first.result()[0], 0)
+        harness.holds(lambda: self.ran() == ["vacuum"], "the second job waits for a lock that is free", 3)
+        a.cli("undrain")
+        self.assertEqual((second.result()[0], self.ran()), (0, ["reindex", "vacuum"]))
+
+    def test_two_jobs_on_two_hosts_wait_for_their_common_lock(self):
+        a, b, _ = self.mesh("a b c")
+        first, second = self.contend_for_lock(a, b)
         harness.holds(lambda: not (self.srv / "ran").exists(), "the second job waits beyond preempt_delay", 4)
         (self.srv / "end").touch()
         self.assertEqual([first.result()[0], second.result()[0]], [0, 0])
