@@ -34,10 +34,7 @@ class Compose(boxes.TestCase):
         with self.step("job and daemon are killed") as act:
             self.host.sh(f"docker compose kill {act.node} web-{act.node}")
         self.start_again(act.node)
-        before = self.containers()
-        with self.step("all restart"):
-            self.host.sh(boxes.during_backup("docker compose exec web-a", printed("--force-recreate")))
-        self.assertEqual(len(self.containers() - before), 6)
+        self.check_restarts()
         self.host.sh(printed("--entrypoint tar") + "diff -r archives /srv/build/archives")
         self.check_bare_image()
         self.check_revoked_key()
@@ -102,15 +99,24 @@ class Compose(boxes.TestCase):
         for name in "docker.io/library/bellwether", "docker.io/library/bellwether-web":
             self.host.sh(f"docker tag {name}:{source} {name}:{target}")
 
-    def containers(self):
-        return set(self.host.sh("docker compose --profile web ps --quiet").split())
-
     def versions(self):
         return self.host.sh("for each in {,web-}{a,b,c}; do docker compose exec $each bellwether --version; done")
 
     def start_again(self, node):
         self.host.sh("docker compose --profile web start")
         self.host.until(f"docker compose exec {node} bellwether status --ready")
+
+    def check_restarts(self):
+        def containers():
+            return set(self.host.sh("docker compose --profile web ps --all --quiet").split())
+
+        before, restart = containers(), printed("--force-recreate")
+        self.host.sh(f"docker compose stop web-c c\n{restart}")
+        self.assertEqual(containers(), before, "a second voter was taken down")
+        self.start_again("c")
+        with self.step("all restart"):
+            self.host.sh(boxes.during_backup("docker compose exec web-a", restart))
+        self.assertEqual(len(containers() - before), 6)
 
     def check_workers_from_variable(self):
         def in_network(command):
