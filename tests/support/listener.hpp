@@ -19,7 +19,7 @@
 #include "client/watch.hpp"
 #include "protocol/base/time.hpp"
 #include "protocol/messages/local_messages.hpp"
-#include "tools/chaos/history.hpp"
+#include "tools/observer/history.hpp"
 
 namespace bellwether::tests {
 

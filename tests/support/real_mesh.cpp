@@ -21,8 +21,8 @@
 #include "node/state/state_file.hpp"
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/places.hpp"
-#include "tools/chaos/report.hpp"
-#include "tools/chaos/report_text.hpp"
+#include "tools/observer/report.hpp"
+#include "tools/observer/report_text.hpp"
 
 namespace bellwether::tests {
 

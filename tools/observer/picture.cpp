@@ -1,4 +1,4 @@
-#include "tools/chaos/picture.hpp"
+#include "tools/observer/picture.hpp"
 
 #include <algorithm>
 #include <map>
@@ -8,7 +8,7 @@
 
 #include "page.hpp"
 #include "protocol/base/wording.hpp"
-#include "tools/chaos/sentences.hpp"
+#include "tools/observer/sentences.hpp"
 
 namespace bellwether::chaos {
 

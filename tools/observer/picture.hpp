@@ -9,8 +9,8 @@
 #include <nlohmann/json.hpp>
 
 #include "protocol/base/time.hpp"
-#include "tools/chaos/history.hpp"
-#include "tools/chaos/report.hpp"
+#include "tools/observer/history.hpp"
+#include "tools/observer/report.hpp"
 
 namespace bellwether::chaos {
 

@@ -11,8 +11,8 @@
 #include <zmq.hpp>
 
 #include "protocol/base/time.hpp"
-#include "tools/chaos/history.hpp"
-#include "tools/chaos/mark_source.hpp"
+#include "tools/observer/history.hpp"
+#include "tools/observer/mark_source.hpp"
 
 namespace bellwether::chaos {
 

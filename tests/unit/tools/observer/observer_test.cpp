@@ -1,4 +1,4 @@
-#include "tools/chaos/observer.hpp"
+#include "tools/observer/observer.hpp"
 
 #include <gtest/gtest.h>
 
@@ -10,7 +10,7 @@
 #include "client/clock.hpp"
 #include "tests/support/signal_storm.hpp"
 #include "tests/unit/client/fake_daemon.hpp"
-#include "tests/unit/tools/chaos/saying.hpp"
+#include "tests/unit/tools/observer/saying.hpp"
 
 namespace bellwether::chaos {
 namespace {

@@ -7,8 +7,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "tools/chaos/history.hpp"
-#include "tools/chaos/report.hpp"
+#include "tools/observer/history.hpp"
+#include "tools/observer/report.hpp"
 
 namespace bellwether::chaos {
 

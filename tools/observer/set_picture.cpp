@@ -1,4 +1,4 @@
-#include "tools/chaos/set_picture.hpp"
+#include "tools/observer/set_picture.hpp"
 
 #include <algorithm>
 #include <map>
@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "protocol/base/wording.hpp"
-#include "tools/chaos/set_text.hpp"
+#include "tools/observer/set_text.hpp"
 
 namespace bellwether::chaos {
 

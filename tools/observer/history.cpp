@@ -1,4 +1,4 @@
-#include "tools/chaos/history.hpp"
+#include "tools/observer/history.hpp"
 
 #include <algorithm>
 #include <sstream>

@@ -1,4 +1,4 @@
-#include "tools/chaos/mark_source.hpp"
+#include "tools/observer/mark_source.hpp"
 
 #include <fcntl.h>
 #include <poll.h>

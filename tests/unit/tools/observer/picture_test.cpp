@@ -1,10 +1,10 @@
-#include "tools/chaos/picture.hpp"
+#include "tools/observer/picture.hpp"
 
 #include <string>
 
 #include <gtest/gtest.h>
 
-#include "tests/unit/tools/chaos/saying.hpp"
+#include "tests/unit/tools/observer/saying.hpp"
 
 namespace bellwether::chaos {
 namespace {

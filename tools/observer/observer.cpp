@@ -1,4 +1,4 @@
-#include "tools/chaos/observer.hpp"
+#include "tools/observer/observer.hpp"
 
 #include <cerrno>
 #include <ostream>

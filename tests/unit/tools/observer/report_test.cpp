@@ -1,10 +1,10 @@
-#include "tools/chaos/report.hpp"
+#include "tools/observer/report.hpp"
 
 #include <gtest/gtest.h>
 
-#include "tests/unit/tools/chaos/saying.hpp"
-#include "tools/chaos/report_text.hpp"
-#include "tools/chaos/sentences.hpp"
+#include "tests/unit/tools/observer/saying.hpp"
+#include "tools/observer/report_text.hpp"
+#include "tools/observer/sentences.hpp"
 
 namespace bellwether::chaos {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/chaos/sentences.hpp"
+#include "tools/observer/sentences.hpp"
 
 #include <algorithm>
 #include <chrono>

@@ -1,11 +1,11 @@
-#include "tools/chaos/report_text.hpp"
+#include "tools/observer/report_text.hpp"
 
 #include <algorithm>
 #include <cstdio>
 #include <utility>
 #include <vector>
 
-#include "tools/chaos/sentences.hpp"
+#include "tools/observer/sentences.hpp"
 
 namespace bellwether::chaos {
 

@@ -1,11 +1,11 @@
-#include "tools/chaos/narrator.hpp"
+#include "tools/observer/narrator.hpp"
 
 #include <chrono>
 #include <utility>
 #include <vector>
 
-#include "tools/chaos/report.hpp"
-#include "tools/chaos/sentences.hpp"
+#include "tools/observer/report.hpp"
+#include "tools/observer/sentences.hpp"
 
 namespace bellwether::chaos {
 

@@ -4,9 +4,9 @@
 #include <string>
 
 #include "protocol/base/time.hpp"
-#include "tools/chaos/history.hpp"
-#include "tools/chaos/report.hpp"
-#include "tools/chaos/set_report.hpp"
+#include "tools/observer/history.hpp"
+#include "tools/observer/report.hpp"
+#include "tools/observer/set_report.hpp"
 
 namespace bellwether::chaos {
 

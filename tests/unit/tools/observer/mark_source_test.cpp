@@ -1,4 +1,4 @@
-#include "tools/chaos/mark_source.hpp"
+#include "tools/observer/mark_source.hpp"
 
 #include <gtest/gtest.h>
 

@@ -3,8 +3,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "tools/chaos/picture.hpp"
-#include "tools/chaos/set_report.hpp"
+#include "tools/observer/picture.hpp"
+#include "tools/observer/set_report.hpp"
 
 namespace bellwether::chaos {
 

@@ -1,4 +1,4 @@
-#include "tools/chaos/set_text.hpp"
+#include "tools/observer/set_text.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -8,8 +8,8 @@
 
 #include "protocol/base/shards.hpp"
 #include "protocol/base/wording.hpp"
-#include "tools/chaos/report_text.hpp"
-#include "tools/chaos/sentences.hpp"
+#include "tools/observer/report_text.hpp"
+#include "tools/observer/sentences.hpp"
 
 namespace bellwether::chaos {
 

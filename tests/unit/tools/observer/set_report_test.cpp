@@ -1,14 +1,14 @@
 // The report of a set of shards, its text and its picture.
-#include "tools/chaos/set_report.hpp"
+#include "tools/observer/set_report.hpp"
 
 #include <string>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tests/unit/tools/chaos/saying.hpp"
-#include "tools/chaos/set_picture.hpp"
-#include "tools/chaos/set_text.hpp"
+#include "tests/unit/tools/observer/saying.hpp"
+#include "tools/observer/set_picture.hpp"
+#include "tools/observer/set_text.hpp"
 
 namespace bellwether::chaos {
 namespace {

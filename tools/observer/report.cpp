@@ -1,4 +1,4 @@
-#include "tools/chaos/report.hpp"
+#include "tools/observer/report.hpp"
 
 #include <algorithm>
 #include <chrono>

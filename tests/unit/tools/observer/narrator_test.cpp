@@ -1,8 +1,8 @@
-#include "tools/chaos/narrator.hpp"
+#include "tools/observer/narrator.hpp"
 
 #include <gtest/gtest.h>
 
-#include "tests/unit/tools/chaos/saying.hpp"
+#include "tests/unit/tools/observer/saying.hpp"
 
 namespace bellwether::chaos {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/chaos/set_report.hpp"
+#include "tools/observer/set_report.hpp"
 
 #include <algorithm>
 #include <iterator>

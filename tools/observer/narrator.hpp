@@ -6,7 +6,7 @@
 
 #include "protocol/base/time.hpp"
 #include "protocol/base/types.hpp"
-#include "tools/chaos/history.hpp"
+#include "tools/observer/history.hpp"
 
 namespace bellwether::chaos {
 

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "protocol/base/time.hpp"
-#include "tools/chaos/history.hpp"
-#include "tools/chaos/report.hpp"
+#include "tools/observer/history.hpp"
+#include "tools/observer/report.hpp"
 
 namespace bellwether::chaos {
 
