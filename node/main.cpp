@@ -11,6 +11,7 @@
 #include <functional>
 #include <iostream>
 #include <map>
+#include <memory>
 #include <optional>
 #include <sstream>
 #include <string>
@@ -25,6 +26,7 @@
 
 #include "build_version.hpp"
 #include "node/config/config.hpp"
+#include "node/config/help_formatter.hpp"
 #include "node/config/help_text.hpp"
 #include "node/config/join_variable.hpp"
 #include "node/config/secret.hpp"
@@ -290,6 +292,7 @@ ExitStatus run_dev(Options options) {
 int main(int argc, char** argv) {
     open_standard_descriptors();
     CLI::App app{"One node of a mesh that elects a leader.", "bellwetherd"};
+    app.formatter(std::make_shared<HelpFormatter>());
     Options options;
     add_options(app, options);
     read_values_strictly(app);
