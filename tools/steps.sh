@@ -35,7 +35,7 @@ report_steps() {
 need_linux() {
     [[ $(uname -s) != Linux ]] || return 0
     echo "bellwether needs Linux 5.3 or later, and this is $(uname -s)." \
-        "Run $0 in a virtual machine or a container with Debian 12 or 13." >&2
+        "docs/platforms.md has one command that runs the demo in a container with Debian 13." >&2
     exit 1
 }
 
@@ -62,7 +62,7 @@ configure_for_users() {
     fi
     configure dev "$@" && return
     echo "If CMake or a library is too old: bellwether needs CMake 3.25 or later. Debian 12 and 13 have all that it" \
-        "needs, also in a virtual machine or a container." >&2
+        "needs, and docs/platforms.md has one command that runs the demo in a container." >&2
     return 1
 }
 

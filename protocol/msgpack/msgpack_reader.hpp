@@ -3,6 +3,9 @@
 //
 // The first error sticks: from then on every read yields zero or nothing and every loop ends, so a caller may read
 // all fields in a row and ask once, at the end, whether they are true.
+//
+// msgpack-cxx writes our frames, but does not read them, because its decoders allocate. "Libraries" in
+// docs/internals/architecture.md has the reasons, and names the tests that compare this reader with msgpack::unpack.
 #pragma once
 
 #include <cstddef>
