@@ -224,7 +224,7 @@ void Loop::write_log() {
         parts_.station.add_connections_to(brief);
         mesh_log_.see(brief);
     }
-    decisions_.write();
+    decisions_.write([this](const protocol::RoleChange& change) { return parts_.station.will_log(change); });
 }
 
 void Loop::begin_shutdown(bool is_broken) {

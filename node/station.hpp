@@ -42,6 +42,8 @@ public:
     [[nodiscard]] virtual bool deliver(Stepper& loop) = 0;  // Returns whether a socket has more to read.
     virtual void settle(Stepper& loop) = 0;  // Does what cannot be done in the middle of a step.
     virtual void end_turn(protocol::Time /*now*/) {}
+    // Whether end_turn() will log this leader, so that no other sentence needs to.
+    [[nodiscard]] virtual bool will_log(const protocol::RoleChange& /*change*/) const { return false; }
 
     // Before each step. Returns whether the event is for the station alone.
     [[nodiscard]] virtual bool see(protocol::Time now, const protocol::Event& event) = 0;

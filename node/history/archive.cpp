@@ -50,9 +50,18 @@ void log(const std::vector<Change>& changes, std::string_view beginning) {
     for (const protocol::ShardEvent& event : with_repetitions_folded(protocol::events_of(changes))) {
         const Change& change = event.summary;
         spdlog::log(protocol::is_clean(change) ? spdlog::level::info : spdlog::level::warn, "{}{}{}{}",
-                    change.election == usual ? "" : event.label + ": ", beginning, change.sentence,
+                    change.election == usual ? "" : event.label + ": ", beginning,
+                    change.shards == 0 ? sentence_with_token(change) : change.sentence,
                     may_overstate_gap(change) ? " (as this node saw it; the others may have had a leader sooner)" : "");
     }
+}
+
+// Another node may know the cause, and show() logs it then.
+void log_without_cause(const Change& change) {
+    if (change.leader.empty() || change.shards != 0) return;
+    spdlog::info("{}{} leads with token {}",
+                 change.election == protocol::ElectionName{} ? "" : change.election.str() + ": ", change.leader,
+                 change.token.value);
 }
 
 bool has_shards(const std::vector<Account>& accounts) {
@@ -123,14 +132,17 @@ void Archive::add(Accounts accounts) {
     for (Account& account : accounts) account.node = setup_.self;
     // It grows even if the history was lost, so that the others notice nothing.
     position_ = std::max(position_ + accounts.size(), 1000 * time_of_day_ms());
-    write(accounts, position_);
     for (const Account& account : accounts) {
         if (account.age != protocol::Duration{}) continue;  // It is no new change, and show() logs its cause.
         for (const Change& change : protocol::tell(setup_, {account})) {
-            if (change.cause == protocol::Cause::unknown) continue;  // Another node may know it: see show().
-            change.shards == 0 ? log({change}, "") : unlogged_.push_back(change);
+            if (change.cause == protocol::Cause::unknown) {
+                log_without_cause(change);
+            } else {
+                change.shards == 0 ? log({change}, "") : unlogged_.push_back(change);
+            }
         }
     }
+    write(accounts, position_);  // Last, so that the log does not wait for the disk.
 }
 
 void Archive::log_waiting() {

@@ -44,6 +44,10 @@ public:
     void see_pause(protocol::Time now, protocol::Duration pause);
     // After the steps of a turn of the loop. Their accounts are written together.
     void end_turn(protocol::Time now);
+    // Whether end_turn() will log this leader, with the cause of the change.
+    [[nodiscard]] bool will_log(const protocol::RoleChange& change) const {
+        return recorder_.has_new_leader(change.election, change.token);
+    }
 
     void add_to(protocol::Status& status, protocol::Time now) const { recorder_.add_to(status, now); }
 

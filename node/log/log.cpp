@@ -248,7 +248,7 @@ bool DecisionLog::has_role_change() const {
                                [](const Entry& each) { return std::holds_alternative<RoleChange>(each.word); });
 }
 
-void DecisionLog::write() {
+void DecisionLog::write(const IsInHistory& is_in_history) {
     if (!like_lines_.empty()) write_counts(clock_now());
     if (entries_.empty()) return;
     spdlog::logger& logger = logger_for_decisions();
@@ -261,7 +261,7 @@ void DecisionLog::write() {
         }
         write_trace(entry, format);
         if (format == LogFormat::json) continue;
-        for (const std::string& line : lines_for_operator(entry)) {
+        for (const std::string& line : lines_for_operator(entry, is_in_history)) {
             if (is_abridged && is_counted(entry, line)) continue;
             logger.log(time_in_log(entry.time), {}, level_of(entry.word), line);
         }
@@ -281,7 +281,7 @@ void DecisionLog::write_trace(const Entry& entry, LogFormat format) const {
         entry.word);
 }
 
-std::vector<std::string> DecisionLog::lines_for_operator(const Entry& entry) const {
+std::vector<std::string> DecisionLog::lines_for_operator(const Entry& entry, const IsInHistory& is_in_history) const {
     std::vector<std::string> lines;
     const auto add_words = [&](auto said, protocol::NodeId other) {
         // To stand aside has the reason of an outage. An earlier line has given the true one.
@@ -293,7 +293,8 @@ std::vector<std::string> DecisionLog::lines_for_operator(const Entry& entry) con
     if (const auto* change = std::get_if<RoleChange>(&entry.word)) {
         lines.push_back(text_of(*change));
         // The history explains the moves of a set in one sentence.
-        if (group_of(entry).empty()) add_words(*change, change->leader);
+        const bool is_told = !group_of(entry).empty() || (is_in_history && is_in_history(*change));
+        if (!is_told) add_words(*change, change->leader);
     }
     return lines;
 }

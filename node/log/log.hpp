@@ -2,6 +2,7 @@
 // All code in node/ uses spdlog::info and the like; decisions go through DecisionLog.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -68,7 +69,9 @@ public:
     void add(protocol::Time now, const protocol::RoleChange& change);
 
     [[nodiscard]] bool has_role_change() const;  // Among the lines that are kept.
-    void write();  // Call this at the end of each turn.
+    // Call this at the end of each turn. A change that the history logs gets only its line for scripts here.
+    using IsInHistory = std::function<bool(const protocol::RoleChange&)>;
+    void write(const IsInHistory& is_in_history = {});
 
 private:
     struct Entry {
@@ -85,7 +88,8 @@ private:
     [[nodiscard]] bool is_repetition(protocol::Time now, const protocol::Decision& decision);
     [[nodiscard]] std::string group_of(const Entry& entry) const;
     void write_trace(const Entry& entry, LogFormat format) const;
-    [[nodiscard]] std::vector<std::string> lines_for_operator(const Entry& entry) const;
+    [[nodiscard]] std::vector<std::string> lines_for_operator(const Entry& entry,
+                                                              const IsInHistory& is_in_history) const;
     [[nodiscard]] bool is_counted(const Entry& entry, const std::string& line);
     void write_counts(protocol::Time until);
     [[nodiscard]] std::string name_of(protocol::NodeId node) const;

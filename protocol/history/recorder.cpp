@@ -152,6 +152,13 @@ void Recorder::see(Time now, const Announce& announce) {
     }
 }
 
+bool Recorder::has_new_leader(const ElectionName& election, Token token) const {
+    return std::ranges::any_of(told_, [&](const Account& account) {
+        return account.election == election && account.leader != nobody && account.token == token &&
+               account.age == Duration{};
+    });
+}
+
 // The winner of a campaign may have let go again before this node could announce it. Then only the others know of it.
 void Recorder::suspect_brief_leader(Time now, Track& track) {
     if (track.campaigns.empty() || now < track.campaigns.back().begun + long_absence) return;

@@ -45,6 +45,8 @@ public:
     // The accounts since the last call. If no node leads for long, the first one says so, and another one follows when
     // one does.
     [[nodiscard]] std::vector<Account> take();
+    // Whether take() will have the account of a new leader with this token.
+    [[nodiscard]] bool has_new_leader(const ElectionName& election, Token token) const;
     // At the end of this life: also of leaderships that have only just ended.
     [[nodiscard]] std::vector<Account> take_last();
 

@@ -30,8 +30,8 @@ std::string fate(const Fate& f) {
         case Cause::crashed: return daemon + " was killed or crashed, while its host stayed up";
         case Cause::out_of_memory: return "the kernel killed " + daemon + ", as memory had run out";
         case Cause::host_restarted:
-            return "the host of " + f.node + " went down without stopping the daemon: a crash, a reset or a power cut";
-        case Cause::disk_failed: return daemon + " could not write to its disk: " + f.text;
+            return "the host of " + f.node + " went down without stopping the daemon (a crash, a reset or a power cut)";
+        case Cause::disk_failed: return daemon + " could not write to its disk (" + f.text + ")";
         case Cause::disk_slow: return "the disk of " + f.node + " took longer than " + text(f.span);
         case Cause::stopped: return "a signal had stopped " + daemon + " for " + text(f.span);
         case Cause::paused:
@@ -58,9 +58,7 @@ std::string no_majority(const std::string& node, const std::vector<Fate>& lost) 
         if (each.cause != Cause::unknown) fates.push_back(fate(each));
     }
     if (!running.empty()) fates.push_back("it was cut off from " + list(running));
-    std::string all;
-    for (const std::string& each : fates) all += (all.empty() ? "" : "; ") + each;
-    return node + " lost its majority: " + all;
+    return node + " lost its majority" + (fates.empty() ? "" : ", because " + list(fates));
 }
 
 std::string cause(const Change& change, const Circumstances& circumstances) {
@@ -83,7 +81,7 @@ std::string cause(const Change& change, const Circumstances& circumstances) {
         }
         case Cause::health: {
             const std::string& failure = circumstances.previous.text;
-            return node + " found itself unfit to lead" + (failure.empty() ? "" : ": " + failure);
+            return node + " found itself unfit to lead" + (failure.empty() ? "" : " (" + failure + ")");
         }
         case Cause::session_ended:
             if (change.process_died) return process + " has died without resigning";
@@ -92,21 +90,22 @@ std::string cause(const Change& change, const Circumstances& circumstances) {
             return "the job on " + node + " was killed, because its lease was not extended in time" +
                    (circumstances.daemon.cause == Cause::unknown ? "" : "; " + fate(circumstances.daemon));
         case Cause::job_failed: return failure_text(node, circumstances.failure, circumstances.exit_status);
-        case Cause::session_silent: return process + " froze: it was silent for longer than session_timeout";
+        case Cause::session_silent: return process + " froze, and was silent for longer than session_timeout";
         case Cause::session_closed: return "the connection of " + process + " closed";
         case Cause::session_dismissed:
             return "the daemon ended the session of " + process +
-                   ": another process reported it as stopped, or it sent a bad request";
+                   ", because another process reported it as stopped, or it sent a bad request";
         case Cause::cut_off:
             if (!circumstances.was_worker) return cut_off(node, circumstances.lost);
-            return "the worker " + node + " stopped its work in an outage: no majority of the voters answered it";
+            return "the worker " + node +
+                   " stopped its work in an outage, because no majority of the voters answered it";
         case Cause::no_majority: return no_majority(node, circumstances.lost);
         case Cause::unheard: return node + " stayed up and heard the others, but too few of them heard it";
-        case Cause::clock: return "a clock runs at a wrong rate: by that of " + node + ", its lease had not ended yet";
+        case Cause::clock: return "a clock runs at a wrong rate; by that of " + node + ", its lease had not ended yet";
         case Cause::ended:
         case Cause::silent:
             if (circumstances.was_worker && !change.is_doubtful)
-                return "the worker " + node + " fell silent: it crashed, stood still, or was cut off from the voters";
+                return "the worker " + node + " fell silent (it crashed, stood still, or was cut off from the voters)";
             return change.is_doubtful ? node + " is not heard here, and may still lead"
                                       : fate(circumstances.previous) + later;
         default: return fate(circumstances.previous);
@@ -160,6 +159,11 @@ std::string sentence(const Change& change, const Circumstances& circumstances) {
 
 std::string after_opening(const Change& change) {
     return change.sentence.substr(std::min(opening(change, "").size(), change.sentence.size()));
+}
+
+std::string sentence_with_token(const Change& change) {
+    if (change.leader.empty()) return change.sentence;
+    return opening(change, "") + " with token " + text(change.token) + after_opening(change);
 }
 
 std::string cause_in_sentence(std::string_view said) {

@@ -45,6 +45,9 @@ inline constexpr const char* ended_early = " soon after its start, again and aga
 // The sentence of a change that has a leader, after its opening, which names the hosts.
 [[nodiscard]] std::string after_opening(const Change& change);
 
+// For the log: "b took over from a with token 2001 after ...".
+[[nodiscard]] std::string sentence_with_token(const Change& change);
+
 // The part of a sentence that says why. A client cannot make it anew, because it does not get the circumstances.
 [[nodiscard]] std::string cause_in_sentence(std::string_view said);
 

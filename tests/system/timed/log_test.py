@@ -37,7 +37,8 @@ class DefaultLog(harness.TestCase):
         until(alpha.leads, "alpha leads")
         until_logs(bravo, "alpha leads with token")
         alpha.kill()
-        until_logs(bravo, "lost the connection to alpha", "for the lease of alpha", "bravo leads with", "took over")
+        until_logs(bravo, "lost the connection to alpha", "for the lease of alpha", "warn bravo took over from alpha")
+        self.assertEqual(bravo.log().count(f"with token {bravo.election()['token']}"), 1, bravo.log())
 
         shown = re.search(r"(?ms)^```text\n(.*?)^```", (ROOT / "docs/troubleshooting.md").read_text())[1]
         for line in shown.splitlines():
@@ -50,6 +51,14 @@ class DefaultLog(harness.TestCase):
         alpha.start()
         until_logs(bravo, "connected to alpha, whose daemon has restarted")
         self.check_words_and_order(*mesh)
+
+    def test_a_node_that_restarts_names_the_leader_though_that_is_no_change(self):
+        a, b, _ = self.mesh()
+        sentence = f"a leads with token {a.election()['token']}"
+        until_logs(b, sentence)
+        b.stop()
+        b.start()
+        until_logs(b, sentence, "listening for the other nodes", sentence)
 
     def test_a_partition_shows_before_a_long_lease_has_ended(self):
         a, b, c = self.mesh(lan=True)
@@ -145,11 +154,11 @@ class Mistakes(harness.TestCase):
         a, _, _ = mesh = self.mesh(lease=2, judged=False)
         mesh.stop()
         a.start(file=mesh.file("a"))
-        until_logs(a, "To begin anew")
+        until_logs(a, "Begin anew after a trial")
         until(lambda: a.status()["votes"], "a votes")
         status = a.cli("status", status=3).out
         self.assertEqual(status.count("\n- "), 1, status)
-        self.assertIn("tokens then begin at 1001 again", " ".join(status.split()))
+        self.assertIn("can lose tokens, records of jobs and pauses", " ".join(status.split()))
         a.stop()
         shutil.rmtree(re.search("stores its state in (.*)", a.log())[1])
         a.start()

@@ -155,8 +155,10 @@ TEST_F(History, TellsWhyNoNodeLeads) {
     cluster.kill(2);
     cluster.elapse(3s);
     expect_newest(Cause::no_majority, "", "n3", 3);
-    EXPECT_THAT(recorders.newest(3).sentence,
-                HasSubstr("n3 knows no leader: n3 lost its majority: the daemon of n1 ended without handing over; "));
+    EXPECT_THAT(
+        recorders.newest(3).sentence,
+        HasSubstr(
+            "n3 knows no leader: n3 lost its majority, because the daemon of n1 ended without handing over and "));
     cluster.start(2);
     cluster.elapse_until(leads(3));
     cluster.elapse(100ms);
@@ -366,7 +368,7 @@ TEST_F(History, SaysWhatTheCheckOfALeaderSaid) {
     cluster.check(3, Health::fails);
     cluster.elapse_until(leads(2));
     cluster.elapse(100ms);
-    EXPECT_THAT(recorders.newest().sentence, HasSubstr("n3 found itself unfit to lead: no space left"));
+    EXPECT_THAT(recorders.newest().sentence, HasSubstr("n3 found itself unfit to lead (no space left)"));
 }
 
 }  // namespace

@@ -84,9 +84,9 @@ TEST_F(HistoryOfWorkers, NeverTakesACrashForTheReasonThatTheSuccessorNames) {
     const std::vector<Change> all = changes();
     EXPECT_EQ(all.at(0).cause, Cause::silent);
     EXPECT_EQ(all.at(1).sentence,
-              "web-2 took over from web-1 after up to 1.3 s without a leader: the worker web-1 fell silent: it "
+              "web-2 took over from web-1 after up to 1.3 s without a leader: the worker web-1 fell silent (it "
               "crashed, stood "
-              "still, or was cut off from the voters");
+              "still, or was cut off from the voters)");
 }
 
 TEST_F(HistoryOfWorkers, DoubtsTheirSilenceOnlyAfterALongPauseOfTheVoters) {
@@ -133,7 +133,8 @@ TEST_F(HistoryOfWorkers, BlamesTheVotersIfTheirMajorityHasEnded) {
     close_connections_of({1});
     close_connections_of({2});
     announce_none(Reason::no_quorum);
-    EXPECT_THAT(changes().front().sentence, ::testing::HasSubstr("web-1 lost its majority: the daemon of a ended"));
+    EXPECT_THAT(changes().front().sentence,
+                ::testing::HasSubstr("web-1 lost its majority, because the daemon of a ended"));
 }
 
 TEST_F(HistoryOfWorkers, BlamesThemAlsoIfTheWorkerHasKilledItsWork) {

@@ -43,7 +43,7 @@ TEST(TheSentence, GivesItsWholeCauseBackAfterEachOpening) {
             change.leader = leader;
             change.term = term;
             EXPECT_EQ(cause_in_sentence(sentence(change, circumstances)),
-                      "the daemon of alpha could not write to its disk: no space");
+                      "the daemon of alpha could not write to its disk (no space)");
         }
     }
     EXPECT_EQ(cause_in_sentence("alpha leads"), "");
@@ -65,7 +65,8 @@ TEST(TheSentence, SaysOfEachLostVoterWhatBecameOfIt) {
               "bravo took over from alpha: alpha was cut off from bravo, charlie and delta, and all of them stayed up");
     change.cause = Cause::no_majority;
     EXPECT_EQ(sentence(change, {.lost = {{"bravo", Cause::silent}, {"charlie"}}}),
-              "bravo took over from alpha: alpha lost its majority: bravo fell silent; it was cut off from charlie");
+              "bravo took over from alpha: alpha lost its majority, because bravo fell silent and it was cut off from "
+              "charlie");
 }
 
 TEST(TheSentence, NamesTheHostsThatWereNotFit) {
