@@ -39,8 +39,9 @@ class _Page(harness.TestCase):
 
 class Page(_Page):
     def assert_another_node_takes_over(self, report, fault, election):
-        leads = rf"\d  {election}: (\w+) \(token (\d+)\) leads"
-        before, node, after = re.split(rf"\d  {fault} (\w+)\n", report, maxsplit=1)
+        prefix = "" if election == "default" else f"{election}: "
+        leads = rf"(?m)^  {prefix}(\w+) leads.*, token (\d+)$"
+        before, node, after = re.split(rf"\w: {fault} (\w+)\n", report, maxsplit=1)
         old, old_token = re.findall(leads, before)[-1]
         self.assertEqual(old, node, report)
         self.assertTrue(any(new != old and int(token) > int(old_token) for new, token in re.findall(leads, after)),
@@ -50,7 +51,7 @@ class Page(_Page):
     def test_the_leader_is_killed_and_the_picture_shows_it(self):
         report = self.report_of(KILL_LEADER)
         self.assert_another_node_takes_over(report, "kill", "default")
-        self.assertEqual(re.findall(r"\d  restart (\w+)", report), re.findall(r"\d  kill (\w+)", report))
+        self.assertEqual(re.findall(r"\w: restart (\w+)", report), re.findall(r"\w: kill (\w+)", report))
         picture = (self.home / "kill.html").read_text()
         self.assertIn("Never two leaders", picture)
         self.assertIn("The leader was killed", picture)
@@ -58,9 +59,9 @@ class Page(_Page):
     def test_the_same_seed_freezes_the_same_nodes_and_each_comes_back(self):
         runs = []
         for report in (self.report_of(KILL_RANDOM), self.report_of(KILL_RANDOM)):
-            runs.append(re.findall(r"\d  stop (\w+)", report))
+            runs.append(re.findall(r"\w: stop (\w+)", report))
             self.assertTrue(runs[-1], report)
-            self.assertEqual(re.findall(r"\d  cont (\w+)", report), runs[-1])
+            self.assertEqual(re.findall(r"\w: cont (\w+)", report), runs[-1])
         for first, second in zip(*runs):  # A busy host has time for fewer.
             self.assertEqual(first, second)
 

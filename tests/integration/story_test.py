@@ -23,12 +23,9 @@ class Story(harness.TestCase):
         first = self.terminal(user)
         runs = [story.tell(first, self.terminal(user)) for _ in range(2)]
         for said in runs:
-            reported = re.findall(r"default: (\w+) \(token (\d+)\) leads", said.kill)
-            self.assertEqual(story.leaders_in(said.kill), {int(token): name for name, token in reported})
             self.assertLessEqual(story.leaders_in(said.kill).items(), story.leaders_in(said.subscriber).items())
-            self.assertEqual(re.findall(r"leads after (.*), token", said.kill),
-                             re.findall(r"; (.*) after \w+ was killed", said.kill))
-            self.assertRegex(said.answers, r"(?s)three is .* took over from")
+            self.assertEqual(said.kill.count("after the kill"), said.kill.count("kill_leader: kill "), said.kill)
+            self.assertRegex(said.answers, r'(?s)"three" is .* took over from')
         for line in story.SHOWN.splitlines():
             self.assertRegex(runs[0].kill, re.sub(r"\d+", r"(about )?\\d+", line))
 

@@ -2,6 +2,11 @@
 # brings them back.
 # shellcheck shell=bash
 
+if [[ ${BASH_SOURCE[0]} == "$0" ]]; then
+    echo "nemesis: this file is only a part of other scripts; run kill_leader.sh or kill_random.sh in its folder" >&2
+    exit 2
+fi
+
 # shellcheck source=tools/lib.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 
@@ -104,7 +109,8 @@ start_mesh() {
 # stop_mesh keep|remove: says what becomes of the files that this script has made.
 stop_mesh() {
     if $started_mesh; then
-        "$root/tools/mesh.sh" down "$config" || made_mesh=false
+        # By name, because the user may run other nodes under the same cluster.
+        "$root/tools/mesh.sh" down "$config" "${all_nodes[@]/#/--node=}" || made_mesh=false
     fi
     if $made_mesh && [[ $1 == remove && -d $mesh ]]; then
         rm -rf "$mesh"

@@ -12,7 +12,8 @@ namespace bellwether::chaos {
 
 class Narrator {
 public:
-    // A line for each leader that no earlier call has named. It returns at once if there is none.
+    // A line for each leader, and each lapse of one, that no earlier call has named. It returns at once if there is
+    // none.
     [[nodiscard]] std::string news(const History& history, protocol::Time now);
 
 private:

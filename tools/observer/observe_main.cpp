@@ -16,6 +16,7 @@
 #include <CLI/CLI.hpp>
 
 #include "client/clock.hpp"
+#include "node/config/help_formatter.hpp"
 #include "node/config/help_text.hpp"
 #include "node/config/values.hpp"
 #include "protocol/base/shards.hpp"
@@ -111,10 +112,14 @@ void print_report(const chaos::Observation& seen, const std::optional<chaos::Set
         std::printf("%s\n", object.dump().c_str());
         return;
     }
-    const std::string timeline =
-        set ? chaos::set_timeline(history, *set, begin) : chaos::timeline(history, report, begin);
+    // The narrator has named each leader, but not the owners of a set. After an unsafe run, the exact times matter.
+    if (set || !report.is_safe()) {
+        std::printf(
+            "\n%s",
+            (set ? chaos::set_timeline(history, *set, begin) : chaos::timeline(history, report, begin)).c_str());
+    }
     const std::string summary = set ? chaos::set_summary(history, report, *set) : chaos::summary(history, report);
-    std::printf("\n%s\n%s observed for %.1f s\n%s", timeline.c_str(), protocol::amount(nodes.size(), "node").c_str(),
+    std::printf("\n%s observed for %.1f s\n%s", protocol::amount(nodes.size(), "node").c_str(),
                 std::chrono::duration<double>{end - begin}.count(), summary.c_str());
 }
 
@@ -169,6 +174,7 @@ int observe(const Options& options) {
 
 int main(int argc, char** argv) {
     CLI::App app{"Subscribes to all nodes of a mesh, names each new leader, and reports gaps and faults at the end"};
+    app.formatter(std::make_shared<bellwether::node::HelpFormatter>());
     Options options;
     add_options(app, options);
     try {

@@ -35,6 +35,13 @@ std::string why_changed(const Gap& gap) {
     }
 }
 
+// Not "no leader": `bellwether why` has that name for a time that begins at another moment.
+std::string name_of_gap(const Gap& gap) {
+    if (gap.is_lapse()) return "the lapse";
+    if (gap.cause) return "the failover";
+    return gap.is_preemption() ? "the hand-over" : "the change";
+}
+
 // A node is away from the mark that silences or disturbs it until the next one that does not, and before it
 // first joins.
 ordered_json away_of(const Observation& seen, const Scale& at) {
@@ -127,8 +134,11 @@ ordered_json election_of(const ElectionReport& report, const Observation& seen, 
     for (const Gap& gap : report.gaps) {
         const Time from = gap.start();
         if (from == gap.after.begin) continue;
-        gaps.push_back(
-            {{"from", at(from)}, {"until", at(gap.after.begin)}, {"kind", "gap"}, {"inexact", gap.is_inexact}});
+        gaps.push_back({{"from", at(from)},
+                        {"until", at(gap.after.begin)},
+                        {"kind", "gap"},
+                        {"name", name_of_gap(gap)},
+                        {"inexact", gap.is_inexact}});
     }
     for (const Overlap& overlap : report.overlaps) {
         gaps.push_back({{"from", at(overlap.second.begin)},

@@ -31,10 +31,9 @@ std::string about_leader(const Believed& believed) {
 }
 
 std::string about_gap(const Gap& gap) {
-    const std::string length = length_text(gap);
-    if (gap.is_lapse()) return leadership(gap.after) + " is still the leader, but could not act for " + length;
-    if (gap.cause) return about_leader(gap.after) + "; " + length + " after " + what_happened(*gap.cause);
-    return about_leader(gap.after) + (gap.length > Duration{} ? "; no leader for " + length : "");
+    if (gap.is_lapse())
+        return leadership(gap.after) + " is still the leader, but could not act for " + length_text(gap);
+    return about_leader(gap.after) + (gap.since_start() > Duration{} ? "; " + delay_text(gap) : "");
 }
 
 void add_leaders(std::vector<Entry>& entries, const ElectionReport& report) {

@@ -19,6 +19,11 @@ std::string participle(const Mark& fault) {
     return fault.verb == "stop" || fault.verb == "pause" ? "frozen" : "cut off";
 }
 
+std::string noun(const Mark& fault) {
+    if (fault.verb == "term") return "shutdown";
+    return fault.verb == "stop" || fault.verb == "pause" ? "freeze" : fault.verb;
+}
+
 std::string about_faults(const std::vector<Mark>& faults) {
     std::map<std::string, std::size_t> counts;
     for (const Mark& fault : faults) ++counts[participle(fault)];
@@ -47,6 +52,10 @@ std::string exact_text(Duration duration) {
 }
 
 std::string length_text(const Gap& gap) { return (gap.is_inexact ? "about " : "") + exact_text(gap.since_start()); }
+
+std::string delay_text(const Gap& gap) {
+    return length_text(gap) + " after " + (gap.cause ? "the " + noun(*gap.cause) : gap.before.node + " could last act");
+}
 
 std::string what_happened(const Mark& fault) {
     return (fault.node.empty() ? "all nodes were " : fault.node + " was ") + participle(fault);

@@ -20,6 +20,10 @@ namespace bellwether::chaos {
 // "268 ms", or "about 268 ms" if the machine was busy.
 [[nodiscard]] std::string length_text(const Gap& gap);
 
+// "281 ms after the kill". It names its start, because `bellwether why` counts its time without a leader from another
+// one.
+[[nodiscard]] std::string delay_text(const Gap& gap);
+
 // "alpha was killed"
 [[nodiscard]] std::string what_happened(const Mark& fault);
 

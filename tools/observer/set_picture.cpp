@@ -82,8 +82,7 @@ ordered_json drawing_of_set(const Observation& seen, const SetReport& set) {
             if (gap["kind"] == "two") gaps.push_back(gap);
         }
     }
-    const std::string words =
-        "The " + about_shares(set) + ". In all, " + about_waits(set) + ". A number in a bar is the share of that host.";
+    const std::string words = "The " + about_shares(set) + ". In all, " + about_waits(set) + '.';
     elections.insert(elections.begin(), ordered_json{{"name", set.rules.name.str()},
                                                      {"text", words},
                                                      {"led", share_bars(set, at)},

@@ -12,7 +12,8 @@ TEST(Narrator, NamesEachLeaderOnceWhenTheAnnouncementsHaveArrived) {
     EXPECT_EQ(narrator.news({}, at(0ms)), "");
     const History history = killed_leader();
     EXPECT_EQ(narrator.news(history, at(305ms)), "");
-    EXPECT_EQ(narrator.news(history, at(330ms)), "  alpha leads, token 1000\n  bravo leads after 200 ms, token 2000\n");
+    EXPECT_EQ(narrator.news(history, at(330ms)),
+              "  alpha leads, token 1000\n  bravo leads 200 ms after the kill, token 2000\n");
     EXPECT_EQ(narrator.news(history, at(340ms)), "");
 }
 
@@ -23,10 +24,10 @@ TEST(Narrator, CountsFromAFaultThatCameBeforeALapse) {
     EXPECT_EQ(narrator.news(history, at(50ms)), "  alpha leads, token 1000\n");
     history.mark(at(100ms), "cut alpha");
     history.hear(at(160ms), leads("alpha", 1000, at(300ms)));
-    EXPECT_EQ(narrator.news(history, at(200ms)), "");
+    EXPECT_EQ(narrator.news(history, at(200ms)), "  alpha is still the leader, but could not act for 10 ms\n");
     history.late(at(390ms), at(400ms));
     history.hear(at(400ms), leads("bravo", 2000, at(550ms)));
-    EXPECT_EQ(narrator.news(history, at(450ms)), "  bravo leads after about 300 ms, token 2000\n");
+    EXPECT_EQ(narrator.news(history, at(450ms)), "  bravo leads about 300 ms after the cut, token 2000\n");
 }
 
 TEST(Narrator, SaysWhyANodeTakesTheLeadBackAndNamesOtherElections) {

@@ -223,7 +223,7 @@ TEST(ReportText, TellsTheStoryInItsOrder) {
     EXPECT_EQ(timeline(history, make_report(history), at(0ms)),
               "    0.000  default: alpha (token 1000) leads, elected\n"
               "    0.100  kill alpha\n"
-              "    0.300  default: bravo (token 2000) leads, elected; 200 ms after alpha was killed\n");
+              "    0.300  default: bravo (token 2000) leads, elected; 200 ms after the kill\n");
 }
 
 TEST(ReportText, SumsUp) {
