@@ -12,7 +12,8 @@ Usage: tools/mesh.sh up|down|restart|status|kill CONFIG [--node NAME]...
   status   show which nodes run; exit status 1 if one does not
   kill     stop them with SIGKILL, which is like a crash
 
-Applies to all nodes of CONFIG, or only to those named with --node. The files of a mesh are in
+Applies to all nodes of CONFIG, or only to those named with --node. Without --node, down, restart and kill also stop
+the nodes of this cluster that CONFIG no longer names. Other clusters run on. The files of a mesh are in
 ${BELLWETHER_MESH_DIR:-/tmp/bellwether-mesh-$UID}/<cluster>/, in the directories state/, run/, log/ and pid/.
 The state outlasts down. To begin anew, as after a change of the ids, run down and delete the directory of the cluster.
 The programs are taken from $BELLWETHER_BIN or, if that is not set, from build/release/bin, build/dev/bin or build/bin.
@@ -88,6 +89,40 @@ wait_until_up() {
     done
 }
 
+# --- What an earlier file has left ---
+
+# recorded_in DIRECTORY: prints the nodes that this script has started for that cluster, and that still run.
+recorded_in() {
+    local mesh=$1 record pid started
+    for record in "$mesh"/pid/*; do
+        # Any user could have written a record below /tmp.
+        if [[ -O $record ]] && running "${record##*/}"; then echo "${record##*/}"; fi
+    done
+}
+
+# Prints the running nodes of this cluster that the file no longer names.
+former_nodes() {
+    local node
+    for node in $(recorded_in "$mesh"); do
+        [[ " ${all_nodes[*]} " == *" $node "* ]] || echo "$node"
+    done
+}
+
+# These may hold the ports of the file.
+name_what_else_runs() {
+    local node other names
+    $is_whole_mesh || return 0
+    for node in $(former_nodes); do
+        echo "mesh: $node still runs, but $config no longer names it; down and restart stop it"
+    done
+    for other in "$base"/*; do
+        names=$(recorded_in "$other")
+        [[ $other != "$mesh" && -n $names ]] || continue
+        echo "mesh: the cluster \"${other##*/}\" still runs (${names//$'\n'/, }); to stop it, run down with a file" \
+            "that has cluster = \"${other##*/}\""
+    done
+}
+
 # --- Commands ---
 
 # Only one of these scripts at a time may work on a mesh. Otherwise two of them could start a daemon each, and only one
@@ -111,7 +146,8 @@ describe() {
         echo "mesh: started ${names// /, }. The command for $1 was:"
         show_command bellwetherd "${daemon[@]:1}"
     else
-        echo "mesh: the nodes run already. After a change of the file, use tools/mesh.sh restart"
+        echo "mesh: the nodes run already. After a change of the file, use tools/mesh.sh restart, which interrupts" \
+            "running jobs"
     fi
     running "$contact" || contact=${nodes[0]}
     run_dir=$(realpath "$mesh/run/$cluster/$contact")
@@ -139,7 +175,7 @@ up() {
     for node in ${fresh[@]+"${fresh[@]}"}; do
         wait_until_up "$node" || failed=1
     done
-    ((failed == 0)) || return 1
+    ((failed == 0)) || { name_what_else_runs >&2 && return 1; }
     describe ${fresh[@]+"${fresh[@]}"}
 }
 
@@ -192,6 +228,20 @@ crash() {
     forget_dead
 }
 
+# stop_with down|crash
+stop_with() {
+    local node
+    local -a nodes=("${nodes[@]}") # A restart must not start the former nodes again.
+    if $is_whole_mesh; then
+        for node in $(former_nodes); do
+            echo "mesh: also stopping $node, which $config no longer names"
+            nodes+=("$node")
+        done
+        any_running || echo "mesh: this script runs no node of the cluster \"$cluster\""
+    fi
+    "$1"
+}
+
 status() {
     local node pid started holder missing=0
     for node in "${nodes[@]}"; do
@@ -205,13 +255,14 @@ status() {
             missing=1
         fi
     done
+    name_what_else_runs
     return "$missing"
 }
 
 # --- ---
 
 main() {
-    local command='' config='' bin cluster last_to_lead base mesh mesh_lock=''
+    local command='' config='' bin cluster last_to_lead base mesh mesh_lock='' is_whole_mesh=false
     local -a all_nodes nodes=()
     while (($# > 0)); do
         case $1 in
@@ -245,16 +296,16 @@ main() {
         [[ " ${all_nodes[*]} " == *" $node "* ]] || fail "$config has no node $node; it has ${all_nodes[*]}" 2
     done
     if ((${#nodes[@]} == 0)); then
-        nodes=("${all_nodes[@]}")
+        nodes=("${all_nodes[@]}") is_whole_mesh=true
     fi
 
     lock_mesh
     case $command in
         up) up ;;
-        down) down ;;
-        restart) down && up ;;
+        down) stop_with down && name_what_else_runs ;;
+        restart) stop_with down && up ;;
         status) status ;;
-        kill) crash ;;
+        kill) stop_with crash && name_what_else_runs ;;
     esac
 }
 

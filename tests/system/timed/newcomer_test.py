@@ -57,8 +57,8 @@ class _OwnFile(harness.TestCase):
         return harness.run(ROOT / f"tools/chaos/{script}.sh", self.file, *ONCE, *words, env=self.env, status=status,
                            timeout=150).text
 
-    def mesh_sh(self, command, *words):
-        harness.run(ROOT / "tools/mesh.sh", command, self.file, *words, env=self.env)
+    def mesh_sh(self, command, *words, status=0):
+        return harness.run(ROOT / "tools/mesh.sh", command, self.file, *words, env=self.env, status=status).text
 
     def assert_failover(self, report, *phrases):
         for phrase in ("The leader was killed once.", "The next one led after", SAFE, *phrases):
@@ -112,7 +112,8 @@ class Figure(_OwnFile):
 
         report = script.stdout.read()
         self.assertEqual(script.wait(), 0, report + script.output())
-        figure = re.search(r"([\d.]+) s after \w was killed", report)[1]
+        figure = re.search(r"([\d.]+) s after the kill", report)[1]
+        self.assertEqual(report.count("after the kill"), 1, report)
         self.assertAlmostEqual(float(figure), measured, delta=HEARTBEAT)
         for text in report, page.read_text():
             self.assertIn(f"The next one led after {figure} s.", text)
@@ -202,15 +203,15 @@ class WhileItRuns(_OwnFile):
     def test_it_names_the_next_leader_keeps_its_mesh_from_a_second_script_and_reports_at_ctrl_c(self) -> None:
         self.write()
         script = self.start_script()
-        figure = until(lambda: re.search(r"leads after (.*), token", script.output()), "the next leader is named")[1]
+        figure = until(lambda: re.search(r"leads (?:about )?(.*) after the kill", script.output()), "the next leader is named")[1]
         self.assert_failover(self.chaos("kill_leader"), "running a copy", "another chaos script uses the nodes")
-        self.assert_failover(self.press_ctrl_c(script), f"; {figure} after ", "SIGKILL every 90 s for 3600 s")
+        self.assert_failover(self.press_ctrl_c(script), f"led after {figure}.", "SIGKILL every 90 s for 3600 s")
         self.assertFalse((self.home / "m").exists())
 
     def test_an_unsafe_run_keeps_its_logs_after_ctrl_c(self) -> None:
         self.write()
         script = self.start_script()
-        script.until_says("leads after")
+        script.until_says("after the kill")
         other = self.home / "other.toml"
         other.write_text('cluster = "other"\n[[node]]\nname = "z"\nid = 1\n' +
                          "".join(f'{key} = "tcp://127.0.0.1:{harness.free_port()}"\n' for key in ("heartbeat", "vote")))
@@ -228,6 +229,37 @@ class WhileItRuns(_OwnFile):
         self.assertEqual(script.stop(signal.SIGCONT), 1)
         self.assertIn("tools/mesh.sh has stopped a meanwhile", script.output())
         self.assertEqual(list((self.home / "m/mine/pid").iterdir()), [])
+
+
+class ChangedFile(_OwnFile):
+    def setUp(self):
+        super().setUp()
+        self.write()
+        self.first = self.file.read_text()
+        self.addCleanup(self.mesh_sh, "kill")
+        self.addCleanup(self.file.write_text, self.first)
+        self.mesh_sh("up")
+
+    def running(self):
+        return {folder.name for folder in (self.home / "m").glob("*/run/*/*")
+                if harness.run("bellwether", "status", "--run-dir", folder, status=None).status != 4}
+
+    def test_a_restart_stops_a_node_that_was_renamed_unless_nodes_are_named(self):
+        self.file.write_text(self.first.replace('"a"', '"first"'))
+        self.assertIn("a still runs", self.mesh_sh("status", status=1))
+        self.mesh_sh("down", "--node", "b")
+        self.assertEqual(self.running(), {"a", "c"})
+        self.mesh_sh("restart")
+        self.assertEqual(self.running(), {"first", "b", "c"})
+
+    def test_another_cluster_is_only_named_and_the_advice_stops_it(self):
+        self.file.write_text(self.first.replace('"mine"', '"other"').replace('"a"', '"first"'))
+        said = self.mesh_sh("down")
+        self.assertIn('no node of the cluster "other"', said)
+        self.assertEqual(self.running(), {"a", "b", "c"})
+        self.file.write_text(self.file.read_text().replace('cluster = "other"', re.search("cluster = .*", said)[0]))
+        self.mesh_sh("down")
+        self.assertEqual(self.running(), set())
 
 
 class Durations(_OwnFile):
