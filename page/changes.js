@@ -24,16 +24,18 @@ function changes(drawing, election) {
     }, sign);
     rows.forEach((row, each) => row.toggleAttribute('aria-current', each === index));
     close.replaceChildren(
-      html('header', {}, html('h2', {}, change.text), html('span', {}, `${index + 1} of ${rows.length}`),
+      html('header', {}, html('h2', {}, 'One change up close'), html('span', {}, `${index + 1} of ${rows.length}`),
         step(-1, 'the change before', '‹'), step(1, 'the next change', '›')),
+      html('h3', {}, change.text),
       html('p', {}, change.details ?? `${change.leader} led ${length(change.at - change.view.zero)} later.`),
-      lanes(drawing, election, change.view));
+      lanes(drawing, election, change.view), legend(drawing, election, change.view));
   }
 
   const longest = election.changes.reduce((best, { gap }, index, all) => (gap > all[best].gap ? index : best), 0);
   const before = election.changes.findIndex(({ at }) => at === chosen.change);
   showClose(before >= 0 ? before : drawing.isLive ? rows.length - 1 : longest);
-  const heads = ['at', 'what happened', 'next leader', 'gap'].map((text) => html('th', {}, text));
+  const heads = ['at', 'what happened', 'next leader', drawing.isLive ? 'gap' : 'took']
+    .map((text) => html('th', {}, text));
   const table = html('table', { class: 'changes' }, html('thead', {}, html('tr', {}, ...heads)),
     html('tbody', {}, ...(drawing.isLive ? [...rows].reverse() : rows)));
   const summary = rows.length === 1 ? '1 change' : `All ${rows.length} changes`;

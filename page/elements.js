@@ -44,6 +44,9 @@ function moment(time) {
 // "1 shard", "4 shards"
 const amount = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
+// In a sentence, names such as "default" and "three" would read as its words.
+const quoted = (name) => `"${name}"`;
+
 // "a", "a and b", "a, b and c", "a, b and 5 more"
 function joined(names, most = 3, last = ' and ') {
   if (names.length > most) return `${names.slice(0, most - 1).join(', ')} and ${names.length - most + 1} more`;
@@ -68,12 +71,12 @@ const folded = (key, summary, ...children) =>
 const mostRows = 8;
 
 // The first rows, and the rest for the reader to open. Nothing if there are none.
-function shortTable(kind, heads, rows, noun) {
+function shortTable(kind, heading, heads, rows, noun) {
   if (rows.length === 0) return [];
   const table = (some) => html('table', { class: kind },
     html('thead', {}, html('tr', {}, ...heads.map((text) => html('th', { scope: 'col' }, text)))),
     html('tbody', {}, ...some));
   const rest = rows.slice(mostRows);
-  return [html('section', { class: 'wide' }, table(rows.slice(0, mostRows)),
+  return [html('section', { class: 'wide' }, html('h2', {}, heading), table(rows.slice(0, mostRows)),
     ...(rest.length > 0 ? [folded(kind, amount(rest.length, `more ${noun}`), table(rest))] : []))];
 }

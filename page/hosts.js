@@ -1,15 +1,15 @@
 // Who hears whom, and what would happen if a host failed.
 
 function hosts(all) {
-  const hasForecast = all.some(({ failure }) => failure !== '');  // A worker makes none.
+  const hasForecast = all.some(({ failure }) => failure !== '');  // A worker makes none, nor a voter without a majority.
   const rows = all.map(({ name, state, hears, failure, isWell, isRisk }) => html('tr', {},
     html('th', { scope: 'row' }, name),
     html('td', { class: isWell ? '' : 'bad' }, state),
     html('td', {}, hears),
     ...(hasForecast ? [html('td', { class: isRisk ? 'bad' : '' }, failure)] : [])));
-  const heads = ['host', 'now', 'hears', ...(hasForecast ? ['if it fails'] : [])]
+  const heads = ['host', 'state', 'hears', ...(hasForecast ? ['if it fails'] : [])]
     .map((text) => html('th', { scope: 'col' }, text));
-  return html('section', { class: 'wide' }, html('table', { class: 'hosts' },
+  return html('section', { class: 'wide' }, html('h2', {}, 'Hosts'), html('table', { class: 'hosts' },
     html('thead', {}, html('tr', {}, ...heads)), html('tbody', {}, ...rows)));
 }
 
@@ -27,19 +27,22 @@ function hostsOf({ status, forecast, unix_ms: now }, shards) {
   };
   const all = [self, ...status.peers].sort((a, b) => b.priority - a.priority);
   return all.map((host) => {
-    const missed = all.filter(({ name, voter }) => voter && name !== host.name)
-      .filter((other) => !host.hears.includes(other.name) || isInDoubt(other))
+    const others = all.filter(({ name, voter }) => voter && name !== host.name);
+    const isAlone = !others.some(({ name }) => host.hears.includes(name));
+    const missed = others.filter((other) => !host.hears.includes(other.name) || isInDoubt(other))
       .map(({ name }) => (host.hears.includes(name) ? `perhaps ${name}` : name));
     const successions = forecast.if_it_fails[host.name] ?? [];
     const state = stateOf(host, status, isHeard(host), now, shards);
     return {
       name: host.name,
       since: host.heard_ago_ms,
+      isVoter: host.voter,
       isHeard: isHeard(host),
       isWell: state.isWell,
       state: state.text,
-      hears: !isHeard(host) ? '' : missed.length === 0 ? 'all others' : `all but ${missed.join(', ')}`,
-      failure: status.worker ? '' : failureOf(successions, status, shards),
+      hears: !isHeard(host) ? '' : isAlone ? 'no other voter' :
+        missed.length === 0 ? 'all others' : `all but ${joined(missed, Infinity)}`,
+      failure: status.worker || (status.voter && !status.quorum_linked) ? '' : failureOf(successions, status, shards),
       isRisk: successions.some(({ next }) => next === null),
     };
   });
@@ -62,7 +65,7 @@ function workersOf({ status, forecast }, shards) {
   const trouble = (silent === 0 ? '' : `, ${silent} silent`) +
     (troubled.size === 0 ? '' : `, ${troubled.size} with an obstacle`);
   const work = serving.length > 3 ? [`${joined(serving.map(({ name }) => name))} lead`] :
-    serving.map(({ name, leads }) => `${name} leads ${joined(leads)}`);
+    serving.map(({ name, leads }) => `${name} leads ${joined(leads.map(quoted))}`);
   const successions = leading.flatMap(({ name }) => forecast.if_it_fails[name] ?? []);
   return [{
     name: 'workers',
@@ -109,13 +112,14 @@ function workerRow({ name, faults, work }) {
     html('td', {}, ...(work ? [work] : [])));
 }
 
-const workerTable = (all) => shortTable('workers', ['worker', 'now', 'leads'], all.map(workerRow), 'worker');
+const workerTable = (all) =>
+  shortTable('workers', 'Workers', ['worker', 'state', 'leads'], all.map(workerRow), 'worker');
 
-// " Here, mail fails and orders works."
+// As in: Here, "mail" fails and "orders" works.
 function ownWorkOf({ work }) {
   const verbs = { untried: 'has not run for long yet', works: 'works', fails: 'fails' };
   const all = work.filter(({ sessions, standing }) => sessions > 0 || standing === 'fails')
-    .map(({ name, standing }) => `${name} ${verbs[standing]}`);
+    .map(({ name, standing }) => `${quoted(name)} ${verbs[standing]}`);
   return all.length === 0 ? '' : ` Here, ${joined(all, Infinity)}.`;
 }
 
@@ -134,31 +138,34 @@ function stateOf(host, status, isHeard, now, shards) {
   // No node hears an observer.
   if ((status.voter || status.worker) && !host.link_up) return bad('does not hear this node');
   const well = (text) => ({ text, isWell: true });
-  if (led.length > 0) return well(status.elections.length === 1 ? 'leads' : `leads ${joined(labelsOf(led, shards))}`);
+  const work = status.elections.length === 1 ? '' : ` ${joined(labelsOf(led, shards, quoted))}`;
+  if (led.length > 0) return well(`leads${work}`);
   if (host.leaving) return bad('shuts down');
   if (host.draining) return bad('drained');
   if (host.unfit) return bad('fails its check');
   if (host.voter && !host.votes) return bad('does not vote yet');
-  return well(host.voter ? 'follows' : host.worker ? 'waits' : 'observes');
+  if (host.voter && host.quorum_linked === false) return bad('up, but without a majority');
+  return well(host.voter || host.worker ? 'up' : 'observes');
 }
 
-// "b leads default; shares of orders: b 6, c 6"
+// As in: b would lead "default"; shares of "orders": b 6, c 6
 function failureOf(successions, status, shards) {
   if (successions.length === 0) return 'no change';
   const setOf = ({ election, next }) => (next === null ? undefined : shards.get(election)?.set);
   const led = grouped(successions.filter((each) => !setOf(each)), ({ next }) => next);
-  const what = (changes) =>
-    (status.elections.length === 1 ? '' : ` ${joined(labelsOf(changes.map(({ election }) => election), shards))}`);
+  const what = (changes) => (status.elections.length === 1 ? '' :
+    ` ${joined(labelsOf(changes.map(({ election }) => election), shards, quoted))}`);
   const shares = [...new Set(successions.map(setOf))].filter(Boolean).map((set) => {
     if (successions.some((each) => setOf(each) === set && each.next === anyWorker)) {
-      return `workers take over its shards of ${set.name}`;
+      return `workers take over its shards of ${quoted(set.name)}`;
     }
     const owners = [...set.owners];
     for (const { election, next } of successions) {
       if (shards.get(election)?.set === set) owners[shards.get(election).shard] = next;
     }
-    return `shares of ${set.name}: ${sharesText(owners, [], workerNamesOf(status))}`;
+    return `shares of ${quoted(set.name)}: ${sharesText(owners, [], workerNamesOf(status))}`;
   });
   if (shares.length > 3) shares.splice(2, Infinity, `${shares.length - 2} more sets move`);
-  return [...[...led].map(([next, changes]) => `${next ?? 'no node'} leads${what(changes)}`), ...shares].join('; ');
+  return [...[...led].map(([next, changes]) => `${next ?? 'no node'} would lead${what(changes)}`), ...shares]
+    .join('; ');
 }

@@ -29,7 +29,7 @@ function jobTable(all) {
     html('td', {}, host),
     html('td', {}, html('span', { class: isBad ? 'bad' : '' }, outcome),
       ...findings.slice(0, 2).map(({ text }) => html('small', {}, text)))));
-  return shortTable('jobs', ['job', 'last run', 'host', 'outcome'], rows, 'job');
+  return shortTable('jobs', 'Scheduled jobs', ['job', 'last run', 'host', 'outcome'], rows, 'job');
 }
 
 const listed = { job: '', runs: [] };  // Of the job that the reader has chosen.
@@ -64,7 +64,8 @@ function runTable(jobs, redraw) {
     await askRuns();
     redraw();
   };
-  const names = [['no job', ''], ...jobs.map(({ name }) => [name, name])];
-  return [html('section', { class: 'choices of-runs' }, choice('The runs of', names, listed.job, choose)),
-    ...shortTable('runs', ['slot', 'host', 'start', 'duration', 'result'], listed.runs.map(runRow), 'run')];
+  const names = [['choose a job', ''], ...jobs.map(({ name }) => [name, name])];
+  return [html('section', { class: 'choices of-runs' }, choice('Show past runs:', names, listed.job, choose)),
+    ...shortTable('runs', `Runs of ${quoted(listed.job)}`, ['slot', 'host', 'start', 'duration', 'result'],
+      listed.runs.map(runRow), 'run')];
 }

@@ -29,6 +29,23 @@ function lanes(drawing, election, view) {
   return picture;
 }
 
+// What the marks of the lanes mean. Only a change that is shown up close has dots.
+function legend({ isLive }, { isSet, owners, gaps }, view) {
+  const box = (kind, height) => svg('rect', { class: kind, y: 8 - height / 2, width: 20, height });
+  const hasShards = isSet || owners;
+  const marks = [
+    [box('leads', 12), hasShards ? 'owns that many shards' : 'leads'],
+    [box('lives', 2), hasShards ? 'owns none' : 'does not lead'],
+    [box('gap', 16), hasShards ? 'shards without an owner' : isLive ? 'no leader' : 'no leader may act'],
+    [sign({ text: '' }, 10, 8), isLive ? 'lost the lead by a fault' : 'fault'],
+  ];
+  if (gaps.some(({ kind }) => kind === 'two')) marks.push([box('two', 16), 'two leaders']);
+  const dot = svg('circle', { class: 'told', cx: 10, cy: 8, r: 4 });
+  if (view.told?.length > 0) marks.push([dot, isLive ? 'votes for the new leader' : 'learns of the new leader']);
+  return html('ul', { class: 'legend', 'aria-label': 'Legend' }, ...marks.map(([mark, text]) =>
+    html('li', {}, svg('svg', { width: 20, height: 16, 'aria-hidden': true }, mark), text)));
+}
+
 function drawLanes(plot, drawing, election, view) {
   const width = plot.clientWidth;
   const bottom = roomAbove + drawing.nodes.length * laneHeight;
@@ -81,7 +98,8 @@ function drawLanes(plot, drawing, election, view) {
 
 const lengthOf = ({ from, until, inexact, isBound }) =>
   (isBound ? 'up to ' : inexact ? '≈ ' : '') + length(until - from);
-const words = (gap) => `${gap.kind === 'two' ? 'two leaders' : gap.lack ?? 'no leader'} for ${lengthOf(gap)}`;
+const words = (gap) => (gap.name ? `${gap.name} took ${lengthOf(gap)}` :
+  `${gap.kind === 'two' ? 'two leaders' : gap.lack ?? 'no leader'} for ${lengthOf(gap)}`);
 const ledText = ({ node, token, shards, workers }) => (!shards ? `${node} led${token ? ` with token ${token}` : ''}` :
   `${workers ? amount(workers, 'worker') : node} owned ${amount(shards, 'shard')}`);
 

@@ -45,6 +45,8 @@ function byNeed(all) {
 }
 
 const leaderTable = (all) =>
-  shortTable('leaders', ['election', 'leader', 'token', 'waiting'], byNeed(all).map(electionRow), 'election');
+  shortTable('leaders', 'Elections', ['election', 'leader', 'fencing token', 'other candidates'],
+    byNeed(all).map(electionRow), 'election');
 
-const setTable = (all) => shortTable('sets', ['set', 'size', 'owners'], byNeed(all).map(setRow), 'set');
+const setTable = (all) =>
+  shortTable('sets', 'Sets of shards', ['set', 'size', 'shards per owner'], byNeed(all).map(setRow), 'set');

@@ -39,16 +39,16 @@ function drawingOf(mesh) {
     failures === 0 ? 'may not survive the next failure' :
       `survives the failure of any ${failures === 1 ? noun : amount(failures, noun)}`;
   const paused = [...new Set(status.pauses.map(({ name }) => name))];
-  const leaders = leadersOf(singles.filter(isWanted), sets, labelsOf(without, shards), elections.length, paused);
-  const worst = mesh.causes.find(({ severity, code }) => severity !== 'info' || code === 'host_silent');
-  const opening = worst ? `${leaders}. ` : sinceOf(elections);
+  const leaders = leadersOf(singles, sets, labelsOf(without, shards, quoted), elections.length, paused);
+  const worst = mesh.findings.find(({ severity, code }) => severity !== 'info' || code === 'host_silent');
+  const up = all.filter(({ isVoter, isHeard }) => isVoter && isHeard).length;
+  const voters = `${up} of ${amount(status.voters, 'voter')} ${up === 1 ? 'is' : 'are'} up`;
   return {
     isLive: true,
     verdict: !worst ? 'good' : worst.severity === 'critical' ? 'bad' : 'risk',
-    title: worst ? headlineOf(worst.sentence) : leaders,
-    text: opening + (!status.worker ? `The mesh ${status.cluster} ${forecast}.` :
-      `This host is a worker of the mesh ${status.cluster}.${ownWorkOf(status)} ` +
-      'The page of a voter has the history and the forecast.'),
+    title: `The mesh ${quoted(status.cluster)} ${verdictOf(worst, status.worker)}: ${leaders}`,
+    text: !status.worker ? `As ${status.node} sees it, ${voters}. The mesh ${forecast}.` :
+      `This host is a worker.${ownWorkOf(status)} The page of a voter has the history and the forecast.`,
     findings: mesh.causes,
     leaders: singles.filter((election) => isWanted(election) || !isScheduled(election)).map((election) => ({
       name: election.name,
@@ -75,26 +75,21 @@ function drawingOf(mesh) {
       node: change.previous, election: change.election, at: endOf(change), text: change.sentence,
     })).concat(timelines.flatMap(({ marks }) => marks)),
     elections,
-    note: `As ${status.node} sees it, with bellwether ${status.version}.`,
+    note: `${status.node} serves this page, with bellwether ${status.version}.`,
   };
 }
 
 // `without` has the labels of what lacks a leader.
-function leadersOf(wanted, sets, without, elections, paused) {
-  if (without.length > 0) return `No node leads${elections === 1 && sets.length === 0 ? '' : ` ${joined(without)}`}`;
+function leadersOf(singles, sets, without, elections, paused) {
+  const named = (labels) => (elections === 1 && sets.length === 0 ? '' : ` ${joined(labels)}`);
+  if (without.length > 0) return `no node leads${named(without)}`;
+  const ledBy = [...grouped(singles.filter(({ leader }) => leader !== null), ({ leader }) => leader)];
+  const parts = ledBy.length > 3 ? ['each election with a candidate has one leader'] :
+    ledBy.map(([leader, led]) => `${leader} leads${named(led.map(({ name }) => quoted(name)))}`);
   const owned = sets.reduce((sum, { owners }) => sum + owners.filter(Boolean).length, 0);
-  const ofShards = `${amount(owned, 'shard')} ${owned === 1 ? 'has' : 'have'} an owner`;
-  const idle = paused.length === 0 ? 'No process wants to lead' :
-    `${joined(paused)} ${paused.length === 1 ? 'is' : 'are'} paused`;
-  if (wanted.length === 0) return owned === 0 ? idle : ofShards;
-  const ofElections = wanted.length === 1 ? `${wanted[0].leader} leads${elections === 1 ? '' : ` ${wanted[0].name}`}` :
-    `${wanted.length === 2 ? 'Both' : `All ${wanted.length}`} elections have a leader`;
-  return owned === 0 ? ofElections : `${ofElections}, and ${ofShards}`;
-}
-
-function sinceOf(elections) {
-  const last = elections.length === 1 && !elections[0].isIdle ? elections[0].changes.at(-1) : undefined;
-  return last ? `Since ${moment(last.at)}. ` : '';
+  if (owned > 0) parts.push(`${amount(owned, 'shard')} ${owned === 1 ? 'has' : 'have'} an owner`);
+  if (paused.length > 0) parts.push(`${joined(paused.map(quoted))} ${paused.length === 1 ? 'is' : 'are'} paused`);
+  return parts.join(', ') || 'no election has a candidate';
 }
 
 // When the leader before was there for the last time.
@@ -127,11 +122,11 @@ function electionOf(election, allChanges, now) {
 // All count from the same moment, as the axis of the drawing does.
 function stagesOf({ previous, leader, gap_us: gap, detection_us: detection, announce_us: announce }) {
   if (!previous || gap === null) return '';
-  const stages = [['a campaign began', detection], [`${leader} led`, gap],
-    ['all nodes knew it', announce === null ? null : gap + announce]];
+  const stages = [[`${leader} asked for votes`, detection], [`${leader} led`, gap],
+    ['and the other nodes knew it', announce === null ? null : gap + announce]];
   const exact = (time) => (time >= second && time < minute ? `${(time / second).toFixed(3)} s` : length(time));
   const measured = stages.filter(([, time]) => time !== null).map(([text, time]) => `${text} after ${exact(time)}`);
-  return `From the last sign of ${previous} as the leader, ${measured.join(', ')}.`;
+  return `Counted from the last sign of ${previous} as the leader, ${measured.join(', ')}.`;
 }
 
 function changeOf(change) {

@@ -56,10 +56,12 @@ function show(drawing) {
   if (election && drawing.hasHistory !== false) {
     const view = viewOf(drawing, election);
     shownRange = view.until - view.from;
-    if (drawing.isLive) choices.push(choice('The last', ranges, shownRange, again('range')));
+    if (drawing.isLive) choices.push(choice('Show the last', ranges, shownRange, again('range')));
     overview = lanes(drawing, election, view);
-    parts.push(html('section', {}, ...(choices.length > 0 ? [html('div', { class: 'choices' }, ...choices)] : []),
-      ...(election.text ? [html('p', {}, election.text)] : []), overview,
+    const subject = election.isSet || election.owners ? 'Shares' : 'Leaders';
+    parts.push(html('section', {}, html('h2', {}, `${subject} of ${quoted(election.name)} over time`),
+      ...(choices.length > 0 ? [html('div', { class: 'choices' }, ...choices)] : []),
+      ...(election.text ? [html('p', {}, election.text)] : []), overview, legend(drawing, election, view),
       ...(election.owners ? ownerRows(drawing, election, view) : []), ...changes(drawing, election)));
   }
   parts.push(html('footer', {}, drawing.note));

@@ -19,7 +19,8 @@ function ownerRows(drawing, { name, owners }, view) {
   const picture = html('div', { class: 'lanes owners' },
     html('div', { class: 'names', 'aria-hidden': true }, ...drawing.nodes.map((node) => html('div', {}, node))), plot);
   new ResizeObserver(() => drawOwners(plot, drawing, owners, view, row)).observe(picture);
-  return [html('p', {}, 'The owner of each shard. A row breaks off while its shard has none.'), picture];
+  return [html('section', {}, html('h2', {}, 'The owner of each shard'),
+    html('p', {}, 'A row breaks off while its shard has no owner.'), picture)];
 }
 
 function drawOwners(plot, drawing, owners, view, row) {

@@ -5,11 +5,11 @@ const shardsOf = ({ elections, shard_sets: sets }) => new Map(elections.filter((
   .map(({ name, set, shard }) => [name, { set: sets.find((each) => each.name === set), shard }]));
 
 // "backups", "orders-3", "4 shards of orders". Sets come first if the list will be shortened.
-function labelsOf(names, shards) {
+function labelsOf(names, shards, shown = String) {
   const groups = [...grouped(names, (name) => shards.get(name)?.set ?? name)];
   if (groups.length > 3) groups.sort(([, a], [, b]) => (b.length > 1) - (a.length > 1));
   return groups.map(([set, members]) =>
-    (members.length === 1 ? members[0] : `${members.length} shards of ${set.name}`));
+    (members.length === 1 ? shown(members[0]) : `${members.length} shards of ${shown(set.name)}`));
 }
 
 // For each host by name, the numbers of its shards.
@@ -120,5 +120,5 @@ function timelineOfSet(set, allEvents, now, nodes) {
     });
   }
   holdSince(0);
-  return { name: set.name, led, gaps, changes, marks, text: 'A number in a bar is the share of that host.' };
+  return { name: set.name, led, gaps, changes, marks, isSet: true };
 }

@@ -137,35 +137,44 @@ class Live(_Page):
     def setUp(self):
         self.browser.open("about:blank")  # The page of the last test would go on asking.
 
+    def until_headed(self, words, kind):
+        heading = json.dumps(f'The mesh "demo" {words}')
+        self.browser.wait_for(f"document.querySelector('h1.{kind}')?.innerText === {heading}")
+
     def test_the_page_follows_the_mesh(self):
         alpha, bravo, charlie = self.mesh("alpha bravo charlie", http=True, lease=3)
         origin = f"http://127.0.0.1:{bravo.http_port}/"
         self.browser.open(origin)
-        self.browser.wait_for("document.title === 'alpha leads'")
+        self.until_headed("is well: alpha leads", "good")
         self.browser.wait_for("document.body.innerText.includes('survives the failure of any host')")
         rows = self.browser.run("[...document.querySelectorAll('.hosts tbody tr')].map((row) => row.innerText)")
-        self.assertEqual(rows, ["alpha\tleads\tall others\tbravo leads", "bravo\tfollows\tall others\tno change",
-                                "charlie\tfollows\tall others\tno change"])
+        self.assertEqual(rows, ["alpha\tleads\tall others\tbravo would lead", "bravo\tup\tall others\tno change",
+                                "charlie\tup\tall others\tno change"])
         self.assertEqual(self.browser.run("document.querySelector('.leaders tbody').innerText"),
                          f"default\talpha\t{alpha.election()['token']}\tbravo, charlie")
         self.expect_quiet(origin)
         bravo.cli("run", "--election", "backups", "--", "true")
-        self.browser.wait_for("document.title === 'alpha leads default'")  # No process wants to lead the other.
+        self.until_headed('is well: alpha leads "default"', "good")  # No process wants to lead the other.
         self.browser.run("document.querySelector('select').focus()")
         alpha.kill()
-        self.browser.wait_for("document.title.startsWith('alpha has been silent for')")
-        self.browser.wait_for("document.querySelector('h1.risk + p')?.innerText.startsWith('bravo leads default')")
-        self.browser.wait_for("document.querySelector('.close h2').innerText.startsWith('bravo took over from alpha')")
+        self.until_headed('is degraded: bravo leads "default"', "risk")
+        self.browser.wait_for("document.querySelector('.findings strong').innerText.startsWith('alpha has been')")
+        self.browser.wait_for("document.querySelector('.close h3').innerText.startsWith('bravo took over from alpha')")
         self.assertEqual(self.browser.run("document.activeElement.tagName"), "SELECT", "the keyboard stays there")
+        self.assertEqual(self.browser.run("[...document.querySelectorAll('h2')].map((each) => each.innerText)"),
+                         ["Elections", "Hosts", 'Leaders of "default" over time', "One change up close"])
+        self.browser.wait_for("document.querySelector('.close .legend').innerText.includes('votes for the new')")
         charlie.kill()
-        self.browser.wait_for("document.querySelector('h1.bad')?.innerText === 'bravo reaches no majority'")
-        self.browser.wait_for("document.body.textContent.includes('bravo lost its majority: the daemon of ')")
+        self.until_headed('lacks a leader: no node leads "default"', "bad")
+        alone = json.dumps("bravo\tup, but without a majority\tno other voter")
+        self.browser.wait_for(f"document.querySelector('.hosts').innerText.includes({alone})")
+        self.browser.wait_for("document.body.textContent.includes('bravo lost its majority, because the daemon of ')")
         self.assertIn("needs 2 of its 3 voters", self.browser.run("document.body.innerText"))
         bravo.kill()
         self.browser.wait_for("document.querySelector('[role=alert]')?.innerText.startsWith('No answer for ')")
         self.assertEqual(self.browser.run("document.title"), "This node does not answer")
         bravo.start()
-        self.browser.wait_for("document.querySelector('h1').innerText === 'bravo reaches no majority'")
+        self.browser.wait_for("document.querySelector('.findings strong')?.innerText === 'bravo reaches no majority'")
 
     def test_workers_have_one_lane_and_a_list_in_which_obstacles_come_first(self):
         mesh = self.mesh("alpha", http=True, workers=8, judged=False)
@@ -176,7 +185,7 @@ class Live(_Page):
             until(lambda: mesh["alpha"].election("indexer").get("leader") == "web-1", "web-1 leads")
         origin = f"http://127.0.0.1:{mesh['alpha'].http_port}/"
         self.browser.open(origin)
-        row = "workers\t2 of at most 8; web-1 leads indexer\tthe voters that serve them\tweb-2 leads indexer"
+        row = 'workers\t2 of at most 8; web-1 leads "indexer"\tthe voters that serve them\tweb-2 would lead "indexer"'
         self.browser.wait_for(f"document.querySelector('.hosts tbody')?.lastChild.innerText === {json.dumps(row)}")
         self.assertRegex(self.browser.run("document.querySelector('.leaders').innerText"),
                          r"indexer\ta process on web-1\t\d+\t1 worker")
@@ -195,8 +204,8 @@ class Live(_Page):
         worker.spawn("bellwether", "run", "--election", "mailer", "--restart", "--", "false")
         origin = f"http://127.0.0.1:{worker.http_port}/"
         self.browser.open(origin)
-        self.browser.wait_for("document.querySelector('.findings')?.innerText.includes('mailer fails on web-2')")
-        self.assertRegex(self.browser.run("document.querySelector('h1 + p').innerText"), r"Here, .*mailer fails\.")
+        self.browser.wait_for("document.querySelector('.findings')?.innerText.match(/mailer. fails on web-2/)")
+        self.assertRegex(self.browser.run("document.querySelector('h1 + p').innerText"), r'Here, .*"mailer" fails\.')
         self.assertEqual(self.browser.run("document.querySelectorAll('.workers').length"), 0)
         self.expect_quiet(origin)
 
@@ -205,7 +214,8 @@ class Live(_Page):
         mesh.reload(mesh.file(top=f"[health]\ncommand = '''echo \"{MARKUP}\"; false'''"))
         self.browser.open(f"http://127.0.0.1:{mesh['alpha'].http_port}/")
         self.browser.wait_for("document.querySelector('.findings')?.innerText.includes('<img src=x')")
-        self.assertEqual(self.browser.run("document.title"), "alpha does not pass its check")
+        self.assertEqual(self.browser.run("document.querySelector('.findings strong').innerText"),
+                         "alpha does not pass its check")
         self.assertEqual(self.browser.run("document.querySelectorAll('img').length"), 0)
 
 
@@ -232,7 +242,7 @@ class Shards(_Page):
 
         a.kill()
         event = "4 shards of orders: b and c took over from a after "
-        self.browser.wait_for(f"document.querySelector('.close h2')?.innerText.startsWith('{event}')")
+        self.browser.wait_for(f"document.querySelector('.close h3')?.innerText.startsWith('{event}')")
         self.browser.wait_for("document.querySelector('.sets details[open] summary')?.innerText === 'b 6, c 6'")
         self.assertEqual(self.browser.run("document.querySelectorAll('img').length"), 0)
         self.assertLessEqual(self.browser.run("document.documentElement.scrollWidth"), 360)
