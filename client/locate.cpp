@@ -133,6 +133,13 @@ std::vector<fs::path> default_run_bases() {
 
 std::vector<fs::path> nodes_below(const fs::path& dir) { return look_below(dir).nodes; }
 
+std::optional<fs::path> closed_run_directory() {
+    for (const fs::path& base : default_run_bases()) {
+        if (const Findings found = look_below(base); !found.closed.empty()) return found.closed.front();
+    }
+    return std::nullopt;
+}
+
 std::vector<fs::path> nodes_here(const std::optional<fs::path>& run_dir) {
     std::vector<fs::path> nodes;
     const auto look = [&](const fs::path& base) { std::ranges::move(nodes_below(base), std::back_inserter(nodes)); };

@@ -39,6 +39,9 @@ struct NotFound {
 // The nodes from which locate() chooses if any will do.
 [[nodiscard]] std::vector<std::filesystem::path> nodes_here(const std::optional<std::filesystem::path>& run_dir = {});
 
+// A directory at or below the default ones that this user may not read. A daemon of another user may run there.
+[[nodiscard]] std::optional<std::filesystem::path> closed_run_directory();
+
 // The default run directory for daemons of this user, then that of the system if it is a different one.
 [[nodiscard]] std::vector<std::filesystem::path> default_run_bases();
 

@@ -4,6 +4,7 @@
 #include <functional>
 #include <initializer_list>
 #include <iostream>
+#include <memory>
 #include <sstream>
 #include <string>
 #include <string_view>
@@ -15,11 +16,13 @@
 
 #include "build_version.hpp"
 #include "node/config/config_error.hpp"
+#include "node/config/help_formatter.hpp"
 #include "node/config/help_text.hpp"
 #include "node/config/strict_values.hpp"
 #include "protocol/messages/messages.hpp"
 #include "protocol/step/durable.hpp"
 #include "tools/cli/exit_status.hpp"
+#include "tools/cli/options/habits.hpp"
 #include "tools/cli/options/url_option.hpp"
 #include "tools/cli/subcommands.hpp"
 #include "tools/run/say.hpp"
@@ -35,10 +38,12 @@ std::string versions() {
 }
 
 // Prints the message of CLI11, but with our own exit statuses: 0 for --help and --version, 2 for wrong arguments.
-int explain(const CLI::App& app, const CLI::ParseError& error) {
+int explain(const CLI::App& app, const CLI::ParseError& error, const std::vector<std::string>& words) {
+    const std::string pointer = bellwether::cli::pointer_for_habit(words);
     // CLI11 would only report that a subcommand is missing.
     if (const auto rest = app.remaining(); app.get_subcommands().empty() && !rest.empty()) {
-        bellwether::run::say("there is no subcommand " + rest.front() + "; see bellwether --help");
+        bellwether::run::say(pointer.empty() ? "there is no subcommand " + rest.front() + "; see bellwether --help"
+                                             : pointer);
         return bellwether::cli::exit_bad_call;
     }
     std::ostringstream help;
@@ -47,7 +52,9 @@ int explain(const CLI::App& app, const CLI::ParseError& error) {
     std::cout << (error.get_name() == "CallForVersion" ? help.str() : bellwether::node::fitted_help(help.str()));
     if (status == 0) return bellwether::cli::exit_done;
     const auto is_url = [](const std::string& word) { return word == "--url" || word.starts_with("--url="); };
-    if (std::ranges::any_of(app.remaining(/*recurse=*/true), is_url)) {
+    if (!pointer.empty()) {
+        bellwether::run::say(pointer);
+    } else if (std::ranges::any_of(app.remaining(/*recurse=*/true), is_url)) {
         bellwether::run::say(
             "--url does not work here: write it after status, workers, jobs, why, history or forecast. `bellwether "
             "status --url URL` names the leaders; run other subcommands on a host of the mesh");
@@ -106,17 +113,19 @@ void add_subcommands(CLI::App& app, std::vector<std::string> command, std::span<
 int main(int argc, char** argv) {
     CLI::App app{"Queries and controls the bellwetherd daemon of this host, and prepares its configuration",
                  "bellwether"};
+    app.formatter(std::make_shared<bellwether::node::HelpFormatter>());
     app.set_version_flag("--version", versions());
     app.require_subcommand(1);
     app.footer("Run bellwether SUBCOMMAND --help for details and an example.");
     int exit_status = 0;
     const std::span arguments{argv, argv + argc};
     add_subcommands(app, take_command(argc, argv), arguments, exit_status);
+    const auto words = bellwether::cli::with_usual_flags({argv + std::min(argc, 1), argv + argc});
     try {
-        app.parse(argc, argv);
+        app.parse(std::vector(words.rbegin(), words.rend()));  // CLI11 takes them from the back.
         return exit_status;
     } catch (const CLI::ParseError& error) {
-        return explain(app, error);
+        return explain(app, error, words);
     } catch (const bellwether::cli::Failure& failure) {
         if (*failure.what() != '\0') bellwether::run::say(failure.what());
         if (failure.status == bellwether::cli::exit_no_daemon) {

@@ -49,6 +49,20 @@ std::string why_silent(const std::filesystem::path& run_dir, const protocol::Ele
     return why.empty() ? "no announcement received for the election " + election.str() : why;
 }
 
+std::string lack_in_words(protocol::Reason reason) {
+    switch (reason) {
+        case protocol::Reason::unknown: return "this node has heard of no leader yet";
+        case protocol::Reason::no_quorum: return "this node knows no leader, and reaches no majority of the voters";
+        case protocol::Reason::lease_lost:
+            return "this node knows no leader, because the lease of the last one has ended";
+        case protocol::Reason::session_ended:
+            return "this node knows no leader, because the process that led has ended";
+        default:
+            return "this node knows no leader, because the last one has given up the lead (" +
+                   std::string{to_string(reason)} + ")";
+    }
+}
+
 // A set of shards with a table in the file is announced as an election that has never had a leader.
 std::string why_no_leader(const std::filesystem::path& run_dir, const protocol::Announcement& said) {
     if (said.reason == protocol::Reason::unknown && said.election != protocol::ElectionName{}) {
@@ -58,7 +72,7 @@ std::string why_no_leader(const std::filesystem::path& run_dir, const protocol::
             return why_unknown({&reply->status}, said.election);
         }
     }
-    return "no leader known: " + std::string{protocol::to_string(said.reason)};
+    return lack_in_words(said.reason);
 }
 
 std::filesystem::path find_daemon(const DaemonOptions& options) {

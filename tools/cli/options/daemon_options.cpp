@@ -27,6 +27,12 @@ void add_daemon_options(CLI::App& app, DaemonOptions& options) {
 
 protocol::ElectionName parse_election(const std::string& option, const std::string& text) {
     if (const auto name = protocol::ElectionName::parse(text)) return *name;
+    if (option == "ELECTION" && text.find_first_of(":/.") != std::string::npos) {
+        const bool is_address = text.find(':') != std::string::npos;
+        throw CLI::ValidationError{option, "\"" + text + "\" is no valid name of an election; " +
+                                               (is_address ? "to ask a voter over HTTP, use --url http://HOST:PORT"
+                                                           : "for the file of a mesh, use --config FILE")};
+    }
     throw CLI::ValidationError{option,
                                "\"" + text + "\" is no valid name: use 1 to 64 of the characters a-z A-Z 0-9 _ -"};
 }
