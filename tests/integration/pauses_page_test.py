@@ -88,7 +88,7 @@ class FromOneHost(harness.TestCase):
             self.assertEqual(node.run(*line(NOTE, per="1s")).text, "")
             until(lambda: not warnings(node), f"{node} has no warning")
         text = a.cli("status").text
-        self.assertRegex(text, r"indexer is paused by \S+ on b since .*: schema migration")
+        self.assertRegex(text, r"indexer is paused by \S+ on b since .*:\s+schema migration")
         self.assertRegex(text, r"backups is paused by \S+ on b since .* until ")
         self.assertRegex(text, r"orders +12 shards .*; shard 7 paused")
         self.assertIn("an operator paused the work", c.cli("why", "--election", "indexer").text)

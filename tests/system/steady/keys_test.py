@@ -26,7 +26,7 @@ class OfTheWorkers(harness.SteadyCase):
         stranger.give(mesh.workers_file(), zmq.curve_keypair()[1])
         stranger.start()
         self.assertIn("the key of w1 is refused", stranger.until_finding("worker_key_refused")["sentence"])
-        self.assertIn("demo does not serve this worker", stranger.cli("status", status=3).text)
+        self.assertIn('"demo" does not serve this worker', stranger.cli("status", status=3).text)
         self.assertIn("refuses the key of a worker", a.until_finding("worker_key_refused")["sentence"])
         stranger.cli("status", "--ready", status=1)
 

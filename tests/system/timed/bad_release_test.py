@@ -89,15 +89,15 @@ class BadRelease(_BadRelease):
         self.assertIn("no process for ordres", old.cli("status", "--ready-for", "ordres", status=1).out)
         old.cli("status", "--ready-for", "no name", status=2)
         self.assertEqual(old.http("/ready/no.name").status, 404)
-        self.assertIn("invoices and orders work here", old.cli("status", status=None).out)
+        self.assertIn('"invoices" and "orders" work here', old.cli("status", status=None).out)
 
         a = self.voters["a"]
         for name in "orders", "invoices":
             why = f"{name} fails here: its last run ended with status 1"
             self.assertEqual(new.http(f"/ready/{name}").json["why"], why)
             self.assertIn(why, new.cli("status", "--ready-for", name, status=1).out)
-            self.assertIn(f"\n- {name} fails on new: ", new.cli("status", status=None).out)
-            self.assertIn(f"\n- {name} fails on the worker new", a.cli("status", status=None).out)
+            self.assertIn(f'\n- "{name}" fails on new:\n', new.cli("status", status=None).out)
+            self.assertIn(f'\n- "{name}" fails on the worker new', a.cli("status", status=None).out)
             self.assertRegex(a.cli("workers").out, rf"\nnew .*failing at {name}")
             metrics = new.http("/metrics").text
             self.assertIn(f'bellwether_work_standing{{election="{name}",standing="fails"}} 1', metrics)

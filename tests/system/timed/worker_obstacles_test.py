@@ -15,7 +15,7 @@ OF_A_BUSY_MACHINE = "lease_tight"
 
 def told(host):
     """The sentences of `status`."""
-    return re.findall(r"(?m)^- (.*)", host.cli("status", status=None).out)
+    return re.findall(r"(?m)^- (.*)", host.cli("status", status=None).out.replace(":\n  ", ": "))
 
 
 def causes(host):
@@ -57,15 +57,15 @@ class _Workers(harness.TestCase):
 class Obstacles(_Workers):
     def test_each_is_named_once_for_all_workers_that_have_it(self):
         a, _, c = self.voters = self.mesh(config=REQUIRED, workers=8, judged=False)
-        self.until_told(a, "no_process", "indexer has no leader: .*no worker reaches a", first=True)
+        self.until_told(a, "no_process", '"indexer" has no leader: .*no worker reaches a', first=True)
 
         healthy, passes = self.folder() / "healthy", self.folder() / "passes"
         healthy.touch()
         workers = self.start("w1", "w2", file=f'{self.voters.workers_file()}\n[health]\nfile = "{healthy}"')
         for worker in workers:
             self.serve(worker, "--check", f"test -e {passes}")
-        self.until_told(c, "job_check_fails", "indexer does not pass its check on the workers w1 and w2; so indexer "
-                        "has no leader", r"\nw2 .* failing the check of indexer", first=True)
+        self.until_told(c, "job_check_fails", '"indexer" does not pass its check on the workers w1 and w2: so '
+                        '"indexer" has no leader', r"\nw2 .* failing the check of indexer", first=True)
         self.assertNotIn("start the service", c.cli("status", status=None).out)
         passes.touch()
         until(lambda: not causes(a), "all is well", pause=0.5)
@@ -100,7 +100,7 @@ class Obstacles(_Workers):
             shaky.start()
         self.until_told(a, "node_crashes", "the daemon of the worker shaky keeps crashing", r"\nshaky .* crashing")
         shaky.restart()
-        until(lambda: not causes(a), "the restart has ended the finding, as its remedy says", pause=0.5)
+        until(lambda: not causes(a), "the clean restart has ended the finding", pause=0.5)
 
         shaky.until_ready()
         for flags in (), ("--again",):
@@ -124,7 +124,7 @@ class Causes(_Workers):
         self.until_told(c, "workers_miss_voter", "do(es)? not reach c: w", first=True)
 
         b.block("workers")
-        self.until_told(a, "workers_miss_voter", "do not reach b: w1 and w2; the same holds for c; so indexer has no "
+        self.until_told(a, "workers_miss_voter", 'do not reach b: w1 and w2; the same holds for c; so "indexer" has no '
                         "leader", r"\nw1 .* without a majority", first=True)
         for voter in b, c:
             self.until_told(voter, "worker_lost", f"no worker reaches {voter} any more", first=True)

@@ -23,7 +23,7 @@ class OwnMesh(harness.TestCase):
             shutil.move(a.home / f"keys/{node}.secret", node.home / "keys")
         mesh.start(file=a.file.read_text(), env={QUARANTINE_MS: "1000"})
         mesh.until_leads(a)
-        until(lambda: b.cli("status", status=None).out.startswith("demo is well"), "the mesh is well")
+        until(lambda: b.cli("status", status=None).out.startswith('the mesh "demo" is well'), "it is well")
         self.assertEqual({peer["security"] for peer in b.status()["peers"]}, {"curve"})
         self.assertIn("<html", b.http("/").text)
 

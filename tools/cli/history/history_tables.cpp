@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -34,33 +35,51 @@ std::string gap_of(const Json& change) {
     return (!gap.empty() && has_bound_as_gap(change) ? "up to " : "") + gap;
 }
 
-std::string how_long(const Json& change) {
-    const std::string gap = gap_of(change);
-    const std::string detection = span(change, "detection_us");
-    const std::string vote = span(change, "vote_us");
-    const std::string announce = span(change, "announce_us");
-    std::string text =
-        gap.empty() ? "" : gap + " without a leader" + (text_of(change, "leader").empty() ? " so far" : "");
-    const auto add = [&](const std::string& part, const std::string& words) {
-        if (!part.empty()) text += (text.empty() ? "" : ", ") + part + " " + words;
+// A line for each time that was measured, with the moment from which it counts.
+std::string how_long(const Json& change, const Screen& screen) {
+    const std::string leader = text_of(change, "leader");
+    // An event of several shards has no term, and the times of the shard that took longest.
+    const std::string winner = number_of(change, "term") == 0 ? "the slowest new owner" : leader;
+    const std::string last_sign = "the last sign of " + text_of(change, "previous") + " as the leader";
+    std::string text;
+    const auto add = [&](const std::string& before, const std::string& time, const std::string& after) {
+        if (!time.empty()) text += screen.show(wrapped(before + time + after, screen.width, 0)) + "\n";
     };
-    add(detection, "until a node campaigned");
-    add(vote, "until it had won");
-    add(announce, "until all others knew");
+    add("", gap_of(change),
+        " without a leader" + std::string{leader.empty() ? " so far" : ""} + ", counted from " + last_sign);
+    add(winner + " asked for votes ", span(change, "detection_us"), " after that sign");
+    add(winner + " won ", span(change, "vote_us"), " after asking for votes");
+    add("the other nodes knew the winner ", span(change, "announce_us"), " after the win");
+    add("the old process had not been heard for ", span(change, "process_gap_us"),
+        leader.empty() ? "" : " when the new one led");
     return text;
+}
+
+std::string answer_of(const std::string& verdict) {
+    static const std::map<std::string, std::string> refusals{
+        {"bound", "still backed another node"},
+        {"stale_term", "knew a later term"},
+        {"voted", "had voted for another node in this term"},
+        {"not_standing", "did not hear the candidate campaign"},
+        {"quarantine", "had just started, and could not vote yet"},
+        {"new_state", "had no stored state, and could not vote yet"},
+        {"membership", "had another list of voters"},
+        {"limit", "had reached its limit of elections"}};
+    const auto refusal = refusals.find(verdict);
+    return refusal == refusals.end() ? in_words(verdict) : "refused: the voter " + refusal->second;
 }
 
 std::string votes(const Json& change, const Screen& screen) {
     const Json& votes = list_of(change, "votes");
     if (votes.empty()) return "";
-    std::vector<Row> rows{heading({"VOTER", "CANDIDATE", "TERM", "ANSWER", "AFTER"})};
+    std::vector<Row> rows{heading({"VOTER", "CANDIDATE", "TERM", "SINCE ASKED", "ANSWER"})};
     for (const Json& vote : votes) {
         const std::string verdict = text_of(vote, "verdict");
         rows.push_back({text_of(vote, "voter"),
                         text_of(vote, "candidate"),
                         std::to_string(number_of(vote, "term")),
-                        {in_words(verdict), verdict == "granted" ? Colour::good : Colour::doubtful},
-                        or_dash(span(vote, "after_us"))});
+                        or_dash(span(vote, "after_us")),
+                        {answer_of(verdict), verdict == "granted" ? Colour::good : Colour::doubtful}});
     }
     return "\n" + table(rows, screen);
 }
@@ -124,17 +143,14 @@ std::string history_table(const std::vector<Json>& changes, const Screen& screen
 std::string explanation(const Json& change, const Screen& screen) {
     const std::string work = text_of(change, "election");
     const bool is_of_several = work.find(' ') != std::string::npos;  // As in "4 shards of orders".
-    std::string facts = local_time(number_of(change, "unix_ms")) + (is_of_several ? ", " : ", election ") + work;
+    std::string facts =
+        local_time(number_of(change, "unix_ms")) + (is_of_several ? ", " + work : ", election \"" + work + '"');
     if (number_of(change, "term") != 0) {
         facts += ", term " + std::to_string(number_of(change, "term")) + ", token " +
                  std::to_string(number_of(change, "token"));
     }
-    std::string text = sentence_of(change, screen) + "\n" + screen.show(node::printable(facts)) + "\n";
-    if (const std::string spans = how_long(change); !spans.empty()) text += wrapped(spans, screen.width, 0) + "\n";
-    if (const std::string unheard = span(change, "process_gap_us"); !unheard.empty()) {
-        text += unheard + " since the old process was last heard\n";
-    }
-    return text + votes(change, screen);
+    return sentence_of(change, screen) + "\n" + screen.show(node::printable(facts)) + "\n" + how_long(change, screen) +
+           votes(change, screen);
 }
 
 }  // namespace bellwether::cli

@@ -1,5 +1,6 @@
 // bellwether why: explains a change of leader.
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -148,6 +149,29 @@ int explain(const Source& source, const WhyOptions& options) {
     return exit_done;
 }
 
+// A person who names no election often means a service, so this names the one whose leader has changed last.
+void point_to_other_work(const Source& source) {
+    const auto answer = read_status(source, answer_timeout);
+    const auto* reply = std::get_if<StatusReply>(&answer);
+    const protocol::ElectionStatus* usual = reply == nullptr ? nullptr : reply->status.find(protocol::ElectionName{});
+    if (usual == nullptr) return;
+    const protocol::ElectionStatus* last = nullptr;
+    for (const protocol::ElectionStatus& each : reply->status.elections) {
+        if (&each == usual || !each.unchanged_for || each.reason == protocol::Reason::unknown ||
+            reply->status.is_scheduled(each))
+            continue;
+        if (last == nullptr || *each.unchanged_for < *last->unchanged_for) last = &each;
+    }
+    if (last == nullptr) return;
+    const std::string name = last->set.empty() ? last->name.str() : last->set;
+    // A node that starts learns of all leaders within a moment, however old they are.
+    const bool is_later =
+        usual->unchanged_for && *last->unchanged_for + std::chrono::seconds{1} < *usual->unchanged_for;
+    const std::string opening = is_later ? '"' + name + "\" has had a change of leader since then; see"
+                                         : "this explains only the election \"default\"; name other work, as in";
+    run::say(opening + " `bellwether why --election " + name + '`');
+}
+
 // A number is the term and any other word is the election, in either order.
 void take_term_or_election(const CLI::App& why, const std::string& word, WhyOptions& options) {
     if (std::string number = word; node::make_decimal(number).empty()) {
@@ -188,8 +212,12 @@ void add_why(CLI::App& app, int& exit_status) {
         "  bellwether why\n"
         "  bellwether why backups 17");
     why->callback([options, why, &exit_status] {
-        exit_status = with_source(*why, options->daemon, history_timeout,
-                                  [&](const Source& source) { return explain(source, *options); });
+        const bool is_bare = !names_election(*why) && !options->json;
+        exit_status = with_source(*why, options->daemon, history_timeout, [&](const Source& source) {
+            const int status = explain(source, *options);
+            if (is_bare) point_to_other_work(source);
+            return status;
+        });
     });
 }
 

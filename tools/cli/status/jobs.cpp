@@ -5,6 +5,7 @@
 #include <variant>
 #include <vector>
 
+#include "protocol/base/advice.hpp"
 #include "protocol/base/slot.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/local/local_fields.hpp"
@@ -64,7 +65,9 @@ protocol::ElectionName job_named(const std::string& name, const protocol::Status
 
 void print_runs(const Source& source, const protocol::ElectionName& job, const JobsOptions& options) {
     const auto reply = ask_runs(source, job, options.timeout);
-    if (!reply) throw Failure{exit_no, "the daemon is an older version that keeps no runs: upgrade and restart it"};
+    if (!reply)
+        throw Failure{
+            exit_no, "the daemon is an older version that keeps no runs: upgrade it; " + protocol::drain_and_restart()};
     const Json& runs = list_of(*reply, "runs");
     if (options.json) {
         (void)print_value(json_line(*reply));

@@ -27,6 +27,7 @@ struct Line {
     Cell state{""};
     std::string priority = "-";
     std::string version;
+    std::string leads{};
     bool is_usual{};
 };
 
@@ -45,13 +46,21 @@ PeerStatus as_peer(const Status& status) {
             .version = status.version};
 }
 
-Line line_of(const PeerStatus& node, const std::set<protocol::NodeId>& leaders) {
-    Line line{.id = node.id.value, .version = node.version};
+// "default and 4 shards of orders"
+std::string work_led_by(protocol::NodeId node, const Status& status) {
+    std::vector<protocol::ElectionName> led;
+    for (const ElectionStatus& election : status.elections) {
+        if (election.leader == node) led.push_back(election.name);
+    }
+    return status.label_of(led);
+}
+
+// To lead is no state of a node: with several elections, "leads" in several rows would look like a split brain.
+Line line_of(const PeerStatus& node, const Status& status) {
+    Line line{.id = node.id.value, .version = node.version, .leads = work_led_by(node.id, status)};
     const auto priority = node.own_priority.value_or(node.priority).value;
     if (node.voter) line.priority = std::to_string(priority);
-    if (leaders.contains(node.id)) {
-        line.state = {"leads", Colour::good};
-    } else if (node.leaving) {
+    if (node.leaving) {
         line.state = {"leaves", Colour::doubtful};
     } else if (node.draining) {
         line.state = {"drained", Colour::doubtful};
@@ -60,22 +69,15 @@ Line line_of(const PeerStatus& node, const std::set<protocol::NodeId>& leaders) 
     } else if (node.voter && !node.votes) {
         line.state = {"starts", Colour::doubtful};
     } else {
-        line.state = {!node.voter ? "observes" : priority == 0 ? "votes" : "follows"};
-        line.is_usual = true;
+        line.state = {node.voter || (status.is_worker && node.id == status.self) ? "up" : "observes"};
+        line.is_usual = line.leads.empty();
     }
     return line;
 }
 
-std::set<protocol::NodeId> leaders_in(const Status& status) {
-    std::set<protocol::NodeId> leaders;
-    for (const ElectionStatus& election : status.elections) leaders.insert(election.leader);
-    return leaders;
-}
-
 void add_what_is_seen(Lines& lines, const Status& status) {
-    const auto leaders = leaders_in(status);
     for (const PeerStatus& peer : status.peers) {
-        Line line = line_of(peer, leaders);
+        Line line = line_of(peer, status);
         if (!status.hears(peer) || peer.is_silent) {
             const bool was_heard = peer.incarnation != protocol::Incarnation{};
             line.state = {!was_heard ? "never heard" : peer.leaving ? "left" : "silent", Colour::bad};
@@ -110,8 +112,7 @@ Lines lines_of(const std::vector<Account>& accounts) {
     if (const Status* best = best_status(accounts)) add_what_is_seen(lines, *best);
     for (const Account& account : accounts) {
         if (const Status* status = account.status()) {
-            Line& line = lines[status->name] = line_of(as_peer(*status), leaders_in(*status));
-            if (status->is_worker && line.is_usual) line.state = {"waits"};
+            lines[status->name] = line_of(as_peer(*status), *status);
         } else if (!lines.contains(account.node)) {
             lines[account.node].id = UINT64_MAX;
             lines[account.node].state = {why_not_asked(std::get<client::NoReply>(account.answer)), Colour::doubtful};
@@ -160,10 +161,11 @@ std::string mesh_table(const std::vector<Account>& accounts, const Screen& scree
     const std::size_t before = order.size();
     if (!all && before > most_rows) std::erase_if(order, [](const auto* line) { return line->second.is_usual; });
 
-    std::vector<Row> rows{heading({"NODE", "STATE", "PRIORITY", "VERSION"})};
+    std::vector<Row> rows{heading({"NODE", "STATE", "PRIORITY", "VERSION", "LEADS"})};
+    rows.front()[2].is_whole = rows.front()[3].is_whole = true;
     for (const auto* line : order) {
         const auto& [name, of_node] = *line;
-        rows.push_back({name, of_node.state, of_node.priority, of_node.version});
+        rows.push_back({name, of_node.state, of_node.priority, of_node.version, {of_node.leads, Colour::good}});
     }
     const std::size_t hidden = before - order.size();
     return table(rows, screen) +

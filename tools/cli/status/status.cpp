@@ -95,6 +95,12 @@ void explain_no_access(const std::vector<Account>& accounts) {
     }
 }
 
+std::string who_has_answered(const std::vector<Account>& accounts) {
+    std::vector<std::string> names;
+    for (const protocol::Status* status : statuses_of(accounts)) names.push_back(status->name);
+    return "As " + protocol::joined(names) + (names.size() == 1 ? " sees it." : " see it.");
+}
+
 std::string report(const std::vector<Account>& accounts, const StatusOptions& options) {
     const Screen screen = Screen::of_output();
     const bool verbose = options.verbose || options.all;
@@ -116,7 +122,7 @@ std::string report(const std::vector<Account>& accounts, const StatusOptions& op
             text += "\n" + details(*status, screen, options.all);
         }
     }
-    return text;
+    return text + "\n" + screen.show(wrapped(who_has_answered(accounts), screen.width, 0)) + "\n";
 }
 
 int show(const std::vector<Account>& accounts, const StatusOptions& options) {

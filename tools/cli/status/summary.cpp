@@ -10,7 +10,6 @@
 #include "node/config/config_error.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/status/silence.hpp"
-#include "protocol/status/workers.hpp"
 #include "tools/cli/status/shard_table.hpp"
 
 namespace bellwether::cli {
@@ -64,35 +63,29 @@ bool is_unwanted(const Status& status, const ElectionStatus& election) {
     return status.is_idle(election) && !election.is_retried;
 }
 
-// Of the elections that are no shards; "" if none has a candidate. With `is_named`, a single one is named.
-std::string leaders_of_elections(const Status& status, bool is_named, bool is_well) {
-    std::set<std::string> leaders;
-    std::size_t elections = 0;
-    std::size_t without = 0;
-    std::string name;
+// Of the elections that are no shards; "" if none has a candidate. Without quotes, names such as "default" and "jobs"
+// would read as words of the sentence.
+std::string leaders_of_elections(const Status& status, bool is_well) {
+    constexpr std::size_t most_leaders_by_name = 3;
+    std::map<std::string, std::vector<std::string>> led_by;
+    std::vector<std::string> without;
     for (const ElectionStatus& election : status.elections) {
         if (is_unwanted(status, election) || !election.set.empty()) continue;
-        ++elections;
-        if (is_named) name = " " + election.name.str();
         const std::string leader = status.name_of(election.leader);
-        leader.empty() ? void(++without) : void(leaders.insert(leader));
+        (leader.empty() ? without : led_by[leader]).push_back('"' + election.name.str() + '"');
     }
-    if (elections == 0) return "";
-    const std::string all = std::to_string(elections);
-    if (without > 0 && is_well)
-        return "the next leader of " + protocol::amount(without, "election") + " is being chosen";
-    if (without > 0)
-        return elections == 1 ? "no node leads" + name
-                              : std::to_string(without) + " of " + all + " elections " +
-                                    (without == 1 ? "has" : "have") + " no leader";
-    if (leaders.size() == 1) {
-        const std::string led = elections == 1   ? name
-                                : elections == 2 ? " both elections"
-                                                 : " all " + all + " elections";
-        return *leaders.begin() + " leads" + led;
+    const auto named = [&](const std::vector<std::string>& elections) {
+        return status.elections.size() == 1 ? "" : " " + protocol::joined(elections);
+    };
+    if (!without.empty()) {
+        return is_well ? "the next leader of " + protocol::joined(without) + " is being chosen"
+                       : "no node leads" + named(without);
     }
-    return std::to_string(leaders.size()) + (involves_workers(status) ? " hosts lead " : " nodes lead ") + all +
-           " elections";
+    if (led_by.size() > most_leaders_by_name) return "each election with a candidate has one leader";
+    std::string text;
+    for (const auto& [leader, elections] : led_by)
+        text += (text.empty() ? "" : ", ") + leader + " leads" + named(elections);
+    return text;
 }
 
 // "" if none has a candidate.
@@ -114,7 +107,7 @@ std::string owners_of_shards(const Status& status, bool is_well) {
 // "" if there is none.
 std::string paused_work(const Status& status) {
     std::set<std::string> names;
-    for (const protocol::PauseStatus& pause : status.pauses) names.insert(pause.name.str());
+    for (const protocol::PauseStatus& pause : status.pauses) names.insert('"' + pause.name.str() + '"');
     if (names.empty()) return "";
     return protocol::joined({names.begin(), names.end()}) + (names.size() == 1 ? " is" : " are") + " paused";
 }
@@ -122,7 +115,7 @@ std::string paused_work(const Status& status) {
 // In a mesh that is well, a leader is missing only for the moment of a change.
 std::string leadership(const Status& status, bool is_well) {
     const std::string shards = owners_of_shards(status, is_well);
-    const std::string elections = leaders_of_elections(status, !shards.empty(), is_well);
+    const std::string elections = leaders_of_elections(status, is_well);
     std::string all;
     for (const std::string& part : {elections, shards, paused_work(status)}) {
         if (!part.empty()) all += (all.empty() ? "" : ", ") + part;
@@ -130,7 +123,7 @@ std::string leadership(const Status& status, bool is_well) {
     return all.empty() ? "no election has a candidate" : all;
 }
 
-// ", orders works here, mail has just started here"
+// As in: , "orders" works here, "mail" has just started here
 std::string own_work(const Status& status) {
     using Verbs = std::pair<std::string, std::string>;  // For one name, and for several.
     const auto verbs_of = [](const protocol::WorkStatus& work) -> Verbs {
@@ -143,7 +136,7 @@ std::string own_work(const Status& status) {
     for (const protocol::WorkStatus& work : status.work) {
         const bool stands_by = work.shards == 0 && work.runs == 0;
         if ((work.sessions > 0 && !stands_by) || work.standing == protocol::Standing::fails)
-            names[verbs_of(work)].push_back(work.name.str());
+            names[verbs_of(work)].push_back('"' + work.name.str() + '"');
     }
     std::string all;
     for (const auto& [verbs, works] : names) {
@@ -175,9 +168,9 @@ std::string facts_of_voters(const Status& status, const MeshForecast* forecast) 
     if (up < status.quorum) return facts + ", but a majority is " + std::to_string(status.quorum);
     if (forecast == nullptr) return facts;
     const std::size_t survivable = forecast->survivable_failures;
-    if (survivable > 0) return facts + ", any " + std::to_string(survivable) + " may fail";
     const auto lacks_leader = [&](const ElectionStatus& election) { return status.lacks_leader(election); };
-    return facts + (std::ranges::all_of(status.elections, lacks_leader) ? "" : ", none may fail");
+    if (survivable == 0 && std::ranges::all_of(status.elections, lacks_leader)) return facts;
+    return facts + ", failure tolerance " + std::to_string(survivable);
 }
 
 std::string facts_of(const Status& status, const MeshForecast* forecast, bool is_well) {
@@ -197,6 +190,16 @@ std::string numbers_of(const Status& status, const MeshForecast* forecast) {
 // Without the indent of all lines but the first.
 std::size_t text_width(const Screen& screen, std::size_t indent) {
     return screen.width <= indent ? 0 : screen.width - indent;
+}
+
+// The headline has a line of its own, and the cause follows below it. A colon in brackets does not end the headline.
+std::string headline_and_cause(std::string_view sentence, std::size_t width) {
+    for (auto colon = sentence.find(": "); colon != std::string_view::npos; colon = sentence.find(": ", colon + 1)) {
+        const std::string_view head = sentence.substr(0, colon + 1);
+        if (std::ranges::count(head, '(') > std::ranges::count(head, ')')) continue;
+        return wrapped(head, width, 2) + "\n  " + wrapped(sentence.substr(colon + 2), width, 2);
+    }
+    return wrapped(sentence, width, 2);
 }
 
 }  // namespace
@@ -225,7 +228,8 @@ Summary summary_of(const std::vector<Account>& accounts, const MeshForecast* for
 
 std::string headline(const std::string& cluster, const Summary& summary, const Screen& screen, bool all) {
     const SeverityLook& look = severity_looks.at(static_cast<std::size_t>(summary.severity));
-    const std::string verdict = cluster + std::string{summary.findings.empty() ? look.verdict : verdict_by(summary)};
+    const std::string verdict =
+        "the mesh \"" + cluster + '"' + std::string{summary.findings.empty() ? look.verdict : verdict_by(summary)};
     const std::string line = wrapped(verdict + ": " + summary.facts, text_width(screen, 2), 2);
     // Colours count for no column, so they come after the line was broken.
     const bool is_whole = line.starts_with(verdict);
@@ -243,7 +247,7 @@ std::string finding_lines(const protocol::Findings& found, const Screen& screen,
         const Colour colour = finding.severity == Severity::info
                                   ? Colour::none
                                   : severity_looks.at(static_cast<std::size_t>(finding.severity)).colour;
-        text += screen.show("- " + wrapped(finding.sentence, text_width(screen, 2), 2), colour) + '\n';
+        text += screen.show("- " + headline_and_cause(finding.sentence, text_width(screen, 2)), colour) + '\n';
         const bool is_shared = i + 1 < shown && found[i + 1].remedy == finding.remedy;
         if (finding.remedy.empty() || is_shared) continue;
         text += screen.show("  > " + wrapped(finding.remedy, text_width(screen, 4), 4)) + '\n';

@@ -12,7 +12,7 @@ namespace bellwether::cli {
 
 struct Summary {
     protocol::Severity severity{};  // Of the worst finding.
-    std::string facts;    // "alpha leads, 3 of 3 voters are up, any 1 may fail"
+    std::string facts;    // "alpha leads, 3 of 3 voters are up, failure tolerance 1"
     protocol::Findings findings;  // The worst first.
     std::string numbers;  // "voters_up=3 voters=3 survivable_failures=1", as monitoring plugins append them.
     std::vector<std::string> idle{};  // The elections that have no process, and need none.
@@ -23,7 +23,7 @@ struct Summary {
 // At least one node answered.
 [[nodiscard]] Summary summary_of(const std::vector<Account>& accounts, const protocol::MeshForecast* forecast);
 
-// "demo is degraded: alpha leads, ...", and each finding with its remedy, for the worst ones only unless `all`.
+// The verdict with the facts, and each finding with its remedy, for the worst ones only unless `all`.
 [[nodiscard]] std::string headline(const std::string& cluster, const Summary& summary, const Screen& screen, bool all);
 
 // Those lines alone.

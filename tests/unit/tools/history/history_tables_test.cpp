@@ -26,9 +26,10 @@ TEST(TheTableOfChanges, HasAColumnForTheElectionIfThereAreSeveral) {
 TEST(AnExplanation, BeginsWithTheSentence) {
     const std::string text = explanation(change("jobs", "5"), {});
     EXPECT_TRUE(text.starts_with("bravo took over\n\n")) << text;
-    EXPECT_THAT(text,
-                HasSubstr("election jobs, term 5, token 5001\n281 ms without a leader, 1.2 ms until it had won\n"));
-    EXPECT_THAT(text, HasSubstr("charlie  bravo      5     stale term  -\n"));
+    EXPECT_THAT(text, HasSubstr("election \"jobs\", term 5, token 5001\n"
+                                "281 ms without a leader, counted from the last sign of alpha as the leader\n"
+                                "bravo won 1.2 ms after asking for votes\n"));
+    EXPECT_THAT(text, HasSubstr("charlie  bravo      5     -            refused: the voter knew a later term\n"));
 }
 
 TEST(AnExplanation, DoesNotCallSeveralShardsAnElection) {

@@ -33,9 +33,9 @@ TEST(MeshTable, ShowsAllNodesAsOneOfThemKnowsThem) {
     status.peers[2].heard_ago.reset();
     status.peers[3].votes = false;
     EXPECT_EQ(mesh_table({answers(status)}, {}, false),
-              "NODE     STATE        PRIORITY  VERSION\n"
-              "alpha    leads        30        0.2.0\n"
-              "bravo    votes        0\n"
+              "NODE     STATE        PRIORITY  VERSION  LEADS\n"
+              "alpha    up           30        0.2.0    default\n"
+              "bravo    up           0\n"
               "charlie  silent       10\n"
               "delta    never heard  10\n"
               "echo     starts       10\n");
@@ -53,10 +53,10 @@ TEST(MeshTable, TakesANodesOwnWordWhereItWasAsked) {
     EXPECT_EQ(mesh_table({answers(seen_mesh()), answers(bravo), fails("charlie", Why::no_daemon), answers(observer),
                           fails("other", Why::no_daemon), fails("secret", Why::forbidden)},
                          {}, false),
-              "NODE     STATE      PRIORITY  VERSION\n"
-              "alpha    leads      30        0.2.0\n"
+              "NODE     STATE      PRIORITY  VERSION  LEADS\n"
+              "alpha    up         30        0.2.0    default\n"
               "bravo    drained    30        0.2.0\n"
-              "charlie  follows    10\n"
+              "charlie  up         10\n"
               "watcher  observes   -         0.2.0\n"
               "other    not here   -\n"
               "secret   no access  -\n");
@@ -74,8 +74,8 @@ TEST(MeshTable, IsShortWhereManyNodesAreAsUsual) {
     for (std::uint16_t id = 4; id < 40; ++id) status.peers.push_back(seen_peer(id, "n" + std::to_string(id), {}));
     status.peers[7].heard_ago = 2s;
     EXPECT_EQ(mesh_table({answers(status)}, {}, false),
-              "NODE   STATE   PRIORITY  VERSION\n"
-              "alpha  leads   30        0.2.0\n"
+              "NODE   STATE   PRIORITY  VERSION  LEADS\n"
+              "alpha  up      30        0.2.0    default\n"
               "n9     silent  10\n"
               "and 37 more as usual; --verbose shows all\n");
 }

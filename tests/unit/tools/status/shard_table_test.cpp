@@ -50,7 +50,7 @@ TEST_F(ASetOfShards, IsOneLine) {
     EXPECT_EQ(shard_table(status, {}), "SET     SIZE       OWNERS\norders  12 shards  alpha 4, bravo 4, charlie 4\n");
     EXPECT_THAT(elections(), Not(HasSubstr("orders")));
     const Summary summary = summary_of(accounts(), nullptr);
-    EXPECT_EQ(summary.facts, "alpha leads default, 12 shards have an owner, 3 of 3 voters are up");
+    EXPECT_EQ(summary.facts, "alpha leads \"default\", 12 shards have an owner, 3 of 3 voters are up");
     EXPECT_TRUE(summary.idle.empty());
     EXPECT_EQ(mesh_status(accounts(), orders), exit_done);
 }

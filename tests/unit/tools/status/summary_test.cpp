@@ -26,12 +26,13 @@ Summary summary_of_one(const Status& status, const std::vector<protocol::Counter
 std::string shown(const Status& status) { return headline(status.cluster, summary_of_one(status), {}, false); }
 
 TEST(ASummary, OfAMeshThatIsWellIsOneLine) {
-    EXPECT_EQ(shown(seen_mesh()), "demo is well: alpha leads, 3 of 3 voters are up, any 1 may fail\n");
+    EXPECT_EQ(shown(seen_mesh()),
+              "the mesh \"demo\" is well: alpha leads, 3 of 3 voters are up, failure tolerance 1\n");
     const Verdict found = verdict("demo", summary_of_one(seen_mesh()));
     EXPECT_EQ(found.exit_status, 0);
-    EXPECT_EQ(
-        found.line,
-        "OK - demo: alpha leads, 3 of 3 voters are up, any 1 may fail | voters_up=3 voters=3 survivable_failures=1");
+    EXPECT_EQ(found.line,
+              "OK - demo: alpha leads, 3 of 3 voters are up, failure tolerance 1 | voters_up=3 voters=3 "
+              "survivable_failures=1");
 }
 
 TEST(ASummary, NamesASilentPeerWithTheReason) {
@@ -43,8 +44,8 @@ TEST(ASummary, NamesASilentPeerWithTheReason) {
     status.peers[0].hears = {{1}};
     EXPECT_EQ(
         shown(status),
-        "demo is degraded: alpha leads, 2 of 3 voters are up, none may fail\n"
-        "- charlie has been silent for 1.5 min: cannot reach tcp://c:7101 (heartbeats): connection refused\n"
+        "the mesh \"demo\" is degraded: alpha leads, 2 of 3 voters are up, failure tolerance 0\n"
+        "- charlie has been silent for 1.5 min: cannot reach tcp://c:7101 (heartbeats, connection refused)\n"
         "  > start the daemon of charlie; if it runs, check the route to it, and that no firewall rejects its ports\n");
     const Verdict found = verdict("demo", summary_of_one(status));
     EXPECT_EQ(found.exit_status, 1);
@@ -62,7 +63,7 @@ TEST(ASummary, BlamesNoConnectionForANodeThatShutsDown) {
     status.peers[1].hindrance = "cannot reach tcp://c:7101 (heartbeats): connection refused";
     status.peers[0].hears = {{1}};
     EXPECT_EQ(shown(status),
-              "demo is degraded: alpha leads, 3 of 3 voters are up, none may fail\n"
+              "the mesh \"demo\" is degraded: alpha leads, 3 of 3 voters are up, failure tolerance 0\n"
               "- charlie is shutting down\n"
               "  > start the daemon of charlie again\n");
 }
@@ -74,12 +75,12 @@ TEST(ASummary, SaysHowFarAChangeOfTheVotersIs) {
     status.peers.push_back(seen_peer(4, "delta", {}));
     status.peers.back().voter = status.peers.back().votes = status.peers.back().same_membership = false;
     EXPECT_EQ(shown(status),
-              "demo is well: alpha leads, 3 of 3 voters are up, any 1 may fail\n"
+              "the mesh \"demo\" is well: alpha leads, 3 of 3 voters are up, failure tolerance 1\n"
               "- the voters change: adds delta\n");
     status.peers[1].name = "node 3";
-    EXPECT_THAT(shown(status),
-                HasSubstr("\n- the configuration of alpha lacks voters of the mesh\n  > write node 3 into it "
-                          "with role = \"observer\", until the change is done\n"));
+    EXPECT_THAT(shown(status), HasSubstr("\n- the configuration of alpha lacks voters of the mesh\n  > restore the old "
+                                         "file and reload; or, if they are meant to go, write node 3 into it "
+                                         "with role = \"observer\", until the change is done\n"));
 }
 
 TEST(ASummary, LacksALeaderWithoutAMajority) {
@@ -89,7 +90,7 @@ TEST(ASummary, LacksALeaderWithoutAMajority) {
     status.elections[0] = {};
     for (protocol::PeerStatus& peer : status.peers) peer.heard_ago = 2s;
     EXPECT_THAT(shown(status),
-                HasSubstr("demo lacks a leader: no node leads, 1 of 3 voters is up, but a majority is 2\n"
+                HasSubstr("the mesh \"demo\" lacks a leader: no node leads, 1 of 3 voters is up, but a majority is 2\n"
                           "- alpha reaches no majority: 1 of 3 voters can vote, and 2 are needed\n"));
     EXPECT_EQ(verdict("demo", summary_of_one(status)).exit_status, 2);
 }
@@ -99,7 +100,7 @@ TEST(ASummary, LacksNoLeaderIfOnlyThisNodeIsNotHeard) {
     status.elections[0].leader = {2};
     status.linked = 1;
     status.quorum_linked = false;
-    EXPECT_THAT(shown(status), HasSubstr("demo is degraded: bravo leads, 3 of 3 voters are up"));
+    EXPECT_THAT(shown(status), HasSubstr("the mesh \"demo\" is degraded: bravo leads, 3 of 3 voters are up"));
     EXPECT_THAT(shown(status), HasSubstr("- alpha reaches no majority: 1 of 3 voters can vote, and 2 are needed\n"));
 }
 
@@ -108,7 +109,7 @@ TEST(ASummary, OfAMeshThatIsWellCallsAHandOverNoLack) {
     status.elections[0].leader = protocol::nobody;
     status.elections[0].was_let_go = true;
     status.elections[0].unchanged_for = 5ms;
-    EXPECT_THAT(shown(status), HasSubstr("demo is well: the next leader of 1 election is being chosen"));
+    EXPECT_THAT(shown(status), HasSubstr("the mesh \"demo\" is well: the next leader of \"default\" is being chosen"));
 }
 
 TEST(ASummary, SaysWhyAnElectionHasNoLeader) {
@@ -116,7 +117,7 @@ TEST(ASummary, SaysWhyAnElectionHasNoLeader) {
     status.elections[0] = {};
     status.elections[0].hindrance = "it is drained";
     status.elections[0].candidates = {{2}};
-    EXPECT_THAT(shown(status), HasSubstr("- default has no leader: alpha says that it is drained\n"));
+    EXPECT_THAT(shown(status), HasSubstr("- \"default\" has no leader: alpha says that it is drained\n"));
 }
 
 TEST(ASummary, RemarksThatThisNodeStaysOut) {
@@ -125,7 +126,7 @@ TEST(ASummary, RemarksThatThisNodeStaysOut) {
     EXPECT_THAT(shown(status), Not(HasSubstr("stays out"))) << "it leads, as no other node could";
     status.elections[0].leader = {2};
     EXPECT_EQ(summary_of_one(status).severity, Severity::info);
-    EXPECT_THAT(shown(status), HasSubstr("- alpha stepped down from default, and stays out for 10 min more\n"));
+    EXPECT_THAT(shown(status), HasSubstr("- alpha stepped down from \"default\", and stays out for 10 min more\n"));
 }
 
 TEST(ASummary, DoesNotMissALeaderWhereNoProcessStands) {
@@ -159,20 +160,20 @@ TEST(ASummary, NamesTheSecondDaemonOfANodeFirst) {
     status.quorum_linked = false;
     status.namesakes = {"10.0.0.1", "10.0.0.9"};
     EXPECT_THAT(shown(status),
-                HasSubstr("any 1 may fail\n- two daemons run as alpha, on 10.0.0.1 and 10.0.0.9\n  > stop"));
+                HasSubstr("failure tolerance 1\n- two daemons run as alpha, on 10.0.0.1 and 10.0.0.9\n  > stop"));
 }
 
 TEST(ASummary, OfAMeshWhoseTokenHasFallenMissesNoLeader) {
     Status status = seen_mesh();
     status.elections[0].fallen_from = {15001};
-    EXPECT_THAT(shown(status), HasSubstr("demo is in danger: alpha leads"));
+    EXPECT_THAT(shown(status), HasSubstr("the mesh \"demo\" is in danger: alpha leads"));
     EXPECT_EQ(verdict("demo", summary_of_one(status)).exit_status, 2);
 }
 
 TEST(ASummary, NamesTheOnlyNodeThatMayLead) {
     Status status = seen_mesh();
     status.elections[0].candidates = {{1}};
-    EXPECT_THAT(shown(status), HasSubstr("none may fail\n- only alpha may lead default\n"));
+    EXPECT_THAT(shown(status), HasSubstr("failure tolerance 0\n- only alpha may lead \"default\"\n"));
 }
 
 TEST(ASummary, NamesNodesThatDoNotHearEachOther) {
@@ -221,7 +222,8 @@ TEST(ASummary, HasWhatANodeSaysOfItself) {
     status = seen_mesh();
     status.quarantine_left = 200ms;
     status.votes = false;
-    EXPECT_THAT(shown(status), HasSubstr("demo is well: alpha leads, 3 of 3 voters run, but alpha cannot vote yet\n"));
+    EXPECT_THAT(shown(status),
+                HasSubstr("the mesh \"demo\" is well: alpha leads, 3 of 3 voters run, but alpha cannot vote yet\n"));
     EXPECT_THAT(shown(status), HasSubstr("- alpha has just started, and votes in 200 ms\n"));
 }
 
@@ -250,8 +252,9 @@ TEST(ASummary, RemarksThatAHeartbeatTakesSeveralPackets) {
 TEST(ASummary, NamesTheSettingsThatWaitForARestart) {
     Status status = seen_mesh();
     status.waiting_for_restart = {"timing.lease", "http.listen"};
-    EXPECT_THAT(shown(status), HasSubstr("demo is degraded"));
-    EXPECT_THAT(shown(status), HasSubstr("- alpha must be restarted for new settings: timing.lease and http.listen\n"));
+    EXPECT_THAT(shown(status), HasSubstr("the mesh \"demo\" is degraded"));
+    EXPECT_THAT(shown(status),
+                HasSubstr("- alpha has new settings that wait for a restart: timing.lease and http.listen\n"));
 }
 
 TEST(ASummary, OfAnObserverThatIsWellIsWell) {
@@ -263,7 +266,7 @@ TEST(ASummary, OfAnObserverThatIsWellIsWell) {
     status.elections[0].hindrance = "it is an observer";
     status.peers.push_back(seen_peer(1, "alpha", {{2}, {3}}));
     for (protocol::PeerStatus& peer : status.peers) peer.link_up = false;  // No node hears an observer.
-    EXPECT_EQ(shown(status), "demo is well: alpha leads, 3 of 3 voters are up, any 1 may fail\n");
+    EXPECT_EQ(shown(status), "the mesh \"demo\" is well: alpha leads, 3 of 3 voters are up, failure tolerance 1\n");
 }
 
 TEST(ASummary, ShowsTheWorstFirstAndNotTooMany) {
@@ -274,13 +277,13 @@ TEST(ASummary, ShowsTheWorstFirstAndNotTooMany) {
     }
     status.elections.emplace_back().candidates = {{1}, {2}};
     const std::string text = shown(status);
-    EXPECT_THAT(text, HasSubstr("1 of 2 elections has no leader, 3 of 3 voters are up, any 1 may fail\n"
-                                "- default has no leader\n"));
+    EXPECT_THAT(text, HasSubstr("1 of 2 elections has no leader, 3 of 3 voters are up, failure tolerance 1\n"
+                                "- \"default\" has no leader\n"));
     EXPECT_THAT(text, HasSubstr("\n- n4 has been silent"));
     EXPECT_THAT(text, HasSubstr("\n- and 9 more; status --verbose shows all\n"));
     EXPECT_THAT(headline("demo", summary_of_one(status), {}, true), Not(HasSubstr("--verbose")));
     EXPECT_THAT(verdict("demo", summary_of_one(status)).line,
-                HasSubstr("demo: default has no leader; 16 more findings; 1 of 2 elections has no leader"));
+                HasSubstr("demo: \"default\" has no leader; 16 more findings; 1 of 2 elections has no leader"));
 }
 
 TEST(ASummary, ComparesWhatSeveralNodesSay) {
@@ -294,8 +297,9 @@ TEST(ASummary, ComparesWhatSeveralNodesSay) {
 
 TEST(ASummary, FitsTheScreenAndHasItsColours) {
     const Screen narrow{.width = 40, .has_colours = true};
-    EXPECT_EQ(headline("demo", summary_of_one(seen_mesh()), narrow, false),
-              "\x1b[32mdemo is well\x1b[0m: alpha leads, 3 of 3\n  voters are up, any 1 may fail\n");
+    EXPECT_EQ(
+        headline("demo", summary_of_one(seen_mesh()), narrow, false),
+        "\x1b[32mthe mesh \"demo\" is well\x1b[0m: alpha leads,\n  3 of 3 voters are up, failure\n  tolerance 1\n");
 }
 
 TEST(ASummary, OfNoAnswerIsCriticalUnlessItIsForbidden) {

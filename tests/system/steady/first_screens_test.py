@@ -1,0 +1,75 @@
+"""What a newcomer reads first, and the commands to which those messages point."""
+
+import re
+import shlex
+import socket
+
+import harness
+from harness import ROOT, until
+from harness.user import NewUser
+
+
+def command_in(message):
+    return shlex.split(message.split("`")[1])
+
+
+class Screens(harness.SteadyCase):
+    def test_status_says_what_each_node_leads_and_which_node_has_answered(self):
+        a, b, c = mesh = self.mesh()
+        for node in mesh:
+            node.spawn("bellwether", "run", "--election", "orders", "--shards", "6", "--restart", "--", "sleep", "3600")
+        rows = [("a", "default and 2 shards of orders"), ("b", "2 shards of orders"), ("c", "2 shards of orders")]
+        until(lambda: re.findall(r"(?m)^(\w) +up +\d+ +\S+ +(.*)", b.cli("status", status=None).out) == rows,
+              "each node has its share")
+        self.assertIn("As c sees it", c.cli("status", status=None).out)
+
+    def test_a_bare_why_leads_to_the_service(self):
+        a, = mesh = self.mesh("a")
+        self.assertEqual(a.cli("why").err, "")
+        mesh.job("indexer").run_on(a).working()
+        explained = a.run(*command_in(a.cli("why").err))
+        self.assertIn('election "indexer"', explained.out)
+        self.assertEqual(explained.err + a.cli("why", "--json").err, "")
+
+
+class DeadEnds(harness.SteadyCase):
+    def test_help_and_version_are_the_same_as_their_flags(self):
+        for words, flags in ("help", "--help"), ("version", "--version"), ("help member add", "member add --help"):
+            self.assertEqual(*(harness.run("bellwether", *each.split()).out for each in (words, flags)))
+
+    def test_habits_from_etcd_lead_to_a_command_that_does_it(self):
+        a, b, _ = mesh = self.mesh(http=True)
+        values = {"http://HOST:PORT": f"http://127.0.0.1:{b.http_port}", "NODE": "b", "NAME": "x", "COMMAND": "uname"}
+
+        def follow(habit):
+            return a.run(*(values.get(word, word) for word in command_in(a.cli(*habit.split(), status=2).err))).out
+
+        for habit in "member list", "endpoint health":
+            self.assertIn("As a sees it", follow(habit))
+        for habit in "status --endpoints b:2379", "--endpoints=b:2379 endpoint status":
+            self.assertIn("As b sees it", follow(habit))
+        for habit in "lock x", "elect x":
+            self.assertEqual(follow(habit), "Linux\n")
+        self.assertIn("--config FILE", a.cli("status", a.file, status=2).err)
+        self.assertIn("As a sees it", a.cli("status", "--config", a.file).out)
+        follow("move-leader b")
+        mesh.until_leads(b)
+
+    def test_a_dead_socket_does_not_hide_a_directory_that_is_closed(self):
+        user = NewUser(self)
+        user.variables["XDG_RUNTIME_DIR"] = str(user.home)
+        trial, closed = user.home / "bellwether/t/a", user.home / "bellwether/real"
+        trial.mkdir(parents=True)
+        with socket.socket(socket.AF_UNIX) as dead:
+            dead.bind(str(trial / "control.sock"))
+        self.assertNotIn("Permission", user.run("bellwether", "status", status=4).err)
+        closed.mkdir(mode=0)
+        self.addCleanup(closed.rmdir)
+        self.assertIn(f"Permission denied: {closed}", user.run("bellwether", "status", status=4).err)
+
+    def test_the_shared_part_of_the_kill_scripts_names_them(self):
+        self.assertIn("kill_leader.sh", harness.run("bash", ROOT / "tools/chaos/nemesis.sh", status=2).err)
+
+
+if __name__ == "__main__":
+    harness.main()
