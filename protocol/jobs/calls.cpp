@@ -230,8 +230,9 @@ Hindrance Jobs::delay(const Call& call) const {
 }
 
 // 19.3. `hindrance` has found no other claim in the replies. A lease that is not being extended would waste the slot.
+// Answers from before the present list do not count: a minority that knew of no other claim may be a majority now.
 bool Jobs::may_start(const Call& call) const {
-    const Poll voters = poll(call, call.claim->position);
+    const Poll voters = poll(call, call.claim->position, list_taken_at_);
     const bool has_waited = voters.is_complete() || now_.steady >= call.claim->made_at + patience_for_voters;
     const bool is_lease_fresh = now_.steady - call.lease->clock < call.lease->valid_until - now_.steady;
     return voters.has_majority() && has_waited && is_lease_fresh;

@@ -199,6 +199,7 @@ void Jobs::hear_own(const Heartbeat& heartbeat) {
         exchange_.copy_anew(heartbeat.quarantine ? never : now_.steady);
         wake();
     }
+    if (heartbeat.membership.generation != own_.list.generation) list_taken_at_ = now_.steady;
     own_ = {.voters = heartbeat.voters,
             .list = heartbeat.membership,
             .mesh = heartbeat.mesh,

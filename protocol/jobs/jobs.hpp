@@ -211,6 +211,7 @@ private:
         bool is_unfit{};
         bool is_drained{};
     } own_;
+    Time list_taken_at_ = long_ago;  // Since then this node goes by the voters of `own_`. A worker has 23.4 instead.
     bool stands_aside_ = false;  // Only to tell a call why it waits.
     std::optional<RecordsCopied> copied_;  // As the state machine was told last.
     std::map<ElectionName, Token> leading_;  // As announced last.

@@ -35,6 +35,18 @@ public:
         return answer(id).value_or(protocol::Answer{});
     }
 
+    // All files make observers of the nodes after this one.
+    void keep_voters(Id last) {
+        for (const Id node : nodes()) {
+            change(node, [&](protocol::Setup& setup) {
+                for (protocol::Member& member : setup.members) {
+                    member.voter = member.id.value <= last;
+                    member.speaks = true;
+                }
+            });
+        }
+    }
+
     // All files get a table for the job.
     void declare(protocol::ElectionSettings settings, const std::string& job = "backups") {
         settings.candidate = protocol::Candidacy::session;

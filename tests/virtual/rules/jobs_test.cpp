@@ -215,6 +215,42 @@ TEST(ScheduledJob, ACallBeyondTheLimitIsRefusedAtOnce) {
     EXPECT_EQ(mesh.starts(), 1U);
 }
 
+TEST(ScheduledJob, AnAnswerCountsOnlyUnderTheListOfItsQuestion) {
+    JobCluster mesh{5};
+    const Process& first = mesh.call(3, {.wait = 4s});
+    mesh.call(1, {.wait = 1min, .priority = 1});
+
+    // The nodes 3, 4 and 5 record the run. Node 1 hears nothing of it and claims the same slot, which 2 confirms.
+    mesh.on_wire([&](Id from, Id to, const Message& message) {
+        const bool has_records =
+            std::holds_alternative<JobsRequest>(message) || std::holds_alternative<JobsReply>(message);
+        return !has_records || (from <= 2) == (to <= 2) || mesh.election(3, "backups").wins == 0;
+    });
+    ASSERT_EQ(mesh.end_of(first), "ran");
+    mesh.elapse(3s);
+    ASSERT_EQ(mesh.host(2).records.content.size(), 1U);
+
+    // Node 2 copies the run while 4 and 5 are removed, but cannot tell 1. Its old answer would make two of three.
+    mesh.on_wire([](Id from, Id to, const Message&) { return from != 1 && to != 1; });
+    mesh.keep_voters(3);
+    mesh.elapse(20s);
+    ASSERT_EQ(mesh.status(1).voter_list.size(), 3U);
+    EXPECT_EQ(mesh.starts(), 1U);
+}
+
+TEST(ScheduledJob, StartsAtEachMomentOfAChangeOfTheVoters) {
+    JobCluster mesh{5};
+    for (const Id node : mesh.nodes()) mesh.host(node).record_write = 100ms;  // So claims are open at each new list.
+    mesh.keep_voters(3);
+    std::vector<const Process*> calls;
+    while (calls.size() < 40) {
+        calls.push_back(&mesh.call(1, {.election = "job" + std::to_string(calls.size())}));
+        mesh.elapse(100ms);
+    }
+    EXPECT_EQ(mesh.status(1).voter_list.size(), 3U);
+    for (const Process* call : calls) EXPECT_EQ(mesh.end_of(*call), "ran");
+}
+
 TEST(ScheduledJob, AnAnswerCountsOnlyWhileItsVoterIsKnownToHaveItsDisk) {
     JobCluster mesh{5};
     const Process& first = mesh.call(1, {.wait = 1min});
