@@ -250,7 +250,8 @@ protocol::session::Failure Command::failure_of(std::uint8_t exit_status) const {
     const Time now = client::now();
     const Duration tried = plan_.campaign.reports_start ? now - std::min(now, first_sign_) : age();
     const bool has_lasted = tried >= protocol::usual_trial;
-    const bool is_too_short = exit_status == 0 && plan_.campaign.is_service && !has_lasted;
+    // A long batch may give its only sign of life at its end. That passes no trial, but is no failure either.
+    const bool is_too_short = exit_status == 0 && plan_.campaign.is_service && !has_lasted && age() < BackOff::steady;
     // A person may have caused one such end. If it repeats itself, the program or a wrapper is at fault.
     if (is_too_short || protocol::is_clean_stop({.exit_status = exit_status})) {
         around_.early_ends.add(now, *began_, has_lasted ? age() : tried);

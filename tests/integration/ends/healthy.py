@@ -73,6 +73,12 @@ def two_stops(work: Work) -> None:
     assert not work.host.election(work.cell.name)["standing_back"], "the host stands back"
 
 
+def long_batches(work: Work) -> None:
+    work.start(work.host)
+    stays_well(work, 2 * MINUTE + 2 * TRIAL)
+    assert work.record(work.host)["standing"] == "untried", "such runs pass no trial"
+
+
 def ends_too_soon(work: Work) -> None:
     work.start(work.host)
     until(lambda: work.fails_on(work.host), "the host knows of the failure")
@@ -113,6 +119,9 @@ HEALTHY = {
     "crash": Row("renews itself under `run`, and crashes once", "one failure, and then it works again", one_error,
                  RENEWS, ("run",)),
     "start": Row("starts slowly, within its stuck-after", NO_FAILURE, goes_on, SLOW_START),
+    "long": Row("exits with 0 after more than a minute, soon after its first sign of life", "no failure, but the work "
+                "stays untried", long_batches, {"START_TAKES": str(MINUTE), "STUCK_AFTER": "300", "STEPS": "4"},
+                ("run",)),
     "stop": Row("stops slowly, within its grace", NO_FAILURE, slow_stop, {"STOP_TAKES": "3"}),
     "restarts": Row("is restarted by an operator, more than a minute apart", NO_FAILURE, restarts),
     "twice": Row("ends with 143 after a minute, and at once again", NO_FAILURE, two_stops, {}, ("run", "Python"),
@@ -122,8 +131,8 @@ BAD = {
     "mostly": Row("fails in most of its batches", HALTS, mostly_fails, BATCHES, PACKAGES),
     "soon": Row("keeps exiting with 0 within 10 s, under `run --restart`", HALTS, ends_too_soon, {"STEPS": "20"},
                 ("run",)),
-    "late": Row("does so within 10 s of its first sign of life, with `--stuck-after`", HALTS, ends_too_soon,
-                SLOW_START | {"STEPS": "4"}, ("run",)),
+    "late": Row("does so within 10 s of its first sign of life and a minute of its start, with `--stuck-after`", HALTS,
+                ends_too_soon, SLOW_START | {"STEPS": "4"}, ("run",)),
 }
 
 
