@@ -31,7 +31,7 @@ class Cluster(boxes.TestCase):
         return json.loads(self.node.sh(f"kubectl get {what} --output json"))
 
     def replace_voters(self, script):
-        """Runs a script that must give each voter a new pod. A loop that ends early may still exit with 0."""
+        """Runs a script that must give each voter a new pod."""
         def pods():
             return {pod["metadata"]["uid"] for pod in self.get("pods --selector app=bellwether")["items"]}
 

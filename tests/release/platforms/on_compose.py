@@ -111,7 +111,7 @@ class Compose(boxes.TestCase):
             return set(self.host.sh("docker compose --profile web ps --all --quiet").split())
 
         before, restart = containers(), printed("--force-recreate")
-        self.host.sh(f"docker compose stop web-c c\n{restart}")
+        self.host.sh(f"docker compose stop web-c c\n{restart}", status=1)
         self.assertEqual(containers(), before, "a second voter was taken down")
         self.start_again("c")
         with self.step("all restart"):
