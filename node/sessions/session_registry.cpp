@@ -143,7 +143,8 @@ void SessionRegistry::join(Caller caller, const Newcomer& newcomer) {
                                        .grace = wish.grace,
                                        .is_of_package = caller.via == Interface::http,
                                        .reports_start = wish.reports_start,
-                                       .reports_end = wish.reports_end}});
+                                       .reports_end = wish.reports_end,
+                                       .is_lock = wish.is_lock}});
 }
 
 void SessionRegistry::forget_newcomer(Caller caller) {

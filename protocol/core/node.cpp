@@ -300,6 +300,9 @@ void Node::settle_once() {
     host_.liveness.note_links(host_.now);
     if (consider_standing_aside(host_)) wake_all();
     change_voters();
+    const auto runs_job = [](const auto& entry) { return entry.second.runs_scheduled_job(); };
+    const bool finishes_job = (host_.draining() || host_.is_to_go) && std::ranges::any_of(elections_, runs_job);
+    if (std::exchange(host_.finishes_job, finishes_job) != finishes_job) wake_all();
     agenda_.settle(host_);
     test_self(host_, self_test_);
     if (std::exchange(shown_cannot_win_, host_.cannot_win()) != host_.cannot_win()) {

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocol/base/advice.hpp"
 #include "protocol/base/shards.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/core/node.hpp"
@@ -29,11 +30,20 @@ void add_workers_with_hung_shards(const Reception& reception, const ElectionName
 Answer refused_drain(std::uint64_t command, const Election& election) {
     if (election.has_ignored_revoke()) {
         return {command, false, "no_heir",
-                election.ignored_revoke_text() + ", so this node still leads: end that process first"};
+                election.ignored_revoke_text() +
+                    ", so this node still leads: raise its grace if it only needs more time, or end that process, "
+                    "which cuts its work short"};
     }
     return {command, false, "no_heir",
             "no other node can take over election " + election.name().str() +
-                " now, so this one still leads: try again when one can, or stop the work here first"};
+                " now, so this one still leads: try again when one can, or see " + manual::maintenance};
+}
+
+// A refusal does not end an earlier drain, such as one that has waited for a job and now asks again.
+std::string drain_that_stays(const Host& host) {
+    if (!host.draining()) return "";
+    return ". " + host.setup.own().name +
+           " stays drained and starts no new work; `bellwether undrain` on that host ends the drain";
 }
 
 // 17.13. What follows the outcome of a drain; "" if all work has stopped in time.
@@ -99,7 +109,9 @@ void Node::drain(const Command& command) {
     }
     for (const auto& [name, election] : elections_) {
         if (name != voters_election() && election.lacks_heir()) {
-            host_.actions.emplace_back(refused_drain(command.id, election));
+            Answer refusal = refused_drain(command.id, election);
+            refusal.text += drain_that_stays(host_);
+            host_.actions.emplace_back(std::move(refusal));
             return;
         }
     }
@@ -128,9 +140,7 @@ void Node::drain_until(Time until) {
 // A drain is done when nothing is led any more, and is taken back if a hand-over has failed. What is to outlast a
 // restart is answered when it is on disk.
 void Node::finish_drain() {
-    const auto leads_on = [](const auto& e) {
-        return e.first != voters_election() && e.second.leads_without_handover() && !e.second.runs_job();
-    };
+    const auto leads_on = [](const auto& e) { return e.first != voters_election() && e.second.needs_heir(); };
     const auto is_settled = [](const auto& e) { return e.first == voters_election() || e.second.is_settled(); };
     const auto led =
         drain_commands_.empty() ? elections_.end() : std::find_if(elections_.begin(), elections_.end(), leads_on);
@@ -138,7 +148,7 @@ void Node::finish_drain() {
         drain_until(drained_before_);
         for (const std::uint64_t drain : std::exchange(drain_commands_, {})) {
             answers_after_write_.push_back(refused_drain(drain, led->second));
-            answers_after_write_.back().text += kills_among(elections_);
+            answers_after_write_.back().text += kills_among(elections_) + drain_that_stays(host_);
         }
         host_.publish_within({});
     }

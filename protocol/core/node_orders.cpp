@@ -53,10 +53,12 @@ std::variant<const Life*, Answer> worker_named_by(const Host& host, const Comman
     std::string why = text(called.size()) + " workers have the name " + command.worker + ": name one of " +
                       joined(names) + "; `bellwether workers` tells them apart";
     if (is_node) {
-        why = command.worker + " is a node: run this command on its host, without a name" +
+        why = "only a worker can be named here, and " + command.worker +
+              " is a node: run this command on the host of " + command.worker + ", without a name" +
               (names.empty() ? "" : "; or name a worker: " + joined(names));
     } else if (names.front() == command.worker) {
-        why = "several workers have the name " + command.worker + ", with its suffix: restart one of them";
+        why = "several workers have the name " + command.worker +
+              ", with its suffix: give this command on the host of the worker that you mean";
     }
     return Answer{command.id, false, called.empty() ? "unknown_node" : "ambiguous", why};
 }

@@ -183,6 +183,7 @@ Status Node::status(Time now, const std::optional<ElectionName>& only) const {
         .refused_messages = refused_};
     status.voter_list = host_.listed_voters();
     status.wanted_voters = host_.wanted_voters;
+    status.established = host_.setup.established;
     status.report = report();
     status.lease_use = gauge_.worst(now);
     status.change = what_changes_voters();

@@ -354,7 +354,8 @@ std::string Node::what_changes_voters() const {
     if (!majority_has_records()) tell("waits until a majority has copied ", "the records of scheduled jobs");
     tell("removes ", names(listed, is_removed));
     tell("waits until another host can lead what ",
-         names(listed, [&](NodeId node) { return is_removed(node) && leads_still(node); }), " leads");
+         names(listed, [&](NodeId node) { return is_removed(node) && leads_still(node); }),
+         " leads, or until a job or lock there has ended");
     return text;
 }
 

@@ -6,6 +6,16 @@
 
 namespace bellwether::protocol {
 
+namespace {
+
+// 19.17. A drain waits for a scheduled job, so it must not keep a lock from that job. The daemon cannot tell which
+// command asks for a lock, so each one is taken for a part of the job.
+bool may_be_lock_of_job(const Host& host, const Sessions& sessions) {
+    return host.finishes_job && sessions.is_lock_in_front();
+}
+
+}  // namespace
+
 // By the file of this node.
 Priority Election::configured_priority(NodeId node) const {
     if (const auto named = settings_.priorities.find(node); named != settings_.priorities.end()) return named->second;
@@ -32,7 +42,11 @@ const Condition& Election::condition() const {
     return is_worse ? first->condition : host_.condition;
 }
 
-bool Election::is_drained() const { return host_.draining() && name_ != voters_election(); }
+bool Election::is_drained() const {
+    return host_.draining() && name_ != voters_election() && !may_be_lock_of_job(host_, sessions_);
+}
+
+bool Election::leaves_voters() const { return host_.is_to_go && !may_be_lock_of_job(host_, sessions_); }
 
 // 20.2, for the process that would lead.
 std::optional<ShardCounts::Rival> Election::rival_count() const {
@@ -63,7 +77,7 @@ Eligibility Election::eligibility(bool as_last_resort) const {
     if (host_.leaving) return {Eligible::no, Obstacle::leaving};
     if (is_drained()) return {Eligible::no, Obstacle::drained};
     if (has_stepped_down() && !as_last_resort) return {Eligible::no, Obstacle::stepped_down};
-    if (host_.is_to_go && !as_last_resort) return {Eligible::no, Obstacle::to_leave_voters};
+    if (leaves_voters() && !as_last_resort) return {Eligible::no, Obstacle::to_leave_voters};
     const bool is_job = takes_sessions() && sessions_.front()->is_job;
     if (condition().health != Health::passes && (!as_last_resort || is_job)) return {Eligible::no, Obstacle::unfit};
     if (host_.recovery.in_quarantine()) return {Eligible::soon, Obstacle::quarantine};
@@ -88,7 +102,7 @@ bool Election::may_campaign() const {
 
 // Why this leader makes room as soon as another node is eligible; nothing if it leads on.
 std::optional<Reason> Election::reason_to_make_room() const {
-    if (is_drained() || host_.is_to_go) return Reason::drain;
+    if (is_drained() || leaves_voters()) return Reason::drain;
     if (host_.recovery.is_new()) return Reason::health;
     if (has_stepped_down()) return Reason::stepdown;
     if (condition().health == Health::fails) return Reason::health;

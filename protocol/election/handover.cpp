@@ -53,7 +53,9 @@ bool bears_silence(const Host& host, const Others& others, HandOver& handover, b
 }  // namespace
 
 std::string Election::job_text() const {
-    return "the scheduled job " + name_.str() + " runs on " + host_.setup.own().name + ", and is not interrupted";
+    const std::string& host = host_.setup.own().name;
+    if (sessions_.holds_lock()) return "a command on " + host + " holds the lock \"" + name_.str() + '"';
+    return "the scheduled job \"" + name_.str() + "\" runs on " + host;
 }
 
 bool Election::has_ignored_revoke() const {

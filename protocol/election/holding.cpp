@@ -67,10 +67,11 @@ void Holding::join(SessionId id, const SessionJoin& wish, bool is_led) {
                           .stands_back = wish.stands_back,
                           .pid = wish.pid,
                           .grace = wish.grace,
-                          .is_of_package = wish.is_of_package};
+                          .is_of_package = wish.is_of_package,
+                          .is_lock = wish.is_lock};
     sessions_.join(joining);
     if ((wish.is_service || wish.shards != 0) && !is_led) service_.note(joining);
-    tell(id, session::Joined{.session = id.value, .shards = wish.shards, .grace = wish.grace});
+    tell(id, session::Joined{.session = id.value, .shards = wish.shards, .grace = wish.grace, .is_lock = wish.is_lock});
     decide({.rule = Rule::session_joined, .have = sessions_.size(), .session = id});
 }
 

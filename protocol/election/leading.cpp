@@ -66,7 +66,9 @@ NodeId Election::relief() const {
     return has_same_list && !others_.is_paused(heir, host_.now) ? heir : nobody;
 }
 
-bool Election::lacks_heir() const { return leads_without_handover() && !runs_job() && relief() == nobody; }
+bool Election::needs_heir() const { return leads_without_handover() && !runs_job() && !sessions_.is_lock_in_front(); }
+
+bool Election::lacks_heir() const { return needs_heir() && relief() == nobody; }
 
 void Election::drive_leading(Leader& leader) {
     if (host_.now >= steady_from(leader)) {

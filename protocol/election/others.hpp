@@ -55,9 +55,9 @@ public:
     [[nodiscard]] const OtherNode* find(NodeId node) const;
     [[nodiscard]] const std::map<NodeId, OtherNode>& all() const { return nodes_; }
 
-    // Rule 2, of one voter.
+    // Whether the newest heartbeat of that voter says that it could vote now and supports no node (7.3).
     [[nodiscard]] bool shows_free(const Host& host, NodeId voter) const;
-    // These three look at linked nodes only. The second counts the eligible ones that go first by rule 3.
+    // These three look at linked nodes only. The second counts the eligible ones that campaign first (7.4).
     [[nodiscard]] bool is_any_eligible(const Host& host) const;
     [[nodiscard]] std::size_t better_ranked(const Host& host, Rank own) const;
     [[nodiscard]] bool is_any_standing(const Host& host) const;

@@ -24,7 +24,7 @@ public:
     [[nodiscard]] Time deadline() const { return under_way_ ? under_way_->deadline : never; }
     [[nodiscard]] Outcome outcome(const Host& host) const;  // While it is under way.
     [[nodiscard]] bool is_written(const Host& host) const { return host.is_stored(under_way_->write); }
-    [[nodiscard]] bool is_answer_missing(const Host& host) const;  // The disk's is one.
+    [[nodiscard]] bool is_answer_missing(const Host& host) const;  // The own write counts as an answer.
     // It is written, and a majority has answered, if only to refuse.
     [[nodiscard]] bool is_answered(const Host& host) const;
     [[nodiscard]] std::size_t grants() const { return under_way_ ? under_way_->tally.grants() : 0; }

@@ -68,6 +68,10 @@ std::deque<Session>::const_iterator Sessions::next() const {
     return fit == queue_.end() ? std::find_if(queue_.begin(), queue_.end(), has_priority) : fit;
 }
 
+void Sessions::put_locks_first() {
+    std::stable_partition(queue_.begin(), queue_.end(), [](const Session& session) { return session.is_lock; });
+}
+
 Holder& Sessions::grant(Token token, Time valid_until, Time now) {
     assert(!holder_ || holder_->end == SessionEnd::none);
     if (!holder_) {
@@ -77,6 +81,7 @@ Holder& Sessions::grant(Token token, Time valid_until, Time now) {
         queue_.erase(first);
     }
     was_stopped_ = false;
+    was_lock_ = holder_->session.is_lock;
     note_kill({});
     holder_->token = token;
     holder_->valid_until = valid_until;

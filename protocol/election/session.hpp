@@ -38,6 +38,7 @@ struct Session {
     Duration grace{};  // So long its work may need to stop.
     bool knows_pause{};  // It was told that its work is paused.
     bool is_of_package{};
+    bool is_lock{};  // Its work ends by itself, as a scheduled job does.
 };
 
 // Why a session that may still act stands no more.
@@ -98,9 +99,13 @@ public:
 
     [[nodiscard]] Holder* holder() { return holder_ ? &*holder_ : nullptr; }
     [[nodiscard]] const Holder* holder() const { return holder_ ? &*holder_ : nullptr; }
-    [[nodiscard]] bool runs_job() const {
-        return holder_ && holder_->session.is_job && holder_->end == SessionEnd::none;
-    }
+    // A planned step waits for the end of a running job. The holder of a lock counts as one.
+    [[nodiscard]] bool runs_job() const { return runs_scheduled_job() || holds_lock(); }
+    [[nodiscard]] bool runs_scheduled_job() const { return has_living_holder() && holder_->session.is_job; }
+    [[nodiscard]] bool holds_lock() const { return has_living_holder() && holder_->session.is_lock; }
+    [[nodiscard]] bool is_lock_in_front() const { return front() != nullptr && front()->is_lock; }
+    [[nodiscard]] bool was_lock() const { return was_lock_; }  // The last grant went to a lock.
+    void put_locks_first();
     // To the front; a holder that is there gets the new token in the place of its old one.
     Holder& grant(Token token, Time valid_until, Time now);
     // It acts no more: it waits again, in front, or if it stands no more it has left.
@@ -122,6 +127,7 @@ public:
 
 private:
     [[nodiscard]] std::deque<Session>::const_iterator next() const;
+    [[nodiscard]] bool has_living_holder() const { return holder_ && holder_->end == SessionEnd::none; }
 
     std::deque<Session> queue_;  // Waiting, in the order in which they joined.
     std::optional<Holder> holder_;
@@ -130,6 +136,7 @@ private:
     Duration killed_after_{};
     Overrun overrun_{};
     Token repeated_failure_{};
+    bool was_lock_ = false;
 
     friend struct Inspector;
 };

@@ -31,8 +31,12 @@ bool Election::has_work() const {
     // 25.8. The next process of this host would probably fail, too.
     const bool has_failed_again = sessions_.repeated_failure() == std::get<Leader>(role_).token();
     if (has_failed_again && sessions_.holder() == nullptr && relief() != nobody) return false;
-    if (!first->is_job || sessions_.holder() != nullptr) return true;
-    return !is_drained() && condition().health == Health::passes && preemptor() == nobody;
+    if (sessions_.holder() != nullptr) return true;
+    if (first->is_job) return !is_drained() && condition().health == Health::passes && preemptor() == nobody;
+    // 19.17. A drain or a removal has waited for the last holder of a lock, and must not find the next one in its way.
+    const bool follows_lock = std::get<Leader>(role_).has_held && sessions_.was_lock();
+    if (first->is_lock || follows_lock) return !is_drained() && (!leaves_voters() || relief() == nobody);
+    return true;
 }
 
 // The first that stands has the token; without any, leadership goes where one does.
@@ -54,6 +58,17 @@ void Election::drive_holding(Leader& leader) {
     }
 }
 
+const ElectionView* Election::view_of_other_leader() const {
+    if (is_leading()) return nullptr;
+    const KnownLeader leader = known_leader();
+    if (host_.means_workers(leader.node)) {
+        const Peer* worker = host_.peer_of({leader.node, leader.life});
+        return worker == nullptr ? nullptr : find_view(worker->last, name_);
+    }
+    const OtherNode* node = others_.find(leader.node);
+    return node == nullptr ? nullptr : &node->view;
+}
+
 Duration Election::handover_time() const {
     if (is_leading()) {
         const Session* speaker = sessions_.speaker();
@@ -61,14 +76,7 @@ Duration Election::handover_time() const {
         return time_to_stop(settings_, speaker->grace) + time_to_give_back(*speaker, settings_, host_);
     }
     // 17.8, by the word of the leader, if this node hears it.
-    const KnownLeader leader = known_leader();
-    const ElectionView* view = nullptr;
-    if (host_.means_workers(leader.node)) {
-        const Peer* worker = host_.peer_of({leader.node, leader.life});
-        if (worker != nullptr) view = find_view(worker->last, name_);
-    } else if (const OtherNode* node = others_.find(leader.node)) {
-        view = &node->view;
-    }
+    const ElectionView* view = view_of_other_leader();
     return std::max<Duration>(settings_.handover_timeout, view == nullptr ? 0s : view->remarks.handover_s * 1s);
 }
 

@@ -190,7 +190,8 @@ Remarks Election::remarks() const {
                 .overrun = overrun(),
                 .workers = relayed_,
                 .paused = host_.pause_of(name_),
-                .keeps_failing = first != nullptr && sessions_.repeated_failure() != Token{}};
+                .keeps_failing = first != nullptr && sessions_.repeated_failure() != Token{},
+                .holds_lock = sessions_.holds_lock()};
     if (is_leading() && handover_time() > settings_.handover_timeout) {
         own.handover_s = static_cast<std::uint32_t>(std::chrono::ceil<std::chrono::seconds>(handover_time()).count());
     }
@@ -257,6 +258,8 @@ ElectionStatus Election::status(Time now) const {
             status.challenger_wait = left(std::max(hold_until_, others_.find(status.challenger)->waits_until()));
         }
     }
+    const ElectionView* of_leader = view_of_other_leader();
+    status.is_lock = sessions_.holds_lock() || (of_leader != nullptr && of_leader->remarks.holds_lock);
     status.sessions = sessions_.size();
     if (const Holder* holder = sessions_.holder()) {
         status.session = holder->session.id;

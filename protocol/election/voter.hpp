@@ -1,8 +1,11 @@
 // The vote of this node in one election: its term, its last vote, and the node to which it is bound.
-// docs/internals/protocol.md, "The voter" and "Granting".
+// docs/internals/protocol.md, "The voter and its disk" and "Votes".
 //
 // A voter is bound to at most one (node, incarnation): by its vote, or by hearing a claim while it is free. It is free
 // again when that node lets go, or when its promise to it has run out. Everything else follows from that.
+//
+// A claim is a heartbeat whose sender says that it leads. Each heartbeat that the voter hears from a node renews its
+// promise to that node for one lease (protocol/peers/liveness.hpp).
 #pragma once
 
 #include <cstdint>
@@ -39,7 +42,7 @@ public:
     // What a heartbeat may show: a vote only once it is on disk.
     [[nodiscard]] Instance shown_support(const Host& host) const;
 
-    // Frees this voter, if that is so.
+    // Frees this voter if its promise to the node that it supports has run out. That is how a failover begins (3.2).
     void check_promise(const Context& context);
     void hear_letting_go(const Context& context, const Heartbeat& news, const ElectionView& view);
     void hear_claim(const Context& context, const Heartbeat& news, const ElectionView& view);

@@ -63,6 +63,8 @@ public:
     Reception* reception = nullptr;  // The table of workers, if it has served any in this life. The node owns it.
 
     MeshId stands_aside_for{};  // 14.15: another mesh that goes before its own, if it hears one.
+    // This host is drained or leaves the voters, and a scheduled job still runs here. That job may need a lock (19.17).
+    bool finishes_job = false;
 
     Actions actions;
     Time publish_by = never;  // When something is to be shown that has changed.

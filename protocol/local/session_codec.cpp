@@ -125,6 +125,7 @@ void write(MapWriter& map, const Campaign& campaign) {
     if (campaign.is_service) map.field("service", true);
     if (campaign.stands_back) map.field("stands_back", true);
     if (campaign.reports_start) map.field("reports_start", true);
+    if (campaign.is_lock) map.field("lock", true);
     write_span(map, "grace_ms", campaign.grace);
     if (campaign.shards == 0) return;
     map.field("shards", campaign.shards);
@@ -156,6 +157,10 @@ std::string read(const ReceivedMap& map, Campaign& campaign) {
     if (!map.read("service", campaign.is_service)) return "service must be true or false";
     if (!map.read("stands_back", campaign.stands_back)) return "stands_back must be true or false";
     if (!map.read("reports_start", campaign.reports_start)) return "reports_start must be true or false";
+    if (!map.read("lock", campaign.is_lock)) return "lock must be true or false";
+    if (campaign.is_lock && (campaign.is_service || map.has("shards") || is_call(map))) {
+        return "a lock is no service, shard or scheduled job";
+    }
     if (std::string wrong = read_span(map, "grace_ms", campaign.grace); !wrong.empty()) return wrong;
     std::optional<Condition> condition;
     std::string wrong = read(map, condition);
@@ -264,12 +269,14 @@ void write(MapWriter& map, const Joined& joined) {
     if (joined.may_bundle) map.field("may_bundle", true);
     write_span(map, "grace_ms", joined.grace);
     if (joined.again) map.field("again", true);
+    if (joined.is_lock) map.field("lock", true);
 }
 bool read_all(const ReceivedMap& map, Joined& joined) {
     std::uint64_t shards = 0;
     if (!map.read("shards", shards, max_shards) || !map.read("may_bundle", joined.may_bundle)) return false;
     joined.shards = static_cast<std::uint16_t>(shards);
     if (!read_span(map, "grace_ms", joined.grace).empty() || !map.read("again", joined.again)) return false;
+    if (!map.read("lock", joined.is_lock)) return false;
     return read_slot(map, joined.slot) && has_all(map, {"session"}) && map.read("session", joined.session);
 }
 

@@ -105,7 +105,7 @@ private:
         status_fields(inner, value);
     }
 
-    static void take(PackedValue from, bool& flag) { flag = from.as(Kind::boolean).value_or(0) != 0; }
+    static void take(PackedValue from, bool& flag) { flag = from.as(Kind::boolean).value_or(flag) != 0; }
     static void take(PackedValue from, std::string& value) { value = from.as_text(); }
     static void take(PackedValue from, ElectionName& name) {
         name = ElectionName::parse(from.as_text()).value_or(name);

@@ -62,6 +62,7 @@ struct Campaign {
     Duration grace{};  // So long its work may need to stop after a revoke; 0: it does not say.
     bool reports_start{};  // It says `started` at the first sign of life of each run. A trial counts from then.
     bool reports_end{};  // It tells at once how each run has ended. Only HTTP needs a word for it.
+    bool is_lock{};  // Its work ends by itself, so a drain, a transfer or a pause waits for that end.
     friend bool operator==(const Campaign&, const Campaign&) = default;
 };
 
@@ -130,6 +131,7 @@ struct Joined {
     bool may_bundle{};  // The process may name this session in a `bundle`.
     Duration grace{};  // As in the campaign. An older daemon ignores that, and says 0.
     bool again{};  // As in a campaign with `makes_up`. An older daemon ignores that, and says false.
+    bool is_lock{};  // As in the campaign. An older daemon ignores that, and says false.
     friend bool operator==(const Joined&, const Joined&) = default;
 };
 

@@ -110,6 +110,7 @@ void status_fields(auto& map, MaybeConst<ElectionStatus> auto& election) {
     map.nodes("withholding", election.withholding);
     map.field("resuming", election.is_resuming);
     map.time("lost_session_left_ms", election.lost_session_left, 1ms);
+    map.field("lock", election.is_lock);
     if (!map.has_workers()) return;
     map.field("ready_workers", election.ready_workers);
     map.nodes("successors", election.successors);
@@ -338,6 +339,7 @@ void status_fields(auto& map, MaybeConst<Status> auto& status) {
     map.nodes("stands_aside_for", status.stands_aside_for);
     map.field("other_mesh_is_idle", status.other_mesh_is_idle);
     map.field("tokens_up_to", status.tokens_up_to);
+    map.field("established", status.established);
     map.field("counters", status.counters);
     if (!map.has_workers()) return;
     map.field("worker", status.is_worker);

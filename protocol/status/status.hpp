@@ -76,6 +76,7 @@ struct ElectionStatus {
     std::vector<NodeId> withholding{};  // Paused work still runs, and these voters will not support it any more.
     bool is_resuming{};  // Its pause has just ended, and it has had no leader since.
     Duration lost_session_left{};  // `session` is gone or silent, and its work may still act for so long.
+    bool is_lock{};  // The leader holds this election as a lock, as far as this node hears that host.
 };
 
 // A leadership of this node, as cheap to ask for as can be: what a checker looks at after every step.
@@ -347,6 +348,7 @@ struct Status {
     std::vector<NodeId> stands_aside_for{};  // The nodes that it hears of the mesh that goes first.
     bool other_mesh_is_idle{};  // No node that it hears of another mesh supports a leader.
     Token tokens_up_to{};  // No side has given a higher token, as far as this node has heard.
+    bool established = true;  // As in the file that it runs with. Daemons up to 0.8.0 do not say.
 
     // "" for `nobody`. It knows the workers of `workers.named`, too. A node without a name in the configuration is
     // shown by its number.

@@ -1,4 +1,4 @@
-// What must be on disk, and nothing else. docs/internals/protocol.md, "Durable".
+// What must be on disk, and nothing else. docs/internals/protocol.md, "The voter and its disk".
 #pragma once
 
 #include <algorithm>

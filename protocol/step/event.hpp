@@ -121,6 +121,7 @@ struct SessionJoin {
     bool is_of_package{};  // It comes by HTTP. Its work is a function, whose failure may be told a lease late.
     bool reports_start{};  // As in session::Campaign.
     bool reports_end{};  // Likewise.
+    bool is_lock{};  // Likewise.
 };
 struct SessionAlive {
     std::optional<Condition> condition{};  // Nothing: as before.

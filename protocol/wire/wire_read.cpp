@@ -138,6 +138,7 @@ Remarks remarks(MsgpackReader& in) {
         if (in.has_more()) said.paused = enumerator(in, Paused::yes);
         said.workers.ran_on = in.has_more() && in.boolean();
         said.keeps_failing = in.has_more() && in.boolean();
+        said.holds_lock = in.has_more() && in.boolean();
     });
     return said;
 }

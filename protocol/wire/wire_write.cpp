@@ -91,6 +91,9 @@ void put(Packer& out, const Remarks& remarks) {
                   std::string_view{workers.name}, workers.reason, workers.metadata_version, workers.has_let_go,
                   workers.ready, workers.advised, workers.shards, more...);
     };
+    if (remarks.holds_lock) {
+        return pack_with_workers(workers.heir, remarks.paused, workers.ran_on, remarks.keeps_failing, true);
+    }
     if (remarks.keeps_failing) return pack_with_workers(workers.heir, remarks.paused, workers.ran_on, true);
     if (workers.ran_on) return pack_with_workers(workers.heir, remarks.paused, true);
     if (remarks.paused != Paused::no) return pack_with_workers(workers.heir, remarks.paused);

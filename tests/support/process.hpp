@@ -47,6 +47,7 @@ struct ProcessOptions {
     bool is_of_package = false;
     bool reports_start = false;
     bool reports_end = false;
+    bool is_lock = false;
 };
 
 struct Process {

@@ -88,12 +88,12 @@ std::vector<Sent> Inspector::moments_of(const Recovery& recovery, const Liveness
 void Inspector::describe(Canon& out, const Host& host) {
     // `now` is what the rest is relative to; `actions` are done; `seq` orders what is said and decides nothing. What a
     // node is told at its start never changes. The elections have the sessions. The explorer has no scheduled
-    // jobs, so nothing is `copied`, and its sessions never time out, so `awake_since` plays no part.
+    // jobs or locks, so `copied` and `finishes_job` play no part. Nor does `awake_since`: no session times out.
     const auto& [setup, wanted_voters, self, is_voter, has_new_disk, membership, mark, quorum, now, liveness, recovery,
                  floor, largest_promise, drained_until, condition, leaving, may_change_voters, is_to_go,
                  leaving_at_once, leaves_for, clock_alarms, last_forgotten_seq, sessions, doubt, awake_since,
-                 last_tokens, copied, report, shard_counts, reception, stands_aside_for, actions, publish_by, last_sent,
-                 last_request, last_write, stored_write, write_wanted, metadata_versions] = host;
+                 last_tokens, copied, report, shard_counts, reception, stands_aside_for, finishes_job, actions,
+                 publish_by, last_sent, last_request, last_write, stored_write, write_wanted, metadata_versions] = host;
     out.add(self);
     out.add(mark.generation);
     out.add(mark.voters_hash);
@@ -353,7 +353,7 @@ void Inspector::describe(Canon& out, const Leader& leader, const Host& host) {
 
 // What they say of themselves is for people. They never time out, so it does not matter when they were heard.
 void Inspector::describe(Canon& out, const Sessions& sessions, const Params& params) {
-    const auto& [queue, holder, heard_since, was_stopped, killed_after, overrun, repeated_failure] = sessions;
+    const auto& [queue, holder, heard_since, was_stopped, killed_after, overrun, repeated_failure, was_lock] = sessions;
     out.add(repeated_failure != Token{});
     out.add(was_stopped);
     const auto describe_one = [&](const Session& session) {

@@ -32,12 +32,14 @@ std::vector<FromProcess> one_of_each_process_message() {
             Alive{},
             Alive{.condition = Condition{.health = Health::fails, .text = "no licence"}},
             Revoked{.token = {8001}},
+            Campaign{.is_lock = true},
             Resign{}};
 }
 
 std::vector<FromNode> one_of_each_node_message() {
     return {Challenge{.nonce = UINT64_MAX},
             Joined{.session = 5},
+            Joined{.session = 5, .is_lock = true},
             HeldProcess{.pid = 4711, .killable = true},
             Granted{.token = {8001}, .valid_until = Time{2s}, .clock = Time{1900ms}},
             Extended{.token = {8001}, .valid_until = Time{3s}, .clock = Time{2900ms}},

@@ -96,7 +96,7 @@ TEST(StatusCodec, ANodeIsShownWithUnitsInItsNames) {
         R"("unreached":[],"unreached_ids":[],"troubles":[],"unix_s":0,"job_records":0,"shard_sets":[],)"
         R"("losses":[],"elections":[],"peers":[],"jobs":[],"pauses":[],"forgotten":[],"work":[],"tells_of_work":false,)"
         R"("stands_aside_for":[],"stands_aside_for_ids":[],"other_mesh_is_idle":false,"tokens_up_to":0,)"
-        R"("counters":{"frames_refused":3}}})");
+        R"("established":true,"counters":{"frames_refused":3}}})");
 }
 
 TEST(StatusCodec, NodesAreShownByNameAndById) {
@@ -116,7 +116,8 @@ TEST(StatusCodec, NodesAreShownByNameAndById) {
                          R"("shards":0,"waits_for_count":false,"standing_back":[],"set":"","shard":0,"declared":false,)"
                          R"("unchanged_for_ms":null,"let_go":false,"retried":false,"keeps_failing":false,)"
                          R"("timeout_follows_grace":false,"handover_time_ms":0,"paused":false,)"
-                         R"("withholding":[],"withholding_ids":[],"resuming":false,"lost_session_left_ms":0})"))
+                         R"("withholding":[],"withholding_ids":[],"resuming":false,"lost_session_left_ms":0,)"
+                         R"("lock":false})"))
         << shown(status);
 }
 

@@ -36,7 +36,8 @@ TEST(CodecDifferential, BothAgreeOnGoodFrames) {
 
 TEST(CodecDifferential, BothReadWhatAHeartbeatSaysOfFailures) {
     WorkerHeartbeat beat = tests::a_worker_heartbeat();
-    beat.heartbeat.elections = {{.remarks{.keeps_failing = true}}};
+    beat.heartbeat.elections = {{.remarks{.keeps_failing = true}},
+                                {.name = *ElectionName::parse("migrate"), .remarks{.holds_lock = true}}};
     beat.heartbeat.outages = {{.first_failure_ms = 70'000, .last_failure_ms = 12'000}};
     beat.ends = {{.token{1001}, .died = true, .hung_up = true}};
     EXPECT_EQ(naive_decode(encoded(beat)), Message{beat});

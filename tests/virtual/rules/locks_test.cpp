@@ -1,0 +1,121 @@
+// docs/internals/rules.md 19.17: the holder of a lock counts as a running job.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/support/job_cluster.hpp"
+
+namespace bellwether::tests {
+namespace {
+
+using namespace protocol;
+using namespace std::chrono_literals;
+
+class ALock : public testing::Test {
+protected:
+    // The election is the one to which JobCluster gives its commands.
+    SessionId ask(Id host, bool is_lock = true) {
+        const SessionId session = mesh.campaign(host, {.election = "backups", .priority = 1, .is_lock = is_lock});
+        mesh.elapse(500ms);
+        return session;
+    }
+
+    void run_job(Id host, Duration takes) {
+        const Process& job = mesh.call(host, {.takes = takes, .election = "vacuum"});
+        mesh.elapse(500ms);
+        ASSERT_EQ(job.starts, 1U);
+    }
+
+    Answer drain(Id host) { return mesh.command(host, {.kind = CommandKind::drain, .hold = 1h}); }
+    [[nodiscard]] bool was_granted(SessionId id) const { return !mesh.process(id).heard<session::Granted>().empty(); }
+    [[nodiscard]] bool was_revoked(SessionId id) const { return !mesh.process(id).heard<session::Revoke>().empty(); }
+
+    JobCluster mesh{3};
+};
+
+TEST_F(ALock, IsNotTakenAwayByAPlannedStepOrABetterHost) {
+    const SessionId holder = ask(3);
+    const SessionId better = mesh.campaign(1, {.election = "backups"});
+    mesh.elapse(5s);
+    EXPECT_EQ(mesh.command(3, {.kind = CommandKind::stepdown}).reason, "job_runs");
+    EXPECT_EQ(mesh.command(2, {.kind = CommandKind::transfer, .target{1}}).reason, "job_runs");
+    EXPECT_EQ(drain(3).reason, "job_runs");
+    mesh.elapse(5s);
+    EXPECT_FALSE(was_revoked(holder));
+    mesh.resign(holder);
+    mesh.elapse_until(acts(better));
+    EXPECT_TRUE(drain(3).done);
+}
+
+TEST_F(ALock, EndsAtAShutdownOrAnOutage) {
+    const SessionId first = ask(1);
+    const SessionId second = ask(2);
+    mesh.shutdown(1);
+    mesh.elapse_until(acts(second));
+    EXPECT_TRUE(was_revoked(first));
+    mesh.isolate(2);
+    mesh.elapse(1s);
+    EXPECT_FALSE(mesh.acts(second));
+}
+
+TEST_F(ALock, IsNotPassedOnWithinADrainedHost) {
+    for (const bool is_next_a_lock : {true, false}) {
+        const SessionId holder = ask(1);
+        const SessionId next = ask(1, is_next_a_lock);
+        EXPECT_EQ(drain(1).reason, "job_runs");
+        mesh.resign(holder);
+        mesh.elapse(5s);
+        EXPECT_FALSE(was_granted(next));
+        EXPECT_TRUE(drain(1).done);
+        mesh.undrain(1);
+        mesh.elapse_until(acts(next));
+        mesh.resign(next);
+    }
+}
+
+TEST_F(ALock, IsGrantedOnADrainedHostOnlyWhileAScheduledJobRuns) {
+    run_job(1, 5s);
+    EXPECT_EQ(drain(1).reason, "job_runs");
+    const SessionId without_flag = ask(1, /*is_lock=*/false);
+    const SessionId inner = ask(1);
+    EXPECT_TRUE(mesh.acts(inner));
+    mesh.elapse(5s);
+    const SessionId nested = mesh.campaign(1, {.election = "other", .priority = 1, .is_lock = true});
+    mesh.elapse(5s);
+    EXPECT_EQ(drain(1).text, "a command on n1 holds the lock \"backups\"");
+    EXPECT_FALSE(was_revoked(inner) || was_granted(without_flag) || was_granted(nested));
+}
+
+TEST_F(ALock, GoesFromADepartingVoterToItsSuccessor) {
+    const SessionId holder = ask(3);
+    const SessionId next_here = ask(3);
+    const SessionId elsewhere = ask(1);
+    mesh.keep_voters(2);
+    mesh.elapse(5s);
+    EXPECT_EQ(mesh.status(1).voter_list.size(), 3U);
+    EXPECT_FALSE(was_revoked(holder));
+    mesh.resign(holder);
+    mesh.elapse(5s);
+    EXPECT_TRUE(mesh.acts(elsewhere));
+    EXPECT_FALSE(was_granted(next_here));
+    EXPECT_EQ(mesh.status(1).voter_list.size(), 2U);
+}
+
+TEST_F(ALock, IsGrantedOnAnUnfitHostAsALastResort) {
+    mesh.check(1, Health::fails);
+    mesh.elapse_until(acts(ask(1)));
+}
+
+TEST_F(ALock, ADrainThatHasWaitedAndIsThenRefusedSaysThatItStays) {
+    const SessionId service = mesh.campaign(1, {.election = "mail", .stops_after = std::nullopt});
+    mesh.elapse_until(acts(service));
+    EXPECT_THAT(drain(1).text, testing::Not(testing::HasSubstr("stays drained")));
+    mesh.campaign(2, {.election = "mail"});
+    ask(1);
+    EXPECT_EQ(drain(1).reason, "job_runs");
+    mesh.elapse(11s);
+    EXPECT_THAT(drain(1).text, testing::HasSubstr("n1 stays drained"));
+    EXPECT_TRUE(mesh.status(1).draining);
+}
+
+}  // namespace
+}  // namespace bellwether::tests
