@@ -139,15 +139,14 @@ class Crontab(harness.TestCase):
         until(lambda: "a" in b.election("db-lock")["candidates"], "the host of higher priority asks for the lock")
         return first, second
 
-    def test_a_job_on_a_drained_host_gets_its_lock_only_after_undrain(self):
+    def test_a_job_on_a_drained_host_gets_its_lock(self):
         a, b, _ = self.mesh("a b c")
         first, second = self.contend_for_lock(a, b)
-        a.spawn("bellwether", "drain")
+        drain = a.spawn("bellwether", "drain")
         until(lambda: "a" not in b.election("db-lock")["candidates"], "the drain has begun")
         (self.srv / "end").touch()
         self.assertEqual(first.result()[0], 0)
-        harness.holds(lambda: self.ran() == ["vacuum"], "the second job waits for a lock that is free", 3)
-        a.cli("undrain")
+        self.assertEqual(drain.wait(), 0)
         self.assertEqual((second.result()[0], self.ran()), (0, ["reindex", "vacuum"]))
 
     def test_two_jobs_on_two_hosts_wait_for_their_common_lock(self):

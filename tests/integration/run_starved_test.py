@@ -73,7 +73,7 @@ class _Starved(harness.TestCase):
             old = until(lambda: a.election("web")["token"])
             until(lambda: old in tokens(), "the service works on a")
             until(lambda: wired_groups(int((a.home / "guardian").read_text())) == GROUPS, "all groups are found")
-            ends = runs[0].output().count("nothing of the command is left")
+            ends = runs[0].output().count("the command has stopped")
             os.truncate(acts, 0)
             (a.home / "busy").touch()
             starve()
@@ -82,7 +82,7 @@ class _Starved(harness.TestCase):
             until(lambda: max(tokens(), default=0) > old, "the service works on b")
             time.sleep(0.3)
             relieve()
-            until(lambda: runs[0].output().count("nothing of the command is left") > ends, "the service has ended on a")
+            until(lambda: runs[0].output().count("the command has stopped") > ends, "the service has ended on a")
             acted = tokens()  # The new service goes on writing.
             self.assertEqual(acted, sorted(acted), "UNSAFE: the old service acted after the new one had begun")
             (a.home / "busy").unlink()
@@ -119,7 +119,7 @@ class ACommandThatCannotDie(harness.TestCase):
         harness.holds(lambda: run.output().count("STARTED") == 3 and "lost" not in run.output(), "the others work", 4)
         b.spawn(*line).until_says(f"STARTED {shard}")
         trap.release()
-        run.until_says(f"jobs-{shard}: the guardian process was killed; nothing of the command is left")
+        run.until_says(f"jobs-{shard}: the guardian process was killed; the command has stopped")
 
 
 class UnderSystemd(harness.TestCase):

@@ -40,7 +40,7 @@ protocol::jobs::Slot slot_granted(const client::Granted& granted, std::chrono::s
 // Only an outage loses the leadership. For all other reasons the daemon gives it up on purpose.
 std::string end_by_request(protocol::Reason reason) {
     using protocol::Reason;
-    std::string planned = "the command has stopped as asked";
+    std::string planned = "leadership is given up";
     switch (reason) {
         case Reason::lease_lost: return "leadership is lost: no majority of the voters has renewed the lease";
         case Reason::no_quorum:
@@ -53,6 +53,14 @@ std::string end_by_request(protocol::Reason reason) {
         case Reason::preempted: return planned + ": a better-ranked host takes the work over";
         default: return planned;
     }
+}
+
+std::string interrupted_by_signal(const protocol::session::Once& once,
+                                  const std::optional<protocol::jobs::Slot>& repeated) {
+    const auto slot = repeated.value_or(protocol::jobs::Slot::at(*once.time, once.per, *once.utc_offset));
+    return "the job has ended with status 0 after a stop signal, so its run is recorded as interrupted. If its work is "
+           "not done, call it with --slot " +
+           slot.word() + " --again";
 }
 
 }  // namespace
@@ -171,7 +179,12 @@ void Attempt::leave_when_joined(int signal) { leaves_for_ = signal; }
 
 // --- What the daemon says ---
 
-void Attempt::on(const client::Joined& /*joined*/) {
+void Attempt::on(const client::Joined& joined) {
+    if (plan_.campaign.is_lock && !joined.is_lock) {
+        around_.voice.say_once(
+            "warning: the daemon is too old for --lock, so this call goes on as with --priority 1: a drain, a transfer "
+            "or a pause may end the command");
+    }
     if (!waits_for_.text.empty() && !lack_of_room() && !plan_.is_quiet) {
         around_.voice.say_at_most_every(plan_.is_alone ? 0s : 10s, "the daemon answers now");
     }
@@ -271,7 +284,14 @@ void Attempt::finish_with(const Command::End& end) {
         const auto status = static_cast<std::uint8_t>(as_a_shell_says(outcome.wait_status));
         const protocol::session::Failure failure = command_.failure_of(status);
         outcome.ending = protocol::ending_of({.exit_status = status, .failure = failure});
-        seat_.leave_after(status, failure, end.was_told);
+        // Many programs exit with 0 at a stop signal, though their work is not done. If the command has got that signal
+        // directly, as from systemd, its end may be reported before this process has read the signal.
+        if (seat_.is_call() && status == 0 && (end.was_told || around_.signals.is_stop_pending())) {
+            seat_.leave(/*was_told=*/true);
+            outcome.text = interrupted_by_signal(*plan_.campaign.once, slot_);
+        } else {
+            seat_.leave_after(status, failure, end.was_told);
+        }
     }
     finish(std::move(outcome));
 }
@@ -288,7 +308,7 @@ std::string Attempt::what_is_left(Time gone) const {
     const std::string relation = left < 0 ? " ms after the lease was over" : " ms before the lease is over";
     std::array<char, 32> span{};
     (void)std::snprintf(span.data(), span.size(), "%.1f", std::abs(left));
-    return "; nothing of the command is left, " + std::string{span.data()} + relation;
+    return "; the command has stopped " + std::string{span.data()} + relation;
 }
 
 }  // namespace bellwether::run

@@ -3,6 +3,7 @@
 #include <csignal>
 #include <utility>
 
+#include "protocol/base/advice.hpp"
 #include "protocol/base/refusals.hpp"
 
 namespace bellwether::run {
@@ -21,8 +22,8 @@ std::string nodes_stand(const protocol::session::Campaign& campaign) {
     const std::string of_shard = campaign.shards == 0 ? "" : ", and below each table of one of its shards,";
     return "this election chooses a host, not a command: to let commands lead it, set candidate = \"session\" below "
            "[elections." +
-           election.str() + "]" + of_shard +
-           " in the configuration of every node, and restart the daemons one after the other";
+           election.str() + "]" + of_shard + " in the configuration of every node. Then " +
+           protocol::drain_and_restart_in_turn();
 }
 
 }  // namespace

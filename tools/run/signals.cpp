@@ -92,6 +92,13 @@ bool Signals::asks_to_end(int signal) const {
     return signal == SIGTERM || ((signal == SIGINT || signal == SIGQUIT) && !is_ignored(signal));
 }
 
+bool Signals::is_stop_pending() const {
+    sigset_t pending;
+    ::sigpending(&pending);
+    return std::ranges::any_of(signals_to_end,
+                               [&](int signal) { return sigismember(&pending, signal) == 1 && asks_to_end(signal); });
+}
+
 bool Signals::ends_a_wait(int signal) const {
     return asks_to_end(signal) || (signal == SIGHUP && has_terminal_ && !is_ignored(signal));
 }

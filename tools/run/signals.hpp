@@ -41,6 +41,7 @@ public:
 
     // Whether the signal asks all processes of the command to end. The others are for the command alone.
     [[nodiscard]] bool asks_to_end(int signal) const;
+    [[nodiscard]] bool is_stop_pending() const;  // Such a signal has arrived, and next() has not returned it yet.
     // Whether a signal that arrives while no command runs ends the wait. SIGHUP does if there may be a terminal that
     // has been closed. Otherwise it is, like SIGUSR1, a message to a command that does not run here.
     [[nodiscard]] bool ends_a_wait(int signal) const;

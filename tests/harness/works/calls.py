@@ -23,7 +23,7 @@ _AHEAD = {"a": _PERIOD, "b": _PERIOD, "c": 0}  # a and b compete, and c comes la
 _JOB = 'echo "$BELLWETHER_SLOT" >> ../starts; sleep 0.3'
 _CAUSES = {"no start is known": "a fault of the host that had claimed it",
            "leadership is lost": "a fault of the host that had claimed it",
-           "has stopped as asked": "a fault of the host that had claimed it",
+           "leadership is given up": "a fault of the host that had claimed it",
            "earlier slot": "an earlier job",
            "no majority": "no majority",
            "host is drained": "a drain",

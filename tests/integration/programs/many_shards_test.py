@@ -12,7 +12,7 @@ import harness
 from harness import until
 
 SHARDS, LEASE = (256, 1) if os.environ.get("BELLWETHER_LONG") else (32, 3)
-GONE = "nothing of the command is left"
+GONE = "the command has stopped"
 SOURCE = r"""
 #include <fcntl.h>
 #include <stdio.h>

@@ -66,7 +66,7 @@ class AJobThatRuns(harness.TestCase):
         orders = [c.spawn("bellwether", "drain"), c.spawn("bellwether", "stepdown", "--election", "backups"),
                   b.spawn("bellwether", "transfer", "a", "--election", "backups")]
         for order in orders:
-            order.until_says("backups runs on c, and is not interrupted; waiting")
+            order.until_says('"backups" runs on c; waiting')
         self.assertEqual([each.poll() for each in (job, *orders)], [None] * 4)
         (mesh.folder / "end").touch()
         self.assertEqual([each.wait() for each in (job, *orders)], [0] * 4)

@@ -121,7 +121,7 @@ class Spared(_Groups):
         self.until_wired(2)
         self.a.kill()
         self.until_dead(workers)
-        self.runner.until_says("nothing of the command is left")
+        self.runner.until_says("the command has stopped")
         self.assertIsNone(self.runner.poll())
 
     def test_run_says_that_descriptors_are_lacking_and_the_command_works_on_with_its_own_limit(self):

@@ -123,7 +123,7 @@ protected:
     [[nodiscard]] std::vector<double> margins_of(const std::string& name) const {
         std::vector<double> found;
         const std::string text = content_of(errors_of(name));
-        const std::regex words{R"(nothing of the command is left, ([0-9.]+) ms (before|after))"};
+        const std::regex words{R"(the command has stopped ([0-9.]+) ms (before|after))"};
         for (std::sregex_iterator match{text.begin(), text.end(), words}, end; match != end; ++match) {
             const double left = std::stod((*match)[1]);
             found.push_back((*match)[2] == "before" ? left : -left);

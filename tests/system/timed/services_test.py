@@ -79,7 +79,7 @@ class Failures(harness.TestCase):
         run = a.spawn(*RUN, "--restart", "--", "sh", "-c", "test ! -e broken && echo STARTED && exec sleep 600")
         run.until_says("STARTED")
         a.pause()
-        run.until_says("nothing of the command is left")
+        run.until_says("the command has stopped")
         (a.home / "broken").touch()
         a.resume()
         run.until_says("status 1; again in 100 ms")

@@ -37,7 +37,7 @@ class Lock(harness.TestCase):
         mesh = self.mesh(config=PATIENT, lease=LONG_LEASE)
         lock = mesh.job("migrate")
         lock.command.append("0.3")
-        lock.run_on(*mesh, options=("--priority", 1))
+        lock.run_on(*mesh, options=("--lock",))
         self.assertEqual([run.wait() for run in lock.runs.values()], [0] * 3)
         self.assertEqual(sorted(act.node for act in lock.acts()), ["a", "b", "c"])
 

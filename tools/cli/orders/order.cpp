@@ -26,7 +26,7 @@ void add_order_options(CLI::App& app, OrderOptions& options) {
     add_daemon_options(app, options.daemon);
     add_duration(app, "--timeout", options.timeout,
                  "Wait up to this long for the outcome. Unless this is given, a lease and the time that work may take "
-                 "to stop are added, and a scheduled job is waited for to its end")
+                 "to stop are added, and a scheduled job or a lock is waited for to its end")
         ->each([&options](const std::string& /*text*/) { options.has_timeout = true; });
     app.add_flag("--json", options.json, "Print the reply as one JSON object");
 }
@@ -62,7 +62,7 @@ bool was_undrained(const OrderOptions& options) {
     return reply != nullptr && !reply->status.draining;
 }
 
-// A scheduled job may run for hours, so the daemon answers at once, and is asked again until the job has ended.
+// A scheduled job or a lock may last for hours, so the daemon answers at once, and is asked again until its end.
 protocol::Frame reply_after_job(const std::string& type, const OrderOptions& options) {
     constexpr int ask_again_ms = 200;
     const protocol::Time give_up_at = options.has_timeout ? client::now() + options.timeout : protocol::never;
@@ -71,11 +71,14 @@ protocol::Frame reply_after_job(const std::string& type, const OrderOptions& opt
         const auto reply = protocol::decode_reply(frame);
         if (reply && has_waited && (reply->reason == "not_leader" || reply->reason == "unknown_leader")) {
             return protocol::encode_reply(
-                {.id = reply->id, .done = true, .text = "the job has ended, and with it the leadership"});
+                {.id = reply->id, .done = true, .text = "the command has ended, and with it the leadership"});
         }
         const bool must_wait = reply && (reply->reason == "job_runs" || (has_waited && reply->reason == "busy"));
         if (!must_wait || client::now() >= give_up_at) return frame;
-        if (reply->reason == "job_runs") run::say_once(reply->text + "; waiting for its end");
+        if (reply->reason == "job_runs") {
+            run::say_once(reply->text + "; waiting for its end");
+            run::say_once(do_not_wait_for_yourself);
+        }
         (void)::poll(nullptr, 0, ask_again_ms);
         if (type.starts_with("drain") && was_undrained(options)) {
             return protocol::encode_reply(

@@ -12,6 +12,9 @@
 
 namespace bellwether::cli {
 
+inline constexpr const char* do_not_wait_for_yourself =
+    "note: a command must not drain its own host or pause its own lock, because it would wait for itself";
+
 struct OrderOptions : ElectionOptions {
     std::string target;
     std::optional<protocol::Duration> hold;

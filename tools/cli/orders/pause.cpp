@@ -15,6 +15,7 @@
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/duration_option.hpp"
 #include "tools/cli/orders/mesh_order.hpp"
+#include "tools/cli/orders/order.hpp"
 #include "tools/cli/subcommands.hpp"
 #include "tools/run/say.hpp"
 
@@ -38,6 +39,8 @@ std::string what_still_runs(const protocol::Status& status, const protocol::Elec
         if (election.leader == protocol::nobody || (election.name != name && election.set != name.view())) continue;
         if (status.is_scheduled(election))
             return "the end of the run of " + name.str() + " on " + status.name_of(election.leader);
+        if (election.is_lock)
+            return "the command on " + status.name_of(election.leader) + " that holds the lock \"" + name.str() + '"';
         hosts.insert(status.name_of(election.leader));
     }
     return name.str() + (hosts.empty() ? "" : " on " + protocol::joined({hosts.begin(), hosts.end()})) + " to stop";
@@ -68,7 +71,10 @@ protocol::ControlReply await_stop(const MeshOrder& order, const protocol::Electi
         protocol::ControlReply reply = order.ask(wait.question(name, turn));
         const bool may_come = reply.reason == "still_runs" || (reply.reason == "no_majority" && turn == 1s);
         if (!may_come || client::now() >= wait.give_up_at) return reply;
-        run::say_once("waiting for " + what_still_runs(order.status(), name) + "; the pause stays if you do not wait");
+        const protocol::Status status = order.status();
+        run::say_once("waiting for " + what_still_runs(status, name) + "; the pause stays if you do not wait");
+        const protocol::ElectionStatus* election = status.find(name);
+        if (election != nullptr && election->is_lock) run::say_once(do_not_wait_for_yourself);
     }
 }
 
@@ -167,7 +173,8 @@ void add_pause(CLI::App& app, int& exit_status) {
     add_duration(*pause, "--timeout", options->timeout,
                  "Wait no longer for the work to stop, and exit with 1. The pause stays. Default: no limit");
     pause->footer(
-        "Exits with 0 when the work has stopped and no host starts it. A scheduled job that has begun may finish.\n"
+        "Exits with 0 when the work has stopped and no host starts it. A scheduled job that has begun may finish, and "
+        "so may the holder of a lock.\n"
         "Exits with 1 as unconfirmed if a host has lost its lease meanwhile, or has given the work up as stuck.\n"
         "Example:\n"
         "  bellwether pause indexer --reason 'schema migration'\n"

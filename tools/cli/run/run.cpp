@@ -22,6 +22,7 @@
 #include "node/os/clock.hpp"
 #include "node/os/descriptor.hpp"
 #include "node/os/time_zone.hpp"
+#include "protocol/base/advice.hpp"
 #include "protocol/base/run_directory.hpp"
 #include "protocol/base/slot.hpp"
 #include "protocol/base/wording.hpp"
@@ -126,7 +127,8 @@ run::Plan plan_of(const RunOptions& options, const std::filesystem::path& run_di
                          .once = options.session.once,
                          .is_service = options.restart,
                          .shards = options.shards,
-                         .grace = options.grace.value_or(0s)},
+                         .grace = options.grace.value_or(0s),
+                         .is_lock = options.lock},
             .is_quiet = is_quiet(options),
             .lead_before = tries_once ? client::now() + time_for_one_try : lead_before,
             .yields = tries_once};
@@ -207,7 +209,7 @@ void fit_grace(RunOptions& options, const protocol::Status& status) {
         options.usual_grace = limit.handover_timeout / 2;
         return;
     }
-    const char* remedy = election->handover_time == 0s ? "; raise that in the file, or upgrade and restart the daemon"
+    const char* remedy = election->handover_time == 0s ? "; raise that in the file, or upgrade the daemon"
                          : limit.timeout_follows_grace ? ""
                                                        : "; raise that in the file, or take it out, and reload";
     throw Failure{exit_bad_call, "--grace " + objection + remedy};
@@ -216,9 +218,13 @@ void fit_grace(RunOptions& options, const protocol::Status& status) {
 // A daemon that does not report its health ignores that of the command.
 void fit_to_daemon(RunOptions& options, const protocol::Status& status) {
     if (!options.check.empty() && status.is_of_first_release) {
-        throw Failure{exit_bad_call, "the daemon is an older version that does not know --check: restart it"};
+        throw Failure{exit_bad_call, "the daemon is an older version that does not know --check: upgrade it; " +
+                                         protocol::drain_and_restart()};
     }
     warn_of_capped_priority(options.session, status, options.election);
+    if (options.lock && status.draining) {
+        run::say("this host is drained, so it takes a lock only while a scheduled job runs here");
+    }
     fit_grace(options, status);
 }
 
@@ -310,6 +316,7 @@ int run_run(RunOptions options) {
         for (const std::string& warning : unit.warnings()) run::say("warning: " + warning);
         if (!options.stuck_after) options.stuck_after = unit.watchdog();
         require_consistent(options);
+        if (options.lock) options.session.priority = protocol::Priority{1};  // So that no call preempts another.
         if (const auto obstacle = obstacle_of(options)) {
             run::say(obstacle->first);
             report_obstacle(options, obstacle->first);

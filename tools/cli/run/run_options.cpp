@@ -90,10 +90,28 @@ void require_fit_for_shards(const RunOptions& options) {
     if (!objection.empty()) throw Failure{exit_bad_call, objection};
 }
 
+void require_fit_for_lock(const RunOptions& options) {
+    if (options.restart || options.shards != 0) {
+        throw Failure{exit_bad_call, "--lock is for one command that ends by itself: leave out --lock or " +
+                                         std::string{options.restart ? "--restart" : "--shards"}};
+    }
+    if (options.session.once) {
+        throw Failure{exit_bad_call,
+                      "runs of one scheduled job never overlap, so --once-per needs no --lock. To keep two jobs apart, "
+                      "put a second `bellwether run --election NAME --lock` after the --"};
+    }
+    if (options.session.priority) {
+        throw Failure{exit_bad_call, "--lock gives each call the priority 1: leave out --priority"};
+    }
+}
+
 }  // namespace
 
 void add_run_options(CLI::App& run, RunOptions& options) {
     add_election_options(run, options);
+    run.get_option("--election")
+        ->default_str("")
+        ->description("Name of this service, job or lock, the same on all hosts");
     add_stop_options(run, options);
     add_duration(run, "--wait", options.wait,
                  "Give up if this host does not lead within this time; also waits for a daemon that is starting. 0s "
@@ -111,6 +129,9 @@ void add_run_options(CLI::App& run, RunOptions& options) {
     run.add_flag("--restart", options.restart,
                  "For a service that does not end: start it again whenever it has ended, with any status, or "
                  "leadership was lost, and wait for a daemon that does not run");
+    run.add_flag("--lock", options.lock,
+                 "For a command that ends by itself, as with flock: other calls wait for its end, and so does a drain, "
+                 "a transfer or a pause");
     run.add_option(
            "--check", options.check,
            "Start only after this shell command has succeeded here; it runs on each host again and again; another "
@@ -138,6 +159,7 @@ void add_run_options(CLI::App& run, RunOptions& options) {
         "Examples:\n"
         "  bellwether run --election scheduler --restart -- /usr/local/bin/scheduler --foreground\n"
         "  bellwether run --election orders --shards 12 --restart -- consumer\n"
+        "  bellwether run --election migrate --lock -- migrate-database\n"
         "  bellwether run --election backups --once-per 1d -- /usr/local/bin/backup --all");
 }
 
@@ -145,6 +167,7 @@ void require_consistent(const RunOptions& options) {
     if (options.command.empty() || !options.misplaced.empty()) {
         throw Failure{exit_bad_call, "the command comes after --: bellwether run --election NAME -- COMMAND..."};
     }
+    if (options.lock) require_fit_for_lock(options);
     if (options.session.once && options.restart) {
         throw Failure{exit_bad_call,
                       "--once-per never repeats a command: leave out --restart, and call it from cron or a timer"};

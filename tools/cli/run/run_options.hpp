@@ -27,6 +27,7 @@ struct RunOptions : ElectionOptions {
     bool watchdog_pid{};
     std::optional<protocol::Duration> wait;
     bool restart{};
+    bool lock{};
     bool again{};
     std::optional<SlotTime> slot;
     std::uint16_t shards{};
