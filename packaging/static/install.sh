@@ -163,7 +163,8 @@ restart_nodes() {
     # shellcheck source=packaging/restarts.sh
     . ./systemd/restarts.sh
     for unit in $(running_units); do
-        would_start "$unit" || fail "$unit keeps running the old version; correct the mistake above, then restart it"
+        would_start "$unit" ||
+            fail "$unit keeps running the old version; correct the mistake above. $(drain_and_restart "$unit")"
         ! is_kept_for_job "$unit" || continue
         echo "Restarting $unit. For a voter this takes one lease."
         systemctl restart "$unit" || fail "$unit does not start; \`journalctl --unit $unit\` says why"
@@ -195,7 +196,8 @@ install_all() {
     echo "$manual/docs/install.md shows how to start a node."
     for program in bellwetherd bellwether; do
         pids=$(old_processes_of $program | xargs)
-        [ -z "$pids" ] || say "not upgraded yet: restart these processes, which still run the old $program: $pids"
+        [ -z "$pids" ] || say "not upgraded yet: drain this host, because a restart interrupts a running job. Then \
+restart these processes, which still run the old $program: $pids"
     done
 }
 

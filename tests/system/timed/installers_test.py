@@ -11,7 +11,7 @@ def call(host, commands):
 
 
 def running_jobs(host):
-    return call(host, "running_jobs").text.split()
+    return call(host, "running_jobs").text.splitlines()
 
 
 class RunningJobs(harness.SteadyCase):
@@ -20,7 +20,7 @@ class RunningJobs(harness.SteadyCase):
         a.spawn("bellwether", "run", "--election", "indexer", "--restart", *WORK).until_says("begun")
         job = b.spawn("bellwether", "run", "--election", "backups", "--once-per", "7d", *WORK)
         job.until_says("begun")
-        self.assertEqual((running_jobs(a), running_jobs(b)), ([], ["backups"]))
+        self.assertEqual((running_jobs(a), running_jobs(b)), ([], ["the scheduled job backups"]))
         advice = call(b, "systemctl() { echo --node b; }; is_kept_for_job bellwetherd@b").out
         self.assertIn("drain --node b && systemctl restart bellwetherd@b", advice)
         self.assertIn("backups", call(b, advice.splitlines()[-1]).out)
@@ -34,6 +34,14 @@ class RunningJobs(harness.SteadyCase):
         unanswered = call(b, "running_jobs")
         self.assertEqual(unanswered.out, "")
         self.assertIn("may interrupt a scheduled job", unanswered.err)
+
+    def test_the_holder_of_a_lock_keeps_its_daemon_and_a_waiter_does_not(self):
+        a, b, _ = self.mesh()
+        lock = ("bellwether", "run", "--election", "migrate", "--lock", *WORK)
+        a.spawn(*lock).until_says("begun")
+        b.spawn(*lock)
+        harness.until(lambda: b.election("migrate").get("sessions"), "b waits for the lock")
+        self.assertEqual((running_jobs(a), running_jobs(b)), (["the command that holds the lock migrate"], []))
 
 
 if __name__ == "__main__":
