@@ -116,6 +116,10 @@ class MixedWith7ca99a3f(MixedWithb5445a6e):
     RELEASE = "7ca99a3f"
 
 
+class MixedWith6aab6649(MixedWithb5445a6e):
+    RELEASE = "6aab6649"
+
+
 class StateOf70c10ed(_State):
     RELEASE = "70c10ed"
 
@@ -209,6 +213,10 @@ class StateOf7ca99a3f(StateOfd66b8d2):
     RELEASE = "7ca99a3f"
 
 
+class StateOf6aab6649(StateOfd66b8d2):
+    RELEASE = "6aab6649"
+
+
 class WorkersWithb5445a6e(harness.TestCase):
     RELEASE = "b5445a6e"
 
@@ -248,6 +256,25 @@ class WorkersWitha1c7d34f(WorkersWithb5445a6e):
 
 class WorkersWith7ca99a3f(WorkersWithb5445a6e):
     RELEASE = "7ca99a3f"
+
+
+class WorkersWith6aab6649(WorkersWithb5445a6e):
+    RELEASE = "6aab6649"
+
+
+class LocksWith6aab6649(harness.SteadyCase):
+    def test_old_and_new_lines_share_a_lock_through_both_daemons(self):
+        old = harness.release("6aab6649")
+        a, b = mesh = self.mesh("a b", start=False)
+        a.bin = old
+        mesh.boot()
+        work = ("--", "sh", "-c", "mkdir ../held && sleep 3 && rmdir ../held")  # Longer than preempt_delay.
+        lines = {old: ("--priority", 1), harness.BIN: ("--lock",)}
+        runs = {(node, programs): node.spawn(programs / "bellwether", "run", "--election", "migrate", *options, *work)
+                for node in (b, a) for programs, options in lines.items()}
+        for place, run in runs.items():
+            self.assertEqual(run.wait(), 0, run.output())
+            self.assertEqual("too old for --lock" in run.output(), place == (a, harness.BIN), run.output())
 
 
 class HistoryWithAnOlderVersion(harness.TestCase):
