@@ -4,6 +4,8 @@
 #include <pwd.h>
 #include <sys/stat.h>
 
+#include "protocol/base/advice.hpp"
+
 namespace bellwether::client {
 
 namespace {
@@ -37,8 +39,9 @@ std::string why_forbidden(const std::filesystem::path& path) {
         closed = closed.parent_path();
     }
     return "Permission denied: " + closed.string() + " is open to " + admitted(status) +
-           " only; run this as one of them, or set group in [local] of the configuration to one of your groups and "
-           "restart the daemon";
+           " only; run this as one of them, or set group in [local] of the configuration to one of your groups. For "
+           "that setting, " +
+           protocol::drain_and_restart();
 }
 
 }  // namespace bellwether::client

@@ -14,6 +14,7 @@
 #include "client/access.hpp"
 #include "client/clock.hpp"
 #include "client/connection.hpp"
+#include "client/locate.hpp"
 #include "protocol/base/run_directory.hpp"
 
 namespace bellwether::client {
@@ -59,6 +60,9 @@ std::optional<NoReply> why_not_reachable(const std::filesystem::path& run_dir) {
     std::string text = "cannot reach the daemon at " + path + ": " + std::strerror(error);
     if (error == ENOENT) text = "no daemon at " + run_dir.string() + ": there is no " + path;
     if (error == ECONNREFUSED) text = "no daemon at " + run_dir.string() + ": no process listens on " + path;
+    // The socket may be left over from a trial, while the daemon of the system runs.
+    if (const auto closed = error == ECONNREFUSED ? closed_run_directory() : std::nullopt)
+        text += ". Another daemon may run where this user cannot look. " + why_forbidden(*closed);
     return NoReply{NoReply::Why::no_daemon, std::move(text)};
 }
 

@@ -63,7 +63,7 @@ func (e Election) checkGrace(ctx context.Context, socket string) error {
 	}
 	if e.Grace.Milliseconds() >= timeoutMs-1000 {
 		return &RefusedError{"bad_request", fmt.Sprintf("the grace must be more than 1 s below handover_timeout, "+
-			"which is %d ms, or a hand-over never succeeds; raise that in the file, or upgrade and restart the daemon",
+			"which is %d ms, or a hand-over never succeeds; raise that in the file, or upgrade the daemon",
 			timeoutMs)}
 	}
 	return nil

@@ -11,6 +11,7 @@
 #include "node/http/lines.hpp"
 #include "node/os/clock.hpp"
 #include "page.hpp"
+#include "protocol/base/advice.hpp"
 #include "protocol/base/params.hpp"
 
 namespace bellwether::node {
@@ -90,7 +91,8 @@ HttpServer::Answer HttpApi::answer(const HttpRequest& request) {
         return error(
             421, "other_host",
             "this node does not answer to the name '" + host_in(request.host) +
-                "': ask by an address, or add the name to [http] names in the configuration and restart the daemon");
+                "': ask by an address, or add the name to [http] names in the configuration. For that setting, " +
+                protocol::drain_and_restart("the host of this node"));
     }
     std::string_view path{request.path};
     path.remove_prefix(std::min<std::size_t>(1, path.size()));

@@ -87,13 +87,13 @@ void refuse_if_of_another(const std::filesystem::path& path) {
     throw std::runtime_error{
         "the run directory " + path.string() + " belongs to the user " + std::to_string(owner) +
         ", who could put other sockets in the place of ours: it must belong to the user that runs the node, " +
-        std::to_string(geteuid()) + ": remove it, or choose another --run-dir"};
+        std::to_string(geteuid()) + ": choose another --run-dir, or remove this one if no daemon uses it"};
 }
 
 void refuse_if_link(const std::filesystem::path& path) {
     if (!S_ISLNK(look_at(path).st_mode)) return;
     throw std::runtime_error{"the run directory " + path.string() +
-                             " is a link: remove it, or choose another --run-dir"};
+                             " is a link: choose another --run-dir, or remove the link if no daemon uses it"};
 }
 
 // Checks and creates BASE/<cluster>/<node>. The owner of one of these directories could replace our sockets or make us

@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "protocol/base/advice.hpp"
+
 namespace bellwether::node {
 
 CommandAccess::CommandAccess(uid_t user, gid_t group, std::string group_name)
@@ -22,8 +24,8 @@ Forbidden CommandAccess::objection_to(const PeerProcess& process) const {
     const std::string group = group_name_.empty() ? std::to_string(group_) : group_name_;
     return {fmt::format(
         "user {} may only watch this node; commands and sessions are for {} and the group {}: run this as one of them, "
-        "or let group in [local] of the configuration name a group of yours and restart the daemon",
-        process.uid, owner, group)};
+        "or let group in [local] of the configuration name a group of yours. For that setting, {}",
+        process.uid, owner, group, protocol::drain_and_restart())};
 }
 
 }  // namespace bellwether::node

@@ -22,7 +22,8 @@ Records open_retirements_named(const Ledger& ledger, const ElectionName& name) {
 std::string sign_of_use(const Status& status, const ElectionName& name) {
     for (const ElectionStatus& election : status.elections) {
         if (election.name != name && election.set != name.view()) continue;
-        if (election.leader != nobody) return "runs on " + status.name_of(election.leader) + ": stop it on all hosts";
+        if (election.leader != nobody)
+            return "runs on " + status.name_of(election.leader) + ": let a job finish, and stop it on all hosts";
         if (election.is_paused) return "is paused: remove it from all hosts, and resume it";
         if (election.required) return "is required: take `required` out of its table, and reload";
         if (election.is_retried)

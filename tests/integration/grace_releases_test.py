@@ -25,7 +25,7 @@ class BesideTheLastRelease(harness.TestCase):
         a, _, _ = self.start_with_old("a")
         new = harness.BIN / "bellwether"
         said = a.run(new, "run", "--election", "tasks", "--grace", "1m", "--", "true", status=125).err
-        self.assertIn("upgrade and restart the daemon", said)
+        self.assertIn("upgrade the daemon", said)
         self.lead(harness.BIN, "8s", 3)
         self.assertIn("waiting for the work of tasks on a", a.run(new, "drain").err)
         self.assertTrue((a.home / "finished").exists())

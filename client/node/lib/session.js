@@ -34,7 +34,7 @@ async function checkGrace(address, election, grace, signal) {
   if (!timeout) throw new BellwetherError('bad_request', NO_GRACE);
   if (grace >= timeout - 1000) {
     throw new BellwetherError('bad_request', 'the grace must be more than 1 s below handover_timeout, which is ' +
-      `${timeout} ms, or a hand-over never succeeds; raise that in the file, or upgrade and restart the daemon`);
+      `${timeout} ms, or a hand-over never succeeds; raise that in the file, or upgrade the daemon`);
   }
 }
 

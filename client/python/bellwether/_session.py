@@ -80,7 +80,7 @@ def _check_grace(node: Path, election: str, grace_ms: int) -> None:
         raise Error("this daemon is too old for a grace: upgrade bellwetherd")
     if grace_ms >= timeout_ms - 1000:
         raise Error(f"the grace must be more than 1 s below handover_timeout, which is {timeout_ms} ms, or a hand-over "
-                    "never succeeds; raise that in the file, or upgrade and restart the daemon")
+                    "never succeeds; raise that in the file, or upgrade the daemon")
 
 
 class Session:

@@ -58,7 +58,7 @@ TEST_F(RunDirectories, AreRefusedIfTheyAreLinks) {
         std::filesystem::create_directories(victim / "n1");
         chmod(victim.c_str(), 0777);
         std::filesystem::create_directory_symlink(victim, link);
-        EXPECT_THAT([&] { RunDirectory(path, {}); }, says(link.string() + " is a link: remove it, or choose"));
+        EXPECT_THAT([&] { RunDirectory(path, {}); }, says(link.string() + " is a link: choose"));
         EXPECT_EQ(mode_of(victim), 0777U);
         std::filesystem::remove_all(temporary.path() / "base");
     }
@@ -74,7 +74,7 @@ TEST_F(RunDirectories, AreRefusedIfTheyOrThoseAboveThemBelongToAnotherUser) {
         EXPECT_THAT([&] { RunDirectory(path, {}); },
                     says(of_another.string() +
                          " belongs to the user 65534, who could put other sockets in the place of ours: it must belong "
-                         "to the user that runs the node, 0: remove it, or choose another --run-dir"));
+                         "to the user that runs the node, 0: choose another --run-dir"));
         EXPECT_EQ(mode_of(path), 0777U);
         std::filesystem::remove_all(temporary.path() / "base");
     }

@@ -41,10 +41,12 @@ TEST_F(CommandAccessOfANode, AreNobodyOfWhomTheKernelDoesNotTell) {
 
 TEST_F(CommandAccessOfANode, AreNamedToWhomIsNoneOfThem) {
     const PeerProcess stranger{.pid = 4711, .uid = 1000, .gid = 1000};
-    EXPECT_EQ(access.objection_to(stranger).text,
-              "user 1000 may only watch this node; commands and sessions are for root, user 107 and the group ops: run "
-              "this as one of them, or let group in [local] of the configuration name a group of yours and restart the "
-              "daemon");
+    EXPECT_THAT(
+        access.objection_to(stranger).text,
+        testing::StartsWith(
+            "user 1000 may only watch this node; commands and sessions are for root, user 107 and the group ops: run "
+            "this as one of them, or let group in [local] of the configuration name a group of yours. For that "
+            "setting, run `bellwether drain`"));
     EXPECT_THAT((CommandAccess{0, 0, ""}.objection_to(stranger).text), HasSubstr("are for root and the group 0: "));
 }
 

@@ -33,7 +33,7 @@ record Grace(long nanos, boolean isNamed) {
         throw new BellwetherException("bad_request", limit == 0
                 ? "this daemon is too old for a grace: upgrade bellwetherd"
                 : "the grace must be more than 1 s below handover_timeout, which is " + limit / 1_000_000 + " ms, or a "
-                        + "hand-over never succeeds; raise that in the file, or upgrade and restart the daemon");
+                        + "hand-over never succeeds; raise that in the file, or upgrade the daemon");
     }
 
     // An election that the daemon does not know yet gets the settings of the default one. 0 if the daemon does not say.
