@@ -101,6 +101,9 @@ def links() -> Iterator[str]:
     for path in files(".hpp", ".cpp", ".sh", ".py", ".toml", ".yml", folders=(*FOLDERS, "configs", "packaging")):
         for link in re.findall(r"\bdocs/[\w/-]+\.md(?:#[\w-]+)?", read(path)):
             yield from (f"{path}: {link} does not exist" for _ in dead_links("README.md", f"]({link})"))
+    for heading, page in re.findall(r'"([\w ]+)" in (docs/\w+\.md)', read("protocol/base/advice.hpp")):
+        if f"# {heading}\n" not in read(page):
+            yield f"messages name the section {heading}, which {page} lacks"
 
 
 def index() -> Iterator[str]:
