@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "protocol/findings/looks.hpp"
+#include "protocol/findings/phrases.hpp"
 #include "protocol/findings/two_meshes.hpp"
 #include "protocol/status/workers.hpp"
 
@@ -24,9 +25,10 @@ void compare_leaders(Findings& found, const Status& status, const Status& other)
     for (const ElectionStatus& election : status.elections) {
         const ElectionStatus* same = other.find(election.name);
         if (same == nullptr || same->leader == nobody || have_same_leader(status, election, other, *same)) continue;
-        add_to(found, {"leaders_differ",
-                       other.name + " says that " + other.name_of(same->leader) + " leads " + election.name.str(),
-                       "if this lasts, `bellwether status --verbose` shows which nodes do not hear each other"});
+        add_to(found,
+               {"leaders_differ",
+                other.name + " says that " + other.name_of(same->leader) + " leads " + quoted_work(election.name.str()),
+                "if this lasts, `bellwether status --verbose` shows which nodes do not hear each other"});
     }
 }
 

@@ -6,6 +6,7 @@
 
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/findings.hpp"
+#include "protocol/findings/phrases.hpp"
 
 namespace bellwether::protocol {
 
@@ -28,7 +29,7 @@ Findings with_each_fault_once(Findings found) {
     for (std::size_t i = 0; i < kept.size(); ++i) {
         if (other_voters[i].empty()) continue;
         std::ranges::sort(other_voters[i]);
-        kept[i].sentence += "; the same holds for " + joined(other_voters[i]);
+        kept[i].sentence = with_detail(kept[i].sentence, "the same holds for " + joined(other_voters[i]));
         if (!kept[i].remedy.empty()) kept[i].remedy += "; do the same for " + joined(other_voters[i]);
     }
     return kept;
@@ -59,7 +60,7 @@ Findings without_consequences(Findings found) {
     }
     Findings kept;
     for (std::size_t i = 0; i < found.size(); ++i) {
-        if (!gists[i].empty()) found[i].sentence += "; so " + joined(gists[i]);
+        if (!gists[i].empty()) found[i].sentence = with_detail(found[i].sentence, "so " + joined(gists[i]));
         if (!is_told[i]) kept.push_back(std::move(found[i]));
     }
     return kept;

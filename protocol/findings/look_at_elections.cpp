@@ -4,11 +4,13 @@
 #include <string>
 #include <vector>
 
+#include "protocol/base/advice.hpp"
 #include "protocol/base/operand.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/looks.hpp"
 #include "protocol/findings/losses.hpp"
 #include "protocol/findings/mesh_forecast.hpp"
+#include "protocol/findings/phrases.hpp"
 #include "protocol/status/sets.hpp"
 #include "protocol/status/silence.hpp"
 #include "protocol/status/workers.hpp"
@@ -86,7 +88,7 @@ std::string remedy_for_no_majority(const Status& status) {
 }
 
 std::string lack_of_leader(const ElectionGroup& group) {
-    return group.label + (group.elections.size() == 1 ? " has" : " have") + " no leader";
+    return quoted_work(group.label) + (group.elections.size() == 1 ? " has" : " have") + " no leader";
 }
 
 // On a worker it follows from a connection that fails. On a voter it is the cause of much else.
@@ -114,7 +116,8 @@ Finding without_leader(const Status& status, const ElectionGroup& group) {
                 "remove the obstacle on one of these hosts; `bellwether undrain` ends a drain"};
     }
     const bool knows_why = may_lead(status) && !election.hindrance.empty();
-    return {"no_leader", lack + (knows_why ? ": " + status.name + " says that " + election.hindrance : ""),
+    return {"no_leader",
+            lack + (knows_why ? ": " + status.name + " says that " + without_colon(election.hindrance) : ""),
             "if this lasts, `bellwether status` on the other hosts says what keeps them from leading"};
 }
 
@@ -122,8 +125,8 @@ Finding standing_back(const Status& status, const ElectionStatus& service) {
     std::vector<std::string> hosts = status.names_of(service.standing_back);
     std::ranges::sort(hosts);
     return Finding{"stands_back",
-                   joined(hosts) + (hosts.size() == 1 ? " stands" : " stand") + " back from " + service.name.str() +
-                       ": its command kept failing there, so other hosts go first",
+                   joined(hosts) + (hosts.size() == 1 ? " stands" : " stand") + " back from " +
+                       quoted_work(service.name.str()) + ": its command kept failing there, so other hosts go first",
                    "repair what made it fail, and restart `bellwether run` on " + joined(hosts)}
         .of({service.name});
 }
@@ -138,11 +141,12 @@ Finding hung_shards(const Status& status, const ElectionGroup& shards) {
         is_unworked |= shard.leader == nobody && shard.candidates.empty() && !shard.is_paused;
     }
     const std::string hosts = joined({names.begin(), names.end()});
-    return Finding{"job_failed",
-                   "the job of " + label_with_numbers(status, shards.elections) +
-                       " was stuck: its function still hangs on " + hosts +
-                       (is_unworked ? ", and no other host can take it" : ""),
-                   "find out on " + hosts + " what it waits for, and restart that process"}
+    return Finding{
+        "job_failed",
+        "the job of " + quoted_work(label_with_numbers(status, shards.elections)) +
+            " was stuck: its function still hangs on " + hosts + (is_unworked ? ", and no other host can take it" : ""),
+        "find out on " + hosts +
+            " what it waits for. If it never returns, restart that process, which also stops its other shards"}
         .of(shards.elections)
         .as(is_unworked ? Severity::critical : Severity::warning);
 }
@@ -160,10 +164,9 @@ std::string remedy_for_stuck_change(const Status& status) {
     }
     if (status.is_worker || status.change.empty() || lost.empty() || able >= status.quorum) return "";
     return "the file has other voters than the stored state, and that change cannot finish without " + joined(lost) +
-           ". To begin anew, as after a trial, stop every daemon and delete its state directory, which its log names: "
-           "tokens then begin at 1001 again. If hosts are lost for good, keep the tokens: stop every daemon, and start "
-           "each once with --adopt-voters. The risk: a daemon "
-           "that you miss may lead beside the others, and a token that only lost disks knew may be given again";
+           ". If those hosts still exist, restore the old file, run `bellwether reload`, and start the daemons that "
+           "are down. Any other way can lose tokens, records of jobs and pauses: see " +
+           manual::after_trial + ", or " + manual::lost_majority;
 }
 
 bool hangs_somewhere(const ElectionStatus& election) { return election.shards != 0 && !election.standing_back.empty(); }
@@ -211,7 +214,7 @@ void look_at_leaders(Findings& found, const Status& status) {
     if (let_go.empty()) return;
     const bool are_resumed =
         std::ranges::all_of(let_go, [&](const auto& name) { return status.find(name)->is_resuming; });
-    const std::string label = status.label_of(let_go);
+    const std::string label = quoted_work(status, let_go);
     found.push_back(Finding{
         "handing_over", are_resumed ? "the pause of " + label + " has just ended"
                                     : "the leader of " + label + " has just stopped, and the next one is being chosen"}
@@ -222,10 +225,10 @@ void look_at_leaders(Findings& found, const Status& status) {
 void look_at_successors(Findings& found, const Status& status) {
     const auto forecast = silent_hosts(status).empty() ? forecast_of(status) : forecast_of(without_silences(status));
     if (!forecast) return;
-    // Scheduled jobs, paused work, work whose candidates come and go, and work that must not spread.
+    // Scheduled jobs, locks, paused work, work whose candidates come and go, and work that must not spread.
     std::set<std::string> exempt;
     for (const ElectionStatus& election : status.elections) {
-        if (status.is_scheduled(election) || election.is_retried || election.is_paused)
+        if (status.is_scheduled(election) || election.is_lock || election.is_retried || election.is_paused)
             exempt.insert(election.name.str());
     }
     for (const Finding& finding : found) {
@@ -244,7 +247,7 @@ void look_at_successors(Findings& found, const Status& status) {
         }
         if (elections.empty()) continue;
         const bool is_on_worker = is_worker(status, status.find(elections.front())->leader);
-        add_to(found, {"no_successor", "only " + death.host + " may lead " + status.label_of(elections),
+        add_to(found, {"no_successor", "only " + death.host + " may lead " + quoted_work(status, elections),
                        is_on_worker
                            ? "start the service on a second worker"
                            : "let another host lead: start the job there, undrain it, or give it a priority above 0"});
@@ -283,7 +286,7 @@ void look_at_waits(Findings& found, const Status& status) {
             const ElectionStatus& first = *status.find(elections.front());
             add_to(found, {"preemption_waits",
                            status.name_of(id) + " has lost the lead before, so it waits" +
-                               for_more(first.preemption_wait) + " before it takes over " + label,
+                               for_more(first.preemption_wait) + " before it takes over " + quoted_work(label),
                            "`bellwether transfer " + operand(status.name_of(id), "--election " + first.name.str()) +
                                "` ends the wait" + (elections.size() == 1 ? "" : " for one shard")});
         }

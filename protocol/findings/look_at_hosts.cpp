@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "protocol/base/advice.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/looks.hpp"
 #include "protocol/jobs/ledger.hpp"
@@ -19,6 +20,7 @@ struct TroubleWords {
     FindingCode kind;
     std::string_view sentence;
     std::string_view remedy;
+    bool ends_with_restart = false;
 };
 
 constexpr auto known_troubles = std::to_array<TroubleWords>({
@@ -29,12 +31,14 @@ constexpr auto known_troubles = std::to_array<TroubleWords>({
     {"slow_disk", "the disk of % is too slow, so its votes come too late",
      "take load off that disk, use a faster one, or raise timing.lease on all nodes"},
     {"state_deleted", "the state of % was deleted, so it forgets its votes when it restarts",
-     "restart the daemon of % while all other voters are up"},
+     "if its state directory was only moved, move it back, but never restore a copy. Otherwise wait until `bellwether "
+     "status --ready` succeeds on all other voters",
+     true},
     {"reload_refused", "% runs on with the settings and keys that it has",
      "correct that before the daemon restarts, and reload"},
-    {"limit_near", "% is near a limit", "raise that limit on %, and restart its daemon"},
+    {"limit_near", "% is near a limit", "raise that limit on %", true},
     {"revoke_ignored", "a process on % does not stop when it is told to, so no hand-over can finish",
-     "end that process on %, and another one takes over; if it only needs more time, raise its grace"},
+     "if it only needs more time, raise its grace. Otherwise end that process on %, which cuts its present step short"},
     {"job_failed", "work has failed on %, and rests until its last deadline", "the output of the job on % says why"},
     {"shard_name_taken", "a service on % does not start, because a shard has its name",
      "give that service another election on all hosts"},
@@ -51,8 +55,18 @@ std::string about_host(const std::string& host, std::string_view pattern) {
     return words;
 }
 
+std::string remedy_for_only_state() {
+    return std::string{
+               "if its state directory was only moved, move it back, but never restore a copy. Otherwise the next "
+               "start loses the tokens, the records of jobs and the pauses, because no other voter has them: see "} +
+           manual::lost_disks;
+}
+
 void look_at_report(Findings& found, const Status& status, const std::string& host, const SelfReport& report) {
-    for (const Trouble& trouble : report.troubles) found.push_back(finding_of(host, trouble));
+    for (const Trouble& trouble : report.troubles) {
+        found.push_back(finding_of(host, trouble));
+        if (trouble.code == "state_deleted" && status.voters == 1) found.back().remedy = remedy_for_only_state();
+    }
     if (host == status.name || report.unreached.empty()) return;  // Of its own connections a node knows more.
     const std::string others = joined(status.names_of(report.unreached));
     add_to(found, {"connection_fails", host + " cannot reach the vote port of " + others,
@@ -95,7 +109,11 @@ Finding finding_of(const std::string& host, const Trouble& trouble) {
         std::ranges::find(known_troubles, trouble.code, [](const auto& each) { return each.kind->code; });
     const TroubleWords& words = known != known_troubles.end() ? *known : unknown_trouble;
     return {words.kind, about_host(host, words.sentence) + (trouble.text.empty() ? "" : ": " + trouble.text),
-            about_host(host, words.remedy)};
+            about_host(host, words.remedy) + (words.ends_with_restart ? ". Then " + drain_and_restart(host) : "")};
+}
+
+std::string remedy_for_crashes() {
+    return remedy_for_dead_daemon + ("; this finding ends within " + text(crash_memory) + " of the repair");
 }
 
 Finding wrong_clock(const std::string& host, const std::string& error, const std::string& witness) {
@@ -140,7 +158,7 @@ void look_at_other_hosts(Findings& found, const Status& status) {
         add_to(found, {"node_crashes",
                        "the daemon of " + peer.name + " keeps crashing: " + amount(peer.crashes, "time") + " in " +
                            text(crash_memory),
-                       "the logs of that host say why; after the repair, restart its daemon to end this finding"});
+                       remedy_for_crashes()});
     }
     look_at_times_of_day(found, status);
 }

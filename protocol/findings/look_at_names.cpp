@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "protocol/base/advice.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/looks.hpp"
 #include "protocol/status/workers.hpp"
@@ -130,12 +131,13 @@ Finding taken_name(const Status& status, const ElectionStatus& election) {
     const std::string lack = "shard " + std::to_string(election.shard) + " of " + election.set + " has no worker: ";
     if (election.candidate == Candidacy::node) {
         return {"shard_name_taken", lack + "the table [elections." + name + "] makes it an election of nodes",
-                "write candidate = \"session\" into that table on all hosts, restart the daemons one by one, and then "
-                "the service"};
+                "write candidate = \"session\" into that table on all hosts; " + drain_and_restart_in_turn() +
+                    ", and restart the service last"};
     }
     const std::string host = status.name_of(election.leader);
     return {"shard_name_taken", lack + "a process on " + host + " that is no shard leads " + name,
-            "give that process another election on all hosts; the shard starts when the last one has stopped"};
+            "that service would run twice under two names, and a new name may begin with lower tokens. So stop it on "
+            "all hosts first, and then give that process another election"};
 }
 
 }  // namespace

@@ -3,15 +3,21 @@
 #include <string>
 #include <vector>
 
+#include "protocol/base/advice.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/looks.hpp"
+#include "protocol/findings/phrases.hpp"
 #include "protocol/status/older_daemons.hpp"
 
 namespace bellwether::protocol {
 
 namespace {
 
-constexpr const char* match_modes = "give all hosts the same security.mode, and restart what differs";
+// Modes that differ do not talk, so a restart of the majority in the mode of one host would stop all work.
+std::string match_modes() {
+    return "give all hosts the same security.mode, that of the majority; " +
+           drain_and_restart("each host that differs");
+}
 
 std::string after_colon(const std::string& detail) { return detail.empty() ? "" : ": " + detail; }
 
@@ -23,18 +29,19 @@ std::string silence_of(const PeerStatus& peer) {
 
 // Empty unless the connection shows that a daemon runs there.
 std::string remedy_for_running(const Status& status, const PeerStatus& peer) {
-    // The key that the node uses may be one that was revoked on purpose.
+    // The key that the node uses may have been revoked on purpose, so the file decides.
     const auto match_keys_of = [](const std::string& name) {
-        return "give " + name + " the secret key that the newest file names; or, unless its own key was revoked, " +
-               "write the present public_key of " + name +
-               " into the file of all hosts, and run `bellwether reload` on each";
+        return "copy one file and its keys: give all hosts the present file, give " + name +
+               " the secret key that belongs to that file, and run `bellwether reload` on each";
     };
     switch (peer.link_fault) {
         case LinkFault::wrong_key:  // Up to 0.5.0 a node often says so of a peer without keys, too.
-            return match_keys_of(peer.name) + ". If " + peer.name + " runs without keys, " + match_modes;
+            return match_keys_of(peer.name) + ". If " + peer.name + " runs without keys, " + match_modes();
         case LinkFault::refuses_key: return match_keys_of(status.name);
-        case LinkFault::hangs: return "let the daemon of " + peer.name + " go on, or restart it";
-        case LinkFault::other_mode: return match_modes;
+        case LinkFault::hangs:
+            return "let the daemon of " + peer.name + " go on, as with SIGCONT; if it hangs, see " +
+                   manual::maintenance;
+        case LinkFault::other_mode: return match_modes();
         default: return "";
     }
 }
@@ -43,8 +50,9 @@ std::string remedy_for_running(const Status& status, const PeerStatus& peer) {
 std::string remedy_for_silent(const Status& status, const PeerStatus& peer, bool runs) {
     if (peer.link_fault == LinkFault::unresolved) return "make that name resolve again, in DNS or /etc/hosts";
     // To a node of 0.5.0 or older without keys, a peer with keys often looks like this.
-    if (peer.hindrance.starts_with(speaks_no_protocol)) {
-        return "see that the daemon of " + peer.name + " runs at its address in the file. If it does, " + match_modes;
+    if (peer.hindrance.starts_with(handshake_fails) || peer.hindrance.starts_with(speaks_no_protocol)) {
+        return "see that the daemon of " + peer.name +
+               " runs at its address in the file. If it does, compare the keys and the security.mode of the hosts";
     }
     if (runs) return "repair the connection from " + status.name + " to " + peer.name + ": a firewall may block it";
     if (peer.link_fault == LinkFault::no_answer && !peer.leaving) {
@@ -56,7 +64,7 @@ std::string remedy_for_silent(const Status& status, const PeerStatus& peer, bool
 
 Finding silent_peer(const Status& status, const PeerStatus& peer) {
     if (const std::string remedy = remedy_for_running(status, peer); !remedy.empty()) {
-        return {"node_silent", peer.name + " runs, and is not heard: " + peer.hindrance, remedy};
+        return {"node_silent", peer.name + " runs, and is not heard: " + without_colon(peer.hindrance), remedy};
     }
     const auto disk = std::ranges::find_if(peer.report.troubles, [](const Trouble& trouble) {
         return trouble.code == "disk_fails" || trouble.code == "disk_full";
@@ -70,7 +78,8 @@ Finding silent_peer(const Status& status, const PeerStatus& peer) {
     });
     const bool runs = listener != status.peers.end();
     return {"node_silent",
-            silence_of(peer) + (runs ? ", though " + listener->name + " hears it" : "") + after_colon(peer.hindrance),
+            silence_of(peer) + (runs ? ", though " + listener->name + " hears it" : "") +
+                after_colon(without_colon(peer.hindrance)),
             remedy_for_silent(status, peer, runs)};
 }
 
@@ -114,9 +123,10 @@ Finding new_disk(const std::string& name, const Status& status) {
                     " does not vote: no voter has stored state, and either the file says established = true, or a "
                     "voter that "
                     "runs refuses this node",
-                "if the mesh runs on other hosts, reload them with this file. If this is its first start, take that "
-                "line out and reload. If all disks were lost, take it out as well, and start the nodes once with "
-                "--tokens-above and the highest token that any resource has seen"};
+                std::string{"if the mesh runs on other hosts, reload them with this file. If this is its first start, "
+                            "take that line out and reload. If it has run here before, that would lose its tokens, "
+                            "records of jobs and pauses: see "} +
+                    manual::lost_disks};
     }
     if (status.voters < 2) {
         return {"new_disk", name + " does not vote: it has no stored state, and is still joining the mesh",
@@ -138,7 +148,9 @@ Finding new_disk(const std::string& name, const Status& status) {
 }
 
 Finding cloned_node(const std::string& name, const std::vector<std::string>& addresses) {
-    return {"clone", "two daemons run as " + name + ", on " + joined(addresses), "stop the one that is not meant"};
+    return {"clone", "two daemons run as " + name + ", on " + joined(addresses),
+            "keep the daemon that ran first. A stop interrupts a job that runs there, so let it end, and then stop the "
+            "one that is not meant"};
 }
 
 Finding drained_node(const std::string& name, bool stays) {
@@ -158,9 +170,9 @@ void look_at_settings(Findings& found, const Status& status, const PeerStatus& p
     if (!peer.same_membership) {
         add_to(found, {"voters_differ", peer.name + " has another list of voters than " + status.name, remedy});
     } else if (!peer.same_config) {
-        add_to(found,
-               {"settings_differ",
-                peer.name + " has other settings than " + status.name + after_colon(joined(peer.differences)), remedy});
+        add_to(found, {"settings_differ",
+                       peer.name + " has other settings than " + status.name + after_colon(joined(peer.differences)),
+                       remedy + "; a setting such as the lease also needs a restart, and `reload` says how"});
     }
 }
 
@@ -175,7 +187,7 @@ void look_at_peer(Findings& found, const Status& status, const PeerStatus& peer)
     if (!peer.hindrance.empty()) {
         // A daemon that was killed counts as heard for one more lease.
         const bool may_be_down = (peer.is_silent || !peer.link_up) && remedy_for_running(status, peer).empty();
-        add_to(found, {"connection_fails", "a connection fails to " + peer.name + ": " + peer.hindrance,
+        add_to(found, {"connection_fails", "a connection fails to " + peer.name + ": " + without_colon(peer.hindrance),
                        may_be_down ? remedy_for_silent(status, peer, /*runs=*/false)
                                    : "check the addresses and the key of " + peer.name +
                                          ", and the firewall for both of its ports"});
@@ -214,7 +226,7 @@ void look_at_own_name(Findings& found, const Status& status) {
         add_to(found, {"old_state",
                        status.name + " is ignored by " + joined(names) +
                            ": its state is an old copy, and its time of day is behind",
-                       "set the time of day of " + status.name + " right, and restart its daemon"});
+                       "set the time of day of " + status.name + " right. Then " + drain_and_restart(status.name)});
     }
 }
 
@@ -230,7 +242,8 @@ void look_at_voters(Findings& found, const Status& status) {
     }
     if (unknown.empty()) return;
     add_to(found, {"file_lacks_voters", "the configuration of " + status.name + " lacks voters of the mesh",
-                   "write " + joined(unknown) + " into it with role = \"observer\", until the change is done"});
+                   "restore the old file and reload; or, if they are meant to go, write " + joined(unknown) +
+                       " into it with role = \"observer\", until the change is done"});
     found.back().may_follow = is_stuck;
 }
 
@@ -247,9 +260,11 @@ void look_at_self(Findings& found, const Status& status) {
     const std::string& name = status.name;
     if (status.draining) found.push_back(drained_node(name, status.stays_drained));
     if (!status.waiting_for_restart.empty()) {
-        add_to(found,
-               {"restart_needed", name + " must be restarted for new settings: " + joined(status.waiting_for_restart),
-                "`bellwether reload` says in which order"});
+        add_to(
+            found,
+            {"restart_needed",
+             name + " has new settings that wait for a restart: " + joined(status.waiting_for_restart),
+             "if they are not meant, restore the file and reload; otherwise `bellwether reload` says how to restart"});
     }
     if (!status.refused_reload.empty() && !status.has_self_report()) {
         found.push_back(finding_of(name, {"reload_refused", status.refused_reload}));
@@ -258,8 +273,8 @@ void look_at_self(Findings& found, const Status& status) {
     if (status.leaving) add_to(found, {"shutting_down", name + " is shutting down"});
     for (const ElectionStatus& election : status.elections) {
         if (election.stays_out == Duration{} || election.leader == status.self) continue;
-        add_to(found, {"stepped_down", name + " stepped down from " + election.name.str() + ", and stays out" +
-                                           for_more(election.stays_out)});
+        add_to(found, {"stepped_down", name + " stepped down from " + quoted_work(election.name.str()) +
+                                           ", and stays out" + for_more(election.stays_out)});
     }
     if (status.voter && status.quarantine_left > Duration{}) {
         add_to(found, {"starting", name + " has just started, and votes in " + text(status.quarantine_left)});

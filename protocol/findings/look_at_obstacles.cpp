@@ -8,6 +8,7 @@
 #include "protocol/base/operand.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/looks.hpp"
+#include "protocol/findings/phrases.hpp"
 #include "protocol/history/sentence.hpp"
 #include "protocol/status/workers.hpp"
 
@@ -59,7 +60,7 @@ std::vector<ElectionName> elections_of(const Status& status, const std::string& 
 // The history knows how the runs have ended. If they have failed on no other host, this finding tells all.
 Finding failing_work(const Status& status, const WorkerObstacle& obstacle) {
     const std::string hosts = joined(obstacle.workers);
-    Finding finding{"job_failed", obstacle.work + " fails on " + the_workers(obstacle.workers),
+    Finding finding{"job_failed", quoted_work(obstacle.work) + " fails on " + the_workers(obstacle.workers),
                     "the output of the job on " + hosts + " says why; if that is a new release, take it back"};
     finding.elections = elections_of(status, obstacle.work);
     const auto is_failing = [&](const std::string& host) { return std::ranges::count(obstacle.workers, host) > 0; };
@@ -91,9 +92,10 @@ std::optional<Finding> finding_about(const Status& status, const WorkerObstacle&
             return Finding{"host_check_fails", with_verb(names, "does not pass its", "do not pass their") + " check",
                            "repair what the command of [health] tests on " + hosts};
         case WorkerFault::check_fails:
-            return Finding{"job_check_fails",
-                           "the job " + obstacle.work + " does not pass its check on " + the_workers(names),
-                           "repair what the check of the job tests on " + hosts}
+            return Finding{
+                "job_check_fails",
+                "the job " + quoted_work(obstacle.work) + " does not pass its check on " + the_workers(names),
+                "repair what the check of the job tests on " + hosts}
                 .of(elections_of(status, obstacle.work));
         case WorkerFault::work_fails: return failing_work(status, obstacle);
         case WorkerFault::wrong_clock:
@@ -103,7 +105,7 @@ std::optional<Finding> finding_about(const Status& status, const WorkerObstacle&
             return Finding{"node_crashes",
                            "the daemon of " + the_workers(names) + " keeps crashing: at least " +
                                amount(too_many_crashes, "time") + " in " + text(crash_memory),
-                           "the logs of that host say why; after the repair, restart its daemon to end this finding"};
+                           remedy_for_crashes()};
         case WorkerFault::old_key:
             return Finding{"workers_have_old_key", with_verb(names, "uses", "use") + " the old key",
                            "after `keygen --use-new-key workers`, give each the new workers.secret and reload it; only "
@@ -155,7 +157,8 @@ void look_at_own_work(Findings& found, const Status& status) {
         if (work.standing != Standing::fails || !work.is_service) continue;
         const bool waits = work.shards != 0 && work.runs == 0 && work.next_trial >= 1s;
         found.push_back(Finding{"job_failed",
-                                work.name.str() + " fails on " + status.name + ": its last run " + work.last_failure +
+                                quoted_work(work.name.str()) + " fails on " + status.name + ": its last run " +
+                                    work.last_failure +
                                     (waits ? "; it asks for a shard on trial in " + text(work.next_trial) : ""),
                                 "the output of the job says why; if that is a new release, take it back"}
                             .of(elections_of(status, work.name.str()))

@@ -1,25 +1,32 @@
 #include <algorithm>
 #include <string>
 
+#include "protocol/base/advice.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/looks.hpp"
+#include "protocol/findings/phrases.hpp"
 #include "protocol/findings/two_meshes.hpp"
 
 namespace bellwether::protocol {
 
 namespace {
 
-constexpr const char* remedy_for_rivals =
-    "choose the side that stays; stop the daemons of the other, delete their state directories, and start them "
-    "with the present file and --tokens-above the highest token of both sides. When they vote, restart the others "
-    "one by one, so that each leader gets a higher token";
+std::string remedy_for_rivals() {
+    return std::string{
+               "choose the side that stays, because the other loses its running work, its records of jobs and its "
+               "pauses (see "} +
+           manual::two_meshes +
+           "). Stop the daemons of the other, delete their state directories, and start them with the present file and "
+           "--tokens-above the highest token of both sides. When they vote, each leader needs a higher token: " +
+           drain_and_restart_in_turn();
+}
 
 Finding of_rival_list(const Status& status, const PeerStatus& peer) {
     const std::string theirs = peer.voter_list.empty() ? "other voters" : joined(status.names_of(peer.voter_list));
     return {"rival_voters",
             peer.name + " has a rival list of voters, so two nodes may lead: it counts " + theirs + ", while " +
                 status.name + " counts " + joined(status.names_of(status.voter_list)),
-            remedy_for_rivals};
+            remedy_for_rivals()};
 }
 
 // With keys, a rival list cannot be heard. It shows as a voter that runs with a file without this majority.
@@ -35,8 +42,10 @@ Finding of_unheard_rival(const Status& status, const PeerStatus& peer) {
     return {"rival_voters",
             peer.name + " runs apart from the majority, so two nodes may lead: it refuses the key of " + status.name +
                 ", and no voter hears it",
-            "if `bellwether status` on " + peer.name + " shows no leader, give it the present file; otherwise " +
-                remedy_for_rivals};
+            "if `bellwether status` on " + peer.name +
+                " shows no leader, give it the present file, and reload. Otherwise one side has to give up its records "
+                "of jobs and its pauses: see " +
+                manual::two_meshes};
 }
 
 // A node that has heard the higher token since its start follows no lower one, so it knows no leader.
@@ -46,10 +55,11 @@ Finding of_fallen_token(const Status& status, const ElectionStatus& election) {
     const std::string claim =
         is_known ? leader + " leads with " + text(election.token) : "a node leads with a lower one";
     return {"token_fell",
-            "the token of " + election.name.str() + " has fallen: " + claim + ", and a voter knew " +
+            "the token of " + quoted_work(election.name.str()) + " has fallen: " + claim + ", and a voter knew " +
                 text(election.fallen_from) + " before",
             "run `bellwether stepdown --election " + election.name.str() + "` on " + leader +
-                ", or restart the job if no other host has one: the next token is above both"};
+                ", and the next token is above both. If no other host can take over, let a job end, or restart the "
+                "service"};
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "protocol/base/slot.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/looks.hpp"
+#include "protocol/findings/phrases.hpp"
 
 namespace bellwether::protocol {
 namespace {
@@ -20,10 +21,11 @@ struct MakeUp {
 
 // Beside older versions, only `--again` may work. It takes whichever slot is the last one by then.
 std::optional<MakeUp> make_up_by(const JobStatus& job, const std::string& slot, const std::string& slot_in_doubt) {
+    const std::string repeats = "a repeat does all the work again; to make up for it";
     if (!slot.empty()) return MakeUp{"--slot " + slot + " "};
-    if (!slot_in_doubt.empty()) return MakeUp{"--slot " + slot_in_doubt + " --again "};
+    if (!slot_in_doubt.empty()) return MakeUp{"--slot " + slot_in_doubt + " --again ", repeats};
     if (job.can_make_up) return std::nullopt;
-    return MakeUp{"--again ", "to make up for it, only before its next call"};
+    return MakeUp{"--again ", repeats + ", only before its next call"};
 }
 
 std::string remedy_with(const Status& status, const JobStatus& job, const MakeUp& how) {
@@ -72,6 +74,7 @@ bool is_heard_only_by_others(const Status& status, const std::string& host) {
 struct RunFault {
     std::string how;
     std::string first_step;
+    std::string cause{};
 };
 
 // An observer learns of an end only after some seconds, and a node that cannot ask the others may never.
@@ -83,25 +86,28 @@ std::optional<RunFault> fault_of_last_run(const Status& status, const JobStatus&
         return RunFault{" ended with status " + std::to_string(job.exit_status), "its output says why"};
     if (job.result == "interrupted") return RunFault{" was interrupted", look_there};
     if (!status.voter || job.is_uncertain || is_heard_only_by_others(status, job.host)) return std::nullopt;
-    if (job.result == "unknown") return RunFault{" has lost its process or daemon", look_there};
-    if (job.result == "claimed") return RunFault{" was claimed, and is not known to have started", look_there};
+    // A host that is only cut off may have finished the run, and reports that when it is back.
+    const std::string wait_or_look = "the run may have succeeded, so repeat nothing until you can " + look_there;
+    if (job.result == "unknown")
+        return RunFault{" has no known result", wait_or_look,
+                        job.host + " is cut off, or has lost its process or daemon"};
+    if (job.result == "claimed") return RunFault{" was claimed, and is not known to have started", wait_or_look};
     return std::nullopt;
 }
 
 void look_at_last_run(Findings& found, const Status& status, const JobStatus& job) {
     const auto run_of = [&](const std::string& slot) { return "the run of " + job.election.str() + " for " + slot; };
-    const auto in_a_row = [](std::uint64_t runs) {
-        return runs < 2 ? "" : "; " + text(runs) + " runs in a row failed";
-    };
+    const auto in_a_row = [](std::uint64_t runs) { return runs < 2 ? "" : text(runs) + " runs in a row failed"; };
     if (const auto fault = fault_of_last_run(status, job)) {
         const bool is_lost = job.result == "unknown" || job.result == "claimed";
-        const std::string sentence = run_of(job.slot_text) + fault->how + " on " + job.host +
-                                     in_a_row(job.failures_in_a_row + (is_lost ? 1 : 0));
+        const std::string end = with_detail(run_of(job.slot_text) + fault->how + " on " + job.host, fault->cause);
+        const std::string sentence = with_detail(end, in_a_row(job.failures_in_a_row + (is_lost ? 1 : 0)));
         found.push_back(of_job(status, job, "last_run_failed", sentence, fault->first_step,
                                make_up_by(job, job.make_up_run, job.again_run)));
     } else if (job.failures_in_a_row > 0 && job.result != "succeeded") {
-        const std::string sentence = run_of(job.failed_slot_text) + " failed on " + job.failed_host +
-                                     in_a_row(job.failures_in_a_row) + "; the next one has begun on " + job.host;
+        const std::string end = with_detail(run_of(job.failed_slot_text) + " failed on " + job.failed_host,
+                                            in_a_row(job.failures_in_a_row));
+        const std::string sentence = with_detail(end, "the next one has begun on " + job.host);
         found.push_back(of_job(status, job, "last_run_failed", sentence, "its output says why", std::nullopt));
     }
 }
@@ -124,7 +130,9 @@ Finding of_missed_run(const Status& status, const JobStatus& job) {
                       std::nullopt);
     }
     return missed(job.missed_cause,
-                  job.result == "running" ? "end the run on " + job.host + " if it hangs" : "remove the cause",
+                  job.result == "running" ? "wait if it is only slow; end the run on " + job.host +
+                                                " if it hangs, which leaves its work half done"
+                                          : "remove the cause",
                   make_up_by(job, job.make_up_missed, job.again_missed));
 }
 
@@ -137,9 +145,10 @@ void look_at_due_runs(Findings& found, const Status& status, const JobStatus& jo
                                                    : " last succeeded " + since + " ago";
     const bool runs = job.result == "running";
     found.push_back(of_job(status, job, "job_overdue",
-                           "the job " + name + " is overdue: it" + lack +
+                           "the job " + quoted_work(name) + " is overdue: it" + lack +
                                (runs ? ", and its run of " + job.slot_text + " goes on on " + job.host : ""),
-                           runs ? "end that run if it hangs" : "see that cron or the timer runs, and calls the job",
+                           runs ? "wait if it is only slow; end that run if it hangs, which leaves its work half done"
+                                : "see that cron or the timer runs, and calls the job",
                            make_up_for_overdue(status, job)));
 }
 
@@ -152,23 +161,24 @@ bool delays_handover(const Status& status, const JobStatus& job) {
 void look_at_callers(Findings& found, const Status& status, const JobStatus& job) {
     const std::string name = job.election.str();
     for (const std::string& obstacle : job.obstacles) {
-        add_to(found, {"job_check_fails", "the job " + job.election.str() + " cannot start " + obstacle,
+        add_to(found, {"job_check_fails", "the job " + quoted_work(name) + " cannot start " + obstacle,
                        "install the command there; its next call ends this"});
     }
     if (job.callers.size() == 1 && status.voters > 1) {
         add_to(found, {"job_on_one_host",
-                       "only " + job.callers.front() + " calls the job " + name + ", which stops if that host fails",
+                       "only " + job.callers.front() + " calls the job " + quoted_work(name) +
+                           ", which stops if that host fails",
                        "put the same line into the crontab of the other hosts"});
     }
     if (!job.standing_back.empty() && job.callers.size() != 1) {
         const std::string hosts = joined(job.standing_back);
         add_to(found, {"stands_back",
-                       hosts + (job.standing_back.size() == 1 ? " stands" : " stand") + " back from " + name +
-                           ": its last two runs failed there, so other hosts go first",
+                       hosts + (job.standing_back.size() == 1 ? " stands" : " stand") + " back from " +
+                           quoted_work(name) + ": its last two runs failed there, so other hosts go first",
                        "repair what made it fail on " + hosts + "; this ends a day after the last failure"});
     }
     if (job.disagreement.empty()) return;
-    add_to(found, {"job_schedules_differ", "the job " + name + " is called " + job.disagreement,
+    add_to(found, {"job_schedules_differ", "the job " + quoted_work(name) + " is called " + job.disagreement,
                    "use the same --once-per and the same time zone on all hosts"});
 }
 
@@ -182,8 +192,8 @@ void look_at_schedules(Findings& found, const Status& status) {
         if (knows_what_is_due) look_at_due_runs(found, status, job);
         look_at_callers(found, status, job);
         if (delays_handover(status, job)) {
-            add_to(found, {"handover_waits",
-                           status.name + " hands " + job.election.str() + " over only when its job has ended"});
+            add_to(found, {"handover_waits", status.name + " hands " + quoted_work(job.election.str()) +
+                                                 " over only when its job has ended"});
         }
         for (Finding& finding : std::span{found}.subspan(before)) finding.elections = {job.election};
     }

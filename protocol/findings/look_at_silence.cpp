@@ -6,6 +6,7 @@
 
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/looks.hpp"
+#include "protocol/findings/phrases.hpp"
 #include "protocol/status/silence.hpp"
 
 namespace bellwether::protocol {
@@ -20,7 +21,7 @@ bool can_move(const Status& status, const ElectionStatus& election, const Silent
            std::ranges::any_of(next, [&](NodeId host) { return !silent.contains(host); });
 }
 
-// "; its 6 shards of orders move in 15 s"; "" if these hosts lead nothing.
+// "its 6 shards of orders move in 15 s"; "" if these hosts lead nothing.
 std::string fate_of_work(const Status& status, const SilentHosts& hosts, const SilentHosts& silent, Duration left) {
     std::vector<ElectionName> led;
     bool does_all_move = true;
@@ -31,10 +32,10 @@ std::string fate_of_work(const Status& status, const SilentHosts& hosts, const S
     }
     if (led.empty()) return "";
     const std::string whose = hosts.size() == 1 ? "its " : "their ";
-    const std::string work = status.label_of(led);
-    if (!does_all_move) return "; " + whose + "lease for " + work + " ends in " + text(left);
-    if (led.size() == 1) return "; " + work + " moves in " + text(left);
-    return "; " + (status.grouped(led).size() == 1 ? whose : "") + work + " move in " + text(left);
+    const std::string work = quoted_work(status, led);
+    if (!does_all_move) return whose + "lease for " + work + " ends in " + text(left);
+    if (led.size() == 1) return work + " moves in " + text(left);
+    return (status.grouped(led).size() == 1 ? whose : "") + work + " move in " + text(left);
 }
 
 // The times are those of the host that was heard last.
@@ -46,10 +47,11 @@ Finding silence_of_hosts(const Status& status, const SilentHosts& hosts, const S
         span = std::min<Duration>(span, std::chrono::floor<std::chrono::seconds>(since));
     }
     std::ranges::sort(names);
-    return Finding{"host_silent",
-                   joined(names) + (names.size() == 1 ? " has" : " have") + " been silent for " + text(span) +
-                       fate_of_work(status, hosts, silent, status.lease - span),
-                   "stop no other host meanwhile; if this is a short outage, all work stays where it is"}
+    return Finding{
+        "host_silent",
+        with_detail(joined(names) + (names.size() == 1 ? " has" : " have") + " been silent for " + text(span),
+                    fate_of_work(status, hosts, silent, status.lease - span)),
+        "stop no other host meanwhile; if this is a short outage, all work stays where it is"}
         .on(names.front());
 }
 

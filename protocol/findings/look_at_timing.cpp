@@ -4,6 +4,7 @@
 #include <chrono>
 #include <string>
 
+#include "protocol/base/advice.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/looks.hpp"
 
@@ -56,7 +57,7 @@ void look_at_timing(Findings& found, const Status& status) {
                {"clock_wrong",
                 "a clock is wrong: " + status.name + " has lost its lease " + amount(status.clock_alarms, "time") +
                     " while its own clock said that the lease was still valid",
-                "check the clock source of each host, then restart the daemon of " + status.name});
+                "check the clock source of each host. To end this finding, " + drain_and_restart(status.name)});
     }
     for (const PeerStatus& peer : status.peers) {
         // The measured round trip already includes the wait for one heartbeat.

@@ -7,6 +7,7 @@
 #include "protocol/election/kill_text.hpp"
 #include "protocol/findings/looks.hpp"
 #include "protocol/findings/losses.hpp"
+#include "protocol/findings/phrases.hpp"
 #include "protocol/history/sentence.hpp"
 #include "protocol/status/sets.hpp"
 #include "protocol/status/workers.hpp"
@@ -17,7 +18,7 @@ namespace {
 
 Finding failing_job(const ElectionGroup& job, const std::string& host, const std::string& output) {
     return Finding{"job_check_fails",
-                   (job.elections.size() == 1 ? "the job " : "the job of ") + job.label +
+                   (job.elections.size() == 1 ? "the job " : "the job of ") + quoted_work(job.label) +
                        " does not pass its check on " + host + (output.empty() ? "" : ": " + output),
                    "repair what the check of the job tests on " + host}
         .on(host)
@@ -106,41 +107,40 @@ std::string remedy_for_lost_lease(const Status& status, const Loss& loss) {
     return "if this happens again, take load off the host, repair the network, or raise timing.lease";
 }
 
-// Names such as "default" and "jobs" would read as words of the sentence. A label with shards explains itself.
-std::string leader_of(const std::vector<ElectionName>& names, const std::string& label) {
-    std::vector<std::string> plain;
-    plain.reserve(names.size());
-    for (const ElectionName& name : names) plain.push_back(name.str());
-    if (label != joined(plain)) return "the leader of " + label;
-    return (names.size() == 1 ? "the leader of the election " : "the leader of the elections ") + label;
+// The history tells who leads, and then why. A finding begins with the cause.
+std::string cause_and_outcome(const std::string& sentence) {
+    const std::string cause = cause_in_sentence(sentence);
+    return cause.empty() ? sentence : cause + "; " + sentence.substr(0, sentence.find(": "));
 }
 
 Finding finding_of(const Status& status, const Loss& loss) {
     std::vector<ElectionName> names = loss.elections;
     std::sort(names.begin(), names.end());
-    const std::string which = status.label_of(names);
-    const std::string often = loss.times == 1 ? "" : text(loss.times) + " times in " + text(loss_memory) + ", last ";
-    const std::string when = often + text(loss.ago) + " ago: ";
-    const std::string how = when + loss.sentence;
+    const std::string which = quoted_work(status, names);
+    const std::string leader = "the leader of " + which;
+    const std::string when = loss.times == 1 ? text(loss.ago) + " ago: "
+                                             : text(loss.times) + " times in " + text(loss_memory) +
+                                                   ": the last time, " + text(loss.ago) + " ago, ";
+    const std::string how = when + cause_and_outcome(loss.sentence);
     const std::string steadier = remedy_for_lost_lease(status, loss);
     switch (loss.kind) {
         case LossKind::job_killed: return {"job_killed", "the job of " + which + " was killed " + how, steadier};
         case LossKind::job_froze:
             return {"job_froze", "the job of " + which + " froze " + how,
                     "find out what has stopped or blocked that process"};
-        case LossKind::job_failed: return failed_job(loss, label_with_numbers(status, names), when);
+        case LossKind::job_failed: return failed_job(loss, quoted_work(label_with_numbers(status, names)), when);
         case LossKind::job_died:
             return {"job_died", "the job of " + which + " died " + how,
                     "the log of that process, or of the kernel, says why"};
         case LossKind::grace_too_short:
             return {"grace_too_short", "the job of " + which + " overran its grace " + how, remedy_for_kill};
         case LossKind::lease_lost:
-            if (!loss.by_stops) return {"lease_lost", leader_of(names, which) + " lost its lease " + how, steadier};
-            return {"lease_lost", leader_of(names, which) + " was left without a majority " + how,
+            if (!loss.by_stops) return {"lease_lost", leader + " lost its lease " + how, steadier};
+            return {"lease_lost", leader + " was left without a majority " + how,
                     "ask `bellwether forecast` before you stop a daemon; to stop all hosts, stop their work first"};
         case LossKind::leader_died: break;
     }
-    return {"leader_died", leader_of(names, which) + " died " + how, "the logs of that host say why"};
+    return {"leader_died", leader + " died " + how, remedy_for_dead_daemon};
 }
 
 // Workers may vanish at any time. That needs a person if their work has had to wait, or one of them does it again and
@@ -157,7 +157,8 @@ Finding lost_workers(const Status& status, const Loss& loss) {
     const std::string who = loss.hosts.size() == 1 ? "the worker " + loss.hosts.front() + " fell silent " + ago
                                                    : text(loss.hosts.size()) + " workers fell silent, the last one " +
                                                          ago + ": " + joined(loss.hosts);
-    return Finding{"worker_lost", who + "; that interrupted " + status.label_of(names) + " for up to " + text(loss.gap)}
+    return Finding{"worker_lost",
+                   with_detail(who, "that interrupted " + quoted_work(status, names) + " for up to " + text(loss.gap))}
         .of(loss.elections);
 }
 
@@ -218,8 +219,8 @@ void look_at_services(Findings& found, const Status& status) {
     }
     for (const ElectionGroup& service : status.grouped(idle)) {
         const ElectionStatus& first = *status.find(service.elections.front());
-        const std::string lack =
-            (service.elections.size() == 1 ? "the service " : "the service of ") + service.label + " runs nowhere";
+        const std::string lack = (service.elections.size() == 1 ? "the service " : "the service of ") +
+                                 quoted_work(service.label) + " runs nowhere";
         const std::string work = first.set.empty() ? first.name.str() : first.set;
         if (first.service == Service::stopped) {
             add_to(found, {"service_stopped", lack + ": its last process was stopped cleanly",

@@ -5,8 +5,10 @@
 #include <string>
 #include <vector>
 
+#include "protocol/base/advice.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/looks.hpp"
+#include "protocol/findings/phrases.hpp"
 #include "protocol/status/workers.hpp"
 #include "protocol/workers/limits.hpp"
 
@@ -31,7 +33,8 @@ Finding closed_voter(const Status& status, const std::string& name, const std::s
     const std::string file = "give " + name + " the file that has [workers], and ";
     return Finding{
         "voter_lacks_workers", name + " keeps workers out: " + cause,
-        is_old ? "install this version on " + name + ", give it the file that has [workers], and restart its daemon"
+        is_old ? "install this version on " + name + ", and give it the file that has [workers]. Then " +
+                     drain_and_restart(name)
                : file + "run `bellwether reload` there; if its daemon does not know [workers], upgrade it first"}
         .about_voter(name, cause);
 }
@@ -87,7 +90,7 @@ std::vector<std::string> unheard_workers(const Status& status) {
 }
 
 Finding unreached_voter(const Status& status, const PeerStatus& voter) {
-    const std::string detail = voter.hindrance.empty() ? "" : ": " + voter.hindrance;
+    const std::string detail = voter.hindrance.empty() ? "" : ": " + without_colon(voter.hindrance);
     if (voter.link_fault == LinkFault::wrong_key) {
         return {"workers_miss_voter", status.name + " does not reach " + voter.name + detail,
                 "give this host the present workers.toml, and run `bellwether reload`"};
@@ -118,18 +121,18 @@ void look_at_shares(Findings& found, const Status& status) {
         if (shares.empty()) continue;
         if (!set.standing_by.empty()) {
             const bool is_one = set.standing_by.size() == 1;
-            add_to(found,
-                   {"voters_stand_by",
-                    "the workers take the set " + set.name.str() + ": " + joined(status.names_of(set.standing_by)) +
-                        (is_one ? " stands" : " stand") + " by, for shards that no worker can take",
-                    "to give such a host a share, run a worker beside its voter"});
+            add_to(found, {"voters_stand_by",
+                           "the workers take the set " + quoted_work(set.name.str()) + ": " +
+                               joined(status.names_of(set.standing_by)) + (is_one ? " stands" : " stand") +
+                               " by, for shards that no worker can take",
+                           "to give such a host a share, run a worker beside its voter"});
             found.back().is_aside = true;
         }
         const auto [fewest, most] =
             std::ranges::minmax_element(shares, {}, [](const auto& each) { return each.second; });
         if (set.demanded_age == Duration{} || most->second <= fewest->second + 1) continue;
         add_to(found, {"young_workers_wait",
-                       "the shares of " + set.name.str() +
+                       "the shares of " + quoted_work(set.name.str()) +
                            " are uneven: workers have failed soon after their start, so only those that have run for " +
                            text(set.demanded_age) + " get shards",
                        "`bellwether history --election " + set.name.str() + "` names those that failed"});
@@ -160,7 +163,7 @@ void look_at_links_of_worker(Findings& found, const Status& status) {
     }
     if (refusing.empty()) return;
     add_to(found, {"worker_key_refused", "the key of " + status.name + " is refused by " + joined(refusing),
-                   "give this host the present workers.toml and its key, and restart its daemon; if the key is new, "
+                   "give this host the present workers.toml and its key, and reload it; if the key is new, "
                    "run `bellwether reload` on the voters"});
     found.back().stops = stopped;
 }

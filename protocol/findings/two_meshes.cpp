@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "protocol/base/advice.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/host/identity.hpp"
 
@@ -37,7 +38,7 @@ Sides sides_of(const Status& status) {
 std::string are_apart(const Status& status, const std::vector<std::string>& one,
                       const std::vector<std::string>& other) {
     return joined(one) + (one.size() == 1 ? " has" : " have") + " the state of another mesh than " + joined(other) +
-           ": both are named " + status.cluster;
+           ": both are named \"" + status.cluster + '"';
 }
 
 // Unlike joined(), it leaves no name out.
@@ -57,7 +58,8 @@ std::string token_above_both_sides(const Status& status) {
 // The side that yields would lead again if the other stopped first. The side that stays gets the option, too: it could
 // otherwise begin an election before it hears of the higher token.
 std::string steps_to_join(const Status& status, const std::string& hosts_that_yield) {
-    return "stop the daemon and delete the state directory of " + hosts_that_yield +
+    return std::string{"See "} + manual::two_meshes +
+           ". When no job runs, stop the daemon and delete the state directory of " + hosts_that_yield +
            ". Then stop all other daemons, and start each daemon once with --tokens-above " +
            token_above_both_sides(status) + ", so that no token falls";
 }
@@ -66,8 +68,11 @@ Finding only_one_side_leads(const Status& status, const std::vector<std::string>
                             const std::vector<std::string>& yields) {
     return {"other_mesh",
             are_apart(status, yields, leads) + ", and only the side of " + joined(leads) + " may lead now",
-            steps_to_join(status, each_of(yields)) + ". To keep the records of jobs and the pauses of " +
-                joined(yields) + ", delete the other side instead"};
+            "if no work has run on " + joined(yields) +
+                ", take these steps only there, and let the other daemons run on. The steps interrupt the work, and "
+                "lose the records of jobs and the pauses of " +
+                joined(yields) + "; to keep those, delete the other side instead. " +
+                steps_to_join(status, each_of(yields))};
 }
 
 // A stray may be the only one to lead while the real mesh lacks a voter. It must not advise to delete that mesh.
@@ -93,11 +98,11 @@ std::optional<Finding> finding_of_two_meshes(const Status& status) {
     if (std::ranges::none_of(status.peers, &PeerStatus::other_mesh)) return std::nullopt;
     const auto [own, other] = sides_of(status);
     if (status.is_worker) {
-        return Finding{
-            "other_mesh",
-            joined(other) + (other.size() == 1 ? " is" : " are") + " of another mesh than the one that " + status.name +
-                " has joined: both are named " + status.cluster,
-            "stop the voters of the mesh that is not wanted; a worker that has no majority for a minute begins anew"};
+        return Finding{"other_mesh",
+                       joined(other) + (other.size() == 1 ? " is" : " are") + " of another mesh than the one that " +
+                           status.name + " has joined: both are named \"" + status.cluster + '"',
+                       std::string{"a worker that changes sides may get lower tokens, so join the two as "} +
+                           manual::two_meshes + " says"};
     }
     if (whole_side_stands_aside(status)) return only_one_side_leads(status, other, own);
     const bool can_elect = status.voters_up() >= status.quorum;
@@ -106,7 +111,10 @@ std::optional<Finding> finding_of_two_meshes(const Status& status) {
     const std::string state =
         can_elect ? "each side may have a leader" : "the side of " + joined(own) + " has no majority that votes";
     return Finding{"other_mesh", are_apart(status, other, own) + ", and " + state,
-                   "choose the side that stays; " + steps_to_join(status, "each host of the other side")};
+                   "choose the side that stays. If no work has run on the other side, take these steps only there, and "
+                   "let the other daemons run on. The steps interrupt the work, and lose the records of jobs and the "
+                   "pauses of the other side. " +
+                       steps_to_join(status, "each host of the other side")};
 }
 
 }  // namespace bellwether::protocol

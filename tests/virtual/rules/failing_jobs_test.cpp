@@ -55,7 +55,7 @@ TEST_F(FailingJob, StillRunsIfOnlyTheHostThatStandsBackCallsIt) {
 
 TEST_F(FailingJob, IsAFindingThatCountsTheFailuresAndLastsWhileTheNextRunIsUnderWay) {
     run_days(3, {1, 2, 3});
-    EXPECT_THAT(mesh.warnings(3), HasSubstr("ended with status 3 on n2; 3 runs in a row failed"));
+    EXPECT_THAT(mesh.warnings(3), HasSubstr("ended with status 3 on n2: 3 runs in a row failed"));
     const Process& next = mesh.call(3, {.per = 24h, .takes = 3s});
     mesh.elapse_until(has_started(next), 5s);
     mesh.elapse(100ms);
@@ -76,7 +76,7 @@ TEST_F(FailingJob, IsNotCalledLostWhileAnotherVoterHearsItsHost) {
     }
     mesh.isolate(2);
     mesh.elapse(3s);
-    EXPECT_THAT(mesh.warnings(1), HasSubstr("has lost its process or daemon on n2"));
+    EXPECT_THAT(mesh.warnings(1), HasSubstr("has no known result on n2: n2 is cut off, or has lost its process"));
 }
 
 TEST_F(FailingJob, IsNotMissedByACallThatMeetsAnObstacleDuringAPause) {

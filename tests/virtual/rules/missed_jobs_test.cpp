@@ -217,7 +217,7 @@ TEST(AnOverdueJob, ThatWasNeverCalledIsReportedThroughRestarts) {
     EXPECT_EQ(mesh.warnings(2), "");
     mesh.suspend_all(1h);
     EXPECT_THAT(mesh.warnings(2),
-                HasSubstr("job_overdue: the job backups is overdue: it has not succeeded in the 26 h"));
+                HasSubstr("job_overdue: the job \"backups\" is overdue: it has not succeeded in the 26 h"));
     EXPECT_EQ(mesh.end_of(mesh.call(1)), "ran");
     EXPECT_EQ(mesh.warnings(2), "");
 }

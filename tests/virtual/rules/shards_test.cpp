@@ -89,7 +89,7 @@ TEST_F(Shards, OnlyThoseOfADrainedOrUnfitHostMoveAndTheyReturn) {
 TEST_F(Shards, FollowTheTableOfTheirName) {
     declare({.required = true, .priorities = {{{3}, {0}}}});
     mesh.elapse(1s);
-    EXPECT_THAT(warnings_of(mesh, 1), HasSubstr("no_process: orders has no leader"));
+    EXPECT_THAT(warnings_of(mesh, 1), HasSubstr("no_process: \"orders\" has no leader"));
     for (const Id node : mesh.nodes()) run_on(node, 6);
     mesh.elapse(1s);
     EXPECT_THAT(shares(), ElementsAre(3, 3, 0));
@@ -185,7 +185,7 @@ TEST(UsedNames, MakeRoomAndThatOfAServiceGoesLast) {
     use({.election = "indexer", .is_service = true});
     for (std::size_t order = 0; order < protocol::max_elections + 10; ++order)
         use({.election = "o" + std::to_string(order)});
-    EXPECT_EQ(warnings_of(mesh, 1), "service_gone: the service indexer runs nowhere: its last process is gone\n");
+    EXPECT_EQ(warnings_of(mesh, 1), "service_gone: the service \"indexer\" runs nowhere: its last process is gone\n");
 }
 
 TEST(AFirstShard, WaitsOutTheLongerLeaseOfTheLeaderOfTheWholeName) {
@@ -200,6 +200,24 @@ TEST(AFirstShard, WaitsOutTheLongerLeaseOfTheLeaderOfTheWholeName) {
     EXPECT_TRUE(stage.status().find(shard)->waits_for_count) << "UNSAFE: the whole may still be worked";
     stage.elapse(200ms);
     EXPECT_FALSE(stage.status().find(shard)->waits_for_count);
+}
+
+// 20.4. The leader of the whole name would count this voter for its lease, while the shard wins by its vote.
+TEST(AVoterForAShard, BindsToNoClaimOfAnotherCountForALease) {
+    Stage stage{witness()};
+    protocol::VoteRequest request = stage.peer(2).vote_request({1});
+    request.election = *protocol::ElectionName::parse("default-0");
+    request.shards = 1;
+    stage.hear(2, request);
+    stage.peer(2).stop();
+    stage.elapse(10ms);
+    ASSERT_THAT(stage.sent<protocol::VoteReply>(2),
+                ElementsAre(::testing::Field(&protocol::VoteReply::verdict, protocol::Verdict::granted)));
+    stage.peer(3).lead({5});
+    stage.elapse(stage.setup().params.lease - 20ms);
+    EXPECT_EQ(stage.bound_to(), protocol::nobody) << "UNSAFE: it supports two counts";
+    stage.elapse(2 * stage.heartbeat_interval());
+    EXPECT_EQ(stage.bound_to(), protocol::NodeId{3});
 }
 
 TEST(ACandidate, RefusesAHigherCountOfItsName) {

@@ -111,7 +111,7 @@ TEST_F(Silence, RequiredWorkOfASilentWorkerDoesNotCountAsRunning) {
     mesh.kill(only.host);
     mesh.elapse(3s);
     EXPECT_THAT(what_is_missing(mesh.status(1)), ElementsAre("default is required, and does not run"));
-    EXPECT_THAT(silences(), ElementsAre("w has been silent for 3 s; its lease for default ends in 15 s"));
+    EXPECT_THAT(silences(), ElementsAre("w has been silent for 3 s: its lease for \"default\" ends in 15 s"));
 }
 
 TEST_F(Silence, AWorkerDoesNotWaitForASilentVoterOfAHigherPriority) {
@@ -346,7 +346,7 @@ protected:
 TEST_F(SilentShareholder, KeepsItsShareThroughAnOutageAndAfterIt) {
     mesh.isolate(second);
     mesh.elapse(3s);
-    EXPECT_THAT(silences(), ElementsAre("w2 has been silent for 3 s; its 3 shards of orders move in 15 s"));
+    EXPECT_THAT(silences(), ElementsAre("w2 has been silent for 3 s: its 3 shards of orders move in 15 s"));
     mesh.elapse(7s);
     mesh.heal();
     mesh.elapse(20s);
@@ -412,7 +412,7 @@ TEST_F(SilentShareholder, ManyShareOneSentence) {
     mesh.elapse(3s);
     EXPECT_THAT(
         silences(),
-        ElementsAre("w1, w2 and 2 more have been silent for 3 s; their lease for 6 shards of orders ends in 15 s"));
+        ElementsAre("w1, w2 and 2 more have been silent for 3 s: their lease for 6 shards of orders ends in 15 s"));
 }
 
 }  // namespace

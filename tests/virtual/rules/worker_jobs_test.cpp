@@ -311,7 +311,8 @@ TEST(JobsOnWorkers, AWorkerThatVanishesInARunIsOneFindingWithItsName) {
     mesh.kill(web);
     mesh.elapse(1s);
     for (const Id voter : {Id{1}, Id{2}, Id{3}}) {
-        EXPECT_THAT(mesh.warnings(voter), ElementsAre(testing::EndsWith("has lost its process or daemon on web")));
+        EXPECT_THAT(mesh.warnings(voter),
+                    ElementsAre(testing::EndsWith("web is cut off, or has lost its process or daemon")));
     }
     EXPECT_EQ(mesh.end_of(mesh.call(mesh.worker("next"))), "done");
 }

@@ -86,7 +86,7 @@ TEST_F(StatusOfWorkers, NotesThatTheVotersStandBy) {
     mesh.elapse(10s);
     EXPECT_THAT(names(3, &ShardSet::hosts), ElementsAre("w1"));
     EXPECT_THAT(status(3).shard_sets.at(0).standing_by, ElementsAre(NodeId{1}, NodeId{2}));
-    EXPECT_THAT(finding(3, "voters_stand_by"), ::testing::StartsWith("info: the workers take the set orders: "));
+    EXPECT_THAT(finding(3, "voters_stand_by"), ::testing::StartsWith("info: the workers take the set \"orders\": "));
 }
 
 TEST_F(StatusOfWorkers, NamesThoseThatWaitWithAnotherCount) {
@@ -108,7 +108,7 @@ TEST_F(StatusOfWorkers, SaysWhyAYoungOneHasNoShare) {
         mesh.elapse(3s);
         if (time < 2) mesh.kill(worker);
     }
-    EXPECT_THAT(finding(1, "young_workers_wait"), HasSubstr("info: the shares of orders are uneven"));
+    EXPECT_THAT(finding(1, "young_workers_wait"), HasSubstr("info: the shares of \"orders\" are uneven"));
     mesh.elapse(30s);
     EXPECT_EQ(finding(1, "young_workers_wait"), "");
 }

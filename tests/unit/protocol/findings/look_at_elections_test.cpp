@@ -47,7 +47,7 @@ TEST(LookingAtElections, SaysWhyNoNodeMayLeadOneThatNeverBegan) {
     status.peers[0].draining = true;
     status.peers[0].hindered_jobs = {*ElectionName::parse("mail")};
     EXPECT_EQ(findings(status).at(0).sentence,
-              "mail has no leader, as no node may lead: bravo is drained; alpha and charlie are without a process");
+              "\"mail\" has no leader, as no node may lead: bravo is drained; alpha and charlie are without a process");
 }
 
 TEST(LookingAtElections, SaysHowToEndTheWaitOfABetterNode) {

@@ -59,7 +59,7 @@ TEST(ObstaclesOfWorkers, ComeFirstForPeopleAndProgramsGetWhatFollows) {
     ASSERT_EQ(told.size(), 1U);
     EXPECT_EQ(told.front().severity, Severity::critical);
     EXPECT_EQ(told.front().sentence,
-              "the job indexer does not pass its check on the worker w1; so indexer has no leader");
+              "the job \"indexer\" does not pass its check on the worker w1: so \"indexer\" has no leader");
 }
 
 TEST(ObstaclesOfWorkers, AreToldOnceHoweverManyVotersAreMissed) {
@@ -70,7 +70,7 @@ TEST(ObstaclesOfWorkers, AreToldOnceHoweverManyVotersAreMissed) {
     const Findings told = for_people(findings(status));
     ASSERT_EQ(told.size(), 1U);
     EXPECT_EQ(told.front().sentence,
-              "1 worker does not reach bravo: w1; the same holds for charlie; so indexer has no leader");
+              "1 worker does not reach bravo: w1; the same holds for charlie; so \"indexer\" has no leader");
 }
 
 TEST(TheLossOfAllWorkers, IsTheCauseOfTheWorkThatRunsNowhere) {
@@ -81,7 +81,7 @@ TEST(TheLossOfAllWorkers, IsTheCauseOfTheWorkThatRunsNowhere) {
     const Findings told = for_people(findings(status));
     ASSERT_EQ(told.size(), 1U);
     EXPECT_EQ(told.front().sentence,
-              "no worker reaches alpha any more: w1 and w2 fell silent 20 s ago; so indexer has no leader");
+              "no worker reaches alpha any more: w1 and w2 fell silent 20 s ago; so \"indexer\" has no leader");
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ TEST(LookingAtWork, NamesAFailingCheckOnceWithWhatItsHostKnows) {
     bravo.elections[0].job_condition = {Health::fails, "no database"};
     const Findings found = findings(status, {&bravo});
     ASSERT_EQ(found.size(), 1U);
-    EXPECT_EQ(found[0].sentence, "the job default does not pass its check on bravo: no database");
+    EXPECT_EQ(found[0].sentence, "the job \"default\" does not pass its check on bravo: no database");
 }
 
 TEST(LookingAtWork, WarnsOfADeadLeaderIfItHadAJobOrDiesAgain) {
@@ -28,7 +28,7 @@ TEST(LookingAtWork, WarnsOfADeadLeaderIfItHadAJobOrDiesAgain) {
     status.losses[0].times = 2;
     EXPECT_EQ(codes_found(status), "warning leader_died");
     EXPECT_EQ(findings(as_received(status))[0].sentence,
-              "the leader of the election default died 2 times in 5 min, last 3 s ago: why");
+              "the leader of \"default\" died 2 times in 5 min: the last time, 3 s ago, why");
     status.losses[0].times = 1;
     status.elections[0].candidate = Candidacy::session;
     EXPECT_EQ(codes_found(status), "warning leader_died");

@@ -25,7 +25,7 @@ TEST(FindingsOfWorkers, CountThoseThatWaitAsCandidates) {
     status.elections.back().ready_workers = 0;
     EXPECT_EQ(codes_found(status), "info no_successor");
     EXPECT_EQ(forecast_of(status).value().survivable_failures, 1U);
-    EXPECT_EQ(findings(status).front().sentence, "only web-1 may lead indexer");
+    EXPECT_EQ(findings(status).front().sentence, "only web-1 may lead \"indexer\"");
 
     status.elections.back() = {.candidate = Candidacy::session, .service = Service::wanted, .ready_workers = 1};
     status.elections.erase(status.elections.begin());
@@ -77,8 +77,9 @@ Status after_losses_of(const std::vector<std::string>& workers, Duration gap) {
 TEST(FindingsOfWorkers, AreOneNoteForAllThatVanishWhileOthersTakeOver) {
     const Status status = after_losses_of({"w1", "w2", "w3", "w4"}, 1s);
     EXPECT_EQ(codes_found(status), "info worker_lost");
-    EXPECT_EQ(findings(status).front().sentence,
-              "4 workers fell silent, the last one 3 s ago: w1, w2 and 2 more; that interrupted indexer for up to 1 s");
+    EXPECT_EQ(
+        findings(status).front().sentence,
+        "4 workers fell silent, the last one 3 s ago: w1, w2 and 2 more; that interrupted \"indexer\" for up to 1 s");
 }
 
 TEST(FindingsOfWorkers, AreOneWarningIfManyLoseTheirShardsAlike) {

@@ -149,10 +149,10 @@ TEST_F(FailingShards, AreOneFindingThatNamesThemAndTheirEnd) {
     for (const std::uint16_t shard : std::vector<std::uint16_t>{10, 2, 7}) fail_everywhere(shard);
     const Findings found = findings(after(1s));
     ASSERT_EQ(found.size(), 1U);
-    EXPECT_EQ(
-        found[0].sentence,
-        "the job of shards 2, 7 and 10 of orders failed 4 times in 5 min, last 1 s ago: the job on alpha ended with "
-        "status 1; it failed on alpha, bravo and charlie");
+    EXPECT_EQ(found[0].sentence,
+              "the job of shards 2, 7 and 10 of orders failed 4 times in 5 min: the last time, 1 s ago, the job on "
+              "alpha ended with "
+              "status 1; it failed on alpha, bravo and charlie");
 }
 
 TEST_F(FailingShards, StayTheSameFindingWhileTheirProcessesPauseAndRetry) {
