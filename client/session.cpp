@@ -16,6 +16,7 @@
 
 #include "client/clock.hpp"
 #include "client/control.hpp"
+#include "protocol/base/advice.hpp"
 #include "protocol/base/slot.hpp"
 #include "protocol/local/session_codec.hpp"
 
@@ -225,19 +226,22 @@ std::optional<SessionEvent> Session::on(const Joined& joined) {
                                  : campaign_.once->again  ? "repeat a job"
                                                           : "run a job once per slot";
         return Refused{.reason = "old_daemon",
-                       .text = "the daemon is an older version that cannot " + what + ": upgrade and restart it"};
+                       .text = "the daemon is an older version that cannot " + what + ": upgrade it; " +
+                               protocol::drain_and_restart()};
     }
     if (campaign_.once && campaign_.once->makes_up && campaign_.once->again && !joined.again) {
         resign();
         return Refused{.reason = "old_daemon",
                        .text =
-                           "the daemon is an older version that cannot repeat a slot by its name: upgrade and "
-                           "restart it, or call on another host"};
+                           "the daemon is an older version that cannot repeat a slot by its name: call on another "
+                           "host, or upgrade it; " +
+                           protocol::drain_and_restart()};
     }
     if (joined.shards != campaign_.shards) {
         resign();
         return Refused{.reason = "old_daemon",
-                       .text = "the daemon is an older version that does not know shards: upgrade and restart it"};
+                       .text = "the daemon is an older version that does not know shards: upgrade it; " +
+                               protocol::drain_and_restart()};
     }
     stage_ = Stage::joined;
     joined_ = joined;

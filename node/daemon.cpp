@@ -18,6 +18,7 @@
 #include "node/state/life.hpp"
 #include "node/state/state_directory.hpp"
 #include "node/state/state_file.hpp"
+#include "protocol/base/advice.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/host/recovery.hpp"
 #include "protocol/wire/codec.hpp"
@@ -105,12 +106,14 @@ DirectoryLock lock_run(const std::filesystem::path& directory, const Local& loca
 
 // Only the file can tell a first start from the loss of all disks.
 void log_lack_of_state(const protocol::Setup& setup) {
-    spdlog::log(setup.established ? spdlog::level::warn : spdlog::level::info,
-                "{} has no stored state{}. If all voters have lost their disks, restart them with --tokens-above "
-                "and the highest token so far, or tokens begin at 1001 again",
-                setup.own().name,
-                setup.established ? ", though its mesh has run before"
-                                  : ": at a first start that is normal, and needs no action");
+    spdlog::log(
+        setup.established ? spdlog::level::warn : spdlog::level::info,
+        "{} has no stored state{}. If all voters have lost their disks, or `cluster` has a new name, the records of "
+        "jobs and the pauses are gone, and without --tokens-above the tokens begin at 1001 again: see {}",
+        setup.own().name,
+        setup.established ? ", though its mesh has run before"
+                          : ": at a first start that is normal, and needs no action",
+        protocol::manual::lost_disks);
 }
 
 }  // namespace

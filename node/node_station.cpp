@@ -63,6 +63,12 @@ void NodeStation::take_stored(Stepper& loop) {
     if (parts_.records.take_stored()) loop.perform_all(parts_.core.records_stored(loop.moment()));
 }
 
+bool NodeStation::reload(std::optional<Asking> asking) {
+    const protocol::Status status = parts_.core.status({.steady = clock_now()});
+    parts_.reload.note_other_mesh(std::ranges::any_of(status.peers, &protocol::PeerStatus::other_mesh));
+    return parts_.reload.ask(asking);
+}
+
 void NodeStation::take_reload(Stepper& loop) {
     parts_.reload.take(
         {.apply = [&](const NewSettings& settings) { apply(settings, loop); },

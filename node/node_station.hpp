@@ -41,13 +41,16 @@ public:
     [[nodiscard]] bool deliver(Stepper& loop) override;
     void settle(Stepper& loop) override;
     void end_turn(protocol::Time now) override { parts_.history.end_turn(now); }
+    [[nodiscard]] bool will_log(const protocol::RoleChange& change) const override {
+        return parts_.history.will_log(change);
+    }
 
     [[nodiscard]] bool see(protocol::Time now, const protocol::Event& event) override {
         return parts_.history.see(now, event);
     }
     void perform(protocol::Time now, const protocol::Core::Effect& effect) override;
 
-    [[nodiscard]] bool reload(std::optional<Asking> asking) override { return parts_.reload.ask(asking); }
+    [[nodiscard]] bool reload(std::optional<Asking> asking) override;
     void answer(protocol::Time now, const HistoryAsked& asked) override;
     void answer(protocol::Time now, const WorkersAsked& asked) override;
 

@@ -1,6 +1,7 @@
 #include "node/config/difference.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <set>
 #include <utility>
 
@@ -148,6 +149,10 @@ std::vector<std::string> rekeyed_nodes(const Config& running, const Config& read
         if (same != nullptr && node.public_keys != same->public_keys) names.push_back(node.name);
     }
     return names;
+}
+
+bool can_talk(SecurityMode one, SecurityMode other) {
+    return std::abs(static_cast<int>(one) - static_cast<int>(other)) <= 1;
 }
 
 }  // namespace bellwether::node

@@ -23,4 +23,7 @@ struct StartedNode {
 // The names of the nodes in both whose public keys differ.
 [[nodiscard]] std::vector<std::string> rekeyed_nodes(const Config& running, const Config& read);
 
+// A daemon talks only with those in its own mode and in the two next to it.
+[[nodiscard]] bool can_talk(SecurityMode one, SecurityMode other);
+
 }  // namespace bellwether::node

@@ -9,6 +9,7 @@
 
 #include "node/config/next_voters.hpp"
 #include "node/config/reader.hpp"
+#include "protocol/base/advice.hpp"
 
 namespace bellwether::node {
 
@@ -63,17 +64,15 @@ void KnownIds::learn(const Config& config, const NodeConfig& self) {
 }
 
 std::optional<std::string> KnownIds::objection(const Config& config, const NodeConfig& self) const {
-    constexpr auto renumbering =
-        "To renumber on purpose, stop every daemon of the mesh, also on hosts that have left the file, and start each "
-        "once with --adopt-voters";
+    const std::string renumbering = std::string{"Renumbering can make two leaders: see "} + protocol::manual::ids;
     std::optional<std::string> error = reused_id(config, nodes);
     if (own != protocol::NodeId{} && own != self.id) {
         error = self.name + " has the id " + std::to_string(own.value) + " in its state, and " +
                 std::to_string(self.id.value) + " in the file: nodes recognise each other by their ids";
         if (std::ranges::none_of(config.nodes, [&](const NodeConfig& node) { return node.id == own; })) {
             return *error +
-                   ". If `bellwether member add` has added this host anew, delete its state directory. Otherwise "
-                   "restore the old file. " +
+                   ". Restore the old file. Only if `bellwether member add` has added this host anew to a mesh that "
+                   "runs, delete its state directory, with the votes and records in it. " +
                    renumbering;
         }
     }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "protocol/base/advice.hpp"
 #include "protocol/peers/quorum.hpp"
 
 namespace bellwether::node {
@@ -37,9 +38,18 @@ std::optional<std::string> lost_majority(const Config& read, const PresentMesh& 
     }
     const std::size_t voters = present.voters.size();
     if (voters - missing.size() >= protocol::majority_of(voters)) return std::nullopt;
-    return "until the change is done, the mesh needs a majority of its present voters: keep " + joined(missing) +
-           " in the file, with their endpoints and role = \"observer\"; if they are lost for good, stop the daemons "
-           "that are left and start them with this file and --adopt-voters instead";
+    return "the file drops " + joined(missing) +
+           ", and a change needs a majority of the present voters. If that is not meant, restore the file; otherwise "
+           "keep them in it, with their endpoints and role = \"observer\", until the change is done. If they will "
+           "never run again, see " +
+           protocol::manual::lost_majority;
+}
+
+// Such a file asks for nothing that the running one does not ask for.
+bool wants_same_voters(const Config& read, const PresentMesh& present) {
+    std::vector<NodeId> ids;
+    for (const NodeConfig* voter : read.voters()) ids.push_back(voter->id);
+    return present.established == read.established && std::ranges::is_permutation(ids, present.wanted_voters);
 }
 
 // Without any old voter, so many could elect a leader of their own.
@@ -52,8 +62,16 @@ std::optional<std::string> new_majority(const Config& read, const PresentMesh& p
         if (!is_known) added.push_back(voter->name);
     }
     if (read.established || added.size() < protocol::majority_of(voters.size())) return std::nullopt;
-    return "a majority of the voters would be new (" + joined(added) +
-           "): write established = true at the top of the file, so that they do not take their start for the first "
+    if (wants_same_voters(read, present)) return std::nullopt;
+    const std::string danger = "a majority of the voters would be new (" + joined(added) + "): ";
+    // With `established`, this node would stop standing aside (14.15), and both meshes would lead.
+    if (present.hears_other_mesh) {
+        return danger + "there are two meshes of this name, so restore the file, and first join them as " +
+               protocol::manual::two_meshes + " says";
+    }
+    return danger +
+           "if that is meant, write established = true at the top of the file, so that they do not take their start "
+           "for the first "
            "one of the mesh";
 }
 
@@ -114,6 +132,13 @@ std::vector<std::string> dangers_of(const Config& read, const PresentMesh& prese
         if (danger) dangers.push_back(*danger);
     }
     return dangers;
+}
+
+std::optional<std::string> warning_of_two_meshes(const Config& read, const PresentMesh& present) {
+    if (!present.hears_other_mesh) return std::nullopt;
+    return std::string{"there are two meshes of this name, and no file joins them"} +
+           (wants_same_voters(read, present) ? "" : "; with this one, both may lead") + ": see " +
+           protocol::manual::two_meshes;
 }
 
 }  // namespace bellwether::node

@@ -14,6 +14,9 @@ namespace bellwether::node {
 struct PresentMesh {
     std::vector<NodeConfig> nodes;  // Those that are gone, too.
     std::vector<protocol::NodeId> voters;  // Those that vote now, whatever the file says.
+    std::vector<protocol::NodeId> wanted_voters{};  // Those of the file that the node runs with.
+    std::optional<bool> established{};  // As in that file, if it is known.
+    bool hears_other_mesh = false;
 };
 
 // Says which node has the id of an earlier one. A node stays the same if it keeps either its name or its endpoints.
@@ -21,5 +24,8 @@ struct PresentMesh {
 
 // Why the mesh must not get this file, as sentences that say what would be right. Empty if it may.
 [[nodiscard]] std::vector<std::string> dangers_of(const Config& read, const PresentMesh& present);
+
+// What to tell of a file that is accepted while the node hears another mesh of the same name.
+[[nodiscard]] std::optional<std::string> warning_of_two_meshes(const Config& read, const PresentMesh& present);
 
 }  // namespace bellwether::node

@@ -81,9 +81,11 @@ std::vector<protocol::jobs::Record> RecordFile::read() {
         }
     } catch (const DatabaseError& error) {
         if (!error.is_damage()) throw;
-        throw std::runtime_error{std::string{error.what()} +
-                                 ": remove this file and start again while the other voters run; they also know which "
-                                 "scheduled jobs have run"};
+        throw std::runtime_error{
+            std::string{error.what()} +
+            ". This file has the records of scheduled jobs and the pauses. If no other voter has them, as in a mesh of "
+            "one, a job may run again and paused work starts, so stop those units and cron lines first. Then remove "
+            "this file and start again while all other voters run"};
     }
     return records;
 }

@@ -47,7 +47,7 @@ Hindrance hindrance_of_handshake(const Failure& failure, const std::string& name
             if (!elsewhere.empty()) return {LinkFault::other, elsewhere};
             return {LinkFault::wrong_key, protocol::has_wrong_key};
         }
-        default: return {LinkFault::other, protocol::speaks_no_protocol};
+        default: return {LinkFault::other, protocol::handshake_fails};
     }
 }
 

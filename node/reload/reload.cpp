@@ -12,6 +12,7 @@
 #include "node/config/setup.hpp"
 #include "node/mesh/tcp_port.hpp"
 #include "node/reload/restart_order.hpp"
+#include "protocol/base/advice.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -59,7 +60,11 @@ Reload::Reload(Config running, StartedNode self, std::string own, std::vector<pr
 }
 
 PresentMesh Reload::present() const {
-    PresentMesh mesh{.nodes = running_.nodes, .voters = voters_};
+    PresentMesh mesh{.nodes = running_.nodes,
+                     .voters = voters_,
+                     .established = running_.established,
+                     .hears_other_mesh = hears_other_mesh_};
+    for (const NodeConfig* voter : running_.voters()) mesh.wanted_voters.push_back(voter->id);
     mesh.nodes.insert(mesh.nodes.end(), gone_.begin(), gone_.end());
     if (ids_ != nullptr) mesh.nodes.insert(mesh.nodes.end(), ids_->nodes().begin(), ids_->nodes().end());
     return mesh;
@@ -71,10 +76,9 @@ Reload::Queue::Result Reload::check(Config file, const PresentMesh& mesh) const 
     reading.file = std::move(file);
     const NodeConfig* self = reading.file.find(self_.name);
     if (self == nullptr) {
-        return std::vector{fmt::format(
-            "{}: has no node {} any more: reload it on the other hosts, and stop this daemon when `bellwether status` "
-            "there shows that {} votes no more",
-            running_.file.string(), self_.name, self_.name)};
+        return std::vector{
+            fmt::format("{}: has no node {} any more. If that is not meant, restore the file; otherwise see {}",
+                        running_.file.string(), self_.name, protocol::manual::removing)};
     }
     if (const NodeConfig* running = running_.find(self_.name); self->id != running->id) {
         return std::vector{
@@ -100,6 +104,7 @@ Reload::Queue::Result Reload::check(Config file, const PresentMesh& mesh) const 
     }
     if (ids_ != nullptr) ids_->remember(reading.file, *self);
     describe_changes(reading);
+    if (const auto warning = warning_of_two_meshes(reading.file, mesh)) reading.changes.push_back(*warning);
     return reading;
 }
 
@@ -122,6 +127,7 @@ void Reload::describe_changes(Reading& reading) const {
     if (!reading.after_restart.empty()) {
         lines.push_back(fmt::format("in effect after a restart: {}", fmt::join(reading.after_restart, ", ")));
     }
+    if (lines.empty()) lines.push_back(nothing_has_changed(running_.file));
 }
 
 void Reload::take(const Hands& hands) {
@@ -131,7 +137,7 @@ void Reload::take(const Hands& hands) {
 protocol::ControlReply Reload::apply(Reading& reading, const Hands& hands) {
     auto& [file, next, own, changes, after_restart] = reading;
     if (!after_restart.empty()) changes.push_back(how_to_restart(next, file, hands.restart_order()));
-    protocol::ControlReply reply = accept_reload(std::move(changes));
+    protocol::ControlReply reply = accept_reload(changes);
     gone_.insert(gone_.begin(), running_.nodes.begin(), running_.nodes.end());
     running_ = std::move(next);
     waiting_for_restart_ = std::move(after_restart);

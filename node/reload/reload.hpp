@@ -48,6 +48,9 @@ public:
     // The mesh has other voters now. Returns whether config() has to be applied again.
     [[nodiscard]] bool note_voters(std::vector<protocol::NodeId> voters);
 
+    // Whether a peer has the state of another mesh of the same name. The next reading goes by that.
+    void note_other_mesh(bool is_heard) { hears_other_mesh_ = is_heard; }
+
     [[nodiscard]] std::string name_of(protocol::NodeId id) const;  // "node 7" if no file had it.
 
     // What the daemon runs with: running(), and the nodes that are gone from the file but still vote.
@@ -81,6 +84,7 @@ private:
     std::string own_;
     std::vector<std::string> waiting_for_restart_;
     std::vector<protocol::NodeId> voters_;
+    bool hears_other_mesh_ = false;
     IdFile* ids_;  // Written by the thread that reads the file.
     std::vector<NodeConfig> gone_;  // Nodes of earlier files that are not in this one, as they were there.
     Queue queue_;  // Last, because its thread uses the others.

@@ -39,8 +39,13 @@ std::variant<Config, Mistakes> load_again(const std::filesystem::path& file) {
     return first_of(mistakes);
 }
 
-protocol::ControlReply accept_reload(std::vector<std::string> changes) {
-    if (changes.empty()) changes.emplace_back("nothing has changed");
+std::string nothing_has_changed(const std::filesystem::path& file) {
+    std::error_code error;
+    const std::filesystem::path whole = std::filesystem::absolute(file, error);
+    return "nothing has changed in " + (error ? file : whole).string();
+}
+
+protocol::ControlReply accept_reload(const std::vector<std::string>& changes) {
     for (const std::string& line : changes) spdlog::info("the configuration was read again: {}", line);
     return {.id = 0, .done = true, .reason = "", .text = lines_of(changes)};
 }

@@ -34,8 +34,11 @@ using Mistakes = std::vector<std::string>;  // Why a reload is refused, one per 
 
 [[nodiscard]] std::variant<Config, Mistakes> load_again(const std::filesystem::path& file);
 
+// Names the file, because the operator may have edited another copy.
+[[nodiscard]] std::string nothing_has_changed(const std::filesystem::path& file);
+
 // Each logs the lines, and returns them as the reply.
-[[nodiscard]] protocol::ControlReply accept_reload(std::vector<std::string> changes);
+[[nodiscard]] protocol::ControlReply accept_reload(const std::vector<std::string>& changes);
 [[nodiscard]] protocol::ControlReply refuse_reload(const Mistakes& mistakes);
 
 // Used from the loop's thread. Reads the file on its own thread, because a disk may be slow. One reading runs at a

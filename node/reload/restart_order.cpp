@@ -1,16 +1,20 @@
 #include "node/reload/restart_order.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "node/config/difference.hpp"
+#include "protocol/base/advice.hpp"
 
 namespace bellwether::node {
 
 namespace {
+
+namespace manual = protocol::manual;
 
 bool moves(const NodeConfig& running, const NodeConfig& read) {
     return read.is_voter() && (running.heartbeat != read.heartbeat || running.vote != read.vote);
@@ -34,6 +38,45 @@ std::vector<std::string> some_nodes(const Config& running, const Config& read) {
     return names;
 }
 
+// A new disk waits for four of its own leases, and a node takes a much slower peer for silent.
+bool is_too_large_a_step(const protocol::Params& from, const protocol::Params& to) {
+    const auto [faster, slower] = std::minmax(from.heartbeat, to.heartbeat);
+    return 4 * to.lease < from.lease || (slower > std::chrono::milliseconds{500} && slower > 2 * faster);
+}
+
+// "" if old and new daemons form one mesh. This daemon may also be the only one that has had a wrong file.
+std::string why_not_in_turn(const Config& running, const Config& read) {
+    const std::string if_last =
+        "Only if all other daemons were started with the new setting, " + protocol::drain_and_restart();
+    if (read.nodes.size() > 1 && !can_talk(running.security.mode, read.security.mode)) {
+        return fmt::format(
+            "the modes {} and {} cannot talk, so restarts in turn would split the mesh and kill its work. Take the "
+            "steps of {}. {}",
+            quote(to_string(running.security.mode)), quote(to_string(read.security.mode)), manual::modes, if_last);
+    }
+    if (read.nodes.size() > 1 && is_too_large_a_step(running.params, read.params)) {
+        return fmt::format(
+            "the timing changes too much for one step, so restarts in turn could split the mesh and kill its work. "
+            "Restore the file, and take the steps of {}. {}",
+            manual::timing, if_last);
+    }
+    return "";
+}
+
+std::string steps_to_restart(const Config& read, const std::vector<std::string>& order) {
+    const auto is_voter = [&](const std::string& name) {
+        return read.find(name) != nullptr && read.find(name)->is_voter();
+    };
+    if (read.survivable_failures() == 0 && std::ranges::any_of(order, is_voter)) {
+        return fmt::format(
+            "a restart costs this mesh its majority, and interrupts all work. So first pause the work (see {}), then "
+            "restart the daemon on {}, and resume that work",
+            manual::stopping_all, fmt::join(order, ", "));
+    }
+    if (order.size() == 1) return protocol::drain_and_restart(order.front());
+    return fmt::format("{}, in this order: {}", protocol::drain_and_restart_in_turn(), fmt::join(order, ", "));
+}
+
 }  // namespace
 
 std::vector<std::string> restart_order(const protocol::Status& status) {
@@ -52,8 +95,16 @@ std::vector<std::string> restart_order(const protocol::Status& status) {
     return names;
 }
 
+std::string about_other_cluster(const Config& running, const Config& read) {
+    return fmt::format(
+        "if {} is the name of your mesh, restore it in the file, and reload. A restart under the name {} begins a new "
+        "mesh, or joins another: the tokens, the records of jobs and the pauses stay behind. See {}",
+        quote(running.cluster), quote(read.cluster), manual::renaming);
+}
+
 std::string how_to_restart(const Config& running, const Config& read, std::vector<std::string> order) {
-    if (running.cluster != read.cluster) return "stop all daemons, then start them: the cluster has another name";
+    if (running.cluster != read.cluster) return about_other_cluster(running, read);
+    if (std::string objection = why_not_in_turn(running, read); !objection.empty()) return objection;
     if (std::vector<std::string> some = some_nodes(running, read); !some.empty()) {
         const auto place = [&](const std::string& name) { return std::find(order.begin(), order.end(), name); };
         std::stable_sort(some.begin(), some.end(), [&](const auto& a, const auto& b) { return place(a) < place(b); });
@@ -64,8 +115,13 @@ std::string how_to_restart(const Config& running, const Config& read, std::vecto
         return same != nullptr && moves(*same, node);
     });
     const std::string when = one_moves ? "when all hosts have reloaded this file, " : "";
-    if (order.size() == 1) return fmt::format("{}restart the daemon of {}", when, order.front());
-    return fmt::format("{}restart the daemons one after the other: {}", when, fmt::join(order, ", "));
+    // `run` stops its command by a margin that it takes from the longest lease that it has seen.
+    const std::string of_run =
+        read.params.lease < running.params.lease
+            ? fmt::format("a shorter lease can make a `bellwether run` kill its command, so first read {}; ",
+                          manual::timing)
+            : "";
+    return of_run + when + steps_to_restart(read, order);
 }
 
 }  // namespace bellwether::node

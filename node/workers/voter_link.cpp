@@ -8,6 +8,7 @@
 
 #include "node/mesh/socket_options.hpp"
 #include "node/os/clock.hpp"
+#include "protocol/base/advice.hpp"
 
 namespace bellwether::node {
 
@@ -71,7 +72,9 @@ Obstacle obstacle_of(const Hindrance& hindrance) {
         case LinkFault::other_mode:
             return {hindrance.fault, hindrance.text, "write the address that `workers` of this voter has in the mesh"};
         case LinkFault::unresolved: return {hindrance.fault, hindrance.text, "make it resolve, in DNS or /etc/hosts"};
-        case LinkFault::hangs: return {hindrance.fault, hindrance.text, "let its daemon go on, or restart it"};
+        case LinkFault::hangs:
+            return {hindrance.fault, hindrance.text,
+                    fmt::format("let its daemon go on; if it hangs, see {}", protocol::manual::maintenance)};
         case LinkFault::no_answer:
             return {hindrance.fault, hindrance.text, "see that its host is up, and that no firewall closes this port"};
         case LinkFault::other: break;
@@ -174,7 +177,8 @@ void VoterLink::take_roster(const protocol::RosterAnswer& answer, News& news) {
         mismatch_ = {
             LinkFault::other,
             fmt::format(R"(is of the cluster "{}", and this worker of "{}")", answer.roster->cluster, shared_.cluster),
-            "correct `cluster` in the file of this worker, and restart it"};
+            "correct `cluster` in the file that is wrong, which may be that of this voter. Then " +
+                protocol::drain_and_restart("that host")};
     } else if (answer.sender != id_) {
         mismatch_ = {LinkFault::other,
                      fmt::format("has the id {}, and this worker knows it as {}", answer.sender.value, id_.value),
@@ -246,13 +250,13 @@ Obstacle VoterLink::obstacle(protocol::MeshId mesh) const {
     if (!connection_.is_up()) return obstacle_of(connection_.hindrance());
     if (!is_open()) return mismatch_;
     if (!serves(mesh)) {
-        return {
-            LinkFault::other, "is of another mesh of the same name, not of the one that this worker has joined",
-            "stop the voters of the mesh that is not wanted. A worker that has no majority for a minute begins anew"};
+        return {LinkFault::other, "is of another mesh of the same name, not of the one that this worker has joined",
+                fmt::format("a worker that changes sides may get lower tokens, so join the two as {} says",
+                            protocol::manual::two_meshes)};
     }
     if (!is_full_) return {};
     return {LinkFault::other, "serves as many workers as it may, and has no room for this one",
-            "stop other workers; or raise workers.max in the file of the mesh, and reload the voters"};
+            "raise workers.max in the file of the mesh, and reload the voters; or drain and stop other workers"};
 }
 
 }  // namespace bellwether::node

@@ -8,7 +8,9 @@
 
 #include "node/config/difference.hpp"
 #include "node/config/key_table.hpp"
+#include "node/reload/restart_order.hpp"
 #include "node/workers/rosters.hpp"
+#include "protocol/base/advice.hpp"
 
 namespace bellwether::node {
 
@@ -40,8 +42,10 @@ WorkerReload::WorkerReload(Config running, std::string own)
 // Runs on its own thread. running_ does not change until it has finished.
 WorkerReload::Queue::Result WorkerReload::check(Config file) const {
     if (!file.is_for_workers) {
-        return Mistakes{running_.file.string() +
-                        ": describes a mesh now, and this daemon is a worker: restore the file, or restart it"};
+        return Mistakes{
+            running_.file.string() +
+            ": describes a mesh now, and this daemon is a worker: restore the file. If the host is to become a node, " +
+            protocol::drain_and_restart()};
     }
     auto own = read_key_pair(workers_secret_file(running_), ::geteuid());
     if (const auto* refusal = std::get_if<std::string>(&own)) return Mistakes{*refusal};
@@ -64,8 +68,10 @@ protocol::ControlReply WorkerReload::apply(Reading& reading, const Hands& hands)
     waiting_for_restart_ = other_differences(next, file);
     if (!waiting_for_restart_.empty()) {
         lines.push_back(fmt::format("in effect after a restart: {}", fmt::join(waiting_for_restart_, ", ")));
+        lines.push_back(next.cluster == file.cluster ? protocol::drain_and_restart() : about_other_cluster(next, file));
     }
-    protocol::ControlReply reply = accept_reload(std::move(lines));
+    if (lines.empty()) lines.push_back(nothing_has_changed(running_.file));
+    protocol::ControlReply reply = accept_reload(lines);
     running_ = std::move(next);
     hands.apply(std::move(own));
     return reply;

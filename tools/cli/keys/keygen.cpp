@@ -127,7 +127,7 @@ int run_keygen(const KeygenOptions& options) {
 
 // Adds the three steps of a key rotation, of which one can be used at a time.
 void add_steps(CLI::App& keygen, CLI::Option& mesh, CLI::Option& mode, CLI::Option& workers, KeygenOptions& options) {
-    CLI::App* steps = keygen.add_option_group("Rotation");
+    CLI::App* steps = keygen.add_option_group("Rotation, one step at a time");
     const auto add = [&](const char* flag, std::vector<std::string>& names, const char* what) {
         CLI::Option* step = steps->add_option(flag, names, what);
         step->delimiter(',')->type_name("NAME,...")->needs(&mesh)->excludes(&mode, &workers);

@@ -6,7 +6,9 @@
 #include <utility>
 #include <variant>
 
+#include "node/config/difference.hpp"
 #include "node/config/secret.hpp"
+#include "protocol/base/advice.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/keys/new_secrets.hpp"
 #include "tools/cli/setup/whole_file.hpp"
@@ -113,8 +115,9 @@ void require_new_key(const KeyedMesh& mesh, const NodeConfig& node) {
     if (!waiting && public_key_here(secret_of(mesh, node)) != node.public_keys.back()) {
         throw Failure{exit_no, "there is no " + next.string() +
                                    ": take this step after --new-key, on the host that has the secret of " + node.name +
-                                   "; if that file is lost, remove the last public_key of " + node.name + " from " +
-                                   mesh.file().string() + " and start again with --new-key"};
+                                   "; only if that file is lost, and its host does not use the new key yet, remove the "
+                                   "last public_key of " +
+                                   node.name + " from " + mesh.file().string() + " and start again with --new-key"};
     }
 }
 
@@ -172,6 +175,7 @@ KeygenReport make_missing_keys(KeyedMesh& mesh, std::optional<node::SecurityMode
     secrets.make_directory(mesh.config().security.secret_key_dir);
     for (const NodeConfig& node : mesh.config().nodes) report.nodes.push_back(provide_key(mesh, node, secrets, edit));
     edit.mode = mode_to_write(mesh, mode);
+    const bool splits_mesh = edit.mode && !node::can_talk(mesh.config().security.mode, *edit.mode);
     report.is_changed = mesh.write(edit);
     secrets.keep();
     const bool has_new_keys = !edit.public_keys.empty();
@@ -179,7 +183,11 @@ KeygenReport make_missing_keys(KeyedMesh& mesh, std::optional<node::SecurityMode
                       ? "copy " + mesh.file().string() +
                             " to every host, and each secret only to the host of its node, with mode 0600 and owned "
                             "by the user of the daemon"
-                      : "copy it to every host, and restart the daemons there one after the other";
+                      : bring + "that says how to restart the daemons";
+    if (splits_mesh) {
+        report.next +=
+            std::string{". If the mesh runs already, restarts in turn would split it: see "} + protocol::manual::modes;
+    }
     return report;
 }
 
@@ -219,7 +227,8 @@ KeygenReport use_new_keys(const KeyedMesh& mesh, const std::vector<std::string>&
         with_commas(names);
     if (is_for_workers(mesh, names)) {
         report.next = "give " + node::workers_secret_file(mesh.config()).string() +
-                      " to all workers, and reload or replace them; when `bellwether workers` shows none with the old "
+                      " to all workers, and reload them, or drain and replace them; when `bellwether workers` shows "
+                      "none with the old "
                       "key, run --drop-old-key workers";
     }
     return report;

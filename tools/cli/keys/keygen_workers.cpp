@@ -11,6 +11,7 @@
 #include <variant>
 
 #include "node/config/secret.hpp"
+#include "protocol/base/advice.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/keys/new_secrets.hpp"
 #include "tools/cli/setup/whole_file.hpp"
@@ -115,7 +116,9 @@ std::vector<std::string> steps_for_voters(const node::Config& config, const Conf
     const std::string secrets =
         ", and the secret of each node only to its host, with mode 0600 and owned by the user of the daemon";
     return {"copy " + config.file.string() + " to the host of every node" + (has_new_secrets ? secrets : ""),
-            edit.mode ? "start the daemons there; if they run already, stop all of them first, as the mode has changed"
+            edit.mode ? std::string{"start the daemons there. If they run already, the new mode needs a stop of all, "
+                                    "which kills work that is not paused: see "} +
+                            protocol::manual::stopping_all
                       : "run `bellwether reload` there, or start the daemons; versions up to 0.4.0 refuse the new file",
             step_to_open_ports(config)};
 }

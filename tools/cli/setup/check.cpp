@@ -259,13 +259,13 @@ int accept(const CheckOptions& options, const node::Config& config, const Secret
 }
 
 // What a daemon of this mesh would refuse the file for, if one runs on this host or has its state here.
-node::ConfigErrors dangers_here(const node::Config& config, const CheckOptions& options) {
+node::ConfigErrors dangers_here(const node::Config& config, const CheckOptions& options,
+                                const std::optional<node::PresentMesh>& mesh) {
     for (const node::NodeConfig& each : config.nodes) {
         const auto known = node::KnownIds::read(std::filesystem::path{options.state_dir} / config.cluster / each.name);
         if (const auto objection = known.objection(config, each)) return {{0, 0, *objection}};
     }
     node::ConfigErrors errors;
-    const auto mesh = running_mesh(config, options.run_dir);
     for (const std::string& danger : mesh ? node::dangers_of(config, *mesh) : std::vector<std::string>{}) {
         node::report(errors, {}, danger);
     }
@@ -322,8 +322,11 @@ int run_check(const CheckOptions& options) {
     warn_of_disk(config, options.state_dir);
     warn_of_large_heartbeats(config);
     warn_of_workers_file(config);
+    const auto mesh = running_mesh(config, options.run_dir);
+    if (const auto warning = mesh ? node::warning_of_two_meshes(config, *mesh) : std::nullopt)
+        node::report(config.warnings, {}, *warning);
     node::sort_by_place(config.warnings);
-    if (const node::ConfigErrors dangers = dangers_here(config, options); !dangers.empty()) {
+    if (const node::ConfigErrors dangers = dangers_here(config, options, mesh); !dangers.empty()) {
         return refuse(options, dangers);
     }
     Secrets secrets = look_at_secrets(config, options.node);

@@ -103,6 +103,7 @@ void write_head(std::ostream& out, const InitOptions& options, const std::vector
         << "# The available node with the highest priority leads. Do not change ids later: nodes know each other by "
            "them.\n"
         << "# To change the hosts later, use `bellwether member add` and `remove`, not a second `init`.\n"
+        << "# Choose the name now. A new one begins a new mesh: tokens, records of jobs and pauses stay behind.\n"
         << "cluster = \"" << options.cluster << "\"\n";
     if (std::any_of(hosts.begin(), hosts.end(), is_open)) {
         out << "# The very first election waits for all voters, so hosts with empty disks cannot start a second mesh.\n"
@@ -168,7 +169,9 @@ int print(const std::string& text, const node::Config& config, bool has_open_hos
     for (const node::ConfigError& warning : config.warnings) {
         complain("bellwether init: warning: " + warning.text);
     }
-    if (has_open_hosts) complain("bellwether init: these hosts need keys before they can start: " + step_to_keys());
+    if (has_open_hosts)
+        complain("bellwether init: these hosts need keys before they can start: " + step_to_keys() +
+                 ". Do this on one host only, and copy that one file and its keys to the others");
     return exit_done;
 }
 

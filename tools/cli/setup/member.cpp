@@ -10,6 +10,7 @@
 
 #include "node/config/next_voters.hpp"
 #include "node/config/secret.hpp"
+#include "protocol/base/advice.hpp"
 #include "protocol/base/operand.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/setup/member_edit.hpp"
@@ -34,6 +35,9 @@ struct MemberOptions {
 
 using NextSteps = std::vector<std::string>;
 
+// Beside a second mesh, `established` would let a side lead again that stands aside.
+constexpr const char* if_established = "if this mesh has run before, and `bellwether status` reports no second one, ";
+
 // What a mesh that runs with the old file would refuse the new one for.
 std::vector<std::string> dangers_of_edit(const MemberEdit& edit) {
     node::PresentMesh present{.nodes = edit.before().nodes, .voters = {}};
@@ -47,7 +51,7 @@ std::string step_to_reload(const node::Config& config) {
 
 std::string step_to_start(const MemberEdit& edit, const std::string& name) {
     const node::Config& config = edit.after();
-    if (edit.before().find(name) != nullptr) return "restart the daemon of " + name;
+    if (edit.before().find(name) != nullptr) return protocol::drain_and_restart(name);
     const std::string key = config.security.mode == node::SecurityMode::off
                                 ? ""
                                 : "copy " + node::secret_file(config, *config.find(name)).string() +
@@ -60,7 +64,7 @@ std::string step_to_start(const MemberEdit& edit, const std::string& name) {
 NextSteps steps_after_adding(const MemberEdit& edit, const std::vector<std::string>& names) {
     const node::Config& config = edit.after();
     NextSteps steps;
-    for (const std::string& danger : dangers_of_edit(edit)) steps.push_back("if this mesh has run before, " + danger);
+    for (const std::string& danger : dangers_of_edit(edit)) steps.push_back(if_established + danger);
     if (config.security.mode == node::SecurityMode::off && !config.security.allow_plaintext &&
         !node::is_loopback(config.voters().front()->vote.host)) {
         steps.push_back("make the keys with `bellwether keygen --mesh " + config.file.string() + "`");
@@ -80,7 +84,9 @@ std::string step_to_retire(const MemberEdit& edit, const std::string& name) {
                protocol::operand(name, "--mesh " + config.file.string()) + "` again";
     }
     const node::NodeConfig& gone = *edit.before().find(name);
-    return "make sure that the daemon of " + name + " never starts again, and delete its state directory" +
+    const std::string drain =
+        gone.is_voter() ? "if " + name + " still runs, drain it, because a stop interrupts a running job; " : "";
+    return drain + "make sure that the daemon of " + name + " never starts again, and delete its state directory" +
            (gone.public_keys.empty() ? "" : " and " + node::secret_file(config, gone).string());
 }
 
@@ -92,20 +98,32 @@ bool loses_oldest_voter(const MemberEdit& edit) {
     return first_id(edit.after()) != first_id(edit.before());
 }
 
+std::string warning_of_lost_majority() {
+    return std::string{
+               "the voters that are left are no majority. If the others are only down or cut off, restore the old file "
+               "and bring them back, or two hosts may lead. The next steps lose what only they knew, so a job may run "
+               "again and a pause may end: first read "} +
+           protocol::manual::lost_majority;
+}
+
 NextSteps steps_after_removing(const MemberEdit& edit, const std::vector<std::string>& names) {
     NextSteps steps;
     for (const std::string& name : names) steps.push_back(step_to_retire(edit, name));
-    if (dangers_of_edit(edit).empty()) {
+    const bool keeps_majority = dangers_of_edit(edit).empty();
+    if (keeps_majority) {
         steps.insert(steps.begin(), step_to_reload(edit.after()));
     } else {
-        steps.push_back("the voters that are left are no majority: copy " + edit.after().file.string() +
-                        " to their hosts, stop all their daemons, and start them once with --adopt-voters");
+        steps.push_back("copy " + edit.after().file.string() +
+                        " to the hosts that are left, stop all their daemons, and start them once with --adopt-voters "
+                        "and --tokens-above the highest token that any resource has seen");
     }
     if (!edit.after().established && loses_oldest_voter(edit)) {
-        steps.insert(steps.begin(),
-                     "if this mesh has run before, write established = true at the top of the file, so that new hosts "
-                     "cannot start a second mesh");
+        steps.insert(
+            steps.begin(),
+            std::string{if_established} +
+                "write established = true at the top of the file, so that new hosts cannot start a second mesh");
     }
+    if (!keeps_majority) steps.insert(steps.begin(), warning_of_lost_majority());
     if (edit.after().workers) steps.push_back(step_to_update_workers(edit.after()));
     return steps;
 }

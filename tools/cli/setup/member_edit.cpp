@@ -129,8 +129,11 @@ void MemberEdit::give_ports_for_workers() {
 std::string MemberEdit::make_key(const std::string& name) {
     const std::filesystem::path secret = node::secret_file(config_, {.name = name});
     if (std::filesystem::exists(secret)) {
-        throw Failure{exit_no, secret.string() + " exists, and an earlier host may still have it: delete it, so that " +
-                                   name + " gets a new key"};
+        throw Failure{
+            exit_no,
+            secret.string() +
+                " exists, and an earlier host may still have it: unless a node uses it, move it away, so that " + name +
+                " gets a new key"};
     }
     secrets_.make_directory(config_.security.secret_key_dir);
     return secrets_.create(secret);

@@ -24,7 +24,11 @@ node::NodeConfig node_of(const node::Config& read, std::string name, protocol::N
 }
 
 node::PresentMesh mesh_in(const protocol::Status& status, const node::Config& read) {
-    node::PresentMesh mesh{.nodes = {node_of(read, status.name, status.self)}, .voters = status.voter_list};
+    node::PresentMesh mesh{.nodes = {node_of(read, status.name, status.self)},
+                           .voters = status.voter_list,
+                           .wanted_voters = status.wanted_voters,
+                           .established = status.established,
+                           .hears_other_mesh = std::ranges::any_of(status.peers, &protocol::PeerStatus::other_mesh)};
     for (const protocol::PeerStatus& peer : status.peers) {
         mesh.nodes.push_back(node_of(read, peer.name, peer.id));
     }

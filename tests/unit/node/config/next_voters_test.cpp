@@ -37,9 +37,9 @@ TEST(OtherVoters, AreNoDangerOneByOneOrWhileAMajorityStays) {
 
 TEST(OtherVoters, NeedAMajorityOfThePresentOnesInTheFile) {
     const std::string text =
-        "until the change is done, the mesh needs a majority of its present voters: keep bravo and charlie in the "
-        "file, with their endpoints and role = \"observer\"; if they are lost for good, stop the daemons that are left "
-        "and start them with this file and --adopt-voters instead";
+        "the file drops bravo and charlie, and a change needs a majority of the present voters. If that is not meant, "
+        "restore the file; otherwise keep them in it, with their endpoints and role = \"observer\", until the change "
+        "is done. If they will never run again, see \"A majority is lost for good\" in docs/recovery.md";
     EXPECT_EQ(dangers(node("alpha", 1)), Dangers{text});
     EXPECT_EQ(dangers(node("alpha", 1) + "[[node]]\nname = \"bravo\"\nid = 2\n" + as_observer), Dangers{text});
     EXPECT_EQ(dangers(node("alpha", 1) + node("bravo", 2, as_observer)), Dangers{});
@@ -60,11 +60,21 @@ TEST(OtherVoters, NeverHaveTheIdOfAnotherHost) {
 TEST(OtherVoters, ThatCouldElectALeaderAloneMustKnowThatTheMeshHasRun) {
     const std::string all = node("alpha", 1, as_observer) + node("bravo", 2, as_observer) + node("charlie", 3) +
                             node("delta", 4) + node("echo", 5);
-    EXPECT_EQ(
-        dangers(all),
-        Dangers{"a majority of the voters would be new (delta and echo): write established = true at the top of the "
-                "file, so that they do not take their start for the first one of the mesh"});
+    EXPECT_EQ(dangers(all), Dangers{"a majority of the voters would be new (delta and echo): if that is meant, write "
+                                    "established = true at the top of the "
+                                    "file, so that they do not take their start for the first one of the mesh"});
     EXPECT_EQ(dangers(all, "established = true\n"), Dangers{});
+}
+
+TEST(OtherVoters, AreNotQuestionedAgainIfTheRunningFileWantsTheSame) {
+    const Config read = parsed(three_nodes);
+    PresentMesh mesh{.nodes = read.nodes, .voters = {{1}}, .wanted_voters = {{1}, {2}, {3}}, .established = false};
+    EXPECT_EQ(dangers_of(read, mesh), Dangers{});
+    mesh.established = true;
+    EXPECT_EQ(dangers_of(read, mesh).size(), 1U) << "the file takes `established` out";
+    mesh.established = false;
+    mesh.wanted_voters = {{1}};
+    EXPECT_EQ(dangers_of(read, mesh).size(), 1U) << "the file brings back voters that were removed";
 }
 
 }  // namespace

@@ -65,7 +65,7 @@ TEST_F(TransportInRealTime, AHeartbeatReachesEveryPeerAndNobodyElse) {
     EXPECT_FALSE(find<Heartbeat>(tests::take(*first)));
 }
 
-TEST_F(TransportInRealTime, OnlyTheNewestHeartbeatIsDelivered) {
+TEST_F(TransportInRealTime, HeartbeatsArriveInOrderAndTheNewestIsNotLost) {
     const auto first = start(one);
     const auto second = start(two);
     ASSERT_TRUE(eventually([&] {

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "protocol/base/advice.hpp"
 #include "protocol/local/local_codec.hpp"
 #include "tests/support/mesh_file.hpp"
 #include "tests/support/mesh_keys.hpp"
@@ -93,7 +94,7 @@ TEST_F(AReload, OfAnUnchangedFileSaysSo) {
     const ControlReply reply = outcome(reload);
     EXPECT_TRUE(reply.done);
     EXPECT_EQ(reply.id, 8U);
-    EXPECT_EQ(reply.text, "nothing has changed");
+    EXPECT_EQ(reply.text, "nothing has changed in " + file.string());
     EXPECT_EQ(own, keys[0].public_key);
 }
 
@@ -103,7 +104,7 @@ TEST_F(AReload, IsRefusedWhileNoThreadCanStart) {
         const tests::NoNewThreads none;
         EXPECT_THAT(outcome(reload).text, HasSubstr("cannot be read now"));
     }
-    EXPECT_EQ(outcome(reload).text, "nothing has changed");
+    EXPECT_EQ(outcome(reload).text, "nothing has changed in " + file.string());
 }
 
 TEST_F(AReload, DoesNotWaitForAPipe) {
@@ -134,8 +135,8 @@ TEST_F(AReload, AppliesWhatItCanAndNamesWhatNeedsARestart) {
           "[elections.jobs]\ncandidate = \"session\"\npreempt = false\n[timing]\nlease = \"400ms\"\n");
     EXPECT_EQ(outcome(reload).text,
               "in effect now: elections.jobs, node.priority of alpha\n"
-              "in effect after a restart: timing.lease\n"
-              "restart the daemons one after the other: charlie, bravo, alpha");
+              "in effect after a restart: timing.lease\n" +
+                  protocol::drain_and_restart_in_turn() + ", in this order: charlie, bravo, alpha");
     EXPECT_EQ(applied->find("alpha")->priority.value, 29);
     EXPECT_FALSE(applied->elections.at(*protocol::ElectionName::parse("jobs")).preempt);
     EXPECT_EQ(applied->params.lease, protocol::Params{}.lease);
@@ -220,7 +221,7 @@ TEST_F(AReload, OfAVoterThatIsGoneKeepsItWhileItVotes) {
     ASSERT_EQ(applied->departing.size(), 1U);
     EXPECT_EQ(applied->departing.front().public_keys, std::vector{keys[2].public_key});
     EXPECT_FALSE(applied->departing.front().is_voter());
-    EXPECT_EQ(outcome(reload).text, "nothing has changed");
+    EXPECT_EQ(outcome(reload).text, "nothing has changed in " + file.string());
     EXPECT_TRUE(reload.note_voters({{1}, {2}}));
     EXPECT_TRUE(reload.config().departing.empty());
     EXPECT_EQ(reload.name_of({3}), "charlie");
@@ -241,8 +242,7 @@ TEST_F(AReload, RefusesAFileThatWouldCutTheMeshFromItself) {
     write(text.substr(0, bravo) + text.substr(text.find("[security]")));
     const ControlReply reply = outcome(reload);
     EXPECT_FALSE(reply.done);
-    EXPECT_TRUE(reply.text.starts_with(file.string() + ": until the change is done, the mesh needs a majority"))
-        << reply.text;
+    EXPECT_TRUE(reply.text.starts_with(file.string() + ": the file drops ")) << reply.text;
     EXPECT_FALSE(applied);
 }
 

@@ -1,5 +1,6 @@
 #include "node/reload/restart_order.hpp"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <string>
@@ -7,6 +8,7 @@
 #include <vector>
 
 #include "node/config/difference.hpp"
+#include "protocol/base/advice.hpp"
 #include "tests/support/mesh_file.hpp"
 
 namespace bellwether::node {
@@ -38,11 +40,33 @@ std::string advice_after(std::string_view what, std::string_view by) {
 
 TEST(TheAdviceToRestart, IsForTheDaemonsThatNeedIt) {
     EXPECT_EQ(advice_after("127.0.0.1:7101", "127.0.0.1:7201"),
-              "when all hosts have reloaded this file, restart the daemon of alpha");
-    EXPECT_EQ(advice_after("id = 3", "id = 3\nhttp = \"127.0.0.1:7180\""), "restart the daemon of charlie");
+              "when all hosts have reloaded this file, " + protocol::drain_and_restart("alpha"));
+    EXPECT_EQ(advice_after("id = 3", "id = 3\nhttp = \"127.0.0.1:7180\""), protocol::drain_and_restart("charlie"));
     EXPECT_EQ(advice_after("cluster = \"demo\"", "cluster = \"demo\"\ntiming = { lease = \"400ms\" }"),
-              "restart the daemons one after the other: bravo, charlie, alpha");
-    EXPECT_EQ(advice_after("demo", "other"), "stop all daemons, then start them: the cluster has another name");
+              protocol::drain_and_restart_in_turn() + ", in this order: bravo, charlie, alpha");
+    EXPECT_THAT(advice_after("demo", "other"), ::testing::ContainsRegex("restore it.*tokens.*pauses stay behind"));
+}
+
+TEST(TheAdviceToRestart, IsNotInTurnIfThatWouldSplitTheMesh) {
+    using namespace std::chrono_literals;
+    Config running = parsed(three_nodes);
+    running.params.lease = 16s;
+    running.params.heartbeat = 500ms;
+    const auto is_in_turn = [&](SecurityMode mode, protocol::Duration lease, protocol::Duration heartbeat) {
+        Config read = running;
+        read.security.mode = mode;
+        read.params.lease = lease;
+        read.params.heartbeat = heartbeat;
+        return how_to_restart(running, read, {"alpha", "bravo", "charlie"}).ends_with("order: alpha, bravo, charlie");
+    };
+    EXPECT_TRUE(is_in_turn(SecurityMode::accept, 4s, 1s));
+    EXPECT_TRUE(is_in_turn(SecurityMode::off, 60s, 50ms));
+    EXPECT_FALSE(is_in_turn(SecurityMode::serve, 16s, 500ms));
+    EXPECT_FALSE(is_in_turn(SecurityMode::off, 3999ms, 500ms));
+    EXPECT_FALSE(is_in_turn(SecurityMode::off, 16s, 1001ms));
+    running.security.mode = SecurityMode::enforce;
+    EXPECT_TRUE(is_in_turn(SecurityMode::serve, 16s, 500ms));
+    EXPECT_FALSE(is_in_turn(SecurityMode::accept, 16s, 500ms));
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "protocol/base/advice.hpp"
 #include "tests/support/mesh_keys.hpp"
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/temporary_directory.hpp"
@@ -44,7 +45,7 @@ protected:
 };
 
 TEST_F(AWorkerReload, TakesVotersKeyAndCheckAndNamesWhatNeedsARestart) {
-    EXPECT_EQ(reply_after(mesh_file::of_workers()).text, "nothing has changed");
+    EXPECT_EQ(reply_after(mesh_file::of_workers()).text, "nothing has changed in " + file.string());
     const tests::Keys next = tests::new_keys();
     tests::write_secret(folder.path() / "keys", "workers", next);
     const std::string more =
@@ -52,7 +53,8 @@ TEST_F(AWorkerReload, TakesVotersKeyAndCheckAndNamesWhatNeedsARestart) {
         "\n[health]\ncommand = \"true\"\n[local]\nwatch = \"everybody\"\n";
     EXPECT_EQ(reply_after(mesh_file::of_workers(more)).text,
               "this worker dials the voters of the new file\nthis worker has a new secret key\n"
-              "in effect now: health.command\nin effect after a restart: local.watch");
+              "in effect now: health.command\nin effect after a restart: local.watch\n" +
+                  protocol::drain_and_restart());
     EXPECT_EQ(applied_key, next.public_key);
     EXPECT_EQ(reload->running().nodes.size(), 3U);
     EXPECT_EQ(reload->running().local.watch, Watchers::group);

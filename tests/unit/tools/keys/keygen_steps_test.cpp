@@ -237,8 +237,8 @@ TEST_F(KeygenSteps, OfARotationAreRefusedOutOfTheirOrder) {
     std::filesystem::remove(secret("alpha").string() + ".next");
     EXPECT_EQ(refusal_of(use),
               "there is no " + secret("alpha").string() +
-                  ".next: take this step after --new-key, on the host that has the secret of alpha; if "
-                  "that file is lost, remove the last public_key of alpha from " +
+                  ".next: take this step after --new-key, on the host that has the secret of alpha; only if that file "
+                  "is lost, and its host does not use the new key yet, remove the last public_key of alpha from " +
                   file.string() + " and start again with --new-key");
 }
 

@@ -58,7 +58,8 @@ TEST_F(Keygen, OfAMeshIsAClosedMeshInOneCall) {
                                secret("bravo") + "\ncharlie: new key, its secret is " + secret("charlie") + "\n" +
                                file + ": security.mode is \"enforce\"\nnext: copy " + file +
                                " to every host, and each secret only to the host of its node, with mode 0600 and owned "
-                               "by the user of the daemon\n");
+                               "by the user of the daemon. If the mesh runs already, restarts in turn would split it: "
+                               "see \"Modes\" in docs/security.md\n");
     EXPECT_EQ(config().security.mode, node::SecurityMode::enforce);
     for (const node::NodeConfig& node : config().nodes) EXPECT_EQ(node.public_keys.size(), 1U);
 }
@@ -72,7 +73,7 @@ TEST_F(Keygen, OfAMeshTwiceChangesNothingAndSaysSo) {
                                secret("bravo") + "\ncharlie: has a key, its secret is " + secret("charlie") + "\n" +
                                file + ": security.mode is \"enforce\"; nothing was changed\n");
     EXPECT_EQ(content_of(file), before);
-    EXPECT_NE(keygen(mesh("--mode serve")).out.find("next: copy it to every host, and restart the daemons there"),
+    EXPECT_NE(keygen(mesh("--mode serve")).out.find("next: copy it to every host and run `bellwether reload` there"),
               std::string::npos);
 }
 

@@ -89,7 +89,8 @@ TEST(Init, LeadsHostsThatOthersCanReachToAClosedMesh) {
     EXPECT_NE(outcome.out.find("`bellwether keygen --mesh mesh.toml` creates them"), std::string::npos);
     EXPECT_EQ(outcome.err,
               "bellwether init: these hosts need keys before they can start: run `bellwether keygen --mesh FILE` "
-              "with the file that you have just written\n");
+              "with the file that you have just written. Do this on one host only, and copy that one file and its keys "
+              "to the others\n");
     // A daemon refuses the file until it has keys.
     const auto parsed = node::parse(outcome.out, "mesh.toml");
     ASSERT_TRUE(std::holds_alternative<node::ConfigErrors>(parsed));
