@@ -202,7 +202,7 @@ class ARelease(harness.TestCase):
         self.assertTrue(passes())
 
         bad = deploy("bad", fails_after=1)
-        until(lambda: "orders fails on the worker bad" in says("status", "orders"), "the release shows", pause=0.5)
+        until(lambda: '"orders" fails on the worker bad' in says("status", "orders"), "the release shows", pause=0.5)
         until(lambda: "on bad ended with status 1" in says("why", "orders"), "the cause shows", pause=0.5)
         self.assertFalse(passes())
         old.stop()
@@ -226,7 +226,7 @@ class ARelease(harness.TestCase):
         orders, web = Consumers("orders", 2, self.folder(), package=package), mesh.worker("web")
         web.start()
         orders.start(web, fails_after=3)
-        until(lambda: "orders fails on the worker web" in a.cli("status").out, "the release has failed", pause=0.5)
+        until(lambda: '"orders" fails on the worker web' in a.cli("status").out, "the release has failed", pause=0.5)
         self.assertIn("orders are required", a.cli("status", "--wait", "10s", status=1).err)
         orders.processes[web].stop()
         orders.start(web)

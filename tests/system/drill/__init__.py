@@ -14,6 +14,9 @@ At the `yield`, each node that runs must have the finding in /mesh, in the metri
 must agree; and promtool must fire the alert if the real metrics stay as they are. After the row, the work must go on,
 all hosts must be well, and no alert may fire. `Row` in table.py has the columns. A row may assert more by itself.
 
+A remedy that restarts, deletes or forces something is also judged by what it loses (stakes.py). A job that runs must
+finish, today's job must not run again, a pause must hold, and no token may fall, unless the message has said so.
+
 ctest runs each class as one test, so give a class a few rows. To run a row:
 
     PYTHONPATH=tests /usr/bin/python3 -B tests/system/drill/hosts_test.py -k drain_is_forgotten

@@ -6,6 +6,7 @@ import resource
 import harness
 from harness import until
 from harness.clock import NOON
+from system.drill.stakes import restart_as_told
 from system.drill.table import fault
 
 FULL = ("disk_full", "the disk of c is full", "make room .* of c", "HostAtRisk")
@@ -148,7 +149,7 @@ class VotesThatCannotBeWritten(harness.TestCase):
         assert c.http("/elections/default").json["reason"] == "health"
         yield
         a.start(file=stage.mesh.file(a={"priority": 1}))  # So that this change stays the newest.
-        stage.why(b, f"a found itself unfit to lead: {a.state_dir}.*disk I/O error")
+        stage.why(b, f"a found itself unfit to lead .{a.state_dir}.*disk I/O error")
         a.reload(stage.mesh.file())
 
 
@@ -169,7 +170,7 @@ class BrokenDisks(harness.TestCase):
     def test_one_is_read_only_before_the_next_vote(stage, a, b, c):
         stage.disks[c].set_read_only(True)
         yield
-        assert "none may fail" in b.cli("status", "--check", status=None).text
+        assert "failure tolerance 0" in b.cli("status", "--check", status=None).text
         stage.disks[c].set_read_only(False)
         stage.call_job_on(a, b, c)
 
@@ -181,13 +182,12 @@ class OtherDisks(harness.TestCase):
         yield
         stage.dials(c).set(sync_seconds=0)
 
-    @fault("state_deleted", "the state of c was deleted", "restart the daemon of c", "HostAtRisk", lease=2)
+    @fault("state_deleted", "the state of c was deleted", "`bellwether drain` on c", "HostAtRisk", busy="c", lease=2)
     def test_the_state_is_deleted(stage, a, b, c):
+        stage.stakes.lay(c)
         for file in c.state_dir.glob("*.sqlite3*"):
             file.unlink()
-        yield
-        c.restart()
-        until(lambda: c.status()["votes"], "c votes again")
+        restart_as_told(stage, (yield), c)
 
 
 if __name__ == "__main__":

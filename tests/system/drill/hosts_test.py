@@ -8,6 +8,7 @@ import time
 import harness
 from harness import until
 from system.drill.hardware import little_memory
+from system.drill.stakes import restart_as_told
 from system.drill.table import fault, quoted
 
 CHECKED = '[health]\ncommand = "test ! -e broken"\ninterval = "1s"\nfall = 1\nrise = 1'
@@ -36,7 +37,7 @@ def next_after_a(stage):
 
 
 class Planned(harness.TestCase):
-    @fault(cause="a leads both elections", config=CHECKED, work="service",
+    @fault(cause='a leads "default" and "indexer"', config=CHECKED, work="service",
            flags=("--restart", "--check", "test ! -e broken", "--check-interval", "1s"))
     def test_checks_pass(stage, a, b, c):
         yield
@@ -71,7 +72,7 @@ class Followers(harness.TestCase):
     def test_one_is_killed(stage, a, b, c):
         c.kill()
         yield
-        assert f"cannot reach {c.settings['heartbeat']} (heartbeats): connection refused" in a.cli(
+        assert f"cannot reach {c.settings['heartbeat']} (heartbeats, connection refused)" in a.cli(
             "status", status=None).text
         c.start()
 
@@ -95,14 +96,14 @@ class Followers(harness.TestCase):
 
 
 class AilingFollowers(harness.TestCase):
-    @fault("node_crashes", "the daemon of c keeps crashing", "restart its daemon", "HostAtRisk", asked="a b")
+    @fault("node_crashes", "the daemon of c keeps crashing", "the system log", "HostAtRisk", asked="a b")
     def test_one_keeps_crashing(stage, a, b, c):
         for _ in range(3):
             c.kill()
             c.start()
             stage.mesh.until_linked()
         yield
-        c.restart()
+        c.restart()  # Otherwise the finding lasts for ten minutes.
 
     @fault("node_silent", "c runs, and is not heard: takes connections and does not answer",
            "let the daemon of c go on", "LinkDown")
@@ -111,17 +112,19 @@ class AilingFollowers(harness.TestCase):
         yield
         c.resume()
 
-    @fault("limit_near", "c is near a limit: .*descriptors", "raise that limit on c, and restart", "HostAtRisk",
-           asked="a b")
+    @fault("limit_near", "c is near a limit: .*descriptors", "raise that limit on c.*restart", "HostAtRisk",
+           asked="a b", busy="b")
     def test_one_is_at_its_limit_of_descriptors(stage, a, b, c):
         in_use = len(os.listdir(f"/proc/{c.daemon.pid}/fd"))
-        resource.prlimit(c.daemon.pid, resource.RLIMIT_NOFILE, (in_use, in_use))
-        yield
-        c.restart()
+        limits = resource.prlimit(c.daemon.pid, resource.RLIMIT_NOFILE)
+        resource.prlimit(c.daemon.pid, resource.RLIMIT_NOFILE, (in_use, limits[1]))
+        commands = yield
+        resource.prlimit(c.daemon.pid, resource.RLIMIT_NOFILE, limits)
+        restart_as_told(stage, commands, c)
 
 
 class DeadLeaders(harness.TestCase):
-    @fault("leader_died", "default and indexer died .*the daemon of a was killed or crashed", "the logs of that host",
+    @fault("leader_died", '"default" and "indexer" died .*the daemon of a was killed or crashed', "the system log",
            "WorkInterrupted", why="the daemon of a was killed or crashed, while its host stayed up", config=STAYING,
            work="service")
     def test_a_daemon_takes_its_service_along(stage, a, b, c):
@@ -149,7 +152,7 @@ class DeadLeaders(harness.TestCase):
         leader.run(*(yield)[0].split())
         stage.mesh.until_leads(a)
 
-    @fault("leader_died", "the election default died", severity="info", why="a has the higher priority", work="")
+    @fault("leader_died", 'the leader of "default" died', severity="info", why="a has the higher priority", work="")
     def test_a_crash_that_heals_at_once_pages_no_one(stage, a, b, c):
         a.kill()
         stage.mesh.until_leads(b)
@@ -157,7 +160,7 @@ class DeadLeaders(harness.TestCase):
         stage.mesh.until_leads(a)
         yield
 
-    @fault("leader_died", "the election default died", severity="info", config=STAYING, work="",
+    @fault("leader_died", 'the leader of "default" died', severity="info", config=STAYING, work="",
            why="the kernel killed the daemon of a, as memory had run out")
     def test_the_kernel_kills_a_daemon_for_its_memory(stage, a, b, c):
         with little_memory() as entrance:
@@ -198,15 +201,15 @@ class SilentLeaders(harness.TestCase):
     def test_a_cable_is_pulled(stage, a, b, c):
         a.unplug()
         yield
-        assert f"cannot reach {a.settings['heartbeat']} (heartbeats): no answer" in b.cli("status", status=None).text
-        stage.why(a, ": a lost its majority: b fell silent; c fell silent")
+        assert f"cannot reach {a.settings['heartbeat']} (heartbeats, no answer)" in b.cli("status", status=None).text
+        stage.why(a, ": a lost its majority, because b fell silent and c fell silent")
         a.plug()
         stage.why(b, "a was cut off from b and c, and all of them stayed up")
 
 
 class NoLeader(harness.TestCase):
     @fault("no_majority", "a reaches no majority", "start the missing voters", "NoMajority", "critical",
-           why="^a has known no leader for .*: a lost its majority: the daemon of b ended without handing over; ",
+           why="^a has known no leader for .*: a lost its majority, because the daemon of b ended without handing",
            config=STAYING, work="")
     def test_two_daemons_are_killed(stage, a, b, c):
         stage.mesh.kill("b c")

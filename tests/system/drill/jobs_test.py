@@ -67,20 +67,21 @@ class RunsThatDoNotEnd(harness.TestCase):
 
 
 class Calls(harness.TestCase):
-    @fault("job_overdue", "the job backups is overdue: it last succeeded", "see that cron or the timer runs",
+    @fault("job_overdue", 'the job "backups" is overdue: it last succeeded', "see that cron or the timer runs",
            "JobOverdue", config=f'[elections.backups]\ncandidate = "session"\noverdue_after = "{3 * PERIOD}s"')
     def test_cron_is_dead(stage, a, b, c):
         stage.call_job_on()
         make_up_for_the_job(b, (yield))
         stage.call_job_on(a, b, c)
 
-    @fault("job_on_one_host", "only a calls the job backups", "the crontab of the other hosts", severity="info")
+    @fault("job_on_one_host", 'only a calls the job "backups"', "the crontab of the other hosts", severity="info")
     def test_the_cron_line_is_on_one_host(stage, a, b, c):
         stage.call_job_on(a)
         yield
         stage.call_job_on(a, b, c)
 
-    @fault("job_check_fails", "the job backups cannot start on c: ./backup", "install the command there", "CheckFails")
+    @fault("job_check_fails", 'the job "backups" cannot start on c: ./backup', "install the command there",
+           "CheckFails")
     def test_a_host_lacks_the_program(stage, a, b, c):
         (c.home / "backup").unlink()
         yield

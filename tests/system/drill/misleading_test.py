@@ -5,6 +5,7 @@ import signal
 import harness
 from harness import holds, until
 from system.drill.stage import PERIOD
+from system.drill.stakes import restart_as_told
 from system.drill.table import fault, page_findings, quoted
 
 ORDERS = '[elections.orders]\ncandidate = "session"\n'
@@ -64,17 +65,20 @@ class Names(harness.TestCase):
         stage.mesh.job("reports").run_on(a, b, c).working()
 
     @fault("shard_name_taken", r"shard 1 of orders has no worker: the table \[elections.orders-1\]",
-           'write candidate = "session" .* restart the daemons one by one, and then the service', "WorkStopped",
-           "critical", config="[elections.orders-1]\npriority = { b = 100 }\n", work="")
+           'write candidate = "session" .* one host at a time.* restart the service last', "WorkStopped",
+           "critical", config="[elections.orders-1]\npriority = { b = 100 }\n", work="", busy="c")
     def test_the_table_of_a_shard_lacks_its_candidate(stage, a, b, c):
         runs = run_shards(a, b, c)
-        yield
+        commands = yield
         b.cli("leader", "--election", "orders-0", "--wait", "1m")
         assert [run.poll() for run in runs] == [None] * 3, "the other shards are worked"
         stage.mesh.config += 'candidate = "session"\n'
-        for node in stage.mesh:
-            node.restart(file=stage.mesh.file())
-            stage.mesh.until_linked()
+        stage.mesh.give(stage.mesh.file())
+        restart_as_told(stage, commands, a, b)
+        assert "Maintenance of a host" in c.cli("drain", status=1).text  # No other node may lead orders-1 now.
+        stage.stakes.wait_with(c, "bellwether pause long")
+        c.restart()
+        a.cli("resume", "long")
         for node, run in zip(stage.mesh, runs):
             run.stop()
             run_shards(node)
@@ -82,7 +86,7 @@ class Names(harness.TestCase):
 
 
 class ScheduledJobs(harness.TestCase):
-    @fault("job_overdue", "the job bills is overdue", rf"--once-per {PERIOD}s --slot \S+ -- COMMAND", "JobOverdue",
+    @fault("job_overdue", 'the job "bills" is overdue', rf"--once-per {PERIOD}s --slot \S+ -- COMMAND", "JobOverdue",
            work="", config=f'[elections.bills]\ncandidate = "session"\noverdue_after = "{5 * PERIOD}s"')
     def test_cron_dies_after_a_success(stage, a, b, c):
         stage.install("bill", "echo $BELLWETHER_SLOT >>../billed")

@@ -31,13 +31,13 @@ class Stopped(harness.TestCase):
         yield
         stage.start_service(a, b, c)
 
-    @fault("service_stopped", "the service indexer runs nowhere: its last process was stopped", "start it again")
+    @fault("service_stopped", 'the service "indexer" runs nowhere: its last process was stopped', "start it again")
     def test_all_replicas_are_stopped(stage, a, b, c):
         stage.stop_service(c, b, a)
         yield
         stage.start_service(a, b, c)
 
-    @fault("no_process", "indexer has no leader: it is required", "start the service", "NoLeader", "critical",
+    @fault("no_process", '"indexer" has no leader: it is required', "start the service", "NoLeader", "critical",
            config=REQUIRED, work="service")
     def test_all_replicas_of_a_required_one_are_killed(stage, a, b, c):
         stage.stop_service(c, b, a, by=signal.SIGKILL)
@@ -46,21 +46,21 @@ class Stopped(harness.TestCase):
 
 
 class Gone(harness.TestCase):
-    @fault("no_process", "indexer has no leader: it is required", "start the service", "NoLeader", "critical",
+    @fault("no_process", '"indexer" has no leader: it is required', "start the service", "NoLeader", "critical",
            config=REQUIRED)
     def test_all_replicas_of_a_required_one_are_stopped(stage, a, b, c):
         stage.stop_service(c, b, a)
         yield
         stage.start_service(a, b, c)
 
-    @fault("service_gone", "the service indexer runs nowhere", "start it again", "ServiceGone")
+    @fault("service_gone", 'the service "indexer" runs nowhere', "start it again", "ServiceGone")
     def test_all_replicas_are_killed(stage, a, b, c):
         stage.stop_service(c, b, a, by=signal.SIGKILL)
         why = b.run(*quoted((yield), "bellwether why").split()).text
         assert "the process that led through a" in " ".join(why.split()), why
         stage.start_service(a, b, c)
 
-    @fault("no_successor", "only a may lead indexer", "start the job there", "NextFailureMayStopIt")
+    @fault("no_successor", 'only a may lead "indexer"', "start the job there", "NextFailureMayStopIt")
     def test_the_standbys_lack_its_program(stage, a, b, c):
         for node in (b, c):
             stage.stop_service(node)
@@ -73,21 +73,21 @@ class Gone(harness.TestCase):
 
 
 class Obstacles(harness.TestCase):
-    @fault("no_successor", "only a may lead indexer", "start the job there", "NextFailureMayStopIt", why="^a leads: ",
+    @fault("no_successor", 'only a may lead "indexer"', "start the job there", "NextFailureMayStopIt", why="^a leads: ",
            election="indexer")
     def test_the_standbys_do_not_run_it(stage, a, b, c):
         stage.stop_service(b, c)
         yield
         stage.start_service(b, c)
 
-    @fault("job_check_fails", "the job indexer does not pass its check on c", "repair what the check of the job tests",
+    @fault("job_check_fails", 'the job "indexer" does not pass its check on c', "repair what the check of the job",
            "CheckFails", work="service", flags=CHECKED)
     def test_the_check_of_a_replica_fails(stage, a, b, c):
         (c.home / "broken").touch()
         yield
         (c.home / "broken").unlink()
 
-    @fault("no_candidate", "indexer has no leader, as no node may lead: c is drained; a and b are without a",
+    @fault("no_candidate", '"indexer" has no leader, as no node may lead: c is drained; a and b are without a',
            "`bellwether undrain` ends a drain", "NoLeader", "critical", work="")
     def test_the_only_replica_is_on_a_drained_host(stage, a, b, c):
         c.cli("drain")
@@ -130,7 +130,7 @@ class UsersText(harness.TestCase):
 
 
 class Interruptions(harness.TestCase):
-    @fault("job_killed", "the job of indexer was killed", "take load off the host", "WorkInterrupted", work="service")
+    @fault("job_killed", 'the job of "indexer" was killed', "take load off the host", "WorkInterrupted", work="service")
     def test_its_lease_comes_late(stage, a, b, c):
         first = stage.service.working()
         stage.service.runs["a"].send_signal(signal.SIGSTOP)
@@ -138,14 +138,15 @@ class Interruptions(harness.TestCase):
         stage.service.runs["a"].send_signal(signal.SIGCONT)
         yield
 
-    @fault("job_froze", "the job of indexer froze", "find out what has stopped", "WorkInterrupted",
+    @fault("job_froze", 'the job of "indexer" froze', "find out what has stopped", "WorkInterrupted",
            why="the process .* a froze", election="indexer", config='[local]\nsession_timeout = "4s"', work="service")
     def test_its_process_freezes(stage, a, b, c):
         stage.service.runs["a"].send_signal(signal.SIGSTOP)
         yield
         stage.service.runs["a"].send_signal(signal.SIGCONT)
 
-    @fault("job_died", "the job of indexer died 3 times", "the log of that process", "WorkInterrupted", work="service")
+    @fault("job_died", 'the job of "indexer" died 3 times', "the log of that process", "WorkInterrupted",
+           work="service")
     def test_the_process_that_leads_is_killed_again_and_again(stage, a, b, c):
         for node in (a, b, c):
             stage.service.working(on=node)
@@ -155,7 +156,7 @@ class Interruptions(harness.TestCase):
         stage.start_service(a, b, c)
         yield
 
-    @fault("grace_too_short", "the job of indexer overran its grace", "raise --grace", "WorkInterrupted",
+    @fault("grace_too_short", 'the job of "indexer" overran its grace', "raise --grace", "WorkInterrupted",
            why="the work on a had not stopped within 1 s", election="indexer", work="service",
            flags=("--restart", "--grace", "1s", "--stop-signal", "WINCH"))
     def test_its_grace_is_too_short(stage, a, b, c):
@@ -164,20 +165,20 @@ class Interruptions(harness.TestCase):
 
 
 class Failures(harness.TestCase):
-    @fault("job_failed", "the job of indexer failed .*the job on a ended with status 137", OUTPUT[0],
+    @fault("job_failed", 'the job of "indexer" failed .*the job on a ended with status 137', OUTPUT[0],
            severity="info")
     def test_it_is_killed_and_runs_again(stage, a, b, c):
         stage.service.working(after=stage.kill_indexer())
         yield
         stage.service.runs["a"].until_says("status 137")
 
-    @fault("job_failed", "the job of jobs failed .*the job on b ended with status 3", *OUTPUT,
+    @fault("job_failed", 'the job of "jobs" failed .*the job on b ended with status 3', *OUTPUT,
            why="the job on b ended with status 3", election="jobs", work="")
     def test_the_only_replica_gives_up(stage, a, b, c):
         b.cli("run", "--election", "jobs", "--", "sh", "-c", "exit 3", status=3)
         yield
 
-    @fault("job_failed", "the job of jobs failed", *OUTPUT, work="",
+    @fault("job_failed", 'the job of "jobs" failed', *OUTPUT, work="",
            config="".join(f"[elections.e{number}]\n" for number in range(110)))
     def test_many_other_changes_follow(stage, a, b, c):
         b.cli("run", "--election", "jobs", "--", "false", status=1)
@@ -190,7 +191,7 @@ class Failures(harness.TestCase):
 
 
 class BadPrograms(harness.TestCase):
-    @fault("job_failed", r"the job of indexer failed \d+ times .*status 3", *OUTPUT)
+    @fault("job_failed", r'the job of "indexer" failed \d+ times .*status 3', *OUTPUT)
     def test_one_crashes_at_each_start(stage, a, b, c):
         stage.install("indexer", "echo no database; exit 3")
         stage.kill_indexer()
@@ -198,7 +199,7 @@ class BadPrograms(harness.TestCase):
         assert "no database" in stage.service.runs["a"].output()
         stage.install("indexer")
 
-    @fault("job_failed", "the job of indexer failed .*status 0", "foreground", "WorkInterrupted")
+    @fault("job_failed", 'the job of "indexer" failed .*status 0', "foreground", "WorkInterrupted")
     def test_one_goes_into_the_background(stage, a, b, c):
         stage.install("indexer", "sleep 3600 &")
         stage.stop_service(a)

@@ -7,7 +7,8 @@ import socket
 import harness
 from harness import holds, until
 from system.drill.hosts_test import STAYING
-from system.drill.table import fault, quoted
+from system.drill.stakes import commands_in, restart_as_told
+from system.drill.table import fault, quoted, status_text
 
 USER = 61234
 AS_USER = {"work": "", "start": "", "keys": False, "lease": 2}
@@ -34,10 +35,10 @@ def reload_all(stage, commands):
         node.run(*quoted(commands, "bellwether reload").split())
 
 
-def start_anew(node, file):
+def start_anew(node, file, *flags):
     node.stop()
     node.wipe()
-    node.start(file=file)
+    node.start(*flags, file=file)
 
 
 class Firewalls(harness.TestCase):
@@ -50,20 +51,20 @@ class Firewalls(harness.TestCase):
         c.unblock("heartbeat")
         c.unblock("vote")
 
-    @fault("connection_fails", r"a connection fails to a: cannot reach \S+ \(votes\)",
+    @fault("connection_fails", r"a connection fails to a: cannot reach \S+ \(votes",
            "the firewall for both of its ports", "NextFailureMayStopIt", asked="b c", lan=True, names=True)
     def test_one_closes_all_vote_ports(stage, a, b, c):
         for node in stage.mesh:
             node.block("vote")
         yield
         assert b.cli("status", "--ready", status=None).status == 1, "--ready promises a failover"
-        assert "none may fail" in b.cli("status", "--check", status=None).text
+        assert "failure tolerance 0" in b.cli("status", "--check", status=None).text
         for node in stage.mesh:
             node.unblock("vote")
 
 
 class KeysAndNames(harness.TestCase):
-    @fault("node_silent", "c runs, and is not heard: .*key", "write the present public_key of c into the file",
+    @fault("node_silent", "c runs, and is not heard: .*key", "the present file, give c the secret key",
            "LinkDown", asked="a b")
     def test_a_host_has_a_key_that_the_others_lack(stage, a, b, c):
         c.stop()
@@ -71,7 +72,7 @@ class KeysAndNames(harness.TestCase):
         c.start(file=stage.mesh.file())
         reload_all(stage, (yield))
 
-    @fault("node_silent", "c runs, and is not heard: .*key", "write the present public_key of b into the file",
+    @fault("node_silent", "c runs, and is not heard: .*key", "the present file, give b the secret key",
            "LinkDown", asked="b")
     def test_a_host_has_a_wrong_key_for_another(stage, a, b, c):
         c.restart(file=stage.mesh.file(b={"public_key": stage.mesh["stranger"].settings["public_key"]}))
@@ -85,10 +86,11 @@ class KeysAndNames(harness.TestCase):
             return [each["remedy"] for each in c.findings() if each["code"] == "node_silent"]
 
         c.restart(file=stage.mesh.file().replace('mode = "enforce"', 'mode = "off"'))
-        yield
+        commands = yield
         until(lambda: len(remedies_on_c()) == 2, "c misses a and b")
         holds(lambda: all("security.mode" in each for each in remedies_on_c()), "c names the mode, too", 3)
-        c.restart(file=stage.mesh.file())
+        stage.mesh.give(stage.mesh.file())
+        restart_as_told(stage, commands, c)
 
     @fault("node_silent", "the host name host-c cannot be resolved", "make that name resolve again", "LinkDown",
            asked="b", lan=True, names=True)
@@ -150,25 +152,15 @@ class NextStarts(harness.TestCase):
 
 
 class Settings(harness.TestCase):
-    @fault("settings_differ", "other settings .*lease .*4s on c", "give all hosts the same file", "Misconfigured")
+    @fault("settings_differ", "other settings .*lease .*4s on c", "the same file.*needs a restart", "Misconfigured",
+           busy="c")
     def test_one_host_has_another_lease(stage, a, b, c):
         c.restart(file=stage.mesh.file().replace('lease = "3000ms"', 'lease = "4s"'))
         commands = yield
-        assert "c has other settings than a: lease (3s on a, 4s on c)" in a.cli("status", status=None).text
-        assert "a has other settings than c: lease (4s on c, 3s on a)" in c.cli("status", status=None).text
+        assert "c has other settings than a: lease (3s on a, 4s on c)" in status_text(a)
+        assert "a has other settings than c: lease (4s on c, 3s on a)" in status_text(c)
         reload_all(stage, commands)
-        assert "restart" in c.until_finding("restart_needed")["sentence"]
-        c.restart()
-
-    @fault("restart_needed", "must be restarted for new settings: timing.lease", "`bellwether reload` says in which",
-           "Misconfigured", work="")
-    def test_a_new_lease_was_only_reloaded(stage, a, b, c):
-        stage.mesh.timing["lease"] = "4s"
-        stage.mesh.reload(stage.mesh.file())
-        assert "restart" in a.run(*(yield)[0].split()).text
-        for node in (c, b, a):
-            node.restart()
-            stage.mesh.until_linked()
+        restart_as_told(stage, commands_in(c.cli("reload").text), c)
 
     @fault("clone", r"two daemons run as c, on \S+\.3 and \S+\.4", "stop the one that is not meant", "Misconfigured",
            lan=True, keys=False, work="")
@@ -191,7 +183,7 @@ class Deployment(harness.TestCase):
         yield
         c.start()
 
-    @fault("other_mesh", "the state of another mesh", "stop the daemon and delete the state directory", "InDanger",
+    @fault("other_mesh", "the state of another mesh", "no work has run on .*delete the state directory", "InDanger",
            "critical", work="")
     def test_a_host_has_the_disk_of_a_trial(stage, a, b, c):
         trial = harness.Mesh("a b c d")
@@ -209,7 +201,7 @@ class Deployment(harness.TestCase):
 class Reinstalls(harness.TestCase):
     @fault("rival_voters", "a has a rival list of voters", "delete their state directories, and start them with the "
            "present file", "InDanger", "critical", asked="b c", lease=2, start="", judged=False, keys=False,
-           work="")
+           work="", busy="b")
     def test_the_founder_gets_its_first_file(stage, a, b, c):
         mesh = stage.mesh
         a.start(file=mesh.file("a"))
@@ -218,10 +210,12 @@ class Reinstalls(harness.TestCase):
         a.reload(b.file.read_text())
         mesh.until_voters("a b c")
         start_anew(a, mesh.file("a"))
-        yield
-        start_anew(a, b.file.read_text())
+        commands = yield
+        start_anew(a, b.file.read_text(), "--tokens-above", stage.stakes.token)
+        a.until_ready()
+        restart_as_told(stage, commands, b, c)
 
-    @fault("token_fell", "the token of default has fallen", "run `bellwether stepdown", "InDanger", "critical",
+    @fault("token_fell", 'the token of "default" has fallen', "run `bellwether stepdown", "InDanger", "critical",
            config=STAYING, judged=False, work="")
     def test_a_token_falls_with_two_new_disks(stage, a, b, c):
         mesh = stage.mesh

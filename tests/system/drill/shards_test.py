@@ -7,7 +7,7 @@ from system.drill.table import fault
 
 SET = {"config": REQUIRED, "work": "", "lease": 5}
 OUTPUT = ("the output of the job", "WorkInterrupted")
-STUCK = ("job_failed", "orders-3 .*was stuck", "find out on . what it waits for", "WorkInterrupted")
+STUCK = ("job_failed", '"orders-3" .*was stuck', "find out on . what it waits for", "WorkInterrupted")
 
 
 def hang(consumers):
@@ -18,7 +18,7 @@ def hang(consumers):
 
 
 class PoisonedShards(harness.TestCase):
-    @fault("job_failed", "orders-7 .*failed .*status 3", *OUTPUT, "critical", why="status 3", election="orders-7",
+    @fault("job_failed", '"orders-7" .*failed .*status 3', *OUTPUT, "critical", why="status 3", election="orders-7",
            shards=by_run(12), **SET)
     def test_one_crashes_on_each_host(stage, a, b, c):
         consumers = stage.consumers

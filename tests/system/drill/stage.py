@@ -11,6 +11,7 @@ import harness
 from harness import until
 from harness.waiting import poll
 from system.drill.hardware import Dials, Disk, mounted
+from system.drill.stakes import Stakes
 
 PERIOD = 4  # Seconds from one call of the job to the next.
 CRON = f"while sleep $(({PERIOD} - EPOCHSECONDS % {PERIOD})); do sh crontab & done"
@@ -60,6 +61,7 @@ class Stage:
         self._dials = {}
         with suppress(SkipTest):
             self._dials = {node: Dials(node) for node in self.mesh}
+        self.stakes = Stakes(self.mesh)
         self.service = self.mesh.job("indexer")
         self._programs = {"indexer": f"exec {shlex.join(map(str, self.service.command))}", "backup": "true"}
         self.service.command = ["./indexer"]

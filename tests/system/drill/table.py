@@ -8,9 +8,11 @@ from dataclasses import dataclass, field, replace
 
 from system.drill.prometheus import OF_A_BUSY_MACHINE, alerts_if_it_lasts, scrape
 from system.drill.stage import Stage, eventually
+from system.drill.stakes import commands_in
 
 EXIT_STATUS = {"info": 0, "warning": 1, "critical": 2}
-HEADLINES = ["demo is well", "demo is degraded", "demo (lacks a leader|is in danger|has work that is not done)"]
+HEADLINES = ["is well", "is degraded", "(lacks a leader|is in danger|has work that is not done)"]
+RISKY = r"\b(restart|delete)\b|--adopt-voters|--force"  # Such a remedy is followed while something is at stake.
 FROM_THE_HISTORY = {"job_killed", "job_froze", "job_failed", "job_died", "grace_too_short", "lease_lost", "leader_died"}
 OF_A_PAUSED_HOST = "lease_tight"  # A note that is true whenever other tests hold a daemon up, and stays for an hour.
 
@@ -29,6 +31,7 @@ class Row:
     follows: str = ""  # A pattern for the finding that `status --check` gives instead, as it comes first.
     minutes: int = 20  # The alert fires within this time.
     besides: str = ""  # The code of a finding that the stage has also without a fault.
+    busy: str = "a"  # The host on which a job runs while a risky remedy is followed.
     stage: dict = field(default_factory=dict)  # The arguments of Stage.
 
 
@@ -59,6 +62,11 @@ def page_findings(node):
     return node.http("/mesh").json["findings"]
 
 
+def status_text(node, command="status"):
+    """With each finding on one line, as in JSON."""
+    return node.cli(command, status=None).text.replace(":\n  ", ": ")
+
+
 def kinds(found):
     return {(finding["code"], finding["severity"]) for finding in found}
 
@@ -79,15 +87,15 @@ def status_agrees(node, row):
     assert kinds(printed) == kinds(found), printed
 
     exit_status = EXIT_STATUS[row.severity] if row.code else 0
-    text = node.cli("status", status=None).text
-    assert re.match(HEADLINES[exit_status], text) and re.search(row.cause, text), text
+    text = status_text(node)
+    assert re.match(f'the mesh "demo" {HEADLINES[exit_status]}', text) and re.search(row.cause, text), text
     causes = node.http("/mesh").json["causes"]
     assert text.count("\n- ") == len(causes) <= len(found) and all(each["remedy"] in text for each in causes), text
     assert not named or any(each["remedy"] in text for each in named), text
     line = node.cli("status", "--check", status=exit_status).text
     if exit_status:
         assert re.search(row.follows + r".*; \d+ more finding" if row.follows else row.cause, line), line
-        assert re.search(row.cause, said := node.cli("forecast", status=None).text), said
+        assert re.search(row.cause, said := status_text(node, "forecast")), said
     return remedy
 
 
@@ -147,9 +155,15 @@ def go_through(row, steps):
             before = eventually(lambda: all_is_well(stage, row)) if stage.mesh.running() else None
             next(running)
             remedy = check_what_is_told(stage, row, before)
+            if re.search(RISKY, remedy):
+                if not stage.stakes.token:  # A row may do that before its fault.
+                    stage.stakes.lay(stage.mesh[row.busy])
+                stage.stakes.begin_job(stage.mesh[row.busy])
             with suppress(StopIteration):
-                running.send(re.findall("`(.*?)`", remedy))
+                running.send(commands_in(remedy))
             stage.until_work_is_done()
+            if stage.stakes.token:
+                stage.stakes.judge()
             eventually(no_alert_remains)
         except AssertionError as failure:
             failure.add_note(stage.mesh.logs())

@@ -19,7 +19,7 @@ def outage(consumers):
 
 
 class Outages(harness.TestCase):
-    @fault("job_failed", "orders .*failed .*status 1", *OUTPUT, shards=by_run(64), **SET)
+    @fault("job_failed", "orders.* failed .*status 1", *OUTPUT, shards=by_run(64), **SET)
     def test_the_database_is_away_under_run(stage, a, b, c):
         yield from outage(stage.consumers)
 

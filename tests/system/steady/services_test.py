@@ -16,7 +16,7 @@ class Failures(harness.SteadyCase):
         working.until_says("STARTED")
         harness.until(lambda: a.election("jobs")["sessions"] == 1)
         harness.holds(lambda: "asked to stop" not in working.output(), "the job stays on b", 4)
-        self.assertIn("a stands back from jobs", b.until_finding("stands_back")["sentence"])
+        self.assertIn('a stands back from "jobs"', b.until_finding("stands_back")["sentence"])
         (a.home / "repaired").touch()
         working.stop()
         broken.until_says("STARTED")

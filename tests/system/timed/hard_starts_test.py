@@ -18,8 +18,8 @@ class ChangesThatWait(harness.TestCase):
         def remedy():
             return a.until_finding("no_majority")["remedy"]
 
-        until(lambda: "--adopt-voters" in remedy(), "a names the repair")
-        self.assertRegex(remedy(), "cannot finish without c.*stop every daemon, and start each once.*The risk: ")
+        until(lambda: "A majority is lost for good" in remedy(), "a names the repair")
+        self.assertRegex(remedy(), "cannot finish without c.*restore the old file.*can lose tokens")
         self.assertNotIn("b leads", a.cli("forecast", status=None).text)
         mesh.stop()
         mesh.start("a b d", "--adopt-voters", file=a.file.read_text())

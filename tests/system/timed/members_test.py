@@ -66,7 +66,7 @@ class Ids(harness.TestCase):
         for file, mistake in ((mesh.file(a={"id": 9}), "a has the id 1 in its state, and 9"),
                               (mesh.file("a b e", e={"id": 3}), "e has the id 3, which is that of c"),
                               (reuses_d, "e has the id 4, which is that of d")):
-            self.assertRegex(a.refused_start(file=file), f"{mistake}.*--adopt-voters")
+            self.assertRegex(a.refused_start(file=file), f'{mistake}.*Restore the old file.*"Ids"')
             self.assertIn(mistake, a.cli("check", a.file, "--state-dir", a.state_dir.parents[1], status=2).err)
             self.assertEqual(state(), before)
         for node in mesh:

@@ -57,7 +57,7 @@ class OverdueJobs(harness.TestCase):
         self.assertIn("last succeeded", b.until_finding("job_overdue")["sentence"])
 
         a.run(*line("true", per="1s"))
-        harness.until(lambda: "only a calls the job backups" in b.cli("forecast", status=None).text)
+        harness.until(lambda: 'only a calls the job "backups"' in b.cli("forecast", status=None).text)
 
     def test_the_key_needs_processes_as_candidates(self):
         a, = mesh = self.mesh("a", '[elections.backups]\noverdue_after = "2d"', start=False)

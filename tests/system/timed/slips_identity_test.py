@@ -145,7 +145,7 @@ class Survivors(harness.TestCase):
         """As `replicas: 1` does in Kubernetes, which keeps the volumes of b and c."""
         a, _, _ = mesh = self.mesh("a b c", lease=2, **options)
         mesh.stop("c b")
-        self.assertIn("--adopt-voters", a.reload(mesh.file("a"), status=1))
+        self.assertIn("A majority is lost for good", a.reload(mesh.file("a"), status=1))
         a.restart("--adopt-voters")
         mesh.leader()
         return mesh
@@ -173,7 +173,7 @@ class Survivors(harness.TestCase):
         a, b, c = mesh = self.scale_down(keys=True, judged=False)
         mesh.start("b c", "--tokens-above", 48003)
         highest = mesh.leader(among="b c", above=48003).token
-        self.assertRegex(b.until_finding("rival_voters")["remedy"], "delete their state.*--tokens-above.*restart the")
+        self.assertRegex(b.until_finding("rival_voters")["remedy"], "delete their state.*--tokens-above.*restart its")
         mesh.stop("b c")
         a.reload(mesh.file(top="established = true"))
         for node in (b, c):

@@ -114,5 +114,23 @@ class TheSideThatStandsAside(_Case):
             job.working()
 
 
+class TheFileOfANodeThatStandsAside(_Case):
+    def test_is_not_sent_to_established_which_would_let_it_lead(self):
+        a, b, _ = mesh = self.hosts()
+        self.try_alone(mesh, a)
+        mesh.start("b c", file=mesh.file())
+        mesh.leader()
+        a.start(file=mesh.file())
+        until(lambda: a.status()["stands_aside_for"], "a stands aside")
+        check = "check", a.file, "--run-dir", a.run_dir
+        for voters, of_reload, of_check in ("a b c d", 1, 2), ("a b c", 0, 0):
+            for said in a.reload(mesh.file(voters), status=of_reload), a.cli(*check, status=of_check).text:
+                self.assertIn('"Two meshes" in docs/recovery.md', said)
+                self.assertNotIn("established", said)
+        self.only_leader(mesh, b)
+        a.file.write_text(mesh.file(top="established = true"))
+        self.assertIn("both may lead", a.cli(*check).text)
+
+
 if __name__ == "__main__":
     harness.main()

@@ -45,7 +45,7 @@ class TheSameLineOnAllWorkers(_Callers):
         until(lambda: "fell silent" in a.cli("history", "--election", "backups").text, "the history has the loss")
         (code, sentence), = until(lambda: findings(a), "a reports the run")
         self.assertEqual(code, "last_run_failed")
-        self.assertRegex(sentence, f"has lost its process or daemon on {doomed.name}$")
+        self.assertRegex(sentence, f"has no known result on {doomed.name}: .*has lost its process or daemon$")
 
         self.assertEqual(last.run(*line("echo $HOST", "--again"), env=NOON).out.strip(), last.name)
         self.assertEqual(job_of(last, "succeeded")["host"], last.name)

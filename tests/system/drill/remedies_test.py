@@ -1,0 +1,129 @@
+"""Rows of the drill: remedies that stop, restart or force something, where the obvious step would lose work."""
+
+import re
+import shutil
+
+import harness
+from harness import until
+from system.drill.stakes import commands_in, restart_as_reload_says, restart_as_told
+from system.drill.table import fault, quoted
+
+ASK_RELOAD = "restore the file and reload; otherwise `bellwether reload` says how", "Misconfigured"
+
+
+def section_named_in(message):
+    heading, page = re.search(r'"([\w ]+)" in (docs/\S+\.md)', message).groups()
+    return (harness.ROOT / page).read_text().split(f"# {heading}\n")[1].partition("\n#")[0]
+
+
+def reload_as_told(node, commands):
+    return node.run(*quoted(commands, "bellwether reload").split()).text
+
+
+def renamed(mesh):
+    return mesh.file().replace('"demo"', '"billing"')
+
+
+class NewNames(harness.TestCase):
+    @fault("restart_needed", "c has new settings .*: cluster", *ASK_RELOAD, asked="c", busy="c", work="")
+    def test_one_host_gets_the_file_of_another_cluster(stage, a, b, c):
+        c.reload(renamed(stage.mesh))
+        said = reload_as_told(c, (yield))
+        assert 'if "demo" is the name of your mesh, restore it' in said, said
+        c.reload(stage.mesh.file())
+
+    @fault("restart_needed", "wait for a restart: cluster", *ASK_RELOAD, work="", lease=2, judged=False)
+    def test_the_cluster_is_renamed(stage, a, b, c):
+        stage.mesh.reload(renamed(stage.mesh))
+        said = reload_as_told(a, (yield))
+        stage.stakes.give_up("record", said)
+        steps = commands_in(section_named_in(said))
+        stage.stakes.wait_with(a, "bellwether pause long")
+        stage.mesh.stop()
+        for node in stage.mesh:
+            node.run_dir = node.run_dir.parents[1] / "billing" / node.name
+        stage.mesh.start("", quoted(steps, "--tokens-above"), stage.stakes.token)
+        stage.mesh.settle()
+        a.cli(*quoted(steps, "pause").split(), "imports")
+
+
+class MissingVoters(harness.TestCase):
+    @fault("no_majority", "a reaches no majority", "If those hosts still exist, restore the old file",
+           "NoMajority", "critical", asked="a", work="")
+    def test_the_file_of_one_host_names_only_itself(stage, a, b, c):
+        stage.stakes.lay(a)
+        assert "restore the file" in a.reload(stage.mesh.file("a"), status=1)
+        a.restart()
+        stage.stakes.begin_job(b)
+        commands = yield
+        stage.mesh.give(stage.mesh.file())
+        reload_as_told(a, commands)
+
+    @fault("no_majority", "a reaches no majority", "start the missing voters", "NoMajority", "critical", work="",
+           lease=2, judged=False)
+    def test_the_survivor_has_missed_the_last_work(stage, a, b, c):
+        a.stop()
+        stage.stakes.lay(b)
+        stage.mesh.kill()
+        a.start()
+        yield
+        warning, *_, start = a.cli("member", "remove", "--lost", "b", "c", "--json").json["next"]
+        assert "only down or cut off, restore the old file" in warning, warning
+        stage.stakes.give_up("record pause", warning)
+        a.restart(*re.findall(r"--[\w-]+", start), stage.stakes.token)
+
+
+class Restarts(harness.TestCase):
+    @fault("restart_needed", "wait for a restart: timing.lease", *ASK_RELOAD, work="service")
+    def test_a_new_lease_was_only_reloaded(stage, a, b, c):
+        stage.mesh.timing["lease"] = "4s"
+        stage.mesh.reload(stage.mesh.file())
+        restart_as_reload_says(stage, reload_as_told(a, (yield)))
+
+    @fault("restart_needed", "wait for a restart: timing.lease", *ASK_RELOAD, nodes="a", work="")
+    def test_a_mesh_of_one_cannot_be_drained(stage, a):
+        stage.mesh.timing["lease"] = "4s"
+        a.reload(stage.mesh.file())
+        assert "first pause the work" in reload_as_told(a, (yield))
+        assert "[pause]" in section_named_in(a.cli("drain", status=1).text)
+        stage.stakes.wait_with(a, "bellwether pause long")
+        a.restart()
+        a.until_ready()
+        a.cli("resume", "long")
+
+
+class NewKeys(harness.TestCase):
+    @fault("restart_needed", "wait for a restart: security.mode", *ASK_RELOAD, keys=False, work="service")
+    def test_a_mesh_that_runs_gets_keys(stage, a, b, c):
+        assert '"Modes"' in a.cli("keygen", "--mesh", "mesh.toml").text
+        for node in (b, c):
+            shutil.copytree(a.home / "keys", node.home / "keys")
+        stage.mesh.reload(a.file.read_text())
+        keygen = quoted(commands_in(section_named_in(reload_as_told(a, (yield)))), "bellwether keygen")
+        for mode in ("accept", "serve", "enforce"):
+            a.run(*keygen.replace("accept", mode).split())
+            restart_as_reload_says(stage, stage.mesh.reload(a.file.read_text()))
+        assert not {"lease_lost", "job_killed"} & {each["code"] for each in b.findings()}, b.findings()
+
+
+class DeletedStates(harness.TestCase):
+    @fault("state_deleted", "the state of . was deleted", "on all other voters", "HostAtRisk", work="", lease=2)
+    def test_on_all_hosts(stage, a, b, c):
+        stage.stakes.lay(a)
+        for node in stage.mesh:
+            until((node.state_dir / "jobs.sqlite3").exists, f"{node} has the records")
+            node.wipe()
+        restart_as_told(stage, (yield), a, b, c)
+
+    @fault("state_deleted", "the state of a was deleted", "move it back.* loses the tokens", "HostAtRisk", nodes="a",
+           work="")
+    def test_that_of_the_only_voter_was_only_moved(stage, a):
+        stage.stakes.lay(a)
+        stage.stakes.begin_job(a)
+        moved = a.state_dir.rename(a.home / "moved")
+        yield
+        moved.rename(a.state_dir)
+
+
+if __name__ == "__main__":
+    harness.main()
