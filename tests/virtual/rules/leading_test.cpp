@@ -1,4 +1,4 @@
-// docs/internals/protocol.md, "The lease" and "Leading": a test a rule, in the order of the page.
+// docs/internals/protocol.md, "The lease", and docs/internals/rules.md, "The lease" and "Leading".
 #include <gtest/gtest.h>
 
 #include "tests/support/stage.hpp"

@@ -29,8 +29,8 @@ TEST(NewState, AVoterOfNewStateGrantsNothing) {
     EXPECT_EQ(stage.disk_term(), Term{0});
 }
 
-// "...it has heard heartbeats [...] of N − quorum + 1 other voters of old state"
-TEST(NewState, ItEndsWhenSoManyVotersOfOldStateAreHeardThatTheyMeetEveryQuorum) {
+// 6.4: new state ends when the node has heard a majority of the voters with intact state, itself not counted.
+TEST(NewState, ItEndsWhenAMajorityOfIntactVotersIsHeard) {
     Stage stage{just_created(1, 5)};
     stage.peer(4).stop();
     stage.peer(5).stop();
@@ -41,6 +41,17 @@ TEST(NewState, ItEndsWhenSoManyVotersOfOldStateAreHeardThatTheyMeetEveryQuorum) 
     EXPECT_FALSE(stage.status().new_state);
     EXPECT_FALSE(stage.disk().new_state);
     EXPECT_TRUE(stage.heartbeat().votes);
+}
+
+// 6.4: two of four voters meet every quorum of these four, but not every quorum of a list with one voter more.
+TEST(NewState, HalfOfTheVotersAreNotEnough) {
+    Stage stage{just_created(1, 4)};
+    stage.peer(4).stop();
+    stage.elapse(1300ms);
+    EXPECT_TRUE(stage.status().new_state) << "UNSAFE: this node, 4 and a new fifth voter may have been a quorum";
+    stage.peer(4).is_beating = true;
+    stage.elapse(2 * stage.heartbeat_interval());
+    EXPECT_FALSE(stage.status().new_state);
 }
 
 // "heartbeats that echo one of its own from then": since the end of its quarantine.

@@ -1,4 +1,4 @@
-// docs/internals/protocol.md, "The voter" and "Durable": a test a rule, in the order of the page.
+// docs/internals/protocol.md, "The voter and its disk", and docs/internals/rules.md, "The voter" and "Durable".
 #include <gtest/gtest.h>
 
 #include "tests/support/stage.hpp"
