@@ -11,7 +11,7 @@ programs          25  run, shards or workers                     crowds, long ca
 search            25  protocol/ or a parser                      all seeds, years of cron, planted bugs, fuzzers
 sanitizers        40  threads, lifetimes or a parser             all unit tests under ASan, UBSan and TSan
 style             45  many headers, or .clang-tidy               clang-tidy on all sources; each header alone
-compilers         50  the CMake files                            plain CMake with gcc and clang; all with clang 14
+compilers         55  the CMake files                            plain CMake with gcc and clang; clang 14 and 22
 debian13          20  the CMake files, or the list of packages   the README's two commands on a minimal Debian 13
 files             40  packaging/                                 builds the files of a release, and tries them
 static            40  packaging/static/                          the tests of system, on the static programs
@@ -78,15 +78,17 @@ stage_style() {
 }
 
 stage_compilers() {
+    prepare micromamba need_micromamba
     prepare install install_for --ci
     check gcc plain_cmake g++
     check clang plain_cmake clang++-16
     check "clang 14" two_commands clang++-14
+    check "clang 22, fmt 10" demo_with_other_libraries
 }
 
 stage_debian13() {
     prepare install install_for --ci
-    check "two commands" tests/release/debian13_test.sh
+    check "two commands" tests/release/debian_test.sh trixie
 }
 
 stage_files() {
@@ -201,6 +203,17 @@ two_commands() {
     CXX=$1 tools/demo.sh
     tools/test.sh --strict
     cmake --build --preset dev
+}
+
+# Runs the demo with a mix that no Debian has: a new clang, an old fmt, and a CLI11 with another layout of the help.
+demo_with_other_libraries() {
+    local libraries=$PWD/build/other-libraries
+    [[ -d $libraries ]] || micromamba create --quiet --yes --no-deps --prefix "$libraries" --channel conda-forge \
+        fmt=10 spdlog=1.14 cli11=2.6
+    rsync --archive --delete --exclude /build ./ build/with-other-libraries
+    cd build/with-other-libraries || return
+    CXX=clang++-22 CMAKE_PREFIX_PATH=$libraries tools/demo.sh
+    PYTHONPATH=tests /usr/bin/python3 -B tests/system/uses/help_test.py Help
 }
 
 on_platforms() {

@@ -52,7 +52,7 @@ ci_packages=(
     libspring-context-java libspring-expression-java           # Run its example for Spring.
     libmaven-{compiler,install,jar,resources}-plugin-java
     twine                                                      # Checks the Python package for publishing.
-    clang-14                                                   # The oldest one that must work.
+    clang-14 clang-22                                          # The oldest one that must work, and a new one.
     chromium                                                   # Shows the page.
     haproxy iputils-arping nginx-light pgbouncer postgresql    # Run the recipes.
     faketime                                                   # Sets the clock of cron.
