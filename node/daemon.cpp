@@ -106,14 +106,12 @@ DirectoryLock lock_run(const std::filesystem::path& directory, const Local& loca
 
 // Only the file can tell a first start from the loss of all disks.
 void log_lack_of_state(const protocol::Setup& setup) {
-    spdlog::log(
-        setup.established ? spdlog::level::warn : spdlog::level::info,
-        "{} has no stored state{}. If all voters have lost their disks, or `cluster` has a new name, the records of "
-        "jobs and the pauses are gone, and without --tokens-above the tokens begin at 1001 again: see {}",
-        setup.own().name,
-        setup.established ? ", though its mesh has run before"
-                          : ": at a first start that is normal, and needs no action",
-        protocol::manual::lost_disks);
+    spdlog::log(setup.established ? spdlog::level::warn : spdlog::level::info,
+                "{} has no stored state{}. Only if all voters have lost theirs, or `cluster` is a new name for an old "
+                "mesh, jobs may run again, and tokens fall without --tokens-above: see {}",
+                setup.own().name,
+                setup.established ? ", though its mesh has run before" : ", which is normal at a first start",
+                protocol::manual::lost_disks);
 }
 
 }  // namespace

@@ -112,8 +112,13 @@ Finding finding_of(const std::string& host, const Trouble& trouble) {
             about_host(host, words.remedy) + (words.ends_with_restart ? ". Then " + drain_and_restart(host) : "")};
 }
 
-std::string remedy_for_crashes() {
-    return remedy_for_dead_daemon + ("; this finding ends within " + text(crash_memory) + " of the repair");
+// A daemon that is killed writes nothing into its own log.
+std::string remedy_for_dead_daemon(const std::string& host) {
+    return "look for the cause in the system log of " + host + ", as with `journalctl`";
+}
+
+std::string remedy_for_crashes(const std::string& host) {
+    return remedy_for_dead_daemon(host) + "; this finding ends within " + text(crash_memory) + " of the repair";
 }
 
 Finding wrong_clock(const std::string& host, const std::string& error, const std::string& witness) {
@@ -158,7 +163,7 @@ void look_at_other_hosts(Findings& found, const Status& status) {
         add_to(found, {"node_crashes",
                        "the daemon of " + peer.name + " keeps crashing: " + amount(peer.crashes, "time") + " in " +
                            text(crash_memory),
-                       remedy_for_crashes()});
+                       remedy_for_crashes(peer.name)});
     }
     look_at_times_of_day(found, status);
 }

@@ -149,7 +149,7 @@ Finding new_disk(const std::string& name, const Status& status) {
 
 Finding cloned_node(const std::string& name, const std::vector<std::string>& addresses) {
     return {"clone", "two daemons run as " + name + ", on " + joined(addresses),
-            "keep the daemon that ran first. A stop interrupts a job that runs there, so let it end, and then stop the "
+            "a stop interrupts a running job, so let that end first, and then stop the "
             "one that is not meant"};
 }
 

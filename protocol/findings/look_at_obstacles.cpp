@@ -105,7 +105,7 @@ std::optional<Finding> finding_about(const Status& status, const WorkerObstacle&
             return Finding{"node_crashes",
                            "the daemon of " + the_workers(names) + " keeps crashing: at least " +
                                amount(too_many_crashes, "time") + " in " + text(crash_memory),
-                           remedy_for_crashes()};
+                           remedy_for_crashes(hosts)};
         case WorkerFault::old_key:
             return Finding{"workers_have_old_key", with_verb(names, "uses", "use") + " the old key",
                            "after `keygen --use-new-key workers`, give each the new workers.secret and reload it; only "

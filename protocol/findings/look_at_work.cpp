@@ -107,10 +107,20 @@ std::string remedy_for_lost_lease(const Status& status, const Loss& loss) {
     return "if this happens again, take load off the host, repair the network, or raise timing.lease";
 }
 
-// The history tells who leads, and then why. A finding begins with the cause.
+// The history tells who leads, and then why. A finding begins with the cause. That no host leads now
+// has a finding of its own, if it is a fault.
 std::string cause_and_outcome(const std::string& sentence) {
     const std::string cause = cause_in_sentence(sentence);
-    return cause.empty() ? sentence : cause + "; " + sentence.substr(0, sentence.find(": "));
+    if (cause.empty()) return sentence;
+    const std::string outcome = sentence.substr(0, sentence.find(": "));
+    return outcome.find(" no leader") == std::string::npos ? cause + "; " + outcome : cause;
+}
+
+// Without a successor, the history notes a death only when the lease is over. The silence of that host began earlier.
+Duration time_since_loss(const Status& status, const Loss& loss) {
+    if (loss.kind != LossKind::leader_died || loss.hosts.empty()) return loss.ago;
+    const auto host = std::ranges::find(status.peers, loss.hosts.front(), &PeerStatus::name);
+    return host == status.peers.end() ? loss.ago : std::max(loss.ago, host->heard_ago.value_or(loss.ago));
 }
 
 Finding finding_of(const Status& status, const Loss& loss) {
@@ -118,9 +128,10 @@ Finding finding_of(const Status& status, const Loss& loss) {
     std::sort(names.begin(), names.end());
     const std::string which = quoted_work(status, names);
     const std::string leader = "the leader of " + which;
-    const std::string when = loss.times == 1 ? text(loss.ago) + " ago: "
-                                             : text(loss.times) + " times in " + text(loss_memory) +
-                                                   ": the last time, " + text(loss.ago) + " ago, ";
+    const std::string ago = text(time_since_loss(status, loss)) + " ago";
+    const std::string when =
+        loss.times == 1 ? ago + ": "
+                        : text(loss.times) + " times in " + text(loss_memory) + ": the last time, " + ago + ", ";
     const std::string how = when + cause_and_outcome(loss.sentence);
     const std::string steadier = remedy_for_lost_lease(status, loss);
     switch (loss.kind) {
@@ -140,7 +151,8 @@ Finding finding_of(const Status& status, const Loss& loss) {
                     "ask `bellwether forecast` before you stop a daemon; to stop all hosts, stop their work first"};
         case LossKind::leader_died: break;
     }
-    return {"leader_died", leader + " died " + how, remedy_for_dead_daemon};
+    return {"leader_died", which + (names.size() == 1 ? " lost its leader " : " lost their leader ") + how,
+            remedy_for_dead_daemon(loss.hosts.empty() ? "that host" : joined(loss.hosts))};
 }
 
 // Workers may vanish at any time. That needs a person if their work has had to wait, or one of them does it again and

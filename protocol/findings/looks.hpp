@@ -29,9 +29,6 @@ void look_at_spelling(Findings& found, const Status& status);  // Also corrects 
 void look_at_services(Findings& found, const Status& status);
 void look_at_job_checks(Findings& found, const Status& status);
 void look_at_losses(Findings& found, const Status& status);
-// A daemon that is killed writes nothing into its own log.
-inline constexpr const char* remedy_for_dead_daemon =
-    "look for the cause in the system log of that host, as with `journalctl`";
 [[nodiscard]] bool has_just_been_let_go(const ElectionStatus& election);
 [[nodiscard]] bool has_failed_lately(const Status& status, const ElectionName& election);
 [[nodiscard]] std::string remedy_for_gone(const Status& status, const ElectionGroup& service, const std::string& start);
@@ -59,7 +56,8 @@ void look_at_own_host(Findings& found, const Status& status);
 void look_at_other_hosts(Findings& found, const Status& status);
 [[nodiscard]] bool is_clock_ahead(const Status& status);  // The time of day of this node, against that of most hosts.
 [[nodiscard]] bool is_clock_right(const Status& status);
-[[nodiscard]] std::string remedy_for_crashes();
+[[nodiscard]] std::string remedy_for_dead_daemon(const std::string& host);
+[[nodiscard]] std::string remedy_for_crashes(const std::string& host);
 // `error` is as error_of_clock() words it.
 [[nodiscard]] Finding wrong_clock(const std::string& host, const std::string& error, const std::string& witness);
 

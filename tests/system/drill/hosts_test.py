@@ -124,9 +124,9 @@ class AilingFollowers(harness.TestCase):
 
 
 class DeadLeaders(harness.TestCase):
-    @fault("leader_died", '"default" and "indexer" died .*the daemon of a was killed or crashed', "the system log",
-           "WorkInterrupted", why="the daemon of a was killed or crashed, while its host stayed up", config=STAYING,
-           work="service")
+    @fault("leader_died", '"default" and "indexer" lost their leader .*the daemon of a was killed or crashed',
+           "the system log of a", "WorkInterrupted",
+           why="the daemon of a was killed or crashed, while its host stayed up", config=STAYING, work="service")
     def test_a_daemon_takes_its_service_along(stage, a, b, c):
         first = stage.service.working()
         a.kill()
@@ -152,7 +152,7 @@ class DeadLeaders(harness.TestCase):
         leader.run(*(yield)[0].split())
         stage.mesh.until_leads(a)
 
-    @fault("leader_died", 'the leader of "default" died', severity="info", why="a has the higher priority", work="")
+    @fault("leader_died", '"default" lost its leader', severity="info", why="a has the higher priority", work="")
     def test_a_crash_that_heals_at_once_pages_no_one(stage, a, b, c):
         a.kill()
         stage.mesh.until_leads(b)
@@ -160,7 +160,7 @@ class DeadLeaders(harness.TestCase):
         stage.mesh.until_leads(a)
         yield
 
-    @fault("leader_died", 'the leader of "default" died', severity="info", config=STAYING, work="",
+    @fault("leader_died", '"default" lost its leader', severity="info", config=STAYING, work="",
            why="the kernel killed the daemon of a, as memory had run out")
     def test_the_kernel_kills_a_daemon_for_its_memory(stage, a, b, c):
         with little_memory() as entrance:
@@ -178,12 +178,12 @@ class SilentLeaders(harness.TestCase):
            "WorkInterrupted", why="a signal had stopped the daemon of a for ", config=STAYING, work="")
     def test_one_was_paused(stage, a, b, c):
         a.pause()
-        stage.why(b, TOOK_OVER + "a fell silent; the cause is known only when a is back")
+        stage.why(b, TOOK_OVER + "a fell silent; a may tell more when it is back")
         a.resume()
         yield
 
     @fault("node_silent", "a has been silent .*cannot reach", "see that the host of a is up", "LinkDown",
-           why="a fell silent; the cause is known only when a is back", config=STAYING, lan=True, names=True)
+           why="a fell silent; a may tell more when it is back", config=STAYING, lan=True, names=True)
     def test_a_host_loses_power(stage, a, b, c):
         time.sleep(1)  # The next boot, which is up to a second old, must be younger than the daemon.
         lose_power(a)

@@ -31,6 +31,11 @@ def codes(node):
     return {each["code"] for each in page_findings(node)}
 
 
+def lost_without_successor(node):
+    return [each["elections"] for each in page_findings(node)
+            if each["code"] == "lease_lost" and "took over" not in each["sentence"]]
+
+
 class Names(harness.TestCase):
     @fault("name_misspelt", "c runs order, while a and b run orders", "change the name to orders on c", "Misconfigured",
            config=ORDERS, work="")
@@ -104,10 +109,9 @@ class ScheduledJobs(harness.TestCase):
         a.spawn("bellwether", "run", "--election", "nightly", "--once-per", "1d", "--", "sleep", "3600")
         until(lambda: [job["result"] for job in b.status()["jobs"]] == ["running"], "the job runs")
         a.unplug()
-        until(lambda: any("knows no leader" in each["sentence"] for each in page_findings(b)), "b misses the job")
+        until(lambda: lost_without_successor(b), "b misses the job")
         yield
-        leaderless = [each["elections"] for each in page_findings(b) if "knows no leader" in each["sentence"]]
-        assert leaderless == [["nightly"]], page_findings(b)
+        assert lost_without_successor(b) == [["nightly"]], page_findings(b)
         a.plug()
         until(lambda: b.cli("run", "--election", "nightly", "--once-per", "1d", "--again", "--", "true",
                             status=None).status == 0, "the job is repeated")

@@ -102,7 +102,8 @@ TEST(LookingAtAShardThatHangsOnAllHosts, DoesNotAdviseToStartIt) {
     shard.candidates.clear();
     shard.standing_back = {{1}, {2}, {3}};
     EXPECT_EQ(codes_found(as_received(status)), "critical job_failed");
-    EXPECT_THAT(findings(status).at(0).remedy, ::testing::EndsWith("restart that process"));
+    EXPECT_THAT(findings(status).at(0).remedy,
+                ::testing::EndsWith("restart that process, which also stops its other shards"));
 }
 
 TEST(LookingAtNames, DoesNotMissAServiceWhoseNameWasCorrected) {

@@ -39,7 +39,8 @@ TEST(LookingAtNodes, NamesTheModeAsASecondCauseOfAWrongKey) {
     status.peers[1].heard_ago = 5s;
     status.peers[1].link_fault = LinkFault::wrong_key;
     EXPECT_THAT(findings(status).at(0).remedy,
-                ::testing::ContainsRegex("^give charlie the secret key.*If charlie runs without keys.*security.mode"));
+                ::testing::ContainsRegex(
+                    "^copy one file.*give charlie the secret key.*If charlie runs without keys.*security.mode"));
 }
 
 TEST(LookingAtNodes, NamesTheModeIfAHandshakeFailsForNoKnownReason) {

@@ -28,7 +28,7 @@ TEST(LookingAtWork, WarnsOfADeadLeaderIfItHadAJobOrDiesAgain) {
     status.losses[0].times = 2;
     EXPECT_EQ(codes_found(status), "warning leader_died");
     EXPECT_EQ(findings(as_received(status))[0].sentence,
-              "the leader of \"default\" died 2 times in 5 min: the last time, 3 s ago, why");
+              "\"default\" lost its leader 2 times in 5 min: the last time, 3 s ago, why");
     status.losses[0].times = 1;
     status.elections[0].candidate = Candidacy::session;
     EXPECT_EQ(codes_found(status), "warning leader_died");

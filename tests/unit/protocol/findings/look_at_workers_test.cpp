@@ -148,7 +148,7 @@ TEST(FindingsOfWorkers, OnAWorkerHaveRemediesForAHostWithoutState) {
     std::string remedies;
     for (const Finding& finding : findings(status)) remedies += finding.remedy + "\n";
     EXPECT_NE(remedies.find("the present workers.toml"), std::string::npos) << remedies;
-    EXPECT_NE(remedies.find("begins anew"), std::string::npos) << remedies;
+    EXPECT_NE(remedies.find("Two meshes"), std::string::npos) << remedies;
     EXPECT_EQ(remedies.find("state directory"), std::string::npos) << remedies;
 }
 
