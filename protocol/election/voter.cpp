@@ -31,6 +31,8 @@ void Voter::restore(const ElectionRecord& record) {
     last_life_voted_ = record.vote.node == nobody ? Term{} : record.term;
 }
 
+// The one case in which a bound voter may grant: a leader of 0.1.0 has stopped acting and names that node as its
+// successor, but does not let go (passed_on_lease.hpp).
 bool Voter::is_free_for(NodeId node, const Others& others) const {
     if (is_free()) {
         return true;
@@ -114,8 +116,8 @@ void Voter::catch_up_with(Host& host, Instance leader, Term term) {
     }
 }
 
-// The table of 8.1, in its order. No voter vetoes a worse-ranked candidate: a node that hears all others and reaches
-// none must not be able to block the mesh.
+// The vote: the table of rule 8.1 in docs/internals/protocol.md, in its order. No voter vetoes a worse-ranked
+// candidate: a node that hears all others and reaches none must not be able to block the mesh.
 Verdict Voter::judge(const Host& host, const Others& others, const VoteRequest& request) const {
     const Instance candidate{request.sender, request.incarnation};
     const Peer* peer = host.peer_of(candidate);
