@@ -13,7 +13,8 @@
 namespace bellwether::cli {
 
 inline constexpr const char* do_not_wait_for_yourself =
-    "note: a command must not drain its own host or pause its own lock, because it would wait for itself";
+    "note: if that work has given this order, it waits for itself. "
+    "A command must not drain its own host or pause its own lock";
 
 struct OrderOptions : ElectionOptions {
     std::string target;
