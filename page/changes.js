@@ -2,9 +2,10 @@
 
 function changes(drawing, election) {
   if (election.changes.length === 0) return [];
+  const timeOf = ({ at }) => (drawing.isLive ? moment(at) : `${(at / second).toFixed(1)} s`);
   const close = html('section', { class: 'close', 'aria-live': 'polite' });
   const rows = election.changes.map((change, index) => html('tr', {},
-    html('td', { class: 'time' }, drawing.isLive ? moment(change.at) : `${(change.at / second).toFixed(1)} s`),
+    html('td', { class: 'time' }, timeOf(change)),
     html('td', {}, html('button', { type: 'button', click: () => choose(index) }, change.text)),
     html('td', {}, change.leader),
     html('td', { class: 'number' }, change.gap ? (change.isBound ? 'up to ' : '') + length(change.gap) : '')));
@@ -24,9 +25,11 @@ function changes(drawing, election) {
     }, sign);
     rows.forEach((row, each) => row.toggleAttribute('aria-current', each === index));
     close.replaceChildren(
-      html('header', {}, html('h2', {}, 'One change up close'), html('span', {}, `${index + 1} of ${rows.length}`),
+      html('header', {}, html('h2', {}, 'The change at ', html('time', { class: 'time' }, timeOf(change))),
+        html('span', {}, `${index + 1} of ${rows.length}`),
         step(-1, 'the change before', '‹'), step(1, 'the next change', '›')),
       html('h3', {}, change.text),
+      ...(election.isLost ? [html('div', { class: 'bad' }, 'That was earlier. Now there is no leader.')] : []),
       html('p', {}, change.details ?? `${change.leader} led ${length(change.at - change.view.zero)} later.`),
       lanes(drawing, election, change.view), legend(drawing, election, change.view));
   }

@@ -5,8 +5,8 @@ function hosts(all) {
   const rows = all.map(({ name, state, hears, failure, isWell, isRisk }) => html('tr', {},
     html('th', { scope: 'row' }, name),
     html('td', { class: isWell ? '' : 'bad' }, state),
-    html('td', {}, hears),
-    ...(hasForecast ? [html('td', { class: isRisk ? 'bad' : '' }, failure)] : [])));
+    html('td', {}, ...(hears ? [hears] : [])),
+    ...(hasForecast ? [html('td', { class: isRisk ? 'bad' : '' }, ...(failure ? [failure] : []))] : [])));
   const heads = ['host', 'state', 'hears', ...(hasForecast ? ['if it fails'] : [])]
     .map((text) => html('th', { scope: 'col' }, text));
   return html('section', { class: 'wide' }, html('h2', {}, 'Hosts'), html('table', { class: 'hosts' },
@@ -32,6 +32,7 @@ function hostsOf({ status, forecast, unix_ms: now }, shards) {
     const missed = others.filter((other) => !host.hears.includes(other.name) || isInDoubt(other))
       .map(({ name }) => (host.hears.includes(name) ? `perhaps ${name}` : name));
     const successions = forecast.if_it_fails[host.name] ?? [];
+    const hasForecast = !status.worker && isHeard(host) && (!status.voter || status.quorum_linked);
     const state = stateOf(host, status, isHeard(host), now, shards);
     return {
       name: host.name,
@@ -42,7 +43,7 @@ function hostsOf({ status, forecast, unix_ms: now }, shards) {
       state: state.text,
       hears: !isHeard(host) ? '' : isAlone ? 'no other voter' :
         missed.length === 0 ? 'all others' : `all but ${joined(missed, Infinity)}`,
-      failure: status.worker || (status.voter && !status.quorum_linked) ? '' : failureOf(successions, status, shards),
+      failure: !hasForecast ? '' : failureOf(successions, status, shards),
       isRisk: successions.some(({ next }) => next === null),
     };
   });
@@ -148,9 +149,9 @@ function stateOf(host, status, isHeard, now, shards) {
   return well(host.voter || host.worker ? 'up' : 'observes');
 }
 
-// As in: b would lead "default"; shares of "orders": b 6, c 6
+// As in: b would lead "default"; shards of "orders" then: b 6, c 6
 function failureOf(successions, status, shards) {
-  if (successions.length === 0) return 'no change';
+  if (successions.length === 0) return 'no leader changes';
   const setOf = ({ election, next }) => (next === null ? undefined : shards.get(election)?.set);
   const led = grouped(successions.filter((each) => !setOf(each)), ({ next }) => next);
   const what = (changes) => (status.elections.length === 1 ? '' :
@@ -163,7 +164,7 @@ function failureOf(successions, status, shards) {
     for (const { election, next } of successions) {
       if (shards.get(election)?.set === set) owners[shards.get(election).shard] = next;
     }
-    return `shares of ${quoted(set.name)}: ${sharesText(owners, [], workerNamesOf(status))}`;
+    return `shards of ${quoted(set.name)} then: ${sharesText(owners, [], workerNamesOf(status))}`;
   });
   if (shares.length > 3) shares.splice(2, Infinity, `${shares.length - 2} more sets move`);
   return [...[...led].map(([next, changes]) => `${next ?? 'no node'} would lead${what(changes)}`), ...shares]

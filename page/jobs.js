@@ -29,7 +29,7 @@ function jobTable(all) {
     html('td', {}, host),
     html('td', {}, html('span', { class: isBad ? 'bad' : '' }, outcome),
       ...findings.slice(0, 2).map(({ text }) => html('small', {}, text)))));
-  return shortTable('jobs', 'Scheduled jobs', ['job', 'last run', 'host', 'outcome'], rows, 'job');
+  return shortTable('jobs', 'Scheduled jobs', ['job', 'last due at', 'host', 'outcome'], rows, 'job');
 }
 
 const listed = { job: '', runs: [] };  // Of the job that the reader has chosen.

@@ -30,15 +30,20 @@ function lanes(drawing, election, view) {
 }
 
 // What the marks of the lanes mean. Only a change that is shown up close has dots.
-function legend({ isLive }, { isSet, owners, gaps }, view) {
+function legend({ isLive, away }, { isSet, owners, gaps, led }, view) {
   const box = (kind, height) => svg('rect', { class: kind, y: 8 - height / 2, width: 20, height });
   const hasShards = isSet || owners;
   const marks = [
     [box('leads', 12), hasShards ? 'owns that many shards' : 'leads'],
     [box('lives', 2), hasShards ? 'owns none' : 'does not lead'],
-    [box('gap', 16), hasShards ? 'shards without an owner' : isLive ? 'no leader' : 'no leader may act'],
+    [box('gap', 16), hasShards ? 'shards without an owner' : isLive ? 'no leader' : 'failover or hand-over'],
     [sign({ text: '' }, 10, 8), isLive ? 'lost the lead by a fault' : 'fault'],
   ];
+  // Shorter times are only the rounding of two clocks.
+  const outlasts = (gone) => led.some(({ node, from, until }) =>
+    node === gone.node && from < gone.from && until > gone.from + 20 * millisecond);
+  const pale = svg('g', {}, box('leads', 12), box('believed', 12));
+  if (away.some(outlasts)) marks.push([pale, 'is gone, but still counts as the leader']);
   if (gaps.some(({ kind }) => kind === 'two')) marks.push([box('two', 16), 'two leaders']);
   const dot = svg('circle', { class: 'told', cx: 10, cy: 8, r: 4 });
   if (view.told?.length > 0) marks.push([dot, isLive ? 'votes for the new leader' : 'learns of the new leader']);

@@ -30,23 +30,26 @@ function drawingOf(mesh) {
   const timelines = sets.map((set) => ({
     ...timelineOfSet(set, mesh.shard_events, until, status.workers && nodes), isIdle: set.isIdle,
   }));
+  const history = mesh.changes.map((change) => dated(change, all, mesh.unix_ms));
   const elections = [...timelines, ...singles.map((election) => ({
-    ...electionOf(election, mesh.changes, until), isIdle: !isWanted(election),
+    ...electionOf(election, history, until), isIdle: !isWanted(election), isLost: without.includes(election.name),
   }))];
   const failures = mesh.forecast.survivable_failures;
   const noun = status.workers ? 'voter' : 'host';
   const forecast = isCut ? `needs ${status.quorum} of its ${status.voters} voters` :
-    failures === 0 ? 'may not survive the next failure' :
+    failures === 0 ? 'has a failure tolerance of 0, so one more failure can stop its work' :
       `survives the failure of any ${failures === 1 ? noun : amount(failures, noun)}`;
   const paused = [...new Set(status.pauses.map(({ name }) => name))];
   const leaders = leadersOf(singles, sets, labelsOf(without, shards, quoted), elections.length, paused);
   const worst = mesh.findings.find(({ severity, code }) => severity !== 'info' || code === 'host_silent');
+  const state = verdictOf(worst, status.worker);
+  const saysItAll = state === 'lacks a leader' && leaders === 'no node leads';
   const up = all.filter(({ isVoter, isHeard }) => isVoter && isHeard).length;
   const voters = `${up} of ${amount(status.voters, 'voter')} ${up === 1 ? 'is' : 'are'} up`;
   return {
     isLive: true,
     verdict: !worst ? 'good' : worst.severity === 'critical' ? 'bad' : 'risk',
-    title: `The mesh ${quoted(status.cluster)} ${verdictOf(worst, status.worker)}: ${leaders}`,
+    title: `The mesh ${quoted(status.cluster)} ${state}${saysItAll ? '' : `; ${leaders}`}`,
     text: !status.worker ? `As ${status.node} sees it, ${voters}. The mesh ${forecast}.` :
       `This host is a worker.${ownWorkOf(status)} The page of a voter has the history and the forecast.`,
     findings: mesh.causes,
@@ -71,7 +74,7 @@ function drawingOf(mesh) {
     away: all.filter(({ isHeard }) => !isHeard).map(({ name, since }) => ({
       node: name, from: since === null ? 0 : until - since * millisecond, until,
     })),
-    marks: mesh.changes.filter(({ planned, previous }) => previous && !planned).map((change) => ({
+    marks: history.filter(({ planned, previous }) => previous && !planned).map((change) => ({
       node: change.previous, election: change.election, at: endOf(change), text: change.sentence,
     })).concat(timelines.flatMap(({ marks }) => marks)),
     elections,
@@ -90,6 +93,12 @@ function leadersOf(singles, sets, without, elections, paused) {
   if (owned > 0) parts.push(`${amount(owned, 'shard')} ${owned === 1 ? 'has' : 'have'} an owner`);
   if (paused.length > 0) parts.push(`${joined(paused.map(quoted))} ${paused.length === 1 ? 'is' : 'are'} paused`);
   return parts.join(', ') || 'no election has a candidate';
+}
+
+// A loss that no leader has followed is recorded some seconds late. It began when the old leader was last heard.
+function dated(change, allHosts, now) {
+  const silence = allHosts.find(({ name, isHeard }) => name === change.previous && !isHeard)?.since;
+  return change.leader || !silence ? change : { ...change, unix_ms: Math.min(change.unix_ms, now - silence) };
 }
 
 // When the leader before was there for the last time.

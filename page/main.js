@@ -58,7 +58,7 @@ function show(drawing) {
     shownRange = view.until - view.from;
     if (drawing.isLive) choices.push(choice('Show the last', ranges, shownRange, again('range')));
     overview = lanes(drawing, election, view);
-    const subject = election.isSet || election.owners ? 'Shares' : 'Leaders';
+    const subject = election.isSet || election.owners ? 'Shards' : 'Leaders';
     parts.push(html('section', {}, html('h2', {}, `${subject} of ${quoted(election.name)} over time`),
       ...(choices.length > 0 ? [html('div', { class: 'choices' }, ...choices)] : []),
       ...(election.text ? [html('p', {}, election.text)] : []), overview, legend(drawing, election, view),

@@ -4,10 +4,10 @@
 const shardsOf = ({ elections, shard_sets: sets }) => new Map(elections.filter(({ set }) => set)
   .map(({ name, set, shard }) => [name, { set: sets.find((each) => each.name === set), shard }]));
 
-// "backups", "orders-3", "4 shards of orders". Sets come first if the list will be shortened.
+// "backups", "orders-3", "4 shards of orders". Sets come first if the list will be shortened, and else last.
 function labelsOf(names, shards, shown = String) {
   const groups = [...grouped(names, (name) => shards.get(name)?.set ?? name)];
-  if (groups.length > 3) groups.sort(([, a], [, b]) => (b.length > 1) - (a.length > 1));
+  groups.sort(([, a], [, b]) => (groups.length > 3 ? 1 : -1) * ((b.length > 1) - (a.length > 1)));
   return groups.map(([set, members]) =>
     (members.length === 1 ? shown(members[0]) : `${members.length} shards of ${shown(set.name)}`));
 }

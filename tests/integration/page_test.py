@@ -145,30 +145,32 @@ class Live(_Page):
         alpha, bravo, charlie = self.mesh("alpha bravo charlie", http=True, lease=3)
         origin = f"http://127.0.0.1:{bravo.http_port}/"
         self.browser.open(origin)
-        self.until_headed("is well: alpha leads", "good")
+        self.until_headed("is well; alpha leads", "good")
         self.browser.wait_for("document.body.innerText.includes('survives the failure of any host')")
         rows = self.browser.run("[...document.querySelectorAll('.hosts tbody tr')].map((row) => row.innerText)")
-        self.assertEqual(rows, ["alpha\tleads\tall others\tbravo would lead", "bravo\tup\tall others\tno change",
-                                "charlie\tup\tall others\tno change"])
+        self.assertEqual(rows, ["alpha\tleads\tall others\tbravo would lead",
+                                "bravo\tup\tall others\tno leader changes",
+                                "charlie\tup\tall others\tno leader changes"])
         self.assertEqual(self.browser.run("document.querySelector('.leaders tbody').innerText"),
                          f"default\talpha\t{alpha.election()['token']}\tbravo, charlie")
         self.expect_quiet(origin)
         bravo.cli("run", "--election", "backups", "--", "true")
-        self.until_headed('is well: alpha leads "default"', "good")  # No process wants to lead the other.
+        self.until_headed('is well; alpha leads "default"', "good")  # No process wants to lead the other.
         self.browser.run("document.querySelector('select').focus()")
         alpha.kill()
-        self.until_headed('is degraded: bravo leads "default"', "risk")
+        self.until_headed('is degraded; bravo leads "default"', "risk")
         self.browser.wait_for("document.querySelector('.findings strong').innerText.startsWith('alpha has been')")
         self.browser.wait_for("document.querySelector('.close h3').innerText.startsWith('bravo took over from alpha')")
         self.assertEqual(self.browser.run("document.activeElement.tagName"), "SELECT", "the keyboard stays there")
-        self.assertEqual(self.browser.run("[...document.querySelectorAll('h2')].map((each) => each.innerText)"),
-                         ["Elections", "Hosts", 'Leaders of "default" over time', "One change up close"])
+        self.assertRegex(self.browser.run("[...document.querySelectorAll('h2')].map((each) => each.innerText).join()"),
+                         '^Elections,Hosts,Leaders of "default" over time,The change at ')
         self.browser.wait_for("document.querySelector('.close .legend').innerText.includes('votes for the new')")
         charlie.kill()
-        self.until_headed('lacks a leader: no node leads "default"', "bad")
+        self.until_headed('lacks a leader; no node leads "default"', "bad")
         alone = json.dumps("bravo\tup, but without a majority\tno other voter")
         self.browser.wait_for(f"document.querySelector('.hosts').innerText.includes({alone})")
         self.browser.wait_for("document.body.textContent.includes('bravo lost its majority, because the daemon of ')")
+        self.assertIn("Now there is no leader", self.browser.run("document.querySelector('.close').innerText"))
         self.assertIn("needs 2 of its 3 voters", self.browser.run("document.body.innerText"))
         bravo.kill()
         self.browser.wait_for("document.querySelector('[role=alert]')?.innerText.startsWith('No answer for ')")
