@@ -35,7 +35,7 @@ Duration LoopTimes::begin_turn(Time due, Time now, Duration worked) {
     }
     ++pauses_;
     longest_pause_ = std::max(longest_pause_, late);
-    spdlog::warn("paused for {} ms: this process did not run, or its host was suspended",
+    spdlog::warn("paused for {} ms: this daemon did not run, or its host was suspended",
                  count_in<std::chrono::milliseconds>(late));
     return late;
 }

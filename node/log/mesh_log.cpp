@@ -90,7 +90,7 @@ void log_lost_peer(const protocol::Status& status, const PeerStatus& peer) {
     spdlog::warn("{} has lost the connection to {}", status.name, peer.name);
     const protocol::ElectionStatus* usual = status.find({});
     if (usual == nullptr || usual->bound_to != peer.id || usual->bound_left < status.heartbeat) return;
-    spdlog::info("waiting {} for the lease of {} to end: if {} is just cut off, it leads until then",
+    spdlog::info("waiting {} for the lease of {} to end: if {} is only cut off, it leads until then",
                  protocol::text(usual->bound_left), peer.name, peer.name);
 }
 

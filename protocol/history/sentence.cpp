@@ -63,7 +63,7 @@ std::string no_majority(const std::string& node, const std::vector<Fate>& lost) 
 
 std::string cause(const Change& change, const Circumstances& circumstances) {
     const std::string& node = change.previous;
-    const std::string later = "; the cause is known only when " + node + " is back";
+    const std::string later = "; " + node + " may tell more when it is back";
     const std::string process = "the process that led through " + node;
     switch (change.cause) {
         case Cause::unknown: return node + " leads no more, and no node knows why";

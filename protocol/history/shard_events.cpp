@@ -89,7 +89,8 @@ void name_all_hosts(Change& summary, const std::vector<Change>& changes) {
     const std::string leaders = hosts_among(changes, &Change::leader);
     const std::string previous = hosts_among(changes, &Change::previous);
     if (summary.leader.empty() || (leaders == summary.leader && previous == summary.previous)) return;
-    summary.sentence = leaders + (previous.empty() ? " lead" : " took over from " + previous) + after_opening(summary);
+    summary.sentence =
+        leaders + (previous.empty() ? " each got a share" : " took over from " + previous) + after_opening(summary);
     summary.leader = leaders;
     summary.previous = previous;
 }

@@ -68,7 +68,7 @@ std::string why_empty(const HistoryReply& reply, const std::optional<protocol::E
 
 std::string about_silence(const HistoryReply& reply) {
     const std::string names = protocol::joined(reply.silent);
-    return names.empty() ? "" : "without an answer from " + names + ", which may know more";
+    return names.empty() ? "" : "note that " + names + " did not answer, and may know more";
 }
 
 }  // namespace bellwether::cli

@@ -62,7 +62,7 @@ std::string answer_of(const std::string& verdict) {
         {"voted", "had voted for another node in this term"},
         {"not_standing", "did not hear the candidate campaign"},
         {"quarantine", "had just started, and could not vote yet"},
-        {"new_state", "had no stored state, and could not vote yet"},
+        {"new_state", "was new or had lost its state, and could not vote yet"},
         {"membership", "had another list of voters"},
         {"limit", "had reached its limit of elections"}};
     const auto refusal = refusals.find(verdict);
@@ -72,7 +72,8 @@ std::string answer_of(const std::string& verdict) {
 std::string votes(const Json& change, const Screen& screen) {
     const Json& votes = list_of(change, "votes");
     if (votes.empty()) return "";
-    std::vector<Row> rows{heading({"VOTER", "CANDIDATE", "TERM", "SINCE ASKED", "ANSWER"})};
+    std::vector<Row> rows{heading({"VOTER", "CANDIDATE", "TERM", "TIME TO ANSWER", "ANSWER"})};
+    rows.front()[1].is_whole = rows.front()[3].is_whole = true;
     for (const Json& vote : votes) {
         const std::string verdict = text_of(vote, "verdict");
         rows.push_back({text_of(vote, "voter"),

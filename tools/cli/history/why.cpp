@@ -66,6 +66,10 @@ std::string why_none_follows(const Source& source, const protocol::ElectionName&
                "how the last one ended";
     }
     if (has_candidate(*election)) return "";
+    if (reply->status.voter && !reply->status.quorum_linked) {
+        return reply->status.name +
+               " reaches no majority of the voters, and a leader needs one; `bellwether status` says what to do";
+    }
     return reply->status.name + " hears no node that may lead now, and may not lead itself: " + election->hindrance;
 }
 

@@ -52,6 +52,8 @@ std::string work_led_by(protocol::NodeId node, const Status& status) {
     for (const ElectionStatus& election : status.elections) {
         if (election.leader == node) led.push_back(election.name);
     }
+    // In "4 shards of orders and mail", both would seem to be sets.
+    std::stable_partition(led.begin(), led.end(), [&](const auto& name) { return status.set_of(name) == nullptr; });
     return status.label_of(led);
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 #include <variant>
 
 #include "client/control.hpp"
@@ -20,7 +21,7 @@ std::optional<Json> ask_runs(const Source& source, const protocol::ElectionName&
     Json reply = Json::parse(text.value_or(""), nullptr, /*allow_exceptions=*/false);
     if (!reply.contains("runs")) return std::nullopt;
     for (const char* key : {"v", "type", "id"}) reply.erase(key);
-    return reply;
+    return std::make_optional<Json>(std::move(reply));
 }
 
 Cell outcome_of_run(const Json& run) {

@@ -46,7 +46,7 @@ std::string how_it_is_led(const Status& status, const ElectionStatus& election) 
 Cell next_leader(const std::string& leader, const std::string& election, const MeshForecast* forecast) {
     if (leader.empty() || forecast == nullptr) return "-";
     const std::string heir = forecast->heir_of(leader, election);
-    return heir.empty() ? Cell{"no leader", Colour::doubtful} : Cell{heir};
+    return heir.empty() ? Cell{"none", Colour::doubtful} : Cell{heir};
 }
 
 std::string own_part(const ElectionStatus& election) {
@@ -107,7 +107,7 @@ std::string election_table(const Status& status, const MeshForecast* forecast, c
         std::stable_sort(elections.begin(), elections.end(),
                          [&](const auto* a, const auto* b) { return place(a) < place(b); });
     }
-    std::vector<Row> rows{heading({"ELECTION", "LEADER", "IF IT FAILS", "TOKEN", "REASON"})};
+    std::vector<Row> rows{heading({"ELECTION", "LEADER", "NEXT LEADER", "TOKEN", "REASON"})};
     std::size_t hidden = 0;
     for (const ElectionStatus* each : elections) {
         const ElectionStatus& election = *each;

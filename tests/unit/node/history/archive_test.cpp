@@ -132,8 +132,8 @@ TEST_F(AnArchive, TellsClientsOfALeaderThatWasLostAMomentAgo) {
     const auto& newest = alpha.answers.at(0).at("changes").at(0);
     EXPECT_EQ(
         newest.at("sentence"),
-        "alpha has known no leader for 40 ms: the daemon of bravo ended without handing over; the cause is known only "
-        "when bravo is back; the next leader is being elected");
+        "alpha has known no leader for 40 ms: the daemon of bravo ended without handing over; bravo may tell more "
+        "when it is back; the next leader is being elected");
     EXPECT_EQ(alpha.shown.newest().at(0).leader, "bravo");
 
     Account next = account(Cause::ended);

@@ -49,7 +49,7 @@ TEST(ShardEvents, TellTheStartAndTheReturnOfAHostOnce) {
                    shard_move("orders-0", "b", "a", Cause::preempted, 2ms),
                    shard_move("orders-1", "c", "a", Cause::preempted, 3ms)});
     ASSERT_EQ(events.size(), 2U);
-    EXPECT_EQ(events[0].summary.sentence, "b and c lead: no earlier leader is known");
+    EXPECT_EQ(events[0].summary.sentence, "b and c each got a share: no earlier leader is known");
     EXPECT_EQ(events[1].summary.sentence,
               "a took over from b and c after 3 ms: the shards are spread over the hosts, and a gets its share");
 }

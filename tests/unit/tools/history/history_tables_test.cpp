@@ -29,7 +29,7 @@ TEST(AnExplanation, BeginsWithTheSentence) {
     EXPECT_THAT(text, HasSubstr("election \"jobs\", term 5, token 5001\n"
                                 "281 ms without a leader, counted from the last sign of alpha as the leader\n"
                                 "bravo won 1.2 ms after asking for votes\n"));
-    EXPECT_THAT(text, HasSubstr("charlie  bravo      5     -            refused: the voter knew a later term\n"));
+    EXPECT_THAT(text, HasSubstr("charlie  bravo      5     -               refused: the voter knew a later term\n"));
 }
 
 TEST(AnExplanation, DoesNotCallSeveralShardsAnElection) {

@@ -21,7 +21,7 @@ std::string elections_of(const Status& status) {
 
 TEST(StatusTables, SayWhichNodeLeadsAndWhichOneWouldNext) {
     EXPECT_EQ(elections_of(seen_mesh()),
-              "ELECTION  LEADER  IF IT FAILS  TOKEN  REASON\n"
+              "ELECTION  LEADER  NEXT LEADER  TOKEN  REASON\n"
               "default   alpha   bravo        12000  elected\n");
 }
 
@@ -33,7 +33,7 @@ TEST(StatusTables, SayThatAnElectionHasNoLeaderOrNoCandidate) {
     jobs.candidate = protocol::Candidacy::session;
     status.elections.push_back(jobs);
     EXPECT_EQ(elections_of(status),
-              "ELECTION  LEADER  IF IT FAILS  TOKEN  REASON\n"
+              "ELECTION  LEADER  NEXT LEADER  TOKEN  REASON\n"
               "default   none    -            -      unknown\n"
               "jobs      -       -            -      no candidate\n");
 }

@@ -45,7 +45,7 @@ TEST(ASummary, NamesASilentPeerWithTheReason) {
     EXPECT_EQ(
         shown(status),
         "the mesh \"demo\" is degraded: alpha leads, 2 of 3 voters are up, failure tolerance 0\n"
-        "- charlie has been silent for 1.5 min: cannot reach tcp://c:7101 (heartbeats, connection refused)\n"
+        "- charlie has been silent for 1.5 min:\n  cannot reach tcp://c:7101 (heartbeats, connection refused)\n"
         "  > start the daemon of charlie; if it runs, check the route to it, and that no firewall rejects its ports\n");
     const Verdict found = verdict("demo", summary_of_one(status));
     EXPECT_EQ(found.exit_status, 1);
@@ -76,7 +76,7 @@ TEST(ASummary, SaysHowFarAChangeOfTheVotersIs) {
     status.peers.back().voter = status.peers.back().votes = status.peers.back().same_membership = false;
     EXPECT_EQ(shown(status),
               "the mesh \"demo\" is well: alpha leads, 3 of 3 voters are up, failure tolerance 1\n"
-              "- the voters change: adds delta\n");
+              "- the voters change:\n  adds delta\n");
     status.peers[1].name = "node 3";
     EXPECT_THAT(shown(status), HasSubstr("\n- the configuration of alpha lacks voters of the mesh\n  > restore the old "
                                          "file and reload; or, if they are meant to go, write node 3 into it "
@@ -91,7 +91,7 @@ TEST(ASummary, LacksALeaderWithoutAMajority) {
     for (protocol::PeerStatus& peer : status.peers) peer.heard_ago = 2s;
     EXPECT_THAT(shown(status),
                 HasSubstr("the mesh \"demo\" lacks a leader: no node leads, 1 of 3 voters is up, but a majority is 2\n"
-                          "- alpha reaches no majority: 1 of 3 voters can vote, and 2 are needed\n"));
+                          "- alpha reaches no majority:\n  1 of 3 voters can vote, and 2 are needed\n"));
     EXPECT_EQ(verdict("demo", summary_of_one(status)).exit_status, 2);
 }
 
@@ -101,7 +101,7 @@ TEST(ASummary, LacksNoLeaderIfOnlyThisNodeIsNotHeard) {
     status.linked = 1;
     status.quorum_linked = false;
     EXPECT_THAT(shown(status), HasSubstr("the mesh \"demo\" is degraded: bravo leads, 3 of 3 voters are up"));
-    EXPECT_THAT(shown(status), HasSubstr("- alpha reaches no majority: 1 of 3 voters can vote, and 2 are needed\n"));
+    EXPECT_THAT(shown(status), HasSubstr("- alpha reaches no majority:\n  1 of 3 voters can vote, and 2 are needed\n"));
 }
 
 TEST(ASummary, OfAMeshThatIsWellCallsAHandOverNoLack) {
@@ -117,7 +117,7 @@ TEST(ASummary, SaysWhyAnElectionHasNoLeader) {
     status.elections[0] = {};
     status.elections[0].hindrance = "it is drained";
     status.elections[0].candidates = {{2}};
-    EXPECT_THAT(shown(status), HasSubstr("- \"default\" has no leader: alpha says that it is drained\n"));
+    EXPECT_THAT(shown(status), HasSubstr("- \"default\" has no leader:\n  alpha says that it is drained\n"));
 }
 
 TEST(ASummary, RemarksThatThisNodeStaysOut) {
@@ -145,12 +145,18 @@ TEST(ASummary, MissesALeaderWhereAProcessOfThisHostStands) {
     EXPECT_EQ(summary_of_one(status).severity, Severity::critical);
 }
 
-TEST(ASummary, CountsTheElectionsOfOneLeader) {
+TEST(ASummary, NamesWhatEachLeaderLeads) {
     Status status = seen_mesh();
     status.elections.push_back(status.elections[0]);
-    EXPECT_THAT(shown(status), HasSubstr("alpha leads both elections, 3"));
-    status.elections.push_back(status.elections[0]);
-    EXPECT_THAT(shown(status), HasSubstr("alpha leads all 3 elections, 3"));
+    status.elections[1].name = *protocol::ElectionName::parse("jobs");
+    EXPECT_THAT(shown(status), HasSubstr(R"(alpha leads "default" and "jobs", 3)"));
+    status.elections[1].leader = status.peers[0].id;
+    EXPECT_THAT(shown(status), HasSubstr(R"(alpha leads "default", bravo leads "jobs", 3)"));
+}
+
+TEST(ASummary, GivesTheHeadlineOfAFindingALineOfItsOwn) {
+    EXPECT_EQ(finding_lines({{"job_died", "it fails (on a: twice): the check says: no", "mend it"}}, {}, false),
+              "- it fails (on a: twice):\n  the check says: no\n  > mend it\n");
 }
 
 // No other node answers the second daemon of a node, so it also finds much that follows from that.
@@ -207,7 +213,7 @@ TEST(ASummary, SaysWhatTheFirstNodeOfANewMeshWaitsFor) {
     status.elections[0] = {};
     for (protocol::PeerStatus& peer : status.peers) peer.heard_ago.reset();
     EXPECT_THAT(shown(status),
-                HasSubstr("- alpha does not vote: it has no stored state, so it must first hear 2 voters with "
+                HasSubstr("- alpha does not vote:\n  it has no stored state, so it must first hear 2 voters with "
                           "stored state, or any 1 if this is the first start of the mesh\n"));
     status.peers[0].heard_ago = 12ms;
     EXPECT_THAT(shown(status), HasSubstr("must first hear 2 voters with stored state\n"));
@@ -218,7 +224,7 @@ TEST(ASummary, HasWhatANodeSaysOfItself) {
     status.draining = true;
     status.clock_alarms = 2;
     EXPECT_THAT(shown(status), HasSubstr("- alpha is drained\n"));
-    EXPECT_THAT(shown(status), HasSubstr("- a clock is wrong: alpha has lost its lease 2 times"));
+    EXPECT_THAT(shown(status), HasSubstr("- a clock is wrong:\n  alpha has lost its lease 2 times"));
     status = seen_mesh();
     status.quarantine_left = 200ms;
     status.votes = false;
@@ -254,7 +260,7 @@ TEST(ASummary, NamesTheSettingsThatWaitForARestart) {
     status.waiting_for_restart = {"timing.lease", "http.listen"};
     EXPECT_THAT(shown(status), HasSubstr("the mesh \"demo\" is degraded"));
     EXPECT_THAT(shown(status),
-                HasSubstr("- alpha has new settings that wait for a restart: timing.lease and http.listen\n"));
+                HasSubstr("- alpha has new settings that wait for a restart:\n  timing.lease and http.listen\n"));
 }
 
 TEST(ASummary, OfAnObserverThatIsWellIsWell) {
@@ -277,13 +283,13 @@ TEST(ASummary, ShowsTheWorstFirstAndNotTooMany) {
     }
     status.elections.emplace_back().candidates = {{1}, {2}};
     const std::string text = shown(status);
-    EXPECT_THAT(text, HasSubstr("1 of 2 elections has no leader, 3 of 3 voters are up, failure tolerance 1\n"
+    EXPECT_THAT(text, HasSubstr("no node leads \"default\", 3 of 3 voters are up, failure tolerance 1\n"
                                 "- \"default\" has no leader\n"));
     EXPECT_THAT(text, HasSubstr("\n- n4 has been silent"));
     EXPECT_THAT(text, HasSubstr("\n- and 9 more; status --verbose shows all\n"));
     EXPECT_THAT(headline("demo", summary_of_one(status), {}, true), Not(HasSubstr("--verbose")));
     EXPECT_THAT(verdict("demo", summary_of_one(status)).line,
-                HasSubstr("demo: \"default\" has no leader; 16 more findings; 1 of 2 elections has no leader"));
+                HasSubstr("demo: \"default\" has no leader; 16 more findings; no node leads \"default\""));
 }
 
 TEST(ASummary, ComparesWhatSeveralNodesSay) {
