@@ -28,8 +28,8 @@ function changes(drawing, election) {
       html('header', {}, html('h2', {}, 'The change at ', html('time', { class: 'time' }, timeOf(change))),
         html('span', {}, `${index + 1} of ${rows.length}`),
         step(-1, 'the change before', '‹'), step(1, 'the next change', '›')),
+      ...(election.isLost ? [html('div', { class: 'bad' }, 'Now there is no leader. This was earlier:')] : []),
       html('h3', {}, change.text),
-      ...(election.isLost ? [html('div', { class: 'bad' }, 'That was earlier. Now there is no leader.')] : []),
       html('p', {}, change.details ?? `${change.leader} led ${length(change.at - change.view.zero)} later.`),
       lanes(drawing, election, change.view), legend(drawing, election, change.view));
   }

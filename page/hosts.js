@@ -151,7 +151,7 @@ function stateOf(host, status, isHeard, now, shards) {
 
 // As in: b would lead "default"; shards of "orders" then: b 6, c 6
 function failureOf(successions, status, shards) {
-  if (successions.length === 0) return 'no leader changes';
+  if (successions.length === 0) return 'all leaders stay';
   const setOf = ({ election, next }) => (next === null ? undefined : shards.get(election)?.set);
   const led = grouped(successions.filter((each) => !setOf(each)), ({ next }) => next);
   const what = (changes) => (status.elections.length === 1 ? '' :

@@ -149,8 +149,8 @@ class Live(_Page):
         self.browser.wait_for("document.body.innerText.includes('survives the failure of any host')")
         rows = self.browser.run("[...document.querySelectorAll('.hosts tbody tr')].map((row) => row.innerText)")
         self.assertEqual(rows, ["alpha\tleads\tall others\tbravo would lead",
-                                "bravo\tup\tall others\tno leader changes",
-                                "charlie\tup\tall others\tno leader changes"])
+                                "bravo\tup\tall others\tall leaders stay",
+                                "charlie\tup\tall others\tall leaders stay"])
         self.assertEqual(self.browser.run("document.querySelector('.leaders tbody').innerText"),
                          f"default\talpha\t{alpha.election()['token']}\tbravo, charlie")
         self.expect_quiet(origin)

@@ -30,7 +30,7 @@ protocol::ElectionName parse_election(const std::string& option, const std::stri
     if (option == "ELECTION" && text.find_first_of(":/.") != std::string::npos) {
         const bool is_address = text.find(':') != std::string::npos;
         throw CLI::ValidationError{option, "\"" + text + "\" is no valid name of an election; " +
-                                               (is_address ? "to ask a voter over HTTP, use --url http://HOST:PORT"
+                                               (is_address ? "`bellwether status --url http://HOST:PORT` asks a voter"
                                                            : "for the file of a mesh, use --config FILE")};
     }
     throw CLI::ValidationError{option,

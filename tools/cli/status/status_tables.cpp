@@ -107,7 +107,7 @@ std::string election_table(const Status& status, const MeshForecast* forecast, c
         std::stable_sort(elections.begin(), elections.end(),
                          [&](const auto* a, const auto* b) { return place(a) < place(b); });
     }
-    std::vector<Row> rows{heading({"ELECTION", "LEADER", "NEXT LEADER", "TOKEN", "REASON"})};
+    std::vector<Row> rows{heading({"ELECTION", "LEADER", "IF LEADER FAILS", "TOKEN", "REASON"})};
     std::size_t hidden = 0;
     for (const ElectionStatus* each : elections) {
         const ElectionStatus& election = *each;

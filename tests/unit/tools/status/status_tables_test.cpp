@@ -21,8 +21,8 @@ std::string elections_of(const Status& status) {
 
 TEST(StatusTables, SayWhichNodeLeadsAndWhichOneWouldNext) {
     EXPECT_EQ(elections_of(seen_mesh()),
-              "ELECTION  LEADER  NEXT LEADER  TOKEN  REASON\n"
-              "default   alpha   bravo        12000  elected\n");
+              "ELECTION  LEADER  IF LEADER FAILS  TOKEN  REASON\n"
+              "default   alpha   bravo            12000  elected\n");
 }
 
 TEST(StatusTables, SayThatAnElectionHasNoLeaderOrNoCandidate) {
@@ -33,9 +33,9 @@ TEST(StatusTables, SayThatAnElectionHasNoLeaderOrNoCandidate) {
     jobs.candidate = protocol::Candidacy::session;
     status.elections.push_back(jobs);
     EXPECT_EQ(elections_of(status),
-              "ELECTION  LEADER  NEXT LEADER  TOKEN  REASON\n"
-              "default   none    -            -      unknown\n"
-              "jobs      -       -            -      no candidate\n");
+              "ELECTION  LEADER  IF LEADER FAILS  TOKEN  REASON\n"
+              "default   none    -                -      unknown\n"
+              "jobs      -       -                -      no candidate\n");
 }
 
 TEST(StatusTables, LeaveAScheduledJobToItsOwnTableBetweenItsRuns) {

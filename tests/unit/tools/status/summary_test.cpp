@@ -51,7 +51,7 @@ TEST(ASummary, NamesASilentPeerWithTheReason) {
     EXPECT_EQ(found.exit_status, 1);
     EXPECT_THAT(found.line, HasSubstr("WARNING - demo: charlie has been silent for 1.5 min"));
     status.peers[0].hears = {{1}, {3}};
-    EXPECT_THAT(shown(status), HasSubstr("silent for 1.5 min, though bravo hears it: cannot"));
+    EXPECT_THAT(shown(status), HasSubstr("silent for 1.5 min, though bravo hears it:\n  cannot"));
     status.peers[1].leaving = true;
     EXPECT_THAT(shown(status), HasSubstr("charlie was shut down 1.5 min ago"));
 }
@@ -165,8 +165,9 @@ TEST(ASummary, NamesTheSecondDaemonOfANodeFirst) {
     status.linked = 0;
     status.quorum_linked = false;
     status.namesakes = {"10.0.0.1", "10.0.0.9"};
-    EXPECT_THAT(shown(status),
-                HasSubstr("failure tolerance 1\n- two daemons run as alpha, on 10.0.0.1 and 10.0.0.9\n  > stop"));
+    EXPECT_THAT(
+        shown(status),
+        HasSubstr("failure tolerance 1\n- two daemons run as alpha, on 10.0.0.1 and 10.0.0.9\n  > a stop interrupts"));
 }
 
 TEST(ASummary, OfAMeshWhoseTokenHasFallenMissesNoLeader) {
@@ -193,16 +194,16 @@ TEST(ASummary, NamesWhatDiffersAndWhatDoesNotVote) {
     Status status = seen_mesh();
     status.peers[0].same_config = false;
     status.peers[1].same_membership = false;
-    EXPECT_THAT(shown(status), HasSubstr("- bravo has other settings than alpha\n"
-                                         "- charlie has another list of voters than alpha\n"));
+    EXPECT_THAT(shown(status), HasSubstr("- bravo has other settings than alpha\n"));
+    EXPECT_THAT(shown(status), HasSubstr("- charlie has another list of voters than alpha\n"));
     status = seen_mesh();
     status.peers[0].new_state = true;
     status.peers[0].votes = false;
     EXPECT_THAT(
         shown(status),
-        HasSubstr("bravo does not vote: it has no stored state, so it must first hear 2 voters with stored state"));
+        HasSubstr("bravo does not vote:\n  it has no stored state, so it must first hear 2 voters with stored state"));
     status.voters = status.quorum = 1;
-    EXPECT_THAT(shown(status), HasSubstr("bravo does not vote: it has no stored state, and is still joining"));
+    EXPECT_THAT(shown(status), HasSubstr("bravo does not vote:\n  it has no stored state, and is still joining"));
 }
 
 TEST(ASummary, SaysWhatTheFirstNodeOfANewMeshWaitsFor) {
@@ -298,7 +299,7 @@ TEST(ASummary, ComparesWhatSeveralNodesSay) {
     other.elections[0].leader = {3};
     const auto found = summary_of({{"alpha", StatusReply{seen_mesh()}}, {"bravo", StatusReply{other}}}, nullptr);
     ASSERT_EQ(found.findings.size(), 1U);
-    EXPECT_EQ(found.findings[0].sentence, "bravo says that charlie leads default");
+    EXPECT_EQ(found.findings[0].sentence, "bravo says that charlie leads \"default\"");
 }
 
 TEST(ASummary, FitsTheScreenAndHasItsColours) {
