@@ -102,7 +102,8 @@ void Node::refuse(const Command& command, const char* reason, const char* text) 
 
 void Node::drain(const Command& command) {
     if (command.keep && host_.is_worker()) {
-        return refuse(command, "bad_request", "a worker keeps nothing over a restart: use `drain --for`, or stop it");
+        return refuse(command, "bad_request",
+                      "a worker keeps nothing over a restart: use `drain --for`, or drain and then stop it");
     }
     if (command.keep && !host_.is_voter) {
         return refuse(command, "observer", "this node is an observer: it never leads");

@@ -114,7 +114,8 @@ void Node::give_order(const Command& command) {
     const Life& life = *std::get<const Life*>(named);
     if (!concerns_drain(command)) return move_by_order(command, &life);
     if (command.keep) {
-        return refuse(command, "bad_request", "a worker keeps nothing over a restart: use `drain --for`, or stop it");
+        return refuse(command, "bad_request",
+                      "a worker keeps nothing over a restart: use `drain --for`, or drain and then stop it");
     }
     send_order(command, life, {.kind = command.kind == CommandKind::drain ? RequestKind::drain : RequestKind::undrain});
 }

@@ -23,6 +23,8 @@ namespace {
 
 // A drained node still votes, so a drain succeeds where the reboot that follows it stops all work.
 void warn_if_majority_needs(const protocol::Status& status) {
+    // A host that is shut out, as by a wrong file, is of no use to the majority, and may need a restart to get back.
+    if (status.voters_up() < status.quorum) return;
     const auto forecast = protocol::forecast_of(status);
     const auto is_fatal = [&](const auto& death) { return death.host == status.name && !death.has_quorum; };
     if (!forecast || std::ranges::none_of(forecast->deaths, is_fatal)) return;
