@@ -36,7 +36,7 @@ set_version() {
     local old=${current//./\\.} before='bellwether VERSION |^version = "|"version": "|<version>|bellwether[a-z-]*:|newTag: '
     git grep -lzE "($before)$old" -- CMakeLists.txt client docs packaging |
         xargs -0 sed -i -E "s/($before)$old/\\1$version/g"
-    sed -i -E "s/^([a-z] .*  )$old\$/\\1$version/" docs/operations.md # The output of `status`.
+    sed -i -E "s/^([a-z] .*  )$old(  |\$)/\\1$version\\2/" docs/operations.md # The output of `status`.
 }
 
 prepare() {
