@@ -116,6 +116,8 @@ TEST(ProcessMessages, HaveTheKeysOfTheContract) {
                    "\n"
                    R"({"v":1,"type":"revoked","token":8001})"
                    "\n"
+                   R"({"v":1,"type":"campaign","election":"default","lock":true})"
+                   "\n"
                    R"({"v":1,"type":"resign"})"
                    "\n");
 }
@@ -158,6 +160,8 @@ TEST(ProcessMessages, EachErrorIsASentence) {
               "election must be a name of 1 to 64 letters, digits, - or _");
     EXPECT_EQ(complaint("campaign", [](MapWriter& map) { map.field("forks", std::uint8_t{1}); }),
               "forks must be true or false");
+    EXPECT_EQ(complaint(encode(Campaign{.is_service = true, .is_lock = true})),
+              "a lock is no service, shard or scheduled job");
     EXPECT_EQ(complaint("campaign", [](MapWriter& map) { map.field("news", std::uint8_t{1}); }),
               "news must be true or false");
     EXPECT_EQ(complaint(bare("answer")), "nonce must be the unsigned integer of the challenge");
@@ -234,6 +238,8 @@ TEST(NodeMessages, HaveTheKeysOfTheContract) {
         R"({"v":1,"type":"challenge","incarnation":77,"nonce":18446744073709551615})"
         "\n"
         R"({"v":1,"type":"joined","incarnation":77,"session":5})"
+        "\n"
+        R"({"v":1,"type":"joined","incarnation":77,"session":5,"lock":true})"
         "\n"
         R"({"v":1,"type":"held","incarnation":77,"pid":4711,"killable":true})"
         "\n"
