@@ -57,7 +57,7 @@ std::string no_majority(const std::string& node, const std::vector<Fate>& lost) 
         if (each.cause == Cause::unknown) running.push_back(each.node);
         if (each.cause != Cause::unknown) fates.push_back(fate(each));
     }
-    if (!running.empty()) fates.push_back("it was cut off from " + list(running));
+    if (!running.empty()) fates.push_back(node + " was cut off from " + list(running));
     return node + " lost its majority" + (fates.empty() ? "" : ", because " + list(fates));
 }
 

@@ -168,7 +168,7 @@ TEST_F(History, TellsWhyNoNodeLeads) {
 }
 
 TEST_F(History, KnowsAtOnceThatCleanStopsTookTheMajority) {
-    const std::string stops = "the daemon of n1 was told to stop; the daemon of n2 was told to stop";
+    const std::string stops = "the daemon of n1 was told to stop and the daemon of n2 was told to stop";
     cluster.shutdown(1);
     cluster.shutdown(2);
     cluster.elapse(3s);
@@ -213,7 +213,7 @@ TEST_F(History, DoesNotBlameAStopIfTheOtherVoterRanOn) {
     const std::vector<Change> changes = recorders.changes(3);
     const auto loss = std::ranges::find(changes, Cause::no_majority, &Change::cause);
     ASSERT_NE(loss, changes.end());
-    EXPECT_THAT(loss->sentence, HasSubstr("the daemon of n1 was told to stop; it was cut off from n2"));
+    EXPECT_THAT(loss->sentence, HasSubstr("the daemon of n1 was told to stop and n3 was cut off from n2"));
     EXPECT_FALSE(loss->by_stops);
 }
 

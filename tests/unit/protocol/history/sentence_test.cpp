@@ -64,9 +64,10 @@ TEST(TheSentence, SaysOfEachLostVoterWhatBecameOfIt) {
     EXPECT_EQ(sentence(change, {.lost = {{"bravo"}, {"charlie"}, {"delta"}}}),
               "bravo took over from alpha: alpha was cut off from bravo, charlie and delta, and all of them stayed up");
     change.cause = Cause::no_majority;
-    EXPECT_EQ(sentence(change, {.lost = {{"bravo", Cause::silent}, {"charlie"}}}),
-              "bravo took over from alpha: alpha lost its majority, because bravo fell silent and it was cut off from "
-              "charlie");
+    EXPECT_EQ(
+        sentence(change, {.lost = {{"bravo", Cause::silent}, {"charlie"}}}),
+        "bravo took over from alpha: alpha lost its majority, because bravo fell silent and alpha was cut off from "
+        "charlie");
 }
 
 TEST(TheSentence, NamesTheHostsThatWereNotFit) {

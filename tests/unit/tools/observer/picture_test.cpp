@@ -25,7 +25,8 @@ TEST(Picture, ShowsWhoLedAndHowLongThereWasNoLeader) {
     const auto& election = drawing["elections"][0];
     EXPECT_EQ(election["text"], "The leader was killed once. The next one led after 200 ms.");
     EXPECT_EQ(election["led"][0].dump(), R"({"node":"alpha","from":0,"until":250000,"token":1000})");
-    EXPECT_EQ(election["gaps"][0].dump(), R"({"from":100000,"until":300000,"kind":"gap","inexact":false})");
+    EXPECT_EQ(election["gaps"][0].dump(),
+              R"({"from":100000,"until":300000,"kind":"gap","name":"the failover","inexact":false})");
 }
 
 TEST(Picture, ANodeIsAwayUntilItIsBroughtBack) {

@@ -66,7 +66,7 @@ TEST(MeshTable, TellsAVoterThatIsAboutToJoinFromAnObserver) {
     protocol::Status status = seen_mesh();
     status.peers[1].voter = false;
     status.wanted_voters = {{1}, {2}, {3}};
-    EXPECT_NE(mesh_table({answers(status)}, {}, false).find("charlie  joins    -"), std::string::npos);
+    EXPECT_NE(mesh_table({answers(status)}, {}, false).find("charlie  joins  -"), std::string::npos);
 }
 
 TEST(MeshTable, IsShortWhereManyNodesAreAsUsual) {
