@@ -72,7 +72,8 @@ std::string DevNode::welcome() const {
     for (const std::string& sign : protocol::signs_of_real_mesh(surroundings_.uid, surroundings_.xdg_runtime_dir)) {
         if (std::error_code error; !std::filesystem::exists(sign, error) && !error) continue;
         text += fmt::format(
-            "Programs do not find it by themselves, because {} belongs to a real mesh. Run the export below, or remove "
+            "Programs do not find it by themselves, because {} belongs to a real mesh. Set the variable below, or "
+            "remove "
             "that if the mesh is gone for good.\n",
             sign);
         first_step = fmt::format("  export BELLWETHER_RUN_DIR={}\n", bases().run.string());

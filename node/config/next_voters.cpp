@@ -38,9 +38,11 @@ std::optional<std::string> lost_majority(const Config& read, const PresentMesh& 
     }
     const std::size_t voters = present.voters.size();
     if (voters - missing.size() >= protocol::majority_of(voters)) return std::nullopt;
-    return "the file drops " + joined(missing) +
-           ", and a change needs a majority of the present voters. If that is not meant, restore the file; otherwise "
-           "keep them in it, with their endpoints and role = \"observer\", until the change is done. If they will "
+    return "the file drops too many voters, and a change needs a majority of the present ones. If that is not meant, "
+           "restore the file; otherwise "
+           "keep " +
+           joined(missing) +
+           " in the file, with their endpoints and role = \"observer\", until the change is done. If they will "
            "never run again, see " +
            protocol::manual::lost_majority;
 }

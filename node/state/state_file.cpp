@@ -17,6 +17,7 @@
 #include "node/os/descriptor.hpp"
 #include "node/state/crash_point.hpp"
 #include "node/state/state_directory.hpp"
+#include "protocol/base/advice.hpp"
 
 namespace bellwether::node {
 
@@ -244,8 +245,8 @@ void StateFile::set_aside(const std::string& why) {
     const std::string name = fmt::format("{}.damaged-{}", file_.string(), now.count());
     spdlog::error(
         "the state is lost: {}. The damaged file is kept as {}; this node votes again when enough other nodes have "
-        "told it what it may have forgotten",
-        why, name);
+        "told it what it may have forgotten. If it is the only voter, its tokens may fall: see {}",
+        why, name, protocol::manual::lost_disks);
     content_.reset();
     // Renames the file before its log. In the reverse order, a crash in between would leave an old state that seems
     // intact.

@@ -23,16 +23,18 @@ inline constexpr const char* two_meshes = R"("Two meshes" in docs/recovery.md)";
 inline constexpr const char* after_trial = R"("Begin anew after a trial" in docs/troubleshooting.md)";
 }  // namespace manual
 
-// The one phrase with which a message asks for the restart of a daemon.
+// The one phrase with which a message asks for the restart of a daemon. `drain` warns if the majority needs that host.
 [[nodiscard]] inline std::string drain_and_restart(const std::string& host = "this host") {
     return "run `bellwether drain` on " + host +
-           ", because a restart interrupts a running job, and then restart its daemon (see " + manual::maintenance +
-           ")";
+           ", because a restart interrupts a running job, and restart its daemon only if the drain succeeds without a "
+           "warning (see " +
+           manual::maintenance + ")";
 }
 
 // A daemon does not vote for a while after its start, so quick restarts in a row would cost the majority.
 [[nodiscard]] inline std::string drain_and_restart_in_turn() {
-    return drain_and_restart("one host at a time") + ". Go on when `bellwether status --ready` succeeds there";
+    return "while all voters are up, " + drain_and_restart("one host at a time") +
+           ". Go on when `bellwether status --ready` succeeds there";
 }
 
 }  // namespace bellwether::protocol

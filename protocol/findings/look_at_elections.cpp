@@ -127,7 +127,8 @@ Finding standing_back(const Status& status, const ElectionStatus& service) {
     return Finding{"stands_back",
                    joined(hosts) + (hosts.size() == 1 ? " stands" : " stand") + " back from " +
                        quoted_work(service.name.str()) + ": its command kept failing there, so other hosts go first",
-                   "repair what made it fail, and restart `bellwether run` on " + joined(hosts)}
+                   "repair what made it fail, and restart `bellwether run` on " + joined(hosts) +
+                       ", which also stops the service if it runs there"}
         .of({service.name});
 }
 

@@ -62,10 +62,16 @@ std::string remedy_for_only_state() {
            manual::lost_disks;
 }
 
+// A missing directory cannot be written either, but a new one would be in the way of one that was only moved.
+constexpr const char* remedy_for_missing_directory =
+    "if the state directory was only moved, move it back; otherwise create it again, for the user of the daemon";
+
 void look_at_report(Findings& found, const Status& status, const std::string& host, const SelfReport& report) {
+    const bool lacks_state = std::ranges::count(report.troubles, "state_deleted", &Trouble::code) > 0;
     for (const Trouble& trouble : report.troubles) {
         found.push_back(finding_of(host, trouble));
         if (trouble.code == "state_deleted" && status.voters == 1) found.back().remedy = remedy_for_only_state();
+        if (trouble.code == "disk_fails" && lacks_state) found.back().remedy = remedy_for_missing_directory;
     }
     if (host == status.name || report.unreached.empty()) return;  // Of its own connections a node knows more.
     const std::string others = joined(status.names_of(report.unreached));

@@ -17,7 +17,8 @@ std::string remedy_for_rivals() {
                "pauses (see "} +
            manual::two_meshes +
            "). Stop the daemons of the other, delete their state directories, and start them with the present file and "
-           "--tokens-above the highest token of both sides. When they vote, each leader needs a higher token: " +
+           "--tokens-above the highest token that any resource has seen. When they vote, each leader needs a higher "
+           "token: " +
            drain_and_restart_in_turn();
 }
 
@@ -43,9 +44,7 @@ Finding of_unheard_rival(const Status& status, const PeerStatus& peer) {
             peer.name + " runs apart from the majority, so two nodes may lead: it refuses the key of " + status.name +
                 ", and no voter hears it",
             "if `bellwether status` on " + peer.name +
-                " shows no leader, give it the present file, and reload. Otherwise one side has to give up its records "
-                "of jobs and its pauses: see " +
-                manual::two_meshes};
+                " shows no leader, give it the present file, and reload. Otherwise " + remedy_for_rivals()};
 }
 
 // A node that has heard the higher token since its start follows no lower one, so it knows no leader.

@@ -49,7 +49,7 @@ class NewNames(harness.TestCase):
 
 class MissingVoters(harness.TestCase):
     @fault("no_majority", "a reaches no majority", "If those hosts still exist, restore the old file",
-           "NoMajority", "critical", asked="a", work="")
+           "InDanger", "critical", asked="a", work="")
     def test_the_file_of_one_host_names_only_itself(stage, a, b, c):
         stage.stakes.lay(a)
         assert "restore the file" in a.reload(stage.mesh.file("a"), status=1)
@@ -92,6 +92,20 @@ class Restarts(harness.TestCase):
         a.cli("resume", "long")
 
 
+class NoVoterToSpare(harness.TestCase):
+    @fault("state_deleted", "the state of b was deleted", "only if the drain succeeds without a warning", "HostAtRisk",
+           nodes="a b", work="", lease=2)
+    def test_one_of_two_must_restart(stage, a, b):
+        stage.stakes.lay(a)
+        for file in b.state_dir.glob("*.sqlite3*"):
+            file.unlink()
+        assert "warning" in b.run(*quoted((yield), "bellwether drain").split()).text
+        stage.stakes.wait_with(a, "bellwether pause long")
+        b.restart()
+        b.until_ready()
+        a.cli("resume", "long")
+
+
 class NewKeys(harness.TestCase):
     @fault("restart_needed", "wait for a restart: security.mode", *ASK_RELOAD, keys=False, work="service")
     def test_a_mesh_that_runs_gets_keys(stage, a, b, c):
@@ -113,6 +127,11 @@ class DeletedStates(harness.TestCase):
         for node in stage.mesh:
             until((node.state_dir / "jobs.sqlite3").exists, f"{node} has the records")
             node.wipe()
+        for node in stage.mesh:
+            until(lambda: node.http("/ready").status != 200, f"{node} has tried to write")
+            assert "otherwise create it again" in node.until_finding("disk_fails")["remedy"]
+            node.state_dir.mkdir()
+        a.cli("status", "--wait", "1m")
         restart_as_told(stage, (yield), a, b, c)
 
     @fault("state_deleted", "the state of a was deleted", "move it back.* loses the tokens", "HostAtRisk", nodes="a",

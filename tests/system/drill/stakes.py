@@ -42,7 +42,7 @@ class Stakes:
             order.until_says("long")
             assert order.poll() is None, f"`{command}` has not waited for the job: {order.output()}"
             self._let_job_end()
-        assert order.wait() == 0, order.output()
+        assert order.wait() == 0 and "warning" not in order.output(), order.output()
 
     def give_up(self, what, message):
         """The row may lose these, because the message has said so."""

@@ -9,7 +9,7 @@ from harness import until
 # It stops only when the test lets it, and then leaves a sign that it was not killed.
 WORK = """trap 'touch "$0/told"; until [ -e "$0/may" ]; do sleep 0.1; done; touch "$0/stopped"; exit 0' TERM
 touch "$0/started"; while :; do sleep 0.1; done"""
-STOPS = "the daemon of b was told to stop; the daemon of c was told to stop"
+STOPS = "the daemon of b was told to stop and the daemon of c was told to stop"
 
 
 class CleanStops(harness.TestCase):

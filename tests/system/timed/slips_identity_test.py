@@ -232,7 +232,7 @@ class HarmIsShown(harness.TestCase):
         a, b, c = mesh = self.mesh("a b c", lease=2, start=False, judged=False)  # The file has no first_boot.
         mesh.start(mesh, "--tokens-above", 48003)
         token = mesh.settle().token
-        until(lambda: re.search("a (leads(:| again)|took over)", c.log()), "c has written that into its history")
+        until(lambda: re.search(f"a (leads|took over).* token {token}", c.log()), "c has written that into its history")
         mesh.kill()
         for node in (a, b):
             node.wipe()

@@ -37,8 +37,9 @@ TEST(OtherVoters, AreNoDangerOneByOneOrWhileAMajorityStays) {
 
 TEST(OtherVoters, NeedAMajorityOfThePresentOnesInTheFile) {
     const std::string text =
-        "the file drops bravo and charlie, and a change needs a majority of the present voters. If that is not meant, "
-        "restore the file; otherwise keep them in it, with their endpoints and role = \"observer\", until the change "
+        "the file drops too many voters, and a change needs a majority of the present ones. If that is not meant, "
+        "restore the file; otherwise keep bravo and charlie in the file, with their endpoints and role = \"observer\", "
+        "until the change "
         "is done. If they will never run again, see \"A majority is lost for good\" in docs/recovery.md";
     EXPECT_EQ(dangers(node("alpha", 1)), Dangers{text});
     EXPECT_EQ(dangers(node("alpha", 1) + "[[node]]\nname = \"bravo\"\nid = 2\n" + as_observer), Dangers{text});
