@@ -41,7 +41,7 @@ def tell(first: harness.Process, second: harness.Process, adapt: Callable[[str],
     def run(lines: str) -> str:
         before = len(first.output())
         print(adapt(lines), 'echo "[status $?]"', sep="\n", file=first.stdin, flush=True)
-        end = until(lambda: re.search(r"(?s)(.*)\[status (\d+)]\n", first.output()[before:]), f"{lines} ends", 180)
+        end = until(lambda: re.match(r"(?s)(.*)\[status (\d+)]\n", first.output()[before:]), f"{lines} ends", 180)
         assert end[2] == "0", first.output()
         return end[1]
 
