@@ -7,8 +7,6 @@
 #include <string_view>
 #include <system_error>
 
-#include "protocol/base/advice.hpp"
-
 namespace bellwether::node {
 namespace {
 
@@ -124,8 +122,8 @@ void ZapHandler::test_itself(zmq::context_t& context) const {
     const bool answers = is_readable(asker, 5s);
     const auto reply = answers ? receive(asker) : std::vector<zmq::message_t>{};
     if (reply.size() != 6 || reply[2].to_string_view() != zap_refused) {
-        throw std::runtime_error{"the key check did not refuse a test key, so encrypted ports stay closed: " +
-                                 protocol::drain_and_restart()};
+        throw std::runtime_error{
+            "the key check did not refuse a test key, so encrypted ports stay closed: start the daemon again"};
     }
 }
 
