@@ -143,7 +143,7 @@ class Crontab(harness.TestCase):
         a, b, _ = self.mesh("a b c")
         first, second = self.contend_for_lock(a, b)
         drain = a.spawn("bellwether", "drain")
-        until(lambda: "a" not in b.election("db-lock")["candidates"], "the drain has begun")
+        drain.until_says("waiting for its end")
         (self.srv / "end").touch()
         self.assertEqual(first.result()[0], 0)
         self.assertEqual(drain.wait(), 0)
