@@ -39,7 +39,7 @@ Heartbeat Node::heartbeat_without_list() {
     return beat;
 }
 
-// Every h, and when something has changed, at most one per millisecond. No node subscribes to an observer.
+// Sends a heartbeat each interval, and sooner after a change, but at most one per millisecond. Observers send none.
 void Node::publish_if_due() {
     if (!speaks()) {
         return;

@@ -8,6 +8,7 @@
 namespace bellwether::protocol {
 
 Time Election::lease_until() const {
+    // While the election sleeps and every linked voter supports this leader, the acks of the links are its lease.
     if (sleep_.is_lease_shared) return host_.quorum_linked_until();
     const auto* leader = std::get_if<Leader>(&role_);
     return leader == nullptr ? long_ago : leader->lease.until(host_.quorum, host_.self.node, host_.now);

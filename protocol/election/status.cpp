@@ -81,7 +81,7 @@ void Election::announce() {
         return;
     }
     if (auto* leader = std::get_if<Leader>(&role_)) {
-        // While no session acts, a leader of a session election gives no new deadline; nor does any that is not heard.
+        // A new deadline needs a subscriber on this host and, in an election of sessions, a session that acts.
         const bool is_expiring = leader->handover && leader->handover->phase == HandOver::Phase::expiring;
         const Holder* holder = sessions_.holder();
         const bool acts = !takes_sessions() || (holder != nullptr && works_on(*holder, *leader));

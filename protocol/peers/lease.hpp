@@ -17,7 +17,7 @@ public:
     // by which it counts on itself.
     Lease(Sent since, Duration counted) : since_(since), counted_(counted) {}
 
-    // An ack from a voter that is bound to this node: its grant's, or, for a leader, that of a heartbeat which itself
+    // An ack from a voter that is bound to this node: its grant's, or that of a heartbeat which itself
     // shows the support. `worth` is how long such a promise is counted on. It only moves forward.
     void count(NodeId voter, Sent echo, Duration worth);
 

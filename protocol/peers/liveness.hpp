@@ -1,7 +1,8 @@
 // Layer 1: which peers this node hears, and what it promised them for it. docs/internals/rules.md, "Liveness".
 //
-// Hearing a peer's incarnation promises it support for the shorter of the two D; the next heartbeat acks it. An ack of
-// ours echoes our own send time, so what it is worth is counted on our own clock from before the peer heard us.
+// This node promises each peer that it hears: "In each election in which I am bound to you, I stay so for one lease
+// from now." The shorter of their two leases (D) counts, and the next heartbeat acks the promise. An ack that this node
+// receives echoes its own send time, so it counts that promise on its own clock, from before the peer has made it.
 #pragma once
 
 #include <algorithm>
@@ -30,7 +31,7 @@ struct Peer {
     Heartbeat last{};  // The newest of the newest incarnation; incarnation 0: never heard.
     Time heard_until = long_ago;  // The end of the promise to the newest incarnation.
     Time old_until = long_ago;  // The same for words that are no news: they promise nothing, and are acked so long.
-    Sent heard{};    // Newest `sent` of this incarnation in a heartbeat: what we ack.
+    Sent heard{};  // Newest `sent` of this incarnation in a heartbeat: what we ack.
     struct Promise {
         Incarnation to{};
         Time until{};
@@ -38,13 +39,13 @@ struct Peer {
     std::vector<Promise> earlier_promises{};
     Term ceiling{};  // Highest ever heard of this node, in any incarnation.
 
-    Sent echoed{};     // Newest own `sent` that this incarnation echoed.
+    Sent echoed{};  // Newest own `sent` that this incarnation echoed.
     Duration round_trip{};  // How old that echo was when it came, the wait for the next heartbeat included.
     Sent broken_at{};  // Our newest `sent` when its connection broke: an echo of it or older is not fresh.
     bool link_was_up{};
     Time link_up_since = never;
 
-// For people.
+    // For people.
     Time received_at = long_ago;  // `last`, believed or not.
     Time disbelieved_since = never;  // Since then it is heard, with another list or of another mesh.
 
@@ -96,7 +97,7 @@ public:
     void excuse_silence(Time since, Duration span);
     [[nodiscard]] bool is_silent(NodeId node, Time now) const;  // False for an id that is no peer.
 
-    // Up to when this node supports the instance; long_ago if it never promised.
+    // When the promise of this node to that instance ends; long_ago if it has made none.
     [[nodiscard]] Time promised_until(Instance instance) const;
     [[nodiscard]] bool hears(Instance instance, Time now) const { return now < promised_until(instance); }
 
