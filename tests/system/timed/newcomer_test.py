@@ -203,7 +203,8 @@ class WhileItRuns(_OwnFile):
     def test_it_names_the_next_leader_keeps_its_mesh_from_a_second_script_and_reports_at_ctrl_c(self) -> None:
         self.write()
         script = self.start_script()
-        figure = until(lambda: re.search(r"leads (?:about )?(.*) after the kill", script.output()), "the next leader is named")[1]
+        figure = until(lambda: re.search(r"leads (?:about )?(.*) after the kill", script.output()),
+                       "the next leader is named")[1]
         self.assert_failover(self.chaos("kill_leader"), "running a copy", "another chaos script uses the nodes")
         self.assert_failover(self.press_ctrl_c(script), f"led after {figure}.", "SIGKILL every 90 s for 3600 s")
         self.assertFalse((self.home / "m").exists())
