@@ -291,9 +291,15 @@ TEST_F(SubscribersThatWaitInRealTime, DoNotWaitForOneThatIsShutAndWasReset) {
     std::string topics;
     for (int i = 0; i < 4000; ++i) topics += std::string{"\0\4\1bad", 6};
     for (int i = 0; i < 20; ++i) {
-        RawPeer peer = subscriber();
-        peer.say(topics);
-        peer.hang_up();
+        // A late frame of the last peer shuts this one if it has got the same descriptor. So it tries again, as ZeroMQ
+        // would.
+        EXPECT_TRUE(eventually([&] {
+            RawPeer peer = RawPeer::at_port(endpoint.port);
+            if (!peer.shake_hands("SUB")) return false;
+            peer.say(topics);
+            peer.hang_up();
+            return true;
+        }));
     }
     expect_to_hear("after all that");
 }
