@@ -185,7 +185,7 @@ class OneConnectionForTheDeadlines(_Shards):
         self.until_shares(a=2, b=2)
         for node in (a, b):
             self.until_bundled(node, 4)
-        until(lambda: (text := runs[1].output()).count("stopped as asked") >= text.count("asked to stop"),
+        until(lambda: (text := runs[1].output()).count("leadership is given up") >= text.count("asked to stop"),
               "b has reported its hand-overs")
         said = [run.output() for run in runs]
         self.assert_rests(6)
