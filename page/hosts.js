@@ -1,7 +1,8 @@
 // Who hears whom, and what would happen if a host failed.
 
 function hosts(all) {
-  const hasForecast = all.some(({ failure }) => failure !== '');  // A worker makes none, nor a voter without a majority.
+  // A worker makes no forecast, nor does a voter without a majority.
+  const hasForecast = all.some(({ failure }) => failure !== '');
   const rows = all.map(({ name, state, hears, failure, isWell, isRisk }) => html('tr', {},
     html('th', { scope: 'row' }, name),
     html('td', { class: isWell ? '' : 'bad' }, state),
