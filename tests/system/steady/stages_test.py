@@ -14,7 +14,9 @@ STAND_IN = '#!/bin/sh\necho "called $0 $*"'
 ALL_STAGES = """
 source .ci/stages.sh
 check() { "${@:2}"; }; prepare() { "${@:2}"; }; in_copy() { "$@"; }; as_ordinary_user() { "$@"; }
-for name in update_copy configure cmake micromamba plain_cmake two_commands; do eval "$name() { :; }"; done
+for name in update_copy configure cmake micromamba plain_cmake two_commands demo_with_other_libraries; do
+    eval "$name() { :; }"
+done
 for stage in "$@"; do "stage_$stage"; done
 """
 
