@@ -50,6 +50,7 @@ class DeadEnds(harness.SteadyCase):
             self.assertIn("As b sees it", follow(habit))
         for habit in "lock x", "elect x":
             self.assertEqual(follow(habit), "Linux\n")
+        self.assertIn("--lock", command_in(a.cli("lock", "x", status=2).err), "a better host would end the command")
         self.assertIn("--config FILE", a.cli("status", a.file, status=2).err)
         self.assertIn("As a sees it", a.cli("status", "--config", a.file).out)
         follow("move-leader b")
