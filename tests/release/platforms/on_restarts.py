@@ -26,6 +26,7 @@ class Restarts(Hosts):
         for host in a, b:
             self.check_upgrade_while_activating(host)
             self.check_upgrade_beside_job(host)
+            self.check_upgrade_beside_lock(host)
         self.check_upgrade_beside_job_of_worker(a)
         self.check_voter_alone(c, others=(a, b))
 
@@ -53,6 +54,14 @@ class Restarts(Hosts):
             self.finish_job_during(host, restart)
             self.assertNotEqual(show(host, "MainPID"), before)
 
+    def check_upgrade_beside_lock(self, host):
+        with self.step(f"an upgrade of {host.name} beside a lock", LONGEST_REST, restarts=False):
+            before = show(host, "MainPID")
+            restart = self.upgrade_during_job(host, "--election migrations --lock", "the lock migrations")
+            self.assertEqual(show(host, "MainPID"), before)
+            self.finish_job_during(host, restart)
+            self.assertNotEqual(show(host, "MainPID"), before)
+
     def check_upgrade_beside_job_of_worker(self, host):
         """The run makes up for an earlier slot. The voter of the same host runs no job, and so it restarts."""
         job = "--run-dir /run/bellwether-worker --election report --once-per 2s"
@@ -68,12 +77,12 @@ class Restarts(Hosts):
         self.finish_job_during(host, restart)
         self.assertNotEqual(show(host, "MainPID", "a-worker"), worker)
 
-    def upgrade_during_job(self, host, options):
+    def upgrade_during_job(self, host, options, reason="the scheduled job (backup|report)"):
         """Returns the command that the installer prints."""
         host.sh(f"rm -f /run/finished; systemd-run --collect --unit backup bellwether run {options} -- {JOB}")
         host.until("test -e /run/begun")
         said = host.sh(UPGRADE[host.name])
-        self.assertRegex(said, "keeps running the old version, because .* the scheduled job (backup|report)")
+        self.assertRegex(said, f"keeps running the old version, because .* {reason}")
         (restart,) = re.findall(".*systemctl restart.*", said)
         return restart
 
