@@ -69,7 +69,7 @@ class ManyShards(harness.TestCase):
             mend()
             end = witness.until("revoke")["deadline_ns"]
             margins = [float(words.split()[0]) * (1 if "before" in words else -1)
-                       for words in output.split(f"{GONE}, ")[-SHARDS:]]
+                       for words in output.split(f"{GONE} ")[-SHARDS:]]
             print(f"{name}: the last act {(end - last) / 1e6:.0f} ms before the end of the lease; nothing was left "
                   f"{min(margins):.0f} ms before it")
             with self.subTest(name):
