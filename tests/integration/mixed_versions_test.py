@@ -120,6 +120,10 @@ class MixedWith6aab6649(MixedWithb5445a6e):
     RELEASE = "6aab6649"
 
 
+class MixedWithe3a4b995(MixedWithb5445a6e):
+    RELEASE = "e3a4b995"
+
+
 class StateOf70c10ed(_State):
     RELEASE = "70c10ed"
 
@@ -217,6 +221,10 @@ class StateOf6aab6649(StateOfd66b8d2):
     RELEASE = "6aab6649"
 
 
+class StateOfe3a4b995(StateOfd66b8d2):
+    RELEASE = "e3a4b995"
+
+
 class WorkersWithb5445a6e(harness.TestCase):
     RELEASE = "b5445a6e"
 
@@ -260,6 +268,10 @@ class WorkersWith7ca99a3f(WorkersWithb5445a6e):
 
 class WorkersWith6aab6649(WorkersWithb5445a6e):
     RELEASE = "6aab6649"
+
+
+class WorkersWithe3a4b995(WorkersWithb5445a6e):
+    RELEASE = "e3a4b995"
 
 
 class LocksWith6aab6649(harness.SteadyCase):
