@@ -39,6 +39,15 @@ bool has_room_for_set(const auto& elections, const SessionJoin& wish, Duration l
     return needed <= limit;
 }
 
+// 13.4. Each heartbeat and each write lists the idle elections, too. Services do not count, so they keep their hour.
+bool has_many_idle(const auto& elections, Duration lease) {
+    constexpr std::ptrdiff_t most_idle = 128;
+    const auto is_idle = [&](const auto& entry) {
+        return entry.second.is_idle_for(lease) && entry.second.service() == Service::no;
+    };
+    return std::ssize(elections) >= most_idle && std::ranges::count_if(elections, is_idle) >= most_idle;
+}
+
 // Of a session that waits. It only delays a deadline, and most shards of a host get one each second.
 bool is_mere_sign_of_life(const Election& election, const SessionEvent& event) {
     const auto* alive = std::get_if<SessionAlive>(&event.news);
@@ -95,7 +104,11 @@ Actions& Node::step(Time now, const Event& event) {
     }
     host_.now = std::max(host_.now, now);
     for (Election* election : agenda_.awake()) election->check_clock();
+    const std::size_t known_before = elections_.size();
     std::visit([&](const auto& e) { on(e); }, event);
+    // Only after the event: a heartbeat that brings a new name may also put idle ones to use again.
+    const bool has_new_name = elections_.size() != known_before;
+    while (has_new_name && has_many_idle(elections_, host_.params().lease)) make_room();
     if (reception_) spread_shards();
     settle();
     for (Election* election : agenda_.awake()) {
