@@ -9,33 +9,35 @@
 namespace bellwether::protocol {
 
 enum class CampaignEnd : std::uint8_t {
-    none,  // It goes on.
+    none,  // The campaign goes on.
     won,
-    copied,  // This state turned out to be a copy: its own vote may contradict one that it has forgotten.
-    unmanned,  // The last session for which it stood has ended, or another count of shards goes first.
-    leaves,  // Its node is shutting down.
-    refused,
-    late,
+    copied,  // The node's state turned out to be a copy, so its own vote may contradict a forgotten one (6.2).
+    unmanned,  // No local process wants to lead any more, or the name is led with another count of shards.
+    leaves,  // The node is shutting down.
+    refused,  // Too few voters are left that could still grant their vote.
+    late,  // The deadline has passed (7.9).
 };
 
 struct Candidate {
     Term term{};
     Lease lease;
-    std::uint64_t request{};
-    std::uint64_t write{};  // The write of its own vote.
+    std::uint64_t request{};  // The number of the vote request, which the replies repeat.
+    std::uint64_t write{};  // The number of the write that stores the candidate's own vote.
     bool own_vote_counted{};
-    Time deadline{};
+    Time deadline{};  // First for that write, and then for the votes of the others (7.9).
     Tally tally{};
-    bool is_heir{};
-    Reason reason{};  // What it will say if it wins.
-    Duration hold{};  // For which no node shall preempt it.
-    std::uint16_t shards{};  // The count for which it has asked.
+    bool is_heir{};  // The last leader has chosen this node as its successor.
+    Reason reason{};  // The reason for the change of leader that this node announces if it wins.
+    Duration hold{};  // After a win, no node preempts this one for this long.
+    std::uint16_t shards{};  // The size of the set of shards, as the vote request names it; 0: this is no shard.
 
-    // If the vote is on disk by the deadline. From then on the other voters have `timeout` to answer.
+    // Counts the own vote if it has reached the disk by the deadline. The other voters then get `timeout` to answer.
     void count_own_vote(const Context& context, Duration timeout);
-    void count(const Context& context, const VoteReply& reply);
-    // A heartbeat of a voter whose vote still counts supports this node, and echoes what it had said.
+    void count(const Context& context, const VoteReply& reply);  // Tallies a reply. A grant also adds to the lease.
+    // Extends the lease by the ack in a voter's heartbeat, if that heartbeat shows a vote in this term (9.2). The
+    // caller has checked that the voter supports this node, and that its vote has not run out.
     void count_support(const Heartbeat& news, const ElectionView& view, Sent echo, Duration worth);
+    // Whether the campaign is over now, and how. `is_manned` is false in the cases of `CampaignEnd::unmanned`.
     [[nodiscard]] CampaignEnd end(const Host& host, bool is_manned) const;
 };
 

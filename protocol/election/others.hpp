@@ -12,12 +12,13 @@
 
 namespace bellwether::protocol {
 
-// Its sender supports a worker that leads.
+// Whether the voter that sent this view reports that a worker leads.
 [[nodiscard]] inline bool relays_claim(const ElectionView& view) {
     return view.remarks.workers.token != Token{} && !view.remarks.workers.has_let_go;
 }
 
-// 11.13: it doubles each time, from twice `preempt_delay` on.
+// A time during which a node is passed over. The first wait is twice `preempt_delay`, and each further one doubles
+// (11.13).
 struct Wait {
     Time until = long_ago;
     Duration length{};
@@ -25,13 +26,14 @@ struct Wait {
 
 struct OtherNode {
     Incarnation incarnation{};
-    Sent sent{};
-    ElectionView view{};
+    Sent sent{};  // Of the newest heartbeat that this election has read.
+    ElectionView view{};  // What that heartbeat says about this election.
     bool has_voted_since{};  // A vote request or reply came after that heartbeat: the node is bound now.
     Time eligible_since = never;
     Time leading_since = never;
-    Wait damping{};  // It has led and may fail again: it preempts no leader.
-    Wait pause{};  // A hand-over to it has failed: it gets another one only if an operator asks for that.
+    Wait damping{};  // The node has led recently and may fail again, so it preempts no leader.
+    // A hand-over to the node has failed, so the leader holds off the next one. This is not `bellwether pause`.
+    Wait pause{};
 
     [[nodiscard]] Time waits_until() const { return std::max(damping.until, pause.until); }
 };
@@ -41,39 +43,44 @@ public:
     explicit Others(Duration preempt_delay) : preempt_delay_(preempt_delay) {}
 
     void change_delay(Duration preempt_delay) { preempt_delay_ = preempt_delay; }
-    // The ranks have changed: no node has outranked this one for longer than since now.
+    // The priority of this node has changed, so `preempt_delay` begins again for all other nodes.
     void begin_delay_anew(Time now);
 
-    // Returns what the sender said before.
+    // Stores the sender's view of this election, and returns its previous view.
     ElectionView hear(const Context& context, const Heartbeat& news, const ElectionView& view);
-    // Whether it says the same again, and no vote has come from it since.
+    // Notes the time of a heartbeat that repeats the sender's last view. Returns false, and notes nothing, if the view
+    // or the incarnation has changed, or if the sender has voted since.
     [[nodiscard]] bool hear_again(const Heartbeat& news, const ElectionView& view);
     void note_vote(NodeId node) { nodes_[node].has_voted_since = true; }
-    // The highest priority of a worker that could take over; 0: none could.
+    // `ready` is the highest priority of a worker that could take over; 0: none could.
     void note_workers(Priority ready, Time now);
-    [[nodiscard]] Time workers_well_from(const Host& host) const;  // When they may preempt; never if none waits.
+    // From when a waiting worker may preempt the leader; `never` if no worker waits.
+    [[nodiscard]] Time workers_well_from(const Host& host) const;
     [[nodiscard]] const OtherNode* find(NodeId node) const;
     [[nodiscard]] const std::map<NodeId, OtherNode>& all() const { return nodes_; }
 
     // Whether the newest heartbeat of that voter says that it could vote now and supports no node (7.3).
     [[nodiscard]] bool shows_free(const Host& host, NodeId voter) const;
-    // These three look at linked nodes only. The second counts the eligible ones that campaign first (7.4).
+    // These three look at linked nodes only. `better_ranked` counts the nodes that campaign before this one (7.4).
     [[nodiscard]] bool is_any_eligible(const Host& host) const;
     [[nodiscard]] std::size_t better_ranked(const Host& host, Rank own) const;
     [[nodiscard]] bool is_any_standing(const Host& host) const;
 
-    // The nodes that are heard and may lead, in no order. Where the nodes themselves stand, one that is not eligible is
-    // a last resort, unless it says that it is drained or leaves.
+    // For the status: the nodes that are heard and may lead, in no order. `nodes_stand` says that the election needs no
+    // session. A node that is not eligible is then listed as a last resort, unless it is drained, leaves, or has
+    // priority 0.
     [[nodiscard]] std::vector<std::pair<Eligible, Rank>> candidates(const Host& host, bool nodes_stand, Time now) const;
 
-    // It could take the lead now.
+    // Whether `heir` could take over now: it is eligible and linked, and neither it nor a majority is silent.
     [[nodiscard]] bool is_able(const Host& host, NodeId heir) const;
+    // The able node of the best rank, or `nobody`. A node whose service keeps failing comes last.
     [[nodiscard]] NodeId best_heir(const Host& host, const std::vector<NodeId>& except = {}) const;
-    // The same, but a silent node keeps its place, so that its outage lets no other node preempt.
+    // The eligible, linked node of the best rank, even if it is silent: its outage must not let the next node preempt.
     [[nodiscard]] NodeId first_in_line(const Host& host) const;
-    // The best of the nodes that need not wait, or else of those without a pause, or else of all.
+    // Like `best_heir`, but prefers a node that has no `Wait`. A node with a `pause` comes last of all.
     [[nodiscard]] NodeId best_heir_without_wait(const Host& host) const;
-    // Whether it acked a heartbeat that was sent `preempt_delay` after the link came up and the node became eligible.
+    // Whether the node has been linked and eligible for `preempt_delay`, measured up to the last heartbeat that it
+    // acked.
     [[nodiscard]] bool was_well_long(const Host& host, NodeId node) const;
 
     [[nodiscard]] bool has_to_wait(NodeId heir, Time now) const { return now < nodes_.at(heir).waits_until(); }
@@ -81,10 +88,10 @@ public:
     void wait_longer_for(const Context& context, NodeId heir) { lengthen(context, heir, nodes_[heir].damping); }
     void pause_longer_for(const Context& context, NodeId heir) { lengthen(context, heir, nodes_[heir].pause); }
     void end_wait_for(NodeId heir);
-    [[nodiscard]] Time end_of_waits(Time now) const;  // The first one after now.
+    [[nodiscard]] Time end_of_waits(Time now) const;  // When the next `Wait` ends; `never` if none runs.
 
 private:
-    [[nodiscard]] bool is_in_line(const Host& host, NodeId heir) const;  // It is able, or only silent.
+    [[nodiscard]] bool is_in_line(const Host& host, NodeId heir) const;  // Like `is_able`, but ignores silence.
     void lengthen(const Context& context, NodeId heir, Wait& wait) const;
 
     Duration preempt_delay_;

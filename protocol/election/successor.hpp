@@ -1,4 +1,5 @@
-// This node as the heir of a leader: first asked if it could follow, then named. docs/internals/rules.md 11.1 to 11.5.
+// This node as the heir: the successor that a leader has chosen. The leader first asks whether the heir could win. If
+// so, the leader lets go and names the heir, which campaigns at once. docs/internals/rules.md 11.1 to 11.5.
 #pragma once
 
 #include <cstdint>
@@ -13,20 +14,23 @@ namespace bellwether::protocol {
 struct Nomination {
     NodeId leader{};
     Reason reason{};
-    Duration hold{};
-    Term passed_on{};  // A leader of the first release passes its lease of this term on; 0: it has let go.
+    Duration hold{};  // After the heir has won, no node preempts it for this long.
+    // Normally 0. A leader of 0.1.0 does not let go, but passes on its lease of this term (passed_on_lease.hpp).
+    Term passed_on{};
 };
 
 class Successor {
 public:
-    // A leader asks. If this node may follow at all, it rehearses with `probe`, and answers when it knows.
+    // The leader asks whether this node could win, so this node begins a rehearsal. The caller passes no `probe` if
+    // this node may not lead, and the answer is then "unable" at once.
     void prepare(const Context& context, const Transfer& transfer, const std::optional<VoteRequest>& probe);
-    // Whether the reply was one to the probe.
+    // Counts a voter's answer to the probe. Returns false if the reply is for another request.
     [[nodiscard]] bool count(const VoteReply& reply) { return rehearsal_.count(reply); }
-    void answer_if_known(const Context& context);
+    void answer_if_known(const Context& context);  // Tells the leader the outcome of the rehearsal, once there is one.
     [[nodiscard]] bool is_asked() const { return rehearsal_.is_under_way(); }
     [[nodiscard]] Time deadline() const { return rehearsal_.deadline(); }
 
+    // The leader has let go and named this node. `Election::campaign_if_nominated` takes the nomination from here.
     void nominate(const Nomination& nomination) { nomination_ = nomination; }
     [[nodiscard]] std::optional<Nomination> take_nomination() { return std::exchange(nomination_, std::nullopt); }
 
@@ -35,7 +39,7 @@ private:
 
     Rehearsal rehearsal_;
     NodeId leader_{};
-    std::uint64_t transfer_{};  // The leader's request, answered by its number.
+    std::uint64_t transfer_{};  // The number of the leader's request, which the answer repeats.
     std::optional<Nomination> nomination_;
 
     friend struct Inspector;

@@ -19,14 +19,15 @@ namespace bellwether::protocol {
 
 struct Binding {
     Instance to{};
-    Sent message{};  // The newest message that bound: only a newer heartbeat lets go.
-    std::uint64_t write{};  // The write of the vote that bound; 0: a claim did, which needs no disk.
-    std::uint16_t shards{};  // The count that the vote for another node, or its claim, was for.
+    // The `sent` of the request or claim that bound the voter. Only a newer heartbeat can let go (3.3).
+    Sent message{};
+    std::uint64_t write{};  // The number of the write that stores the vote; 0: a claim bound, which needs no write.
+    std::uint16_t shards{};  // The size of the set of shards that the other node's request or claim named (20.4).
 };
 
 class Voter {
 public:
-    // `floor`: in an election without a record, the vote of this term and of all below it is spent.
+    // A voter without a record acts as if it had already voted in each term up to `floor`.
     explicit Voter(Term floor) : term_(floor), disk_term_(floor) {}
     void restore(const ElectionRecord& record);
 
@@ -36,45 +37,52 @@ public:
     [[nodiscard]] bool is_on_disk(const Host& host) const { return host.is_stored(write_); }
     [[nodiscard]] const std::optional<Binding>& binding() const { return binding_; }
     [[nodiscard]] bool is_free() const { return !binding_; }
-    // Free, or bound to a leader of the first release that passes its lease on to that node.
+    // Whether the voter is free, or bound to a leader of 0.1.0 that passes its lease on to `node`.
     [[nodiscard]] bool is_free_for(NodeId node, const Others& others) const;
     [[nodiscard]] bool has_grants_to_send() const { return !waiting_.empty(); }
-    // What a heartbeat may show: a vote only once it is on disk.
+    // The node that heartbeats show as supported. None while the vote for that node is not on disk (4.2).
     [[nodiscard]] Instance shown_support(const Host& host) const;
 
     // Frees this voter if its promise to the node that it supports has run out. That is how a failover begins (3.2).
     void check_promise(const Context& context);
+    // Frees this voter if the node that it supports neither campaigns nor leads any more (3.3).
     void hear_letting_go(const Context& context, const Heartbeat& news, const ElectionView& view);
+    // Binds a free voter to the sender of a claim (3.1), unless a forgotten vote (5.3), shards or a pause forbid that.
     void hear_claim(const Context& context, const Heartbeat& news, const ElectionView& view);
-    // The promise to a candidate goes on, and with it the vote for its count (20.4).
+    // For shards: a heartbeat of the candidate that has this vote keeps the voter from other counts for one more lease
+    // (20.4).
     void hear_candidacy(const Context& context, const Heartbeat& news) const;
-    void let_go() { binding_.reset(); }
-    void drop_grants() { waiting_.clear(); }  // Those that wait for the disk.
+    void let_go() { binding_.reset(); }  // This node has ceased to campaign or to lead.
+    void drop_grants() { waiting_.clear(); }  // The grants that wait for the disk are never sent (14.3).
 
-    // This node campaigns: it votes for itself, and asks for the write. Returns the number of that.
+    // Votes for this node, binds to it, and begins to store the vote (7.5). Returns the number of the write.
     std::uint64_t vote_for_self(Host& host, Term term, Sent since);
 
-    // It has missed the election of a leader that it hears: it stores the vote that it would have given.
+    // If a leader has won a term that this voter missed, the voter stores a vote for that leader. So the term is still
+    // known if the other voters lose their disks (4.6).
     void catch_up(Host& host, const Others& others);
     void catch_up_with(Host& host, Instance leader, Term term);
 
-    // The first rule that stands in the way of the vote names the verdict.
+    // Decides a vote request by the table of rule 8.1, and changes nothing. The first condition that fails is the
+    // verdict.
     [[nodiscard]] Verdict judge(const Host& host, const Others& others, const VoteRequest& request) const;
-    // Sends the verdict, or, of a vote, the grant once it is on disk.
+    // Acts on the verdict. A refusal is sent at once. A vote binds the voter at once, but the grant waits for the disk
+    // (4.3).
     void answer(const Context& context, const VoteRequest& request, Route route, Verdict verdict);
-    void on_stored(const Context& context);
+    void on_stored(const Context& context);  // Sends the grants whose votes have reached the disk.
 
-    // The heir may ask before this voter has heard the leader let go, and is refused as `bound` then. Its question is
-    // kept, and returned once the voter is free for that heir.
+    // A vote request that this voter will answer later.
     struct Question {
         VoteRequest request{};
         Route route{};
-        std::uint64_t write{};  // The write of the vote, if it is granted.
+        std::uint64_t write{};  // The number of the write for which a grant waits.
     };
+    // In a hand-over, the heir's request may arrive before the leader's letting go, and is then refused as `bound`. The
+    // voter keeps that request. This returns it, to be judged again, once the voter is free for the heir.
     [[nodiscard]] std::optional<Question> take_early_question(NodeId heir, const Others& others);
     void forget_early_question() { early_.reset(); }
 
-    // No term up to the floor is voted in any more.
+    // Raises the term to the floor of the host, so that the voter gives no new vote in a term up to there.
     void raise_floor(Host& host);
 
 private:
@@ -82,9 +90,9 @@ private:
 
     Term term_;
     Instance vote_{};
-    std::uint64_t write_ = 0;  // The write of the last vote.
+    std::uint64_t write_ = 0;  // The number of the write that stores the last vote.
     Term disk_term_;
-    Term last_life_voted_{};  // The term in which an earlier life voted for a node; none if that vote is spent.
+    Term last_life_voted_{};  // The term of the vote that was on disk at the start (5.3); 0: the record named no node.
     std::optional<Binding> binding_;
     std::vector<Question> waiting_;  // Granted, but the last vote is not on disk yet.
     std::optional<Question> early_;

@@ -13,19 +13,20 @@ namespace bellwether::protocol {
 
 class Lease {
 public:
-    // `since` is the first message in which this node stood: only echoes of it and later ones count. `counted` is D',
-    // by which it counts on itself.
+    // `since` is the `sent` of the vote request that began the campaign. Echoes of older messages do not count (9.3).
+    // `counted` is D', the time for which this node counts on its own support.
     Lease(Sent since, Duration counted) : since_(since), counted_(counted) {}
 
-    // An ack from a voter that is bound to this node: its grant's, or that of a heartbeat which itself
-    // shows the support. `worth` is how long such a promise is counted on. It only moves forward.
+    // Counts on the voter until `echo` + `worth`, unless an earlier ack lasts longer. The caller passes only the ack of
+    // a grant, or of a heartbeat that shows support for this node (9.2).
     void count(NodeId voter, Sent echo, Duration worth);
 
-    // The list of voters changes: what lasts up to here by the present one goes on lasting so long.
+    // Makes the lease last at least until then. A new voter list must not shorten the lease that the old one gave
+    // (14.3).
     void keep(Time until) { kept_until_ = std::max(kept_until_, until); }
 
-    [[nodiscard]] Time promised_by(NodeId voter) const;  // The end of its promise, as counted here.
-    // The quorum-th largest support, this node counted as now + D'.
+    [[nodiscard]] Time promised_by(NodeId voter) const;  // Until when this node counts on that voter.
+    // The end of the lease: until then this node can count on a majority. It counts on itself until now + D' (9.1).
     [[nodiscard]] Time until(const Quorum& quorum, NodeId self, Time now) const;
 
 private:
