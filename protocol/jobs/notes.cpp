@@ -101,6 +101,7 @@ void Jobs::add_to(Status& status, Moment now) const {
     add_times_of_day(status, now);
     add_pauses(status);
     status.job_records = ledger_.size();
+    status.job_records_of_workers = ledger_.size_of_workers();
     const bool is_uncertain = !knows_what_majority_knows(now.steady);
     const bool knows_callers = knows_all_callers(now.steady);
     for (const ElectionName& election : ledger_.shown_jobs(now.time_of_day, declared_)) {

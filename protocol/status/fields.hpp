@@ -327,6 +327,7 @@ void status_fields(auto& map, MaybeConst<Status> auto& status) {
     status_fields(map, status.report);
     map.field("unix_s", status.unix_s);
     map.field("job_records", status.job_records);
+    map.field("job_records_of_workers", status.job_records_of_workers);
     map.parts("shard_sets", status.shard_sets);
     map.parts("losses", status.losses);
     map.parts("elections", status.elections);

@@ -349,6 +349,7 @@ struct Status {
     bool other_mesh_is_idle{};  // No node that it hears of another mesh supports a leader.
     Token tokens_up_to{};  // No side has given a higher token, as far as this node has heard.
     bool established = true;  // As in the file that it runs with. Daemons up to 0.8.0 do not say.
+    std::size_t job_records_of_workers{};  // Among `job_records`.
 
     // "" for `nobody`. It knows the workers of `workers.named`, too. A node without a name in the configuration is
     // shown by its number.

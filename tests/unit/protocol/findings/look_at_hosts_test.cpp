@@ -61,5 +61,17 @@ TEST(LookingAtHosts, WarnsOfTheThirdCrashAndOfLimitsThatAreNear) {
     EXPECT_EQ(codes_found(as_received(status)), "warning limit_near, warning node_crashes");
 }
 
+TEST(LookingAtHosts, WarnsBeforeAVoterTurnsTheJobsOfWorkersAway) {
+    Status status = seen_mesh();
+    status.workers.limit = 256;
+    status.job_records = status.job_records_of_workers = 13'499;
+    EXPECT_EQ(codes_found(status), "");
+    status.job_records = status.job_records_of_workers = 13'500;
+    EXPECT_EQ(codes_found(as_received(status)), "warning limit_near");
+    status.job_records = 40'500;
+    status.job_records_of_workers = 0;
+    EXPECT_EQ(codes_found(status), "warning limit_near");
+}
+
 }  // namespace
 }  // namespace bellwether::protocol
