@@ -9,7 +9,7 @@
 #include "protocol/base/advice.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/looks.hpp"
-#include "protocol/jobs/ledger.hpp"
+#include "protocol/jobs/desk.hpp"
 
 namespace bellwether::protocol {
 
@@ -147,7 +147,7 @@ void look_at_own_host(Findings& found, const Status& status) {
     const auto look_at_limit = [&](std::size_t used, std::size_t limit, const std::string& what) {
         if (10 * used < 9 * limit) return;
         add_to(found, {"limit_near",
-                       status.name + " is near a limit: it has " + text(used) + " " + what + " of " + text(limit),
+                       status.name + " is near a limit: it has " + text(used) + " of " + text(limit) + " " + what,
                        "use fewer names or shards, or a second mesh"});
     };
     std::size_t in_use = 0;
@@ -158,7 +158,14 @@ void look_at_own_host(Findings& found, const Status& status) {
     }
     look_at_limit(in_use, max_elections, "elections in use");
     look_at_limit(sessions, max_sessions, "sessions");
-    look_at_limit(status.job_records, jobs::max_records, "records of scheduled jobs");
+    // A voter turns workers away sooner than its own calls, whichever hosts have made the records (23.7).
+    const bool serves_workers = status.workers.limit > 0;
+    look_at_limit(status.job_records, serves_workers ? jobs::max_records_of_workers : jobs::max_records,
+                  "records of scheduled jobs");
+    if (status.voters > 1) {
+        look_at_limit(status.job_records_of_workers, jobs::max_records_of_workers / status.voters,
+                      "records of scheduled jobs on workers");
+    }
 }
 
 void look_at_other_hosts(Findings& found, const Status& status) {
