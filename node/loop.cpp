@@ -40,6 +40,8 @@ constexpr Duration one_signal_within = 1s;
 // After a second stop signal. By then the leases have expired, unless they are long.
 constexpr Duration longest_without_handover = 1s;
 
+constexpr std::size_t max_slow_requests = 4096;
+
 // The id of a command that no client has sent.
 constexpr std::uint64_t own_command = 0;
 
@@ -113,6 +115,7 @@ void Loop::turn() {
     if (3 * pause > setup_.params.lease) ++long_pauses_;
     if (pause > Duration{}) parts_.station.see_pause(now_, pause);
     take_local();
+    serve_slow_request();
     parts_.station.take_news(*this);
     take_signals();
     take_health();
@@ -128,7 +131,7 @@ void Loop::turn() {
 
 void Loop::wait() {
     alarm_.set(due_);
-    poller_.wait(more_to_read_);
+    poller_.wait(more_to_read_ || !slow_requests_.empty());
     alarm_.silence();
 }
 
@@ -286,8 +289,28 @@ void Loop::serve(const ElectionAsked& asked) {
 }
 
 void Loop::serve(const RunsAsked& asked) {
-    parts_.local_api.reply(asked.asking.caller,
-                           protocol::jobs::encode_runs(asked.asking.request, parts_.core.runs(asked.job, moment())));
+    if (slow_requests_.size() < max_slow_requests) {
+        slow_requests_.emplace_back(asked);
+        return;
+    }
+    const protocol::ControlReply refusal{
+        .id = asked.asking.request, .reason = "limit", .text = "too many clients wait for a list of runs: ask later"};
+    parts_.local_api.reply(asked.asking.caller, refusal);
+}
+
+void Loop::serve(const Event& event) {
+    const auto* command = std::get_if<protocol::Command>(&event);
+    if (command == nullptr || command->kind != protocol::CommandKind::forget) return step(event);
+    slow_requests_.emplace_back(*command);  // The local interface limits the commands that wait.
+}
+
+void Loop::serve_slow_request() {
+    if (slow_requests_.empty()) return;
+    const auto request = std::move(slow_requests_.front());
+    slow_requests_.pop_front();
+    if (const auto* command = std::get_if<protocol::Command>(&request)) return step(*command);
+    const auto& [asking, job] = std::get<RunsAsked>(request);
+    parts_.local_api.reply(asking.caller, protocol::jobs::encode_runs(asking.request, parts_.core.runs(job, moment())));
 }
 
 void Loop::serve(const Asking& asking) {

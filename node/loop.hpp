@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <exception>
 #include <optional>
+#include <variant>
 #include <vector>
 
 #include "node/exit_status.hpp"
@@ -55,6 +57,7 @@ private:
     void wait();
     void take_signals();
     void take_local();
+    void serve_slow_request();
     void take_health();
     void inspect();
     void keep_deadlines();
@@ -78,7 +81,7 @@ private:
         if constexpr (requires(LocalApi& api) { api.perform(action); }) parts_.local_api.perform(action);
     }
 
-    void serve(const protocol::Event& event) { step(event); }
+    void serve(const protocol::Event& event);
     void serve(const StatusAsked& asked);
     void serve(const ElectionAsked& asked);
     void serve(const RunsAsked& asked);
@@ -97,6 +100,8 @@ private:
     std::uint64_t long_pauses_ = 0;  // Of more than a third of the lease.
     Heap heap_;
     Poller poller_;
+    // Lists of runs, and orders to forget. Each needs a status, so a turn serves only one, and then renews the leases.
+    std::deque<std::variant<RunsAsked, protocol::Command>> slow_requests_;
 
     protocol::Time now_;  // Read once per turn, after all sockets have been drained.
     protocol::jobs::TimeOfDay time_of_day_ = time_of_day();  // Read with it.

@@ -33,7 +33,7 @@ namespace bellwether::node {
 class WorkerPort {
 public:
     // So much is read in one turn of the loop. The rest waits until the messages of the voters have been read again.
-    static constexpr std::size_t messages_per_turn = 256;
+    static constexpr std::size_t messages_per_turn = 64;
     static constexpr std::size_t bytes_per_turn = std::size_t{64} << 10U;
 
     WorkerPort(const Config& config, const LinkWaits& waits);

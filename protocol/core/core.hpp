@@ -2,6 +2,8 @@
 // processes. The daemon, the simulator and the tests in virtual time run this class.
 #pragma once
 
+#include <optional>
+#include <set>
 #include <variant>
 #include <vector>
 
@@ -36,14 +38,17 @@ public:
 
     // The latest moment at which step(now, Deadline{}) must be called.
     [[nodiscard]] Time next_deadline() const { return std::min(machine_.next_deadline(), jobs_.next_deadline()); }
-    [[nodiscard]] Status status(jobs::Moment now) const;
+    // To sum up a scheduled job takes a pass over its past, so name `only_job` if the others do not matter.
+    [[nodiscard]] Status status(jobs::Moment now, const std::optional<ElectionName>& only_job = {}) const;
     [[nodiscard]] Status brief_status(Time now, const ElectionName& election) const {
         return machine_.brief_status(now, election);
     }
     [[nodiscard]] Status status_for_probes(Time now) const { return machine_.status_for_probes(now); }
     [[nodiscard]] jobs::RunList runs(const ElectionName& job, jobs::Moment now) const {
-        return jobs_.runs(job, status(now), now);
+        return jobs_.runs(job, status(now, job), now);
     }
+    // The elections with a leader or a candidate, the services, and the scheduled jobs on record.
+    [[nodiscard]] std::set<ElectionName> names_in_use(Time now) const;
     [[nodiscard]] std::vector<Held> held() const { return machine_.held(); }
     [[nodiscard]] std::vector<ListedWorker> workers(jobs::Moment now) const;
 

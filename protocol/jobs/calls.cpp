@@ -52,6 +52,9 @@ Time Jobs::drive(Call& call) {
     if (!call.has_joined || call.is_over) return never;
     if (setup_.is_worker()) follow(call.election);
     if (call.is_granted) return drive_granted(call);
+    // The rules below read the whole past of the job, and each event wakes all calls. All events of one turn of the
+    // loop have the same time, so a call that was driven in this turn waits for the next one, which follows at once.
+    if (std::exchange(call.driven_at, now_.steady) == now_.steady) return now_.steady + Duration{1};
     const bool has_expired = call.lease && now_.steady >= call.lease->valid_until;
     exchange_.refresh(std::max({call.called_at, call.news_at, now_.steady - ask_every}));
     call.knows_leader = call.knows_leader || has_heard_voters_since(call.called_at);

@@ -89,12 +89,7 @@ std::vector<Send> Desk::take_answers(const Ledger& ledger, TimeOfDay now) {
 JobsReply Desk::answer(const JobsRequest& request, const Ledger& ledger, TimeOfDay now) const {
     std::map<ElectionName, std::uint64_t> known;
     for (const FollowedJob& job : request.jobs) known.emplace(job.election, job.after);
-    const auto is_news = [&](const Record& record, std::uint64_t position) {
-        const auto job = known.find(record.election);
-        return job != known.end() && position > job->second;
-    };
-    const Ledger::Page page = ledger.after(std::ranges::min(request.jobs, {}, &FollowedJob::after).after, is_news);
-    JobsReply reply = reply_to(request, self_, page, now);
+    JobsReply reply = reply_to(request, self_, ledger.news_of(known), now);
     reply.jobs = request.jobs;
     reply.membership = list_;
     reply.is_full = room(ledger) < room_for_notes;

@@ -179,7 +179,7 @@ JobsRequest Exchange::ask(Partner& partner, const Ledger& ledger, Time now) cons
     partner.asked_at = now;
     partner.owes_reply = true;
     partner.is_hurried = false;
-    const auto is_own = [&](const Record& record, std::uint64_t /*position*/) { return record.claim.host == self_; };
+    const auto is_own = [&](const Record& record) { return record.claim.host == self_; };
     const Ledger::Page page = is_worker_ ? ledger.after(partner.stored, is_own) : ledger.after(partner.stored);
     EncodedPage bytes = encode_page(page.records);
     std::vector<FollowedJob> jobs;

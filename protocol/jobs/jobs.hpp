@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <variant>
@@ -60,7 +61,8 @@ public:
     [[nodiscard]] bool has_pauses() const { return ledger_.has_pauses() || !stopped_.empty(); }
     void note_stopped(const std::vector<ElectionName>& names, const std::vector<UnconfirmedOwner>& owners);
 
-    void add_to(Status& status, Moment now) const;
+    void add_to(Status& status, Moment now, const std::optional<ElectionName>& only_job) const;
+    [[nodiscard]] std::set<ElectionName> names_on_record() const { return ledger_.jobs(); }
     // Empty if the status does not have the job.
     [[nodiscard]] RunList runs(const ElectionName& election, const Status& status, Moment now) const;
 
@@ -89,6 +91,7 @@ private:
         std::optional<session::Granted> lease{};  // From the election, with the newest deadline.
         std::optional<Claim> claim{};
         Priority shown{};  // To the election; 0: it is no candidate.
+        Time driven_at = long_ago;
         bool has_joined{};
         bool is_granted{};  // The process was told to start. From then on its claim is never withdrawn.
         bool is_over{};

@@ -20,6 +20,24 @@ bool is_long_over(const Slot& slot, TimeOfDay now) {
     return now >= slot.end() + other_zones + clock_tolerance;
 }
 
+// Fills a page with as many records as fit into one message.
+class PageFiller {
+public:
+    // Returns false if the page is full.
+    bool add(const Record& record) {
+        bytes_ += most_bytes_of(record);
+        if (records_.size() == records_per_page || bytes_ > max_job_records) return false;
+        records_.push_back(record);
+        return true;
+    }
+    Ledger::Page end_before(std::uint64_t position) { return {std::move(records_), position - 1, true}; }
+    Ledger::Page end_as_last(std::uint64_t position) { return {std::move(records_), position, false}; }
+
+private:
+    std::vector<Record> records_;
+    std::size_t bytes_ = 3;  // The head of the array.
+};
+
 }  // namespace
 
 Ledger::Ledger(const std::vector<Record>& on_disk, Time now) {
@@ -31,9 +49,9 @@ void Ledger::merge(Record record, Time now) {
     // 23.6. On disk, a record would replace that of another job with the same id.
     const bool is_new_of_worker = record.claim.host.node == worker_id && find(record).record == nullptr;
     if (is_new_of_worker && !of_workers_.insert(record.claim).second) return;
-    std::uint64_t& place = (record.is_mark() ? marks_ : positions_)[record.election][record.claim];
-    if (place != 0) {
-        const Record& known = log_.at(place).record;
+    SharedEntry& entry = (record.is_mark() ? marks_ : claims_)[record.election][record.claim];
+    if (entry) {
+        const Record& known = entry->record;
         const bool is_later = record.stage > known.stage && record.details != Details{};
         const Details details = is_later || known.details == Details{} ? record.details : known.details;
         const std::string worker = known.worker.empty() ? record.worker : known.worker;
@@ -44,27 +62,25 @@ void Ledger::merge(Record record, Time now) {
         record.details = details;
         record.worker = worker;
         if (record == known) return;
+        free_position(*entry);
     }
     if (record.is_open_pause()) open_pauses_.emplace(record.election, record.claim);
     if (record.is_mark() && !record.is_open_pause()) open_pauses_.erase({record.election, record.claim});
-    log_.erase(place);
-    past_.erase(place);
-    past_of_workers_.erase(place);
-    place = ++position_;
-    log_.emplace(place, Entry{std::move(record), now});
+    entry = std::make_shared<const Entry>(Entry{std::move(record), now, ++position_});
+    log_.emplace_hint(log_.end(), position_, entry);
+    positions_[entry->record.election].insert(position_);
 }
 
 void Ledger::copy(const Record& record, Time now) {
     merge(record, now);
-    if (const Found kept = find(record); kept.record != nullptr) note_if_past(kept.position);
+    if (const Found kept = find(record); kept.record != nullptr) note_if_past(*kept.record, kept.position);
 }
 
 // 19.12. The steady clock has no say, because it begins anew with each restart.
-void Ledger::note_if_past(std::uint64_t place) {
-    const Record& record = log_.at(place).record;
+void Ledger::note_if_past(const Record& record, std::uint64_t position) {
     if (record.is_mark() || !is_long_over(record.slot, time_of_day_)) return;
-    past_.insert(place);
-    if (record.claim.host.node == worker_id) past_of_workers_.insert(place);
+    past_.insert(position);
+    if (record.claim.host.node == worker_id) past_of_workers_.insert(position);
 }
 
 // 19.6. The time of day may be wrong for a while, so the steady clock must agree, as long as there is room.
@@ -76,9 +92,9 @@ bool Ledger::may_be_asked_for(const Entry& entry, Moment now) const {
 
 void Ledger::forget(Moment now, const Declared& declared) {
     const std::vector<ElectionName> shown = shown_jobs(now.time_of_day, declared);
-    std::vector<Places> of_shown_jobs;
-    Places of_other_jobs;
-    for (const auto& [election, claims] : positions_) {
+    std::vector<Entries> of_shown_jobs;
+    Entries of_other_jobs;
+    for (const auto& [election, claims] : claims_) {
         const Records records = of(election);
         const Outline outline{records, now.time_of_day};
         const Record* last = outline.to_repeat();
@@ -90,47 +106,46 @@ void Ledger::forget(Moment now, const Declared& declared) {
             if (entry.record.is_declaration()) return is_declared && outline.has(entry.record);
             if (has_room && (is_recent || is_declared) && outline.has(entry.record)) return true;
             if (entry.record.is_run()) return may_be_asked_for(entry, now);
-            return has_room && may_be_asked_for({entry.record, long_ago}, now);
+            return has_room && !is_long_over(entry.record.slot, now.time_of_day);
         };
-        Places& unneeded = has_room ? of_shown_jobs.emplace_back() : of_other_jobs;
-        for (const auto& [claim, place] : claims) {
-            if (!is_needed(log_.at(place))) unneeded.push_back(place);
+        Entries& unneeded = has_room ? of_shown_jobs.emplace_back() : of_other_jobs;
+        for (const auto& [claim, entry] : claims) {
+            if (!is_needed(*entry)) unneeded.push_back(entry.get());
         }
     }
-    forget_places(keep_past(of_shown_jobs, now.time_of_day), now.steady);
-    forget_places(of_other_jobs, now.steady);
+    forget_entries(keep_past(of_shown_jobs, now.time_of_day), now.steady);
+    forget_entries(of_other_jobs, now.steady);
     forget_horizons(now.steady);
     forget_marks();
     time_of_day_ = now.time_of_day;
     past_.clear();
     past_of_workers_.clear();
-    for (const auto& [place, entry] : log_) note_if_past(place);
+    for (const auto& [place, entry] : log_) note_if_past(entry->record, place);
 }
 
 // 24.8. A pause that has ended stays, because a node that was down may still bring its open copy.
 void Ledger::forget_marks() {
-    std::vector<std::pair<TimeOfDay, std::uint64_t>> closed;
+    Entries closed;
     for (const auto& [election, marks] : marks_) {
-        for (const auto& [id, place] : marks) {
-            if (const Record& mark = log_.at(place).record;
-                !mark.is_open_pause() && mark.mark.kind != MarkKind::horizon)
-                closed.emplace_back(mark.since, place);
+        for (const auto& [id, entry] : marks) {
+            const Record& mark = entry->record;
+            if (!mark.is_open_pause() && mark.mark.kind != MarkKind::horizon) closed.push_back(entry.get());
         }
     }
-    std::ranges::sort(closed, std::greater<>{});
+    std::ranges::sort(closed, std::greater<>{},
+                      [](const Entry* entry) { return std::tie(entry->record.since, entry->position); });
     for (std::size_t i = max_closed_marks; i < closed.size(); ++i) {
-        const Record& mark = log_.at(closed[i].second).record;
-        marks_.at(mark.election).erase(mark.claim);
-        erase(closed[i].second);
+        const Record& mark = closed[i]->record;
+        erase(*marks_.at(mark.election).extract(mark.claim).mapped());
     }
     std::erase_if(marks_, [](const auto& name) { return name.second.empty(); });
 }
 
 void Ledger::drop(const ElectionName& election) {
-    for (Positions* positions : {&positions_, &marks_}) {
-        const auto job = positions->extract(election);
+    for (ByJob* table : {&claims_, &marks_}) {
+        const auto job = table->extract(election);
         if (job.empty()) continue;
-        for (const auto& [claim, place] : job.mapped()) erase(place);
+        for (const auto& [claim, entry] : job.mapped()) erase(*entry);
     }
     std::erase_if(open_pauses_, [&](const auto& pause) { return pause.first == election; });
 }
@@ -138,32 +153,41 @@ void Ledger::drop(const ElectionName& election) {
 bool Ledger::drop_open_pauses(const ElectionName& election) {
     const auto dropped = std::erase_if(open_pauses_, [&](const auto& pause) {
         if (pause.first != election) return false;
-        erase(marks_.at(election).extract(pause.second).mapped());
+        erase(*marks_.at(election).extract(pause.second).mapped());
         return true;
     });
     return dropped > 0;
 }
 
-void Ledger::erase(std::uint64_t place) {
-    forgotten_.push_back(std::move(log_.extract(place).mapped().record));
-    of_workers_.erase(forgotten_.back().claim);
-    past_.erase(place);
-    past_of_workers_.erase(place);
+// The caller has taken the entry out of `claims_` or `marks_`, and still holds it.
+void Ledger::erase(const Entry& entry) {
+    forgotten_.push_back(entry.record);
+    of_workers_.erase(entry.record.claim);
+    free_position(entry);
+}
+
+void Ledger::free_position(const Entry& entry) {
+    const auto job = positions_.find(entry.record.election);
+    job->second.erase(entry.position);
+    if (job->second.empty()) positions_.erase(job);
+    past_.erase(entry.position);
+    past_of_workers_.erase(entry.position);
+    log_.erase(entry.position);
 }
 
 Ledger::Found Ledger::find(const Record& copy) const {
-    const auto job = positions_.find(copy.election);
-    if (job == positions_.end()) return {};
+    const auto job = claims_.find(copy.election);
+    if (job == claims_.end()) return {};
     const auto claim = job->second.find(copy.claim);
-    return claim == job->second.end() ? Found{} : Found{&log_.at(claim->second).record, claim->second};
+    return claim == job->second.end() ? Found{} : Found{&claim->second->record, claim->second->position};
 }
 
 std::vector<ElectionName> Ledger::shown_jobs(TimeOfDay now, const Declared& declared) const {
     using Weight = std::tuple<bool, bool, TimeOfDay>;
     std::vector<std::pair<Weight, const ElectionName*>> jobs;
-    jobs.reserve(positions_.size());
-    const bool is_crowded = positions_.size() > max_shown_jobs;
-    for (const auto& [election, claims] : positions_) {
+    jobs.reserve(claims_.size());
+    const bool is_crowded = claims_.size() > max_shown_jobs;
+    for (const auto& [election, claims] : claims_) {
         Weight weight{};
         if (is_crowded) {
             const Outline outline{of(election), now};
@@ -183,9 +207,15 @@ std::vector<ElectionName> Ledger::shown_jobs(TimeOfDay now, const Declared& decl
     return names;
 }
 
-Records Ledger::of(const ElectionName& election) const { return records_at(positions_, election); }
+std::set<ElectionName> Ledger::jobs() const {
+    std::set<ElectionName> names;
+    for (const auto& [election, claims] : claims_) names.insert(names.end(), election);
+    return names;
+}
 
-Records Ledger::marks_of(const ElectionName& election) const { return records_at(marks_, election); }
+Records Ledger::of(const ElectionName& election) const { return records_in(claims_, election); }
+
+Records Ledger::marks_of(const ElectionName& election) const { return records_in(marks_, election); }
 
 std::vector<ElectionName> Ledger::paused_names() const {
     std::vector<ElectionName> names;
@@ -195,28 +225,44 @@ std::vector<ElectionName> Ledger::paused_names() const {
     return names;
 }
 
-Records Ledger::records_at(const Positions& positions, const ElectionName& election) const {
+Records Ledger::records_in(const ByJob& table, const ElectionName& election) {
     Records records;
-    if (const auto job = positions.find(election); job != positions.end()) {
-        for (const auto& [claim, place] : job->second) records.push_back(&log_.at(place).record);
+    if (const auto job = table.find(election); job != table.end()) {
+        records.reserve(job->second.size());
+        for (const auto& [claim, entry] : job->second) records.push_back(&entry->record);
     }
     return records;
 }
 
 Ledger::Page Ledger::after(std::uint64_t known, const Filter& is_wanted) const {
-    Page page;
-    auto next = log_.upper_bound(known);
+    PageFiller page;
     std::size_t looked_at = 0;
-    for (std::size_t bytes = 3; next != log_.end() && page.records.size() < records_per_page; ++next) {
-        if (++looked_at > most_looked_at) break;
-        if (is_wanted && !is_wanted(next->second.record, next->first)) continue;
-        bytes += most_bytes_of(next->second.record);
-        if (bytes > max_job_records) break;
-        page.records.push_back(next->second.record);
+    for (auto next = log_.upper_bound(known); next != log_.end(); ++next) {
+        const auto& [place, entry] = *next;
+        if (++looked_at > most_looked_at) return page.end_before(place);
+        if (is_wanted && !is_wanted(entry->record)) continue;
+        if (!page.add(entry->record)) return page.end_before(place);
     }
-    page.has_more = next != log_.end();
-    page.upto = page.has_more ? next->first - 1 : position_;
-    return page;
+    return page.end_as_last(position_);
+}
+
+// Merges the changes of the jobs by their positions, because one number must say how far the page goes for all.
+Ledger::Page Ledger::news_of(const std::map<ElectionName, std::uint64_t>& known) const {
+    std::map<std::uint64_t, const std::set<std::uint64_t>*> next_of_jobs;
+    const auto go_on = [&](const std::set<std::uint64_t>& of_job, std::uint64_t read) {
+        if (const auto next = of_job.upper_bound(read); next != of_job.end()) next_of_jobs.emplace(*next, &of_job);
+    };
+    for (const auto& [election, read] : known) {
+        if (const auto job = positions_.find(election); job != positions_.end()) go_on(job->second, read);
+    }
+    PageFiller page;
+    while (!next_of_jobs.empty()) {
+        const auto next = next_of_jobs.extract(next_of_jobs.begin());
+        const Record& record = log_.at(next.key())->record;
+        if (!page.add(record)) return page.end_before(next.key());
+        go_on(*next.mapped(), next.key());
+    }
+    return page.end_as_last(position_);
 }
 
 std::optional<Write> Ledger::begin_write() {
@@ -226,9 +272,9 @@ std::optional<Write> Ledger::begin_write() {
     // 19.13. No run leaves the disk before its mark is there. A record that has come back since stays.
     if (page.has_more) return Write{.changed = std::move(page.records)};
     std::erase_if(forgotten_, [&](const Record& gone) {
-        const Positions& positions = gone.is_mark() ? marks_ : positions_;
-        const auto job = positions.find(gone.election);
-        return job != positions.end() && job->second.contains(gone.claim);
+        const ByJob& table = gone.is_mark() ? marks_ : claims_;
+        const auto job = table.find(gone.election);
+        return job != table.end() && job->second.contains(gone.claim);
     });
     return Write{.forgotten = std::exchange(forgotten_, {}), .changed = std::move(page.records)};
 }

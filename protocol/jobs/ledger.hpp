@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <utility>
@@ -51,7 +52,7 @@ public:
         const Record* record{};  // Null if there is none. Valid until the ledger changes.
         std::uint64_t position{};
     };
-    using Filter = std::function<bool(const Record&, std::uint64_t position)>;
+    using Filter = std::function<bool(const Record&)>;
 
     Ledger(const std::vector<Record>& on_disk, Time now);
 
@@ -72,6 +73,7 @@ public:
     [[nodiscard]] Found find(const Record& copy) const;
     // Sorted. If there are too many: the declared ones, then those with a fault, then those that were called last.
     [[nodiscard]] std::vector<ElectionName> shown_jobs(TimeOfDay now, const Declared& declared = {}) const;
+    [[nodiscard]] std::set<ElectionName> jobs() const;
     [[nodiscard]] Records of(const ElectionName& election) const;  // Without its marks.
     [[nodiscard]] Records marks_of(const ElectionName& election) const;
     [[nodiscard]] TimeOfDay dropped_until(const ElectionName& election) const;  // As its mark says; 0 without one.
@@ -81,6 +83,8 @@ public:
     [[nodiscard]] std::uint64_t position() const { return position_; }
     // With a filter, a page may be empty although there is more.
     [[nodiscard]] Page after(std::uint64_t known, const Filter& is_wanted = {}) const;
+    // The changes of these jobs, each after its own position. The records of other jobs cost no time.
+    [[nodiscard]] Page news_of(const std::map<ElectionName, std::uint64_t>& known) const;
 
     // Nothing while a write is under way, or if the disk has everything.
     [[nodiscard]] std::optional<Write> begin_write();
@@ -91,24 +95,29 @@ private:
     struct Entry {
         Record record{};
         Time learned_at{};
+        std::uint64_t position{};
     };
+    // A change makes a new entry. So the tables below can share their entries, also with a copy of the ledger.
+    using SharedEntry = std::shared_ptr<const Entry>;
+    using Entries = std::vector<const Entry*>;
+    using ByJob = std::map<ElectionName, std::map<ClaimId, SharedEntry>>;
 
     [[nodiscard]] bool may_be_asked_for(const Entry& entry, Moment now) const;
-    void note_if_past(std::uint64_t place);
-    void erase(std::uint64_t place);
+    void note_if_past(const Record& record, std::uint64_t position);
+    void erase(const Entry& entry);
+    void free_position(const Entry& entry);
     void forget_marks();
     void forget_horizons(Time now);
-    using Places = std::vector<std::uint64_t>;
     // Returns the others.
-    [[nodiscard]] Places keep_past(const std::vector<Places>& unneeded_of_jobs, TimeOfDay now) const;
-    [[nodiscard]] Places results_among(const Places& of_one_job, TimeOfDay now) const;
-    void forget_places(const Places& places, Time now);
-    using Positions = std::map<ElectionName, std::map<ClaimId, std::uint64_t>>;
-    [[nodiscard]] Records records_at(const Positions& positions, const ElectionName& election) const;
+    [[nodiscard]] Entries keep_past(const std::vector<Entries>& unneeded_of_jobs, TimeOfDay now) const;
+    [[nodiscard]] Entries results_among(const Entries& of_one_job, TimeOfDay now) const;
+    void forget_entries(const Entries& entries, Time now);
+    [[nodiscard]] static Records records_in(const ByJob& table, const ElectionName& election);
 
-    std::map<std::uint64_t, Entry> log_;  // By the position of the last change.
-    Positions positions_;
-    Positions marks_;
+    std::map<std::uint64_t, SharedEntry> log_;  // By the position of the last change.
+    ByJob claims_;  // With the notes.
+    ByJob marks_;
+    std::map<ElectionName, std::set<std::uint64_t>> positions_;  // Of the entries in both.
     std::set<std::pair<ElectionName, ClaimId>> open_pauses_;
     std::set<ClaimId> of_workers_;
     std::set<std::uint64_t> past_;  // Positions.

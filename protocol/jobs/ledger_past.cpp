@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "protocol/jobs/ledger.hpp"
@@ -29,60 +30,57 @@ ClaimId id_of_horizon(const ElectionName& election) { return {.host = {nobody, {
 }  // namespace
 
 // The newest first. A note goes before the run of its slot does, or the slot would look missed.
-Ledger::Places Ledger::results_among(const Places& of_one_job, TimeOfDay now) const {
+Ledger::Entries Ledger::results_among(const Entries& of_one_job, TimeOfDay now) const {
     if (of_one_job.empty()) return {};
     std::set<std::pair<TimeOfDay, Seconds>> claimed;
-    for (const Record* record : of(log_.at(of_one_job.front()).record.election)) {
+    for (const Record* record : of(of_one_job.front()->record.election)) {
         if (record->is_run()) claimed.insert(record->slot.name());
     }
-    std::vector<std::pair<TimeOfDay, std::uint64_t>> results;
-    for (const std::uint64_t place : of_one_job) {
-        const Record& record = log_.at(place).record;
+    Entries results;
+    for (const Entry* entry : of_one_job) {
+        const Record& record = entry->record;
         const bool is_result = record.is_run() || (record.tells_of_miss() && !claimed.contains(record.slot.name()));
-        if (is_result && now < record.slot.end() + job_shown_for) results.emplace_back(record.slot.begin, place);
+        if (is_result && now < record.slot.end() + job_shown_for) results.push_back(entry);
     }
-    std::ranges::sort(results, std::greater<>{});
-    Places places;
-    places.reserve(results.size());
-    for (const auto& [begin, place] : results) places.push_back(place);
-    return places;
+    std::ranges::sort(results, std::greater<>{},
+                      [](const Entry* entry) { return std::tie(entry->record.slot.begin, entry->position); });
+    return results;
 }
 
 // 19.12
-Ledger::Places Ledger::keep_past(const std::vector<Places>& unneeded_of_jobs, TimeOfDay now) const {
-    std::vector<Places> results;
+Ledger::Entries Ledger::keep_past(const std::vector<Entries>& unneeded_of_jobs, TimeOfDay now) const {
+    std::vector<Entries> results;
     std::vector<std::size_t> counts;
     results.reserve(unneeded_of_jobs.size());
     counts.reserve(unneeded_of_jobs.size());
-    for (const Places& places : unneeded_of_jobs)
-        counts.push_back(results.emplace_back(results_among(places, now)).size());
+    for (const Entries& entries : unneeded_of_jobs)
+        counts.push_back(results.emplace_back(results_among(entries, now)).size());
     const std::size_t share = share_of_past(std::move(counts));
-    std::set<std::uint64_t> kept;
-    for (Places& places : results) {
-        places.resize(std::min(places.size(), share));
-        kept.insert(places.begin(), places.end());
+    std::set<const Entry*> kept;
+    for (Entries& entries : results) {
+        entries.resize(std::min(entries.size(), share));
+        kept.insert(entries.begin(), entries.end());
     }
-    Places others;
-    for (const Places& places : unneeded_of_jobs) {
-        for (const std::uint64_t place : places) {
-            if (!kept.contains(place)) others.push_back(place);
+    Entries others;
+    for (const Entries& entries : unneeded_of_jobs) {
+        for (const Entry* entry : entries) {
+            if (!kept.contains(entry)) others.push_back(entry);
         }
     }
     return others;
 }
 
 // 19.13. A job that has no record left needs no mark: none of its slots is known.
-void Ledger::forget_places(const Places& places, Time now) {
+void Ledger::forget_entries(const Entries& entries, Time now) {
     std::map<ElectionName, TimeOfDay> dropped;
-    for (const std::uint64_t place : places) {
-        const Record& record = log_.at(place).record;
+    for (const Entry* entry : entries) {
+        const Record& record = entry->record;
         if (record.is_run()) dropped[record.election] = std::max(dropped[record.election], record.slot.end());
-        positions_.at(record.election).erase(record.claim);
-        erase(place);
+        erase(*claims_.at(record.election).extract(record.claim).mapped());
     }
-    std::erase_if(positions_, [](const auto& job) { return job.second.empty(); });
+    std::erase_if(claims_, [](const auto& job) { return job.second.empty(); });
     for (const auto& [election, until] : dropped) {
-        if (!positions_.contains(election)) continue;
+        if (!claims_.contains(election)) continue;
         merge({.election = election,
                .claim = id_of_horizon(election),
                .slot = {.period = Seconds{1}},
@@ -95,9 +93,9 @@ void Ledger::forget_places(const Places& places, Time now) {
 // A mark may have come before the records of its job.
 void Ledger::forget_horizons(Time now) {
     for (auto& [election, marks] : marks_) {
-        const auto horizon = positions_.contains(election) ? marks.end() : marks.find(id_of_horizon(election));
-        if (horizon != marks.end() && now >= log_.at(horizon->second).learned_at + clock_tolerance)
-            erase(marks.extract(horizon).mapped());
+        const auto horizon = claims_.contains(election) ? marks.end() : marks.find(id_of_horizon(election));
+        if (horizon != marks.end() && now >= horizon->second->learned_at + clock_tolerance)
+            erase(*marks.extract(horizon).mapped());
     }
 }
 

@@ -97,14 +97,15 @@ void Jobs::add_times_of_day(Status& status, Moment now) const {
     }
 }
 
-void Jobs::add_to(Status& status, Moment now) const {
+void Jobs::add_to(Status& status, Moment now, const std::optional<ElectionName>& only_job) const {
     add_times_of_day(status, now);
     add_pauses(status);
     status.job_records = ledger_.size();
     status.job_records_of_workers = ledger_.size_of_workers();
     const bool is_uncertain = !knows_what_majority_knows(now.steady);
     const bool knows_callers = knows_all_callers(now.steady);
-    for (const ElectionName& election : ledger_.shown_jobs(now.time_of_day, declared_)) {
+    const auto shown = only_job ? std::vector{*only_job} : ledger_.shown_jobs(now.time_of_day, declared_);
+    for (const ElectionName& election : shown) {
         const auto declared = declared_.find(election);
         const Duration overdue_after = declared == declared_.end() ? Duration{} : declared->second;
         const Records records = without_paused_calls(ledger_, election);

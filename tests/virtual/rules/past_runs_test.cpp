@@ -107,6 +107,26 @@ TEST(PastRuns, AFrequentJobKeepsItsNewestAndTakesNoneFromARareOne) {
     EXPECT_EQ(runs_kept(crowded, "job20"), 2 + (protocol::jobs::max_past - 100) / 20);
 }
 
+TEST(PastRuns, APastRunOfAMinuteStillBlocksTheSlotOfItsDay) {
+    JobCluster mesh{3};
+    EXPECT_EQ(mesh.end_of(mesh.call(1, {.per = 1min})), "ran");
+    mesh.suspend_all(5h);
+    mesh.elapse(3s);
+    ASSERT_EQ(mesh.status(2).job_records, 0U) << "the run is not past yet";
+    EXPECT_EQ(mesh.end_of(mesh.call(2, {.per = 24h})), "overlap");
+}
+
+TEST(PastRuns, AJobWhoseElectionHasMadeRoomKeepsItsFinding) {
+    JobCluster mesh{1, false};
+    mesh.end_of(mesh.call(1, {.exit_status = 3}));
+    mesh.elapse(1s);
+    const std::string warnings = mesh.warnings(1);
+    for (int job = 0; job < 140; ++job) mesh.end_of(mesh.call(1, {.election = "job" + std::to_string(job)}));
+    ASSERT_EQ(mesh.status(1).find(protocol::ElectionName::parse("backups").value()), nullptr);
+    EXPECT_THAT(warnings, HasSubstr("last_run_failed"));
+    EXPECT_EQ(mesh.warnings(1), warnings);
+}
+
 TEST(PastRuns, TheyCountForNoLimitThatRefusesCalls) {
     Ledger ledger = ledger_of_runs({500}, protocol::worker_id);
     ledger.forget({protocol::Time{1h}, new_year + 24h});

@@ -43,11 +43,40 @@ TEST(JobLedger, ARecordIsForgottenOnlyWhenBothClocksSayThatItIsOld) {
 TEST(JobLedger, TheLastRunAndTheLastSuccessAreKeptForThirtyDays) {
     Ledger ledger{{job_record(0), job_record(1), job_record(2, Stage::started), job_record(3, Stage::claimed)}, {}};
     ledger.forget({Time{1h}, new_year + job_shown_for + 3min});
-    EXPECT_EQ(
-        ledger.after(0, [](const Record& record, std::uint64_t /*position*/) { return !record.is_mark(); }).records,
-        (std::vector{job_record(1), job_record(2, Stage::started), job_record(3, Stage::claimed)}));
+    EXPECT_EQ(ledger.after(0, [](const Record& record) { return !record.is_mark(); }).records,
+              (std::vector{job_record(1), job_record(2, Stage::started), job_record(3, Stage::claimed)}));
     ledger.forget({Time{2h}, new_year + job_shown_for + 1h});
     EXPECT_TRUE(ledger.size() == 0);
+}
+
+TEST(JobLedger, ACopyKeepsItsRecordsWhateverBecomesOfTheOriginal) {
+    std::optional<Ledger> original = Ledger{{job_record(0, Stage::started)}, {}};
+    const Ledger copy = *original;
+    original->merge(job_record(0, Stage::ended), {});
+    original.reset();
+    EXPECT_EQ(*copy.of({}).at(0), job_record(0, Stage::started));
+}
+
+TEST(JobLedger, GivesEachChangeOfTheFollowedJobsOnceAndInOrder) {
+    const auto job = [](std::uint32_t number) { return *ElectionName::parse("job" + std::to_string(number % 3)); };
+    Ledger ledger{{}, {}};
+    std::vector<Record> expected;
+    for (std::uint32_t minute = 0; minute < 900; ++minute) {
+        for (const Stage stage : {Stage::started, Stage::ended}) {
+            Record record = job_record(minute, stage);
+            record.election = job(minute);
+            ledger.merge(record, {});
+            const bool is_news = minute % 3 == 0 || (minute % 3 == 1 && ledger.position() > 1000);
+            if (is_news && stage == Stage::ended) expected.push_back(record);
+        }
+    }
+    std::vector<Record> read;
+    for (Ledger::Page page{.has_more = true}; page.has_more;) {
+        page = ledger.news_of({{job(0), page.upto}, {job(1), std::max<std::uint64_t>(page.upto, 1000)}});
+        EXPECT_LE(page.records.size(), records_per_page);
+        read.insert(read.end(), page.records.begin(), page.records.end());
+    }
+    EXPECT_EQ(read, expected);
 }
 
 TEST(JobLedger, ARunInTheFutureHidesNoPresentOne) {
