@@ -64,7 +64,7 @@ void NodeStation::take_stored(Stepper& loop) {
 }
 
 bool NodeStation::reload(std::optional<Asking> asking) {
-    const protocol::Status status = parts_.core.status({.steady = clock_now()});
+    const protocol::Status status = parts_.core.brief_status(clock_now(), {});
     parts_.reload.note_other_mesh(std::ranges::any_of(status.peers, &protocol::PeerStatus::other_mesh));
     return parts_.reload.ask(asking);
 }
@@ -98,6 +98,11 @@ void NodeStation::settle(Stepper& loop) {
     if (!parts_.reload.note_voters(voters)) return;
     const Config config = parts_.reload.config();
     apply({.config = config, .self = *config.find(parts_.setup.own().name), .own = nullptr}, loop);
+}
+
+void NodeStation::end_turn(Time now) {
+    parts_.history.end_turn(now);
+    if (parts_.history.wants_trimming()) parts_.history.trim(parts_.core.names_in_use(now));
 }
 
 void NodeStation::perform(Time now, const protocol::Core::Effect& effect) {

@@ -40,7 +40,7 @@ public:
     void take_news(Stepper& loop) override;
     [[nodiscard]] bool deliver(Stepper& loop) override;
     void settle(Stepper& loop) override;
-    void end_turn(protocol::Time now) override { parts_.history.end_turn(now); }
+    void end_turn(protocol::Time now) override;
     [[nodiscard]] bool will_log(const protocol::RoleChange& change) const override {
         return parts_.history.will_log(change);
     }

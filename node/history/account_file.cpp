@@ -41,13 +41,6 @@ constexpr const char* history_tables = R"(
     PRAGMA user_version = 1;
 )";
 
-// The oldest of the elections that have most. A job that runs each minute would else push out all others within a day.
-constexpr const char* drop_accounts = R"(
-    DELETE FROM account WHERE number IN (
-        SELECT number FROM account
-        ORDER BY row_number() OVER (PARTITION BY election ORDER BY number DESC) DESC, number LIMIT ?)
-)";
-
 // The column `previous_term`. A term has one end, but may have many replacements: theirs is the token, negated.
 std::uint64_t key_of(const Account& account) {
     return account.is_replacement() ? -account.token.value : account.previous_term.value;
@@ -98,9 +91,23 @@ void AccountFile::move_to_memory() {
     *this = std::move(copy);
 }
 
-void AccountFile::add(const std::vector<Account>& accounts, std::uint64_t position) {
+void AccountFile::in_transaction(const std::function<void()>& job) {
     database_->execute("BEGIN IMMEDIATE");
     try {
+        job();
+        database_->execute("COMMIT");
+    } catch (const DatabaseError&) {
+        try {
+            database_->execute("ROLLBACK");
+        } catch (const DatabaseError&) {
+            // After some errors SQLite has done it already.
+        }
+        throw;
+    }
+}
+
+void AccountFile::add(const std::vector<Account>& accounts, std::uint64_t position) {
+    in_transaction([&] {
         Statement insert{*database_,
                          "INSERT OR REPLACE INTO account(node, election, previous_term, position, account) "
                          "VALUES(?, ?, ?, ?, ?)"};
@@ -114,34 +121,51 @@ void AccountFile::add(const std::vector<Account>& accounts, std::uint64_t positi
                 .bind(bytes)
                 .run();
         }
-        std::size_t count = at_most_ + accounts.size();
-        if (count > max_accounts) {
-            count = static_cast<std::size_t>(database_->number("SELECT count(*) FROM account"));
-            if (count > kept_accounts)
-                Statement{*database_, drop_accounts}.bind(std::uint64_t{count - kept_accounts}).run();
-            count = std::min(count, kept_accounts);
-        }
-        database_->execute("COMMIT");
-        at_most_ = count;
-    } catch (const DatabaseError&) {
-        try {
-            database_->execute("ROLLBACK");
-        } catch (const DatabaseError&) {
-            // After some errors SQLite has done it already.
-        }
-        throw;
+    });
+    at_most_ += accounts.size();
+    if (is_full()) at_most_ = static_cast<std::size_t>(database_->number("SELECT count(*) FROM account"));
+}
+
+void AccountFile::trim(const NamesInUse& in_use) {
+    const std::vector<AccountRow> rows = rows_newest_first();
+    const std::vector<std::uint64_t> dropped = rows_to_drop(rows, in_use, kept_accounts);
+    in_transaction([&] {
+        Statement drop{*database_, "DELETE FROM account WHERE number = ?"};
+        for (const std::uint64_t number : dropped) drop.bind(number).run();
+    });
+    at_most_ = rows.size() - dropped.size();
+}
+
+protocol::Token AccountFile::highest_token() {
+    protocol::Token highest{};
+    for (const AccountRow& row : rows_newest_first()) highest = std::max(highest, row.token);
+    return highest;
+}
+
+std::vector<AccountRow> AccountFile::rows_newest_first() {
+    std::vector<AccountRow> rows;
+    Statement found{*database_, "SELECT number, node, position, account FROM account ORDER BY number DESC"};
+    while (found.next()) {
+        auto accounts = protocol::decode_accounts(found.bytes(3));
+        const Account account = accounts && accounts->size() == 1 ? std::move(accounts->front()) : Account{};
+        rows.push_back({.number = found.number(0),
+                        .node = {static_cast<std::uint16_t>(found.number(1))},
+                        .position = found.number(2),
+                        .election = account.election,
+                        .token = std::max(account.token, protocol::token_of(account.previous_term, 0))});
     }
+    return rows;
 }
 
 AccountFile::Names AccountFile::keep_names(const Names& present) {
-    Names all;
+    Names names;
     for (Statement rows{*database_, "SELECT node, name FROM name"}; rows.next();)
-        all[{static_cast<std::uint16_t>(rows.number(0))}] = rows.text(1);
+        names[{static_cast<std::uint16_t>(rows.number(0))}] = rows.text(1);
     for (const auto& [node, name] : present) {
-        if (std::exchange(all[node], name) == name) continue;
+        if (std::exchange(names[node], name) == name) continue;
         Statement{*database_, "INSERT OR REPLACE INTO name VALUES(?, ?)"}.bind(node.value).bind(name).run();
     }
-    return all;
+    return names;
 }
 
 std::uint64_t AccountFile::last_position(NodeId node) {
@@ -161,13 +185,13 @@ AccountFile::Page AccountFile::page(NodeId node, std::uint64_t after) {
     constexpr std::size_t room = protocol::max_history - 16;  // For the beginning of the array.
     std::size_t size = 0;
     while (rows.next()) {
-        const auto bytes = rows.bytes(0);
-        size += bytes.size();
+        auto accounts = protocol::decode_accounts(rows.bytes(0));
+        // Measured as it will be sent, because an older version has stored fewer fields.
+        if (accounts) size += protocol::encode(*accounts).size();
         if (size > room) {
             page.has_more = true;
             break;
         }
-        auto accounts = protocol::decode_accounts(bytes);
         if (accounts && accounts->size() == 1) page.accounts.push_back(std::move(accounts->front()));
         page.upto = rows.number(1);
     }
@@ -206,14 +230,14 @@ std::vector<Account> AccountFile::last_before(const protocol::ElectionName& elec
 }
 
 std::vector<Account> AccountFile::read(Statement& rows) {
-    std::vector<Account> all;
+    std::vector<Account> found;
     while (rows.next()) {
         auto accounts = protocol::decode_accounts(rows.bytes(1));
         if (!accounts || accounts->size() != 1) continue;
         accounts->front().node = {static_cast<std::uint16_t>(rows.number(0))};
-        all.push_back(std::move(accounts->front()));
+        found.push_back(std::move(accounts->front()));
     }
-    return all;
+    return found;
 }
 
 void AccountFile::tidy() { database_->execute("PRAGMA wal_checkpoint(TRUNCATE)"); }

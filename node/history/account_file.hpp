@@ -1,6 +1,5 @@
-// The accounts of changes of leader that this node knows, its own and those of others, in a database. It has at most
-// `max_accounts`; the oldest ones of the busiest election go first. Waits for the disk, but never for it to sync a
-// write: a power failure may take the last accounts.
+// The accounts of changes of leader that this node knows, its own and those of others, in a database. Waits for the
+// disk, but never for it to sync a write: a power failure may take the last accounts.
 #pragma once
 
 #include <cstddef>
@@ -12,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "node/history/trimming.hpp"
 #include "node/state/database.hpp"
 #include "protocol/base/types.hpp"
 #include "protocol/history/account.hpp"
@@ -36,6 +36,12 @@ public:
     // A node has one account of the end of each leadership: a new one replaces it. `position` is that of the last one,
     // and each takes one; it must increase with each call for one node.
     void add(const std::vector<protocol::Account>& accounts, std::uint64_t position);
+    // Whether the file has more than `max_accounts`. Then call trim(), which leaves at most `kept_accounts`.
+    [[nodiscard]] bool is_full() const { return at_most_ > max_accounts; }
+    void trim(const NamesInUse& in_use);
+    // The highest token that an account tells of; 0 if there is none.
+    [[nodiscard]] protocol::Token highest_token();
+
     // The position of the last account of this node; 0 if there is none.
     [[nodiscard]] std::uint64_t last_position(protocol::NodeId node);
     // The next add() for this node may begin with any position.
@@ -51,6 +57,8 @@ public:
 
     // The last one of each election.
     [[nodiscard]] std::vector<protocol::Account> newest_of_each(protocol::NodeId node);
+    // The newest first. A full file has more than `max_accounts` until it is trimmed.
+    [[nodiscard]] std::vector<protocol::Account> all() { return newest(INT64_MAX); }
     // The ones that came last, of one election or of all.
     [[nodiscard]] std::vector<protocol::Account> newest(std::size_t count,
                                                         const std::optional<protocol::ElectionName>& election = {});
@@ -71,6 +79,8 @@ public:
 
 private:
     void open();
+    void in_transaction(const std::function<void()>& job);
+    [[nodiscard]] std::vector<AccountRow> rows_newest_first();
     [[nodiscard]] static std::vector<protocol::Account> read(Statement& rows);
 
     std::filesystem::path file_;

@@ -13,6 +13,7 @@
 #include "protocol/history/sentence.hpp"
 #include "protocol/history/shard_events.hpp"
 #include "protocol/history/telling.hpp"
+#include "protocol/wire/codec.hpp"
 
 namespace bellwether::node {
 
@@ -128,6 +129,10 @@ void Archive::write(const Accounts& accounts, std::uint64_t position) {
     have_shards_moved_ = have_shards_moved_ || has_shards(accounts);
 }
 
+void Archive::trim(const NamesInUse& in_use) {
+    if (is_full()) use([&](AccountFile& file) { file.trim(in_use); });
+}
+
 void Archive::add(Accounts accounts) {
     for (Account& account : accounts) account.node = setup_.self;
     // It grows even if the history was lost, so that the others notice nothing.
@@ -189,6 +194,11 @@ void Archive::serve(const protocol::HistoryRequest& request, protocol::Route rou
     // A position beyond the last one is of a history that was lost here.
     const std::uint64_t after = request.after > position_ ? 0 : request.after;
     use([&](AccountFile& file) { page = file.page(setup_.self, after); });
+    protocol::AccountBytes bytes = protocol::encode(page.accounts);
+    if (bytes.size() > protocol::max_history) {
+        return spdlog::error("a page of the history is not sent: it has {} bytes, and a message holds {}", bytes.size(),
+                             protocol::max_history);
+    }
     interfaces_.send({.to = request.sender,
                       .message = protocol::HistoryReply{.sender = setup_.self,
                                                         .request = request.request,
@@ -196,7 +206,7 @@ void Archive::serve(const protocol::HistoryRequest& request, protocol::Route rou
                                                         .unix_ms = time_of_day_ms(),
                                                         .upto = page.upto,
                                                         .has_more = page.has_more,
-                                                        .accounts = protocol::encode(page.accounts)},
+                                                        .accounts = std::move(bytes)},
                       .route = route});
 }
 
@@ -233,7 +243,7 @@ std::vector<Change> Archive::tell_with_lost(Time now, Accounts accounts) const {
 
 std::vector<Change> Archive::all_changes(Time now) {
     Accounts accounts;
-    use([&](AccountFile& file) { accounts = file.newest(AccountFile::max_accounts); });
+    use([&](AccountFile& file) { accounts = file.all(); });
     return tell_with_lost(now, std::move(accounts));
 }
 
@@ -292,7 +302,7 @@ void Archive::show_losses(const std::vector<Change>& changes) {
 void Archive::show_shard_events() {
     have_shards_moved_ = false;
     Accounts accounts;
-    use([&](AccountFile& file) { accounts = file.newest(AccountFile::max_accounts); });
+    use([&](AccountFile& file) { accounts = file.all(); });
     std::vector<Change> changes = protocol::tell(setup_, accounts);
     show_losses(changes);
     std::erase_if(changes, [](const Change& change) { return change.shards == 0; });

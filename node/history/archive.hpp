@@ -50,6 +50,10 @@ public:
     // Accounts of this node. The log has them as sentences; those of shards a second later, one for each event.
     void add(std::vector<protocol::Account> accounts);
 
+    // A full history goes on growing until trim() is called.
+    [[nodiscard]] bool is_full() const { return file_->is_full(); }
+    void trim(const NamesInUse& in_use);
+
     // The elections of this node that have no leader now. Only clients are told of them.
     void note_lost(std::vector<protocol::Recorder::Lost> lost) { lost_ = std::move(lost); }
 

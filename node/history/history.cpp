@@ -77,6 +77,7 @@ bool History::post(Worker::Job job) {
     worker_.post([this, job = std::move(job)] {
         --waiting_;
         job();
+        is_full_ = archive_.is_full();
     });
     return true;
 }
@@ -116,6 +117,7 @@ void History::see(Time now, const protocol::Action& action) {
 void History::see_pause(Time now, protocol::Duration pause) { recorder_.see_pause(now, pause, pauses_.explain(pause)); }
 
 void History::end_turn(Time now) {
+    has_heard_majority_ = has_heard_majority_ || recorder_.hears_quorum(now);
     if (next_look_ <= now) {
         next_look_ = now + looks_every;
         pauses_.look();
@@ -133,6 +135,11 @@ void History::end_turn(Time now) {
         archive_.add(accounts);
         archive_.ask_soon(now, reachable);
     });
+}
+
+void History::trim(std::set<protocol::ElectionName> in_use) {
+    is_full_ = false;
+    post([this, names = has_heard_majority_ ? NamesInUse{std::move(in_use)} : std::nullopt] { archive_.trim(names); });
 }
 
 // Not after each step: if many elections lose their leader with one host, each of them is a change to the whole list.

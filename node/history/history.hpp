@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <filesystem>
 #include <functional>
+#include <set>
 #include <vector>
 
 #include "node/history/archive.hpp"
@@ -49,6 +50,10 @@ public:
         return recorder_.has_new_leader(change.election, change.token);
     }
 
+    // Only the loop knows which names are in use, and listing them takes time. So it does that only on demand.
+    [[nodiscard]] bool wants_trimming() const { return is_full_; }
+    void trim(std::set<protocol::ElectionName> in_use);
+
     void add_to(protocol::Status& status, protocol::Time now) const { recorder_.add_to(status, now); }
 
     // As they were when the daemon started.
@@ -78,6 +83,8 @@ private:
     protocol::LastTokens last_tokens_;
     protocol::LastCounts last_counts_;
     protocol::Recorder recorder_;
+    bool has_heard_majority_ = false;  // Before that, this node may not know of a name that is in use.
+    std::atomic<bool> is_full_ = false;
     protocol::MeshId mesh_{};
     std::atomic<std::size_t> waiting_ = 0;  // Jobs.
     Worker worker_;  // Last, because its thread uses the others.

@@ -104,12 +104,17 @@ void Recorder::see(Time now, const Decision& d) {
             return;
         case Rule::worker_joined: ++workers_.joined; return;
         case Rule::worker_gone: ++(d.has_left ? workers_.left : workers_.lost); return;
-        // Most elections come again, and then their last leader is worth knowing.
-        case Rule::forgotten:
-            if (tracks_.size() > 2 * max_elections) tracks_.erase(d.election);
-            return;
+        case Rule::forgotten: return note_forgotten(tracks_[d.election]);
         default: return;
     }
+}
+
+// No announcement will follow, so the end of the last leadership is told now. Most elections come again, and then their
+// last leader is worth knowing. So only the track that was unused for longest makes room.
+void Recorder::note_forgotten(Track& track) {
+    if (track.loss && !track.loss->is_told && track.leader != nobody) tell_absence(*track.loss);
+    if (tracks_.size() <= 2 * max_elections) return;
+    tracks_.erase(std::ranges::min_element(tracks_, {}, [](const auto& each) { return each.second.announced_at; }));
 }
 
 void Recorder::see(Time now, const Announce& announce) {
@@ -150,6 +155,7 @@ void Recorder::see(Time now, const Announce& announce) {
         track.is_of_last_life = false;
         track.life = announce.life;
     }
+    track.announced_at = now;
 }
 
 bool Recorder::has_new_leader(const ElectionName& election, Token token) const {

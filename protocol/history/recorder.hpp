@@ -62,6 +62,7 @@ public:
 
     // The voters that can be asked for their history now.
     [[nodiscard]] std::vector<NodeId> heard(Time now) const;
+    [[nodiscard]] bool hears_quorum(Time now) const;
     // Whether a voter may have more to tell since the last call: it is heard again, leads through another process, or
     // may have led for a moment.
     [[nodiscard]] bool take_return() { return std::exchange(has_returned_, false); }
@@ -122,6 +123,7 @@ private:
         Incarnation life{};  // Of that worker; 0: this life of the node has not heard it.
         std::optional<std::pair<Token, SessionWitness::End>> work_end{};  // The last one that a worker has reported.
         std::optional<Takeover> takeover{};  // By `leader`.
+        Time announced_at = long_ago;
     };
 
     [[nodiscard]] std::optional<Cause> wish(Reason reason, const Track& track) const;
@@ -135,6 +137,7 @@ private:
     void end_own(Time now, Duration ago, Track& track) const;
     void add_own_part(Time now, const Track& track, Account& account) const;
     void note_campaign(Track& track, const Campaign& campaign) const;
+    void note_forgotten(Track& track);
     void note_ballot(Time now, Track& track, Account::Ballot ballot);
 
     [[nodiscard]] bool means_worker(NodeId node) const { return node == worker_id && setup_.find(node) == nullptr; }
@@ -151,7 +154,6 @@ private:
     [[nodiscard]] bool is_silence_its_own(Time now, NodeId voter) const;
     [[nodiscard]] std::optional<Cause> absence_of(Time now, NodeId voter) const;
     [[nodiscard]] std::vector<Account::Absence> absent(Time now) const;
-    [[nodiscard]] bool hears_quorum(Time now) const;
 
     [[nodiscard]] std::vector<NodeId> counted_voters() const { return listed_.empty() ? setup_.voters() : listed_; }
 

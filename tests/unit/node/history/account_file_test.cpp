@@ -87,6 +87,7 @@ TEST_F(AnAccountFile, KeepsOnlyTheNewest) {
     for (std::uint64_t term = 1; term <= AccountFile::kept_accounts + 10; ++term)
         all.push_back(account_of(own_node, term));
     file.add(all, all.size());
+    file.trim({});
     const auto kept = file.newest(2 * all.size());
     EXPECT_EQ(kept.size(), AccountFile::kept_accounts);
     EXPECT_EQ(kept.back().previous_term.value, 11U);
@@ -98,7 +99,11 @@ TEST_F(AnAccountFile, DropsManyAtOnceAndOnlyThen) {
     std::uint64_t term = 1;
     for (; term <= AccountFile::max_accounts; ++term) file.add({account_of(own_node, term)}, term);
     EXPECT_EQ(file.newest(term).size(), AccountFile::max_accounts);
+    EXPECT_FALSE(file.is_full());
     file.add({account_of(own_node, term)}, term);
+    EXPECT_TRUE(file.is_full());
+    file.trim({});
+    EXPECT_FALSE(file.is_full());
     EXPECT_EQ(file.newest(term).size(), AccountFile::kept_accounts);
 }
 
@@ -109,7 +114,51 @@ TEST_F(AnAccountFile, ABusyElectionPushesOutNoQuietOne) {
         all.push_back(account_of(own_node, term, "minutely"));
     }
     file.add(all, all.size());
+    file.trim({});
     EXPECT_EQ(file.newest(all.size()).back().election.view(), "default");
+}
+
+// Ten changes of `default`, and then so many names with two accounts each that the file is full.
+void fill_with_used_names(AccountFile& file) {
+    std::vector<Account> all;
+    for (std::uint64_t term = 1; term <= 10; ++term) all.push_back(account_of(own_node, term));
+    for (std::uint64_t i = 0; i < 6000; ++i)
+        all.push_back(account_of(own_node, i % 2, ("deploy-" + std::to_string(i / 2)).c_str()));
+    file.add(all, 10'000);
+}
+
+std::size_t accounts_named(AccountFile& file, const char* election) {
+    return file.newest(100, protocol::ElectionName::parse(election)).size();
+}
+
+TEST_F(AnAccountFile, FirstDropsWholeNamesThatAreOutOfUseButForTheLastOnes) {
+    AccountFile file{":memory:"};
+    fill_with_used_names(file);
+    file.trim(std::set{protocol::ElectionName{}});
+    EXPECT_EQ(accounts_named(file, "default"), 10U);
+    EXPECT_EQ(accounts_named(file, "deploy-2743"), 0U);
+    EXPECT_EQ(accounts_named(file, "deploy-2744"), 2U);
+    EXPECT_EQ(file.all().size(), 10 + 2 * kept_unused_names);
+}
+
+TEST_F(AnAccountFile, DropsNoWholeNameWhileItIsNotKnownWhichAreInUse) {
+    AccountFile file{":memory:"};
+    fill_with_used_names(file);
+    file.trim(std::nullopt);
+    EXPECT_EQ(file.newest_of_each(own_node).size(), 3001U);
+    EXPECT_EQ(file.all().size(), AccountFile::kept_accounts);
+}
+
+TEST_F(AnAccountFile, KeepsTheHighestTokenAndTheLastAccountOfEachNode) {
+    for (const NamesInUse& in_use : {NamesInUse{}, NamesInUse{std::in_place}}) {
+        AccountFile file{":memory:"};
+        file.add({account_of(own_node, 900)}, 1);
+        file.add({account_of({2}, 1)}, 77);
+        fill_with_used_names(file);
+        file.trim(in_use);
+        EXPECT_EQ(file.highest_token().value, 901'001U);
+        EXPECT_EQ(file.last_position({2}), 77U);
+    }
 }
 
 TEST_F(AnAccountFile, IsReplacedWhenItIsDamaged) {

@@ -52,6 +52,21 @@ TEST_F(History, CountsTheVotersOfTheListAndKnowsHowLongALeaderLacks) {
     EXPECT_EQ(status.elections[0].unchanged_for, Duration{1s});
 }
 
+TEST_F(History, TellsTheEndOfAForgottenNameAndKnowsItsLeaderWhenItComesAgain) {
+    Recorder recorder{cluster.host(1).setup, {}};
+    Time now{10s};
+    const auto use = [&](const std::string& name, Token token) {
+        const ElectionName election = ElectionName::parse(name).value();
+        recorder.see(now += 1ms, Announce{{.election = election, .leader_id = {2}, .token = token}});
+        recorder.see(now += 1ms, Announce{{.election = election, .reason = Reason::session_ended}});
+        recorder.see(now += 1ms, Decision{.election = election, .rule = Rule::forgotten});
+        return recorder.take();
+    };
+    for (std::size_t build = 0; build < 2 * max_elections + 5; ++build) use("deploy-" + std::to_string(build), {1001});
+    EXPECT_EQ(use("backups", {2001}).back().leader, nobody);
+    EXPECT_EQ(use("backups", {3001}).front().previous_term, Term{2});
+}
+
 TEST_F(History, OfALeaderThatDiedIsCompletedWhenItIsBack) {
     cluster.kill(3);
     cluster.elapse_until(all_follow(2));
