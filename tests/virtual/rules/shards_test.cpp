@@ -188,6 +188,44 @@ TEST(UsedNames, MakeRoomAndThatOfAServiceGoesLast) {
     EXPECT_EQ(warnings_of(mesh, 1), "service_gone: the service \"indexer\" runs nowhere: its last process is gone\n");
 }
 
+protocol::Token use_name(Cluster& mesh, const std::string& name) {
+    const SessionId session = mesh.campaign(1, {.election = name});
+    mesh.elapse_until(acts(session));
+    const protocol::Token token = mesh.announcement(1, name).token;
+    mesh.resign(session);
+    return token;
+}
+
+TEST(UsedNames, MakeRoomWhenANewNameComesAnd128AreIdle) {
+    Cluster mesh{{.nodes = 1, .keeps_story = false}};
+    mesh.elapse(2s);
+    const protocol::Token first = use_name(mesh, "o0");
+    for (int order = 1; order < 128; ++order) use_name(mesh, "o" + std::to_string(order));
+    mesh.elapse(2s);
+    use_name(mesh, "o127");
+    mesh.elapse(2s);
+    EXPECT_EQ(mesh.decisions(protocol::Rule::forgotten), 0U);
+    use_name(mesh, "new");
+    EXPECT_EQ(mesh.decisions(protocol::Rule::forgotten), 64U);
+    EXPECT_EQ(mesh.status(1).find(*protocol::ElectionName::parse("o0")), nullptr);
+    EXPECT_GT(use_name(mesh, "o0"), first);
+}
+
+TEST(UsedNames, OfAVoterInQuarantineMakeNoRoom) {
+    Cluster mesh{{.nodes = 1, .params = {.lease = 10s}, .keeps_story = false}};
+    mesh.elapse(30s);
+    for (int order = 0; order < 130; ++order) use_name(mesh, "o" + std::to_string(order));
+    mesh.kill(1);
+    mesh.host(1).setup.params.lease = 300ms;  // The quarantine still lasts for the old lease.
+    mesh.start(1);
+    mesh.elapse(2s);
+    mesh.campaign(1, {.election = "early"});
+    mesh.elapse(10s);
+    EXPECT_EQ(mesh.decisions(protocol::Rule::forgotten), 0U);
+    use_name(mesh, "late");
+    EXPECT_EQ(mesh.decisions(protocol::Rule::forgotten), 64U);
+}
+
 TEST(AFirstShard, WaitsOutTheLongerLeaseOfTheLeaderOfTheWholeName) {
     Stage stage{{.election = {.candidate = protocol::Candidacy::session}, .more_elections = {"default-0"}}};
     stage.peer(2).heartbeat.lease = 2s;

@@ -40,6 +40,7 @@ private:
     void stands(StoryLine& line);
     void process(StoryLine& line);
     void call(StoryLine& line);
+    void names(StoryLine& line);
     void elections(StoryLine& line);
     void lease(StoryLine& line);
     void wall_clock_behind(StoryLine& line);
@@ -65,7 +66,7 @@ const std::map<std::string_view, StoryReader::Command>& StoryReader::commands() 
         {"node", &Self::node},           {"stands", &Self::stands}, {"process", &Self::process},
         {"elections", &Self::elections}, {"lease", &Self::lease},   {"wall_clock_behind", &Self::wall_clock_behind},
         {"revert", &Self::revert},       {"expect", &Self::expect}, {"file", &Self::file},
-        {"list", &Self::list},           {"call", &Self::call},
+        {"list", &Self::list},           {"call", &Self::call},     {"names", &Self::names},
     };
     return all;
 }
@@ -217,6 +218,17 @@ void StoryReader::process(StoryLine& line) {
     process.node = line.node(plan_.hosts());
     process.starts_after = line.span("when it stands");
     add(line, process);
+}
+
+void StoryReader::names(StoryLine& line) {
+    ProcessPlan process{.node = line.node(plan_.hosts()), .lives = 100ms};
+    process.starts_after = line.span("when the first name is used");
+    const auto count = line.number("how many names", 1, 1000);
+    for (std::int64_t number = 0; number < count; ++number) {
+        process.election = ElectionName::parse("name" + std::to_string(number)).value_or(ElectionName{});
+        plan_.processes.push_back(process);
+        process.starts_after += 25ms;
+    }
 }
 
 void StoryReader::call(StoryLine& line) {
