@@ -1,21 +1,9 @@
 #include "node/guard/connection_ends.hpp"
 
 #include <sys/socket.h>
+#include <sys/stat.h>
 
 namespace bellwether::node {
-namespace {
-
-using AddressOf = int (*)(int, sockaddr*, socklen_t*);
-
-// Empty if there is no address.
-std::string text_of_address(AddressOf address_of, int fd) {
-    sockaddr_storage address{};
-    socklen_t size = sizeof(address);
-    if (address_of(fd, reinterpret_cast<sockaddr*>(&address), &size) != 0) return {};
-    return {reinterpret_cast<const char*>(&address), size};
-}
-
-}  // namespace
 
 int source_of(const zmq::message_t& message) { return zmq_msg_get(message.handle(), ZMQ_SRCFD); }
 
@@ -24,9 +12,17 @@ std::string address_of_sender(const zmq::message_t& payload) {
     return address == nullptr ? "an unknown address" : address;
 }
 
+ino_t inode_of(int fd) {
+    struct stat about {};
+    return ::fstat(fd, &about) == 0 ? about.st_ino : 0;
+}
+
+// Addresses alone would not do: all connections to a local socket have the same.
 std::string ends_of(int fd) {
-    const std::string remote = text_of_address(getpeername, fd);
-    return remote.empty() ? remote : text_of_address(getsockname, fd) + remote;
+    sockaddr_storage remote{};
+    socklen_t size = sizeof(remote);
+    if (::getpeername(fd, reinterpret_cast<sockaddr*>(&remote), &size) != 0) return {};
+    return std::to_string(inode_of(fd)).append(reinterpret_cast<const char*>(&remote), size);
 }
 
 }  // namespace bellwether::node

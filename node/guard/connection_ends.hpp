@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include <sys/types.h>
 #include <zmq.hpp>
 
 namespace bellwether::node {
@@ -13,7 +14,10 @@ namespace bellwether::node {
 // For the log. Must not be asked of the first part: libzmq forgets its address when the socket was polled.
 [[nodiscard]] std::string address_of_sender(const zmq::message_t& payload);
 
-// The addresses of both ends, as bytes; empty if the connection has ended.
+// Tells a socket from all that have its descriptor before or after it; 0 if the descriptor is closed.
+[[nodiscard]] ino_t inode_of(int fd);
+
+// The socket at our end and the address of the other one, as bytes; empty if the connection has ended.
 [[nodiscard]] std::string ends_of(int fd);
 
 }  // namespace bellwether::node

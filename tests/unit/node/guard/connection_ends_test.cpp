@@ -3,7 +3,9 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/support/accepted_connection.hpp"
 #include "tests/support/mesh_sockets.hpp"
+#include "tests/support/raw_peer.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -29,6 +31,17 @@ TEST(ConnectionEnds, DifferForEachConnectionAndEndWithIt) {
 
     first.close();
     EXPECT_TRUE(tests::eventually([&] { return ends_of(fd).empty(); }));
+}
+
+using TheEndsOfLocalConnections = tests::AnAcceptedConnection;
+
+TEST_F(TheEndsOfLocalConnections, DifferEvenUnderOneDescriptor) {
+    const tests::RawPeer first = tests::RawPeer::at_path(path);
+    const tests::RawPeer second = tests::RawPeer::at_path(path);
+    const Descriptor connection = accepted();
+    const std::string ends = ends_of(connection.get());
+    ASSERT_EQ(::dup2(accepted().get(), connection.get()), connection.get());
+    EXPECT_NE(ends_of(connection.get()), ends);
 }
 
 }  // namespace
