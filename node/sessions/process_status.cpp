@@ -4,16 +4,14 @@
 #include <cerrno>
 #include <charconv>
 #include <fstream>
-#include <iterator>
 #include <sstream>
 #include <string>
 #include <vector>
 
-#include <fcntl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "node/os/descriptor.hpp"
+#include "node/guard/connection_ends.hpp"
 
 namespace bellwether::node {
 
@@ -56,6 +54,13 @@ std::vector<gid_t> further_groups_at(int connection) {
     return groups;
 }
 
+// Empty if the file cannot be read. Linux fails the read if the process has ended since the file was opened.
+std::string file_of_process(std::uint32_t pid, const char* name) {
+    std::ifstream file{"/proc/" + std::to_string(pid) + '/' + name};
+    std::string text;
+    return std::getline(file, text, '\0') ? text : "";
+}
+
 }  // namespace
 
 PeerProcess process_at(int connection) {
@@ -82,18 +87,19 @@ PeerProcess parse_peer_address(std::string_view address) {
     return {.pid = numbers[2], .uid = numbers[0], .gid = numbers[1]};
 }
 
-// libzmq's descriptor may be closed and reused for another client at any time. This asks a duplicate, which stays the
-// same connection, and checks that it belongs to the process that sent the message.
+// libzmq's descriptor may be closed and reused for another client at any time. So the answer counts only if one socket
+// of the sender had the descriptor throughout. To ask a duplicate would refuse the sender while no descriptor is free.
 std::vector<gid_t> groups_of_sender(const zmq::message_t& payload) {
-    const PeerProcess sender = sender_of(payload);
-    const Descriptor connection{::fcntl(::zmq_msg_get(payload.handle(), ZMQ_SRCFD), F_DUPFD_CLOEXEC, 0)};
-    if (!connection || process_at(connection.get()) != sender) return {};
-    return groups_at(connection.get());
+    const int connection = source_of(payload);
+    const ino_t socket = inode_of(connection);
+    if (socket == 0 || process_at(connection) != sender_of(payload)) return {};
+    std::vector<gid_t> groups = groups_at(connection);
+    if (inode_of(connection) != socket) return {};
+    return groups;
 }
 
 std::optional<ProcessStatus> status_of_process(std::uint32_t pid) {
-    std::ifstream file{"/proc/" + std::to_string(pid) + "/status"};
-    return parse_process_status(std::string{std::istreambuf_iterator<char>{file}, {}});
+    return parse_process_status(file_of_process(pid, "status"));
 }
 
 std::optional<ProcessStatus> parse_process_status(std::string_view text) {
@@ -106,8 +112,7 @@ std::optional<ProcessStatus> parse_process_status(std::string_view text) {
 
 // The 22nd field, in ticks. The second one is the name of the program, in parentheses, and may have any character.
 std::optional<protocol::Time> start_of_process(std::uint32_t pid) {
-    std::ifstream file{"/proc/" + std::to_string(pid) + "/stat"};
-    const std::string text{std::istreambuf_iterator<char>{file}, {}};
+    const std::string text = file_of_process(pid, "stat");
     std::istringstream fields{text.substr(std::min(text.rfind(')') + 1, text.size()))};
     std::string field;
     for (int number = 3; number < 22; ++number) fields >> field;
@@ -116,15 +121,15 @@ std::optional<protocol::Time> start_of_process(std::uint32_t pid) {
     return protocol::at_ns(ticks * (1'000'000'000U / static_cast<std::uint64_t>(::sysconf(_SC_CLK_TCK))));
 }
 
-bool is_descendant(std::uint32_t pid, std::uint32_t ancestor, uid_t uid) {
+Descent descent_of(std::uint32_t pid, std::uint32_t ancestor, uid_t uid) {
     auto status = status_of_process(pid);
-    if (!status || status->uid != uid || status->effective_uid != uid) return false;
+    if (status && (status->uid != uid || status->effective_uid != uid)) return Descent::none;
     for (int i = 0; status && i < longest_line_of_ancestors; ++i) {
-        if (status->parent == ancestor) return true;
-        if (status->parent == 0) return false;
+        if (status->parent == ancestor) return Descent::proven;
+        if (status->parent == 0) return Descent::none;
         status = status_of_process(status->parent);
     }
-    return false;
+    return status ? Descent::none : Descent::unknown;
 }
 
 }  // namespace bellwether::node

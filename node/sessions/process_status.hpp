@@ -49,8 +49,11 @@ struct ProcessStatus {
 // When the process began, to a hundredth of a second, rounded down. Nothing if it does not exist.
 [[nodiscard]] std::optional<protocol::Time> start_of_process(std::uint32_t pid);
 
+// `unknown`: a process of the line has ended or is hidden, or no descriptor was free to read its status.
+enum class Descent : std::uint8_t { proven, none, unknown };
+
 // Whether `pid` descends from `ancestor` and runs as the user `uid` only. A pid may be reused in the meantime: to rule
 // that out, check the pidfd before and after.
-[[nodiscard]] bool is_descendant(std::uint32_t pid, std::uint32_t ancestor, uid_t uid);
+[[nodiscard]] Descent descent_of(std::uint32_t pid, std::uint32_t ancestor, uid_t uid);
 
 }  // namespace bellwether::node

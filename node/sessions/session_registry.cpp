@@ -250,13 +250,13 @@ void SessionRegistry::hold(SessionId id, const session::Holds& holds) {
         expel(caller, "limit", fmt::format("cannot watch process {}: {}", pid, std::generic_category().message(why)));
         return;
     }
+    const Descent descent = descent_of(pid, holder.who.pid, holder.who.uid);
     // Both processes are still alive after the check, so neither pid was reused in the meantime.
-    const bool is_ours = is_descendant(pid, holder.who.pid, holder.who.uid) && !watch_.is_dead(*watched) &&
-                         !watch_.is_dead(*holder.process);
+    const bool is_ours = descent == Descent::proven && !watch_.is_dead(*watched) && !watch_.is_dead(*holder.process);
     if (!is_ours) {
         const bool has_ended = watch_.is_dead(*watched);
         watch_.forget(*watched);
-        if (has_ended) return hold_unseen();
+        if (has_ended || descent == Descent::unknown) return hold_unseen();
         expel(caller, "forbidden",
               fmt::format("process {} is no running descendant of process {} under its uid {}", pid, holder.who.pid,
                           holder.who.uid));

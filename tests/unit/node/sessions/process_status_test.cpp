@@ -5,6 +5,7 @@
 
 #include <optional>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -12,6 +13,7 @@
 #include <zmq.hpp>
 
 #include "tests/support/mesh_sockets.hpp"
+#include "tests/support/no_descriptors.hpp"
 #include "tests/support/patience.hpp"
 #include "tests/support/sleeper.hpp"
 #include "tests/support/temporary_directory.hpp"
@@ -97,30 +99,60 @@ TEST(ProcessStatus, OfAProcessThatRunsHere) {
 
 TEST(Descent, OfAChildIsKnownAndOfAParentOrOneselfIsNone) {
     Sleeper child;
-    EXPECT_TRUE(is_descendant(child.pid(), own_pid(), ::getuid()));
-    EXPECT_FALSE(is_descendant(own_pid(), child.pid(), ::getuid()));
-    EXPECT_FALSE(is_descendant(own_pid(), own_pid(), ::getuid()));
-    EXPECT_FALSE(is_descendant(1, own_pid(), ::getuid()));
+    EXPECT_EQ(descent_of(child.pid(), own_pid(), ::getuid()), Descent::proven);
+    EXPECT_EQ(descent_of(own_pid(), child.pid(), ::getuid()), Descent::none);
+    EXPECT_EQ(descent_of(own_pid(), own_pid(), ::getuid()), Descent::none);
+    EXPECT_EQ(descent_of(1, own_pid(), ::getuid()), Descent::none);
     const Sleeper sibling;
-    EXPECT_FALSE(is_descendant(child.pid(), sibling.pid(), ::getuid()));
+    EXPECT_EQ(descent_of(child.pid(), sibling.pid(), ::getuid()), Descent::none);
 }
 
 TEST(Descent, ReachesOverGenerations) {
-    EXPECT_TRUE(is_descendant(own_pid(), static_cast<std::uint32_t>(::getppid()), ::getuid()));
+    EXPECT_EQ(descent_of(own_pid(), static_cast<std::uint32_t>(::getppid()), ::getuid()), Descent::proven);
     const Sleeper grandchild;
-    EXPECT_TRUE(is_descendant(grandchild.pid(), static_cast<std::uint32_t>(::getppid()), ::getuid()));
+    EXPECT_EQ(descent_of(grandchild.pid(), static_cast<std::uint32_t>(::getppid()), ::getuid()), Descent::proven);
 }
 
 TEST(Descent, UnderAnotherUserIsNone) {
     const Sleeper child;
-    EXPECT_FALSE(is_descendant(child.pid(), own_pid(), ::getuid() + 1));
+    EXPECT_EQ(descent_of(child.pid(), own_pid(), ::getuid() + 1), Descent::none);
 }
 
-TEST(Descent, OfTheDeadIsNone) {
+TEST(Descent, OfTheDeadIsUnknown) {
     Sleeper child;
     child.kill();
     child.reap();
-    EXPECT_FALSE(is_descendant(child.pid(), own_pid(), ::getuid()));
+    EXPECT_EQ(descent_of(child.pid(), own_pid(), ::getuid()), Descent::unknown);
+}
+
+TEST(Descent, IsUnknownWithoutAFreeDescriptor) {
+    const Sleeper child;
+    ASSERT_EQ(descent_of(child.pid(), own_pid(), ::getuid()), Descent::proven);
+    const tests::NoDescriptors none;
+    EXPECT_EQ(descent_of(child.pid(), own_pid(), ::getuid()), Descent::unknown);
+}
+
+TEST_F(SenderOfAMessage, HasItsGroupsWithoutAFreeDescriptor) {
+    zmq::socket_t sender{context, zmq::socket_type::push};
+    const zmq::message_t message = received_from(sender);
+    const std::vector<gid_t> groups = [&] {
+        const tests::NoDescriptors none;
+        return groups_of_sender(message);
+    }();
+    EXPECT_THAT(groups, ::testing::Contains(::getegid()));
+}
+
+// In some rounds the process ends after its file was opened, and before that is read.
+TEST(ProcessStatus, IsMissingWheneverTheProcessEnds) {
+    for (int round = 0; round < 100; ++round) {
+        Sleeper child;
+        const std::uint32_t pid = child.pid();
+        const std::jthread parent{[&] {
+            child.kill();
+            child.reap();
+        }};
+        ASSERT_NO_THROW(while (status_of_process(pid) && start_of_process(pid)){});
+    }
 }
 
 }  // namespace
