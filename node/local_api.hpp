@@ -34,7 +34,7 @@ namespace bellwether::node {
 
 class LocalApi {
 public:
-    // Creates `run_dir` (mode 0750, group of the config) and binds the sockets in it with a narrow umask. Throws
+    // Creates `run_dir` (mode 0750, group of the config) and binds the sockets in it. Throws
     // std::runtime_error with a sentence that names the path. `self` is a node of `config`.
     LocalApi(const Config& config, const NodeConfig& self, const protocol::Setup& setup,
              protocol::Incarnation incarnation, const std::filesystem::path& run_dir);
@@ -66,7 +66,8 @@ public:
     void reply_to_probes(protocol::Status status);
 
     // Creates the directory and the sockets again if they were removed, for example by a job that cleans /tmp. Without
-    // them no client could connect. Throws std::runtime_error with a sentence if it fails.
+    // them no client could connect. The next call tries again for a socket that fails. Throws std::runtime_error with a
+    // sentence if the directory cannot be used.
     void stay_reachable();
 
     [[nodiscard]] std::vector<protocol::Counter> counters() const;
@@ -97,7 +98,8 @@ private:
     Mailbox<LocalNews> news_;
     RecentChanges changes_;
     LeaderPublisher leader_;
-    Worker worker_;  // The thread of the next three. HTTP posts to it for as long as it has connections.
+    // The thread of the next three. HTTP posts to it for as long as it has connections.
+    Worker worker_{"control.sock"};
     SessionRegistry sessions_;
     ControlServer control_;
     KillSocket kill_socket_;

@@ -13,9 +13,13 @@
 #include <cerrno>
 #include <csignal>
 #include <cstdlib>
+#include <string>
 #include <system_error>
 
+#include <spdlog/spdlog.h>
+
 #include "node/guard/descriptor_limit.hpp"
+#include "node/os/thread.hpp"
 
 namespace bellwether::node {
 
@@ -45,6 +49,13 @@ void seed_rand() {
     std::srand(seed);
 }
 
+void log_failure_of_thread(const std::string& line, bool is_last) {
+    const auto queued = spdlog::default_logger();
+    if (queued == nullptr) return print_failure(line, is_last);  // A lookup of a name may outlast the log.
+    if (!is_last) return queued->error("{}", line);
+    spdlog::logger{"", queued->sinks().begin(), queued->sinks().end()}.error("{}", line);
+}
+
 }  // namespace
 
 void open_standard_descriptors() {
@@ -56,7 +67,10 @@ void open_standard_descriptors() {
 }
 
 void prepare_process() {
+    // To connect takes the right to write, so no other user reaches a new socket before its mode is set. All threads
+    // share the umask, so nothing changes it later.
     ::umask(0027);
+    failure_log = log_failure_of_thread;
     limit_descriptors();
     seed_rand();
     ::mallopt(M_ARENA_MAX, 1);

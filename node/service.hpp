@@ -11,8 +11,8 @@ namespace bellwether::node {
 // would get its number, and log lines or errors would be written into that file. Call this before any file is opened.
 void open_standard_descriptors();
 
-// Sets the umask, raises the limit of descriptors, seeds rand() and limits malloc to one arena. Call this before the
-// first thread starts. Throws std::system_error.
+// Sets the umask and the log for failures of threads, raises the limit of descriptors, seeds rand() and limits malloc
+// to one arena. Call this before the first thread starts. Throws std::system_error.
 void prepare_process();
 
 // Protects the memory of the process: no core dump, and no debugger except root's. Call this before a secret is read.

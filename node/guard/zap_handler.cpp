@@ -7,6 +7,8 @@
 #include <string_view>
 #include <system_error>
 
+#include "node/os/thread.hpp"
+
 namespace bellwether::node {
 namespace {
 
@@ -71,7 +73,7 @@ ZapHandler::ZapHandler(zmq::context_t& context, const KeyRing& keys, Refusals& r
     socket_.set(zmq::sockopt::linger, 0);
     socket_.set(zmq::sockopt::rcvhwm, 0);  // With a limit, handshakes could be lost.
     socket_.bind(zap_endpoint);
-    thread_ = std::thread{[this] { run(); }};
+    thread_ = start_thread("key check", [this] { run(); });
     try {
         test_itself(context);
     } catch (...) {
@@ -89,7 +91,8 @@ ZapHandler::~ZapHandler() {
 void ZapHandler::run() {
     std::array<zmq::pollitem_t, 2> items{{{socket_.handle(), 0, ZMQ_POLLIN, 0}, {nullptr, stop_.fd(), ZMQ_POLLIN, 0}}};
     while (items[1].revents == 0) {
-        if (zmq_poll(items.data(), static_cast<int>(items.size()), -1) < 0 && zmq_errno() != EINTR) return;
+        if (zmq_poll(items.data(), static_cast<int>(items.size()), -1) < 0 && zmq_errno() != EINTR)
+            throw zmq::error_t{};
         if ((items[0].revents & ZMQ_POLLIN) != 0) answer(receive(socket_));
     }
 }

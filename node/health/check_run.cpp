@@ -22,6 +22,7 @@
 #include "node/os/child.hpp"
 #include "node/os/clock.hpp"
 #include "node/os/descriptor.hpp"
+#include "node/os/thread.hpp"
 #include "protocol/base/wording.hpp"
 
 namespace bellwether::node {
@@ -174,6 +175,13 @@ bool CheckRun::is_stuck() {
 }
 
 std::optional<CheckResult> CheckRun::run(const HealthCheck& check, int stop) {
+    std::optional<CheckResult> result;
+    const auto error = try_alone("running the check", [&] { result = start_and_judge(check, stop); });
+    if (error) return failure(last_line(*error));
+    return result;
+}
+
+std::optional<CheckResult> CheckRun::start_and_judge(const HealthCheck& check, int stop) {
     if (is_stuck()) return failure("the last check hangs in the kernel and cannot be ended");
     const Time deadline = clock_() + check.timeout;
     Started started;

@@ -36,6 +36,7 @@ public:
     [[nodiscard]] std::optional<CheckResult> run(const HealthCheck& check, int stop);
 
 private:
+    [[nodiscard]] std::optional<CheckResult> start_and_judge(const HealthCheck& check, int stop);
     [[nodiscard]] bool is_stuck();
 
     Clock clock_;

@@ -10,6 +10,7 @@
 
 #include "node/os/clock.hpp"
 #include "node/os/descriptor.hpp"
+#include "node/os/thread.hpp"
 #include "protocol/base/wording.hpp"
 
 namespace bellwether::node {
@@ -59,7 +60,10 @@ Worker::Rest DiskProbe::turn() {
         std::unique_lock lock{mutex_};
         probing_since_ = clock_now();
         lock.unlock();
-        std::optional<Trouble> found = probe();
+        std::optional<Trouble> found;
+        if (const auto failure = try_alone("the probe of the disk", [&] { found = probe(); })) {
+            found = Trouble{"disk_fails", *failure};
+        }
         due_ = clock_now() + (found || was_slow_ ? look_every : probe_every);
         lock.lock();
         probing_since_ = protocol::never;
@@ -83,7 +87,7 @@ std::optional<Trouble> DiskProbe::probe() {
     const int error = try_to_write(directory_ / "probe");
     const Duration took = clock_now() - begin;
     const bool stays_slow = std::exchange(was_slow_, took >= lease_) && took >= lease_;
-    if (error == EMFILE || error == ENFILE) return std::nullopt;  // That says nothing of the disk.
+    if (error == EMFILE || error == ENFILE) return trouble_;  // That says nothing new of the disk.
     if (error != 0) {
         return Trouble{error == ENOSPC || error == EDQUOT ? "disk_full" : "disk_fails",
                        directory_.string() + ": " + std::generic_category().message(error)};

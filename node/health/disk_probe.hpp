@@ -36,7 +36,7 @@ private:
     std::optional<protocol::Trouble> trouble_;
     protocol::Time probing_since_ = protocol::never;
 
-    Worker worker_;  // Last, because its thread uses the others.
+    Worker worker_{"disk probe"};  // Last, because its thread uses the others.
 };
 
 }  // namespace bellwether::node

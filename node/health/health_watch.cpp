@@ -9,6 +9,7 @@
 #include "node/health/check_run.hpp"
 #include "node/health/verdict.hpp"
 #include "node/os/clock.hpp"
+#include "node/os/thread.hpp"
 
 namespace bellwether::node {
 
@@ -52,11 +53,12 @@ void watch_health(const HealthCheck& check, Health health, int stop,
 
 HealthWatch::HealthWatch(const HealthCheck& check)
     : check_{check}, health_{check.is_set() ? Health::unsure : Health::passes} {
-    if (check.is_set()) start();
+    if (check.is_set()) wishes_.post(check);
+    // Also without a check: the reload that brings one may come while the host has no thread to spare.
+    thread_ = start_thread("health check", [this] { run(); });
 }
 
 HealthWatch::~HealthWatch() {
-    if (!thread_.joinable()) return;
     wishes_.post(std::nullopt);
     thread_.join();
 }
@@ -64,12 +66,7 @@ HealthWatch::~HealthWatch() {
 void HealthWatch::change(const HealthCheck& check) {
     if (check == check_) return;
     check_ = check;
-    start();
-}
-
-void HealthWatch::start() {
     wishes_.post(check_);
-    if (!thread_.joinable()) thread_ = std::thread{[this] { run(); }};
 }
 
 void HealthWatch::run() {

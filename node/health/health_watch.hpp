@@ -32,7 +32,6 @@ public:
     [[nodiscard]] std::vector<protocol::Condition> take() { return news_.take(); }
 
 private:
-    void start();
     void run();
 
     HealthCheck check_;

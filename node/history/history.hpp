@@ -87,7 +87,7 @@ private:
     std::atomic<bool> is_full_ = false;
     protocol::MeshId mesh_{};
     std::atomic<std::size_t> waiting_ = 0;  // Jobs.
-    Worker worker_;  // Last, because its thread uses the others.
+    Worker worker_{"history"};  // Last, because its thread uses the others.
 };
 
 }  // namespace bellwether::node

@@ -16,6 +16,7 @@ constexpr std::size_t most_histories_a_second = 8;  // For each, the node asks i
 
 HttpReply as_http_reply(const protocol::Frame& frame) {
     if (const auto refusal = protocol::decode_reply(frame)) {
+        if (refusal->reason == "internal") return error(500, refusal->reason, refusal->text);
         return error(refusal->reason == "limit" ? 503 : 404, refusal->reason, refusal->text);
     }
     return {.shared = std::make_shared<const std::string>(protocol::to_json(frame).value_or("{}") + "\n")};
@@ -44,7 +45,8 @@ HttpServer::Answer ReplyCache::tell(const Question& question, protocol::Time now
         const std::shared_ptr<Kept> kept = found->second;
         lock.unlock();
         const std::lock_guard writing{kept->mutex};
-        if (!kept->reply) kept->reply = as_http_reply(std::exchange(kept->frame, {}));
+        if (!kept->reply) kept->reply = as_http_reply(kept->frame);
+        kept->frame = protocol::Frame{};  // Only now: after an exception, the next request needs the frame.
         return *kept->reply;
     }
     if (lane.kept.size() >= lane.most_a_second) {

@@ -8,7 +8,9 @@
 #include <microhttpd.h>
 #include <sys/socket.h>
 
+#include "node/guard/connection_ends.hpp"
 #include "node/os/clock.hpp"
+#include "node/os/thread.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -72,6 +74,26 @@ MHD_Result send(MHD_Connection* connection, const HttpReply& reply) {
     MHD_destroy_response(response);
     return result;
 }
+
+HttpServer::Answer answer_with(const HttpServer::Handler& handler, const HttpRequest& request) {
+    if (request.method == "POST") return handler(request);
+    HttpServer::Answer answer;
+    if (!try_alone("the answer to an HTTP request", [&] { answer = handler(request); })) return answer;
+    return HttpReply{.status = MHD_HTTP_INTERNAL_SERVER_ERROR,
+                     .text = R"({"error":"the daemon has failed to answer: its log says why","code":"internal"})"
+                             "\n"};
+}
+
+// libmicrohttpd starts its threads itself, so each callback applies the rule of start_thread().
+template <auto Callback>
+struct OnHttpThread;
+
+template <class Result, class... Arguments, Result (*Callback)(Arguments...)>
+struct OnHttpThread<Callback> {
+    static Result call(Arguments... arguments) {
+        return do_or_exit("HTTP", [&] { return Callback(arguments...); });
+    }
+};
 
 }  // namespace
 
@@ -137,7 +159,7 @@ struct HttpServer::Callbacks {
                                      .text = R"({"error":"the daemon stops","code":"leaving"})"
                                              "\n"});
         }
-        const Answer answer = server.handler_(request);
+        const Answer answer = answer_with(server.handler_, request);
         if (const auto* reply = std::get_if<HttpReply>(&answer)) return send(connection, *reply);
         if (const auto* pause = std::get_if<std::shared_ptr<HttpPause>>(&answer)) {
             exchange.pause = *pause;
@@ -197,8 +219,8 @@ struct HttpServer::Callbacks {
             server.streams_.insert(stream);
             if (server.ends_) stream->end();
         }
-        auto* response =
-            MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, block, &Callbacks::on_read, stream.get(), nullptr);
+        auto* response = MHD_create_response_from_callback(
+            MHD_SIZE_UNKNOWN, block, &OnHttpThread<Callbacks::on_read>::call, stream.get(), nullptr);
         if (response == nullptr) return MHD_NO;
         MHD_add_response_header(response, MHD_HTTP_HEADER_CONTENT_TYPE, stream->type_.c_str());
         MHD_add_response_header(response, MHD_HTTP_HEADER_CACHE_CONTROL, "no-store");
@@ -229,17 +251,21 @@ void HttpServer::serve(Descriptor listener, bool is_local) {
     auto& added = *listeners_.emplace_back(std::make_unique<Listener>());
     added.server = this;
     added.is_local = is_local;
+    const ino_t socket = inode_of(listener.get());
     // Not epoll: after a batch of exactly 128 events, libmicrohttpd waits for another one before it serves any.
     added.daemon = MHD_start_daemon(
-        MHD_USE_POLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME, 0, nullptr, nullptr, &Callbacks::on_request, &added,
-        MHD_OPTION_LISTEN_SOCKET, listener.get(), MHD_OPTION_NOTIFY_CONNECTION, &Callbacks::on_connection, &added,
-        MHD_OPTION_NOTIFY_COMPLETED, &Callbacks::on_end, &added, MHD_OPTION_CONNECTION_TIMEOUT,
+        MHD_USE_POLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME, 0, nullptr, nullptr,
+        &OnHttpThread<Callbacks::on_request>::call, &added, MHD_OPTION_LISTEN_SOCKET, listener.get(),
+        MHD_OPTION_NOTIFY_CONNECTION, &OnHttpThread<Callbacks::on_connection>::call, &added,
+        MHD_OPTION_NOTIFY_COMPLETED, &OnHttpThread<Callbacks::on_end>::call, &added, MHD_OPTION_CONNECTION_TIMEOUT,
         static_cast<unsigned>(silence_.count()), MHD_OPTION_CONNECTION_LIMIT,
         static_cast<unsigned>(2 * max_http_connections), MHD_OPTION_CONNECTION_MEMORY_LIMIT, connection_memory,
         MHD_OPTION_UNESCAPE_CALLBACK, &unescape_unless_nul, nullptr, MHD_OPTION_END);
     if (added.daemon == nullptr) {
         listeners_.pop_back();
-        throw std::runtime_error{"libmicrohttpd does not start"};
+        // libmicrohttpd has closed the socket if it lacked a thread, but not if it lacked a descriptor.
+        if (inode_of(listener.get()) != socket) (void)listener.release();
+        throw std::runtime_error{"the HTTP server cannot start, for lack of a thread, a descriptor or memory"};
     }
     (void)listener.release();  // libmicrohttpd closes it.
 }

@@ -52,7 +52,9 @@ struct HttpReply {
 class HttpServer {
 public:
     using Answer = std::variant<HttpReply, std::shared_ptr<HttpStream>, std::shared_ptr<HttpPause>>;
-    using Handler = std::function<Answer(const HttpRequest&)>;  // Called on the thread of the listener.
+    // Called on the thread of the listener. Only a POST may change something, so an exception there ends the process.
+    // Any other request gets the status 500.
+    using Handler = std::function<Answer(const HttpRequest&)>;
 
     // Closes a connection on which nothing happens for `silence`.
     explicit HttpServer(Handler handler, std::chrono::seconds silence = usual_http_silence)

@@ -1,6 +1,7 @@
 #include "node/jobs/record_store.hpp"
 
 #include <chrono>
+#include <stdexcept>
 #include <utility>
 
 #include <spdlog/spdlog.h>
@@ -32,7 +33,7 @@ Worker::Rest RecordStore::try_to_write() {
         }
         if (!error.is_damage()) return {.until = clock_now() + std::chrono::seconds{1}};
         ends_.post(std::current_exception());
-    } catch (...) {
+    } catch (const std::runtime_error&) {  // A fault of the host, after which the loop can still hand over.
         ends_.post(std::current_exception());
     }
     unwritten_.reset();

@@ -41,7 +41,7 @@ private:
     mutable std::mutex mutex_;
     std::string failure_;
     Mailbox<std::exception_ptr> ends_;  // Null after a success.
-    Worker worker_;  // Last, because its thread uses the others.
+    Worker worker_{"records of jobs"};  // Last, because its thread uses the others.
 };
 
 }  // namespace bellwether::node

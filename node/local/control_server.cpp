@@ -10,6 +10,7 @@
 
 #include "build_version.hpp"
 #include "node/os/clock.hpp"
+#include "node/os/thread.hpp"
 #include "protocol/local/session_codec.hpp"
 
 namespace bellwether::node {
@@ -23,6 +24,15 @@ constexpr std::size_t most_for_loop = 16;
 constexpr int time_for_loop_ms = 1;
 
 constexpr std::size_t most_want_status = 1024;
+
+protocol::Frame status_or_refusal(std::uint64_t request, const protocol::Status& status,
+                                  const std::vector<protocol::Counter>& counters) {
+    protocol::Frame frame;
+    const auto failure =
+        try_alone("writing the status", [&] { frame = protocol::encode_status(request, status, counters, version); });
+    if (failure) return protocol::encode_reply({.id = request, .reason = "internal", .text = *failure});
+    return frame;
+}
 
 }  // namespace
 
@@ -113,7 +123,7 @@ void ControlServer::show(const protocol::Status& status, const std::vector<proto
     std::ranges::stable_sort(get_status_, {}, &Asking::request);
     for (const Asking& asking : std::exchange(get_status_, {})) {
         if (std::exchange(id, asking.request) != asking.request)
-            frame = protocol::encode_status(asking.request, status, counters, version);
+            frame = status_or_refusal(asking.request, status, counters);
         socket_.reply(asking.caller, frame);
     }
     ask_for_status();

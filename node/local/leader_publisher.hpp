@@ -44,7 +44,7 @@ private:
     Tell tell_;
     Announcer announcer_;
     std::atomic<std::size_t> topics_{0};
-    Worker worker_;  // Last, because its thread uses the others.
+    Worker worker_{"leader.sock"};  // Last, because its thread uses the others.
 };
 
 }  // namespace bellwether::node

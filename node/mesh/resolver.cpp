@@ -5,7 +5,6 @@
 #include <map>
 #include <mutex>
 #include <system_error>
-#include <thread>
 #include <utility>
 
 #include <netdb.h>
@@ -13,6 +12,7 @@
 
 #include "node/config/values.hpp"
 #include "node/os/mailbox.hpp"
+#include "node/os/thread.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -60,7 +60,7 @@ struct Resolver::Shared : std::enable_shared_from_this<Shared> {
     Shared(Lookup how, std::chrono::milliseconds every) : lookup{std::move(how)}, retry{every} {}
 
     void run();
-    void start_thread();
+    void add_thread();
     [[nodiscard]] std::optional<Asker> wait_for_due(std::unique_lock<std::mutex>& lock);
 
     const Lookup lookup;
@@ -81,9 +81,10 @@ void Resolver::Shared::run() {
         Question& question = questions.at(*asker);
         question.is_asked = true;
         const std::string host = question.host;
-        if (idle == 0 && threads < max_threads) start_thread();
+        if (idle == 0 && threads < max_threads) add_thread();
         lock.unlock();
-        std::vector<std::string> addresses = lookup(host);
+        std::vector<std::string> addresses;  // A failure leaves none, and the question comes due again.
+        (void)try_alone("the lookup of a host name", [&] { addresses = lookup(host); });
         lock.lock();
         const auto found = questions.find(*asker);
         if (found == questions.end()) continue;  // rest() was called during the lookup.
@@ -94,9 +95,9 @@ void Resolver::Shared::run() {
     }
 }
 
-void Resolver::Shared::start_thread() {
+void Resolver::Shared::add_thread() {
     try {
-        std::thread{[shared = shared_from_this()] { shared->run(); }}.detach();
+        start_thread("resolver", [shared = shared_from_this()] { shared->run(); }).detach();
         ++threads;
     } catch (const std::system_error&) {
         if (threads == 0) throw;  // Otherwise the other threads can do the work.
@@ -127,7 +128,11 @@ std::optional<Asker> Resolver::Shared::wait_for_due(std::unique_lock<std::mutex>
 Resolver::Resolver() : Resolver{ask_system, system_retry} {}
 
 Resolver::Resolver(Lookup lookup, std::chrono::milliseconds retry)
-    : shared_{std::make_shared<Shared>(std::move(lookup), retry)} {}
+    : shared_{std::make_shared<Shared>(std::move(lookup), retry)} {
+    // Not at the first question, which may come while the host has no thread to spare.
+    const std::lock_guard lock{shared_->mutex};
+    shared_->add_thread();
+}
 
 Resolver::~Resolver() {
     const std::lock_guard lock{shared_->mutex};
@@ -139,7 +144,6 @@ void Resolver::watch(Asker asker, const std::string& host) {
     const std::lock_guard lock{shared_->mutex};
     shared_->questions.try_emplace(asker, Question{host, Clock::now()});
     shared_->changed.notify_all();
-    if (shared_->threads == 0) shared_->start_thread();
 }
 
 void Resolver::rest(Asker asker) {

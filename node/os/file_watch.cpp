@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 #include "node/os/clock.hpp"
+#include "node/os/thread.hpp"
 
 namespace bellwether::node {
 
@@ -33,9 +34,15 @@ bool FileChanges::has_new_state() {
 FileWatch::FileWatch(std::vector<std::filesystem::path> files, std::function<void()> on_change)
     : changes_{std::move(files)}, on_change_{std::move(on_change)} {
     worker_.start([this] {
-        if (changes_.has_new_state()) on_change_();
+        (void)try_alone("watching the files", [this] { look(); });
         return Worker::Rest{.until = clock_now() + std::chrono::seconds{1}};
     });
+}
+
+void FileWatch::look() {
+    if (changes_.has_new_state()) has_untold_change_ = true;
+    if (has_untold_change_) on_change_();
+    has_untold_change_ = false;
 }
 
 }  // namespace bellwether::node

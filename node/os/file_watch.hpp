@@ -34,15 +34,19 @@ private:
     std::vector<Stamp> reported_;
 };
 
-// Looks once a second and calls `on_change`, on a thread of its own, because a disk may be slow.
+// Looks once a second and calls `on_change`, on a thread of its own, because a disk may be slow. If that call throws,
+// the next look repeats it.
 class FileWatch {
 public:
     FileWatch(std::vector<std::filesystem::path> files, std::function<void()> on_change);
 
 private:
+    void look();
+
     FileChanges changes_;
     std::function<void()> on_change_;
-    Worker worker_;
+    bool has_untold_change_ = false;
+    Worker worker_{"file watch"};
 };
 
 }  // namespace bellwether::node

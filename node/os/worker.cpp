@@ -2,9 +2,11 @@
 
 #include <utility>
 
+#include "node/os/thread.hpp"
+
 namespace bellwether::node {
 
-Worker::Worker() {
+Worker::Worker(const char* name) : name_{name} {
     poller_.watch(jobs_.fd());
     poller_.watch(alarm_.fd());
 }
@@ -17,7 +19,7 @@ void Worker::stop() {
 
 void Worker::start(Turn turn) {
     turn_ = std::move(turn);
-    thread_ = std::thread{[this] { run(); }};
+    thread_ = start_thread(name_, [this] { run(); });
 }
 
 void Worker::do_posted_jobs() {

@@ -23,7 +23,8 @@ public:
     // Runs after each wake-up, when the posted jobs are done.
     using Turn = std::function<Rest()>;
 
-    Worker();
+    // An exception in a job or a turn ends the process, with this name in the log.
+    explicit Worker(const char* name = "self-check");
     ~Worker() { stop(); }
     Worker(const Worker&) = delete;
     Worker& operator=(const Worker&) = delete;
@@ -42,6 +43,7 @@ public:
 private:
     void run();
 
+    const char* name_;
     Mailbox<Job> jobs_;
     Alarm alarm_;
     Poller poller_;

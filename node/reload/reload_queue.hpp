@@ -16,6 +16,7 @@
 
 #include "node/config/config.hpp"
 #include "node/os/mailbox.hpp"
+#include "node/os/thread.hpp"
 #include "protocol/messages/local_messages.hpp"
 
 namespace bellwether::node {
@@ -96,7 +97,10 @@ private:
         again_ = false;
         served_ = std::exchange(waiting_, {});
         try {
-            thread_ = std::thread{[this, check = prepare_()] { results_.post(read(check)); }};
+            thread_ = start_thread("reload", [this, check = prepare_()] {
+                const auto failure = try_alone("reading the configuration", [&] { results_.post(read(check)); });
+                if (failure) results_.post(Mistakes{file_.string() + ": " + *failure});
+            });
         } catch (const std::system_error& error) {
             results_.post(Mistakes{file_.string() + ": cannot be read now: " + error.what()});
         }

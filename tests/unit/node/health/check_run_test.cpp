@@ -10,6 +10,7 @@
 #include <csignal>
 #include <filesystem>
 #include <fstream>
+#include <stdexcept>
 #include <string>
 
 #include "node/os/clock.hpp"
@@ -125,6 +126,14 @@ TEST_F(ACheck, HasNeitherOurDescriptorsNorOurSignalsNorTheServiceManager) {
 TEST_F(ACheck, IsEndedWhenItIsToStop) {
     ::eventfd_write(stop.get(), 1);
     EXPECT_EQ(result_of("sleep 100").text, "stopped");
+}
+
+TEST_F(ACheck, HasFailedAfterAnException) {
+    CheckRun broken{[]() -> protocol::Time { throw std::logic_error{"no clock"}; }};
+    const auto result = broken.run({.command = "true"}, stop.get());
+    ASSERT_TRUE(result);
+    EXPECT_FALSE(result->passed);
+    EXPECT_EQ(result->text, "running the check has failed: no clock");
 }
 
 }  // namespace

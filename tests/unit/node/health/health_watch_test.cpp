@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 
+#include "tests/support/no_new_threads.hpp"
 #include "tests/support/patience.hpp"
 #include "tests/support/temporary_directory.hpp"
 
@@ -59,6 +60,13 @@ TEST_F(AHealthWatch, TakesAnotherCheckAndNone) {
 
 TEST_F(AHealthWatch, EndsWhileACheckHangs) {
     const HealthWatch watch{{.command = "trap '' TERM; sleep 100", .interval = 1h, .timeout = 1h}};
+}
+
+TEST_F(AHealthWatch, TakesItsFirstCheckWhileNoThreadCanStart) {
+    HealthWatch watch{HealthCheck{}};
+    const tests::NoNewThreads none;
+    watch.change(of_the_file());
+    EXPECT_EQ(await(watch, Health::unsure).text, "there is no " + file.string());
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <atomic>
 #include <chrono>
 #include <memory>
+#include <stdexcept>
 #include <vector>
 
 #include <gtest/gtest.h>
@@ -25,6 +26,7 @@ protected:
     AnHttpServer() { server.serve(listen_at(path), true); }
 
     HttpServer::Answer answer(const HttpRequest& request) {
+        if (request.path == "/bug") throw std::logic_error{"a bug"};
         if (request.path == "/pause" && !is_known) return pause;
         if (request.path != "/stream") return HttpReply{.text = request.method + request.path + "|" + request.body};
         stream->write("first ");
@@ -137,6 +139,22 @@ TEST_F(AnHttpServer, ClosesConnectionsThatAreTooMany) {
     EXPECT_TRUE(HttpClient{path}.is_hung_up_on());
     clients.clear();
     EXPECT_TRUE(eventually([&] { return status_in(HttpClient{path}.get("/")) == 200U; }));
+}
+
+TEST_F(AnHttpServer, AnswersAGetThatThrowsWith500AndGoesOn) {
+    EXPECT_EQ(status_in(HttpClient{path}.get("/bug")), 500U);
+    EXPECT_EQ(status_in(HttpClient{path}.get("/")), 200U);
+}
+
+TEST_F(AnHttpServer, EndsTheProcessAtAPostThatThrows) {
+    GTEST_FLAG_SET(death_test_style, "threadsafe");
+    const auto post = [&] {
+        HttpClient client{path};
+        std::filesystem::remove_all(temporary.path());  // No destructor will.
+        client.ask("POST", "/bug");
+        (void)client.hear("HTTP");
+    };
+    EXPECT_EXIT(post(), ::testing::ExitedWithCode(1), "the thread .HTTP. has failed.*: a bug");
 }
 
 }  // namespace

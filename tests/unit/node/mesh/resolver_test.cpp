@@ -6,11 +6,13 @@
 #include <future>
 #include <memory>
 #include <mutex>
+#include <new>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "tests/support/mesh_sockets.hpp"
+#include "tests/support/no_new_threads.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -102,6 +104,24 @@ TEST(Resolving, DoesNotHoldUpItsEnd) {
     const std::lock_guard lock{limiter->mutex};
     limiter->open = true;
     limiter->opened.notify_all();
+}
+
+TEST(Resolving, TriesAgainAfterAnException) {
+    Resolver resolver{[asked = std::make_shared<std::atomic<int>>(0)](const std::string& host) {
+                          if (++*asked == 1) throw std::bad_alloc{};
+                          return std::vector{host};
+                      },
+                      1ms};
+    resolver.watch(1, "a");
+    EXPECT_THAT(first_answers(resolver).at(0).addresses, ElementsAre());
+    EXPECT_THAT(first_answers(resolver).at(0).addresses, ElementsAre("a"));
+}
+
+TEST(Resolving, AnswersWhileNoThreadCanStart) {
+    Resolver resolver{[](const std::string& host) { return std::vector{host}; }, 1h};
+    const tests::NoNewThreads none;
+    resolver.watch(1, "a");
+    EXPECT_THAT(first_answers(resolver).at(0).addresses, ElementsAre("a"));
 }
 
 }  // namespace

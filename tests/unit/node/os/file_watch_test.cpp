@@ -1,10 +1,13 @@
 #include "node/os/file_watch.hpp"
 
+#include <atomic>
 #include <filesystem>
 #include <fstream>
+#include <new>
 
 #include <gtest/gtest.h>
 
+#include "tests/support/mesh_sockets.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::node {
@@ -51,6 +54,14 @@ TEST_F(WatchedFiles, AreFollowedThroughLinks) {
     std::ofstream{temporary.path() / "next"} << "two";
     std::filesystem::rename(temporary.path() / "next", temporary.path() / "target");
     expect_one_report();
+}
+
+TEST_F(WatchedFiles, AreReportedAgainAfterAnException) {
+    std::atomic<int> calls{0};
+    const FileWatch watch{{mesh_file}, [&] {
+                              if (++calls == 1) throw std::bad_alloc{};
+                          }};
+    EXPECT_TRUE(tests::eventually([&] { return calls == 2; }));
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <fstream>
 #include <map>
+#include <stdexcept>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -33,8 +34,14 @@ protected:
     tests::TemporaryDirectory folder;
     std::filesystem::path file = folder.path() / "mesh.toml";
     int readings = 0;
+    int failing_reading = 0;
     std::map<std::uint64_t, std::string> replies;  // By request.
-    ReloadQueue<int> queue{file, [this] { return [reading = ++readings](const Config&) { return reading; }; }};
+    ReloadQueue<int> queue{file, [this] {
+                               return [this, reading = ++readings](const Config&) {
+                                   if (reading == failing_reading) throw std::logic_error{"a bug"};
+                                   return reading;
+                               };
+                           }};
 };
 
 TEST_F(AReloadQueue, ReadsOnceMoreForAllThatAskDuringAReading) {
@@ -53,6 +60,14 @@ TEST_F(AReloadQueue, KeepsTheFirstMistakeOnlyWhileNoClientHasSeenIt) {
     take_until([&] { return !replies.empty(); });
     EXPECT_THAT(replies[1], ::testing::StartsWith(first + '\n'));
     EXPECT_EQ(queue.unseen_refusal(), "");
+}
+
+TEST_F(AReloadQueue, RefusesAReadingThatThrowsAndTakesTheNext) {
+    failing_reading = 1;
+    for (const std::uint64_t request : {1U, 2U}) ASSERT_TRUE(queue.ask(Asking{.caller = 7, .request = request}));
+    take_until([&] { return replies.size() == 2; });
+    EXPECT_EQ(replies[1], file.string() + ": reading the configuration has failed: a bug");
+    EXPECT_EQ(replies[2], "reading 2");
 }
 
 }  // namespace
