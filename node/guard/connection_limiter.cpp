@@ -15,6 +15,7 @@
 
 #include "node/guard/connection_ends.hpp"
 #include "node/guard/read_limit.hpp"
+#include "node/os/thread.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -109,7 +110,7 @@ void ConnectionLimiter::guard(zmq::socket_t& listener, const Allowance& allowanc
 // from the first byte. A monitor's descriptor only reports events after a first read.
 void ConnectionLimiter::start() {
     for (Listener& listener : listeners_) drain(listener);
-    thread_ = std::thread{[this] { run(); }};
+    thread_ = start_thread("connection limiter", [this] { run(); });
 }
 
 void ConnectionLimiter::allow_connections(std::size_t connections) {
@@ -232,7 +233,7 @@ void ConnectionLimiter::run() {
     std::array<epoll_event, 64> events{};
     for (;;) {
         const int count = epoll_wait(epoll_.get(), events.data(), static_cast<int>(events.size()), -1);
-        if (count < 0 && errno != EINTR) return;
+        if (count < 0 && errno != EINTR) throw std::system_error{errno, std::generic_category(), "epoll_wait"};
         for (int i = 0; i < count; ++i) {
             const int fd = events.at(static_cast<std::size_t>(i)).data.fd;
             if (fd == stop_.fd()) return;
@@ -295,7 +296,17 @@ void ConnectionLimiter::catch_up(Listener& listener, int fd) {
     }
 }
 
+// A listener that moves or gets another key closes its connections without an event. Finding them takes a system call
+// for each connection, so a flood must not cause that at each accept.
+void ConnectionLimiter::forget_closed(Listener& listener) {
+    const auto now = std::chrono::steady_clock::now();
+    if (now < listener.next_look_for_closed) return;
+    listener.next_look_for_closed = now + std::chrono::seconds{1};
+    std::erase_if(listener.connections, [](const auto& each) { return inode_of(each.first) != each.second.inode; });
+}
+
 void ConnectionLimiter::admit(Listener& listener, int fd) {
+    if (listener.connections.size() >= listener.allowance.connections) forget_closed(listener);
     const auto newcomer = oldest_newcomer(listener);
     if (listener.connections.size() >= listener.allowance.connections) {
         refusals_.report(connections_shut_, "listener for " + listener.what, "too many connections at once");
@@ -309,7 +320,7 @@ void ConnectionLimiter::admit(Listener& listener, int fd) {
     }
     limit_reads(fd, listener.allowance.reads);
     const std::uint64_t number = ++listener.last_number;
-    listener.connections.emplace(fd, Connection{.number = number, .ends = ends_of(fd)});
+    listener.connections.emplace(fd, Connection{.number = number, .ends = ends_of(fd), .inode = inode_of(fd)});
     listener.newcomers.emplace_back(fd, number);
     // A silent connection, such as a subscriber, stays at the front and would keep those behind it in the list.
     if (listener.newcomers.size() > 2 * listener.connections.size() + 64) {

@@ -4,6 +4,7 @@
 // accepted messages explain.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -16,6 +17,7 @@
 #include <thread>
 #include <utility>
 
+#include <sys/types.h>
 #include <zmq.hpp>
 
 #include "node/guard/curve.hpp"
@@ -99,8 +101,8 @@ private:
         std::optional<Maker> maker;  // Known after the first message.
         bool known{};  // It has sent a valid message.
         std::uint64_t number{};  // Counts the accepted connections.
-        // The addresses of both ends. They show whether the descriptor still belongs to the same connection.
-        std::string ends;
+        std::string ends;  // They show whether the descriptor still belongs to the same connection.
+        ino_t inode{};  // Unlike the ends, it outlasts a reset, until libzmq closes the descriptor.
     };
     struct Listener {
         Listener(zmq::context_t& context, zmq::socket_t& guarded, const Allowance& allowed, std::string name);
@@ -112,6 +114,7 @@ private:
         std::deque<std::pair<int, std::uint64_t>>
             newcomers;  // Descriptors and numbers. Some may have sent valid messages or ended since.
         std::uint64_t last_number{};
+        std::chrono::steady_clock::time_point next_look_for_closed{};
     };
 
     // What a message showed about its connection before the monitor reported the connection.
@@ -126,6 +129,7 @@ private:
     void run();
     void drain(Listener& listener);
     void admit(Listener& listener, int fd);
+    static void forget_closed(Listener& listener);
     void catch_up(Listener& listener, int fd);
     [[nodiscard]] Early* early(int fd);
     [[nodiscard]] static std::optional<int> oldest_newcomer(Listener& listener);

@@ -10,6 +10,7 @@
 #include <set>
 #include <string>
 #include <thread>
+#include <vector>
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -208,6 +209,30 @@ TEST_F(AGuardedListenerInRealTime, HoldsAgainstNobodyWhatWasSaidByWhoIsGone) {
     EXPECT_EQ(refusals.of("connections_shut"), 0U);
 }
 
+TEST_F(AGuardedListenerInRealTime, HasAllItsPlacesAgainAfterItHasMoved) {
+    std::vector<RawPeer> peers;
+    const auto is_served_at = [&](const Endpoint& place) {
+        RawPeer& peer = peers.emplace_back(RawPeer::at_port(place.port));
+        if (!peer.shake_hands("DEALER")) return false;
+        peer.say(std::string{"\0\4good", 6});
+        zmq::message_t part;
+        if (!eventually([&] { return listener.recv(part, zmq::recv_flags::dontwait).has_value(); })) return false;
+        (void)listener.recv(part);
+        return limiter.admits(part, {});
+    };
+    const std::set<std::string> before = open_sockets();
+    for (int i = 0; i < 3; ++i) ASSERT_TRUE(is_served_at(endpoint));
+    listener.unbind(endpoint.str());
+    ASSERT_TRUE(eventually([&] {
+        (void)listener.get(zmq::sockopt::events);  // Lets libzmq go on with closing.
+        return open_sockets().size() < before.size() + peers.size();
+    }));
+    const Endpoint moved{"127.0.0.1", tests::free_port()};
+    listener.bind(moved.str());
+    for (int i = 0; i < 3; ++i) ASSERT_TRUE(is_served_at(moved));
+    EXPECT_EQ(refusals.of("connections_shut"), 0U);
+}
+
 TEST_F(AGuardedListenerInRealTime, MakesRoomForNewOnesByThoseOfWhomNothingWasHeard) {
     const auto hears = [&](zmq::socket_t& from) {
         (void)from.send(zmq::str_buffer("hello"), zmq::send_flags::dontwait);
@@ -234,6 +259,7 @@ TEST_F(AGuardedListenerInRealTime, MakesRoomForNewOnesByThoseOfWhomNothingWasHea
 class SubscribersThatWaitInRealTime : public ::testing::Test {
 protected:
     void SetUp() override {
+        limit_descriptors();
         set_crowded(false);
         limiter.guard(listener, {{.unaccounted = 8192, .at_once = 4096}, 50}, "a test");
         listener.set(zmq::sockopt::rcvtimeo, 1);
@@ -291,15 +317,9 @@ TEST_F(SubscribersThatWaitInRealTime, DoNotWaitForOneThatIsShutAndWasReset) {
     std::string topics;
     for (int i = 0; i < 4000; ++i) topics += std::string{"\0\4\1bad", 6};
     for (int i = 0; i < 20; ++i) {
-        // A late frame of the last peer shuts this one if it has got the same descriptor. So it tries again, as ZeroMQ
-        // would.
-        EXPECT_TRUE(eventually([&] {
-            RawPeer peer = RawPeer::at_port(endpoint.port);
-            if (!peer.shake_hands("SUB")) return false;
-            peer.say(topics);
-            peer.hang_up();
-            return true;
-        }));
+        RawPeer peer = subscriber();
+        peer.say(topics);
+        peer.hang_up();
     }
     expect_to_hear("after all that");
 }
