@@ -11,13 +11,13 @@
 #include <utility>
 
 #include <poll.h>
+#include <sys/eventfd.h>
 #include <unistd.h>
 
 #include <spdlog/spdlog.h>
 
 #include "node/http/listener.hpp"
 #include "node/os/clock.hpp"
-#include "node/os/narrow_umask.hpp"
 #include "protocol/base/run_directory.hpp"
 
 namespace bellwether::node {
@@ -32,7 +32,6 @@ constexpr std::uint64_t first_http_caller = std::uint64_t{1} << 63U;
 void bind_ipc(auto& server, const RunDirectory& directory, std::string_view name) {
     const std::filesystem::path path = directory.socket(name);
     try {
-        const NarrowUmask umask;
         server.bind("ipc://" + path.string());
     } catch (const zmq::error_t& error) {
         throw std::runtime_error{"cannot listen on " + path.string() + ": " + error.what()};
@@ -48,17 +47,23 @@ void bind_loopback(LeaderPublisher& server, const Endpoint& endpoint) {
     }
 }
 
-// Keeps the old listener, because closing it would close all its connections. After a failure the directory is still
-// not whole, so stay_reachable() tries again.
-Worker::Job binding_again(auto& server, const RunDirectory& directory, std::string_view name) {
-    return [&server, directory, name] {
-        try {
-            bind_ipc(server, directory, name);
-        } catch (const std::runtime_error& error) {
-            spdlog::error("{}", error.what());
-        }
-    };
+// A failure may leave a socket at which nothing listens. Without that file, the next stay_reachable() tries again.
+void make_if_missing(const RunDirectory& directory, std::string_view name, const auto& make) {
+    if (directory.has(name)) return;
+    try {
+        make();
+    } catch (const std::runtime_error& error) {
+        spdlog::error("{}; trying again", error.what());
+        ::unlink(directory.socket(name).c_str());
+    }
 }
+
+// Keeps the old listener, because closing it would close all its connections.
+Worker::Job binding_again(auto& server, const RunDirectory& directory, std::string_view name) {
+    return [&server, directory, name] { make_if_missing(directory, name, [&] { bind_ipc(server, directory, name); }); };
+}
+
+bool has_free_descriptor() { return Descriptor{::eventfd(0, EFD_CLOEXEC)}.get() >= 0; }
 
 // The host names in requests that are meant for this node.
 std::set<std::string> names_of(const Config& config, const NodeConfig& self) {
@@ -245,13 +250,14 @@ void LocalApi::stay_reachable() {
     serve_http_port();
     if (directory_.is_whole()) return;
     spdlog::warn("the sockets in {} were removed: making them again", run_dir_.string());
+    if (!has_free_descriptor()) return;  // The group and the lock need one, and a failure there ends the daemon.
     directory_ = RunDirectory{run_dir_, local_};
     // If only the sockets were removed, the lock file still exists and we hold it.
     if (!std::filesystem::exists(run_dir_ / "lock")) lock_.emplace(run_dir_, "run directory");
     leader_.post(binding_again(leader_, directory_, protocol::leader_socket));
     worker_.post(binding_again(control_, directory_, protocol::control_socket));
-    serve_kill_socket();
-    serve_http();
+    make_if_missing(directory_, protocol::kill_socket, [this] { serve_kill_socket(); });
+    make_if_missing(directory_, protocol::http_socket, [this] { serve_http(); });
 }
 
 std::vector<protocol::Counter> LocalApi::counters() const {

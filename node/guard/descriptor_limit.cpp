@@ -7,6 +7,7 @@
 #include <optional>
 
 #include <fcntl.h>
+#include <poll.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -25,6 +26,8 @@ constexpr rlim_t wanted_limit = max_descriptors;
 constexpr std::size_t kept_descriptors = 64;
 // Connections get numbers from a range of this size in turn. Each number that was ever used costs some memory.
 constexpr std::size_t longest_circle = 16'384;
+// Short, because the same thread serves the open connections.
+constexpr int pause_after_failed_accept_ms = 1;
 
 std::atomic<std::size_t> known_limit{0};  // 0 means unknown: every connection is accepted.
 
@@ -56,6 +59,18 @@ int renumber(int accepted) {
         return found.release();
     }
     return accepted;
+}
+
+// At most errors of accept4() libzmq aborts or spins, and at a lack of descriptors or memory libmicrohttpd accepts
+// nothing more until one of its connections ends. Both try again after ECONNABORTED. The connection still waits and
+// wakes them at once, and no event tells of a free descriptor, so this pauses.
+int fail_for_now() {
+    const bool is_usual = errno == EAGAIN || errno == EINTR || errno == ECONNABORTED;
+    const bool is_no_listener = errno == EBADF || errno == EINVAL || errno == ENOTSOCK;
+    if (is_usual || is_no_listener) return -1;
+    (void)::poll(nullptr, 0, pause_after_failed_accept_ms);
+    errno = ECONNABORTED;
+    return -1;
 }
 
 // Nothing if no descriptor is left to count them with.
@@ -102,7 +117,7 @@ std::string lack_of_descriptors() {
 
 int accept_limited(int fd, sockaddr* address, socklen_t* size, int flags) {
     const auto accepted = static_cast<int>(::syscall(SYS_accept4, fd, address, size, flags));
-    if (accepted < 0) return accepted;
+    if (accepted < 0) return fail_for_now();
     // The kernel gives the lowest free number, so all lower ones are open. Above it there are hardly any but
     // connections.
     const std::size_t open = static_cast<std::size_t>(accepted) + watched_from(accepted);

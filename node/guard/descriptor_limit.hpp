@@ -15,7 +15,8 @@ namespace bellwether::node {
 // before the first thread starts.
 void limit_descriptors();
 
-// accept4(), but a connection for which there is no room is closed.
+// accept4(), but a connection for which there is no room is closed. That, and each error that may pass, gives
+// ECONNABORTED.
 [[nodiscard]] int accept_limited(int fd, sockaddr* address, socklen_t* size, int flags);
 
 // A sentence if local connections are refused, or nearly so; else "".

@@ -13,7 +13,6 @@
 
 #include "node/config/socket_address.hpp"
 #include "node/guard/read_limit.hpp"
-#include "node/os/narrow_umask.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -40,7 +39,6 @@ Descriptor listen_at(const std::filesystem::path& path) {
     std::copy(path.native().begin(), path.native().end(), std::begin(address.sun_path));
     std::error_code ignored;
     std::filesystem::remove(path, ignored);
-    const NarrowUmask umask;
     return listen_on(AF_UNIX, reinterpret_cast<const sockaddr*>(&address), sizeof address, path.string());
 }
 

@@ -10,7 +10,7 @@ namespace bellwether::node {
 
 // Both throw std::runtime_error with a sentence that names the place.
 
-// Replaces a socket that is there. No other user may connect before its permissions are set.
+// Replaces a socket that is there. The umask of the daemon keeps other users out until its permissions are set.
 [[nodiscard]] Descriptor listen_at(const std::filesystem::path& path);
 // The host must be an address.
 [[nodiscard]] Descriptor listen_at(const Endpoint& endpoint);

@@ -145,11 +145,11 @@ void RunDirectory::admit(const std::filesystem::path& socket) const {
 }
 
 bool RunDirectory::is_whole() const {
-    return access((path_ / protocol::leader_socket).c_str(), F_OK) == 0 &&
-           access((path_ / protocol::control_socket).c_str(), F_OK) == 0 &&
-           access((path_ / protocol::http_socket).c_str(), F_OK) == 0 &&
-           access((path_ / protocol::kill_socket).c_str(), F_OK) == 0;
+    return has(protocol::leader_socket) && has(protocol::control_socket) && has(protocol::http_socket) &&
+           has(protocol::kill_socket);
 }
+
+bool RunDirectory::has(std::string_view name) const { return access((path_ / name).c_str(), F_OK) == 0; }
 
 gid_t RunDirectory::group() const { return group_ == unchanged ? getegid() : group_; }
 

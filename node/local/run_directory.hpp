@@ -27,6 +27,7 @@ public:
 
     // Whether the sockets of the daemon still exist.
     [[nodiscard]] bool is_whole() const;
+    [[nodiscard]] bool has(std::string_view name) const;
 
     // The group whose members may give commands.
     [[nodiscard]] gid_t group() const;

@@ -105,6 +105,16 @@ bool listens_at_port(std::uint16_t port) {
     return bool{error};  // Then it cannot be known.
 }
 
+// If no descriptor is free, the listener that has just left frees one in a moment, on the thread of ZeroMQ.
+int duplicate_patiently(const Descriptor& port) {
+    constexpr int most_tries = 20;
+    for (int tries = 1;; ++tries) {
+        const int copy = ::fcntl(port.get(), F_DUPFD_CLOEXEC, 0);
+        if (copy >= 0 || tries == most_tries) return copy;
+        (void)::poll(nullptr, 0, 1);
+    }
+}
+
 }  // namespace
 
 // The trial only binds, so it takes no connection, and keeps no other process from the port.
@@ -140,7 +150,7 @@ TcpPort::TcpPort(Endpoint endpoint, const std::string& what, std::chrono::millis
 // ZeroMQ gets a copy of the descriptor, and closes it together with its listener.
 void TcpPort::serve(zmq::socket_t& listener) {
     if (!port_) return;
-    const int copy = ::fcntl(port_.get(), F_DUPFD_CLOEXEC, 0);
+    const int copy = duplicate_patiently(port_);
     if (copy < 0) throw std::system_error{errno, std::generic_category(), "no descriptor for " + endpoint_.str()};
     listener.set(zmq::sockopt::ipv6, endpoint_.is_ipv6());
     listener.set(zmq::sockopt::use_fd, copy);
@@ -165,9 +175,9 @@ void TcpPort::leave(zmq::socket_t& listener) {
 void TcpPorts::listen_also(const Endpoint& endpoint) {
     if (endpoint == second_.endpoint()) return;
     TcpPort port = endpoint == first_.endpoint() ? TcpPort{} : TcpPort{endpoint, what_, retransmit_};
+    port.serve(socket_);
     second_.leave(socket_);
     second_ = std::move(port);
-    second_.serve(socket_);
 }
 
 void TcpPorts::serve_anew() {

@@ -21,9 +21,9 @@ namespace {
 
 constexpr std::size_t most_unnamed = 256;  // Then the oldest is closed.
 
-void watch_for_input(const Descriptor& epoll, int fd) {
+bool watch_for_input(const Descriptor& epoll, int fd) {
     epoll_event event{.events = EPOLLIN, .data = {.fd = fd}};
-    ::epoll_ctl(epoll.get(), EPOLL_CTL_ADD, fd, &event);
+    return ::epoll_ctl(epoll.get(), EPOLL_CTL_ADD, fd, &event) == 0;
 }
 
 }  // namespace
@@ -43,8 +43,10 @@ KillSocket::KillSocket(CommandAccess access) : access_{std::move(access)}, epoll
 }
 
 void KillSocket::serve(Descriptor listener) {
+    if (!watch_for_input(epoll_, listener.get())) {
+        throw std::system_error{errno, std::generic_category(), "cannot watch kill.sock"};
+    }
     listener_ = std::move(listener);
-    watch_for_input(epoll_, listener_.get());
 }
 
 std::vector<KillSocket::Named> KillSocket::take() {
@@ -62,8 +64,8 @@ void KillSocket::accept_one() {
     KillWire wire{Descriptor{::accept4(listener_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC)}};
     if (wire.fd() < 0 || !access_.allows(process_at(wire.fd()), [&] { return groups_at(wire.fd()); })) return;
     if (unnamed_.size() == most_unnamed) unnamed_.pop_front();
-    watch_for_input(epoll_, wire.fd());
-    unnamed_.push_back(std::move(wire));
+    // A wire that is never read would never trip, though its process relies on that. So it trips now.
+    if (watch_for_input(epoll_, wire.fd())) unnamed_.push_back(std::move(wire));
 }
 
 // The line is "ELECTION TOKEN", and is written in one piece.

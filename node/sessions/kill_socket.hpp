@@ -44,7 +44,7 @@ public:
 
     explicit KillSocket(CommandAccess access);  // Throws std::system_error.
 
-    void serve(Descriptor listener);  // In the place of the last one.
+    void serve(Descriptor listener);  // In the place of the last one. Throws std::system_error.
 
     // When it is readable, call take(). It returns the connections that have named their token, and closes those that
     // say anything else, or whose user may not lead.

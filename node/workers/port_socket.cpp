@@ -1,5 +1,6 @@
 #include "node/workers/port_socket.hpp"
 
+#include <system_error>
 #include <utility>
 
 #include "node/guard/curve.hpp"
@@ -77,7 +78,11 @@ void PortSocket::close() {
 void PortSocket::show_key(const KeyPair& own) {
     if (std::exchange(own_key_, own.public_key) == own.public_key) return;
     listen_encrypted(socket_, own, workers_domain);
-    port_.serve_anew(socket_);
+    try {
+        port_.serve_anew(socket_);
+    } catch (const std::system_error&) {
+        close();  // The port would be open and deaf. Now listen() opens it again, or says why it cannot.
+    }
     reader_.touch();
 }
 

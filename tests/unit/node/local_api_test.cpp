@@ -19,7 +19,9 @@
 #include <zmq.hpp>
 
 #include "tests/support/flooder.hpp"
+#include "tests/support/http_client.hpp"
 #include "tests/support/local_api.hpp"
+#include "tests/support/no_new_threads.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -100,6 +102,18 @@ TEST_F(LocalFloodInRealTime, AMillionTopics) {
                          [](auto& socket) { tests::subscribe_a_million_times(socket, "leader/", 18); });
         },
         "local_subscribers_shut");
+}
+
+TEST_F(LocalApiInRealTime, ASocketForWhichNoThreadCanStartIsMadeAtTheNextTry) {
+    start();
+    const std::filesystem::path socket = run_dir() / protocol::http_socket;
+    std::filesystem::remove(socket);
+    {
+        const tests::NoNewThreads none;
+        api->stay_reachable();
+    }
+    api->stay_reachable();
+    EXPECT_EQ(tests::status_in(tests::HttpClient{socket}.get("/elections")), 200U);
 }
 
 }  // namespace

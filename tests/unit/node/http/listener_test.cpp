@@ -2,24 +2,26 @@
 
 #include <stdexcept>
 #include <string>
-#include <system_error>
 
 #include <gtest/gtest.h>
-#include <sys/resource.h>
+#include <sys/stat.h>
 
 #include "tests/support/http_client.hpp"
 #include "tests/support/mesh_sockets.hpp"
+#include "tests/support/no_descriptors.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::node {
 namespace {
 
-TEST(AnHttpListener, ReplacesASocketThatIsThereAndLetsNoOtherUserIn) {
+TEST(AnHttpListener, ReplacesASocketThatIsThereAndObeysTheUmask) {
     const tests::TemporaryDirectory temporary;
     const auto path = temporary.path() / "http.sock";
     const Descriptor older = listen_at(path);
+    const mode_t before = ::umask(0027);
     const Descriptor newer = listen_at(path);
-    EXPECT_EQ(tests::mode_of(path), 0600U);
+    ::umask(before);
+    EXPECT_EQ(tests::mode_of(path), 0750U) << "only the owner may write, and so connect";
     EXPECT_NO_THROW(tests::HttpClient{path});
 }
 
@@ -34,28 +36,9 @@ TEST(AnHttpListener, AtAPortThatIsTakenNamesIt) {
     }
 }
 
-// As long as it lives, this process can open nothing.
-class NoDescriptors {
-public:
-    NoDescriptors() {
-        // UBSan needs a pipe when it first checks a call through a virtual table, such as that for the text of an
-        // error.
-        (void)std::generic_category().message(EMFILE);
-        ::getrlimit(RLIMIT_NOFILE, &before_);
-        const rlimit none{.rlim_cur = 0, .rlim_max = before_.rlim_max};
-        ::setrlimit(RLIMIT_NOFILE, &none);
-    }
-    ~NoDescriptors() { ::setrlimit(RLIMIT_NOFILE, &before_); }
-    NoDescriptors(const NoDescriptors&) = delete;
-    NoDescriptors& operator=(const NoDescriptors&) = delete;
-
-private:
-    rlimit before_{};
-};
-
 TEST(AnHttpListener, SaysThatNoDescriptorIsLeft) {
     try {
-        const NoDescriptors none;
+        const tests::NoDescriptors none;
         (void)listen_at(Endpoint{"127.0.0.1", 7180});
         FAIL();
     } catch (const std::runtime_error& error) {
