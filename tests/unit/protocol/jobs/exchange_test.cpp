@@ -14,8 +14,8 @@ struct JobExchange : testing::Test {
     void hear_voter(Incarnation incarnation) {
         asker.hear(Heartbeat{.sender{2}, .incarnation = incarnation, .lease = 1h, .keeps_jobs = true}, {});
     }
-    JobsReply ask() {
-        voter.hear(std::get<JobsRequest>(asker.take_messages(own, {}).at(0).message), {}, theirs, {});
+    JobsReply ask(Moment now = {}) {
+        voter.hear(std::get<JobsRequest>(asker.take_messages(own, now).at(0).message), {}, theirs, {});
         while (theirs.begin_write()) theirs.end_write();
         return std::get<JobsReply>(voter.take_messages(theirs, {}).at(0).message);
     }
@@ -35,6 +35,16 @@ TEST_F(JobExchange, OnlyTheLastPageIsAReceipt) {
     EXPECT_GT(confirmed(), 0U);
     EXPECT_EQ(own.size(), 251U);
     EXPECT_EQ(asker.next_deadline({}), Time{10s});
+}
+
+TEST_F(JobExchange, ARepeatedRequestDoesNotDoubleThePagesThatFollow) {
+    for (std::uint32_t minute = 1; minute <= 250; ++minute) theirs.merge(tests::job_record(minute), {});
+    std::size_t requests = 0;
+    for (const JobsReply& reply : {ask(), ask({Time{300ms}})}) {
+        asker.hear(reply, own, Time{310ms});
+        requests += asker.take_messages(own, {Time{310ms}}).size();
+    }
+    EXPECT_EQ(requests, 1U);
 }
 
 TEST_F(JobExchange, AReplyOfAnotherIncarnationCountsForNothing) {
