@@ -18,10 +18,13 @@ for commit in "${commits[@]}"; do
         { echo "build_releases: this clone lacks $commit; run git fetch --unshallow" >&2 && exit 1; }
     mkdir -p "$work/$commit"
     git archive "$commit" | tar -x -C "$work/$commit"
-    # With clang and without optimisation, which takes a third of the time.
+    # With clang and without optimisation, which takes a third of the time. Only the last release needs some, because
+    # it has to carry a mesh with a full past.
+    flags=-w
+    [[ $commit != "$(tail -n 1 tests/support/releases.txt)" ]] || flags+=' -O1'
     {
         cmake -G Ninja -S "$work/$commit" -B "$work/$commit/build" -DCMAKE_BUILD_TYPE=None -DBUILD_TESTING=OFF \
-            -DBELLWETHER_UNITY=ON -DCMAKE_CXX_COMPILER=clang++-16 -DCMAKE_CXX_FLAGS=-w &&
+            -DBELLWETHER_UNITY=ON -DCMAKE_CXX_COMPILER=clang++-16 -DCMAKE_CXX_FLAGS="$flags" &&
             cmake --build "$work/$commit/build" --parallel "$(nproc)" --target bellwetherd bellwether
     } >"$work/log" 2>&1 || { cat "$work/log" && exit 1; }
     mkdir -p "$directory/$commit"
