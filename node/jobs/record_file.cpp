@@ -5,7 +5,7 @@
 #include <stdexcept>
 #include <string>
 
-#include "node/state/state_directory.hpp"
+#include "node/os/sync_directory.hpp"
 
 namespace bellwether::node {
 

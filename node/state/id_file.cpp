@@ -12,7 +12,7 @@
 #include <spdlog/spdlog.h>
 
 #include "node/exit_status.hpp"
-#include "node/state/state_directory.hpp"
+#include "node/os/sync_directory.hpp"
 
 namespace bellwether::node {
 

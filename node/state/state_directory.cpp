@@ -1,6 +1,5 @@
 #include "node/state/state_directory.hpp"
 
-#include <fcntl.h>
 #include <sys/stat.h>
 
 #include <cerrno>
@@ -8,7 +7,7 @@
 #include <string>
 #include <system_error>
 
-#include "node/os/descriptor.hpp"
+#include "node/os/sync_directory.hpp"
 #include "node/state/other_owner.hpp"
 
 namespace bellwether::node {
@@ -49,13 +48,6 @@ void close_to_others(const fs::path& directory) {
 void make_state_directory(const fs::path& directory) {
     make_missing(directory);
     close_to_others(directory);
-}
-
-void sync_directory(const fs::path& directory) {
-    const Descriptor opened{::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-    if (!opened || ::fsync(opened.get()) != 0) {
-        throw std::system_error(errno, std::generic_category(), "cannot sync the directory " + directory.string());
-    }
 }
 
 }  // namespace bellwether::node

@@ -8,7 +8,4 @@ namespace bellwether::node {
 // Creates the directory and missing parents with access for the owner only. Throws std::runtime_error with a sentence.
 void make_state_directory(const std::filesystem::path& directory);
 
-// Waits until all files created, renamed or removed in the directory are on disk; throws std::system_error.
-void sync_directory(const std::filesystem::path& directory);
-
 }  // namespace bellwether::node

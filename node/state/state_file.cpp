@@ -15,8 +15,8 @@
 #include <unistd.h>
 
 #include "node/os/descriptor.hpp"
+#include "node/os/sync_directory.hpp"
 #include "node/state/crash_point.hpp"
-#include "node/state/state_directory.hpp"
 #include "protocol/base/advice.hpp"
 
 namespace bellwether::node {

@@ -85,7 +85,7 @@ bool write_both(KeyedMesh& mesh, const ConfigEdit& edit, const std::optional<std
     old ? replace_file(file, text) : create_like(file, text, mesh.file());
     try {
         return mesh.write(edit);
-    } catch (const Failure&) {
+    } catch (...) {
         std::error_code ignored;
         old ? replace_file(file, *old) : void(std::filesystem::remove(file, ignored));
         throw;

@@ -14,13 +14,15 @@
 
 #include "client/access.hpp"
 #include "node/os/descriptor.hpp"
+#include "node/os/sync_directory.hpp"
 #include "tools/cli/exit_status.hpp"
 
 namespace bellwether::cli {
 
-namespace {
-
 using node::Descriptor;
+using node::sync_directory;
+
+namespace {
 
 [[noreturn]] void fail(const std::filesystem::path& file, const char* what) {
     throw Failure{exit_no, file.string() + ": " + what + ": " + std::strerror(errno)};
@@ -28,12 +30,6 @@ using node::Descriptor;
 
 std::filesystem::path directory_of(const std::filesystem::path& file) {
     return file.has_parent_path() ? file.parent_path() : ".";
-}
-
-// A new file name is safe only after its directory was written to the disk.
-void sync_directory(const std::filesystem::path& directory) {
-    const Descriptor opened{::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-    if (!opened || ::fsync(opened.get()) != 0) fail(directory, "cannot be written to the disk");
 }
 
 // A temporary file that takes the final name when it is complete. The destructor removes it otherwise.

@@ -1,4 +1,5 @@
-// Writes files so that after a power failure they are either complete or do not exist.
+// Writes files so that after a power failure they are either complete or do not exist. Beside the Failure that
+// each function names, a directory that cannot be synced causes a std::system_error.
 #pragma once
 
 #include <filesystem>

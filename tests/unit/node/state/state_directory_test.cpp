@@ -7,6 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "node/os/sync_directory.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::node {
