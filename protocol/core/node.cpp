@@ -198,12 +198,13 @@ void Node::join(SessionId id, const SessionJoin& wish) {
         return;
     }
     const Election* known = find(wish.election);
+    const ElectionSettings* settings = known != nullptr ? &known->settings() : declared_settings(wish.election.view());
     const std::size_t limit = host_.is_worker() ? max_elections_of_workers : max_elections;
     if (!host_.may_lead()) {
         refuse("observer", "this node is an observer: its host can not lead");
     } else if (host_.leaving) {
         refuse("leaving", "this node is shutting down");
-    } else if (wish.election == voters_election() || (known != nullptr && !known->takes_sessions()) ||
+    } else if (wish.election == voters_election() || (settings != nullptr && settings->candidate == Candidacy::node) ||
                is_set_of_nodes(wish)) {
         refuse("node_stands", Election::hosts_stand_text);
     } else if (!is_metadata(std::as_bytes(std::span{wish.metadata}))) {
@@ -243,7 +244,10 @@ Election* Node::find_or_create(const ElectionName& name) {
         host_.decide({.election = name, .rule = Rule::limit, .have = elections_.size()});
         return nullptr;
     }
-    Election& created = elections_.try_emplace(name, host_, name, settings_of_undeclared(name), false).first->second;
+    const ElectionSettings* table =
+        declared_settings(name.view());  // A reload may have found no room for the election.
+    const ElectionSettings& settings = table != nullptr ? *table : settings_of_undeclared(name);
+    Election& created = elections_.try_emplace(name, host_, name, settings, table != nullptr).first->second;
     // Its term is the floor: no node is shown it before that is on disk, and the record of an election that has just
     // been forgotten under this name is gone from there.
     created.restore({.name = name, .term = floor_write_ == 0 ? floor_on_disk_ : Term{}, .vote = {}});

@@ -200,16 +200,13 @@ void Node::on(const Changed& changed) {
         host_.publish_within({});
     }
     begin_with_voters_of_file();
-    const auto& declared = host_.setup.elections;
     for (auto& [name, election] : elections_) {
         const ElectionSettings* own = declared_settings(name.view());
         election.change(own != nullptr ? *own : settings_of_undeclared(name), own != nullptr);
     }
     rank_shards_anew();
-    for (const auto& [name, settings] : declared) {
-        if (Election* created = elections_.contains(name) ? nullptr : find_or_create(name)) {
-            created->change(settings, true);
-        }
+    for (const auto& [name, settings] : host_.setup.elections) {
+        if (!elections_.contains(name)) (void)find_or_create(name);
     }
 }
 

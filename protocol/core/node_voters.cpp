@@ -182,7 +182,10 @@ void Node::change_voters() {
     }
     const auto place = elections_.find(voters_election());
     if (place == elections_.end()) {
-        if (host_.is_list_unfinished()) (void)find_or_create(voters_election());
+        if (!host_.is_list_unfinished()) return;
+        // 13.3. Without room the change waits. A refusal would be a decision in each round, so `settle` would not end.
+        if (elections_.size() >= max_elections) make_room();
+        if (elections_.size() < max_elections) (void)find_or_create(voters_election());
         return;
     }
     Election* election = &place->second;
@@ -315,8 +318,7 @@ Term Node::highest_known_term() const {
 std::string Node::what_changes_voters() const {
     const std::vector<NodeId>& wanted = host_.wanted_voters;
     const std::vector<NodeId>& listed = host_.listed_voters();
-    if (wanted == listed)
-        return host_.membership.phase == just_made ? "waits until a majority has confirmed the new list" : "";
+    if (wanted == listed && host_.membership.phase != just_made) return "";
     const auto names = [&](const std::vector<NodeId>& nodes, const auto& which) {
         std::string text;
         for (const NodeId node : nodes) {
@@ -330,6 +332,18 @@ std::string Node::what_changes_voters() const {
     const auto last_of = [&](NodeId node) -> const Heartbeat* {
         return node != host_.self.node && host_.is_linked(node) ? &host_.liveness.find(node)->last : nullptr;
     };
+    const std::string full = names(listed, [&](NodeId node) {
+        if (node == host_.self.node)
+            return elections_.size() >= max_elections && !elections_.contains(voters_election());
+        const Heartbeat* last = last_of(node);
+        return last != nullptr && last->elections.size() >= max_elections &&
+               find_view(*last, voters_election()) == nullptr;
+    });
+    const std::string wait_for_room =
+        full.empty() ? ""
+                     : "waits for room on " + full + ": the change needs an election of its own, and all " +
+                           std::to_string(max_elections) + " are in use, so stop a service or a set of shards";
+    if (wanted == listed) return full.empty() ? "waits until a majority has confirmed the new list" : wait_for_room;
     const std::string old = names(listed, [&](NodeId node) { return last_of(node) && last_of(node)->voters.empty(); });
     if (!old.empty()) return "waits until " + old + " can change voters: their daemons are of an older version";
     if (!host_.may_change_voters) {
@@ -339,7 +353,7 @@ std::string Node::what_changes_voters() const {
         if (others.empty()) return "waits until the other voters have changed the list";
         return "waits until a majority of the voters has the new voter list; it is missing on " + others;
     }
-    std::string text;
+    std::string text = wait_for_room;
     const auto tell = [&](const char* before, const std::string& nodes, const char* after = "") {
         if (!nodes.empty()) text += (text.empty() ? "" : "; ") + (before + nodes) + after;
     };
