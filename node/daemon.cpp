@@ -1,12 +1,14 @@
 #include "node/daemon.hpp"
 
 #include <algorithm>
+#include <set>
+#include <stdexcept>
 #include <string>
 #include <utility>
-#include <variant>
 
 #include <unistd.h>
 
+#include <fmt/format.h>
 #include <spdlog/spdlog.h>
 
 #include "build_version.hpp"
@@ -14,6 +16,7 @@
 #include "node/config/setup.hpp"
 #include "node/history/account_file.hpp"
 #include "node/os/clock.hpp"
+#include "node/os/read_error.hpp"
 #include "node/state/crash_point.hpp"
 #include "node/state/life.hpp"
 #include "node/state/state_directory.hpp"
@@ -33,24 +36,47 @@ static_assert(version.size() <= protocol::max_version_bytes);
 std::optional<KeyPair> read_own_keys(const Config& config, const NodeConfig& self) {
     if (config.security.mode == SecurityMode::off) return std::nullopt;
     close_memory();
-    auto read = read_key_pair_of(config, self, ::geteuid());
-    if (const auto* refusal = std::get_if<std::string>(&read)) throw WrongCall{*refusal};
-    return std::get<KeyPair>(std::move(read));
+    return require_key_pair_of(config, self, ::geteuid());
 }
 
-// The highest token of which the history on this disk tells; 0 if there is none.
-protocol::Token highest_token(const std::filesystem::path& state_directory) {
-    protocol::Token highest{};
+// The highest token of each election of which the history on this disk tells. History goes on without a file that it
+// cannot read. This function is for a start whose tokens would fall then, so it throws.
+protocol::LastTokens require_last_tokens(const std::filesystem::path& state_directory) {
+    protocol::LastTokens tokens;
     const std::filesystem::path file = state_directory / History::file_name;
-    if (!std::filesystem::exists(file)) return highest;
+    if (!file_exists(file)) return tokens;
     try {
         for (const protocol::Account& account : AccountFile{file}.newest(AccountFile::max_accounts)) {
-            highest = std::max({highest, account.token, protocol::token_of(account.previous_term, 0)});
+            const protocol::Token token = std::max(account.token, protocol::token_of(account.previous_term, 1));
+            protocol::Token& highest = tokens[account.election];
+            if (term_of(token) < protocol::max_term) highest = std::max(highest, token);
         }
     } catch (const DatabaseError& error) {
+        if (!error.is_damage()) {
+            throw std::runtime_error{fmt::format("{}: the node stops, because tokens may fall without this history. {}",
+                                                 error.what(), if_unreadable)};
+        }
         spdlog::warn("{}: the highest token is taken from the state alone", error.what());
     }
-    return highest;
+    return tokens;
+}
+
+// Then no state and no peer can tell the node of its earlier tokens.
+bool is_alone_without_state(const protocol::Durable& record, const protocol::Setup& setup) {
+    return record.new_state && record.membership.lists == protocol::single_list({setup.self}).lists;
+}
+
+// A node that has just started may forget no election (13.2), and its heartbeat must list all that it knows.
+void require_room_for_elections(const protocol::Durable& record, const protocol::Setup& setup) {
+    std::set<protocol::ElectionName> names;
+    for (const protocol::ElectionRecord& stored : record.elections) names.insert(stored.name);
+    for (const auto& [declared, settings] : setup.elections) names.insert(declared);
+    if (names.size() <= protocol::max_elections) return;
+    throw WrongCall{fmt::format(
+        "the state and the configuration have {} elections together, but a node may know only {}. Keep the state, and "
+        "start with the former file. When `bellwether status --ready` succeeds, put the new file in place and run "
+        "`bellwether reload`: see {}",
+        names.size(), protocol::max_elections, R"("Too many elections" in docs/recovery.md)")};
 }
 
 // Stores the new incarnation. No message may be sent before this returns.
@@ -58,8 +84,13 @@ Store open_store(const Directories& directories, const protocol::Setup& setup, S
                  protocol::Durable& record) {
     StateFile file{directories.state};
     // Those that are lost may have voted in terms of which only the history tells.
-    if (orders.adopt_voters) orders.tokens_above = std::max(orders.tokens_above, highest_token(directories.state));
+    if (orders.adopt_voters) {
+        for (const auto& [election, token] : require_last_tokens(directories.state)) {
+            orders.tokens_above = std::max(orders.tokens_above, token);
+        }
+    }
     record = begin_life(file.content(), setup, orders);
+    if (is_voter(record, setup)) require_room_for_elections(record, setup);
     record.drained = file.is_drained();
     file.write(record);
     return Store{std::move(file)};
@@ -93,10 +124,11 @@ protocol::Time shortened_for_test(protocol::Time begin, const Config& config, co
     return wanted && *wanted < whole ? begin - (whole - *wanted) : begin;
 }
 
-// Called before anything in the directory is read.
-DirectoryLock lock_state(const std::filesystem::path& directory) {
-    make_state_directory(directory);
-    return {directory, "state directory"};
+// The directory is made first, because that explains a lack of permission better than a failed read does.
+IdFile read_ids(const std::filesystem::path& state, const Config& config, const NodeConfig& self,
+                const StartOrders& orders) {
+    make_state_directory(state);
+    return {state, config, self, orders.adopt_voters};
 }
 
 DirectoryLock lock_run(const std::filesystem::path& directory, const Local& local) {
@@ -122,11 +154,13 @@ Daemon::Daemon(const Config& config, const NodeConfig& self, const Directories& 
       self_(self),
       signals_(signals),
       own_keys_(read_own_keys(config, self)),
-      ids_(directories.state, config, self, orders.adopt_voters),
-      state_lock_(lock_state(directories.state)),
+      ids_(read_ids(directories.state, config, self, orders)),
+      state_lock_(directories.state, "state directory"),
       quarantine_from_(quarantine_begin(config, orders)),
       setup_(setup_of(config, self, version)),
       store_(open_store(directories, setup_, orders, record_)),
+      required_tokens_(is_alone_without_state(record_, setup_) ? std::optional{require_last_tokens(directories.state)}
+                                                               : std::nullopt),
       job_records_(directories.state),
       run_lock_(lock_run(directories.run, config.local)),
       context_(make_context()),
@@ -141,7 +175,7 @@ Daemon::Daemon(const Config& config, const NodeConfig& self, const Directories& 
       history_(directories.state, setup_, record_.incarnation, local_api_.changes(),
                [this](std::uint64_t caller, const protocol::Frame& frame) { local_api_.reply(caller, frame); }),
       core_(setup_of(reload_.config(), self, version),
-            {record_, job_records_.read(), history_.last_tokens(), history_.last_counts()},
+            {record_, job_records_.read(), required_tokens_.value_or(history_.last_tokens()), history_.last_counts()},
             shortened_for_test(quarantine_from_, config, record_)),
       station_({.setup = setup_,
                 .core = core_,

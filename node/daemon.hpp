@@ -61,6 +61,7 @@ private:
     protocol::Setup setup_;
     protocol::Durable record_;
     Store store_;
+    std::optional<protocol::LastTokens> required_tokens_;  // Of the history, if no other source has the tokens.
     RecordStore job_records_;
 
     DirectoryLock run_lock_;

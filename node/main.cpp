@@ -40,6 +40,7 @@
 #include "node/local/run_directory.hpp"
 #include "node/log/log.hpp"
 #include "node/os/file_watch.hpp"
+#include "node/os/read_error.hpp"
 #include "node/os/time_zone.hpp"
 #include "node/service.hpp"
 #include "node/state/database.hpp"
@@ -149,12 +150,17 @@ std::string host_name() {
     return ::uname(&host) == 0 ? host.nodename : "";
 }
 
-// Prints every error. Returns nothing if there is one.
+// Prints every error. Returns nothing if there is one. Throws ReadError if the host has failed, because systemd does
+// not start a daemon again after the exit status of a wrong configuration.
 std::optional<Config> read_config(const std::filesystem::path& file) {
     auto result = load(file);
     auto* config = std::get_if<Config>(&result);
     const ConfigErrors errors = config == nullptr ? std::get<ConfigErrors>(result) : errors_on_this_host(*config);
-    for (const ConfigError& error : errors) std::cerr << to_line(file, error) << '\n';
+    for (const ConfigError& error : errors) {
+        if (error.system_error != 0 && is_failure_of_host(error.system_error))
+            throw ReadError{file, error.system_error};
+        std::cerr << to_line(file, error) << '\n';
+    }
     if (config == nullptr || !errors.empty()) return std::nullopt;
     return std::move(*config);
 }
@@ -222,7 +228,8 @@ ExitStatus run_daemon(const Options& options, const Config& config, const std::f
         spdlog::error("{}", error.what());
         return ExitStatus::wrong_call;
     } catch (const DatabaseError& failure) {
-        spdlog::error("{}: the node stops, because it may only vote if it can store its votes", failure.what());
+        spdlog::error("{}: the node stops, because it may only vote if it can store its votes. {}", failure.what(),
+                      if_unreadable);
         return ExitStatus::failure;
     } catch (const std::exception& failure) {
         spdlog::error("{}", failure.what());

@@ -51,6 +51,10 @@ bool has_usual_shape(std::string_view text) {
     return has_word("[[voter]]") || std::ranges::all_of(words, has_word);
 }
 
+ConfigError error_of_system(const char* what, int error) {
+    return {.text = std::string{what} + std::strerror(error), .system_error = error};
+}
+
 }  // namespace
 
 std::string_view to_string(Role role) { return role == Role::voter ? "voter" : "observer"; }
@@ -185,7 +189,7 @@ std::variant<Config, ConfigErrors> parse(std::string_view text, const std::files
 std::variant<std::string, ConfigError> read_file(const std::filesystem::path& file) {
     const std::unique_ptr<std::FILE, int (*)(std::FILE*)> stream{std::fopen(file.c_str(), "rb"), &std::fclose};
     if (!stream) {
-        return ConfigError{0, 0, std::string{"cannot be opened: "} + std::strerror(errno)};
+        return error_of_system("cannot be opened: ", errno);
     }
     std::string text;
     std::array<char, 4096> block{};
@@ -194,7 +198,7 @@ std::variant<std::string, ConfigError> read_file(const std::filesystem::path& fi
         text.append(block.data(), got);
     }
     if (std::ferror(stream.get()) != 0) {
-        return ConfigError{0, 0, std::string{"cannot be read: "} + std::strerror(errno)};
+        return error_of_system("cannot be read: ", errno);
     }
     if (text.size() > max_file_bytes) {
         return ConfigError{0, 0, "is larger than 4 MiB, too large for a configuration"};

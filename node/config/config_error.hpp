@@ -23,6 +23,7 @@ struct ConfigError {
     int line{};
     int column{};
     std::string text;
+    int system_error{};  // The errno, if the file could not be opened or read.
     friend bool operator==(const ConfigError&, const ConfigError&) = default;
 };
 using ConfigErrors = std::vector<ConfigError>;

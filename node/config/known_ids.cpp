@@ -1,7 +1,6 @@
 #include "node/config/known_ids.hpp"
 
 #include <algorithm>
-#include <fstream>
 #include <map>
 #include <sstream>
 #include <utility>
@@ -9,6 +8,7 @@
 
 #include "node/config/next_voters.hpp"
 #include "node/config/reader.hpp"
+#include "node/os/read_error.hpp"
 #include "protocol/base/advice.hpp"
 
 namespace bellwether::node {
@@ -26,7 +26,7 @@ Endpoint next_endpoint(std::istream& words) {
 
 KnownIds KnownIds::read(const std::filesystem::path& state) {
     KnownIds known;
-    std::ifstream file{state / file_name};
+    std::istringstream file{read_if_present(state / file_name)};
     if (!(file >> known.own.value)) return {};
     for (std::string line; std::getline(file, line);) {
         std::istringstream words{line};

@@ -18,7 +18,7 @@ struct KnownIds {
     protocol::NodeId own{};  // 0: the node has never started.
     std::vector<NodeConfig> nodes{};  // Id, name, endpoints and keys, as in the last file with the id. Sorted by id.
 
-    // Knows nothing if there is no such file, and skips lines that it cannot read.
+    // Knows nothing if there is no such file, and skips lines that it does not understand. Throws ReadError.
     [[nodiscard]] static KnownIds read(const std::filesystem::path& state);
     // The own id, which is all that earlier versions read and write, and then a line for each node.
     [[nodiscard]] std::string text() const;

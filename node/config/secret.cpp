@@ -14,7 +14,9 @@
 #include <optional>
 #include <utility>
 
+#include "node/exit_status.hpp"
 #include "node/os/descriptor.hpp"
+#include "node/os/read_error.hpp"
 
 namespace bellwether::node {
 
@@ -84,11 +86,12 @@ std::optional<std::string> read(const std::filesystem::path& file, uid_t owner, 
     const Descriptor opened{::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)};
     struct stat status {};
     if (!opened || ::fstat(opened.get(), &status) != 0) {
+        if (is_failure_of_host(errno)) throw ReadError{file, errno};
         return hindrance(file, owner, errno);
     }
     if (auto exposure = exposure_of(status, owner)) return exposure;
     const ssize_t size = ::read(opened.get(), content.bytes.data(), content.bytes.size());
-    if (size < 0) return std::string{"cannot be read: "} + std::strerror(errno);
+    if (size < 0) throw ReadError{file, errno};
     content.size = static_cast<std::size_t>(size);
     return std::nullopt;
 }
@@ -110,6 +113,14 @@ std::optional<std::string> public_key_of(const SecretKey& secret) {
     std::array<char, key_characters + 1> key{};
     if (zmq_curve_public(key.data(), secret.z85()) != 0) return std::nullopt;
     return key.data();
+}
+
+std::variant<KeyPair, std::string> pair_or_sentence(const auto& require) {
+    try {
+        return require();
+    } catch (const std::runtime_error& refusal) {
+        return std::string{refusal.what()};
+    }
 }
 
 }  // namespace
@@ -137,26 +148,34 @@ std::filesystem::path workers_secret_file(const Config& config) {
     return config.security.secret_key_dir / (std::string{workers_key_name} + ".secret");
 }
 
-std::variant<KeyPair, std::string> read_key_pair(const std::filesystem::path& file, uid_t owner) {
+KeyPair require_key_pair(const std::filesystem::path& file, uid_t owner) {
     const std::string name = file.string() + ": ";
     Content content;
-    if (const auto wrong = read(file, owner, content)) return name + *wrong;
+    if (const auto wrong = read(file, owner, content)) throw WrongCall{name + *wrong};
     auto secret = key_in(content);
     auto public_key = secret ? public_key_of(*secret) : std::nullopt;
     if (!public_key)
-        return name + "holds no secret key: 40 characters of Z85 and a newline, as `bellwether keygen` makes it";
+        throw WrongCall{name +
+                        "holds no secret key: 40 characters of Z85 and a newline, as `bellwether keygen` makes it"};
     return KeyPair{.secret = *std::move(secret), .public_key = *std::move(public_key)};
 }
 
-std::variant<KeyPair, std::string> read_key_pair_of(const Config& config, const NodeConfig& self, uid_t owner) {
+KeyPair require_key_pair_of(const Config& config, const NodeConfig& self, uid_t owner) {
     const std::filesystem::path file = secret_file(config, self);
-    auto pair = read_key_pair(file, owner);
-    const auto* good = std::get_if<KeyPair>(&pair);
+    KeyPair pair = require_key_pair(file, owner);
     const auto& listed = self.public_keys;
-    if (good == nullptr || std::find(listed.begin(), listed.end(), good->public_key) != listed.end()) return pair;
-    return file.string() + ": its public key is " + quote(good->public_key) + ", which is no public_key of " +
-           self.name + " in " + config.file.string() +
-           ": add it there, or put the secret of one that is there into the file";
+    if (std::ranges::find(listed, pair.public_key) != listed.end()) return pair;
+    throw WrongCall{file.string() + ": its public key is " + quote(pair.public_key) + ", which is no public_key of " +
+                    self.name + " in " + config.file.string() +
+                    ": add it there, or put the secret of one that is there into the file"};
+}
+
+std::variant<KeyPair, std::string> read_key_pair(const std::filesystem::path& file, uid_t owner) {
+    return pair_or_sentence([&] { return require_key_pair(file, owner); });
+}
+
+std::variant<KeyPair, std::string> read_key_pair_of(const Config& config, const NodeConfig& self, uid_t owner) {
+    return pair_or_sentence([&] { return require_key_pair_of(config, self, owner); });
 }
 
 }  // namespace bellwether::node

@@ -44,11 +44,14 @@ struct KeyPair {
 // The secret key that all workers share. Both the file of the mesh and that of the workers say where it is.
 [[nodiscard]] std::filesystem::path workers_secret_file(const Config& config);
 
-// Returns the key pair, or one sentence that begins with the path and says what is wrong and what would be right. The
-// file must belong to `owner`.
-[[nodiscard]] std::variant<KeyPair, std::string> read_key_pair(const std::filesystem::path& file, uid_t owner);
-
+// The file must belong to `owner`. Throws WrongCall with one sentence that begins with the path and says what is wrong
+// and what would be right, or ReadError if the host has failed.
+[[nodiscard]] KeyPair require_key_pair(const std::filesystem::path& file, uid_t owner);
 // The same for a node. The public key must be one of those that the configuration lists for it.
+[[nodiscard]] KeyPair require_key_pair_of(const Config& config, const NodeConfig& self, uid_t owner);
+
+// For callers that go on without the key: these two return the sentence instead of throwing it.
+[[nodiscard]] std::variant<KeyPair, std::string> read_key_pair(const std::filesystem::path& file, uid_t owner);
 [[nodiscard]] std::variant<KeyPair, std::string> read_key_pair_of(const Config& config, const NodeConfig& self,
                                                                   uid_t owner);
 

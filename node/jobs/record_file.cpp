@@ -5,6 +5,7 @@
 #include <stdexcept>
 #include <string>
 
+#include "node/os/read_error.hpp"
 #include "node/os/sync_directory.hpp"
 
 namespace bellwether::node {
@@ -64,11 +65,11 @@ Database& RecordFile::open() {
 // A node that went on without its records would agree to a second run, so only an operator may decide that.
 std::vector<protocol::jobs::Record> RecordFile::read() {
     std::vector<protocol::jobs::Record> records;
-    if (!std::filesystem::exists(file_)) return records;
+    if (!file_exists(file_)) return records;
     try {
         // A new log would need an inode, and the daemon must start on a full disk.
         std::optional<Database> closed;
-        if (!std::filesystem::exists(file_.string() + "-wal")) closed.emplace(file_, Database::Use::unchanging);
+        if (!file_exists(file_.string() + "-wal")) closed.emplace(file_, Database::Use::unchanging);
         Database& database = closed ? *closed : open();
         if (!has_table(database, "records")) return records;
         const char* query = has_table(database, "marks")

@@ -18,6 +18,19 @@ std::string uri_of(const std::filesystem::path& file) {
     return uri;
 }
 
+// The errno of the last system call that has failed on the database or on its log; 0 if none has.
+int last_disk_error(sqlite3* database) {
+    for (const int which : {SQLITE_FCNTL_FILE_POINTER, SQLITE_FCNTL_JOURNAL_POINTER}) {
+        sqlite3_file* file = nullptr;
+        (void)sqlite3_file_control(database, "main", which, static_cast<void*>(&file));
+        if (file == nullptr || file->pMethods == nullptr || file->pMethods->xFileControl == nullptr) continue;
+        int error = 0;
+        (void)file->pMethods->xFileControl(file, SQLITE_FCNTL_LAST_ERRNO, &error);
+        if (error != 0) return error;
+    }
+    return 0;
+}
+
 }  // namespace
 
 void Database::Close::operator()(sqlite3* handle) const { sqlite3_close_v2(handle); }
@@ -50,13 +63,22 @@ bool Database::is_read_only() const { return sqlite3_db_readonly(get(), "main") 
 
 void Database::fail() const {
     const int code = sqlite3_extended_errcode(get());
-    std::string sentence = file_.string() + ": " + sqlite3_errmsg(get());
-    const int system_error = sqlite3_system_errno(get());
-    if (system_error != 0) sentence += " (" + std::generic_category().message(system_error) + ")";
     const int kind = code & 0xff;
+    std::string what = sqlite3_errmsg(get());
     // Our own SQL is correct, so SQLITE_ERROR means that the tables are not those that we created.
-    throw DatabaseError(sentence, kind == SQLITE_CORRUPT || kind == SQLITE_NOTADB || kind == SQLITE_ERROR ||
-                                      code == SQLITE_IOERR_SHORT_READ || code == SQLITE_IOERR_CORRUPTFS);
+    if (kind == SQLITE_CORRUPT || kind == SQLITE_NOTADB || kind == SQLITE_ERROR || code == SQLITE_IOERR_SHORT_READ) {
+        fail_as_damaged(what);
+    }
+    const int system_error = sqlite3_system_errno(get());
+    if (system_error != 0) what += " (" + std::generic_category().message(system_error) + ")";
+    throw DatabaseError(file_.string() + ": " + what, false);
+}
+
+// SQLite calls a file malformed after a read that ends with EIO, and its check of the pages does so after any error.
+void Database::fail_as_damaged(const std::string& what) const {
+    const int error = last_disk_error(get());
+    if (error == 0) throw DatabaseError(file_.string() + ": " + what, true);
+    throw DatabaseError(file_.string() + ": cannot be read: " + std::generic_category().message(error), false);
 }
 
 Statement::Statement(Database& database, std::string_view sql) : database_(&database) {

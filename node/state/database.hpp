@@ -43,6 +43,8 @@ public:
 
     [[nodiscard]] sqlite3* get() const { return handle_.get(); }
     [[noreturn]] void fail() const;  // Throws DatabaseError for the last error of SQLite.
+    // Throws DatabaseError for damage that SQLite has reported, or for the failed read that only looks like damage.
+    [[noreturn]] void fail_as_damaged(const std::string& what) const;
 
 private:
     struct Close {

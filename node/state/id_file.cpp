@@ -43,11 +43,11 @@ IdFile::IdFile(std::filesystem::path state, const Config& config, const NodeConf
 
 void IdFile::remember(const Config& config, const NodeConfig& self) {
     known_.learn(config, self);
-    if (known_.text() == KnownIds::read(state_).text()) return;
     try {
+        if (known_.text() == KnownIds::read(state_).text()) return;
         write_whole(state_ / KnownIds::file_name, known_.text());
-    } catch (const std::system_error& error) {
-        spdlog::warn("{}: the next start does not know the newest ids", error.what());
+    } catch (const std::runtime_error& error) {
+        spdlog::warn("{}: the next start may not know the newest ids", error.what());
     }
 }
 

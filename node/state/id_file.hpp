@@ -12,6 +12,7 @@ namespace bellwether::node {
 class IdFile {
 public:
     // Only reads. Throws WrongCall if the configuration contradicts the file, unless the operator renumbers on purpose.
+    // Throws ReadError if the file cannot be read.
     IdFile(std::filesystem::path state, const Config& config, const NodeConfig& self, bool may_renumber);
 
     [[nodiscard]] const std::vector<NodeConfig>& nodes() const { return known_.nodes; }

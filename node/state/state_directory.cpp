@@ -7,6 +7,7 @@
 #include <string>
 #include <system_error>
 
+#include "node/os/read_error.hpp"
 #include "node/os/sync_directory.hpp"
 #include "node/state/other_owner.hpp"
 
@@ -19,8 +20,8 @@ namespace {
 [[noreturn]] void fail_with_hint(const std::string& what, const fs::path& path) {
     const int error = errno;
     const bool is_forbidden = error == EACCES || error == EPERM;
-    const std::string hint =
-        is_forbidden ? "; run this as a user with access, or choose another --state-dir" + other_owner(path) : "";
+    std::string hint = error == EIO ? std::string{". "} + if_unreadable : "";
+    if (is_forbidden) hint = "; run this as a user with access, or choose another --state-dir" + other_owner(path);
     throw std::runtime_error(what + " " + path.string() + ": " + std::generic_category().message(error) + hint);
 }
 
@@ -36,8 +37,7 @@ void make_missing(const fs::path& directory) {
 
 void close_to_others(const fs::path& directory) {
     struct stat status {};
-    if (::stat(directory.c_str(), &status) != 0)
-        fail_with_hint("cannot read the mode of the state directory", directory);
+    if (::stat(directory.c_str(), &status) != 0) throw ReadError{directory, errno};
     if ((status.st_mode & 0077U) == 0) return;
     if (::chmod(directory.c_str(), 0700) != 0)
         fail_with_hint("cannot set the mode 0700 of the state directory", directory);

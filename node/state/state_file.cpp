@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "node/os/descriptor.hpp"
+#include "node/os/read_error.hpp"
 #include "node/os/sync_directory.hpp"
 #include "node/state/crash_point.hpp"
 #include "protocol/base/advice.hpp"
@@ -85,13 +86,14 @@ std::runtime_error written_by_newer(const fs::path& file, std::int64_t version) 
 }  // namespace
 
 StateFile::StateFile(const fs::path& directory)
-    : directory_(directory),
-      file_(directory / file_name),
-      is_drained_(::access((directory / drained_file).c_str(), F_OK) == 0) {
+    : directory_(directory), file_(directory / file_name), is_drained_(file_exists(directory / drained_file)) {
     try {
         open();
     } catch (const DatabaseError& error) {
-        if (!error.is_damage()) throw;
+        if (!error.is_damage()) {
+            if (database_) keep_log();
+            throw;
+        }
         close_database();
         set_aside(error.what());
         open();
@@ -188,10 +190,7 @@ bool StateFile::reserve_log() const {
 void StateFile::check_pages() {
     Statement check{*database_, "PRAGMA quick_check(1)"};
     const std::string verdict = check.next() ? check.text(0) : "no answer";
-    if (verdict != "ok") {
-        const std::string last_line = verdict.substr(verdict.rfind('\n') + 1);
-        throw DatabaseError(fmt::format("{}: {}", file_.string(), last_line), true);
-    }
+    if (verdict != "ok") database_->fail_as_damaged(verdict.substr(verdict.rfind('\n') + 1));
 }
 
 void StateFile::write(const Durable& record) {

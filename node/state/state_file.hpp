@@ -20,7 +20,7 @@ public:
 
     // Opens or creates DIRECTORY/state.sqlite3. A damaged file is renamed, with an error in the log, and a new one is
     // created: the state is lost, so the next record must have new_state set. Throws std::runtime_error with a sentence
-    // if a newer version wrote the file or the disk fails.
+    // if a newer version wrote the file or the disk fails; the file is kept then.
     explicit StateFile(const std::filesystem::path& directory);
 
     // Leaves all votes in the main file, and the log empty and at its full size, for the next start on a full disk.

@@ -5,7 +5,6 @@
 #include <stdexcept>
 #include <system_error>
 #include <utility>
-#include <variant>
 
 #include <spdlog/spdlog.h>
 
@@ -22,9 +21,7 @@ namespace {
 // Called first, so that a wrong key leaves no files behind.
 KeyPair read_workers_keys(const Config& file) {
     close_memory();
-    auto read = read_key_pair(workers_secret_file(file), ::geteuid());
-    if (const auto* refusal = std::get_if<std::string>(&read)) throw WrongCall{*refusal};
-    return std::get<KeyPair>(std::move(read));
+    return require_key_pair(workers_secret_file(file), ::geteuid());
 }
 
 DirectoryLock lock_run_of_worker(const std::filesystem::path& directory, const Local& local) {

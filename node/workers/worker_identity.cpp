@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <fstream>
+#include <sstream>
 #include <stdexcept>
 #include <system_error>
 
@@ -13,6 +14,7 @@
 
 #include "node/config/config_error.hpp"
 #include "node/exit_status.hpp"
+#include "node/os/read_error.hpp"
 #include "node/state/directory_lock.hpp"
 #include "node/state/life.hpp"
 #include "protocol/base/run_directory.hpp"
@@ -85,7 +87,7 @@ protocol::Incarnation draw_life() {
 protocol::Incarnation note_start(const std::filesystem::path& run_directory) {
     const std::filesystem::path note = run_directory / protocol::start_of_worker;
     protocol::Incarnation last;
-    if (!(std::ifstream{note} >> last.value) || last.value > highest_start) last = {};
+    if (!(std::istringstream{read_if_present(note)} >> last.value) || last.value > highest_start) last = {};
     const protocol::Incarnation start = next_incarnation(last);
     if (!(std::ofstream{note} << start.value << '\n' << std::flush)) {
         spdlog::warn("cannot write {}: if the clock is set back, programs that watch may ignore the next start",

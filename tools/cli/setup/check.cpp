@@ -24,6 +24,7 @@
 #include "node/config/known_ids.hpp"
 #include "node/config/secret.hpp"
 #include "node/config/setup.hpp"
+#include "node/os/read_error.hpp"
 #include "protocol/findings/findings.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/keys/new_secrets.hpp"
@@ -258,11 +259,21 @@ int accept(const CheckOptions& options, const node::Config& config, const Secret
     return exit_done;
 }
 
+// Any user may check a file, but only the user of the daemon and root can read the state.
+node::KnownIds readable_ids(const std::filesystem::path& state) {
+    try {
+        return node::KnownIds::read(state);
+    } catch (const node::ReadError& failure) {
+        if (node::is_failure_of_host(failure.error())) throw;
+        return {};
+    }
+}
+
 // What a daemon of this mesh would refuse the file for, if one runs on this host or has its state here.
 node::ConfigErrors dangers_here(const node::Config& config, const CheckOptions& options,
                                 const std::optional<node::PresentMesh>& mesh) {
     for (const node::NodeConfig& each : config.nodes) {
-        const auto known = node::KnownIds::read(std::filesystem::path{options.state_dir} / config.cluster / each.name);
+        const auto known = readable_ids(std::filesystem::path{options.state_dir} / config.cluster / each.name);
         if (const auto objection = known.objection(config, each)) return {{0, 0, *objection}};
     }
     node::ConfigErrors errors;

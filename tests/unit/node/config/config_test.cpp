@@ -130,10 +130,10 @@ TEST(ConfigErrors, OfAFileThatCannotBeReadHaveNoPlace) {
     const auto missing = load(configs / "no-such-file.toml");
     ASSERT_TRUE(std::holds_alternative<ConfigErrors>(missing));
     EXPECT_EQ(std::get<ConfigErrors>(missing).front(),
-              (ConfigError{0, 0, "cannot be opened: No such file or directory"}));
+              (ConfigError{0, 0, "cannot be opened: No such file or directory", ENOENT}));
     const auto directory = load(configs);
     ASSERT_TRUE(std::holds_alternative<ConfigErrors>(directory));
-    EXPECT_EQ(std::get<ConfigErrors>(directory).front(), (ConfigError{0, 0, "cannot be read: Is a directory"}));
+    EXPECT_EQ(std::get<ConfigErrors>(directory).front(), (ConfigError{0, 0, "cannot be read: Is a directory", EISDIR}));
 }
 
 TEST(ConfigErrors, OfAFileTooLargeToBeAConfigurationEndTheReading) {
