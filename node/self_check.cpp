@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <utility>
 
@@ -12,6 +13,7 @@
 #include "node/jobs/record_file.hpp"
 #include "node/mesh/tcp_port.hpp"
 #include "node/os/clock.hpp"
+#include "node/os/read_error.hpp"
 #include "node/sessions/process_watch.hpp"
 #include "node/state/state_file.hpp"
 
@@ -49,6 +51,15 @@ std::string why_no_access(const std::filesystem::path& state) {
     return "";
 }
 
+std::optional<std::string> objection_of_ids(const std::filesystem::path& state, const Config& config,
+                                            const NodeConfig& self) {
+    try {
+        return KnownIds::read(state).objection(config, self);
+    } catch (const ReadError& failure) {
+        return failure.what();
+    }
+}
+
 }  // namespace
 
 SelfCheck::SelfCheck(const Config& config, const NodeConfig& self, std::filesystem::path state_directory)
@@ -57,7 +68,8 @@ SelfCheck::SelfCheck(const Config& config, const NodeConfig& self, std::filesyst
       name_{self.name},
       group_{config.local.group},
       state_directory_{std::move(state_directory)},
-      had_state_{has_state()},
+      state_{state_directory_ / StateFile::file_name},
+      state_log_{(state_directory_ / StateFile::file_name).concat("-wal")},
       has_pidfd_{can_watch_processes()},
       secret_file_{secret_file(config, self)},
       next_look_{clock_now() + look_again_after} {
@@ -82,16 +94,19 @@ Worker::Rest SelfCheck::turn() {
         next_look_ = clock_now() + look_again_after;
     }
     if (!obstacle_.empty()) found.push_back({"reload_refused", "it would not start again: " + obstacle_});
-    if (had_state_ && !has_state()) found.push_back({"state_deleted", ""});
+    if (const auto loss = loss_of_state()) found.push_back(*loss);
     if (!has_pidfd_) found.push_back({"no_pidfd", ""});
     const std::lock_guard lock{mutex_};
     troubles_ = std::move(found);
     return {.until = clock_now() + std::chrono::seconds{1}};
 }
 
-// A disk that cannot tell is a matter for the probe of the disk.
-bool SelfCheck::has_state() const {
-    return ::access((state_directory_ / StateFile::file_name).c_str(), F_OK) == 0 || errno != ENOENT;
+std::optional<protocol::Trouble> SelfCheck::loss_of_state() {
+    using Fate = OpenedFile::Fate;
+    const Fate worst = std::max(state_.look(), state_log_.look());
+    if (worst == Fate::in_place) return std::nullopt;
+    constexpr const char* of_copy = "a copy has taken its place, and the daemon must not start on that copy";
+    return protocol::Trouble{"state_deleted", worst == Fate::replaced ? of_copy : ""};
 }
 
 std::string SelfCheck::why_no_start() {
@@ -106,7 +121,7 @@ std::string SelfCheck::why_no_start() {
     const NodeConfig* self = config->find(name_);
     if (self == nullptr) return file_.string() + " has no node " + name_;
     if (config->cluster != cluster_) return file_.string() + " names another cluster, " + config->cluster;
-    if (auto objection = KnownIds::read(state_directory_).objection(*config, *self)) return *objection;
+    if (auto objection = objection_of_ids(state_directory_, *config, *self)) return *objection;
     if (const auto barred = config->local.group == group_ ? std::nullopt : group_obstacle(*config, ::geteuid())) {
         return to_line(file_, *barred);
     }

@@ -1,7 +1,7 @@
 #pragma once
 
 // Looks, on a thread of its own, for faults of this daemon that wait for the worst moment: files, groups and ports with
-// which it would not start again, state that was deleted, and a limit of descriptors that is near.
+// which it would not start again, state that was deleted or replaced, and a limit of descriptors that is near.
 
 #include <filesystem>
 #include <mutex>
@@ -12,6 +12,7 @@
 #include "node/config/config.hpp"
 #include "node/os/file_watch.hpp"
 #include "node/os/worker.hpp"
+#include "node/state/opened_file.hpp"
 #include "protocol/base/trouble.hpp"
 
 namespace bellwether::node {
@@ -27,7 +28,7 @@ public:
 
 private:
     Worker::Rest turn();
-    [[nodiscard]] bool has_state() const;
+    [[nodiscard]] std::optional<protocol::Trouble> loss_of_state();
     [[nodiscard]] std::string why_no_start();
 
     const std::filesystem::path file_;
@@ -35,7 +36,8 @@ private:
     const std::string name_;
     const std::string group_;  // With which this daemon has started.
     const std::filesystem::path state_directory_;
-    const bool had_state_;
+    OpenedFile state_;
+    OpenedFile state_log_;  // It has the newest votes.
     const bool has_pidfd_;
     std::filesystem::path secret_file_;
     std::optional<FileChanges> changes_;  // Nothing if the file cannot be read twice.

@@ -31,9 +31,10 @@ constexpr auto known_troubles = std::to_array<TroubleWords>({
     {"slow_disk", "the disk of % is too slow, so its votes come too late",
      "take load off that disk, use a faster one, or raise timing.lease on all nodes"},
     {"state_deleted", "the state of % was deleted, so it forgets its votes when it restarts",
-     "if its state directory was only moved, move it back, but never restore a copy. Otherwise wait until `bellwether "
-     "status --ready` succeeds on all other voters",
-     true},
+     "if its state directory was only moved within one file system, move it back, but never start on a copy. Otherwise "
+     "take one host at a time, while `bellwether status --ready` succeeds on all other voters. Run `bellwether drain` "
+     "on %, and only if the drain succeeds without a warning, stop its daemon, delete the state directory with any "
+     "copy in it, and start the daemon"},
     {"reload_refused", "% runs on with the settings and keys that it has",
      "correct that before the daemon restarts, and reload"},
     {"limit_near", "% is near a limit", "raise that limit on %", true},
@@ -57,14 +58,17 @@ std::string about_host(const std::string& host, std::string_view pattern) {
 
 std::string remedy_for_only_state() {
     return std::string{
-               "if its state directory was only moved, move it back, but never restore a copy. Otherwise the next "
-               "start loses the tokens, the records of jobs and the pauses, because no other voter has them: see "} +
+               "if its state directory was only moved within one file system, move it back, but never start on a copy. "
+               "Otherwise the node loses the tokens, the records of jobs and the pauses, because no other voter has "
+               "them. Stop the work and the daemon, delete the state directory with any copy in it, and start once "
+               "with `--tokens-above` and the highest token that a resource has seen: see "} +
            manual::lost_disks;
 }
 
 // A missing directory cannot be written either, but a new one would be in the way of one that was only moved.
 constexpr const char* remedy_for_missing_directory =
-    "if the state directory was only moved, move it back; otherwise create it again, for the user of the daemon";
+    "if the state directory was only moved within one file system, move it back; otherwise create it again, for the "
+    "user of the daemon";
 
 void look_at_report(Findings& found, const Status& status, const std::string& host, const SelfReport& report) {
     const bool lacks_state = std::ranges::count(report.troubles, "state_deleted", &Trouble::code) > 0;

@@ -6,7 +6,7 @@ import resource
 import harness
 from harness import until
 from harness.clock import NOON
-from system.drill.stakes import restart_as_told
+from system.drill.stakes import renew_state_as_told
 from system.drill.table import fault
 
 FULL = ("disk_full", "the disk of c is full", "make room .* of c", "HostAtRisk")
@@ -187,7 +187,7 @@ class OtherDisks(harness.TestCase):
         stage.stakes.lay(c)
         for file in c.state_dir.glob("*.sqlite3*"):
             file.unlink()
-        restart_as_told(stage, (yield), c)
+        renew_state_as_told(stage, (yield), c)
 
 
 if __name__ == "__main__":

@@ -5,7 +5,7 @@ import shutil
 
 import harness
 from harness import until
-from system.drill.stakes import commands_in, restart_as_reload_says, restart_as_told
+from system.drill.stakes import commands_in, renew_state_as_told, restart_as_reload_says
 from system.drill.table import fault, quoted
 
 ASK_RELOAD = "restore the file and reload; otherwise `bellwether reload` says how", "Misconfigured"
@@ -101,7 +101,9 @@ class NoVoterToSpare(harness.TestCase):
             file.unlink()
         assert "warning" in b.run(*quoted((yield), "bellwether drain").split()).text
         stage.stakes.wait_with(a, "bellwether pause long")
-        b.restart()
+        b.stop()
+        b.wipe()
+        b.start()
         b.until_ready()
         a.cli("resume", "long")
 
@@ -132,7 +134,7 @@ class DeletedStates(harness.TestCase):
             assert "otherwise create it again" in node.until_finding("disk_fails")["remedy"]
             node.state_dir.mkdir()
         a.cli("status", "--wait", "1m")
-        restart_as_told(stage, (yield), a, b, c)
+        renew_state_as_told(stage, (yield), a, b, c)
 
     @fault("state_deleted", "the state of a was deleted", "move it back.* loses the tokens", "HostAtRisk", nodes="a",
            work="")
@@ -142,6 +144,40 @@ class DeletedStates(harness.TestCase):
         moved = a.state_dir.rename(a.home / "moved")
         yield
         moved.rename(a.state_dir)
+
+
+def move_to_other_disk_and_back(node):
+    """Between two file systems, `mv` copies and deletes."""
+    copy = shutil.copytree(node.state_dir, node.home / "copy")
+    moved = node.state_dir.rename(node.home / "moved")
+    copy.rename(node.state_dir)
+    shutil.rmtree(moved)
+
+
+class ReplacedStates(harness.TestCase):
+    @fault("state_deleted", "a copy has taken its place", "within one file system.* one host at a time", "HostAtRisk",
+           work="", lease=2)
+    def test_on_all_hosts(stage, a, b, c):
+        a.cli("run", "--election", "earlier", "--once-per", "1d", "--", "true")
+        for node in stage.mesh:
+            move_to_other_disk_and_back(node)
+        stage.stakes.lay(a)
+        renew_state_as_told(stage, (yield), a, b, c)
+        c.until_ready()
+        stage.mesh.kill()  # Only what is on the new disks counts.
+        stage.mesh.start()
+
+    @fault("state_deleted", "a copy has taken its place", "within one file system.* delete the state directory",
+           "HostAtRisk", nodes="a", work="", lease=2)
+    def test_that_of_the_only_voter(stage, a):
+        move_to_other_disk_and_back(a)
+        stage.stakes.lay(a)
+        option = quoted((yield), "--tokens-above")
+        stage.stakes.give_up("record pause", a.until_finding("state_deleted")["remedy"])
+        stage.stakes.wait_with(a, "bellwether pause long")
+        a.stop()
+        a.wipe()
+        a.start(option, stage.stakes.token)
 
 
 if __name__ == "__main__":

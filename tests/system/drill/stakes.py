@@ -82,6 +82,19 @@ def restart_as_told(stage, commands, *nodes):
             until(lambda: node.cli("status", "--ready", status=None).status == 0, f"{node} is ready", pause=0.3)
 
 
+def renew_state_as_told(stage, commands, *nodes):
+    """Follows the remedy of `state_deleted`."""
+    assert commands == ["bellwether status --ready", "bellwether drain"], commands
+    for node in nodes:
+        assert "delete the state directory" in node.until_finding("state_deleted")["remedy"]
+        for other in set(stage.mesh) - {node}:
+            until(lambda: other.cli("status", "--ready", status=None).status == 0, f"{other} is ready", pause=0.3)
+        stage.stakes.wait_with(node, "bellwether drain")
+        node.stop()
+        node.wipe()
+        node.start()
+
+
 def restart_as_reload_says(stage, said):
     order = re.search("in this order: (.*)", said)[1].replace(",", "")
     restart_as_told(stage, commands_in(said), *stage.mesh.nodes(order))
