@@ -46,7 +46,7 @@ protocol::LastTokens require_last_tokens(const std::filesystem::path& state_dire
     const std::filesystem::path file = state_directory / History::file_name;
     if (!file_exists(file)) return tokens;
     try {
-        for (const protocol::Account& account : AccountFile{file}.newest(AccountFile::max_accounts)) {
+        for (const protocol::Account& account : AccountFile{file}.all()) {
             const protocol::Token token = std::max(account.token, protocol::token_of(account.previous_term, 1));
             protocol::Token& highest = tokens[account.election];
             if (term_of(token) < protocol::max_term) highest = std::max(highest, token);
