@@ -58,6 +58,7 @@ ci_packages=(
     faketime                                                   # Sets the clock of cron.
     python3-psycopg                                            # For the relay between two databases.
     nftables                                                   # Drops packets.
+    strace                                                     # Lets reads fail.
     libarchive-tools                                           # Has the tar of macOS.
     busybox-static debootstrap groff-base help2man lintian     # Test the archive and the packages.
     systemd                                                    # Checks the unit files; it need not run.
