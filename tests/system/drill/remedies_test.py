@@ -140,7 +140,6 @@ class DeletedStates(harness.TestCase):
            work="")
     def test_that_of_the_only_voter_was_only_moved(stage, a):
         stage.stakes.lay(a)
-        stage.stakes.begin_job(a)
         moved = a.state_dir.rename(a.home / "moved")
         yield
         moved.rename(a.state_dir)
