@@ -15,6 +15,7 @@
 #include "client/clock.hpp"
 #include "client/connection.hpp"
 #include "client/locate.hpp"
+#include "client/timeout.hpp"
 #include "protocol/base/run_directory.hpp"
 
 namespace bellwether::client {
@@ -72,7 +73,7 @@ std::variant<protocol::Frame, NoReply> ask(const std::filesystem::path& run_dir,
     zmq::context_t context;
     Connection connection{context, run_dir};
     connection.send(protocol::encode_request(request));
-    for (protocol::Duration left = timeout; left > protocol::Duration::zero();) {
+    for (protocol::Duration left = clamped(timeout); left > protocol::Duration::zero();) {
         const protocol::Time begin = now();
         connection.wait(std::min(std::chrono::ceil<milliseconds>(left), look_interval));
         // A wait that ends much too late means that this host stood still, so the daemon could not answer meanwhile.

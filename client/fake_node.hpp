@@ -14,6 +14,7 @@
 // what it has said. It refuses other requests.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
@@ -51,7 +52,8 @@ public:
     template <class Message>
     std::optional<Message> await(std::chrono::milliseconds timeout = std::chrono::seconds{10}) {
         std::unique_lock lock{mutex_};
-        const auto deadline = std::chrono::steady_clock::now() + timeout;
+        const std::chrono::milliseconds longest = std::chrono::years{100};  // milliseconds::max() would overflow.
+        const auto deadline = std::chrono::steady_clock::now() + std::min(timeout, longest);
         for (;;) {
             while (!heard_.empty()) {
                 const auto message = std::move(heard_.front());

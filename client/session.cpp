@@ -16,6 +16,7 @@
 
 #include "client/clock.hpp"
 #include "client/control.hpp"
+#include "client/timeout.hpp"
 #include "protocol/base/advice.hpp"
 #include "protocol/base/slot.hpp"
 #include "protocol/local/session_codec.hpp"
@@ -122,7 +123,7 @@ Session::~Session() {
 }
 
 std::optional<SessionEvent> Session::next(std::chrono::milliseconds timeout) {
-    const Time deadline = now() + timeout;
+    const Time deadline = now() + clamped(timeout);
     for (bool undisturbed = true;;) {
         auto event = step();
         set_timer();

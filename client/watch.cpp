@@ -6,6 +6,7 @@
 #include <string>
 
 #include "client/clock.hpp"
+#include "client/timeout.hpp"
 #include "client/uninterrupted.hpp"
 #include "protocol/base/params.hpp"
 #include "protocol/base/run_directory.hpp"
@@ -43,7 +44,7 @@ Watch::Watch(zmq::context_t& context, const std::filesystem::path& run_dir, Topi
 }
 
 std::optional<News> Watch::next(std::chrono::milliseconds timeout) {
-    const Time deadline = now() + timeout;
+    const Time deadline = now() + clamped(timeout);
     for (bool interrupted = false;;) {
         if (auto news = receive()) return news;
         if (auto news = expire()) return news;
@@ -80,12 +81,13 @@ std::optional<News> Watch::receive() {
 std::optional<News> Watch::take(const zmq::message_t& body) {
     const auto frame = bytes_of(body);
     auto announcement = protocol::decode_announcement(frame);
-    if (!announcement || (beliefs_.size() >= protocol::max_elections && !beliefs_.contains(announcement->election))) {
+    if (!announcement) {
         ++refused_;
         return std::nullopt;
     }
+    if (!beliefs_.contains(announcement->election)) make_room();
     const Time received = now();
-    const Belief::Effect effect = beliefs_[announcement->election].hear(*announcement, received);
+    const Belief::Effect effect = beliefs_[announcement->election].belief.hear(*announcement, received);
     if (effect == Belief::Effect::outdated) return std::nullopt;
     const bool changed = effect == Belief::Effect::changed;
     return News{.kind = changed ? News::Kind::changed : News::Kind::repeated,
@@ -94,9 +96,19 @@ std::optional<News> Watch::take(const zmq::message_t& body) {
                 .received = received};
 }
 
+// The daemon forgets idle elections, so in the course of months it may announce any number of names. A belief stays
+// until its expiry has been reported.
+void Watch::make_room() {
+    if (beliefs_.size() < protocol::max_elections) return;
+    std::erase_if(beliefs_, [](const auto& named) {
+        return !named.second.is_handed_out && named.second.belief.until() == protocol::never;
+    });
+}
+
 std::optional<News> Watch::expire() {
     const Time time = now();
-    for (auto& [election, belief] : beliefs_) {
+    for (auto& [election, entry] : beliefs_) {
+        Belief& belief = entry.belief;
         if (belief.expire(time)) {
             return News{.kind = News::Kind::unknown, .announcement = *belief.last(), .frame = {}, .received = time};
         }
@@ -108,13 +120,15 @@ int Watch::fd() const { return socket_.get(zmq::sockopt::fd); }
 
 Time Watch::until() const {
     Time earliest = protocol::never;
-    for (const auto& [election, belief] : beliefs_) earliest = std::min(earliest, belief.until());
+    for (const auto& [election, entry] : beliefs_) earliest = std::min(earliest, entry.belief.until());
     return earliest;
 }
 
 const Belief* Watch::belief(const protocol::ElectionName& election) const {
     const auto found = beliefs_.find(election);
-    return found == beliefs_.end() ? nullptr : &found->second;
+    if (found == beliefs_.end()) return nullptr;
+    found->second.is_handed_out = true;
+    return &found->second.belief;
 }
 
 }  // namespace bellwether::client

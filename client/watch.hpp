@@ -58,20 +58,27 @@ public:
     [[nodiscard]] int fd() const;
     [[nodiscard]] protocol::Time until() const;
 
-    // What is known about this election now; null if it was never announced.
+    // What is known about this election now; null if it was never announced. A belief that this has returned lives as
+    // long as the Watch. Beyond 1,024 elections, the Watch forgets other beliefs that have expired.
     [[nodiscard]] const Belief* belief(const protocol::ElectionName& election) const;
 
     // Number of frames that were no announcements.
     [[nodiscard]] std::uint64_t refused() const { return refused_; }
 
 private:
+    struct Entry {
+        Belief belief;
+        mutable bool is_handed_out{};  // The program may still point at the belief.
+    };
+
     std::optional<News> receive();
     std::optional<News> take(const zmq::message_t& body);
+    void make_room();
     std::optional<News> expire();
     void wait_until(protocol::Time deadline, bool& interrupted);
 
     zmq::socket_t socket_;
-    std::map<protocol::ElectionName, Belief> beliefs_;
+    std::map<protocol::ElectionName, Entry> beliefs_;
     std::uint64_t refused_{};
 };
 

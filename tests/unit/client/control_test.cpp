@@ -22,10 +22,11 @@ const ControlRequest stepdown{.id = 7, .type = "stepdown", .election = {}, .targ
 
 Why why(const std::variant<protocol::Frame, NoReply>& answer) { return std::get<NoReply>(answer).why; }
 
-TEST(ControlInRealTime, BringsTheReplyOfTheDaemon) {
+TEST(ControlInRealTime, BringsTheReplyOfTheDaemonEvenWithTheLongestTimeout) {
     const TemporaryDirectory directory;
     FakeDaemon daemon{directory.path()};
-    auto answer = std::async(std::launch::async, [&] { return ask(directory.path(), stepdown, 1h); });
+    auto answer = std::async(std::launch::async,
+                             [&] { return ask(directory.path(), stepdown, std::chrono::milliseconds::max()); });
     EXPECT_TRUE(daemon.serve_one([](const ControlRequest& request) {
         EXPECT_EQ(request, stepdown);
         return protocol::encode_reply({.id = request.id, .done = false, .reason = "no_heir", .text = "nobody can"});

@@ -81,6 +81,12 @@ protected:
     std::unique_ptr<Session> session_;
 };
 
+TEST_F(SessionInRealTime, TakesTheLongestTimeoutForAWaitWithoutEnd) {
+    session_ = new_session();
+    EXPECT_TRUE(session_->next(std::chrono::milliseconds::max()));
+    EXPECT_TRUE(node_->await<session::Campaign>(std::chrono::milliseconds::max()));
+}
+
 TEST_F(SessionInRealTime, CampaignsWithWhatItWasGiven) {
     const session::Campaign campaign{
         .election = election_, .metadata = {0x81, 0xa1, 'a', 0x01}, .priority = protocol::Priority{7}, .forks = true};

@@ -6,6 +6,7 @@
 
 #include "client/clock.hpp"
 #include "client/connection.hpp"
+#include "protocol/base/params.hpp"
 #include "tests/support/signal_storm.hpp"
 #include "tests/unit/client/fake_daemon.hpp"
 
@@ -124,6 +125,37 @@ TEST_F(WatchInRealTime, FindsARestartedDaemonAgain) {
     EXPECT_EQ(daemon_->await_subscriber(), "view/default/");
     tell(news_of(1, "bravo"));
     EXPECT_EQ(watch.next(tests::patience)->kind, Kind::changed);
+}
+
+TEST_F(WatchInRealTime, TakesTheLongestTimeoutForAWaitWithoutEnd) {
+    Watch watch{context_, directory_.path(), Topic::view, ElectionName{}};
+    daemon_->await_subscriber();
+    Announcement leading = news_of(1, "alpha");
+    leading.is_leader = true;
+    leading.valid_until = now() + 100ms;
+    tell(leading);
+    EXPECT_TRUE(watch.next(std::chrono::milliseconds::max()));
+    EXPECT_TRUE(watch.next(std::chrono::milliseconds::max()));  // The deadline has passed.
+}
+
+TEST_F(WatchInRealTime, HearsAnyNumberOfNamesAndKeepsTheBeliefsThatItHasHandedOut) {
+    Watch watch{context_, directory_.path(), Topic::view, std::nullopt};
+    daemon_->await_subscriber();
+    const auto comes_and_expires = [&](const std::string& name) {
+        Announcement announcement = news_of(1, "alpha", name);
+        announcement.is_leader = true;
+        announcement.valid_until = now();
+        tell(announcement);
+        return watch.next(tests::patience) && watch.next(tests::patience);
+    };
+    ASSERT_TRUE(comes_and_expires("kept"));
+    const Belief* kept = watch.belief(*ElectionName::parse("kept"));
+    for (std::size_t number = 0; number < protocol::max_elections; ++number) {
+        ASSERT_TRUE(comes_and_expires("lock" + std::to_string(number)));
+    }
+    EXPECT_EQ(watch.belief(*ElectionName::parse("lock0")), nullptr);
+    ASSERT_EQ(watch.belief(*ElectionName::parse("kept")), kept);
+    EXPECT_EQ(kept->last()->leader, "alpha");
 }
 
 TEST_F(WatchInRealTime, KeepsElectionsApart) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "client/belief.hpp"
+#include "protocol/base/params.hpp"
 #include "protocol/local/local_codec.hpp"
 
 namespace bellwether::cli {
@@ -41,10 +42,13 @@ void WatchChanges::expect(const Announcement& election, protocol::Time now) {
 
 void WatchChanges::hear(const client::News& news) {
     const Announcement& said = news.announcement;
-    if (!elections_.contains(said.election)) expect(without_leader(said), news.received);
+    if (!elections_.contains(said.election)) {
+        make_room();
+        expect(without_leader(said), news.received);
+    }
     Election& election = elections_.at(said.election);
-    const bool is_known =
-        news.kind != client::News::Kind::unknown && (!said.leader.empty() || said.reason != protocol::Reason::unknown);
+    election.is_announced = news.kind != client::News::Kind::unknown;
+    const bool is_known = election.is_announced && (!said.leader.empty() || said.reason != protocol::Reason::unknown);
     if (is_known) {
         election.known_at = news.received;
         election.known_until = protocol::never;
@@ -52,6 +56,15 @@ void WatchChanges::hear(const client::News& news) {
     } else if (election.known_until == protocol::never && !election.state.leader.empty()) {
         election.known_until = election.known_at + client::silence_limit;
     }
+}
+
+// Forgets the elections that the daemon no longer announces, once the command knows that they have no leader.
+void WatchChanges::make_room() {
+    if (elections_.size() < protocol::max_elections) return;
+    std::erase_if(elections_, [](const auto& named) {
+        const Election& election = named.second;
+        return !election.is_announced && election.due == protocol::never && election.known_until == protocol::never;
+    });
 }
 
 void WatchChanges::change(Election& election, Announcement state, protocol::Time at) {

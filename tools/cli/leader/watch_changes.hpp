@@ -34,7 +34,9 @@ private:
         // word counts until then.
         protocol::Time known_until = protocol::never;
         protocol::Time known_at{};
+        bool is_announced = true;  // False once the announcements have ceased.
     };
+    void make_room();
     static void change(Election& election, protocol::Announcement state, protocol::Time at);
 
     std::map<protocol::ElectionName, Election> elections_;

@@ -25,6 +25,11 @@ std::string what_is_known(const Announcement& said) {
 
 std::string what_is_no_longer_known(const News& news) {
     const Announcement& last = news.announcement;
+    // A daemon that is well forgets an idle election, such as that of a released lock. It never forgets the default
+    // one.
+    if (last.leader.empty() && last.election != protocol::ElectionName{}) {
+        return "unknown who leads: the daemon no longer announces this election, which had no leader";
+    }
     const bool ran_out = last.valid_until && *last.valid_until <= news.received;
     return std::string{"unknown who leads: "} + (ran_out ? "the last deadline passed" : "the daemon is silent") +
            (last.leader.empty() ? "" : ", " + last.leader + " led until then");

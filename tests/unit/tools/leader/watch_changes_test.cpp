@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "protocol/base/params.hpp"
+
 namespace bellwether::cli {
 namespace {
 
@@ -53,6 +55,29 @@ TEST_F(ChangesForACommand, BeginWithThePresentStateAndComeOnce) {
     say("alpha", 1001, Reason::renewed);
     EXPECT_EQ(after(1s), "nothing");
     EXPECT_EQ(changes.due(), protocol::never);
+}
+
+TEST_F(ChangesForACommand, ForgetOnlyElectionsThatAreOverAndTold) {
+    say("", 0, Reason::session_ended, "idle");
+    EXPECT_EQ(after(20ms), "idle:none");
+    say("", 0, Reason::session_ended, "gone");
+    fall_silent();
+    EXPECT_EQ(after(20ms), "gone:none");
+    say("alpha", 1001, Reason::elected, "led");
+    EXPECT_EQ(after(20ms), "led:alpha");
+    fall_silent();
+    for (std::size_t number = 0; number < protocol::max_elections; ++number) {
+        say("", 0, Reason::session_ended, ("lock" + std::to_string(number)).c_str());
+        fall_silent();
+    }
+    now += 20ms;
+    for (std::size_t number = 0; number < protocol::max_elections; ++number) ASSERT_NE(next(), "nothing");
+    EXPECT_EQ(after(10s), "led:none");
+
+    say("", 0, Reason::session_ended, "idle");
+    say("", 0, Reason::session_ended, "gone");
+    EXPECT_EQ(after(20ms), "gone:none");  // This name is new again.
+    EXPECT_EQ(next(), "nothing");
 }
 
 TEST_F(ChangesForACommand, AreOnlyTheNewestAfterASlowCommand) {

@@ -49,6 +49,14 @@ TEST(WatchLine, SaysWhenTheDaemonIsSilent) {
               "14:03:22.123  default  unknown who leads: the daemon is silent, bravo led until then");
 }
 
+TEST(WatchLine, DoesNotBlameTheDaemonForAnElectionThatItMayHaveForgotten) {
+    News news = silence_of(news_of(""));
+    EXPECT_EQ(line_for_people(news, "14:03"), "14:03  default  unknown who leads: the daemon is silent");
+    news.announcement.election = *protocol::ElectionName::parse("deploy");
+    EXPECT_EQ(line_for_people(news, "14:03"),
+              "14:03  deploy  unknown who leads: the daemon no longer announces this election, which had no leader");
+}
+
 TEST(WatchLine, SaysWhenTheDeadlinePassed) {
     News news = silence_of(news_of("alpha", true));
     news.announcement.valid_until = news.received;
