@@ -9,10 +9,14 @@ import (
 	"net/http"
 	"net/url"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"bellwether/internal/platform"
 )
+
+// The report of a job's end waits so long at most for a free descriptor.
+const longestShortage = 5 * time.Second
 
 // A daemon up to 0.4.0 does not send "final" with "lost". These of its reasons are final.
 var final = map[string]bool{
@@ -285,10 +289,34 @@ func (s *session) reportEnd(outcome url.Values) {
 // withdraw is the clean stop of a process in which no work runs. It gives up all tokens.
 func (s *session) withdraw() { s.post("/stopped", url.Values{}) }
 
-// report makes one attempt. Unless the daemon accepts a "stopped", it waits until the last deadline has passed.
+// report tells the daemon of a token. Unless the daemon accepts a "stopped", it waits until the last deadline has
+// passed. But the result of a job would be lost for good, so that is repeated while the process lacks a descriptor.
 func (s *session) report(what string, token uint64, query url.Values) (isAccepted bool) {
 	query.Set("token", fmt.Sprint(token))
-	return s.post("/"+what, query) == nil
+	endsJob := what == "stopped" && s.slot != 0
+	giveUpAt := platform.Now() + longestShortage
+	for {
+		err := s.post("/"+what, query)
+		lacksDescriptor := errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE)
+		if !endsJob || !lacksDescriptor || platform.Now() >= giveUpAt {
+			return err == nil
+		}
+		s.skipEvents(retryAfter)
+	}
+}
+
+// skipEvents waits, and reads on meanwhile: the daemon ends a session whose lines stay unread.
+func (s *session) skipEvents(span time.Duration) {
+	for events, passed := s.events, time.After(span); ; {
+		select {
+		case <-passed:
+			return
+		case _, isOpen := <-events:
+			if !isOpen {
+				events = nil
+			}
+		}
+	}
 }
 
 func (s *session) post(suffix string, query url.Values) error {

@@ -3,6 +3,8 @@
 
 import os
 import re
+import resource
+from pathlib import Path
 
 import harness
 from harness import ROOT, run
@@ -12,6 +14,7 @@ from integration.clients.fake import Node, order
 from integration.clients.pace import Pace
 from integration.clients.packages import DRIVERS, OLDEST, oldest, shell
 from integration.clients.reports import Exceptions
+from integration.clients.shortage import without_descriptors
 
 # What the test in the README of the Go package leaves out.
 GO_TEST = """package bellwethertest_test
@@ -53,6 +56,11 @@ JAVA_ENDS = """public class Main { public static void main(String[] args) {
 PYTHON_BESIDE_A_THREAD = """import asyncio, signal, sys, threading, time, bellwether
 threading.Thread(target=threading.Event().wait, daemon=True).start()
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+"""
+# The uptime begins with the process, and leaps when that file appears.
+NODE_LXCFS = """const fs = require('node:fs'), { readSync } = fs;
+fs.readSync = (file, buffer, ...rest) => fs.readlinkSync(`/proc/self/fd/${file}`) === '/proc/uptime'
+  ? buffer.write((process.uptime() + (fs.existsSync('%s') ? 601 : 0)).toFixed(2)) : readSync(file, buffer, ...rest);
 """
 GO_PANIC = """package main
 import ("bellwether"; "context")
@@ -200,8 +208,7 @@ class NodeJs(packages.NodeJs, Pace, Exceptions, Cancellation, harness.TestCase):
 
     def test_notices_a_suspend_if_the_uptime_is_that_of_a_container(self):
         node, slept = self.enterContext(Node()), self.folder() / "slept"
-        lxcfs = self.pretending("const os = require('node:os'), fs = require('node:fs'), real = os.uptime;"
-                                f"os.uptime = () => real() - 5000 + (fs.existsSync('{slept}') ? 601 : 0);")
+        lxcfs = self.pretending(NODE_LXCFS % slept)
         _, main = self.program(self.driver[1].parent, self.samples()[0])
         service = self.start(node, program=[*lxcfs, main])
         token = node.grant(600)
@@ -261,6 +268,46 @@ class Java(packages.Java, Pace, Exceptions, Cancellation, harness.TestCase):
         program = self.program(self.project("ends", ""), JAVA_ENDS)
         for how, end in ("cancelled", "1"), ("error", "1"), ("exit", "unasked"):
             self.assert_reports([*program, how], end)
+
+    def test_a_first_warning_without_a_free_descriptor_is_shown_and_leaves_the_logger_whole(self):
+        node = self.enterContext(Node())
+        driver = self.start(node, "lead", "jobs")
+        token = node.grant(600)
+        driver.until_says(f"leads {token}")
+        node.revoke()
+        order(driver, "wait")
+        order(driver, "return")
+        harness.until(lambda: len(node.sessions) == 2, "it waits to lead again")
+        with without_descriptors(driver):
+            node.vanish()
+            driver.until_says("bellwether: jobs: waiting: ")
+        node.appear()
+        driver.until_says(f"leads {node.grant(600)}")
+        order(driver, "fail")
+        driver.until_says("SEVERE: jobs: the work")
+
+    def without_threads(self, *words, shard=None):
+        """Starts a leader with huge stacks, and then leaves no room for another. Root has no limit of threads."""
+        node = self.enterContext(Node())
+        driver = self.start(node, *words, program=[self.driver[0], "-Xss1g", *self.driver[1:]], GRACE="600")
+        token = node.grant(600, shard=shard)
+        driver.until_says(f"{token}\n")
+        size = int(Path(f"/proc/{driver.pid}/statm").read_text().split()[0]) * resource.getpagesize()
+        resource.prlimit(driver.pid, resource.RLIMIT_AS, (size + 2**29, size + 2**29))
+        return node, driver, token
+
+    def test_work_hears_of_its_end_without_a_free_thread(self):
+        node, driver, token = self.without_threads("lead", "jobs")
+        order(driver, "wait")
+        node.revoke()
+        driver.until_says("ended stepdown")
+        order(driver, "return")
+        node.await_stopped(token)
+
+    def test_a_call_that_has_no_thread_for_its_reports_ends(self):
+        node, driver, _ = self.without_threads("shards", 12, shard=3)
+        node.grant(shard=4)  # Its work gets no thread, and that failure must be reported.
+        self.assert_ends(driver, 1, "the call has ended.*native thread")
 
     def test_work_that_calls_exit_does_not_wait_for_itself(self):
         exits = self.program(self.project("exit", ""), JAVA_EXIT)

@@ -8,9 +8,33 @@ const { BellwetherError } = require('./error');
 const IS_LINUX = process.platform === 'linux';
 const PORT_FILE = 'fake.port'; // In the run directory of a FakeNode on other systems. It names a port of 127.0.0.1.
 
+function openUptime() {
+  try {
+    return fs.openSync('/proc/uptime', 'r');
+  } catch {
+    return undefined;
+  }
+}
+
+// The file stays open. os.uptime() opens it for each call, and counts only whole seconds while the process has no free
+// descriptor. That would end a short lease.
+const uptimeFile = IS_LINUX ? openUptime() : undefined;
+const uptimeText = Buffer.alloc(32);
+
+// In seconds; NaN if the file cannot be read.
+function readUptime() {
+  if (uptimeFile === undefined) return NaN;
+  try {
+    const length = fs.readSync(uptimeFile, uptimeText, 0, uptimeText.length, 0);
+    return parseFloat(uptimeText.toString('latin1', 0, length));
+  } catch {
+    return NaN;
+  }
+}
+
 // The exact clock stands still while the host sleeps. The uptime goes on, but is coarse.
 const monotonicNs = () => Number(process.hrtime.bigint());
-const uptimeNs = () => (IS_LINUX ? os.uptime() * 1e9 : monotonicNs());
+const uptimeNs = () => (IS_LINUX ? (readUptime() || os.uptime()) * 1e9 : monotonicNs());
 const UPTIME_STEP = fs.existsSync('/proc/uptime') ? 1e7 : 1e9; // Without that file, Node.js counts whole seconds.
 
 // The error for a line that was sent later than now.

@@ -16,7 +16,9 @@ const NO_SHARDS = 'this daemon is too old for shards: upgrade bellwetherd to 0.3
 const NO_GRACE = 'this daemon is too old for a grace: upgrade bellwetherd';
 const LATE = 'each deadline has passed when it arrives, so this process gives up the lead: its clock is ahead of the ' +
   'daemon\'s (run both on one kernel and in one time namespace), or this host is too slow for the lease';
+const LONGEST_SHORTAGE_NS = 5e9; // The report of a job's end waits so long at most for a free descriptor.
 
+const lacksDescriptor = ({ cause = {} }) => cause.code === 'EMFILE' || cause.code === 'ENFILE';
 const refusalOf = ({ reason, code = reason, text, final = FINAL.has(reason) }) =>
   (final ? new BellwetherError(code, text) : new Error(text));
 const tooOld = (text) => Object.assign(new BellwetherError('bad_request', text), { isOfOldDaemon: true });
@@ -206,10 +208,21 @@ class Session {
     }
   }
 
-  // Makes one attempt, and returns whether the daemon has accepted it. Without a `stopped`, the daemon waits until the
-  // last deadline has passed.
-  report(what, more = {}) {
-    return this.post(`/${what}`, { token: this.token, ...more }).then(() => true, () => false);
+  // Returns whether the daemon has accepted the report. Without a `stopped`, the daemon waits until the last deadline
+  // has passed. But the result of a job would be lost for good, so that is repeated while the process lacks a
+  // descriptor.
+  async report(what, more = {}) {
+    const endsJob = what === 'stopped' && this.wantsSlot;
+    const giveUpAt = monotonicNs() + LONGEST_SHORTAGE_NS;
+    for (;;) {
+      try {
+        await this.post(`/${what}`, { token: this.token, ...more });
+        return true;
+      } catch (error) {
+        if (!endsJob || !lacksDescriptor(error) || monotonicNs() >= giveUpAt) return false;
+      }
+      await sleep(RETRY_AFTER);
+    }
   }
 
   post(suffix, fields = {}) {

@@ -70,6 +70,12 @@ class Lead(Leadership):
         self._leads: concurrent.futures.Future[None] = concurrent.futures.Future()
         self._leads.set_running_or_notify_cancel()  # So that a cancelled task does not cancel it.
 
+    def __bool__(self) -> bool:
+        """Always true, so that `with maybe_lead or nullcontext():` works."""
+        if not self._pid:
+            _warn_once_of_missing_with()
+        return True
+
     def __enter__(self) -> Lead:
         self._start()
         try:
@@ -94,13 +100,13 @@ class Lead(Leadership):
             with _threads.waking_loop():
                 await asyncio.wrap_future(self._leads)
         except BaseException as error:
-            await _threads.aside(functools.partial(self._stop_waiting, error))
+            await _threads.clean_up(functools.partial(self._stop_waiting, error))
             raise
         return self
 
     async def __aexit__(self, kind: type[BaseException] | None, error: BaseException | None,
                         trace: TracebackType | None) -> None:
-        await _threads.aside(lambda: self.__exit__(kind, error, trace))
+        await _threads.clean_up(lambda: self.__exit__(kind, error, trace))
 
     async def ended(self) -> str:
         """Returns the reason when the leadership ends."""
@@ -112,7 +118,11 @@ class Lead(Leadership):
             raise Error("this leadership is over: call bellwether.lead() or once() for each `with`")
         self._pid = os.getpid()
         _connected.add(self)
-        _threads.start(self._run)
+        try:
+            _threads.start(self._run)
+        except _threads.NoThread:
+            _connected.discard(self)
+            raise
 
     def _stop_waiting(self, error: BaseException) -> None:
         session = self._session
@@ -225,14 +235,14 @@ class Lead(Leadership):
                     return  # _leave() may not have seen the session. Otherwise it hangs up, after its last word.
                 try:
                     self._await_grant(session, give_up_at)
-                except Exception as error:
+                    if session.reports_start:
+                        reports = at_end.enter_context(contextlib.closing(Reports(session)))
+                        self._on_first_sign = lambda: reports.add("/started", token=self.token)
+                    self._asked_at = _platform.now()
+                    self._start_watchdog()
+                except Exception as error:  # Also if there is no thread for the reports or the watchdog.
                     self._give_back(session, error)
                     raise
-                if session.reports_start:
-                    reports = at_end.enter_context(contextlib.closing(Reports(session)))
-                    self._on_first_sign = lambda: reports.add("/started", token=self.token)
-                self._asked_at = _platform.now()
-                self._start_watchdog()
                 self._has_begun = True
                 self._leads.set_result(None)
                 self._hold(session)
@@ -291,6 +301,12 @@ class Lead(Leadership):
         elif event == "lost":
             self._valid_until = 0
             self._end(heard["reason"])
+
+
+@functools.cache
+def _warn_once_of_missing_with() -> None:
+    log.warning("`if bellwether.lead(...):` is true on every host, and leads nothing: "
+                "write `with bellwether.lead(...) as lead:`")
 
 
 _connected: set[Lead] = set()

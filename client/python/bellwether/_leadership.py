@@ -42,8 +42,8 @@ class Leadership:
         self._is_over = False  # The deadline counts no more.
         self._awaiting = 0  # Threads that wait for a deadline. Others are not woken by one.
         self._changed = threading.Condition()
-        self._ends: concurrent.futures.Future[str] = concurrent.futures.Future()
-        self._ends.set_running_or_notify_cancel()  # So that a cancelled task does not cancel it.
+        # One for each task in ended(). A shared future would keep the callback of each wait that was cancelled.
+        self._ends: set[concurrent.futures.Future[str]] = set()
 
     def may_act(self) -> bool:
         """Ask this right before each act. It takes about a microsecond, and once false in the work it stays false.
@@ -81,7 +81,13 @@ class Leadership:
 
     async def ended(self) -> str:
         """Returns the reason when the leadership ends."""
-        return await asyncio.wrap_future(self._ends)
+        end: concurrent.futures.Future[str] = concurrent.futures.Future()
+        end.set_running_or_notify_cancel()  # So that _end() can set the result even while the task is cancelled.
+        self._ends.add(end)  # Before the reason is read, so that no end falls between the two.
+        try:
+            return await asyncio.wrap_future(end) if self.reason is None else self.reason
+        finally:
+            self._ends.discard(end)
 
     def _wait_for(self, condition: Callable[[], object], timeout: float | None = None) -> None:
         _threads.wait(lambda seconds: self._changed.wait_for(condition, seconds), timeout)
@@ -104,7 +110,8 @@ class Leadership:
         return max(self._asked_at + self._pace.stuck_after, self._grace_ends_at)
 
     def _give_up_at(self) -> float:
-        return math.inf if self._pace.exit_when_stuck else self._stuck_at()
+        """Work that has returned is not stuck, however long the report of its end takes."""
+        return math.inf if self._pace.exit_when_stuck or not self._is_watched else self._stuck_at()
 
     def _start_watchdog(self) -> None:
         """It has a thread of its own, so that it depends on no daemon, and on no lock that the work can hold."""
@@ -144,5 +151,6 @@ class Leadership:
         with self._changed:
             if self.reason is None:
                 self.reason = reason
-                self._ends.set_result(reason)
+                for end in self._ends.copy():
+                    end.set_result(reason)
                 self._changed.notify_all()

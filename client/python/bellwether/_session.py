@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import contextlib
+import errno
 import json
 import math
+import time
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, NamedTuple, cast
@@ -19,6 +21,7 @@ REPORT_TIMEOUT = 2.0  # Seconds.
 RETRY_AFTER = 0.2
 RETRY_LATER = 5.0
 LONGEST_PARTING = 5.0  # A program that ends waits so long at most for a deadline, in order to say `stopped`.
+LONGEST_SHORTAGE = 5.0  # The report of a job's end waits so long at most for a free descriptor.
 # A daemon up to 0.4.0 does not send `final` with `lost`. These of its reasons are final.
 FINAL = {"node_stands", "observer", "forbidden", "exists", "bad_request", "clock", "overlap", "other_command"}
 
@@ -130,12 +133,18 @@ class Session:
     def report(self, what: str, **more: object) -> bool:
         """Says `started`, `ended` or `stopped` of the newest token, and returns whether the daemon has accepted it.
 
-        If it has not, it waits until the last deadline has passed.
+        If it has not, it waits until the last deadline has passed. But the result of a job would be lost for good, so
+        that report is repeated while this process lacks a descriptor.
         """
-        try:
-            return bool(self.token) and self.post(f"/{what}", token=self.token, **more)
-        except OSError:
-            return False
+        ends_job = what == "stopped" and "once_per" in self._wishes
+        give_up_at = _platform.now() + LONGEST_SHORTAGE
+        while True:
+            try:
+                return bool(self.token) and self.post(f"/{what}", token=self.token, **more)
+            except OSError as error:
+                if not ends_job or error.errno not in (errno.EMFILE, errno.ENFILE) or _platform.now() >= give_up_at:
+                    return False
+            time.sleep(RETRY_AFTER)
 
     def report_end(self, outcome: Outcome) -> None:
         """Says how the run has ended, and keeps the token."""

@@ -50,7 +50,7 @@ def lead_shards(election: str, shards: int, work: Callable[[Shard], object], *,
     def begin(lead: Shard) -> None:
         try:
             _threads.start(lambda: run(lead), f"{election}-{lead.shard}")
-        except RuntimeError as error:  # The process may have no more threads.
+        except _threads.NoThread as error:
             candidacy.finish(lead, error)
 
     pace = pace_of(stuck_after, exit_when_stuck, grace, release_on_error, forks)
@@ -98,7 +98,7 @@ async def lead_shards_async(election: str, shards: int, work: Callable[[Shard], 
         await _threads.aside(candidacy.run)
     finally:
         candidacy.ask_to_stop()  # At once: a loop that ends cancels the tasks of the shards, too, and none has failed.
-        await _threads.aside(candidacy.leave)
+        await _threads.clean_up(candidacy.leave, may_block=candidacy.is_idle)
 
 
 class _Candidacy:
@@ -131,6 +131,9 @@ class _Candidacy:
     def ask_to_stop(self, has_failed: bool = False) -> None:
         self._has_left.set()
         self._share.ask_to_stop(has_failed)
+
+    def is_idle(self) -> bool:
+        return self._share.is_idle()
 
     def leave(self) -> None:
         self.ask_to_stop()

@@ -81,7 +81,7 @@ class Share:
     def leave(self) -> None:
         """Waits for the work after ask_to_stop(), and ends the stream."""
         with self._changed:
-            while not self._changed.wait_for(self._is_idle, RETRY_AFTER):
+            while not self._changed.wait_for(self.is_idle, RETRY_AFTER):
                 pass
             self._changed.wait_for(lambda: not self._working or self._last_deadline() > LONGEST_PARTING,
                                    LONGEST_PARTING)
@@ -115,9 +115,11 @@ class Share:
                 self._report_end(lead, lead._outcome or CLEAN_STOP)
             self._changed.notify_all()
 
-    def _is_idle(self) -> bool:
-        leads = [*self._working.values(), *self._lingering.values()]
-        return all(lead._has_returned or self._is_stuck(lead) for lead in leads)
+    def is_idle(self) -> bool:
+        """Whether each function has returned or is stuck."""
+        with self._changed:
+            leads = [*self._working.values(), *self._lingering.values()]
+            return all(lead._has_returned or self._is_stuck(lead) for lead in leads)
 
     def _is_stuck(self, lead: Shard) -> bool:
         if lead._outcome is not STUCK and not lead._has_returned and _platform.now() >= lead._give_up_at():

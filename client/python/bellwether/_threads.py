@@ -16,6 +16,10 @@ NAME = "bellwether"
 LOOK_EVERY = 0.2
 
 
+class NoThread(RuntimeError):
+    """The process cannot start a further thread now."""
+
+
 def start(function: Callable[[], object], name: str = NAME) -> concurrent.futures.Future[None]:
     """Calls it in a new thread. The future cannot be cancelled."""
     done: concurrent.futures.Future[None] = concurrent.futures.Future()
@@ -29,7 +33,10 @@ def start(function: Callable[[], object], name: str = NAME) -> concurrent.future
         else:
             done.set_result(None)
 
-    threading.Thread(target=run, name=name, daemon=True).start()
+    try:
+        threading.Thread(target=run, name=name, daemon=True).start()
+    except RuntimeError as error:
+        raise NoThread(*error.args) from None
     return done
 
 
@@ -39,10 +46,23 @@ async def aside(function: Callable[[], object]) -> None:
         await asyncio.wrap_future(start(function))
 
 
+async def clean_up(function: Callable[[], object], may_block: Callable[[], bool] = lambda: True) -> None:
+    """Like aside(), for the call that gives up a lead. If that were left out, the process would lead for ever.
+
+    So without a further thread, the call blocks the event loop, as soon as `may_block` says that it needs no task.
+    """
+    try:
+        return await aside(function)
+    except NoThread:
+        while not may_block():
+            await asyncio.sleep(LOOK_EVERY)
+    function()
+
+
 def wait(until: Callable[[float | None], object], timeout: float | None = None) -> None:
     """Calls `until` with a time limit, until it returns a true value or `timeout` has passed."""
     if threading.current_thread() is not threading.main_thread():
-        until(timeout)
+        until(None if timeout is None or timeout >= threading.TIMEOUT_MAX else timeout)
         return
     end = time.monotonic() + (math.inf if timeout is None else timeout)
     while not until(min(LOOK_EVERY, end - time.monotonic())) and time.monotonic() < end:

@@ -29,10 +29,11 @@ from .once import Once
 from .packages import OFFLINE
 from .reports import Reports
 from .shards import Shards
+from .shortage import Shortage
 from .stuck import Stuck
 
 
-class Conformance(Once, Reports, Shards, Stuck):
+class Conformance(Once, Reports, Shards, Shortage, Stuck):
     """A subclass also has one of the classes of packages.py as a base."""
 
     keeps_lead_through_pause = False
@@ -131,14 +132,15 @@ class Conformance(Once, Reports, Shards, Stuck):
         user.see_in_etc("bellwether/mesh.toml")
         self.assert_ends(lead("TIMEOUT=1"), 1, "start bellwetherd")
 
-    def test_sigterm_is_a_clean_stop_for_the_services_of_the_readme(self):
-        a, = self.mesh("a", lease=1)
+    def test_sigterm_is_a_clean_stop_for_the_services_of_the_readme_and_their_absence_fails_the_check(self):
+        a, = self.mesh("a", *self.readme("toml"), lease=1)
         for program in self.services():
             service = self.start(a, program=program)
             service.until_says("with token")
             self.assertEqual(service.stop(), self.after_sigterm)
         self.assertNotIn("died", a.cli("history", "--election", "jobs").text)
         self.assertNotIn("job_", str(a.findings()))
+        until(lambda: re.search("CRITICAL.*jobs", a.cli("status", "--check", status=None).out), "the check fails")
 
     def test_work_goes_on_after_a_pause_that_is_longer_than_the_lease(self):
         mesh = self.mesh("a", '[local]\nsession_timeout = "60s"', lease=3)

@@ -15,6 +15,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** One request over HTTP/1.0, whose answer is plain lines. The client of the JDK has no Unix sockets. */
 final class Connection implements AutoCloseable {
+    /** No socket could be opened, so nothing was sent. Java does not tell the number of the error. */
+    static final class NoDescriptor extends IOException {
+        private static final long serialVersionUID = 1;
+
+        NoDescriptor(IOException cause) {
+            super("this process cannot open a socket: " + cause.getMessage(), cause);
+        }
+    }
+
     static final long SILENCE = 3_000_000_000L; // Nanoseconds. The daemon sends a line every second.
 
     private final SocketAddress node;
@@ -28,7 +37,11 @@ final class Connection implements AutoCloseable {
 
     Connection(SocketAddress node, String method, String target, String body) throws IOException {
         this.node = node;
-        selector = Selector.open();
+        try {
+            selector = Selector.open();
+        } catch (IOException e) {
+            throw new NoDescriptor(e);
+        }
         try {
             channel = node instanceof UnixDomainSocketAddress
                     ? SocketChannel.open(StandardProtocolFamily.UNIX) : SocketChannel.open();
@@ -45,7 +58,7 @@ final class Connection implements AutoCloseable {
             key.interestOps(SelectionKey.OP_READ);
         } catch (IOException e) {
             close();
-            throw noDaemon(e.getMessage(), e);
+            throw channel == null ? new NoDescriptor(e) : noDaemon(e.getMessage(), e);
         }
     }
 

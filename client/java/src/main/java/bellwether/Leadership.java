@@ -38,7 +38,8 @@ public interface Leadership {
     Optional<String> reason();
 
     /**
-     * For work that does not wait in a thread.
+     * For work that does not wait in a thread. Call it once and keep the stage, because each call holds a little
+     * memory until the leadership ends.
      *
      * @return a stage that completes with the reason when the leadership ends
      */

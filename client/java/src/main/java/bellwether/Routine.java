@@ -1,5 +1,6 @@
 package bellwether;
 
+import bellwether.internal.Platform;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.locks.LockSupport;
@@ -18,6 +19,7 @@ abstract class Routine {
 
     static final long RETRY_AFTER = 200_000_000; // Nanoseconds.
     private static final long RETRY_LATER = 5_000_000_000L;
+    private static volatile boolean hasUsedLogger;
 
     final Options options;
     volatile Grace grace;
@@ -112,11 +114,26 @@ abstract class Routine {
 
     final void log(Level level, String text, Throwable cause) {
         try {
+            String line = options.name + ": " + text;
             // The JDK's own logger is closed by a shutdown hook.
-            if (isExiting) System.err.println("bellwether: " + options.name + ": " + text);
-            System.getLogger("bellwether").log(level, options.name + ": " + text, cause);
+            if (!passToLogger(level, line, cause) || isExiting) {
+                System.err.println("bellwether: " + line + (cause == null ? "" : ": " + cause));
+            }
         } catch (RuntimeException | Error e) {
             // A logger that fails, as it may when memory is short, must not keep a leadership from ending.
+        }
+    }
+
+    // For its first line, the JDK's logger loads the time zones. If no descriptor is free then, the logger and the time
+    // zones stay broken for the whole program.
+    private static boolean passToLogger(Level level, String line, Throwable cause) {
+        if (!hasUsedLogger && Platform.lacksDescriptor()) return false;
+        try {
+            System.getLogger("bellwether").log(level, line, cause);
+            hasUsedLogger = true;
+            return true;
+        } catch (RuntimeException | Error e) {
+            return false;
         }
     }
 }

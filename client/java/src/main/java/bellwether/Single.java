@@ -7,6 +7,9 @@ import java.util.concurrent.Executor;
 
 /** A candidacy whose sessions each serve one leadership. */
 abstract class Single extends Candidacy {
+    /** The report of a job's end waits so many nanoseconds at most for a free descriptor. */
+    private static final long LONGEST_SHORTAGE = 5_000_000_000L;
+
     volatile Term term;
     long slot; // In seconds since 1970; 0 for a service.
     private long token; // The newest: the daemon grants another one if the work is slow to stop.
@@ -103,8 +106,24 @@ abstract class Single extends Candidacy {
         term.drop(Term.LEFT);
     }
 
+    /**
+     * Returns whether the daemon has accepted the report. The result of a job would be lost for good, so that is
+     * repeated while the process lacks a descriptor.
+     */
     final boolean report(String what, String fields) {
-        return session.report(what, "&token=" + token + fields + (term == null ? "" : term.overrun(token)));
+        boolean endsJob = what.equals("/stopped") && slot != 0;
+        long start = System.nanoTime();
+        while (true) {
+            try {
+                return session.post(what, "&token=" + token + fields + (term == null ? "" : term.overrun(token)));
+            } catch (Connection.NoDescriptor e) {
+                long failedAt = System.nanoTime();
+                if (!endsJob || failedAt - start >= LONGEST_SHORTAGE) return false;
+                until(now -> now.monotonic() - failedAt >= RETRY_AFTER);
+            } catch (IOException e) {
+                return false;
+            }
+        }
     }
 
     final void throwFailure() {

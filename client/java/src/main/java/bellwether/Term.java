@@ -90,7 +90,8 @@ final class Term implements Leadership {
     public CompletionStage<String> ended() {
         synchronized (end) {
             // The caller's code must not hold up the session. One task serves all callers, as each may take a thread.
-            if (endAside == null) endAside = end.thenApplyAsync(Function.identity());
+            // If no thread can be started, the callers hear of the end all the same, in the thread that has caused it.
+            if (endAside == null) endAside = end.thenApplyAsync(Function.identity()).exceptionally(noThread -> reason);
             return endAside.copy();
         }
     }

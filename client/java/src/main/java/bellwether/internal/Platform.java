@@ -1,5 +1,7 @@
 package bellwether.internal;
 
+import java.io.File;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 
@@ -36,6 +38,17 @@ public final class Platform {
             if (text[i] != '.') steps = 10 * steps + text[i] - '0';
         }
         return steps * UPTIME_STEP;
+    }
+
+    /** Whether this process can open no further file right now. */
+    public static boolean lacksDescriptor() {
+        File any = new File("/dev/null");
+        try {
+            new FileInputStream(any).close();
+            return false;
+        } catch (IOException e) {
+            return any.canRead();
+        }
     }
 
     private static RandomAccessFile openUptime() {
