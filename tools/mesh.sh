@@ -17,7 +17,7 @@ the nodes of this cluster that CONFIG no longer names. Other clusters run on. Th
 ${BELLWETHER_MESH_DIR:-/tmp/bellwether-mesh-$UID}/<cluster>/, in the directories state/, run/, log/ and pid/.
 The state outlasts down. To begin anew, as after a change of the ids, run down and delete the directory of the cluster.
 The programs are taken from $BELLWETHER_BIN or, if that is not set, from build/release/bin, build/dev/bin or build/bin.
-The daemons get all BELLWETHER_… variables, for example BELLWETHER_LOG_LEVEL=debug.
+The daemons get all BELLWETHERD_… variables, for example BELLWETHERD_LOG_LEVEL=debug.
 
 Example: tools/mesh.sh up configs/five-nodes.toml
          build/dev/bin/bellwether watch --run-dir /tmp/bellwether-mesh-$UID/five/run/five/echo

@@ -129,6 +129,13 @@ class Copies(_OwnFile):
         self.assert_failover(report, "belongs on another host", "new keys, and omits established, [health], [workers]")
         self.assertEqual(self.file.read_text(), before)
 
+    def test_the_variable_in_the_help_of_mesh_sh_gives_debug_lines(self):
+        self.write(nodes="a")
+        self.env[re.search(r"(\w+)=debug", harness.run(ROOT / "tools/mesh.sh", "--help").text)[1]] = "debug"
+        self.mesh_sh("up")
+        self.addCleanup(self.mesh_sh, "down")
+        until(lambda: any("Z debug " in log.read_text() for log in self.home.glob("m/mine/log/*")), "a debug line")
+
     def test_a_file_with_fewer_nodes_than_mesh_sh_has_run(self):
         self.write()
         self.mesh_sh("up")
