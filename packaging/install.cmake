@@ -59,6 +59,7 @@ install(FILES README.md CHANGELOG.md SECURITY.md LICENSE DESTINATION ${CMAKE_INS
 install(FILES LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright COMPONENT docs)
 install(DIRECTORY docs configs DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT docs)
 # What the pages link to.
+install(FILES tools/chaos/README.md DESTINATION ${CMAKE_INSTALL_DOCDIR}/tools/chaos COMPONENT docs)
 foreach(folder IN ITEMS client/examples client/go client/java client/node client/python packaging/container)
     install(DIRECTORY ${folder}/ DESTINATION ${CMAKE_INSTALL_DOCDIR}/${folder} USE_SOURCE_PERMISSIONS COMPONENT docs
             REGEX "/(__pycache__|build|target|node_modules|[^/]*\\.egg-info|\\.[a-z.]+)$" EXCLUDE

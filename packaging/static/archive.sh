@@ -13,7 +13,7 @@ from_repository=(
     README.md CHANGELOG.md SECURITY.md LICENSE docs configs
     client/{examples,go,java,node,python}
     packaging/container
-    tools/{chaos,lab}/*.py tools/chaos/*.sh tools/{lib,mesh,rotate_keys}.sh
+    tools/{chaos,lab}/*.py tools/chaos/*.{sh,md} tools/{lib,mesh,rotate_keys}.sh
 )
 left_out=('*.secret*' keys mesh.toml '.[a-z]*' __pycache__ '*.egg-info' build target node_modules)
 

@@ -94,7 +94,7 @@ def links() -> Iterator[str]:
     """Those of the pages, and the pages that programs and comments name."""
     for link in RELEASED_LINKS.split():
         yield from (f"a release names docs/{link}" for _ in dead_links("docs/README.md", f"]({link})"))
-    patterns = "*.md", "client/*/README.md", "tests/**/README.md", "tools/README.md"
+    patterns = "*.md", "client/*/README.md", "tests/**/README.md", "tools/**/README.md"
     readmes = [path.relative_to(ROOT).as_posix() for pattern in patterns for path in ROOT.glob(pattern)]
     for page in [*sorted(readmes), *files(".md", folders=("docs",))]:
         yield from dead_links(page, prose_of(page))
