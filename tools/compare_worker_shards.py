@@ -12,6 +12,9 @@
 
 Before that, it measures three idle voters with `cloud` beside three idle etcd servers, with the same limit.
 
+With --heartbeats, it measures only the processor times with workers: for each of these heartbeats with a lease of 2 s,
+which etcd's clients have, too, and then for etcd. These figures have no limit.
+
 Ends with status 1 if a figure misses its limit. Needs root, for a network namespace, and a quiet host. etcd is left out
 without Debian's packages etcd-server, golang-go and golang-etcd-server-dev.
 """
@@ -29,12 +32,13 @@ from typing import NamedTuple
 
 from lab import etcd
 from lab.benchmark import OWNERS, VOTERS, Report, Site, argument_parser, median_and_worst, percent_of_a_core, until
-from lab.fleet import LEASES_MS, Fleet
+from lab.fleet import LEASES_MS, Fleet, Timing
 from lab.process import Failure, Process, cleaning_up
 
 CALM_S = 3  # Longer than `preempt_delay`.
 MOST_SHARDS = 256
 USUAL_WORKERS = 20
+LEASE_OF_ETCD_MS = 2000  # As in lab/shard_owners/etcd.go.
 LIMIT_OF_THE_START_S = 15
 LIMIT_BEYOND_THE_LEASE_MS = 500
 LIMIT_OF_A_GAP_MS = 1000
@@ -134,6 +138,15 @@ class Owners:
         return Step(len(moved), 1000 * max(gaps, default=0), len(gaps) - len(must_move), 1000 * (last - begin))
 
 
+def measure_loads(fleet: Fleet, owners: Owners, options: argparse.Namespace, report: Report) -> Sequence[float]:
+    """Returns samples of the processor time of a voter."""
+    groups = [list(each.values()) for each in (fleet.voters, owners.daemons, owners.clients)]
+    voter, worker, client = zip(*(owners.idle_percent(groups, options.seconds) for _ in range(options.samples)))
+    report.loads("a voter", voter)
+    report.line("the daemon of a worker, and its client", f"{median(worker):.2f} + {median(client):.2f} % of a core")
+    return voter
+
+
 def measure_workers(stack: ExitStack, options: argparse.Namespace, report: Report) -> Sequence[float]:
     """Returns samples of the processor time of a voter."""
     fleet = Fleet(stack, options.bellwether, network=options.network)
@@ -150,10 +163,7 @@ def measure_workers(stack: ExitStack, options: argparse.Namespace, report: Repor
                 f"{owned:.1f} s after the last", owned <= LIMIT_OF_THE_START_S, f"{LIMIT_OF_THE_START_S} s")
     report.line("the shares are even", f"after {starts[-1].at - begin:.1f} s and {len(starts)} starts")
 
-    groups = [list(each.values()) for each in (fleet.voters, owners.daemons, owners.clients)]
-    voter, worker, client = zip(*(owners.idle_percent(groups, options.seconds) for _ in range(options.samples)))
-    report.loads("a voter", voter)
-    report.line("the daemon of a worker, and its client", f"{median(worker):.2f} + {median(client):.2f} % of a core")
+    voter = measure_loads(fleet, owners, options, report)
 
     kills, stops, joins = [], [], []
     for _ in range(options.rounds):
@@ -202,11 +212,33 @@ def measure_etcd(stack: ExitStack, options: argparse.Namespace) -> Sequence[floa
     return samples
 
 
+def compare_at_equal_lease(options: argparse.Namespace, report: Report) -> None:
+    for heartbeat_ms in options.heartbeats:
+        with cleaning_up("compare_worker_shards", status=2) as stack:
+            fleet = Fleet(stack, options.bellwether, timing=Timing(LEASE_OF_ETCD_MS, heartbeat_ms))
+            for name in VOTERS:
+                fleet.until_ready(name)
+            owners = Owners(fleet, options.shards)
+            for _ in range(options.workers):
+                owners.start_worker()
+            owners.until_at_rest()
+            rate = options.workers * len(VOTERS) * 1000 / heartbeat_ms
+            report.line(f"with a heartbeat of {heartbeat_ms} ms", f"{rate:.0f} exchanges a second")
+            measure_loads(fleet, owners, options, report)
+    if etcd.is_installed():
+        with cleaning_up("compare_worker_shards", status=2) as stack:
+            report.loads(f"an etcd server with {options.workers} clients", measure_etcd(stack, options))
+    else:
+        print(etcd.LEFT_OUT)
+
+
 def main() -> int:
     parser = argument_parser(__doc__)
     parser.add_argument("--shards", type=int, default=MOST_SHARDS, help=f"default: {MOST_SHARDS}")
     parser.add_argument("--workers", type=int, default=USUAL_WORKERS, help=f"default: {USUAL_WORKERS}")
-    parser.add_argument("--network", choices=LEASES_MS, default="cloud", help="the timing (default: cloud)")
+    timing = parser.add_mutually_exclusive_group()
+    timing.add_argument("--heartbeats", type=int, nargs="+", default=[], metavar="MS", help="each with a lease of 2 s")
+    timing.add_argument("--network", choices=LEASES_MS, default="cloud", help="the timing (default: cloud)")
     parser.add_argument("--rounds", type=int, default=4, help="of SIGTERM, join, kill -9 and join (default 4)")
     parser.add_argument("--seconds", type=int, default=15, help="length of each sample (default 15)")
     parser.add_argument("--samples", type=int, default=5, help="of each processor time (default 5)")
@@ -215,7 +247,12 @@ def main() -> int:
         parser.error("rounds, seconds and samples must be 1 or more")
     if not 2 <= options.workers <= options.shards <= MOST_SHARDS:
         parser.error(f"it must hold that 2 <= workers <= shards <= {MOST_SHARDS}")
+    if not all(0 < 4 * each <= LEASE_OF_ETCD_MS for each in options.heartbeats):
+        parser.error(f"a heartbeat must be from 1 to {LEASE_OF_ETCD_MS // 4} ms, so that four fit into the lease")
     report = Report()
+    if options.heartbeats:
+        compare_at_equal_lease(options, report)
+        return 0
     if etcd.is_installed():
         with cleaning_up("compare_worker_shards", status=2) as stack:
             compare_idle(stack, options, report)

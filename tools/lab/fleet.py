@@ -1,9 +1,11 @@
 """Three voters with a timing of `init --network`, and workers that come and go."""
 
+import re
 import sys
 import time
 from contextlib import ExitStack
 from pathlib import Path
+from typing import NamedTuple
 
 from .benchmark import OWNERS, ROOT, VOTERS, Site, until
 from .mesh import daemon_command, init_local_mesh, worker_command
@@ -12,13 +14,21 @@ from .process import Command, Process, run
 LEASES_MS = {"cloud": 1000, "patient": 18_000}
 
 
-class Fleet(Site):
-    """Without `for_workers`, the file of the mesh has no [workers]."""
+class Timing(NamedTuple):
+    lease_ms: int
+    heartbeat_ms: int
 
-    def __init__(self, stack: ExitStack, tool: Path, for_workers: bool = True, network: str = "cloud") -> None:
+
+class Fleet(Site):
+    """Without `for_workers`, the file of the mesh has no [workers]. A `timing` replaces that of `network`."""
+
+    def __init__(self, stack: ExitStack, tool: Path, for_workers: bool = True, network: str = "cloud",
+                 timing: Timing | None = None) -> None:
         super().__init__(stack)
         self._tool, self.lease_ms = tool, LEASES_MS[network]
         self._file = init_local_mesh(tool, self.folder, "--network", network)
+        if timing:
+            self._set_timing(timing)
         if for_workers:
             run(tool, "keygen", "--mesh", self._file, "--workers")
         self.voters = {name: self._start_voter(name) for name in VOTERS}
@@ -55,6 +65,12 @@ class Fleet(Site):
 
     def cli(self, subcommand: str, host: str) -> Command:
         return [self._tool, subcommand, "--run-dir", self.run_dir(host)]
+
+    def _set_timing(self, timing: Timing) -> None:
+        self.lease_ms = timing.lease_ms
+        keys = f'lease = "{timing.lease_ms}ms"\nheartbeat = "{timing.heartbeat_ms}ms"\n'
+        others = re.sub(r"(?ms)^\[timing\].*?(?=^\[|\Z)", "", self._file.read_text())
+        self._file.write_text(f"{others}\n[timing]\n{keys}")
 
     def _start_voter(self, name: str) -> Process:
         return self.start(name, daemon_command(self._tool.parent, self._file, name, self.folder))
