@@ -130,13 +130,14 @@ void Exchange::hear(const JobsReply& reply, Ledger& ledger, Time now) {
     const bool is_possible = asked_at <= now && reply.stored <= ledger.position() &&
                              reply.unix_s <= static_cast<std::uint64_t>(max_unix_time.count());
     if (!is_possible || !merge_page(reply, ledger, now)) return;
-    // A reply to an earlier request counts, too: a slow disk may never answer before the request is repeated. But it
-    // must not set off the next request, or each repetition would send all further pages once more.
-    if (asked_at >= partner.asked_at) partner.owes_reply = false;
+    // A reply to an earlier request counts, too: a slow disk may never answer before the request is repeated.
     const bool has_all_jobs = read_jobs(partner, reply);
     partner.has_more = reply.has_more || !has_all_jobs;
     partner.stored = std::max(partner.stored, reply.stored);
     partner.read = std::max(partner.read, reply.upto);
+    // But such a reply does not set off the next page, or each repetition would send all further pages once more.
+    const bool has_pages_left = partner.has_more || partner.stored + records_per_page < to_spread_;
+    if (asked_at >= partner.asked_at || !has_pages_left) partner.owes_reply = false;
     if (!partner.has_more && asked_at >= std::max(partner.receipt.asked_at, partner.heard_since)) {
         partner.receipt = {asked_at,
                            reply.stored,

@@ -47,6 +47,13 @@ TEST_F(JobExchange, ARepeatedRequestDoesNotDoubleThePagesThatFollow) {
     EXPECT_EQ(requests, 1U);
 }
 
+TEST_F(JobExchange, ComesToRestThoughEachReplyTakesLongerThanARepetition) {
+    const JobsReply late = ask();
+    (void)ask({Time{1s}});
+    asker.hear(late, own, Time{1100ms});
+    EXPECT_EQ(asker.next_deadline(Time{1100ms}), Time{11s});
+}
+
 TEST_F(JobExchange, AReplyOfAnotherIncarnationCountsForNothing) {
     const JobsReply reply = ask();
     hear_voter({23});
