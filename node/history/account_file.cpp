@@ -136,12 +136,6 @@ void AccountFile::trim(const NamesInUse& in_use) {
     at_most_ = rows.size() - dropped.size();
 }
 
-protocol::Token AccountFile::highest_token() {
-    protocol::Token highest{};
-    for (const AccountRow& row : rows_newest_first()) highest = std::max(highest, row.token);
-    return highest;
-}
-
 std::vector<AccountRow> AccountFile::rows_newest_first() {
     std::vector<AccountRow> rows;
     Statement found{*database_, "SELECT number, node, position, account FROM account ORDER BY number DESC"};

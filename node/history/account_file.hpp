@@ -39,8 +39,6 @@ public:
     // Whether the file has more than `max_accounts`. Then call trim(), which leaves at most `kept_accounts`.
     [[nodiscard]] bool is_full() const { return at_most_ > max_accounts; }
     void trim(const NamesInUse& in_use);
-    // The highest token that an account tells of; 0 if there is none.
-    [[nodiscard]] protocol::Token highest_token();
 
     // The position of the last account of this node; 0 if there is none.
     [[nodiscard]] std::uint64_t last_position(protocol::NodeId node);

@@ -156,7 +156,7 @@ TEST_F(AnAccountFile, KeepsTheHighestTokenAndTheLastAccountOfEachNode) {
         file.add({account_of({2}, 1)}, 77);
         fill_with_used_names(file);
         file.trim(in_use);
-        EXPECT_EQ(file.highest_token().value, 901'001U);
+        EXPECT_EQ(file.all().back(), account_of(own_node, 900));
         EXPECT_EQ(file.last_position({2}), 77U);
     }
 }
