@@ -63,9 +63,11 @@ class ThirtyJobs(_Benchmark):
             costs[who] = statistics.median(self.call_all_jobs(callers, hosts) for callers in rounds)
             self.report.line(f"{age}: calls by {who}", f"{costs[who]:.0f} ms")
             self.longest_turn("on any host", hosts, 50)
-        for command in "jobs", "forget":
-            cost_of(hosts, lambda job: mesh["a"].control({"jobs": "runs"}.get(command, command), election=job), JOBS)
-            self.longest_turn(f"with `{command}` for all jobs", hosts, 50)
+        for request, result in ("runs", "runs"), ("forget", "done"):
+            time.sleep(2)
+            replies, _ = cost_of(hosts, lambda job: mesh["a"].control(request, election=job), JOBS)
+            self.assertTrue(all(reply.get(result) for reply in replies), replies)
+            self.longest_turn(f"with `{request}` for all jobs", hosts, 50)
         mesh.close()
         return costs
 

@@ -6,6 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 import harness
 from harness import until
 from harness.age import HOUR, JOBS, PAST_RUNS, lead_once, make_old, use_names, write_runs
+from harness.scheduled import codes, line
 
 DAY = 24 * HOUR
 
@@ -87,6 +88,18 @@ class UsedNames(harness.TestCase):
         fresh = (f"last-{number}" for number in range(10_000))
         until(lambda: use_names(c, [next(fresh)]) and all(len(node.status()["elections"]) < 150 for node in mesh),
               "the idle names have made room", pause=1)
+
+    def test_a_job_whose_name_has_made_room_keeps_its_finding_and_its_series(self):
+        (a,) = self.mesh("a", lease=3)
+        a.run(*line("exit 3"), status=3)
+        use_names(a, [f"build-{number}" for number in range(128)])
+        fresh = (f"last-{number}" for number in range(10_000))
+        until(lambda: use_names(a, [next(fresh)]) and not a.election("backups"), "the name has made room", pause=1)
+        self.assertIn("last_run_failed", codes(a))
+        self.assertRegex(a.http("/metrics").text, 'bellwether_job_last_run{.*"backups".*"failed"')
+        self.assertNotIn("no election", a.cli("status", "--election", "backups", status=None).text)
+        self.assertIn("--force", a.cli("pause", "build-0", status=1).text)
+        a.cli("pause", "build-0", "--force")
 
 
 if __name__ == "__main__":

@@ -127,6 +127,22 @@ TEST(PastRuns, AJobWhoseElectionHasMadeRoomKeepsItsFinding) {
     EXPECT_EQ(mesh.warnings(1), warnings);
 }
 
+TEST(NamesInUse, HaveALeaderOrACandidateOrAreAServiceOrAJob) {
+    JobCluster mesh{3};
+    mesh.end_of(mesh.call(1));
+    for (const bool is_service : {false, true}) {
+        const auto session = mesh.campaign(1, {.election = is_service ? "dead" : "released", .is_service = is_service});
+        mesh.elapse_until(acts(session));
+        mesh.kill_process(session);
+    }
+    mesh.campaign(1, {.election = "led"});
+    mesh.campaign(2, {.election = "waiting", .priority = 0});
+    mesh.elapse(3s);
+    std::vector<std::string> names;
+    for (const auto& name : mesh.host(2).machine.value().names_in_use(mesh.status(2).now)) names.push_back(name.str());
+    EXPECT_THAT(names, ElementsAre("backups", "dead", "default", "led", "waiting"));
+}
+
 TEST(PastRuns, TheyCountForNoLimitThatRefusesCalls) {
     Ledger ledger = ledger_of_runs({500}, protocol::worker_id);
     ledger.forget({protocol::Time{1h}, new_year + 24h});

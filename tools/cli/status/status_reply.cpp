@@ -40,7 +40,9 @@ std::string why_unknown(const std::vector<const protocol::Status*>& statuses, co
     for (const protocol::Status* status : statuses) {
         if (const protocol::ShardSet* set = status->set_named(election))
             return ask_for_one_shard(election.str(), set->shards);
-        if (status->find(election) != nullptr) return "";
+        // The election of a scheduled job may be forgotten between its runs.
+        const bool is_job = std::ranges::count(status->jobs, election, &protocol::JobStatus::election) > 0;
+        if (is_job || status->find(election) != nullptr) return "";
         for (const protocol::ElectionStatus& one : status->elections) {
             const protocol::ShardSet* set = status->set_of(one.name);
             if (set != nullptr && set->shards > 1) {
