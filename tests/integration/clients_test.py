@@ -216,6 +216,15 @@ class NodeJs(packages.NodeJs, Pace, Exceptions, Cancellation, harness.TestCase):
         slept.touch()
         node.await_stopped(token)
 
+    def test_may_act_reads_the_exact_uptime_without_a_free_descriptor(self):
+        a, = self.mesh("a", lease=1)
+        code = ("require(process.argv[1]).lead('jobs', async ({ mayAct }) => { console.log('leads');"
+                "while (mayAct()) await require('timers/promises').setTimeout(2); console.log('ended'); })")
+        service = self.start(a, program=["node", "-e", code, ROOT / "client/node"])
+        service.until_says("leads")
+        with without_descriptors(service):
+            harness.holds(lambda: "ended" not in service.output(), "it leads on", 3)
+
     def test_exits_when_stuck_in_a_call_for_which_node_js_would_wait(self):
         node, pipe = self.enterContext(Node()), self.folder() / "pipe"
         os.mkfifo(pipe)
