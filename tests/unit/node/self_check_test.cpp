@@ -41,5 +41,19 @@ TEST(ASelfCheckInRealTime, ReportsAFileWithWhichTheDaemonWouldNotStartUntilItIsM
     EXPECT_EQ(await_troubles(1).at(0).code, "state_deleted");
 }
 
+TEST(AnOpenedFile, IsInPlaceAgainAfterAMoveBackButNotAsACopy) {
+    const tests::TemporaryDirectory directory;
+    const auto path = directory.path() / "state";
+    const auto moved = directory.path() / "moved";
+    const std::ofstream held{path};
+    OpenedFile file{path};
+    std::filesystem::rename(path, moved);
+    EXPECT_EQ(file.look(), OpenedFile::Fate::missing);
+    std::filesystem::copy(moved, path);
+    EXPECT_EQ(file.look(), OpenedFile::Fate::replaced);
+    std::filesystem::rename(moved, path);
+    EXPECT_EQ(file.look(), OpenedFile::Fate::in_place);
+}
+
 }  // namespace
 }  // namespace bellwether::node

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <csignal>
 #include <fstream>
 #include <string>
@@ -13,8 +14,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "node/os/read_error.hpp"
 #include "node/state/database.hpp"
 #include "protocol/peers/quorum.hpp"
+#include "tests/support/failing_read.hpp"
 #include "tests/support/temporary_directory.hpp"
 #include "tests/support/watched_disk.hpp"
 
@@ -310,6 +313,30 @@ TEST_F(StateFiles, OfANewerVersionAreRefusedAndLeftAlone) {
     EXPECT_EQ(files_set_aside(), 0U);
     alter("PRAGMA user_version = 1");
     EXPECT_TRUE(read().has_value());
+}
+
+TEST_F(StateFiles, AreKeptWhicheverReadFails) {
+    const Durable record = record_of({voted("default", 8, 2)});
+    write(record);
+    for (const int error : {EIO, ESTALE}) {
+        std::size_t good_reads = 0;
+        for (bool has_failed = true; has_failed; ++good_reads) {
+            const tests::FailingRead disk{good_reads, error};
+            try {
+                ASSERT_EQ(read(), record) << "after " << good_reads << " good reads";
+            } catch (const DatabaseError& failure) {
+                EXPECT_FALSE(failure.is_damage()) << failure.what();
+            }
+            has_failed = disk.has_failed();
+        }
+        EXPECT_GT(good_reads, 3U);
+    }
+    EXPECT_EQ(files_set_aside(), 0U);
+}
+
+TEST_F(StateFiles, DoNotTakeAnUnreadableMarkOfADrainForNone) {
+    fs::create_symlink("drained", directory_.path() / "drained");
+    EXPECT_THROW((void)read(), ReadError);
 }
 
 TEST_F(StateFiles, ThatCannotBeMadeAreAFailureAndNoDamage) {
