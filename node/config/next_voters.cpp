@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "protocol/base/advice.hpp"
+#include "protocol/base/wording.hpp"
 #include "protocol/peers/quorum.hpp"
 
 namespace bellwether::node {
@@ -16,15 +17,6 @@ using protocol::NodeId;
 const NodeConfig* find(const std::vector<NodeConfig>& nodes, NodeId id) {
     const auto found = std::find_if(nodes.begin(), nodes.end(), [&](const NodeConfig& node) { return node.id == id; });
     return found == nodes.end() ? nullptr : &*found;
-}
-
-// "alpha, bravo and charlie"
-std::string joined(const std::vector<std::string>& names) {
-    std::string text;
-    for (std::size_t i = 0; i < names.size(); ++i) {
-        text += (i == 0 ? "" : i + 1 == names.size() ? " and " : ", ") + names[i];
-    }
-    return text;
 }
 
 // The present voters have to agree on each step, so a majority of them must go on to find each other.
@@ -41,7 +33,7 @@ std::optional<std::string> lost_majority(const Config& read, const PresentMesh& 
     return "the file drops too many voters, and a change needs a majority of the present ones. If that is not meant, "
            "restore the file; otherwise "
            "keep " +
-           joined(missing) +
+           protocol::joined_in_full(missing) +
            " in the file, with their endpoints and role = \"observer\", until the change is done. If they will "
            "never run again, see " +
            protocol::manual::lost_majority;
@@ -65,7 +57,7 @@ std::optional<std::string> new_majority(const Config& read, const PresentMesh& p
     }
     if (read.established || added.size() < protocol::majority_of(voters.size())) return std::nullopt;
     if (wants_same_voters(read, present)) return std::nullopt;
-    const std::string danger = "a majority of the voters would be new (" + joined(added) + "): ";
+    const std::string danger = "a majority of the voters would be new (" + protocol::joined_in_full(added) + "): ";
     // With `established`, this node would stop standing aside (14.15), and both meshes would lead.
     if (present.hears_other_mesh) {
         return danger + "there are two meshes of this name, so restore the file, and first join them as " +
@@ -103,7 +95,7 @@ std::optional<std::string> replaced_hosts(const Config& read, const std::vector<
         }
     }
     if (names.size() < 2) return std::nullopt;
-    return joined(names) +
+    return protocol::joined_in_full(names) +
            " have both other endpoints and other keys: other hosts need ids of their own, and hosts that only move "
            "keep their keys until they have moved";
 }

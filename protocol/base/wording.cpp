@@ -37,8 +37,11 @@ std::string text(Duration duration) {
     return std::to_string(duration / 1us) + " us";
 }
 
-std::string joined(const std::vector<std::string>& names) {
-    constexpr std::size_t most = 3;
+std::string joined(const std::vector<std::string>& names) { return joined_up_to(3, names); }
+
+std::string joined_in_full(const std::vector<std::string>& names) { return joined_up_to(names.size(), names); }
+
+std::string joined_up_to(std::size_t most, const std::vector<std::string>& names) {
     const std::size_t named = names.size() > most ? most - 1 : names.size();
     std::string text;
     for (std::size_t i = 0; i < named; ++i) {

@@ -22,6 +22,10 @@ namespace bellwether::protocol {
 
 // "a", "a and b", "a, b and c", "a, b and 5 more"
 [[nodiscard]] std::string joined(const std::vector<std::string>& names);
+// Likewise, but only a list of more than `most` names is shortened.
+[[nodiscard]] std::string joined_up_to(std::size_t most, const std::vector<std::string>& names);
+// "a, b, c and d": no name is left out.
+[[nodiscard]] std::string joined_in_full(const std::vector<std::string>& names);
 
 // "1 voter", "3 voters"
 [[nodiscard]] std::string amount(std::size_t count, const std::string& noun);

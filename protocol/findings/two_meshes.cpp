@@ -41,13 +41,6 @@ std::string are_apart(const Status& status, const std::vector<std::string>& one,
            ": both are named \"" + status.cluster + '"';
 }
 
-// Unlike joined(), it leaves no name out.
-std::string each_of(const std::vector<std::string>& names) {
-    std::string all = names.front();
-    for (std::size_t i = 1; i < names.size(); ++i) all += (i + 1 == names.size() ? " and " : ", ") + names[i];
-    return all;
-}
-
 // Elections go on until the operator has stopped the daemons, so the number leaves room for a thousand more.
 std::string token_above_both_sides(const Status& status) {
     constexpr std::uint64_t room = 1'000'000;
@@ -72,7 +65,7 @@ Finding only_one_side_leads(const Status& status, const std::vector<std::string>
                 ", take these steps only there, and let the other daemons run on. The steps interrupt the work, and "
                 "lose the records of jobs and the pauses of " +
                 joined(yields) + "; to keep those, delete the other side instead. " +
-                steps_to_join(status, each_of(yields))};
+                steps_to_join(status, joined_in_full(yields))};
 }
 
 // A stray may be the only one to lead while the real mesh lacks a voter. It must not advise to delete that mesh.

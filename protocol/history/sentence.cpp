@@ -12,15 +12,6 @@ namespace {
 // No name and no duration has it. The command lines of earlier releases look for it, too.
 constexpr std::string_view before_cause = ": ";
 
-std::string list(const std::vector<std::string>& names) {
-    std::string all;
-    for (std::size_t i = 0; i < names.size(); ++i) {
-        all += i == 0 ? "" : i + 1 == names.size() ? " and " : ", ";
-        all += names[i];
-    }
-    return all;
-}
-
 std::string fate(const Fate& f) {
     const std::string daemon = "the daemon of " + f.node;
     switch (f.cause) {
@@ -47,7 +38,7 @@ std::string cut_off(const std::string& node, const std::vector<Fate>& lost) {
     std::vector<std::string> names;
     names.reserve(lost.size());
     for (const Fate& each : lost) names.push_back(each.node);
-    return node + " was cut off from " + list(names) + ", and all of them stayed up";
+    return node + " was cut off from " + joined_in_full(names) + ", and all of them stayed up";
 }
 
 std::string no_majority(const std::string& node, const std::vector<Fate>& lost) {
@@ -57,8 +48,8 @@ std::string no_majority(const std::string& node, const std::vector<Fate>& lost) 
         if (each.cause == Cause::unknown) running.push_back(each.node);
         if (each.cause != Cause::unknown) fates.push_back(fate(each));
     }
-    if (!running.empty()) fates.push_back(node + " was cut off from " + list(running));
-    return node + " lost its majority" + (fates.empty() ? "" : ", because " + list(fates));
+    if (!running.empty()) fates.push_back(node + " was cut off from " + joined_in_full(running));
+    return node + " lost its majority" + (fates.empty() ? "" : ", because " + joined_in_full(fates));
 }
 
 std::string cause(const Change& change, const Circumstances& circumstances) {
@@ -87,7 +78,7 @@ std::string cause(const Change& change, const Circumstances& circumstances) {
             if (change.process_died) return process + " has died without resigning";
             return (circumstances.is_process_known ? "" : "the session of ") + process + " has ended";
         case Cause::lease_late:
-            return "the job on " + node + " was killed, because its lease was not extended in time" +
+            return "the work on " + node + " was killed, because its lease was not extended in time" +
                    (circumstances.daemon.cause == Cause::unknown ? "" : "; " + fate(circumstances.daemon));
         case Cause::job_failed: return failure_text(node, circumstances.failure, circumstances.exit_status);
         case Cause::session_silent: return process + " froze, and was silent for longer than session_timeout";
@@ -146,11 +137,11 @@ std::string sentence(const Change& change, const Circumstances& circumstances) {
     if (change.killed_after > Duration{})
         said += "; " + kill_text("the work on " + change.previous, change.killed_after, change.overrun);
     if (!circumstances.missing.empty() && change.cause != Cause::cut_off && change.cause != Cause::no_majority) {
-        said += "; without " + list(circumstances.missing) + " there is no majority";
+        said += "; without " + joined_in_full(circumstances.missing) + " there is no majority";
     }
     if (const std::vector<std::string>& unfit = circumstances.unfit; !unfit.empty()) {
         said += unfit.size() == 1 ? "; the health check of " : "; the health checks of ";
-        said += list(unfit) + " failed" + (change.leader.empty() ? "" : ", so it took longer");
+        said += joined_in_full(unfit) + " failed" + (change.leader.empty() ? "" : ", so it took longer");
     }
     if (circumstances.is_being_elected) said += "; the next leader is being elected";
     for (const Fate& slow : circumstances.slow) said += "; " + slow.node + " campaigned, too, but " + fate(slow);
@@ -173,10 +164,10 @@ std::string cause_in_sentence(std::string_view said) {
 
 std::string failure_text(const std::string& host, session::Failure failure, std::uint8_t exit_status) {
     using session::Failure;
-    const std::string job = "the job on " + host;
-    if (failure == Failure::out_of_memory) return "the kernel killed " + job + memory_ran_out;
-    if (failure == Failure::stuck) return job + " was stuck: it gave no sign of life for too long";
-    std::string end = job + " ended with status " + std::to_string(exit_status);
+    const std::string work = "the work on " + host;
+    if (failure == Failure::out_of_memory) return "the kernel killed " + work + memory_ran_out;
+    if (failure == Failure::stuck) return work + " was stuck: it gave no sign of life for too long";
+    std::string end = work + " ended with status " + std::to_string(exit_status);
     if (failure != Failure::early) return end;
     return end + ended_early + (exit_status == 0 ? "; a service must stay in the foreground" : "");
 }

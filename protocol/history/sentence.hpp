@@ -51,7 +51,7 @@ inline constexpr const char* ended_early = " soon after its start, again and aga
 // The part of a sentence that says why. A client cannot make it anew, because it does not get the circumstances.
 [[nodiscard]] std::string cause_in_sentence(std::string_view said);
 
-// "the job on a ended with status 1"
+// "the work on a ended with status 1"
 [[nodiscard]] std::string failure_text(const std::string& host, session::Failure failure, std::uint8_t exit_status);
 
 // A gap begins at the last sign of the old leader. One that was only out of reach has led on for a part of it.

@@ -79,11 +79,10 @@ std::string label_with_numbers(const Status& status, const std::vector<ElectionN
 std::string shard_numbers(std::vector<std::size_t> numbers) {
     constexpr std::size_t most = 8;
     std::ranges::sort(numbers);
-    const std::size_t named = numbers.size() > most ? most - 1 : numbers.size();
-    std::string all = numbers.size() == 1 ? "shard" : "shards";
-    for (std::size_t i = 0; i < named; ++i)
-        all += (i == 0 ? " " : i + 1 == numbers.size() ? " and " : ", ") + text(numbers[i]);
-    return named == numbers.size() ? all : all + " and " + text(numbers.size() - named) + " more";
+    std::vector<std::string> words;
+    words.reserve(numbers.size());
+    for (const std::size_t number : numbers) words.push_back(text(number));
+    return (numbers.size() == 1 ? "shard " : "shards ") + joined_up_to(most, words);
 }
 
 }  // namespace bellwether::protocol

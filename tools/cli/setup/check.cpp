@@ -25,6 +25,7 @@
 #include "node/config/secret.hpp"
 #include "node/config/setup.hpp"
 #include "node/os/read_error.hpp"
+#include "protocol/base/wording.hpp"
 #include "protocol/findings/findings.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/keys/new_secrets.hpp"
@@ -51,10 +52,6 @@ struct CheckOptions {
     std::string run_dir;
     bool json = false;
 };
-
-std::string counted(std::size_t count, const std::string& what) {
-    return std::to_string(count) + " " + what + (count == 1 ? "" : "s");
-}
 
 // A closed output does not change the result of the check.
 void print(std::string_view line) { static_cast<void>(print_line(line)); }
@@ -124,21 +121,21 @@ std::string summary_of_security(const node::Config& config, const Secrets& secre
 std::string summary(const node::Config& config, const Secrets& secrets) {
     const auto voters = config.voters();
     if (config.is_for_workers) {
-        return config.cluster + ": the file of its workers, with " + counted(voters.size(), "voter") +
+        return config.cluster + ": the file of its workers, with " + protocol::amount(voters.size(), "voter") +
                summary_of_security(config, secrets);
     }
     const auto witnesses =
         std::count_if(voters.begin(), voters.end(), [](const auto* v) { return v->priority.value == 0; });
-    std::string text = config.cluster + ": " + counted(voters.size(), "voter");
+    std::string text = config.cluster + ": " + protocol::amount(voters.size(), "voter");
     if (witnesses > 0) {
         text += " (" + std::to_string(witnesses) + " of them may not lead)";
     }
     if (const std::size_t observers = config.nodes.size() - voters.size(); observers > 0) {
-        text += ", " + counted(observers, "observer");
+        text += ", " + protocol::amount(observers, "observer");
     }
-    if (config.workers) text += ", up to " + counted(config.workers->max, "worker");
+    if (config.workers) text += ", up to " + protocol::amount(config.workers->max, "worker");
     return text + ", quorum " + std::to_string(config.quorum()) + ", survives " +
-           counted(config.survivable_failures(), "failure") + summary_of_security(config, secrets);
+           protocol::amount(config.survivable_failures(), "failure") + summary_of_security(config, secrets);
 }
 
 // A secret key that this user cannot see counts as missing.
