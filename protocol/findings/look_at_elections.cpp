@@ -32,13 +32,13 @@ std::string excuse_of(const Status& status, const ElectionStatus& election, cons
     if (peer.draining) return "drained";
     if (!peer.same_membership) return "on another list of voters";
     if (election.candidate == Candidacy::node) return peer.version.empty() ? "not eligible" : "at priority 0";
-    if (peer.fails_job(election.name)) return "failing the check of the job";
+    if (peer.fails_job(election.name)) return "failing the check of the work";
     return peer.holds_back(election.name) ? "not eligible" : "without a process";
 }
 
 std::string own_excuse(const Status& status, const ElectionStatus& election) {
     if (status.draining) return "drained";
-    if (election.job_condition.health != Health::passes) return "failing the check of the job";
+    if (election.job_condition.health != Health::passes) return "failing the check of the work";
     if (election.candidate == Candidacy::session && election.sessions == 0) return "without a process";
     if (election.priority == Priority{}) return "at priority 0";
     return "not eligible (" + election.hindrance + ")";
@@ -144,7 +144,7 @@ Finding hung_shards(const Status& status, const ElectionGroup& shards) {
     const std::string hosts = joined({names.begin(), names.end()});
     return Finding{
         "job_failed",
-        "the job of " + quoted_work(label_with_numbers(status, shards.elections)) +
+        "the work of " + quoted_work(label_with_numbers(status, shards.elections)) +
             " was stuck: its function still hangs on " + hosts + (is_unworked ? ", and no other host can take it" : ""),
         "find out on " + hosts +
             " what it waits for. If it never returns, restart that process, which also stops its other shards"}
@@ -251,7 +251,7 @@ void look_at_successors(Findings& found, const Status& status) {
         add_to(found, {"no_successor", "only " + death.host + " may lead " + quoted_work(status, elections),
                        is_on_worker
                            ? "start the service on a second worker"
-                           : "let another host lead: start the job there, undrain it, or give it a priority above 0"});
+                           : "let another host lead: start the work there, undrain it, or give it a priority above 0"});
         if (const auto names = hindered_workers(status, *status.find(elections.front())); !names.empty())
             found.back().remedy = "remove the obstacle of " + joined(names);
         if (is_on_worker) found.back().severity = Severity::info;  // A group may have scaled down to one.

@@ -40,7 +40,7 @@ constexpr auto known_troubles = std::to_array<TroubleWords>({
     {"limit_near", "% is near a limit", "raise that limit on %", true},
     {"revoke_ignored", "a process on % does not stop when it is told to, so no hand-over can finish",
      "if it only needs more time, raise its grace. Otherwise end that process on %, which cuts its present step short"},
-    {"job_failed", "work has failed on %, and rests until its last deadline", "the output of the job on % says why"},
+    {"job_failed", "work has failed on %, and rests until its last deadline", "the output of the work on % says why"},
     {"shard_name_taken", "a service on % does not start, because a shard has its name",
      "give that service another election on all hosts"},
     {"worker_key_refused", "% refuses the key of a worker",

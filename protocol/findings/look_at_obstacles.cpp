@@ -61,7 +61,7 @@ std::vector<ElectionName> elections_of(const Status& status, const std::string& 
 Finding failing_work(const Status& status, const WorkerObstacle& obstacle) {
     const std::string hosts = joined(obstacle.workers);
     Finding finding{"job_failed", quoted_work(obstacle.work) + " fails on " + the_workers(obstacle.workers),
-                    "the output of the job on " + hosts + " says why; if that is a new release, take it back"};
+                    "the output of the work on " + hosts + " says why; if that is a new release, take it back"};
     finding.elections = elections_of(status, obstacle.work);
     const auto is_failing = [&](const std::string& host) { return std::ranges::count(obstacle.workers, host) > 0; };
     std::vector<const Loss*> losses;
@@ -94,8 +94,8 @@ std::optional<Finding> finding_about(const Status& status, const WorkerObstacle&
         case WorkerFault::check_fails:
             return Finding{
                 "job_check_fails",
-                "the job " + quoted_work(obstacle.work) + " does not pass its check on " + the_workers(names),
-                "repair what the check of the job tests on " + hosts}
+                "the work of " + quoted_work(obstacle.work) + " does not pass its check on " + the_workers(names),
+                "repair what the check of the work tests on " + hosts}
                 .of(elections_of(status, obstacle.work));
         case WorkerFault::work_fails: return failing_work(status, obstacle);
         case WorkerFault::wrong_clock:
@@ -160,7 +160,7 @@ void look_at_own_work(Findings& found, const Status& status) {
                                 quoted_work(work.name.str()) + " fails on " + status.name + ": its last run " +
                                     work.last_failure +
                                     (waits ? "; it asks for a shard on trial in " + text(work.next_trial) : ""),
-                                "the output of the job says why; if that is a new release, take it back"}
+                                "the output of the work says why; if that is a new release, take it back"}
                             .of(elections_of(status, work.name.str()))
                             .stopping(elections_of(status, work.name.str())));
     }
@@ -175,7 +175,7 @@ std::string excuses_of_workers(const Status& status, const ElectionStatus& elect
                (obstacle.fault == WorkerFault::no_majority ? " without a majority"
                 : obstacle.fault == WorkerFault::drained   ? " drained"
                 : obstacle.fault == WorkerFault::unfit     ? " failing the check of the host"
-                                                           : " failing the check of the job");
+                                                           : " failing the check of the work");
     }
     return all;
 }

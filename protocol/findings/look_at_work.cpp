@@ -18,9 +18,9 @@ namespace {
 
 Finding failing_job(const ElectionGroup& job, const std::string& host, const std::string& output) {
     return Finding{"job_check_fails",
-                   (job.elections.size() == 1 ? "the job " : "the job of ") + quoted_work(job.label) +
-                       " does not pass its check on " + host + (output.empty() ? "" : ": " + output),
-                   "repair what the check of the job tests on " + host}
+                   "the work of " + quoted_work(job.label) + " does not pass its check on " + host +
+                       (output.empty() ? "" : ": " + output),
+                   "repair what the check of the work tests on " + host}
         .on(host)
         .of(job.elections);
 }
@@ -80,7 +80,7 @@ std::string remedy_for_failure(const Loss& loss, const std::string& hosts) {
                    " what it waits for; if it was only slow, raise --stuck-after or stuck_after";
         case session::Failure::none: break;
     }
-    return "the output of the job on " + hosts + " says why";
+    return "the output of the work on " + hosts + " says why";
 }
 
 // Daemons up to 0.3.0 do not name the hosts, and have only the sentence of the history.
@@ -93,7 +93,7 @@ Finding failed_job(const Loss& loss, const std::string& which, const std::string
     const std::string where = loss.times == 1 || sorted.empty() ? ""
                               : sorted.size() == 1              ? "; it failed only there"
                                                                 : "; it failed on " + hosts;
-    return {"job_failed", "the job of " + which + " failed " + when + end + where, remedy_for_failure(loss, hosts)};
+    return {"job_failed", "the work of " + which + " failed " + when + end + where, remedy_for_failure(loss, hosts)};
 }
 
 // A longer lease helps against a short disturbance, and not against one that goes on.
@@ -135,16 +135,16 @@ Finding finding_of(const Status& status, const Loss& loss) {
     const std::string how = when + cause_and_outcome(loss.sentence);
     const std::string steadier = remedy_for_lost_lease(status, loss);
     switch (loss.kind) {
-        case LossKind::job_killed: return {"job_killed", "the job of " + which + " was killed " + how, steadier};
+        case LossKind::job_killed: return {"job_killed", "the work of " + which + " was killed " + how, steadier};
         case LossKind::job_froze:
-            return {"job_froze", "the job of " + which + " froze " + how,
+            return {"job_froze", "the work of " + which + " froze " + how,
                     "find out what has stopped or blocked that process"};
         case LossKind::job_failed: return failed_job(loss, quoted_work(label_with_numbers(status, names)), when);
         case LossKind::job_died:
-            return {"job_died", "the job of " + which + " died " + how,
+            return {"job_died", "the work of " + which + " died " + how,
                     "the log of that process, or of the kernel, says why"};
         case LossKind::grace_too_short:
-            return {"grace_too_short", "the job of " + which + " overran its grace " + how, remedy_for_kill};
+            return {"grace_too_short", "the work of " + which + " overran its grace " + how, remedy_for_kill};
         case LossKind::lease_lost:
             if (!loss.by_stops) return {"lease_lost", leader + " lost its lease " + how, steadier};
             return {"lease_lost", leader + " was left without a majority " + how,

@@ -13,7 +13,7 @@ from system.drill.table import fault, quoted
 DECLARED = '[elections.indexer]\ncandidate = "session"\n'
 REQUIRED = DECLARED + "required = true"
 CHECKED = ("--restart", "--check", "test ! -e broken", "--check-interval", "1s")
-OUTPUT = ("the output of the job", "WorkInterrupted")
+OUTPUT = ("the output of the work", "WorkInterrupted")
 
 
 class Stopped(harness.TestCase):
@@ -60,7 +60,7 @@ class Gone(harness.TestCase):
         assert "the process that led through a" in " ".join(why.split()), why
         stage.start_service(a, b, c)
 
-    @fault("no_successor", 'only a may lead "indexer"', "start the job there", "NextFailureMayStopIt")
+    @fault("no_successor", 'only a may lead "indexer"', "start the work there", "NextFailureMayStopIt")
     def test_the_standbys_lack_its_program(stage, a, b, c):
         for node in (b, c):
             stage.stop_service(node)
@@ -73,14 +73,15 @@ class Gone(harness.TestCase):
 
 
 class Obstacles(harness.TestCase):
-    @fault("no_successor", 'only a may lead "indexer"', "start the job there", "NextFailureMayStopIt", why="^a leads: ",
+    @fault("no_successor", 'only a may lead "indexer"', "start the work there", "NextFailureMayStopIt",
+           why="^a leads: ",
            election="indexer")
     def test_the_standbys_do_not_run_it(stage, a, b, c):
         stage.stop_service(b, c)
         yield
         stage.start_service(b, c)
 
-    @fault("job_check_fails", 'the job "indexer" does not pass its check on c', "repair what the check of the job",
+    @fault("job_check_fails", 'the work of "indexer" does not pass its check on c', "repair what the check of the work",
            "CheckFails", work="service", flags=CHECKED)
     def test_the_check_of_a_replica_fails(stage, a, b, c):
         (c.home / "broken").touch()
@@ -96,7 +97,7 @@ class Obstacles(harness.TestCase):
         stage.service.working(on=c)
         stage.start_service(a, b)
 
-    @fault("no_candidate", "no node may lead: a, b and c are failing the check of the job", "remove the obstacle",
+    @fault("no_candidate", "no node may lead: a, b and c are failing the check of the work", "remove the obstacle",
            "NoLeader", "critical", work="", flags=("--check", "test -e ../mounted", "--check-interval", "1s"))
     def test_its_check_has_never_passed(stage, a, b, c):
         stage.start_service(a, b, c)
@@ -130,7 +131,8 @@ class UsersText(harness.TestCase):
 
 
 class Interruptions(harness.TestCase):
-    @fault("job_killed", 'the job of "indexer" was killed', "take load off the host", "WorkInterrupted", work="service")
+    @fault("job_killed", 'the work of "indexer" was killed', "take load off the host", "WorkInterrupted",
+           work="service")
     def test_its_lease_comes_late(stage, a, b, c):
         first = stage.service.working()
         stage.service.runs["a"].send_signal(signal.SIGSTOP)
@@ -138,14 +140,14 @@ class Interruptions(harness.TestCase):
         stage.service.runs["a"].send_signal(signal.SIGCONT)
         yield
 
-    @fault("job_froze", 'the job of "indexer" froze', "find out what has stopped", "WorkInterrupted",
+    @fault("job_froze", 'the work of "indexer" froze', "find out what has stopped", "WorkInterrupted",
            why="the process .* a froze", election="indexer", config='[local]\nsession_timeout = "4s"', work="service")
     def test_its_process_freezes(stage, a, b, c):
         stage.service.runs["a"].send_signal(signal.SIGSTOP)
         yield
         stage.service.runs["a"].send_signal(signal.SIGCONT)
 
-    @fault("job_died", 'the job of "indexer" died 3 times', "the log of that process", "WorkInterrupted",
+    @fault("job_died", 'the work of "indexer" died 3 times', "the log of that process", "WorkInterrupted",
            work="service")
     def test_the_process_that_leads_is_killed_again_and_again(stage, a, b, c):
         for node in (a, b, c):
@@ -156,7 +158,7 @@ class Interruptions(harness.TestCase):
         stage.start_service(a, b, c)
         yield
 
-    @fault("grace_too_short", 'the job of "indexer" overran its grace', "raise --grace", "WorkInterrupted",
+    @fault("grace_too_short", 'the work of "indexer" overran its grace', "raise --grace", "WorkInterrupted",
            why="the work on a had not stopped within 1 s", election="indexer", work="service",
            flags=("--restart", "--grace", "1s", "--stop-signal", "WINCH"))
     def test_its_grace_is_too_short(stage, a, b, c):
@@ -165,20 +167,20 @@ class Interruptions(harness.TestCase):
 
 
 class Failures(harness.TestCase):
-    @fault("job_failed", 'the job of "indexer" failed .*the job on a ended with status 137', OUTPUT[0],
+    @fault("job_failed", 'the work of "indexer" failed .*the work on a ended with status 137', OUTPUT[0],
            severity="info")
     def test_it_is_killed_and_runs_again(stage, a, b, c):
         stage.service.working(after=stage.kill_indexer())
         yield
         stage.service.runs["a"].until_says("status 137")
 
-    @fault("job_failed", 'the job of "jobs" failed .*the job on b ended with status 3', *OUTPUT,
-           why="the job on b ended with status 3", election="jobs", work="")
+    @fault("job_failed", 'the work of "jobs" failed .*the work on b ended with status 3', *OUTPUT,
+           why="the work on b ended with status 3", election="jobs", work="")
     def test_the_only_replica_gives_up(stage, a, b, c):
         b.cli("run", "--election", "jobs", "--", "sh", "-c", "exit 3", status=3)
         yield
 
-    @fault("job_failed", 'the job of "jobs" failed', *OUTPUT, work="",
+    @fault("job_failed", 'the work of "jobs" failed', *OUTPUT, work="",
            config="".join(f"[elections.e{number}]\n" for number in range(110)))
     def test_many_other_changes_follow(stage, a, b, c):
         b.cli("run", "--election", "jobs", "--", "false", status=1)
@@ -191,7 +193,7 @@ class Failures(harness.TestCase):
 
 
 class BadPrograms(harness.TestCase):
-    @fault("job_failed", r'the job of "indexer" failed \d+ times .*status 3', *OUTPUT)
+    @fault("job_failed", r'the work of "indexer" failed \d+ times .*status 3', *OUTPUT)
     def test_one_crashes_at_each_start(stage, a, b, c):
         stage.install("indexer", "echo no database; exit 3")
         stage.kill_indexer()
@@ -199,7 +201,7 @@ class BadPrograms(harness.TestCase):
         assert "no database" in stage.service.runs["a"].output()
         stage.install("indexer")
 
-    @fault("job_failed", 'the job of "indexer" failed .*status 0', "foreground", "WorkInterrupted")
+    @fault("job_failed", 'the work of "indexer" failed .*status 0', "foreground", "WorkInterrupted")
     def test_one_goes_into_the_background(stage, a, b, c):
         stage.install("indexer", "sleep 3600 &")
         stage.stop_service(a)
@@ -207,7 +209,7 @@ class BadPrograms(harness.TestCase):
         yield
         stage.install("indexer")
 
-    @fault("job_failed", "the kernel killed the job on a, as memory had run out", "give it more memory",
+    @fault("job_failed", "the kernel killed the work on a, as memory had run out", "give it more memory",
            "WorkInterrupted")
     def test_one_runs_out_of_memory(stage, a, b, c):
         with little_memory() as entrance:

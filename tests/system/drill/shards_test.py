@@ -6,7 +6,7 @@ from system.drill.consumers import REPORTING_SCRIPT, REQUIRED, by_package, by_ru
 from system.drill.table import fault
 
 SET = {"config": REQUIRED, "work": "", "lease": 5}
-OUTPUT = ("the output of the job", "WorkInterrupted")
+OUTPUT = ("the output of the work", "WorkInterrupted")
 STUCK = ("job_failed", '"orders-3" .*was stuck', "find out on . what it waits for", "WorkInterrupted")
 
 

@@ -73,7 +73,7 @@ class WhyOfJobs(harness.TestCase):
         until(lambda: all(each.pid != worker for each in living_processes()), "the guardian kills the command")
         self.assertEqual(job.runs["a"].stop(by=signal.SIGCONT), 123)
         until_known_unasked(mesh, "lease_late")
-        self.assertIn("the job on a was killed", why(b, leader=None, cause="lease_late")["sentence"])
+        self.assertIn("the work on a was killed", why(b, leader=None, cause="lease_late")["sentence"])
 
     def test_no_leader_is_promised_without_a_candidate(self):
         a, b, _ = mesh = self.mesh(lease=3)

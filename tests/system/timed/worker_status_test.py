@@ -81,7 +81,7 @@ class Workers(harness.TestCase):
 
         self.crash.touch()
         for voter in self.voters:
-            self.assertIn("the job on w3 ended with status 3", voter.until_finding("job_failed")["sentence"])
+            self.assertIn("the work on w3 ended with status 3", voter.until_finding("job_failed")["sentence"])
 
     def test_the_command_line_of_the_last_release_reads_the_status(self):
         old = harness.release("d66b8d2")

@@ -54,12 +54,12 @@ TEST(ObstaclesOfWorkers, ComeFirstForPeopleAndProgramsGetWhatFollows) {
     const Status status = seen_without_indexer({{WorkerFault::check_fails, "indexer", "", {"w1"}}});
     ASSERT_EQ(findings(status).size(), 2U);
     EXPECT_EQ(findings(status).front().code, "no_candidate");
-    EXPECT_THAT(findings(status).front().sentence, HasSubstr("the worker w1 is failing the check of the job"));
+    EXPECT_THAT(findings(status).front().sentence, HasSubstr("the worker w1 is failing the check of the work"));
     const Findings told = for_people(findings(status));
     ASSERT_EQ(told.size(), 1U);
     EXPECT_EQ(told.front().severity, Severity::critical);
     EXPECT_EQ(told.front().sentence,
-              "the job \"indexer\" does not pass its check on the worker w1: so \"indexer\" has no leader");
+              "the work of \"indexer\" does not pass its check on the worker w1: so \"indexer\" has no leader");
 }
 
 TEST(ObstaclesOfWorkers, AreToldOnceHoweverManyVotersAreMissed) {

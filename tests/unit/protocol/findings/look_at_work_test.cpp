@@ -17,7 +17,7 @@ TEST(LookingAtWork, NamesAFailingCheckOnceWithWhatItsHostKnows) {
     bravo.elections[0].job_condition = {Health::fails, "no database"};
     const Findings found = findings(status, {&bravo});
     ASSERT_EQ(found.size(), 1U);
-    EXPECT_EQ(found[0].sentence, "the job \"default\" does not pass its check on bravo: no database");
+    EXPECT_EQ(found[0].sentence, "the work of \"default\" does not pass its check on bravo: no database");
 }
 
 TEST(LookingAtWork, WarnsOfADeadLeaderIfItHadAJobOrDiesAgain) {

@@ -150,7 +150,7 @@ TEST_F(FailingShards, AreOneFindingThatNamesThemAndTheirEnd) {
     const Findings found = findings(after(1s));
     ASSERT_EQ(found.size(), 1U);
     EXPECT_EQ(found[0].sentence,
-              "the job of shards 2, 7 and 10 of orders failed 4 times in 5 min: the last time, 1 s ago, the job on "
+              "the work of shards 2, 7 and 10 of orders failed 4 times in 5 min: the last time, 1 s ago, the work on "
               "alpha ended with "
               "status 1; it failed on alpha, bravo and charlie");
 }
@@ -180,7 +180,7 @@ TEST_F(FailingShards, OnOneHostAreAWarningForAsLongAsThatHostWaits) {
     of(0).waiting_node = {1};
     of(0).preemption_wait = 2min;
     EXPECT_EQ(codes_found(after(1s)), "warning job_failed");
-    EXPECT_EQ(findings(after(1s))[0].remedy, "the output of the job on alpha says why");
+    EXPECT_EQ(findings(after(1s))[0].remedy, "the output of the work on alpha says why");
     EXPECT_EQ(codes_found(after(8min)), "warning job_failed");
     of(0).waiting_node = nobody;
     EXPECT_EQ(codes_found(after(8min)), "");
@@ -194,7 +194,7 @@ TEST_F(FailingShards, ThatHealAtOnceAreNoFaultUnlessTheyHung) {
     changes.clear();
     fail(0, "alpha", "bravo", session::Failure::stuck);
     EXPECT_EQ(codes_found(after(1min)), "warning job_failed");
-    EXPECT_THAT(findings(after(1s))[0].sentence, ::testing::HasSubstr("the job on alpha was stuck"));
+    EXPECT_THAT(findings(after(1s))[0].sentence, ::testing::HasSubstr("the work on alpha was stuck"));
     EXPECT_THAT(findings(after(1s))[0].remedy, ::testing::HasSubstr("--stuck-after"));
 }
 

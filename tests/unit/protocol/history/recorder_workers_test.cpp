@@ -153,7 +153,7 @@ TEST_F(HistoryOfWorkers, HasTheFailureOfAServiceEvenIfOneVoterHearsOfItAndLate) 
     add_losses(status, changes(), 0);
     ASSERT_EQ(status.losses.size(), 1U);
     EXPECT_EQ(status.losses.front().kind, LossKind::job_failed);
-    EXPECT_THAT(status.losses.front().sentence, ::testing::EndsWith("the job on web-1 ended with status 3"));
+    EXPECT_THAT(status.losses.front().sentence, ::testing::EndsWith("the work on web-1 ended with status 3"));
 }
 
 TEST_F(HistoryOfWorkers, TellsOnceOfAProcessThatAnotherOnItsHostHasReplaced) {
@@ -163,7 +163,7 @@ TEST_F(HistoryOfWorkers, TellsOnceOfAProcessThatAnotherOnItsHostHasReplaced) {
     const std::vector<Change> all = changes();
     ASSERT_EQ(all.size(), 3U);
     EXPECT_EQ(all[0].cause, Cause::session_ended);
-    EXPECT_EQ(all[1].sentence, "another process on web-1 took over: the job on web-1 ended with status 3");
+    EXPECT_EQ(all[1].sentence, "another process on web-1 took over: the work on web-1 ended with status 3");
 }
 
 }  // namespace
