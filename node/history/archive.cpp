@@ -8,6 +8,7 @@
 #include <spdlog/spdlog.h>
 
 #include "node/os/clock.hpp"
+#include "protocol/base/wording.hpp"
 #include "protocol/findings/losses.hpp"
 #include "protocol/history/history_codec.hpp"
 #include "protocol/history/sentence.hpp"
@@ -46,13 +47,20 @@ bool may_overstate_gap(const Change& change) {
            change.leader != change.previous;
 }
 
+// The moves of shards are gathered before they are logged, so the time of their line is not that of the event.
+std::string age_remark(const Change& change) {
+    const std::uint64_t now_ms = time_of_day_ms();
+    if (change.shards == 0 || change.unix_ms >= now_ms) return "";
+    return " (" + protocol::text(std::chrono::milliseconds{now_ms - change.unix_ms}) + " ago)";
+}
+
 void log(const std::vector<Change>& changes, std::string_view beginning) {
     static const protocol::ElectionName usual;
     for (const protocol::ShardEvent& event : with_repetitions_folded(protocol::events_of(changes))) {
         const Change& change = event.summary;
-        spdlog::log(protocol::is_clean(change) ? spdlog::level::info : spdlog::level::warn, "{}{}{}{}",
+        spdlog::log(protocol::is_clean(change) ? spdlog::level::info : spdlog::level::warn, "{}{}{}{}{}",
                     change.election == usual ? "" : event.label + ": ", beginning,
-                    change.shards == 0 ? sentence_with_token(change) : change.sentence,
+                    change.shards == 0 ? sentence_with_token(change) : change.sentence, age_remark(change),
                     may_overstate_gap(change) ? " (as this node saw it; the others may have had a leader sooner)" : "");
     }
 }
@@ -138,7 +146,8 @@ void Archive::add(Accounts accounts) {
     // It grows even if the history was lost, so that the others notice nothing.
     position_ = std::max(position_ + accounts.size(), 1000 * time_of_day_ms());
     for (const Account& account : accounts) {
-        if (account.age != protocol::Duration{}) continue;  // It is no new change, and show() logs its cause.
+        const bool is_correction = account.leader != protocol::nobody && account.age != protocol::Duration{};
+        if (is_correction) continue;  // It is no new change, and show() logs its cause.
         for (const Change& change : protocol::tell(setup_, {account})) {
             if (change.cause == protocol::Cause::unknown) {
                 log_without_cause(change);

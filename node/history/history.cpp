@@ -21,9 +21,15 @@ constexpr protocol::Duration looks_every = 100ms;
 // So much too long may be the time that a whole mesh was down.
 constexpr protocol::Duration note_kept_fresh_every = 1min;
 
-void date(std::vector<Account>& accounts) {
-    for (Account& account : accounts)
-        account.unix_ms = time_of_day_ms() - static_cast<std::uint64_t>(account.age / 1ms);
+std::uint64_t time_of_day_ms_at(Time time) {
+    return time_of_day_ms() - static_cast<std::uint64_t>((clock_now() - time) / 1ms);
+}
+
+// A loss from before the start of this daemon has its time already.
+void date(Time now, std::vector<Account>& accounts) {
+    for (Account& account : accounts) {
+        if (account.unix_ms == 0) account.unix_ms = time_of_day_ms_at(now - account.age);
+    }
 }
 
 protocol::LastTokens tokens_in(const std::vector<Account>& accounts) {
@@ -130,7 +136,7 @@ void History::end_turn(Time now) {
     const bool has_returned = recorder_.take_return();
     std::vector<Account> accounts = recorder_.take();
     if (accounts.empty() && !has_returned) return;
-    date(accounts);
+    date(now, accounts);
     post([this, now, accounts = std::move(accounts), reachable = recorder_.heard(now)] {
         archive_.add(accounts);
         archive_.ask_soon(now, reachable);
@@ -146,7 +152,7 @@ void History::trim(std::set<protocol::ElectionName> in_use) {
 void History::tell_lost() {
     auto lost = recorder_.take_lost();
     if (!lost) return;
-    for (auto& [account, last_sign] : *lost) account.unix_ms = time_of_day_ms();
+    for (auto& [account, last_sign] : *lost) account.unix_ms = time_of_day_ms_at(last_sign);
     post([this, lost = std::move(*lost)] { archive_.note_lost(lost); });
 }
 
@@ -157,8 +163,9 @@ bool History::ask(Time now, const HistoryAsked& client) {
 }
 
 void History::end(const EndOfLife& end) {
-    std::vector<Account> accounts = recorder_.take_last();
-    date(accounts);
+    const Time now = clock_now();
+    std::vector<Account> accounts = recorder_.take_last(now);
+    date(now, accounts);
     post([this, accounts = std::move(accounts)] { archive_.add(accounts); });
     life_.end(end);
 }

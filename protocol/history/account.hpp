@@ -23,7 +23,7 @@ struct Account {
     Term previous_term{};
     NodeId leader{};  // The one that began; nobody: none has since.
     Token token{};
-    std::uint64_t unix_ms{};
+    std::uint64_t unix_ms{};  // When `leader` began. If none has: the last sign of `previous`.
     Reason reason{};
     Cause cause{};  // Why the leadership ended, as far as this node knows.
 
@@ -77,7 +77,9 @@ struct Account {
     std::string previous_worker{};
     std::string leader_worker{};
 
-    Duration age{};  // Not in the bytes. It corrects the account that was given so long ago.
+    // Not in the bytes: how long before now `unix_ms` is to lie, if that is still 0. An account with a leader has an
+    // age only if it corrects an earlier account.
+    Duration age{};
 
     [[nodiscard]] Term term() const { return term_of(token); }
     // The leadership went on; this node did not hear of it for a while.

@@ -52,6 +52,8 @@ void Recorder::see(Time now, const Event& event) {
         voter->second.has_history = !heartbeat->version.empty();
         has_returned_ |= now >= voter->second.heard + setup_.params.lease;
         has_returned_ |= !std::exchange(voter->second.votes, heartbeat->votes) && heartbeat->votes;
+        if (std::exchange(voter->second.life, heartbeat->incarnation) != heartbeat->incarnation)
+            voter->second.heard_before_restart = voter->second.heard;
         voter->second.heard = now;
         voter->second.is_told_to_stop = tells_of_clean_stop(*heartbeat);
     } else if (const auto* down = std::get_if<LinkDown>(&event)) {
@@ -104,15 +106,15 @@ void Recorder::see(Time now, const Decision& d) {
             return;
         case Rule::worker_joined: ++workers_.joined; return;
         case Rule::worker_gone: ++(d.has_left ? workers_.left : workers_.lost); return;
-        case Rule::forgotten: return note_forgotten(tracks_[d.election]);
+        case Rule::forgotten: return note_forgotten(now, tracks_[d.election]);
         default: return;
     }
 }
 
 // No announcement will follow, so the end of the last leadership is told now. Most elections come again, and then their
 // last leader is worth knowing. So only the track that was unused for longest makes room.
-void Recorder::note_forgotten(Track& track) {
-    if (track.loss && !track.loss->is_told && track.leader != nobody) tell_absence(*track.loss);
+void Recorder::note_forgotten(Time now, Track& track) {
+    if (track.loss && !track.loss->is_told && track.leader != nobody) tell_absence(now, *track.loss);
     if (tracks_.size() <= 2 * max_elections) return;
     tracks_.erase(std::ranges::min_element(tracks_, {}, [](const auto& each) { return each.second.announced_at; }));
 }
@@ -130,20 +132,21 @@ void Recorder::see(Time now, const Announce& announce) {
             lose(now, said, track);
             // The others cannot see that a process has failed, and ask only once.
             const Cause session_end = track.loss->account.session_end;
-            if (session_end != Cause::unknown && !is_planned(session_end)) tell_absence(*track.loss);
+            if (session_end != Cause::unknown && !is_planned(session_end)) tell_absence(now, *track.loss);
         } else if (track.leader != nobody && !track.loss->is_told) {
             look_around(now, track);
-            if (now >= track.loss->noticed + long_absence) tell_absence(*track.loss);
+            if (now >= track.loss->noticed + long_absence) tell_absence(now, *track.loss);
         }
     } else if (said.leader_id != track.leader || term != track.term) {
         find(now, announce, track);
     } else {
         // The leader that was known before is heard again.
         if (track.loss && track.loss->is_told) {
+            track.loss->account.unix_ms = 0;
             track.loss->account.leader = said.leader_id;
             track.loss->account.token = said.token;
             track.loss->account.leader_worker = track.worker;
-            tell_absence(*track.loss);
+            tell_absence(now, *track.loss);
         }
         if (!track.loss && said.token != track.token) note_next_process_of_worker(now, said, track);
         if (std::exchange(track.token, said.token) != said.token) {
@@ -202,9 +205,9 @@ std::optional<std::vector<Recorder::Lost>> Recorder::take_lost() {
 
 std::vector<Account> Recorder::take() { return std::exchange(told_, {}); }
 
-std::vector<Account> Recorder::take_last() {
+std::vector<Account> Recorder::take_last(Time now) {
     for (auto& [election, track] : tracks_) {
-        if (track.loss && !track.loss->is_told && track.leader != nobody) tell_absence(*track.loss);
+        if (track.loss && !track.loss->is_told && track.leader != nobody) tell_absence(now, *track.loss);
     }
     return take();
 }

@@ -47,8 +47,8 @@ public:
     [[nodiscard]] std::vector<Account> take();
     // Whether take() will have the account of a new leader with this token.
     [[nodiscard]] bool has_new_leader(const ElectionName& election, Token token) const;
-    // At the end of this life: also of leaderships that have only just ended.
-    [[nodiscard]] std::vector<Account> take_last();
+    // At the end of this life: also of leaderships that have only just ended. Their age counts up to `now`.
+    [[nodiscard]] std::vector<Account> take_last(Time now = long_ago);
 
     // The elections that have no leader now, if that has changed since the last call.
     struct Lost {
@@ -70,6 +70,8 @@ public:
 private:
     struct Sight {
         Time heard = long_ago;
+        Incarnation life{};
+        Time heard_before_restart = long_ago;
         Time broke = long_ago;  // Its connection.
         bool has_history{};  // The first release has none.
         bool votes{};  // After a restart, it has written its account of the last run by then.
@@ -131,13 +133,13 @@ private:
     void find(Time now, const Announce& announce, Track& track);
     void note_grant(Time now, const Decision& grant, Track& track);
     void note_kill(const Decision& kill, Track& track);
-    void tell_absence(Loss& loss);
+    void tell_absence(Time now, Loss& loss);
     void suspect_brief_leader(Time now, Track& track);
     void look_around(Time now, Track& track);
     void end_own(Time now, Duration ago, Track& track) const;
     void add_own_part(Time now, const Track& track, Account& account) const;
     void note_campaign(Track& track, const Campaign& campaign) const;
-    void note_forgotten(Track& track);
+    void note_forgotten(Time now, Track& track);
     void note_ballot(Time now, Track& track, Account::Ballot ballot);
 
     [[nodiscard]] bool means_worker(NodeId node) const { return node == worker_id && setup_.find(node) == nullptr; }

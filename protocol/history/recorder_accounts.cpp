@@ -73,6 +73,7 @@ void Recorder::lose(Time now, const Announcement& said, Track& track) {
         account.cause = *wish;
         loss.last_sign = now;
     } else if (track.is_of_last_life) {
+        account.unix_ms = past_.last_seen_ms;  // This life has had no sign of that leader.
         if (track.leader != setup_.self) return;
         account.cause = past_.end;
         account.lost_ms = past_.last_seen_ms;
@@ -87,7 +88,10 @@ void Recorder::lose(Time now, const Announcement& said, Track& track) {
     } else if (!is_silence_its_own(now, track.leader)) {
         account.cause = absence_of(now, track.leader).value_or(Cause::unknown);
         account.absent = absent(now);
-        loss.last_sign = voters_[track.leader].heard;
+        // A daemon that restarts within the lease is heard again, but not as the leader.
+        const Sight& sight = voters_[track.leader];
+        const bool has_restarted = track.led_since && sight.heard_before_restart >= *track.led_since;
+        loss.last_sign = has_restarted ? sight.heard_before_restart : sight.heard;
     }
 }
 
@@ -105,6 +109,7 @@ void Recorder::find(Time now, const Announce& announce, Track& track) {
     if (!track.loss) lose(now, said, track);
     const Loss& loss = *track.loss;
     Account account = loss.account;
+    account.unix_ms = 0;
     account.leader = said.leader_id;
     account.token = said.token;
     account.shards = track.shards;
@@ -184,9 +189,11 @@ void Recorder::note_kill(const Decision& kill, Track& track) {
     is_lost_new_ = true;
 }
 
-void Recorder::tell_absence(Loss& loss) {
+void Recorder::tell_absence(Time now, Loss& loss) {
     loss.is_told = true;
-    told_.push_back(loss.account);
+    Account& account = told_.emplace_back(loss.account);
+    const Time since = loss.last_sign.value_or(loss.noticed);
+    if (account.leader == nobody && since != long_ago && since < now) account.age = now - since;
 }
 
 // This node led until `ago`. That it heard too few others is no cause if it did not run itself.

@@ -45,7 +45,7 @@ void Recorder::note_end_of_work(Time now, const WorkEnd& end, Track& track) {
     if (!track.loss || end.token != track.token || track.loss->account.cause != Cause::session_ended) return;
     add_end(track.loss->account, track.work_end->second);
     is_lost_new_ = true;
-    if (track.loss->is_told || !is_planned(track.loss->account.session_end)) tell_absence(*track.loss);
+    if (track.loss->is_told || !is_planned(track.loss->account.session_end)) tell_absence(now, *track.loss);
 }
 
 // A worker that has stopped its work in an outage says so when it is heard again.
@@ -64,7 +64,7 @@ void Recorder::hear_of_outage(Time now, const WorkerHeartbeat& message, const El
     track.outage.emplace();
     if (!track.loss || std::exchange(track.loss->account.cause, Cause::cut_off) == Cause::cut_off) return;
     is_lost_new_ = true;
-    if (track.loss->is_told) tell_absence(*track.loss);
+    if (track.loss->is_told) tell_absence(now, *track.loss);
 }
 
 // After an outage, another worker may be back first and win. Only the newest account can be given again.
@@ -96,7 +96,7 @@ void Recorder::lose_worker(Time now, const Announcement& said, Track& track) con
         loss.account.cause = Cause::cut_off;
         loss.last_sign = now;
     } else if (track.is_of_last_life) {
-        return;
+        loss.account.unix_ms = past_.last_seen_ms;
     } else if (const auto wish = said.leader_id == nobody ? this->wish(said.reason, track) : std::nullopt) {
         loss.account.cause = *wish;
         loss.last_sign = now;

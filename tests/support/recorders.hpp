@@ -78,9 +78,10 @@ private:
         }
         history.has_left = has_left;
         history.last_seen_ms = time_of_day_ms();
-        for (protocol::Account& account : has_left ? recorder.take_last() : recorder.take()) {
+        for (protocol::Account& account : has_left ? recorder.take_last(now) : recorder.take()) {
             account.node = host.id();
-            account.unix_ms = time_of_day_ms() - static_cast<std::uint64_t>(account.age / 1ms);
+            if (account.unix_ms == 0)
+                account.unix_ms = time_of_day_ms() - static_cast<std::uint64_t>(account.age / 1ms);
             history.newest = history.last[account.election] = account;
             accounts_[{account.node, account.election, account.previous_term}] = account;
         }

@@ -67,6 +67,73 @@ TEST_F(History, TellsTheEndOfAForgottenNameAndKnowsItsLeaderWhenItComesAgain) {
     EXPECT_EQ(use("backups", {3001}).front().previous_term, Term{2});
 }
 
+// Only node 3 may lead, so no leader follows it.
+class ALastLoss : public ::testing::Test {
+protected:
+    ALastLoss() {
+        cluster.elapse_until(all_follow(3));
+        for (const Id node : {Id{1}, Id{2}}) cluster.drain(node, 1h);
+        cluster.elapse(5s);
+        recorders.age_of_note = 3s;
+    }
+
+    void kill_leader() {
+        died_ms_ = cluster.now().time_since_epoch() / 1ms;
+        cluster.kill(3);
+    }
+    void start_drained(Id node) {
+        cluster.start(node);
+        cluster.drain(node, 1h);
+    }
+    void expect_time_of_kill(std::initializer_list<Id> nodes) {
+        cluster.elapse(10s);
+        for (const Id node : nodes) {
+            const Change loss = recorders.newest(node);
+            const auto early_ms = died_ms_ - static_cast<std::int64_t>(loss.unix_ms);
+            EXPECT_EQ(loss.leader, "") << "at " << node;
+            EXPECT_THAT(early_ms, ::testing::AllOf(::testing::Ge(-2), ::testing::Le(100))) << "at " << node;
+        }
+    }
+
+    Cluster cluster{{.election = {.preempt_delay = 300ms}}};
+    Recorders recorders{cluster};
+
+private:
+    std::int64_t died_ms_{};
+};
+
+TEST_F(ALastLoss, HasTheTimeOfTheLastSignThroughRestartsOfAllNodes) {
+    kill_leader();
+    expect_time_of_kill({1, 2});
+    cluster.kill(1);
+    start_drained(1);
+    start_drained(3);
+    expect_time_of_kill({1, 2, 3});
+}
+
+TEST_F(ALastLoss, IsNotDatedByARestartWithinTheLease) {
+    kill_leader();
+    cluster.elapse(150ms);
+    start_drained(3);
+    expect_time_of_kill({1, 2, 3});
+}
+
+TEST_F(ALastLoss, IsDatedByTheOthersForANodeThatWasDown) {
+    cluster.kill(1);
+    cluster.elapse(2s);
+    kill_leader();
+    cluster.elapse(10s);
+    start_drained(1);
+    expect_time_of_kill({1, 2});
+}
+
+TEST_F(ALastLoss, IsDatedByTheOthersForANodeThatWasCutOffLongBefore) {
+    cluster.isolate(1);
+    cluster.elapse(10s);
+    kill_leader();
+    expect_time_of_kill({1, 2});
+}
+
 TEST_F(History, OfALeaderThatDiedIsCompletedWhenItIsBack) {
     cluster.kill(3);
     cluster.elapse_until(all_follow(2));
