@@ -52,6 +52,11 @@ Duration longest_handover(const protocol::Status& status) {
     return longest;
 }
 
+bool is_message_to_hosts(const protocol::Core::Effect& effect) {
+    const auto* action = std::get_if<protocol::Action>(&effect);
+    return std::get_if<protocol::Publish>(action) != nullptr || std::get_if<protocol::Send>(action) != nullptr;
+}
+
 std::string request_for_time(Duration time) { return "EXTEND_TIMEOUT_USEC=" + std::to_string(time / 1us); }
 
 }  // namespace
@@ -218,8 +223,8 @@ void Loop::keep_deadlines() {
     due_ = std::min({parts_.core.next_deadline(), leaves_at_, shutdown_due_, ready_at_, next_watchdog_});
 }
 
-// After the messages and announcements of the turn, which must not wait for it. A peer that has come or gone is logged
-// before the change of leader that follows from it.
+// As a rule after the messages and announcements of the turn, so that they do not wait. A peer that has come or gone is
+// logged before the change of leader that follows from it.
 void Loop::write_log() {
     if (next_look_at_mesh_ <= now_ || decisions_.has_role_change()) {
         next_look_at_mesh_ = now_ + inspect_every;
@@ -252,6 +257,9 @@ void Loop::step(const Event& event) {
 
 void Loop::perform_all(const protocol::Core::Effects& effects) {
     for (const protocol::Core::Effect& effect : effects) {
+        // The message may let another host lead at once. A line that is written after it could get a later time than
+        // the line of that host, because the log keeps its times in order.
+        if (decisions_.has_end_of_leadership() && is_message_to_hosts(effect)) write_log();
         parts_.station.perform(now_, effect);
         if (const auto* action = std::get_if<protocol::Action>(&effect)) perform(*action);
         if (const auto* remark = std::get_if<protocol::jobs::Remark>(&effect)) perform(*remark);

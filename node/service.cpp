@@ -52,8 +52,8 @@ void seed_rand() {
 void log_failure_of_thread(const std::string& line, bool is_last) {
     const auto queued = spdlog::default_logger();
     if (queued == nullptr) return print_failure(line, is_last);  // A lookup of a name may outlast the log.
-    if (!is_last) return queued->error("{}", line);
-    spdlog::logger{"", queued->sinks().begin(), queued->sinks().end()}.error("{}", line);
+    queued->error("{}", line);
+    if (is_last) queued->flush();
 }
 
 }  // namespace

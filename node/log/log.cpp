@@ -6,13 +6,16 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <condition_variable>
+#include <deque>
 #include <memory>
 #include <mutex>
+#include <thread>
 #include <utility>
 
 #include <fmt/format.h>
-#include <spdlog/async.h>
-#include <spdlog/async_logger.h>
+#include <spdlog/details/log_msg_buffer.h>
+#include <spdlog/details/null_mutex.h>
 #include <spdlog/sinks/base_sink.h>
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
@@ -32,11 +35,13 @@ using protocol::Time;
 
 namespace {
 
-constexpr std::size_t queued_lines = 1024;
+// A host may cease to lead all its elections in one turn, with several lines for each.
+constexpr std::size_t queued_lines = 8 * protocol::max_elections;
 constexpr int patience_ms = 1000;
 constexpr std::size_t remembered_judgements = 4096;
 constexpr std::chrono::seconds longest_overtaking{1};
 constexpr protocol::Duration counted_for = std::chrono::seconds{5};
+constexpr std::size_t written_of_a_kind = 2;  // The count of a single line would take as much room as that line.
 
 // Registered only while the log is JSON.
 constexpr const char* json_logger = "json";
@@ -92,6 +97,64 @@ private:
     spdlog::log_clock::time_point last_time_;
 };
 
+// Passes each line to `target` on a thread of its own. The queue of spdlog's async logger would hold the memory for
+// all its lines for good, while this one needs it only during a burst.
+class QueuedSink : public spdlog::sinks::base_sink<spdlog::details::null_mutex> {
+public:
+    explicit QueuedSink(spdlog::sink_ptr target) : target_(std::move(target)), writer_([this] { pass_lines(); }) {}
+    ~QueuedSink() override {
+        {
+            const std::lock_guard lock{queue_mutex_};
+            is_closed_ = true;
+        }
+        changed_.notify_all();
+        writer_.join();
+    }
+
+protected:
+    void sink_it_(const spdlog::details::log_msg& message) override {
+        {
+            const std::lock_guard lock{queue_mutex_};
+            if (queue_.size() == queued_lines) queue_.pop_front();
+            queue_.emplace_back(message);
+            is_all_written_ = false;
+        }
+        changed_.notify_all();
+    }
+    // For a process that ends without its destructors.
+    void flush_() override {
+        std::unique_lock lock{queue_mutex_};
+        changed_.wait_for(lock, std::chrono::milliseconds{2 * patience_ms}, [this] { return is_all_written_; });
+    }
+
+private:
+    void pass_lines() {
+        for (;;) {
+            std::unique_lock lock{queue_mutex_};
+            is_all_written_ = queue_.empty();
+            if (is_all_written_) changed_.notify_all();
+            changed_.wait(lock, [this] { return is_closed_ || !queue_.empty(); });
+            if (queue_.empty()) return;
+            const spdlog::details::log_msg_buffer line = std::move(queue_.front());
+            queue_.pop_front();
+            lock.unlock();
+            try {
+                target_->log(line);
+            } catch (const std::exception&) {
+                // A line that cannot be formatted, as for lack of memory, is no reason to end the daemon.
+            }
+        }
+    }
+
+    spdlog::sink_ptr target_;
+    std::mutex queue_mutex_;
+    std::condition_variable changed_;
+    std::deque<spdlog::details::log_msg_buffer> queue_;
+    bool is_all_written_ = true;
+    bool is_closed_ = false;
+    std::thread writer_;  // Last, because it uses the others.
+};
+
 spdlog::level::level_enum spdlog_level(LogLevel level) {
     switch (level) {
         case LogLevel::error: return spdlog::level::err;
@@ -103,8 +166,7 @@ spdlog::level::level_enum spdlog_level(LogLevel level) {
 }
 
 std::shared_ptr<spdlog::logger> make_logger(const char* name, const spdlog::sink_ptr& sink, LogLevel level) {
-    auto logger = std::make_shared<spdlog::async_logger>(name, sink, spdlog::thread_pool(),
-                                                         spdlog::async_overflow_policy::overrun_oldest);
+    auto logger = std::make_shared<spdlog::logger>(name, sink);
     logger->set_level(spdlog_level(level));
     return logger;
 }
@@ -205,9 +267,9 @@ std::string likeness_of(const RoleChange& change) {
 }  // namespace
 
 Log::Log(const LogOptions& options) {
-    spdlog::init_thread_pool(queued_lines, 1);
-    const auto sink = std::make_shared<PatientSink>(options.fd);
-    sink->set_formatter(line_formatter(options.format));
+    const auto output = std::make_shared<PatientSink>(options.fd);
+    output->set_formatter(line_formatter(options.format));
+    const auto sink = std::make_shared<QueuedSink>(output);
     spdlog::set_default_logger(make_logger("", sink, options.level));
     spdlog::register_logger(make_logger(decision_logger, sink, options.level));
     if (options.format == LogFormat::json) spdlog::register_logger(make_logger(json_logger, sink, options.level));
@@ -241,7 +303,13 @@ void DecisionLog::add(Time now, const Decision& decision) {
     entries_.push_back({now, decision});
 }
 
-void DecisionLog::add(Time now, const RoleChange& change) { entries_.push_back({now, change}); }
+void DecisionLog::add(Time now, const RoleChange& change) {
+    const bool leads = change.role == protocol::RoleName::leader;
+    if (leads) led_here_.insert(change.election);
+    const bool has_ceased = !leads && led_here_.erase(change.election) > 0;
+    has_end_of_leadership_ |= has_ceased;
+    entries_.push_back({now, change, leads || has_ceased});
+}
 
 bool DecisionLog::has_role_change() const {
     return std::ranges::any_of(entries_,
@@ -262,11 +330,12 @@ void DecisionLog::write(const IsInHistory& is_in_history) {
         write_trace(entry, format);
         if (format == LogFormat::json) continue;
         for (const std::string& line : lines_for_operator(entry, is_in_history)) {
-            if (is_abridged && is_counted(entry, line)) continue;
+            if (is_abridged && is_counted(entry)) continue;
             logger.log(time_in_log(entry.time), {}, level_of(entry.word), line);
         }
     }
     entries_.clear();
+    has_end_of_leadership_ = false;
 }
 
 void DecisionLog::write_trace(const Entry& entry, LogFormat format) const {
@@ -308,35 +377,26 @@ std::string DecisionLog::group_of(const Entry& entry) const {
     return shard && sets_.contains(shard->set) ? std::string{shard->set} : "";
 }
 
-bool DecisionLog::is_counted(const Entry& entry, const std::string& line) {
-    const std::string set = group_of(entry);
-    if (set.empty()) return false;
+bool DecisionLog::is_counted(const Entry& entry) {
+    const std::string group = group_of(entry);
+    if (group.empty() || entry.is_of_own_leadership) return false;
+    LikeLines& lines = like_lines_.try_emplace(group, LikeLines{entry.time + counted_for}).first->second;
     const std::string likeness = std::visit([](const auto& said) { return likeness_of(said); }, entry.word);
-    const auto [place, is_first] = like_lines_.try_emplace(
-        set + ' ' + likeness, LikeLines{entry.time + counted_for, 0, line, set, level_of(entry.word)});
-    if (is_first) return false;
-    ++place->second.count;
-    place->second.last = line;
+    if (++lines.seen[likeness] <= written_of_a_kind) return false;
+    ++lines.left_out[level_of(entry.word)];
     return true;
 }
 
-// As long as such lines keep coming, only their count is written.
+// A count quotes none of its lines, because a late line would read as a new event.
 void DecisionLog::write_counts(Time until) {
-    for (auto each = like_lines_.begin(); each != like_lines_.end();) {
-        LikeLines& lines = each->second;
-        if (lines.until <= until && lines.count == 0) {
-            each = like_lines_.erase(each);
-            continue;
-        }
-        ++each;
+    for (const auto& [group, lines] : like_lines_) {
         if (lines.until > until) continue;
-        const std::size_t others = std::exchange(lines.count, 0) - 1;
-        const std::string remark =
-            fmt::format(" ({} about {} left out in the last {})", protocol::amount(others, "similar line"), lines.set,
-                        protocol::text(counted_for));
-        logger_for_decisions().log(lines.level, "{}{}", lines.last, others == 0 ? "" : remark);
-        lines.until += counted_for;
+        for (const auto& [level, count] : lines.left_out) {
+            logger_for_decisions().log(level, "({} about {} left out in the last {})",
+                                       protocol::amount(count, "similar line"), group, protocol::text(counted_for));
+        }
     }
+    std::erase_if(like_lines_, [&](const auto& each) { return each.second.until <= until; });
 }
 
 bool DecisionLog::is_repetition(Time now, const Decision& decision) {

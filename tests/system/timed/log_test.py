@@ -4,6 +4,9 @@ import json
 import re
 import shlex
 import shutil
+import time
+from collections import Counter
+from datetime import datetime
 
 import harness
 import zmq
@@ -130,6 +133,116 @@ class DefaultLog(harness.TestCase):
         a.stop()
         levels = {each.get("rule"): each["level"] for each in map(json.loads, a.log().splitlines())}
         self.assertEqual([levels[rule] for rule in ("new_state_over", "campaign", "win")], 3 * ["info"])
+
+
+def lines_for_scripts(host):
+    """The time, the election, the term, and whether the host leads."""
+    found = re.findall(r"(?m)^(\S+) info election=(\S+) term=(\d+) role=(\w+)", host.log())
+    return [(datetime.fromisoformat(at).timestamp(), name, int(term), role == "leader")
+            for at, name, term, role in found]
+
+
+class TrueTimes(harness.TestCase):
+    """Shards, a job and a lock go through drains, a pause and kills, long after a service has died."""
+
+    def setUp(self):
+        self.kills = []
+
+    def test_on_voters(self):
+        mesh = self.mesh("api-1 api-2 api-3", lease=3)
+        self.go_through_a_day(mesh, list(mesh), list(mesh))
+
+    def test_on_workers(self):
+        mesh = self.mesh("api-1 api-2 api-3", lease=3, workers=3)
+        voters, workers = list(mesh), [mesh.worker(f"web-{number}") for number in (1, 2, 3)]
+        for worker in workers:
+            worker.start()
+        self.go_through_a_day(mesh, voters, workers)
+
+    def go_through_a_day(self, mesh, voters, hosts):
+        first, second, third = hosts
+        ended = first.cli("run", "--election", "billing", "--", "sh", "-c", "sleep 1; date +%s.%N; exit 1", status=1)
+        losses = {"billing": float(ended.out)}
+        orders = self.shard_set(12)
+        orders.run_on(*hosts)
+
+        def work_on(*able):
+            orders.until_even(*able)
+            able[0].cli("run", "--election", "report", "--once-per", "1s", "--", "true")
+            able[-1].cli("run", "--election", "migration", "--lock", "--", "true")
+            self.check_losses(losses, [voter for voter in voters if voter in mesh.running()])
+
+        work_on(*hosts)
+        for host in first, second:
+            host.cli("drain")
+            work_on(*(each for each in hosts if each != host))
+            host.cli("undrain")
+            work_on(*hosts)
+        voters[0].cli("pause", "orders")
+        voters[0].cli("resume", "orders")
+        work_on(*hosts)
+
+        mail = mesh.job("mail").run_on(third, options=())
+        mail.working()
+        for voter in voters:
+            until(lambda: voter.election("mail").get("leader"), f"{voter} knows the leader")
+        losses["mail"] = self.kill(third)
+        work_on(first, second)
+        third.start()
+        work_on(*hosts)
+        self.kill(voters[0])
+        voters[0].start()
+        work_on(*hosts)
+
+        everyone = list(dict.fromkeys(hosts + voters))
+        for host in everyone:
+            host.stop()
+        self.check_logs(everyone, orders)
+        self.assertRegex(voters[1].log(), r"shards of orders: .* was drained \([\d.]+ m?s ago\)")
+        self.assertIn(f"mail: {voters[1]} knows no leader", voters[1].log())
+        mesh.start(voters)
+        self.check_losses(losses, voters)
+
+    def kill(self, host):
+        host.kill()
+        self.kills.append((host, time.time()))
+        return self.kills[-1][1]
+
+    def check_losses(self, losses, voters):
+        for voter in voters:
+            for name, at in losses.items():
+                def is_dated_right():
+                    change, = voter.control("history", election=name, term=0)["changes"]
+                    return change["leader"] is None and abs(change["unix_ms"] / 1000 - at) < 1
+
+                until(is_dated_right, f"{voter} has the time at which {name} ended")
+
+    def leaderships(self, host):
+        """The election, the beginning, the end and the term of each, by the log. A kill counts as an end."""
+        kills = [(at, None, 0, False) for killed, at in self.kills if killed == host]
+        begun = {}
+        for at, name, term, leads in sorted(lines_for_scripts(host) + kills, key=lambda line: line[0]):
+            if leads:
+                begun.setdefault(name, (at, term))
+                continue
+            for ended in [each for each in begun if name in (each, None)]:
+                since, led_term = begun.pop(ended)
+                yield ended, since, at, led_term
+        self.assertEqual(begun, {}, f"{host} has not logged the end")
+
+    def check_logs(self, hosts, orders):
+        for host in hosts:
+            terms = Counter()
+            for at, name, term, _ in lines_for_scripts(host):
+                self.assertGreaterEqual(term, terms[name], f"the term of {name} falls on {host} at {at}")
+                terms[name] = term
+            self.assertRegex(host.log(), r"Z info \(\d+ similar lines about orders left out")
+        led = sorted(each for host in hosts for each in self.leaderships(host))
+        for (name, _, end, term), (next_name, beginning, _, _) in zip(led, led[1:]):
+            if name == next_name:
+                self.assertLessEqual(end, beginning, f"two hosts lead {name} after term {term}")
+        worked = {(job.election, act.token // 1000) for job in orders.jobs for act in job.acts()}
+        self.assertEqual(worked - {(name, term) for name, _, _, term in led}, set(), "work that no log shows")
 
 
 class Mistakes(harness.TestCase):

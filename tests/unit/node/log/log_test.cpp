@@ -73,7 +73,7 @@ protected:
     tests::TemporaryDirectory directory_;
 };
 
-TEST_F(ALog, HasTwoLinesForACrowdOfWorkersAndNamesTheOneThatLeads) {
+TEST_F(ALog, HasThreeLinesForACrowdOfWorkersAndNamesTheOneThatLeads) {
     const auto written = lines(LogLevel::info, LogFormat::text, [] {
         DecisionLog log{{1}};
         const Time now = clock_now();
@@ -87,8 +87,9 @@ TEST_F(ALog, HasTwoLinesForACrowdOfWorkersAndNamesTheOneThatLeads) {
         log.add(now, protocol::RoleChange{.leader = protocol::worker_id, .worker = "web-7"});
     });
     EXPECT_THAT(written,
-                ElementsAre(HasSubstr("web-1 has connected"), EndsWith(" leader_name=web-7"), HasSubstr("web-7 leads"),
-                            EndsWith("(198 similar lines about the workers left out in the last 5 s)")));
+                ElementsAre(HasSubstr("web-1 has connected"), HasSubstr("web-2 has connected"),
+                            EndsWith(" leader_name=web-7"), HasSubstr("web-7 leads"),
+                            EndsWith("Z info (198 similar lines about the workers left out in the last 5 s)")));
 }
 
 TEST_F(ALog, OfTextHasTimeLevelAndWords) {
@@ -109,6 +110,17 @@ TEST_F(ALog, OfAServiceTellsTheJournalWhatIsAnError) {
     });
     ::unsetenv("JOURNAL_STREAM");
     EXPECT_THAT(all, ElementsAre(MatchesRegex("<3>20.*Z error bad"), MatchesRegex("<6>20.*Z info good")));
+}
+
+TEST_F(ALog, HasWrittenAllItsLinesAfterAFlush) {
+    const auto path = directory_.path() / "log";
+    std::uintmax_t flushed = 0;
+    (void)lines(LogLevel::info, LogFormat::text, [&] {
+        for (int i = 0; i < 100; ++i) spdlog::info("line");
+        spdlog::default_logger()->flush();
+        flushed = std::filesystem::file_size(path);
+    });
+    EXPECT_EQ(flushed, std::filesystem::file_size(path));
 }
 
 TEST_F(ALog, HasNothingBelowItsLevel) {
@@ -208,10 +220,30 @@ TEST_F(ALog, CountsTheLikeLinesOfASetUnlessEachIsWanted) {
         }
     };
     EXPECT_THAT(lines(LogLevel::info, LogFormat::text, lose_all),
-                ::testing::ElementsAre(HasSubstr("orders-0: "),
-                                       EndsWith("(62 similar lines about orders left out in the last 5 s)")));
+                ::testing::ElementsAre(HasSubstr("orders-0: "), HasSubstr("orders-1: "),
+                                       EndsWith("Z warn (62 similar lines about orders left out in the last 5 s)")));
     EXPECT_EQ(lines(LogLevel::debug, LogFormat::text, lose_all).size(), 128U) << "the trace, and the plain words";
     EXPECT_EQ(lines(LogLevel::info, LogFormat::json, lose_all).size(), 64U);
+}
+
+TEST_F(ALog, HasEachBeginningAndEndOfItsOwnLeadershipsEvenInOneBurst) {
+    const auto all = lines(LogLevel::info, LogFormat::text, [] {
+        DecisionLog log{{3}};
+        const Time now = clock_now();
+        for (std::size_t i = 0; i < protocol::max_elections; ++i) {
+            const auto shard = *protocol::ElectionName::parse(fmt::format("set{}-{}", i / 256, i % 256));
+            log.note_set({.announcement = {.election = shard}, .shards = 256});
+            log.add(now, protocol::RoleChange{shard, {1}, protocol::RoleName::leader, {3}});
+            EXPECT_EQ(log.has_end_of_leadership(), i > 0);
+            log.add(now, protocol::RoleChange{shard, {1}, protocol::RoleName::follower});
+            log.add(now, protocol::RoleChange{shard, {2}, protocol::RoleName::follower, {2}});
+        }
+        log.write();
+        EXPECT_FALSE(log.has_end_of_leadership());
+    });
+    EXPECT_THAT(all, ::testing::Contains(HasSubstr("term=1 role=leader")).Times(protocol::max_elections));
+    EXPECT_THAT(all, ::testing::Contains(HasSubstr("term=1 role=follower")).Times(protocol::max_elections));
+    EXPECT_THAT(all, ::testing::Contains(HasSubstr("Z info (254 similar lines about set")).Times(4));
 }
 
 TEST_F(ALog, RepeatsAJudgementOfOnePeerOnceASecond) {
