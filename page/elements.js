@@ -15,7 +15,18 @@ function make(space, name, attributes, children) {
   return element;
 }
 
-const html = (name, attributes = {}, ...children) => make('http://www.w3.org/1999/xhtml', name, attributes, children);
+const htmlSpace = 'http://www.w3.org/1999/xhtml';
+
+// A browser may break a line at any hyphen, so each word such as "api-1" or "--for" gets a box of its own.
+function withWholeWords(child) {
+  if (typeof child !== 'string' || !child.includes('-')) return child;
+  const whole = (word) => (word.includes('-') ? make(htmlSpace, 'span', { class: 'whole' }, [word]) : word);
+  return make(htmlSpace, 'span', {}, child.split(/( )/).map(whole));
+}
+
+// An option holds only text, and a box would disturb the order of words in text of another direction.
+const html = (name, attributes = {}, ...children) =>
+  make(htmlSpace, name, attributes, ['option', 'bdi'].includes(name) ? children : children.map(withWholeWords));
 const svg = (name, attributes = {}, ...children) => make('http://www.w3.org/2000/svg', name, attributes, children);
 
 // All times are in microseconds.

@@ -150,7 +150,7 @@ function stateOf(host, status, isHeard, now, shards) {
   return well(host.voter || host.worker ? 'up' : 'observes');
 }
 
-// As in: b would lead "default"; shards of "orders" then: b 6, c 6
+// As in: b would lead "default"; shards of "orders" then: b has 6, c has 6
 function failureOf(successions, status, shards) {
   if (successions.length === 0) return 'all leaders stay';
   const setOf = ({ election, next }) => (next === null ? undefined : shards.get(election)?.set);

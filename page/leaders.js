@@ -26,7 +26,8 @@ function setRow({ name, owners, hosts: able, workers, isIdle, isLacking, paused 
   const shares = sharesOf(owners);
   const isAllPaused = paused.length === owners.length;
   const unowned = isAllPaused ? 'paused' : isIdle ? 'no process' : unownedText(owners, paused);
-  const ofHost = ([host, own]) => html('div', { class: 'share' }, `${host}: ${own.join(', ')}`,
+  const ofHost = ([host, own]) => html('div', { class: 'share' },
+    `${host}: ${own.length === 1 ? 'shard' : 'shards'} ${own.join(', ')}`,
     ...metadata.filter(({ leader }) => leader === host).map(({ value }, index) =>
       metadataOf(`${name} ${host} ${index}`, value)));
   return html('tr', {},

@@ -30,9 +30,8 @@ function drawingOf(mesh) {
   const timelines = sets.map((set) => ({
     ...timelineOfSet(set, mesh.shard_events, until, status.workers && nodes), isIdle: set.isIdle,
   }));
-  const history = mesh.changes.map((change) => dated(change, all, mesh.unix_ms));
   const elections = [...timelines, ...singles.map((election) => ({
-    ...electionOf(election, history, until), isIdle: !isWanted(election), isLost: without.includes(election.name),
+    ...electionOf(election, mesh.changes, until), isIdle: !isWanted(election), isLost: without.includes(election.name),
   }))];
   const failures = mesh.forecast.survivable_failures;
   const noun = status.workers ? 'voter' : 'host';
@@ -74,7 +73,7 @@ function drawingOf(mesh) {
     away: all.filter(({ isHeard }) => !isHeard).map(({ name, since }) => ({
       node: name, from: since === null ? 0 : until - since * millisecond, until,
     })),
-    marks: history.filter(({ planned, previous }) => previous && !planned).map((change) => ({
+    marks: mesh.changes.filter(({ planned, previous }) => previous && !planned).map((change) => ({
       node: change.previous, election: change.election, at: endOf(change), text: change.sentence,
     })).concat(timelines.flatMap(({ marks }) => marks)),
     elections,
@@ -92,13 +91,7 @@ function leadersOf(singles, sets, without, elections, paused) {
   const owned = sets.reduce((sum, { owners }) => sum + owners.filter(Boolean).length, 0);
   if (owned > 0) parts.push(`${amount(owned, 'shard')} ${owned === 1 ? 'has' : 'have'} an owner`);
   if (paused.length > 0) parts.push(`${joined(paused.map(quoted))} ${paused.length === 1 ? 'is' : 'are'} paused`);
-  return parts.join(', ') || 'no election has a candidate';
-}
-
-// A loss that no leader has followed is recorded some seconds late. It began when the old leader was last heard.
-function dated(change, allHosts, now) {
-  const silence = allHosts.find(({ name, isHeard }) => name === change.previous && !isHeard)?.since;
-  return change.leader || !silence ? change : { ...change, unix_ms: Math.min(change.unix_ms, now - silence) };
+  return parts.join('; ') || 'no election has a candidate';
 }
 
 // When the leader before was there for the last time.

@@ -30,11 +30,11 @@ function rangeText(numbers) {
   return least === most ? String(least) : `${least} ${most === least + 1 ? 'or' : 'to'} ${most}`;
 }
 
-// "a 6, b 6, c 0", "20 workers with 12 or 13 each"
+// "a has 6, b has 6, c has 0", "20 workers with 12 or 13 each"
 function sharesText(owners, idle = [], workers = []) {
   const hosts = [...new Set([...owners.filter(Boolean), ...idle])].sort();
   const shareOf = (host) => owners.filter((owner) => owner === host).length;
-  const named = (some) => some.map((host) => `${host} ${shareOf(host)}`);
+  const named = (some) => some.map((host) => `${host} has ${shareOf(host)}`);
   const many = hosts.filter((host) => workers.includes(host));
   if (many.length <= mostByName) return named(hosts).join(', ');
   return [`${many.length} workers with ${rangeText(many.map(shareOf))} each`,

@@ -52,7 +52,7 @@ trap clean_up EXIT
 trap 'exit 130' INT
 trap 'exit 143' TERM
 
-# await NODE: waits until echo is told that NODE leads, and says how long that took.
+# await NODE: waits until the node echo is told that NODE leads, and says how long that took.
 await() {
     local leader=$1 begin=${EPOCHREALTIME/[.,]/} deadline=$((SECONDS + patience_seconds)) took
     until tail -n 1 "$heard" | grep -q "\"leader\":\"$leader\""; do
@@ -65,7 +65,7 @@ await() {
     done
     took=$(((${EPOCHREALTIME/[.,]/} - begin) / 1000))
     sleep 0.1 # Let the running `bellwether watch` print first.
-    say "echo heard it: $leader leads ($took ms)"
+    say "The node echo heard it: $leader leads ($took ms)"
 }
 
 say "Looking for missing packages"
@@ -80,7 +80,7 @@ tools/mesh.sh up "$config" >/dev/null
 cluster=$(basename "$BELLWETHER_MESH_DIR"/*)
 echo_run_dir=$BELLWETHER_MESH_DIR/$cluster/run/$cluster/echo
 
-say "Watching from echo, which is told what any process on its host is told"
+say "Watching from the node echo, which is told what any process on its host is told"
 "$bin/bellwether" watch --json --run-dir "$echo_run_dir" >"$heard" &
 watchers+=($!)
 "$bin/bellwether" watch --run-dir "$echo_run_dir" > >(sed -u "s/.*/  $dim&$plain/") &

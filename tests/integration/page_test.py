@@ -17,6 +17,15 @@ from integration.browser import Browser
 MARKUP = "<img src=x onerror=document.title='owned'>"  # A name that would do something if it became markup.
 CHANGES = 40
 
+# The texts in which a name such as "api-1" stands on two lines.
+BROKEN_NAMES = """[...document.querySelectorAll('main *')].flatMap((each) => [...each.childNodes])
+  .filter((text) => [...(text.data ?? '').matchAll(/api-./g)].some(({ index }) => {
+    const range = new Range();
+    range.setStart(text, index);
+    range.setEnd(text, index + 5);
+    return range.getClientRects().length > 1;
+  })).map((text) => text.data)"""
+
 # Texts in a drawing that touch each other.
 COLLISIONS = """
 [...document.querySelectorAll('svg')].flatMap((plot) => {
@@ -229,23 +238,24 @@ class Shards(_Page):
         a, b, c = self.mesh(http=True, lease=3)
         for node in (a, b, c):
             node.stream("/lead/orders?shards=12", body=json.dumps({"at": f"{node}\u202e{MARKUP}"}))
-        until(lambda: "orders  12 shards  a 4, b 4, c 4" in b.cli("status", status=None).text, "status has the shares")
+        until(lambda: "orders  12 shards  a has 4, b has 4, c has 4" in b.cli("status", status=None).text,
+              "status has the shares")
         self.assertEqual(b.cli("status", "--election", "orders").text.count("\norders-"), 12)
-        self.assertIn("shares of orders: b 6, c 6", b.cli("forecast", "--election", "orders").text)
+        self.assertIn("shares of orders: b has 6, c has 6", b.cli("forecast", "--election", "orders").text)
         self.assertRegex(b.cli("why", "--election", "orders").text, r"^(\d+ shards of orders|orders-\d+): ")
         for command in (["why", "1"], ["transfer", "c"]):
             self.assertIn("as in --election orders-0", b.cli(*command, "--election", "orders", status=1).text)
         origin = f"http://127.0.0.1:{b.http_port}/"
         self.browser.look(360)
         self.browser.open(origin)
-        self.browser.wait_for("document.querySelector('.sets summary')?.innerText === 'a 4, b 4, c 4'")
+        self.browser.wait_for("document.querySelector('.sets summary')?.innerText === 'a has 4, b has 4, c has 4'")
         self.browser.run("document.querySelector('.sets summary').click()")
         self.assertEqual(self.text(".sets .metadata"), f"at a\\u{{202e}}{MARKUP}")
 
         a.kill()
         event = "4 shards of orders: b and c took over from a after "
         self.browser.wait_for(f"document.querySelector('.close h3')?.innerText.startsWith('{event}')")
-        self.browser.wait_for("document.querySelector('.sets details[open] summary')?.innerText === 'b 6, c 6'")
+        self.browser.wait_for("document.querySelector('.sets details[open] summary')?.innerText === 'b has 6, c has 6'")
         self.assertEqual(self.browser.run("document.querySelectorAll('img').length"), 0)
         self.assertLessEqual(self.browser.run("document.documentElement.scrollWidth"), 360)
         self.assertIn(event, b.cli("history", "--election", "orders").text)
@@ -254,11 +264,37 @@ class Shards(_Page):
         until(lambda: "shards of orders: " in b.log(), "the log tells events")
         self.expect_quiet(origin)
 
+    def test_no_name_is_broken_at_its_hyphen(self):
+        first, *_ = mesh = self.mesh("api-1 api-2 api-3", http=True, lease=30)
+        for node in mesh:
+            node.stream("/lead/orders?shards=6")
+        self.browser.open(f"http://127.0.0.1:{first.http_port}/")
+        until(lambda: self.text(".sets summary") == "api-1 has 2, api-2 has 2, api-3 has 2", "the page has the shares")
+        for width in range(320, 800, 20):
+            self.browser.look(width)
+            self.assertEqual(self.browser.run(BROKEN_NAMES), [], f"{width} pixels wide")
+
+    def test_a_loss_keeps_its_place_when_the_old_leader_is_back(self):
+        a, b, _ = mesh = self.mesh(http=True, lease=3)
+        mesh.job("mail").run_on(a, options=()).working()
+        mesh.until_leads(a, "mail")
+        a.kill()
+        killed = time.time()
+
+        def is_drawn_at_the_kill():
+            marks = self.browser.run("fetch('mesh').then((answer) => answer.json()).then(drawingOf)")["marks"]
+            return any(each["election"] == "mail" and abs(each["at"] / 1e6 - killed) < 1 for each in marks)
+
+        for restart, node in (lambda: None, b), (a.start, a), (b.restart, b):
+            restart()
+            self.browser.open(f"http://127.0.0.1:{node.http_port}/")
+            until(is_drawn_at_the_kill, f"the page of {node} has the loss", pause=0.5)
+
     def test_the_gap_after_a_silent_leader_is_a_bound(self):
         a, b, c = self.mesh(http=True, lease=3)
         for node in (a, b, c):
             node.stream("/lead/orders?shards=3")
-        until(lambda: "a 1, b 1, c 1" in b.cli("status", status=None).text, "status has the shares")
+        until(lambda: "a has 1, b has 1, c has 1" in b.cli("status", status=None).text, "status has the shares")
         self.browser.open(f"http://127.0.0.1:{b.http_port}/")
         a.pause()
         gap = "document.querySelector('.changes td.number')?.textContent"

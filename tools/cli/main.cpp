@@ -37,13 +37,20 @@ std::string versions() {
            std::to_string(bellwether::protocol::state_version);
 }
 
+std::string no_such_subcommand(const CLI::App& app, const std::string& word) {
+    std::vector<std::string_view> names;
+    for (const CLI::App* subcommand : app.get_subcommands(nullptr)) names.emplace_back(subcommand->get_name());
+    const auto meant = bellwether::node::nearest(word, names);
+    return "there is no subcommand " + word +
+           (meant ? "; did you mean `bellwether " + std::string{*meant} + "`?" : "; see bellwether --help");
+}
+
 // Prints the message of CLI11, but with our own exit statuses: 0 for --help and --version, 2 for wrong arguments.
 int explain(const CLI::App& app, const CLI::ParseError& error, const std::vector<std::string>& words) {
     const std::string pointer = bellwether::cli::pointer_for_habit(words);
     // CLI11 would only report that a subcommand is missing.
     if (const auto rest = app.remaining(); app.get_subcommands().empty() && !rest.empty()) {
-        bellwether::run::say(pointer.empty() ? "there is no subcommand " + rest.front() + "; see bellwether --help"
-                                             : pointer);
+        bellwether::run::say(pointer.empty() ? no_such_subcommand(app, rest.front()) : pointer);
         return bellwether::cli::exit_bad_call;
     }
     std::ostringstream help;

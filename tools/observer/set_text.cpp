@@ -68,7 +68,7 @@ std::string about_waits(const SetReport& set) {
 std::string about_shares(const SetReport& set) {
     std::string list;
     for (const auto& [host, share] : set.shares) {
-        list += (list.empty() ? "" : ", ") + host + ' ' + std::to_string(share);
+        list += (list.empty() ? "" : ", ") + host + " has " + std::to_string(share);
     }
     return "shares at the end: " + (list.empty() ? "no host has joined" : list);
 }

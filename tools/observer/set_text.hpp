@@ -16,7 +16,7 @@ namespace bellwether::chaos {
 // "shards waited 31 times for an owner: median 4.0 ms, longest 290 ms, limit 1.9 s"
 [[nodiscard]] std::string about_waits(const SetReport& set);
 
-// "shares at the end: w1 6, w2 6"
+// "shares at the end: w1 has 6, w2 has 6"
 [[nodiscard]] std::string about_shares(const SetReport& set);
 
 // The figures and the faults of the set, and the result in the last two lines.

@@ -30,9 +30,31 @@ class Screens(harness.SteadyCase):
         explained = a.run(*command_in(a.cli("why").err))
         self.assertIn('election "indexer"', explained.out)
         self.assertEqual(explained.err + a.cli("why", "--json").err, "")
+        self.assertRegex(a.cli("history").out, "^indexer: a leads")
+
+    def test_a_bare_stepdown_or_transfer_leads_to_the_service_that_stays(self):
+        a, b, c = mesh = self.mesh("api-1 api-2 api-3")
+        self.assertEqual(c.cli("transfer", "api-1").err, "")
+        service = mesh.job("billing").run_on(a)
+        service.working(on=a)
+        service.run_on(b, c)
+        for asked, order, old, new in (a, "stepdown", a, b), (a, "transfer api-3", b, c):
+            until(lambda: new.name in old.election("billing")["candidates"], f"{new} could take over")
+            said = asked.cli(*order.split(), "--for", "1h")
+            self.assertNotIn("billing", said.out)
+            self.assertIn(f'{old} still leads "billing"', said.err)
+            self.assertNotIn("note:", asked.run(*command_in(said.err), "--for", "1h").err)
+            service.working(on=new)
 
 
 class DeadEnds(harness.SteadyCase):
+    def test_a_typing_error_and_a_forgotten_variable_are_named(self):
+        a, = self.mesh("a")
+        self.assertIn("As a sees it", a.run(*command_in(a.cli("stauts", status=2).err)).out)
+        self.assertIn("see bellwether --help", a.cli("xyzzy", status=2).err)
+        self.assertIn("BELLWETHER_RUN_DIR", a.cli("status", "--node", "b", status=4).err)
+        self.assertNotIn("BELLWETHER_RUN_DIR", a.cli("status", "--run-dir", self.folder(), status=4).err)
+
     def test_help_and_version_are_the_same_as_their_flags(self):
         for words, flags in ("help", "--help"), ("version", "--version"), ("help member add", "member add --help"):
             self.assertEqual(*(harness.run("bellwether", *each.split()).out for each in (words, flags)))

@@ -70,7 +70,7 @@ class Scaling(harness.TestCase):
     def test_it_fires_no_alert_and_each_step_is_one_line(self):
         recording = self.enterContext(closing(Recording(self.voters, every=2)))
         self.start("w1", "w2", "w3")
-        self.assertRegex(self.a.cli("status", status=None).text, r"\norders +6 shards +w1 2, w2 2, w3 2\n?")
+        self.assertRegex(self.a.cli("status", status=None).text, r"\norders +6 shards +w1 has 2, w2 has 2, w3 has 2\n?")
         self.assertRegex(self.a.cli("forecast").text, r"\nw1 +workers take over 2 shards of orders")
 
         w1, w2, w3 = self.runs

@@ -108,6 +108,14 @@ std::string sentence_of(const Json& change, const Screen& screen) {
     return screen.show(wrapped(text_of(change, "sentence"), screen.width, 0), colour_of(change)) + "\n";
 }
 
+// The sentence of a run, of shards or of a repeated failure names its work already.
+Json with_election_in_sentence(Json change) {
+    const std::string label = text_of(change, "election") + ": ";
+    const std::string sentence = text_of(change, "sentence");
+    if (!is_run(change) && !sentence.starts_with(label)) change["sentence"] = label + sentence;
+    return change;
+}
+
 }  // namespace
 
 bool was_work_killed(const Json& change) { return number_of(change, "killed_after_us") != 0; }
@@ -138,7 +146,7 @@ std::string history_table(const std::vector<Json>& changes, const Screen& screen
         if (has_processes) row.insert(row.end() - 1, or_dash(span(change, "process_gap_us")));
         if (are_several) row.insert(row.begin() + 1, text_of(change, "election"));
     }
-    return sentence_of(changes.back(), screen) + "\n" + table(rows, screen);
+    return sentence_of(with_election_in_sentence(changes.back()), screen) + "\n" + table(rows, screen);
 }
 
 std::string explanation(const Json& change, const Screen& screen) {

@@ -1,6 +1,7 @@
 #include "tools/cli/options/daemon_options.hpp"
 
 #include <cstdio>
+#include <cstdlib>
 #include <utility>
 #include <variant>
 
@@ -99,6 +100,12 @@ void check_node(const node::Config& config, const std::string& name, bool any) {
     }
 }
 
+// The variable may have been exported long ago, for another node.
+std::string origin_of(const std::string& run_dir) {
+    const char* variable = std::getenv("BELLWETHER_RUN_DIR");
+    return variable != nullptr && !run_dir.empty() && run_dir == variable ? ", which BELLWETHER_RUN_DIR names" : "";
+}
+
 std::filesystem::path locate(const DaemonOptions& options, bool any) {
     client::Wanted wanted{.run_dir = {}, .cluster = {}, .node = {}, .any = any};
     if (!options.run_dir.empty()) wanted.run_dir = options.run_dir;
@@ -115,8 +122,8 @@ std::filesystem::path locate(const DaemonOptions& options, bool any) {
         if (missing->why == Why::ambiguous) throw Failure{exit_bad_call, missing->text};
         // With a wrong name, a worker may run all the same: `docker exec` gets the variable, too.
         const bool lacks_worker = node::has_join_variable() && !wanted.node && !wanted.cluster;
-        throw Failure{exit_no_daemon,
-                      lacks_worker ? missing->text + "; " + node::join_needs_with_worker : missing->text};
+        const std::string text = missing->text + origin_of(options.run_dir);
+        throw Failure{exit_no_daemon, lacks_worker ? text + "; " + node::join_needs_with_worker : text};
     }
     return std::get<std::filesystem::path>(std::move(located));
 }

@@ -10,6 +10,7 @@
 #include "client/clock.hpp"
 #include "client/control.hpp"
 #include "node/config/config_error.hpp"
+#include "protocol/findings/phrases.hpp"
 #include "protocol/local/local_codec.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/duration_option.hpp"
@@ -33,6 +34,10 @@ void add_order_options(CLI::App& app, OrderOptions& options) {
 
 namespace {
 
+std::filesystem::path daemon_for(const OrderOptions& options) {
+    return options.any_node ? locate_any_daemon(options.daemon) : locate_daemon(options.daemon);
+}
+
 protocol::Frame reply_to(const std::string& type, const OrderOptions& options) {
     const protocol::ControlRequest request{.id = 1,
                                            .type = type,
@@ -40,7 +45,7 @@ protocol::Frame reply_to(const std::string& type, const OrderOptions& options) {
                                            .target = options.target,
                                            .hold = options.hold,
                                            .keep = options.keep};
-    const auto run_dir = options.any_node ? locate_any_daemon(options.daemon) : locate_daemon(options.daemon);
+    const auto run_dir = daemon_for(options);
     const bool moves_work = type.starts_with("drain") || type == "transfer" || type == "stepdown";
     auto answer = moves_work ? ask_for_handover(run_dir, request, options.timeout, !options.has_timeout)
                              : client::ask(run_dir, request, options.timeout);
@@ -117,6 +122,35 @@ protocol::Frame with_nearest_worker(protocol::Frame frame, const OrderOptions& o
     return protocol::encode_reply(*refusal);
 }
 
+// The host from which a bare transfer takes the lead. If the target has it already, the person means other work.
+protocol::NodeId source_of_transfer(const protocol::Status& status, const std::string& target) {
+    const auto is_led_elsewhere = [&](const protocol::ElectionStatus& election) {
+        return election.leader != protocol::nobody && status.name_of(election.leader) != target;
+    };
+    const protocol::ElectionStatus* usual = status.find(protocol::ElectionName{});
+    if (usual != nullptr && is_led_elsewhere(*usual)) return usual->leader;
+    const auto other = std::ranges::find_if(status.elections, is_led_elsewhere);
+    return other == status.elections.end() ? protocol::nobody : other->leader;
+}
+
+void name_work_that_stays(const protocol::Status& status, const std::string& type, const std::string& target) {
+    const protocol::NodeId host = type == "transfer" ? source_of_transfer(status, target) : status.self;
+    std::vector<protocol::ElectionName> names;
+    std::string example;  // A scheduled job or a lock ends where it runs, so it is none.
+    for (const protocol::ElectionStatus& election : status.elections) {
+        if (host == protocol::nobody || election.leader != host || election.name == protocol::ElectionName{}) continue;
+        names.push_back(election.name);
+        if (example.empty() && !election.is_lock && !status.is_scheduled(election)) example = election.name.str();
+    }
+    if (names.empty()) return;
+    const std::string command =
+        "bellwether " + type + (target.empty() ? "" : " --to " + target) + " --election " + example;
+    run::say(
+        "note: this order concerns only the election \"default\", and " + status.name_of(host) + " still leads " +
+        protocol::quoted_work(status, names) +
+        (example.empty() ? "" : "; name other work, as in `" + command + "`, or drain that host to move all of it"));
+}
+
 }  // namespace
 
 int give_order(const std::string& type, const OrderOptions& options) {
@@ -139,6 +173,16 @@ int give_order(const std::string& type, const OrderOptions& options) {
         run::say("refused, " + reply->reason + ": " + reply->text);
     }
     return reply->done ? exit_done : exit_no;
+}
+
+int give_bare_order(const std::string& type, const OrderOptions& options) {
+    // After a transfer, the status no longer tells which host has led.
+    const auto before =
+        read_status(daemon_for(options), std::min<std::chrono::milliseconds>(answer_timeout, options.timeout));
+    const int outcome = give_order(type, options);
+    if (const auto* reply = std::get_if<StatusReply>(&before))
+        name_work_that_stays(reply->status, type, options.target);
+    return outcome;
 }
 
 }  // namespace bellwether::cli

@@ -33,4 +33,8 @@ void add_order_options(CLI::App& app, OrderOptions& options);
 // Returns exit status 0 if it was done, 1 if it was refused or not answered in time, and 4 if no daemon was reached.
 [[nodiscard]] int give_order(const std::string& type, const OrderOptions& options);
 
+// For a "stepdown" or "transfer" that names no election. People often mean their service with it, so this also says
+// which other work stays on the host.
+[[nodiscard]] int give_bare_order(const std::string& type, const OrderOptions& options);
+
 }  // namespace bellwether::cli

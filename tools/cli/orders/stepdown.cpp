@@ -27,7 +27,10 @@ void add_stepdown(CLI::App& app, int& exit_status) {
         "other node can lead. This node may lead again after --for, or when its daemon has restarted.\n"
         "Example:\n"
         "  bellwether stepdown --for 10m");
-    stepdown->callback([options, &exit_status] { exit_status = give_order("stepdown", *options); });
+    stepdown->callback([options, stepdown, &exit_status] {
+        exit_status =
+            names_election(*stepdown) ? give_order("stepdown", *options) : give_bare_order("stepdown", *options);
+    });
 }
 
 }  // namespace bellwether::cli

@@ -44,7 +44,10 @@ void add_transfer(CLI::App& app, int& exit_status) {
         "another worker during that time.\n"
         "Example:\n"
         "  bellwether transfer bravo --for 1h");
-    transfer->callback([options, &exit_status] { exit_status = give_order("transfer", *options); });
+    transfer->callback([options, transfer, &exit_status] {
+        exit_status =
+            names_election(*transfer) ? give_order("transfer", *options) : give_bare_order("transfer", *options);
+    });
 }
 
 }  // namespace bellwether::cli

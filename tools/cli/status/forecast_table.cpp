@@ -25,7 +25,7 @@ bool goes_to_workers(const protocol::Status& status, const protocol::Succession&
     return change.next == protocol::any_worker && status.set_of(election_of(change)) != nullptr;
 }
 
-// "bravo leads default and jobs; no node leads backups; shares of orders: bravo 6, charlie 6"
+// "bravo leads default and jobs; no node leads backups; shares of orders: bravo has 6, charlie has 6"
 Cell consequence(const protocol::Status& status, const protocol::HostDeath& death) {
     if (death.changes.empty()) {
         const std::string without = label_without_leader(status);

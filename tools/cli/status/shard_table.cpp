@@ -50,7 +50,8 @@ std::string shares_text(const std::vector<std::string>& owners, const std::vecto
         text = protocol::amount(of_workers.size(), "worker") + " with " + range_text(of_workers) + " each";
         std::erase_if(shares, [&](const auto& each) { return workers.contains(each.first); });
     }
-    for (const auto& [host, share] : shares) text += (text.empty() ? "" : ", ") + host + " " + std::to_string(share);
+    for (const auto& [host, share] : shares)
+        text += (text.empty() ? "" : ", ") + host + " has " + std::to_string(share);
     std::erase_if(unowned, [&](std::size_t shard) { return std::ranges::count(paused, shard) > 0; });
     if (!paused.empty()) text += "; " + protocol::shard_numbers(paused) + " paused";
     return unowned.empty() ? text : text + "; no owner for " + protocol::shard_numbers(unowned);

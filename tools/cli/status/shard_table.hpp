@@ -10,8 +10,9 @@
 
 namespace bellwether::cli {
 
-// "a 4, b 4, c 4", or "a 4, b 6; no owner for shards 2 and 5". `owners` has a name for each shard, or "".
-// Those of `hosts` that own none are named with 0. Many of `workers` are counted: "20 workers with 12 or 13 each".
+// "a has 4, b has 4, c has 4", or "a has 4, b has 6; no owner for shards 2 and 5". `owners` has a name for each shard,
+// or "". Those of `hosts` that own none are named with 0. Many of `workers` are counted: "20 workers with 12 or 13
+// each".
 [[nodiscard]] std::string shares_text(const std::vector<std::string>& owners,
                                       const std::vector<std::string>& hosts = {},
                                       const std::set<std::string>& workers = {},

@@ -84,7 +84,7 @@ std::string leaders_of_elections(const Status& status, bool is_well) {
     if (led_by.size() > most_leaders_by_name) return "each election with a candidate has one leader";
     std::string text;
     for (const auto& [leader, elections] : led_by)
-        text += (text.empty() ? "" : ", ") + leader + " leads" + named(elections);
+        text += (text.empty() ? "" : "; ") + leader + " leads" + named(elections);
     return text;
 }
 
@@ -118,7 +118,7 @@ std::string leadership(const Status& status, bool is_well) {
     const std::string elections = leaders_of_elections(status, is_well);
     std::string all;
     for (const std::string& part : {elections, shards, paused_work(status)}) {
-        if (!part.empty()) all += (all.empty() ? "" : ", ") + part;
+        if (!part.empty()) all += (all.empty() ? "" : "; ") + part;
     }
     return all.empty() ? "no election has a candidate" : all;
 }
@@ -174,11 +174,13 @@ std::string facts_of_voters(const Status& status, const MeshForecast* forecast) 
 }
 
 std::string facts_of(const Status& status, const MeshForecast* forecast, bool is_well) {
-    if (!status.is_worker) return leadership(status, is_well) + ", " + facts_of_voters(status, forecast);
+    std::string work = leadership(status, is_well);
+    work += work.find(';') == std::string::npos ? ", " : "; ";  // A comma would tie what follows to the last part.
+    if (!status.is_worker) return work + facts_of_voters(status, forecast);
     if (status.voters == 0) return "no voter has accepted this worker yet";
     const std::size_t reached = std::min(status.linked, status.voters - silent_hosts(status).size());
-    return leadership(status, is_well) + ", this worker reaches " + std::to_string(reached) + " of " +
-           protocol::amount(status.voters, "voter") + own_work(status);
+    return work + "this worker reaches " + std::to_string(reached) + " of " + protocol::amount(status.voters, "voter") +
+           own_work(status);
 }
 
 std::string numbers_of(const Status& status, const MeshForecast* forecast) {

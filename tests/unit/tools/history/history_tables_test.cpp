@@ -19,6 +19,7 @@ Json change(const std::string& election, const std::string& term) {
 TEST(TheTableOfChanges, HasAColumnForTheElectionIfThereAreSeveral) {
     const std::string single = history_table({change("default", "5"), change("default", "6")}, {});
     EXPECT_THAT(single, HasSubstr("  5     bravo   alpha   281 ms  host restarted\n"));
+    EXPECT_TRUE(single.starts_with("default: bravo took over\n")) << single;
     EXPECT_THAT(single, Not(HasSubstr("ELECTION")));
     EXPECT_THAT(history_table({change("default", "5"), change("jobs", "6")}, {}), HasSubstr("ELECTION"));
 }

@@ -61,7 +61,7 @@ TEST_F(ObservedSet, AWaitCountsFromTheKill) {
                 HasSubstr("4.000  kill w2\n    4.500  orders: w1 got 1 shard; no owner for 500 ms\n"));
     EXPECT_EQ(said(),
               "  orders: shards waited once for an owner: median 500 ms, longest 500 ms, limit 1 s\n"
-              "  orders: shares at the end: w1 2\n"
+              "  orders: shares at the end: w1 has 2\n"
               "  never two leaders, tokens only grew\n"
               "  no shard waited too long, the shares are even\n");
 }
@@ -94,7 +94,7 @@ TEST_F(ObservedSet, AHostThatJoinsAgainMustGetItsShare) {
     fail_over_at(4500ms);
     history.mark(at(6s), "join w2");
     EXPECT_FALSE(set().is_good());
-    EXPECT_THAT(said(), ::testing::AllOf(HasSubstr("at the end: w1 2, w2 0"), HasSubstr("UNEVEN SHARES")));
+    EXPECT_THAT(said(), ::testing::AllOf(HasSubstr("at the end: w1 has 2, w2 has 0"), HasSubstr("UNEVEN SHARES")));
     EXPECT_EQ(drawing()["title"], "The shares are uneven at the end");
 }
 

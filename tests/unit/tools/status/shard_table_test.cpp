@@ -47,17 +47,18 @@ protected:
 };
 
 TEST_F(ASetOfShards, IsOneLine) {
-    EXPECT_EQ(shard_table(status, {}), "SET     SIZE       OWNERS\norders  12 shards  alpha 4, bravo 4, charlie 4\n");
+    EXPECT_EQ(shard_table(status, {}),
+              "SET     SIZE       OWNERS\norders  12 shards  alpha has 4, bravo has 4, charlie has 4\n");
     EXPECT_THAT(elections(), Not(HasSubstr("orders")));
     const Summary summary = summary_of(accounts(), nullptr);
-    EXPECT_EQ(summary.facts, "alpha leads \"default\", 12 shards have an owner, 3 of 3 voters are up");
+    EXPECT_EQ(summary.facts, "alpha leads \"default\"; 12 shards have an owner; 3 of 3 voters are up");
     EXPECT_TRUE(summary.idle.empty());
     EXPECT_EQ(mesh_status(accounts(), orders), exit_done);
 }
 
 TEST_F(ASetOfShards, NamesAnIdleHostWith0) {
     std::ranges::replace(status.shard_sets[0].owners, protocol::NodeId{2}, protocol::NodeId{1});
-    EXPECT_THAT(shard_table(status, {}), HasSubstr("  alpha 8, bravo 0, charlie 4\n"));
+    EXPECT_THAT(shard_table(status, {}), HasSubstr("  alpha has 8, bravo has 0, charlie has 4\n"));
 }
 
 TEST_F(ASetOfShards, LacksTheOwnerOfAShardWhoseNameIsTaken) {
@@ -70,7 +71,8 @@ TEST_F(ASetOfShards, LacksTheOwnerOfAShardWhoseNameIsTaken) {
 TEST_F(ASetOfShards, NamesThoseWithoutAnOwner) {
     lose(2);
     lose(5);
-    EXPECT_THAT(shard_table(status, {}), HasSubstr("  alpha 4, bravo 4, charlie 2; no owner for shards 2 and 5\n"));
+    EXPECT_THAT(shard_table(status, {}),
+                HasSubstr("  alpha has 4, bravo has 4, charlie has 2; no owner for shards 2 and 5\n"));
     EXPECT_THAT(summary_of(accounts(), nullptr).facts, HasSubstr("2 of 12 shards have no owner"));
     EXPECT_EQ(label_without_leader(status), "2 shards of orders");
     EXPECT_EQ(mesh_status(accounts(), orders), exit_unknown);
@@ -79,7 +81,7 @@ TEST_F(ASetOfShards, NamesThoseWithoutAnOwner) {
               "2 shards of orders, a and 2 more");
     std::vector<std::string> owners(256);
     owners[0] = "a";
-    EXPECT_EQ(shares_text(owners), "a 1; no owner for shards 1, 2, 3, 4, 5, 6, 7 and 248 more");
+    EXPECT_EQ(shares_text(owners), "a has 1; no owner for shards 1, 2, 3, 4, 5, 6, 7 and 248 more");
 }
 
 TEST_F(ASetOfShards, ThatRunsNowhereHasNoCandidate) {
@@ -115,10 +117,11 @@ TEST_F(ASetOfShards, GivesWayToItsNameWhileThatIsLed) {
 
 TEST_F(ASetOfShards, HasItsNextSharesInTheForecast) {
     EXPECT_THAT(forecast_table(status, *forecast_of(status), {}),
-                HasSubstr("alpha        bravo leads default; shares of orders: bravo 6, charlie 6\n"));
+                HasSubstr("alpha        bravo leads default; shares of orders: bravo has 6, charlie has 6\n"));
     status.elections[2].candidates = {{1}};
-    EXPECT_THAT(forecast_table(status, *forecast_of(status), {}),
-                HasSubstr("no node leads orders-0; bravo leads default; shares of orders: bravo 5, charlie 6\n"));
+    EXPECT_THAT(
+        forecast_table(status, *forecast_of(status), {}),
+        HasSubstr("no node leads orders-0; bravo leads default; shares of orders: bravo has 5, charlie has 6\n"));
 }
 
 TEST_F(ASetOfShards, IsNoElectionForACommandThatTakesOne) {
@@ -132,7 +135,7 @@ TEST(ShardsOfWorkers, NameAFewOwnersAndCountMany) {
     const auto table_of = [](std::uint16_t workers, std::uint16_t shards) {
         return shard_table(as_received(protocol::seen_with_shards_on(workers, shards)), {});
     };
-    EXPECT_THAT(table_of(3, 7), HasSubstr("  w0 3, w1 2, w2 2\n"));
+    EXPECT_THAT(table_of(3, 7), HasSubstr("  w0 has 3, w1 has 2, w2 has 2\n"));
     EXPECT_THAT(table_of(20, 256), HasSubstr("  20 workers with 12 or 13 each\n"));
     EXPECT_THAT(table_of(200, 24), HasSubstr("  200 workers with 0 or 1 each\n"));
 }

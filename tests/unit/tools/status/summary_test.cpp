@@ -151,7 +151,7 @@ TEST(ASummary, NamesWhatEachLeaderLeads) {
     status.elections[1].name = *protocol::ElectionName::parse("jobs");
     EXPECT_THAT(shown(status), HasSubstr(R"(alpha leads "default" and "jobs", 3)"));
     status.elections[1].leader = status.peers[0].id;
-    EXPECT_THAT(shown(status), HasSubstr(R"(alpha leads "default", bravo leads "jobs", 3)"));
+    EXPECT_THAT(shown(status), HasSubstr(R"(alpha leads "default"; bravo leads "jobs"; 3)"));
 }
 
 TEST(ASummary, GivesTheHeadlineOfAFindingALineOfItsOwn) {
