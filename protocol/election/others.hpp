@@ -17,8 +17,8 @@ namespace bellwether::protocol {
     return view.remarks.workers.token != Token{} && !view.remarks.workers.has_let_go;
 }
 
-// A time during which a node is passed over. The first wait is twice `preempt_delay`, and each further one doubles
-// (11.13).
+// A time during which a node is passed over. The first wait is twice `preempt_delay`, but at least a lease. Each
+// further one doubles, up to `max_handover_backoff` (11.13).
 struct Wait {
     Time until = long_ago;
     Duration length{};
@@ -28,7 +28,7 @@ struct OtherNode {
     Incarnation incarnation{};
     Sent sent{};  // Of the newest heartbeat that this election has read.
     ElectionView view{};  // What that heartbeat says about this election.
-    bool has_voted_since{};  // A vote request or reply came after that heartbeat: the node is bound now.
+    bool has_voted_since{};  // A vote request or reply came after that heartbeat, so the node may be bound now.
     Time eligible_since = never;
     Time leading_since = never;
     Wait damping{};  // The node has led recently and may fail again, so it preempts no leader.
@@ -59,9 +59,10 @@ public:
     [[nodiscard]] const OtherNode* find(NodeId node) const;
     [[nodiscard]] const std::map<NodeId, OtherNode>& all() const { return nodes_; }
 
-    // Whether the newest heartbeat of that voter says that it could vote now and supports no node (7.3).
+    // Whether that voter is linked, and its newest heartbeat says that it could vote now and supports no node (7.3).
     [[nodiscard]] bool shows_free(const Host& host, NodeId voter) const;
-    // These three look at linked nodes only. `better_ranked` counts the nodes that campaign before this one (7.4).
+    // These three look at linked nodes only, and the first two also skip silent ones. `better_ranked` counts the nodes
+    // that campaign before this one (7.4). A node stands while it campaigns or leads.
     [[nodiscard]] bool is_any_eligible(const Host& host) const;
     [[nodiscard]] std::size_t better_ranked(const Host& host, Rank own) const;
     [[nodiscard]] bool is_any_standing(const Host& host) const;

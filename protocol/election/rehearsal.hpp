@@ -24,8 +24,7 @@ public:
     // The earliest start of the next rehearsal, so that a node does not flood the voters with probes.
     [[nodiscard]] Time next_one() const { return next_one_; }
     [[nodiscard]] Time deadline() const { return under_way_ ? under_way_->deadline : never; }
-    // `can_win` needs the write, and grants from a majority. This and the next three need a rehearsal that is under
-    // way.
+    // `can_win` needs the write, and grants from a majority. Call this and the next three only in a rehearsal.
     [[nodiscard]] Outcome outcome(const Host& host) const;
     [[nodiscard]] bool is_written(const Host& host) const { return host.is_stored(under_way_->write); }
     [[nodiscard]] bool is_answer_missing(const Host& host) const;  // Whether any voter, or the disk, has yet to answer.

@@ -22,7 +22,7 @@ struct Nomination {
 class Successor {
 public:
     // The leader asks whether this node could win, so this node begins a rehearsal. The caller passes no `probe` if
-    // this node may not lead, and the answer is then "unable" at once.
+    // this node may not lead or is bound to another node, and the answer is then "unable" at once.
     void prepare(const Context& context, const Transfer& transfer, const std::optional<VoteRequest>& probe);
     // Counts a voter's answer to the probe. Returns false if the reply is for another request.
     [[nodiscard]] bool count(const VoteReply& reply) { return rehearsal_.count(reply); }

@@ -2,7 +2,8 @@
 //
 // This node promises each peer that it hears: "In each election in which I am bound to you, I stay so for one lease
 // from now." The shorter of their two leases (D) counts, and the next heartbeat acks the promise. An ack that this node
-// receives echoes its own send time, so it counts that promise on its own clock, from before the peer has made it.
+// receives echoes its own send time, so it counts that promise on its own clock, from before the peer has made it. It
+// counts only on D', which is a little less than D, because the two clocks may run at different rates.
 //
 // A peer is heard while this node's promise to it runs. It is linked while this node can count on its ack, which shows
 // that messages pass both ways. A heartbeat is believed if its sender has the same mesh and voter list (14.2).
@@ -41,7 +42,8 @@ struct Peer {
         Time until{};
     };
     std::vector<Promise> earlier_promises{};  // To earlier incarnations. A promise holds to its end (2.1).
-    Term ceiling{};  // The highest ceiling that the peer has shown, in any incarnation.
+    // The highest ceiling that the peer has shown, in any incarnation. A voter has no vote above its ceiling.
+    Term ceiling{};
 
     Sent echoed{};  // The newest `sent` of this node that the peer's present incarnation has echoed.
     Duration round_trip{};  // How old that echo was when it came, the wait for the next heartbeat included.
@@ -73,16 +75,16 @@ public:
     [[nodiscard]] const std::map<NodeId, Peer>& peers() const { return peers_; }
     [[nodiscard]] const Peer* find(NodeId node) const;
 
-    // Whether the heartbeat is from a peer's newest incarnation, and newer than the last one. Only these are read
-    // (1.3).
+    // Whether the heartbeat is newer than the last one of that peer: of a later incarnation, or of the same one and
+    // sent later. Only these are read (1.3).
     [[nodiscard]] bool is_news(const Heartbeat& heartbeat) const;
 
     // Takes a heartbeat that is no news, and promises nothing for it. This node goes on acking the newest incarnation
     // that it knows, so that a sender with an older one learns that its state is a copy (6.1).
     void hear_of_old(Time now, NodeId sender);
 
-    // Whether the sender is still heard and believed, and this heartbeat shows the same flags and settings as its last
-    // one. The elections in the heartbeat are not compared.
+    // Whether the sender is still heard, believed and not silent, and this heartbeat shows the same flags and settings
+    // as its last one. The elections in the heartbeat are not compared.
     [[nodiscard]] bool is_as_before(Time now, const Heartbeat& heartbeat) const;
 
     // Takes a heartbeat that is news: renews the promise to its sender (2.1), and notes its ack. A heartbeat that is
