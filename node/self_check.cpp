@@ -14,6 +14,7 @@
 #include "node/mesh/tcp_port.hpp"
 #include "node/os/clock.hpp"
 #include "node/os/read_error.hpp"
+#include "node/os/thread.hpp"
 #include "node/sessions/process_watch.hpp"
 #include "node/state/state_file.hpp"
 
@@ -85,13 +86,19 @@ std::vector<protocol::Trouble> SelfCheck::troubles() const {
 }
 
 // An obstacle may also begin and end without a change of the files, as when a group or an address comes and goes.
+void SelfCheck::look_for_obstacle() {
+    const bool is_due = changes_ && (changes_->has_new_state() || !obstacle_.empty() || clock_now() >= next_look_);
+    if (!is_due) return;
+    obstacle_ = why_no_start();
+    next_look_ = clock_now() + look_again_after;
+}
+
 Worker::Rest SelfCheck::turn() {
     std::vector<protocol::Trouble> found;
     if (const std::string lack = lack_of_descriptors(); !lack.empty()) {
         found.push_back({"limit_near", lack});
-    } else if (changes_ && (changes_->has_new_state() || !obstacle_.empty() || clock_now() >= next_look_)) {
-        obstacle_ = why_no_start();
-        next_look_ = clock_now() + look_again_after;
+    } else if (const auto failure = try_alone("the check of its files", [this] { look_for_obstacle(); })) {
+        obstacle_ = *failure;  // A start reads the same files with the same code.
     }
     if (!obstacle_.empty()) found.push_back({"reload_refused", "it would not start again: " + obstacle_});
     if (const auto loss = loss_of_state()) found.push_back(*loss);

@@ -28,6 +28,7 @@ public:
 
 private:
     Worker::Rest turn();
+    void look_for_obstacle();
     [[nodiscard]] std::optional<protocol::Trouble> loss_of_state();
     [[nodiscard]] std::string why_no_start();
 
@@ -47,7 +48,7 @@ private:
     mutable std::mutex mutex_;
     std::vector<protocol::Trouble> troubles_;
 
-    Worker worker_;  // Last, because its thread uses the others.
+    Worker worker_{"self-check"};  // Last, because its thread uses the others.
 };
 
 }  // namespace bellwether::node

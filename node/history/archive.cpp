@@ -1,6 +1,7 @@
 #include "node/history/archive.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -8,6 +9,7 @@
 #include <spdlog/spdlog.h>
 
 #include "node/os/clock.hpp"
+#include "node/os/thread.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/losses.hpp"
 #include "protocol/history/history_codec.hpp"
@@ -275,12 +277,18 @@ void Archive::answer_clients(Time now) {
         const bool is_other_voter = member.voter && member.id != setup_.self;
         if (is_other_voter && !answered_.contains(member.id)) silent.push_back(member.name);
     }
-    const bool is_all_wanted =
-        std::any_of(clients_.begin(), clients_.end(), [](const auto& each) { return !each.term; });
-    const std::vector<Change> all = is_all_wanted ? all_changes(now) : std::vector<Change>{};
-    for (const auto& [client, election, term] : std::exchange(clients_, {})) {
-        const std::vector<Change> changes = term ? one_change(now, election, *term) : all;
-        interfaces_.answer(client.caller, protocol::encode_history(client.request, changes, silent));
+    std::optional<std::vector<Change>> all;  // Read once for all clients that want it.
+    const auto answer_to = [&](const HistoryAsked& client) {
+        if (!client.term && !all) all = all_changes(now);
+        const std::vector<Change> changes = client.term ? one_change(now, client.election, *client.term) : *all;
+        return protocol::encode_history(client.asking.request, changes, silent);
+    };
+    for (const HistoryAsked& client : std::exchange(clients_, {})) {
+        protocol::Frame answer;
+        if (const auto failure = try_alone("reading the history", [&] { answer = answer_to(client); })) {
+            answer = protocol::encode_reply({.id = client.asking.request, .reason = "internal", .text = *failure});
+        }
+        interfaces_.answer(client.asking.caller, answer);
     }
 }
 
@@ -334,12 +342,12 @@ Time Archive::keep_deadlines(Time now) {
         give_up_at_ = protocol::never;
         answer_clients(now);
     }
-    if (is_out_of_date_) show();
+    if (is_out_of_date_) (void)try_alone("showing the last changes", [this] { show(); });
     if (have_shards_moved_ || !unlogged_causes_.empty()) gather_at_ = std::min(gather_at_, now + shards_gathered_for);
     if (gather_at_ <= now) {
         gather_at_ = protocol::never;
         log_waiting();
-        show_shard_events();
+        (void)try_alone("showing the moves of shards", [this] { show_shard_events(); });
     }
     if (unsettled_ > 0 && tidy_at_ == protocol::never) tidy_at_ = now + settled_after;
     if (tidy_at_ <= now || unsettled_ > most_unsettled) {

@@ -24,7 +24,7 @@ public:
     using Turn = std::function<Rest()>;
 
     // An exception in a job or a turn ends the process, with this name in the log.
-    explicit Worker(const char* name = "self-check");
+    explicit Worker(const char* name);
     ~Worker() { stop(); }
     Worker(const Worker&) = delete;
     Worker& operator=(const Worker&) = delete;

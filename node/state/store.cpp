@@ -4,17 +4,19 @@
 #include <cassert>
 #include <cerrno>
 #include <chrono>
+#include <stdexcept>
 #include <system_error>
 #include <utility>
 
 #include "node/os/clock.hpp"
+#include "node/os/thread.hpp"
 
 namespace bellwether::node {
 
 using protocol::Durable;
 
 Store::Store(StateFile file) : file_(std::move(file)) {
-    thread_ = std::thread([this] { run(); });
+    thread_ = start_thread("state", [this] { run(); });
 }
 
 Store::~Store() {
@@ -61,7 +63,7 @@ void Store::run() {
     try {
         while (const auto write = await_write()) perform(*write);
         file_.close();
-    } catch (...) {
+    } catch (const std::runtime_error&) {  // A fault of the host, after which the loop can still hand over.
         const std::lock_guard lock(mutex_);
         failure_ = std::current_exception();
         event_.signal();
