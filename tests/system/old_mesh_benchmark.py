@@ -66,7 +66,7 @@ class ThirtyJobs(_Benchmark):
         for request, result in ("runs", "runs"), ("forget", "done"):
             time.sleep(2)
             replies, _ = cost_of(hosts, lambda job: mesh["a"].control(request, election=job), JOBS)
-            self.assertTrue(all(reply.get(result) for reply in replies), replies)
+            self.assertTrue(all(reply["type"] == result for reply in replies), replies)
             self.longest_turn(f"with `{request}` for all jobs", hosts, 50)
         mesh.close()
         return costs

@@ -92,7 +92,7 @@ std::optional<protocol::ControlReply> refusal_of_names(const protocol::Status& s
     for (const protocol::ElectionName& name : options.names) {
         auto unknown = refusal_of_unknown(status, name);
         if (!unknown) continue;
-        unknown->text += " With --force, work can be paused before it has run";
+        unknown->text += " Add --force for work that has not run yet, or for an idle lock that the mesh has forgotten";
         return unknown;
     }
     return std::nullopt;

@@ -40,9 +40,7 @@ std::string why_unknown(const std::vector<const protocol::Status*>& statuses, co
     for (const protocol::Status* status : statuses) {
         if (const protocol::ShardSet* set = status->set_named(election))
             return ask_for_one_shard(election.str(), set->shards);
-        // The election of a scheduled job may be forgotten between its runs.
-        const bool is_job = std::ranges::count(status->jobs, election, &protocol::JobStatus::election) > 0;
-        if (is_job || status->find(election) != nullptr) return "";
+        if (status->find(election) != nullptr) return "";
         for (const protocol::ElectionStatus& one : status->elections) {
             const protocol::ShardSet* set = status->set_of(one.name);
             if (set != nullptr && set->shards > 1) {
@@ -56,6 +54,8 @@ std::string why_unknown(const std::vector<const protocol::Status*>& statuses, co
     if (statuses.empty()) return "";
     const protocol::Status& first = *statuses.front();
     const std::string word = election.str();
+    if (std::ranges::count(first.jobs, election, &protocol::JobStatus::election) > 0)
+        return "the scheduled job \"" + word + "\" has no leader between its runs";
     const bool is_node = first.name == word || std::ranges::count(first.peers, word, &protocol::PeerStatus::name) > 0;
     const std::string hint = is_node ? "; to ask the node " + word + ", write --node " + word + " on its host" : "";
     std::string names;
