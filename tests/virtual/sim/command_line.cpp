@@ -128,6 +128,7 @@ void add_options(CLI::App& app, Call& call, Words& words) {
     app.add_flag("--workers", call.options.has_workers,
                  "Workers come and go. They run a service, and take part in --calls and --shards");
     app.add_flag("--pauses", call.options.has_pauses, "An operator pauses and resumes services, shards and the job");
+    app.add_flag("--locks", call.options.has_locks, "Scripts take new locks, and the same ones again");
     app.add_flag("--no-rest", call.options.lets_none_rest, "No election sleeps; the run must have the same hash");
     app.add_flag("--ask-early", call.options.asks_early, "Check that no node acts before the deadline that it gave");
     auto* only =

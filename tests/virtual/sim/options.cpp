@@ -65,6 +65,7 @@ std::string arguments(const Options& options) {
     if (options.has_shards) text += " --shards";
     if (options.has_workers) text += " --workers";
     if (options.has_pauses) text += " --pauses";
+    if (options.has_locks) text += " --locks";
     if (options.asks_early) text += " --ask-early";
     if (options.nodes != 0) {
         text += " --nodes " + std::to_string(options.nodes);

@@ -129,6 +129,7 @@ struct ProcessPlan {
     Duration fate_within = 4s;        // So often its dice are thrown; 0: nothing happens to it by itself.
     std::optional<std::uint16_t> shards{};  // It works for the set, under this count.
     bool may_have_priority = true;  // Of its own, if it goes by its dice.
+    bool is_lock = false;
 };
 
 // A call of the scheduled job that a story names.

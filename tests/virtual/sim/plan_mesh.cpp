@@ -1,6 +1,7 @@
 // How large a mesh is, its numbers, its wires.
 #include <algorithm>
 
+#include "tests/virtual/sim/plan_locks.hpp"
 #include "tests/virtual/sim/plan_pauses.hpp"
 #include "tests/virtual/sim/plan_shards.hpp"
 #include "tests/virtual/sim/plan_workers.hpp"
@@ -53,6 +54,7 @@ Plan make_plan(const Options& options) {
     Plan plan = plan_for(options);
     if (options.has_workers || options.mix == Mix::rolling) add_workers(plan);
     if (options.has_shards) add_shards(plan);
+    if (options.has_locks) add_locks(plan);
     if (options.has_pauses) add_pauses(plan);
     // Voters of 0.2.0 serve no workers, so those lose their majority sooner.
     if (plan.has_old_version() && !options.story) plan.keeps_lease_from.reset();

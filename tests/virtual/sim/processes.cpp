@@ -123,6 +123,9 @@ void Processes::campaign(Process& process) {
     SessionJoin join{.election = process.plan.election, .metadata = {}, .priority = {}, .forks = process.forks};
     if (process.plan.shards) {
         add_words_of_line(process, join);
+    } else if (process.plan.is_lock) {
+        join.priority = Priority{1};
+        join.is_lock = true;
     } else if (process.goes_by_dice() && process.plan.may_have_priority && process.dice.once_in(5)) {
         join.priority = Priority{static_cast<std::uint16_t>(process.dice.between(1, 30))};
     }
@@ -276,6 +279,10 @@ void Processes::note_lease(Process& process, const session::Granted& told, bool 
 }
 
 void Processes::note_revoke(Process& process, const session::Revoke& revoke) {
+    const bool is_planned = revoke.reason == Reason::drain || revoke.reason == Reason::stepdown ||
+                            revoke.reason == Reason::transfer || revoke.reason == Reason::preempted;
+    if (process.plan.is_lock && is_planned)
+        world_.violate("19.17", words(process.session) + " loses its lock by a planned step");
     if (!is_patient_ || revoke.token != process.token) return;
     process.kill_allowed_from = std::min(process.kill_allowed_from.value_or(TrueTime{}), world_.now + 3s);
     const Duration left = process.valid_until - daemon_of(process).clock.at(world_.now);

@@ -77,6 +77,27 @@ INSTANTIATE_TEST_SUITE_P(Mixes, EveryStepOf,
                                     std::to_string(std::get<1>(test.param));
                          });
 
+class LocksIn : public ::testing::TestWithParam<NamedMix> {};
+
+TEST_P(LocksIn, KeepTheInvariants) {
+    for (std::uint64_t seed = 1; seed <= 2; ++seed) {
+        const Options options{.mix = GetParam().mix,
+                              .duration = 8s,
+                              .nodes = GetParam().mix == Mix::two ? 2U : 3U,
+                              .has_workers = seed == 2,
+                              .has_locks = true};
+        const Totals totals = campaign(options, seed, seed, 1);
+        EXPECT_TRUE(totals.failures.empty()) << told(totals);
+    }
+}
+
+INSTANTIATE_TEST_SUITE_P(Mixes, LocksIn, testing::ValuesIn(all_mixes()),
+                         [](const auto& test) { return identifier(test.param.name); });
+
+TEST(SimulatedLocks, AreGranted) {
+    EXPECT_GT(campaign({.has_locks = true}, 1, 3, 1).leaderships, campaign({}, 1, 3, 1).leaderships + 15);
+}
+
 class PartialPartition : public ::testing::TestWithParam<NamedScenario> {};
 
 TEST_P(PartialPartition, HasALeaderWithin4DAndNoChangeAfterwards) {

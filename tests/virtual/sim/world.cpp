@@ -5,6 +5,7 @@
 
 #include "tests/virtual/explore/inspector.hpp"
 #include "tests/virtual/sim/old_version.hpp"
+#include "tests/virtual/sim/plan_locks.hpp"
 #include "tests/virtual/sim/plan_workers.hpp"
 
 namespace bellwether::sim {
@@ -41,7 +42,8 @@ World::World(const Plan& plan, Teller teller)
         return election == service_election() && !plan.options.story;
     };
     progress_.is_unwatched = [is_service](const ElectionName& election) {
-        return election == Callers::election() || Processes::is_of_set(election) || is_service(election);
+        return election == Callers::election() || Processes::is_of_set(election) || is_service(election) ||
+               is_drawn_lock(election);
     };
     service_.is_unwatched = [is_service](const ElectionName& election) { return !is_service(election); };
     stands_behind_ = [this](NodeId voter, const ElectionName& election, const Instance& leader) {
