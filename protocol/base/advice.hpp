@@ -23,12 +23,11 @@ inline constexpr const char* two_meshes = R"("Two meshes" in docs/recovery.md)";
 inline constexpr const char* after_trial = R"("Begin anew after a trial" in docs/troubleshooting.md)";
 }  // namespace manual
 
-// The one phrase with which a message asks for the restart of a daemon. `drain` warns if the majority needs that host.
+// The one phrase with which a message asks for the restart of a daemon. `drain` waits for a running job, and warns
+// if the majority needs that host. Its warning and its refusal name the section of the manual.
 [[nodiscard]] inline std::string drain_and_restart(const std::string& host = "this host") {
     return "run `bellwether drain` on " + host +
-           ", because a restart interrupts a running job, and restart its daemon only if the drain succeeds without a "
-           "warning (see " +
-           manual::maintenance + ")";
+           ", and restart its daemon only if the drain succeeds without a warning";
 }
 
 // A daemon does not vote for a while after its start, so quick restarts in a row would cost the majority.

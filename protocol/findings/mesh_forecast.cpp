@@ -38,8 +38,9 @@ std::optional<MeshForecast> forecast_of(const Status& status) {
 }
 
 std::size_t voters_starting(const Status& status) {
-    const auto others = std::ranges::count_if(
-        status.peers, [&](const PeerStatus& peer) { return peer.voter && peer.quarantine && status.hears(peer); });
+    const auto others = std::ranges::count_if(status.peers, [&](const PeerStatus& peer) {
+        return peer.voter && peer.quarantine && status.hears(peer) && !peer.other_mesh;
+    });
     return static_cast<std::size_t>(others) + (status.voter && status.quarantine_left > Duration{} ? 1 : 0);
 }
 

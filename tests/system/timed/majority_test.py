@@ -91,6 +91,16 @@ class Warnings(harness.TestCase):
         self.assertRegex(said.err, "no majority without b.*bring back c first")
         self.assertTrue(said.json)
 
+    def test_a_drain_counts_a_voter_that_has_just_started(self):
+        a, b, c = self.mesh("a b c")
+        c.stop()
+        b.restart()
+        self.assertRegex(b.cli("drain").err, "no majority without b.*bring back c first.*Maintenance of a host")
+        self.assertFalse(b.status()["votes"])
+        a.stop()
+        b.restart()
+        self.assertEqual(b.cli("drain").err, "", "a host that hears no other is of no use to the majority")
+
     def test_the_check_is_not_ok_while_a_voter_cannot_vote(self):
         mesh = self.mesh("a b c", lease=3)
         a, _, c = mesh

@@ -2,11 +2,16 @@
 #include <algorithm>
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <string>
+#include <thread>
+#include <utility>
 #include <variant>
 #include <vector>
 
+#include "client/clock.hpp"
 #include "node/config/values.hpp"
+#include "protocol/base/advice.hpp"
 #include "protocol/base/params.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/mesh_forecast.hpp"
@@ -21,10 +26,24 @@ namespace bellwether::cli {
 
 namespace {
 
+// A daemon that has just started cannot tell yet which voters are up, so it gets a moment to hear them.
+std::optional<protocol::Status> status_with_voters_heard(const std::filesystem::path& run_dir) {
+    using namespace std::chrono_literals;
+    const auto is_unheard = [](const protocol::PeerStatus& peer) { return peer.voter && !peer.heard_ago; };
+    for (const protocol::Time began = client::now();; std::this_thread::sleep_for(100ms)) {
+        auto answer = read_status(run_dir, answer_timeout);
+        auto* reply = std::get_if<StatusReply>(&answer);
+        if (reply == nullptr) return std::nullopt;
+        protocol::Status& status = reply->status;
+        const bool may_hear_more = status.quarantine_left > 0s && std::ranges::any_of(status.peers, is_unheard);
+        if (!may_hear_more || client::now() >= began + 1s + 2 * status.heartbeat) return std::move(status);
+    }
+}
+
 // A drained node still votes, so a drain succeeds where the reboot that follows it stops all work.
 void warn_if_majority_needs(const protocol::Status& status) {
     // A host that is shut out, as by a wrong file, is of no use to the majority, and may need a restart to get back.
-    if (status.voters_up() < status.quorum) return;
+    if (status.voters_up() + protocol::voters_starting(status) < status.quorum) return;
     const auto forecast = protocol::forecast_of(status);
     const auto is_fatal = [&](const auto& death) { return death.host == status.name && !death.has_quorum; };
     if (!forecast || std::ranges::none_of(forecast->deaths, is_fatal)) return;
@@ -34,7 +53,8 @@ void warn_if_majority_needs(const protocol::Status& status) {
     }
     run::say(
         "warning: the mesh has no majority without " + status.name + ", so all work stops if this host goes down; " +
-        (missing.empty() ? "`bellwether forecast` says more" : "bring back " + protocol::joined(missing) + " first"));
+        (missing.empty() ? "`bellwether forecast` says more" : "bring back " + protocol::joined(missing) + " first") +
+        " (see " + protocol::manual::maintenance + ")");
 }
 
 void add_worker_option(CLI::App& app, OrderOptions& options) {
@@ -48,8 +68,7 @@ int run_drain(const OrderOptions& options) {
     const std::filesystem::path run_dir = locate_daemon(options.daemon);
     const int outcome = give_order("drain", options);
     if (outcome != exit_done) return outcome;
-    const auto answer = read_status(run_dir, answer_timeout);
-    if (const auto* reply = std::get_if<StatusReply>(&answer)) warn_if_majority_needs(reply->status);
+    if (const auto status = status_with_voters_heard(run_dir)) warn_if_majority_needs(*status);
     return outcome;
 }
 
