@@ -264,7 +264,10 @@ void Election::depart(Leader& leader, NodeId heir, Reason reason) {
                sessions_.repeated_failure() == leader.token()) {
         stepped_down_until_ = departure_->until;  // 25.8. By its rank, this host might win again at once.
     }
-    if (!involves_worker) heir_wait_until_ = host_.now + patience;
+    // 19.18. If no other host waits for a lock, the next call of this host has no successor to make room for.
+    const bool is_free_lock =
+        reason == Reason::session_ended && sessions_.was_lock() && !others_.is_any_eligible(host_);
+    if (!involves_worker && !is_free_lock) heir_wait_until_ = host_.now + patience;
     if (const Incarnation named = departure_->requester.named_life; named != Incarnation{} && !host_.is_worker()) {
         heir_wait_until_ = adviser().expect(named, std::max(host_.now, departure_->hold_until) - host_.now);
     }

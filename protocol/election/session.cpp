@@ -68,6 +68,10 @@ std::deque<Session>::const_iterator Sessions::next() const {
     return fit == queue_.end() ? std::find_if(queue_.begin(), queue_.end(), has_priority) : fit;
 }
 
+bool Sessions::has_only_waiting_locks() const {
+    return !holder_ && !queue_.empty() && std::ranges::all_of(queue_, &Session::is_lock);
+}
+
 void Sessions::put_locks_first() {
     std::stable_partition(queue_.begin(), queue_.end(), [](const Session& session) { return session.is_lock; });
 }

@@ -105,6 +105,7 @@ public:
     [[nodiscard]] bool holds_lock() const { return has_living_holder() && holder_->session.is_lock; }
     [[nodiscard]] bool is_lock_in_front() const { return front() != nullptr && front()->is_lock; }
     [[nodiscard]] bool was_lock() const { return was_lock_; }  // The last grant went to a lock.
+    [[nodiscard]] bool has_only_waiting_locks() const;
     void put_locks_first();
     // To the front; a holder that is there gets the new token in the place of its old one.
     Holder& grant(Token token, Time valid_until, Time now);

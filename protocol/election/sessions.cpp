@@ -12,7 +12,19 @@ Holding Election::holding() { return {context(), settings_, std::get_if<Leader>(
 void Election::join(SessionId id, const SessionJoin& wish) {
     last_event_ = host_.now;
     if (!has_listeners_) leader_view_.repeat();  // The session may want to know the leader.
+    if (wish.is_lock && host_.is_voter && voter_.is_free()) hear_last_heartbeats();
     holding().join(id, wish, known_leader().node != nobody);
+}
+
+// 19.18. A new election would learn only from the next heartbeats that the voters are free. But the last ones tell that
+// already, because a heartbeat is complete (1.4).
+void Election::hear_last_heartbeats() {
+    for (const auto& [id, peer] : host_.liveness.peers()) {
+        if (others_.find(id) != nullptr || !host_.is_linked(id) || !peer.is_last_believed()) continue;
+        const ElectionView* listed = find_view(peer.last, name_);
+        const ElectionView said = listed == nullptr ? ElectionView{} : *listed;
+        if (said.stands == Stands::none) hear(peer.last, said);
+    }
 }
 
 void Election::on_session(const SessionEvent& event) {

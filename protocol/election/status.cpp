@@ -179,6 +179,14 @@ Service Election::service() const {
     return sessions_.empty() && host_.now >= forgotten_from() ? Service::no : service_.service();
 }
 
+// 19.17. Such a wait is a part of planned maintenance, which also stops and starts the daemon. So no host shall report
+// that a leader is missing.
+bool Election::lock_awaits_undrain() const {
+    if (!is_drained() || !sessions_.has_only_waiting_locks() || sessions_.failing() != nullptr) return false;
+    if (settings_.required || service() != Service::no || rank().priority == Priority{}) return false;
+    return host_.quorum_linked_soon();
+}
+
 Remarks Election::remarks() const {
     const Session* first = sessions_.front() != nullptr ? sessions_.front() : sessions_.first_waiting();
     Remarks own{.fallen_from = tokens_.fallen_from(host_, others_),
@@ -200,7 +208,7 @@ Remarks Election::remarks() const {
         own.waits_for_count = true;
     } else if (sessions_.failing() != nullptr) {
         own.hindered = Hindered::by_check;
-    } else if (sessions_.front() != nullptr && shown_.eligible == Eligible::no) {
+    } else if (sessions_.front() != nullptr && shown_.eligible == Eligible::no && !lock_awaits_undrain()) {
         own.hindered = Hindered::by_node;
     }
     const NodeId best = is_leading() && others_.end_of_waits(host_.now) != never ? challenger() : nobody;
@@ -260,6 +268,7 @@ ElectionStatus Election::status(Time now) const {
     }
     const ElectionView* of_leader = view_of_other_leader();
     status.is_lock = sessions_.holds_lock() || (of_leader != nullptr && of_leader->remarks.holds_lock);
+    status.lock_awaits_undrain = lock_awaits_undrain();
     status.sessions = sessions_.size();
     if (const Holder* holder = sessions_.holder()) {
         status.session = holder->session.id;

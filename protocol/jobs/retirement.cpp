@@ -28,7 +28,8 @@ std::string sign_of_use(const Status& status, const ElectionName& name) {
         if (election.required) return "is required: take `required` out of its table, and reload";
         if (election.is_retried)
             return "has just failed, and starts again: stop it on all hosts, and wait half a minute";
-        if (status.has_applicant(election)) return "has a process that waits to run it: stop it on all hosts";
+        if (status.has_applicant(election) || election.lock_awaits_undrain)
+            return "has a process that waits to run it: stop it on all hosts";
     }
     const auto job = std::ranges::find(status.jobs, name, &JobStatus::election);
     const bool is_due = job != status.jobs.end() && job->overdue_after_s != 0;

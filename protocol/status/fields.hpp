@@ -111,6 +111,7 @@ void status_fields(auto& map, MaybeConst<ElectionStatus> auto& election) {
     map.field("resuming", election.is_resuming);
     map.time("lost_session_left_ms", election.lost_session_left, 1ms);
     map.field("lock", election.is_lock);
+    map.field("lock_awaits_undrain", election.lock_awaits_undrain);
     if (!map.has_workers()) return;
     map.field("ready_workers", election.ready_workers);
     map.nodes("successors", election.successors);

@@ -77,6 +77,7 @@ struct ElectionStatus {
     bool is_resuming{};  // Its pause has just ended, and it has had no leader since.
     Duration lost_session_left{};  // `session` is gone or silent, and its work may still act for so long.
     bool is_lock{};  // The leader holds this election as a lock, as far as this node hears that host.
+    bool lock_awaits_undrain{};  // All its sessions here are locks, and wait only for the end of this host's drain.
 };
 
 // A leadership of this node, as cheap to ask for as can be: what a checker looks at after every step.
@@ -379,7 +380,7 @@ struct Status {
     // The voter can store a vote, and the candidate can ask it for one. Whether they hear each other is another matter.
     [[nodiscard]] bool can_vote_for(NodeId voter_id, NodeId candidate) const;
 
-    // A node or a process wants to lead it, whether it may or not.
+    // A node or a process wants to lead it, whether it may or not. A lock that awaits `undrain` does not count.
     [[nodiscard]] bool has_applicant(const ElectionStatus& election) const;
     // Its leader is a scheduled job, or was. Such a job needs no successor, and no leader between its runs.
     [[nodiscard]] bool is_scheduled(const ElectionStatus& election) const;

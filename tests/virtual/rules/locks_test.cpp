@@ -1,8 +1,9 @@
-// docs/internals/rules.md 19.17: the holder of a lock counts as a running job.
+// docs/internals/rules.md 19.17 and 19.18: the holder of a lock counts as a running job, and a free lock comes at once.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "tests/support/job_cluster.hpp"
+#include "tests/support/worker_mesh.hpp"
 
 namespace bellwether::tests {
 namespace {
@@ -115,6 +116,114 @@ TEST_F(ALock, ADrainThatHasWaitedAndIsThenRefusedSaysThatItStays) {
     mesh.elapse(11s);
     EXPECT_THAT(drain(1).text, testing::HasSubstr("n1 stays drained"));
     EXPECT_TRUE(mesh.status(1).draining);
+}
+
+// Three voters and two workers, with a heartbeat that is far longer than a round of votes.
+class LocksOnAllHosts : public testing::Test {
+protected:
+    LocksOnAllHosts() { mesh.elapse(10s); }
+
+    SessionId call(Id host, const std::string& lock) {
+        return mesh.campaign(host, {.election = lock, .priority = 1, .is_lock = true});
+    }
+
+    // A script needs a moment to start its next call.
+    void release(SessionId holder) {
+        mesh.resign(holder);
+        mesh.elapse(5ms);
+    }
+
+    void drain(Id host) {
+        mesh.elapse_until(is_answered(mesh.command(host, {.kind = CommandKind::drain, .hold = 1h})));
+    }
+
+    // The codes of the critical findings, once that host has heard the news.
+    std::string alarms(Id host) {
+        mesh.elapse(1s);
+        std::string codes;
+        for (const Finding& finding : findings(mesh.status(host))) {
+            if (finding.severity == Severity::critical) codes += finding.code;
+        }
+        return codes;
+    }
+
+    WorkerMesh mesh{{.params{.heartbeat = 500ms, .lease = 2s, .campaign_timeout = 500ms}}};
+    Id worker = mesh.add_worker("one");
+    Id second_worker = mesh.add_worker("two");
+};
+
+TEST_F(LocksOnAllHosts, ANewOneAndOneThatWasJustReleasedWaitForNoHeartbeat) {
+    for (const Id host : {Id{1}, Id{3}, worker}) {
+        for (const char* lock : {"first", "first", "first", "second", "third"}) {
+            const SessionId session = call(host, lock + std::to_string(host));
+            mesh.elapse_until(acts(session), 30ms);
+            mesh.elapse(5ms);
+            release(session);
+        }
+    }
+}
+
+TEST_F(LocksOnAllHosts, AWaiterGoesBeforeTheNextCallOfTheHostThatHasLetGo) {
+    for (const Id host : {Id{1}, Id{3}, worker, second_worker}) {
+        for (const Id other : {Id{1}, Id{3}, worker, second_worker}) {
+            for (const Duration waited : {20ms, 2000ms}) {
+                if (host == other) continue;
+                SCOPED_TRACE(testing::Message{} << other << " has waited " << waited / 1ms << " ms for " << host);
+                const SessionId holder = call(host, "deploy");
+                mesh.elapse_until(acts(holder));
+                const SessionId waiter = call(other, "deploy");
+                mesh.elapse(waited);
+                release(holder);
+                const SessionId next = call(host, "deploy");
+                mesh.elapse_until(acts(waiter));
+                release(waiter);
+                mesh.elapse_until(acts(next));
+                release(next);
+            }
+        }
+    }
+}
+
+TEST_F(LocksOnAllHosts, OneThatWaitsOnlyForADrainRaisesNoAlarm) {
+    for (const Id host : {Id{3}, worker}) {
+        const SessionId earlier = call(host, "known");
+        mesh.elapse_until(acts(earlier));
+        release(earlier);
+        drain(host);
+        call(host, "known");
+        call(host, "new");
+        mesh.elapse(10s);
+        EXPECT_EQ(alarms(1) + alarms(host), "");
+        EXPECT_FALSE(mesh.election(host, "known").is_lock);
+    }
+    mesh.shutdown(3);
+    EXPECT_EQ(alarms(1), "");
+}
+
+TEST_F(LocksOnAllHosts, AServiceThatWaitsBesideOneStillRaisesItsAlarm) {
+    drain(2);
+    drain(3);
+    call(3, "shared");
+    for (const Id host : {Id{2}, Id{3}}) {
+        const SessionId service = mesh.campaign(host, {.election = "shared"});
+        EXPECT_EQ(alarms(1), "no_candidate");
+        EXPECT_EQ(alarms(3), "no_candidate");
+        release(service);
+    }
+}
+
+TEST_F(ALock, LacksALeaderOnADrainedHostIfItIsRequiredOrHasNoMajority) {
+    const auto lacks_leader = [&] { return mesh.status(3).lacks_leader(mesh.election(3, "backups")); };
+    EXPECT_TRUE(drain(3).done);
+    ask(3);
+    EXPECT_FALSE(lacks_leader());
+    mesh.declare({.required = true}, "vital");
+    mesh.campaign(3, {.election = "vital", .priority = 1, .is_lock = true});
+    mesh.elapse(1s);
+    EXPECT_THAT(findings(mesh.status(1)), testing::Contains(testing::Field(&Finding::code, "no_candidate")));
+    mesh.isolate(3);
+    mesh.elapse(2s);
+    EXPECT_TRUE(lacks_leader());
 }
 
 }  // namespace

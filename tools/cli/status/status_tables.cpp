@@ -37,7 +37,8 @@ std::string how_it_is_led(const Status& status, const ElectionStatus& election) 
         return "waits up to " + protocol::text(left) + " for the last deadline of its process";
     }
     if (election.is_paused) return election.leader == protocol::nobody ? "paused" : "stops for a pause";
-    if (election.leader == protocol::nobody && !status.has_applicant(election)) return "no candidate";
+    if (election.leader == protocol::nobody && !status.has_applicant(election))
+        return election.lock_awaits_undrain ? "waits for undrain" : "no candidate";
     if (const auto heir = status.name_of(election.heir); !heir.empty()) return "hands over to " + heir;
     const auto hold = election.hold_left;
     return protocol::text(election.reason) + (hold > Duration{} ? ", held for " + protocol::text(hold) : "");

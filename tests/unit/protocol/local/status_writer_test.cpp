@@ -118,7 +118,7 @@ TEST(StatusCodec, NodesAreShownByNameAndById) {
                          R"("unchanged_for_ms":null,"let_go":false,"retried":false,"keeps_failing":false,)"
                          R"("timeout_follows_grace":false,"handover_time_ms":0,"paused":false,)"
                          R"("withholding":[],"withholding_ids":[],"resuming":false,"lost_session_left_ms":0,)"
-                         R"("lock":false})"))
+                         R"("lock":false,"lock_awaits_undrain":false})"))
         << shown(status);
 }
 
