@@ -371,13 +371,14 @@ void Session::ended(std::uint8_t exit_status, protocol::session::Failure failure
 }
 
 void Session::end_with(protocol::session::Resign last_message) {
+    const bool releases_lock = campaign_.is_lock && holding_;
     mandate_.withdraw();
     holding_.reset();
     if (stage_ == Stage::over) return;
     last_message.killed_after = killed_after_;
     send(last_message);
-    const bool has_news =
-        campaign_.once || campaign_.is_service || last_message.late || last_message.exit_status.has_value();
+    const bool has_news = campaign_.once || campaign_.is_service || releases_lock || last_message.late ||
+                          last_message.exit_status.has_value();
     if (has_news && waits_for_daemon_ && stage_ == Stage::joined) wait_until_resign_is_read(*connection_);
     // The connection is closed only when the session is destroyed: closing it keeps the daemon busy, and the next
     // leader would have to wait for that.

@@ -70,7 +70,7 @@ std::string steps_to_restart(const Config& read, const std::vector<std::string>&
     if (read.survivable_failures() == 0 && std::ranges::any_of(order, is_voter)) {
         return fmt::format(
             "a restart costs this mesh its majority, and interrupts all work. So first pause the work (see {}), then "
-            "restart the daemon on {}, and resume that work",
+            "restart the daemon on {}, and resume that work. The pause drops each call of a scheduled job meanwhile",
             manual::stopping_all, fmt::join(order, ", "));
     }
     if (order.size() == 1) return protocol::drain_and_restart(order.front());

@@ -107,6 +107,17 @@ std::string remedy_for_lost_lease(const Status& status, const Loss& loss) {
     return "if this happens again, take load off the host, repair the network, or raise timing.lease";
 }
 
+// The history does not tell a lock from other work, but a lock is no service, shard or scheduled job.
+std::string remedy_for_short_grace(const Status& status, const Loss& loss) {
+    const bool may_be_lock = std::ranges::any_of(loss.elections, [&](const ElectionName& name) {
+        const ElectionStatus* election = status.find(name);
+        return election == nullptr ||
+               (election->service == Service::no && election->shards == 0 && !status.is_scheduled(*election));
+    });
+    return std::string{remedy_for_kill} +
+           (may_be_lock ? ". With --lock, start a server or an agent outside the lock" : "");
+}
+
 // The history tells who leads, and then why. A finding begins with the cause. That no host leads now
 // has a finding of its own, if it is a fault.
 std::string cause_and_outcome(const std::string& sentence) {
@@ -144,7 +155,8 @@ Finding finding_of(const Status& status, const Loss& loss) {
             return {"job_died", "the work of " + which + " died " + how,
                     "the log of that process, or of the kernel, says why"};
         case LossKind::grace_too_short:
-            return {"grace_too_short", "the work of " + which + " overran its grace " + how, remedy_for_kill};
+            return {"grace_too_short", "the work of " + which + " overran its grace " + how,
+                    remedy_for_short_grace(status, loss)};
         case LossKind::lease_lost:
             if (!loss.by_stops) return {"lease_lost", leader + " lost its lease " + how, steadier};
             return {"lease_lost", leader + " was left without a majority " + how,

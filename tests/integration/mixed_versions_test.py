@@ -289,6 +289,20 @@ class LocksWith6aab6649(harness.SteadyCase):
             self.assertEqual("too old for --lock" in run.output(), place == (a, harness.BIN), run.output())
 
 
+class LocksWithe3a4b995(harness.SteadyCase):
+    def test_callers_on_three_hosts_lose_no_step_of_a_counter(self):
+        mesh = self.mesh("a b c", start=False)
+        mesh["b"].bin = harness.release("e3a4b995")
+        mesh.boot()
+        (mesh.folder / "counter").write_text("0\n")
+        repeat = "sh", "-c", 'for _ in $(seq 20); do "$@" || exit; done', "sh"
+        add_one = "sh", "-c", "read count <../counter; sleep 0.01; echo $((count + 1)) >../counter"
+        callers = [node.spawn(*repeat, node.bin / "bellwether", "run", "--election", "sum", "--lock", "--", *add_one)
+                   for node in mesh]
+        self.assertEqual([caller.wait(180) for caller in callers], [0] * 3)
+        self.assertEqual((mesh.folder / "counter").read_text(), "60\n")
+
+
 class HistoryWithAnOlderVersion(harness.TestCase):
     def test_each_version_reads_the_accounts_of_the_other(self):
         a, b, c = mesh = self.mesh(config=IMPATIENT, start=False)

@@ -7,6 +7,8 @@ from harness import ROOT, manual, until
 from harness.places import environment
 from system.drill.prometheus import OF_A_BUSY_MACHINE, Recording, alerts_if_it_lasts, scrape
 
+LOCK = "bellwether", "run", "--election", "sync", "--lock", "--"
+
 
 def first_sample(package, language, election):
     return manual.blocks(f"client/{package}/README.md", language)[0].replace("jobs", election)
@@ -85,9 +87,18 @@ class PlannedWork(harness.TestCase):
                     self.until_served(election)
             self.step_is_over(f"the deployments of {election}")
 
+        for node in (a, b, c) * 2:
+            node.run(*LOCK, "false", status=1)
+            node.run(*LOCK, "true")
+        self.step_is_over("calls of a lock")
+
         a.cli("drain")
         b.until_finding("drained")
+        call = a.spawn(*LOCK, "true")
+        until(lambda: a.election("sync")["sessions"], "a lock waits for the end of the drain")
+        until(lambda: not alerts_if_it_lasts(scrape(mesh)), "no alert fires, however long the lock waits")
         a.cli("undrain")
+        self.assertEqual(call.wait(), 0)
         self.step_is_over("a drain")
 
         mesh.settle().node.cli("transfer", "c")

@@ -75,7 +75,8 @@ Attempt::Attempt(Surroundings& around, const Plan& plan, const Program& program,
 
 Time Attempt::next_deadline() const {
     if (can_start()) return protocol::long_ago;  // Since an extension from the bundle.
-    return std::min(command_.next_deadline(), seat_.risks_slot() ? command_.lease().kill_at() : gives_up_at());
+    const Time leaves_at = seat_.risks_slot() ? command_.lease().kill_at() : gives_up_at();
+    return std::min({command_.next_deadline(), leaves_at, explains_wait_at()});
 }
 
 // However short the wait is, the daemon gets its time to answer.
@@ -152,16 +153,35 @@ void Attempt::watch_the_wait() {
         finish({.kind = Outcome::Kind::checked});
     } else if (now >= gives_up_at()) {
         finish({.kind = Outcome::Kind::not_led, .text = why_not_led()});
+    } else if (now >= explains_wait_at()) {
+        explain_wait();
     }
+}
+
+Time Attempt::explains_wait_at() const {
+    const bool is_due = !explained_ && !has_started() && !is_granted();
+    return is_due ? std::max(plan_.explains_wait_at, began_ + time_to_join) : protocol::never;
+}
+
+// A call that is not quiet has printed the words of the daemon as they came.
+void Attempt::explain_wait() {
+    explained_ = reason_to_wait();
+    if (plan_.is_quiet || waits_for_.text.empty()) around_.voice.say_once(*explained_ + "; waiting");
+}
+
+std::string Attempt::reason_to_wait() const {
+    if (awaits_check_) return "the check " + words(around_.check->condition());
+    if (!has_joined_ && waits_for_.text.empty()) return "the daemon does not answer";
+    if (has_joined_ && plan_.why_waiting) return plan_.why_waiting();
+    return has_joined_ || plan_.ends_by_itself() ? waits_for_.text : "";
 }
 
 std::string Attempt::why_not_led() const {
     if (!leader_.empty()) return plan_.name.str() + " is led by " + leader_;
     const std::string text =
         seat_.is_call() ? "the command was not started within --wait" : "this host did not lead within --wait";
-    if (awaits_check_) return text + ": the check " + words(around_.check->condition());
-    if (!waits_for_.text.empty()) return seat_.is_call() || has_joined_ ? text + ": " + waits_for_.text : text;
-    return has_joined_ ? text : text + ": the daemon does not answer";
+    const std::string reason = reason_to_wait();
+    return reason.empty() || reason == explained_ ? text : text + ": " + reason;
 }
 
 std::optional<std::string> Attempt::lack_of_room() const {
@@ -258,7 +278,8 @@ void Attempt::on(const protocol::Announcement& announcement) {
 void Attempt::finish_with(const Command::End& end) {
     using Kind = Command::End::Kind;
     Outcome outcome{.was_told_to_end = end.was_told, .was_typed = end.was_typed};
-    if (end.kind != Kind::stuck && (revoked_ || end.was_told || seat_.is_call())) seat_.note_kill(end.killed_after);
+    if (end.kind != Kind::stuck && (revoked_ || end.was_told || plan_.ends_by_itself()))
+        seat_.note_kill(end.killed_after);
     if (end.kind == Kind::guardian_died || end.kind == Kind::guardian_late) {
         outcome.kind = Outcome::Kind::broken;
         outcome.text =

@@ -62,6 +62,9 @@ private:
     void start_if_possible();
     [[nodiscard]] protocol::Time gives_up_at() const;
     void watch_the_wait();
+    [[nodiscard]] protocol::Time explains_wait_at() const;
+    void explain_wait();
+    [[nodiscard]] std::string reason_to_wait() const;  // "" if none is known.
     [[nodiscard]] std::string why_not_led() const;
     void finish_with(const Command::End& end);
     void finish(Outcome outcome);
@@ -78,6 +81,7 @@ private:
 
     bool has_joined_{};
     client::Waiting waits_for_{};
+    std::optional<std::string> explained_;  // The reason that it has given for its wait.
     std::optional<pid_t> named_guardian_;  // To the daemon that it has joined last.
     std::optional<pid_t> named_command_;
     bool is_command_held_{};

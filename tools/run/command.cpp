@@ -26,6 +26,15 @@ std::string advice_on_watchdog_pid(const Program& program) {
                   : "if its library reports only when WATCHDOG_PID is set, add --watchdog-pid";
 }
 
+std::string advice_on_leftovers(const Plan& plan, bool has_lost_tasks) {
+    if (plan.campaign.is_lock) {
+        return "let the command wait for its tasks, or raise --grace. Start a server or an agent outside the lock, as "
+               "with systemctl";
+    }
+    return has_lost_tasks ? "let the job wait for its tasks, or raise --grace"
+                          : "a service must stay in the foreground";
+}
+
 bool was_killed(const Report& end) {
     const auto status = static_cast<int>(end.value);
     return WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
@@ -171,8 +180,8 @@ void Command::on_silent(const Report& report) {
 
 void Command::on_ended(const Report& report) {
     const bool has_expired = report.kind == Report::Kind::expired || has_run_out_of_time(report);
-    // What a scheduled job leaves in the background has the grace to finish, unless the command itself was killed.
-    const bool has_lost_tasks = plan_.campaign.once && report.had_left_others && !has_expired && !was_killed(report);
+    // What a job or a lock leaves in the background has the grace to finish, unless the command itself was killed.
+    const bool has_lost_tasks = plan_.ends_by_itself() && report.had_left_others && !has_expired && !was_killed(report);
     if (report.kind == Report::Kind::overdue) {
         const std::string cut =
             grace_ == program_.grace ? "" : "the " + protocol::text(grace_) + " that the daemon allowed in place of ";
@@ -180,8 +189,7 @@ void Command::on_ended(const Report& report) {
             protocol::text(program_.grace) + ')');
     } else if (report.had_left_others && !has_expired) {
         say("the command has ended, and what it had left in the background was killed; " +
-            std::string{has_lost_tasks ? "let the job wait for its tasks, or raise --grace"
-                                       : "a service must stay in the foreground"});
+            advice_on_leftovers(plan_, has_lost_tasks));
     }
     const End::Kind kind = is_stuck_ ? End::Kind::stuck : has_expired ? End::Kind::expired : End::Kind::ended;
     finish({.kind = kind,

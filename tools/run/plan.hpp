@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <string>
 
 #include "protocol/base/time.hpp"
@@ -28,6 +29,12 @@ struct Plan {
     bool yields{};  // Give up as soon as another host leads.
     // The command is killed so much earlier, because many others of this process may have to be killed with it.
     protocol::Duration time_for_the_others{};
+    // For a lock: asks the daemon why the call waits. The call says that at this time, or else when it gives up.
+    std::function<std::string()> why_waiting{};
+    protocol::Time explains_wait_at{protocol::never};
+
+    // A scheduled job and the command of a lock do, unlike a service.
+    [[nodiscard]] bool ends_by_itself() const { return campaign.once || campaign.is_lock; }
 
     // Completes a message about this runner.
     [[nodiscard]] std::string about(const std::string& text) const {

@@ -33,7 +33,6 @@ Work scheduled(Work work) {
     const auto slot = protocol::jobs::Slot::at(*once.time, once.per, *once.utc_offset);
     const auto begin = slot.begin_in_zone([&](auto time) { return *client::once_per(once.per, time).utc_offset; });
     work.program.environment.emplace_back("BELLWETHER_SLOT", std::to_string(begin.time_since_epoch().count()));
-    work.program.time_to_finish = work.program.grace;  // No other host waits to take over.
     work.plan.yields = false;  // The call learns from the leader whether the job has started.
     return work;
 }
@@ -77,6 +76,8 @@ std::vector<Work> lay_out(Work asked) {
     asked.plan.again = campaign.is_service ? Plan::Again::always : Plan::Again::never;
     asked.plan.may_stand_back = campaign.is_service;
     asked.plan.campaign.reports_start = !campaign.once && asked.program.silence.stuck_after > protocol::Duration{};
+    // Its background tasks are a part of the work, which no other host would finish.
+    if (asked.plan.ends_by_itself()) asked.program.time_to_finish = asked.program.grace;
     if (campaign.shards != 0) return for_each_shard(std::move(asked));
     return {with_election(campaign.once ? scheduled(std::move(asked)) : std::move(asked), campaign.election)};
 }

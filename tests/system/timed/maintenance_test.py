@@ -142,6 +142,8 @@ class _Drain(_Table):
         self.drain = self.spawn_drain()
         self.drain.until_says(f"{reason}; waiting for its end")
         self.drain.until_says("must not drain its own host or pause its own lock")
+        if "holds the lock" in reason:
+            self.drain.until_says("a lock inside a service ends with that service")
 
     def is_step_over(self):
         return self.drain.poll() is not None
@@ -207,6 +209,15 @@ class OtherSteps(_Migrations):
         self.assertEqual((pause.wait(), self.steps()), (0, ["first begins", "first ends"]))
         c.cli("resume", "migrate")
         self.assert_in_turn(first=first, second=second)
+
+    def test_jobs_that_share_a_lock_finish_if_the_lock_is_paused_last(self):
+        a, = self.mesh("a", PATIENT)
+        first = self.begin(a, "first", *job("vacuum"), *LOCK)
+        second = self.queue_up(a, "second", *job("reindex"), *LOCK)
+        pauses = a.spawn("sh", "-c", "bellwether pause vacuum reindex && bellwether pause migrate")
+        pauses.until_says("waiting for")
+        self.assert_in_turn(first=first, second=second)
+        self.assertEqual(pauses.wait(), 0)
 
     def test_a_stop_of_the_daemon_ends_the_holder(self):
         a, _, _ = self.mesh(config=PATIENT)

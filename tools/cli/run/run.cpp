@@ -27,6 +27,7 @@
 #include "protocol/base/slot.hpp"
 #include "protocol/base/wording.hpp"
 #include "tools/cli/exit_status.hpp"
+#include "tools/cli/run/lock_wait.hpp"
 #include "tools/cli/run/run_options.hpp"
 #include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/subcommands.hpp"
@@ -46,10 +47,19 @@ constexpr protocol::Duration daemon_look_interval = 200ms;  // While there is no
 constexpr protocol::Duration default_wait_for_slot = 1min;
 constexpr protocol::Duration usual_time_to_start = 90s;  // As in systemd.
 constexpr protocol::Duration time_for_one_try = 5s;  // Of --wait 0s. An election takes much less, if it succeeds.
+constexpr protocol::Duration silent_wait_for_lock = 1min;  // Without a terminal.
+constexpr const char* not_led_in_time = "this host did not lead within --wait";
 
 // cron mails whatever a job prints.
 bool is_quiet(const RunOptions& options) {
-    return options.session.once && !options.again && !options.slot && ::isatty(STDERR_FILENO) == 0;
+    const bool is_scheduled = options.session.once && !options.again && !options.slot;
+    return (is_scheduled || options.lock) && ::isatty(STDERR_FILENO) == 0;
+}
+
+// Until then, a call that begins now does not say why it waits.
+protocol::Time end_of_silence(const RunOptions& options) {
+    if (!is_quiet(options)) return protocol::long_ago;
+    return options.lock ? client::now() + silent_wait_for_lock : protocol::never;
 }
 
 int status_of(const Outcome& outcome) {
@@ -172,7 +182,9 @@ std::filesystem::path daemon_to_join(const RunOptions& options) {
 
 // Finds the daemon; with --restart or --wait, waits until it exists. Returns how the wait ended if there is none.
 std::variant<std::filesystem::path, Outcome> await_daemon(const RunOptions& options, protocol::Time lead_before,
-                                                          run::Unit& unit, const run::Signals& signals) {
+                                                          protocol::Time silent_until, run::Unit& unit,
+                                                          const run::Signals& signals) {
+    bool has_said_why = false;
     for (bool was_refused = false;;) {
         if (const auto complaint = unit.report(0)) run::say(*complaint);
         const bool is_late = client::now() >= lead_before;
@@ -183,11 +195,14 @@ std::variant<std::filesystem::path, Outcome> await_daemon(const RunOptions& opti
             // A starting daemon creates its sockets a moment before it gives the group access to them.
             if (!may_wait || is_late || std::exchange(was_refused, true)) throw;
         } catch (const Failure& missing) {
-            if (!may_wait || missing.status != exit_no_daemon) throw;
-            if (!is_quiet(options)) run::say_once(std::string{missing.what()} + "; waiting");
+            if (missing.status != exit_no_daemon) throw;
+            if (is_late && has_said_why && options.lock) throw Failure{exit_no_daemon, not_led_in_time};
+            if (!may_wait) throw;
+            has_said_why = client::now() >= silent_until;
+            if (has_said_why) run::say_once(std::string{missing.what()} + "; waiting");
         }
         if (is_late) {
-            run::say("this host did not lead within --wait");
+            run::say(not_led_in_time);
             return Outcome{.kind = Outcome::Kind::not_led};
         }
         if (const auto signal = pause_for(daemon_look_interval, signals)) return told_off(*signal);
@@ -221,10 +236,7 @@ void fit_to_daemon(RunOptions& options, const protocol::Status& status) {
         throw Failure{exit_bad_call, "the daemon is an older version that does not know --check: upgrade it; " +
                                          protocol::drain_and_restart()};
     }
-    warn_of_capped_priority(options.session, status, options.election);
-    if (options.lock && status.draining) {
-        run::say("this host is drained, so it takes a lock only while a scheduled job runs here");
-    }
+    if (!options.lock) warn_of_capped_priority(options.session, status, options.election);
     fit_grace(options, status);
 }
 
@@ -268,7 +280,8 @@ std::optional<Outcome> yield_to_leader(const RunOptions& options, const protocol
 Outcome run_when_there_is_a_daemon(RunOptions options, run::Unit& unit) {
     const run::Signals signals;
     const protocol::Time lead_before = options.wait ? client::now() + *options.wait : protocol::never;
-    const auto found = await_daemon(options, lead_before, unit, signals);
+    protocol::Time silent_until = end_of_silence(options);
+    const auto found = await_daemon(options, lead_before, silent_until, unit, signals);
     if (const auto* outcome = std::get_if<Outcome>(&found)) return *outcome;
     const auto& run_dir = std::get<std::filesystem::path>(found);
     // Only the whole status names a worker that leads.
@@ -281,8 +294,14 @@ Outcome run_when_there_is_a_daemon(RunOptions options, run::Unit& unit) {
             throw;
         }
         if (const auto outcome = yield_to_leader(options, reply->status)) return *outcome;
+        if (why_host_grants_no_lock(reply->status, options.election)) silent_until = protocol::long_ago;
     }
-    return lead_and_run(options, plan_of(options, run_dir, lead_before), unit, signals);
+    run::Plan plan = plan_of(options, run_dir, lead_before);
+    if (options.lock) {
+        plan.why_waiting = [run_dir, lock = options.election] { return why_lock_waits(run_dir, lock); };
+        plan.explains_wait_at = silent_until;
+    }
+    return lead_and_run(options, plan, unit, signals);
 }
 
 // What keeps the command from running on this host, and the exit status for that.

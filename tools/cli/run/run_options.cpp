@@ -129,9 +129,11 @@ void add_run_options(CLI::App& run, RunOptions& options) {
     run.add_flag("--restart", options.restart,
                  "For a service that does not end: start it again whenever it has ended, with any status, or "
                  "leadership was lost, and wait for a daemon that does not run");
-    run.add_flag("--lock", options.lock,
-                 "For a command that ends by itself, as with flock: other calls wait for its end, and so does a drain, "
-                 "a transfer or a pause");
+    run.add_flag(
+        "--lock", options.lock,
+        "For a command that ends by itself: other calls wait for its end, and so does a drain, a transfer or a "
+        "pause. What the command leaves in the background is killed after --grace, so start a server outside "
+        "the lock. A lock ends at a reboot, and with a service around it");
     run.add_option(
            "--check", options.check,
            "Start only after this shell command has succeeded here; it runs on each host again and again; another "
