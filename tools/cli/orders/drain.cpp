@@ -4,10 +4,11 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <thread>
 #include <utility>
 #include <variant>
 #include <vector>
+
+#include <poll.h>
 
 #include "client/clock.hpp"
 #include "node/config/values.hpp"
@@ -29,14 +30,16 @@ namespace {
 // A daemon that has just started cannot tell yet which voters are up, so it gets a moment to hear them.
 std::optional<protocol::Status> status_with_voters_heard(const std::filesystem::path& run_dir) {
     using namespace std::chrono_literals;
+    constexpr int ask_again_ms = 100;
     const auto is_unheard = [](const protocol::PeerStatus& peer) { return peer.voter && !peer.heard_ago; };
-    for (const protocol::Time began = client::now();; std::this_thread::sleep_for(100ms)) {
+    for (const protocol::Time began = client::now();;) {
         auto answer = read_status(run_dir, answer_timeout);
         auto* reply = std::get_if<StatusReply>(&answer);
         if (reply == nullptr) return std::nullopt;
         protocol::Status& status = reply->status;
         const bool may_hear_more = status.quarantine_left > 0s && std::ranges::any_of(status.peers, is_unheard);
         if (!may_hear_more || client::now() >= began + 1s + 2 * status.heartbeat) return std::move(status);
+        (void)::poll(nullptr, 0, ask_again_ms);
     }
 }
 
