@@ -20,12 +20,16 @@ class Timing(NamedTuple):
 
 
 class Fleet(Site):
-    """Without `for_workers`, the file of the mesh has no [workers]. A `timing` replaces that of `network`."""
+    """Without `for_workers`, the file of the mesh has no [workers]. A `timing` replaces that of `network`.
+
+    `other_tools` has the program of each host that runs another release.
+    """
 
     def __init__(self, stack: ExitStack, tool: Path, for_workers: bool = True, network: str = "cloud",
-                 timing: Timing | None = None) -> None:
+                 timing: Timing | None = None, other_tools: dict[str, Path] | None = None) -> None:
         super().__init__(stack)
         self._tool, self.lease_ms = tool, LEASES_MS[network]
+        self._other_tools = other_tools or {}
         self._file = init_local_mesh(tool, self.folder, "--network", network)
         if timing:
             self._set_timing(timing)
@@ -38,7 +42,7 @@ class Fleet(Site):
         """It has a new name."""
         self.started += 1
         name = f"w{self.started}"
-        return name, self.start(name, worker_command(self._tool.parent, self.folder / "workers.toml", name,
+        return name, self.start(name, worker_command(self._tool_of(name).parent, self.folder / "workers.toml", name,
                                                      self.folder))
 
     def until_ready(self, host: str) -> None:
@@ -64,7 +68,7 @@ class Fleet(Site):
         return self.folder / "run/demo" / host
 
     def cli(self, subcommand: str, host: str) -> Command:
-        return [self._tool, subcommand, "--run-dir", self.run_dir(host)]
+        return [self._tool_of(host), subcommand, "--run-dir", self.run_dir(host)]
 
     def _set_timing(self, timing: Timing) -> None:
         self.lease_ms = timing.lease_ms
@@ -72,5 +76,8 @@ class Fleet(Site):
         others = re.sub(r"(?ms)^\[timing\].*?(?=^\[|\Z)", "", self._file.read_text())
         self._file.write_text(f"{others}\n[timing]\n{keys}")
 
+    def _tool_of(self, host: str) -> Path:
+        return self._other_tools.get(host, self._tool)
+
     def _start_voter(self, name: str) -> Process:
-        return self.start(name, daemon_command(self._tool.parent, self._file, name, self.folder))
+        return self.start(name, daemon_command(self._tool_of(name).parent, self._file, name, self.folder))
