@@ -35,7 +35,7 @@ class WithWorker(harness.TestCase):
 
     def test_a_command_that_does_not_retry_finds_its_worker(self):
         self.prepare(start=True)
-        line = "bellwether run --election migration -- echo migrated".split()
+        line = "bellwether run --election migration --lock -- echo migrated".split()
         self.assertEqual(self.call(*line).out, "migrated\n")
         self.assertEqual(self.call(*line, BELLWETHER_JOIN="", BELLWETHERD_CONFIG="workers.toml").out, "migrated\n")
 
