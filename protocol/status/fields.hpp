@@ -328,7 +328,6 @@ void status_fields(auto& map, MaybeConst<Status> auto& status) {
     status_fields(map, status.report);
     map.field("unix_s", status.unix_s);
     map.field("job_records", status.job_records);
-    map.field("job_records_of_workers", status.job_records_of_workers);
     map.parts("shard_sets", status.shard_sets);
     map.parts("losses", status.losses);
     map.parts("elections", status.elections);
@@ -345,6 +344,7 @@ void status_fields(auto& map, MaybeConst<Status> auto& status) {
     map.field("counters", status.counters);
     if (!map.has_workers()) return;
     map.field("worker", status.is_worker);
+    map.field("job_records_of_workers", status.job_records_of_workers);
     map.part("workers", status.workers);
 }
 
