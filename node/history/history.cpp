@@ -144,8 +144,13 @@ void History::end_turn(Time now) {
 }
 
 void History::trim(std::set<protocol::ElectionName> in_use) {
-    is_full_ = false;
-    post([this, names = has_heard_majority_ ? NamesInUse{std::move(in_use)} : std::nullopt] { archive_.trim(names); });
+    is_trimming_ = true;
+    const auto job = [this, names = has_heard_majority_ ? NamesInUse{std::move(in_use)} : std::nullopt] {
+        archive_.trim(names);
+        is_full_ = false;
+        is_trimming_ = false;
+    };
+    worker_.post(job);  // Also if too many accounts wait, because there is only one such job at a time.
 }
 
 // Not after each step: if many elections lose their leader with one host, each of them is a change to the whole list.

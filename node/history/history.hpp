@@ -51,7 +51,7 @@ public:
     }
 
     // Only the loop knows which names are in use, and listing them takes time. So it does that only on demand.
-    [[nodiscard]] bool wants_trimming() const { return is_full_; }
+    [[nodiscard]] bool wants_trimming() const { return !is_trimming_ && is_full_; }
     void trim(std::set<protocol::ElectionName> in_use);
 
     void add_to(protocol::Status& status, protocol::Time now) const { recorder_.add_to(status, now); }
@@ -85,6 +85,7 @@ private:
     protocol::Recorder recorder_;
     bool has_heard_majority_ = false;  // Before that, this node may not know of a name that is in use.
     std::atomic<bool> is_full_ = false;
+    std::atomic<bool> is_trimming_ = false;
     protocol::MeshId mesh_{};
     std::atomic<std::size_t> waiting_ = 0;  // Jobs.
     Worker worker_{"history"};  // Last, because its thread uses the others.
