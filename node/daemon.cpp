@@ -54,7 +54,7 @@ protocol::LastTokens require_last_tokens(const std::filesystem::path& state_dire
     } catch (const DatabaseError& error) {
         if (!error.is_damage()) {
             throw std::runtime_error{fmt::format("{}: the node stops, because tokens may fall without this history. {}",
-                                                 error.what(), if_unreadable)};
+                                                 error.what(), if_unreadable())};
         }
         spdlog::warn("{}: the highest token is taken from the state alone", error.what());
     }
@@ -76,7 +76,7 @@ void require_room_for_elections(const protocol::Durable& record, const protocol:
         "the state and the configuration have {} elections together, but a node may know only {}. Keep the state, and "
         "start with the former file. When `bellwether status --ready` succeeds, put the new file in place and run "
         "`bellwether reload`: see {}",
-        names.size(), protocol::max_elections, R"("Too many elections" in docs/recovery.md)")};
+        names.size(), protocol::max_elections, protocol::manual::too_many_elections)};
 }
 
 // Stores the new incarnation. No message may be sent before this returns.

@@ -229,7 +229,7 @@ ExitStatus run_daemon(const Options& options, const Config& config, const std::f
         return ExitStatus::wrong_call;
     } catch (const DatabaseError& failure) {
         spdlog::error("{}: the node stops, because it may only vote if it can store its votes. {}", failure.what(),
-                      if_unreadable);
+                      if_unreadable());
         return ExitStatus::failure;
     } catch (const std::exception& failure) {
         spdlog::error("{}", failure.what());

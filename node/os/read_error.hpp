@@ -13,17 +13,19 @@
 #include <system_error>
 
 #include "node/os/descriptor.hpp"
+#include "protocol/base/advice.hpp"
 
 namespace bellwether::node {
 
-inline constexpr const char* if_unreadable =
-    R"(If the disk stays unreadable, see "Unreadable disks" in docs/recovery.md)";
+[[nodiscard]] inline std::string if_unreadable() {
+    return std::string{"If the disk stays unreadable, see "} + protocol::manual::unreadable_disks;
+}
 
 class ReadError : public std::runtime_error {
 public:
     ReadError(const std::filesystem::path& file, int error)
         : std::runtime_error{file.string() + ": cannot be read: " + std::generic_category().message(error) + ". " +
-                             if_unreadable},
+                             if_unreadable()},
           error_{error} {}
 
     [[nodiscard]] int error() const { return error_; }

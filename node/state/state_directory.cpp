@@ -20,7 +20,7 @@ namespace {
 [[noreturn]] void fail_with_hint(const std::string& what, const fs::path& path) {
     const int error = errno;
     const bool is_forbidden = error == EACCES || error == EPERM;
-    std::string hint = error == EIO ? std::string{". "} + if_unreadable : "";
+    std::string hint = error == EIO ? std::string{". "} + if_unreadable() : "";
     if (is_forbidden) hint = "; run this as a user with access, or choose another --state-dir" + other_owner(path);
     throw std::runtime_error(what + " " + path.string() + ": " + std::generic_category().message(error) + hint);
 }
