@@ -52,6 +52,7 @@ bool bears_silence(const Host& host, const Others& others, HandOver& handover, b
 
 }  // namespace
 
+// `drain` of each version looks for the words "holds the lock".
 std::string Election::job_text() const {
     const std::string& host = host_.setup.own().name;
     if (sessions_.holds_lock()) return "a command on " + host + " holds the lock \"" + name_.str() + '"';

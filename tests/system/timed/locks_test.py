@@ -78,7 +78,7 @@ class _Calls(harness.TestCase):
             self.assertEqual(reason(waiter, "deploy"), f'the lock "deploy" is held on {holder}')
             call.stop()
         self.host.cli("drain")
-        self.assertRegex(reason(self.host, "deploy"), "^this host is drained.*`bellwether undrain`")
+        self.assertRegex(reason(self.host, "deploy"), "^this host is drained.*when the drain has ended")
 
 
 class OnAVoter(_Calls):

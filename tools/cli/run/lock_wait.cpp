@@ -16,8 +16,10 @@ std::string obstacle_to_lock(const protocol::Status& status, const protocol::Ele
     const protocol::ElectionStatus* election = status.find(name);
     if (election == nullptr) return "the daemon has not accepted the call for " + lock + " yet";
     if (status.draining && election->eligible == protocol::Eligible::no)
-        return "this host is drained, so it takes " + lock + " only after `bellwether undrain`";
+        return "this host is drained, so it takes " + lock + " only when the drain has ended";
     if (election->is_paused) return lock + " is paused (`bellwether status` on a voter says why)";
+    const bool is_own_grant = election->leader == status.self && election->sessions == 1;
+    if (is_own_grant) return lock + " was free, but its election took longer than this wait";
     if (election->leader != protocol::nobody) return lock + " is held on " + status.name_of(election->leader);
     return "this host cannot take " + lock + ", because " + election->hindrance;
 }
