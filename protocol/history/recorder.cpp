@@ -197,7 +197,7 @@ std::optional<std::vector<Recorder::Lost>> Recorder::take_lost() {
     std::vector<Lost> lost;
     for (const auto& [election, track] : tracks_) {
         if (track.leader == nobody || !track.loss || !track.loss->last_sign) continue;
-        lost.push_back({.account = track.loss->account, .last_sign = *track.loss->last_sign});
+        lost.push_back({.account = track.loss->account, .last_sign = *track.loss->last_sign - track.loss->unread_for});
         lost.back().account.ballots = track.ballots;
     }
     return lost;

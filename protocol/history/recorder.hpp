@@ -91,6 +91,7 @@ private:
     struct Loss {
         Time noticed = long_ago;
         std::optional<Time> last_sign{};  // Of the last leader.
+        Duration unread_for{};  // So long that sign may have waited in a socket, while this node was frozen.
         bool is_told{};
         Account account{};
     };
@@ -153,6 +154,7 @@ private:
     void note_next_process_of_worker(Time now, const Announcement& said, const Track& track);
 
     [[nodiscard]] bool has_just_paused(Time now) const { return now < pause_.end + setup_.params.lease; }
+    [[nodiscard]] Duration pause_just_before(Time time) const;
     [[nodiscard]] bool is_silence_its_own(Time now, NodeId voter) const;
     [[nodiscard]] std::optional<Cause> absence_of(Time now, NodeId voter) const;
     [[nodiscard]] std::vector<Account::Absence> absent(Time now) const;

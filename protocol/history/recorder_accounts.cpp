@@ -92,6 +92,7 @@ void Recorder::lose(Time now, const Announcement& said, Track& track) {
         const Sight& sight = voters_[track.leader];
         const bool has_restarted = track.led_since && sight.heard_before_restart >= *track.led_since;
         loss.last_sign = has_restarted ? sight.heard_before_restart : sight.heard;
+        loss.unread_for = pause_just_before(*loss.last_sign);
     }
 }
 
@@ -192,7 +193,7 @@ void Recorder::note_kill(const Decision& kill, Track& track) {
 void Recorder::tell_absence(Time now, Loss& loss) {
     loss.is_told = true;
     Account& account = told_.emplace_back(loss.account);
-    const Time since = loss.last_sign.value_or(loss.noticed);
+    const Time since = loss.last_sign.value_or(loss.noticed) - loss.unread_for;
     if (account.leader == nobody && since != long_ago && since < now) account.age = now - since;
 }
 

@@ -55,6 +55,11 @@ bool Recorder::hears_quorum(Time now) const {
     return voters - absent(now).size() > voters / 2;
 }
 
+Duration Recorder::pause_just_before(Time time) const {
+    const bool is_at_its_end = time >= pause_.end && time < pause_.end + setup_.params.lease / 2;
+    return is_at_its_end ? pause_.span : Duration{};
+}
+
 // A pause of this node explains only as much of a silence as it has lasted.
 bool Recorder::is_silence_its_own(Time now, NodeId voter) const {
     const auto sight = voters_.find(voter);

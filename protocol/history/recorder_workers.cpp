@@ -107,6 +107,7 @@ void Recorder::lose_worker(Time now, const Announcement& said, Track& track) con
         loss.account.cause = Cause::silent;
         loss.account.absent = absent(now);
         loss.last_sign = now - setup_.params.lease;  // The promises to it have just run out.
+        loss.unread_for = pause_just_before(*loss.last_sign);
     }
 }
 

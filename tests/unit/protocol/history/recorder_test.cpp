@@ -127,6 +127,26 @@ TEST_F(ALastLoss, IsDatedByTheOthersForANodeThatWasDown) {
     expect_time_of_kill({1, 2});
 }
 
+TEST_F(ALastLoss, IsNotDatedByAFrozenNodeThatReadsOldHeartbeats) {
+    cluster.pause(1);
+    cluster.elapse(80ms);
+    kill_leader();
+    cluster.elapse(20s);
+    cluster.resume(1);
+    expect_time_of_kill({1, 2});
+}
+
+TEST_F(ALastLoss, IsShownByANodeThatWasDownForTheWholeLeadership) {
+    cluster.kill(1);
+    cluster.kill(3);
+    cluster.start(3);
+    cluster.elapse(10s);
+    kill_leader();
+    cluster.elapse(10s);
+    start_drained(1);
+    expect_time_of_kill({1, 2});
+}
+
 TEST_F(ALastLoss, IsDatedByTheOthersForANodeThatWasCutOffLongBefore) {
     cluster.isolate(1);
     cluster.elapse(10s);
