@@ -117,7 +117,7 @@ void Attempt::prepare() {
     try {
         command_.prepare();
     } catch (const std::system_error& error) {
-        finish({.kind = Outcome::Kind::broken, .text = std::string{"the command cannot start: "} + error.what()});
+        finish({.kind = Outcome::Kind::failed, .text = std::string{"the command cannot start: "} + error.what()});
     }
 }
 
@@ -280,7 +280,11 @@ void Attempt::finish_with(const Command::End& end) {
     Outcome outcome{.was_told_to_end = end.was_told, .was_typed = end.was_typed};
     if (end.kind != Kind::stuck && (revoked_ || end.was_told || plan_.ends_by_itself()))
         seat_.note_kill(end.killed_after);
-    if (end.kind == Kind::guardian_died || end.kind == Kind::guardian_late) {
+    if (const std::string& error = command_.error_of_guardian(); !error.empty()) {
+        outcome.kind = Outcome::Kind::failed;
+        outcome.text = has_started() ? "the guardian process has failed: " : "the command cannot start: ";
+        outcome.text += error + what_is_left(end.time);
+    } else if (end.kind == Kind::guardian_died || end.kind == Kind::guardian_late) {
         outcome.kind = Outcome::Kind::broken;
         outcome.text =
             end.kind == Kind::guardian_died ? "the guardian process was killed" : "the guardian process was late";

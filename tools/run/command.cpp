@@ -3,6 +3,7 @@
 #include <sys/wait.h>
 
 #include <csignal>
+#include <system_error>
 #include <utility>
 
 #include "client/clock.hpp"
@@ -133,6 +134,12 @@ void Command::take(const Report& report) {
             return around_.voice.say_once(
                 "processes outside the process group of the command may outlive the lease while `run` gets no "
                 "processor: there are too many groups for the descriptors (ulimit -Hn), or /proc does not list them");
+        case Report::Kind::no_tripwire:
+            return around_.voice.say_once(
+                "warning: the command may outlive the lease while `run` gets no processor, because the kill through "
+                "kill.sock cannot be set up: " +
+                std::generic_category().message(static_cast<int>(report.value)));
+        case Report::Kind::failed: error_of_guardian_ = report.error.data(); return;
         case Report::Kind::ended:
         case Report::Kind::overdue:
         case Report::Kind::expired: return on_ended(report);

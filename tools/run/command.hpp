@@ -86,6 +86,8 @@ public:
     // It was killed with its guardian, its lease is over, and the kernel has not ended all its processes yet.
     [[nodiscard]] bool lingers() const { return lingers_; }
     [[nodiscard]] const std::optional<End>& end() const { return end_; }
+    // Why the guardian has given up; empty if it has not.
+    [[nodiscard]] const std::string& error_of_guardian() const { return error_of_guardian_; }
     [[nodiscard]] protocol::session::Failure failure_of(std::uint8_t exit_status) const;
 
 private:
@@ -115,6 +117,7 @@ private:
     protocol::Time complain_at_ = protocol::never;  // That it has not ended.
     protocol::Time resume_at_ = protocol::never;  // The terminal has stopped it.
     std::optional<End::Kind> abolished_;  // Why the guardian was. The end waits for the strays.
+    std::string error_of_guardian_;
     bool lingers_{};
     std::optional<End> end_;
 };

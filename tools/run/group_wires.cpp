@@ -43,11 +43,12 @@ void GroupWires::free_those_of_ended_groups() {
 // armed only if a search after its aiming finds the group again.
 bool GroupWires::wire_up(const std::set<pid_t>& groups, Time until) {
     std::set<pid_t> aimed;
+    bool all_work = true;
     for (const pid_t group : groups) {
         Wire* wire = free_wire();
         if (wire == nullptr) break;
         wire->group = group;
-        for (const Descriptor& end : wire->ends) aim(end, group);
+        for (const Descriptor& end : wire->ends) all_work &= aim(end, group);
         aimed.insert(group);
     }
     if (aimed.empty()) return false;
@@ -55,12 +56,12 @@ bool GroupWires::wire_up(const std::set<pid_t>& groups, Time until) {
     for (Wire& wire : wires_) {
         if (!aimed.contains(wire.group)) continue;
         if (confirmed.contains(wire.group)) {
-            for (const Descriptor& end : wire.ends) arm(end);
+            for (const Descriptor& end : wire.ends) all_work &= arm(end);
         } else {
             wire.group = 0;
         }
     }
-    return aimed.size() == groups.size();
+    return all_work && aimed.size() == groups.size();
 }
 
 bool GroupWires::lay_pipe(const Tripwire& tripwire) {

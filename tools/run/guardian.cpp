@@ -60,7 +60,10 @@ void Guardian::send(const Order& order) {
 
 std::optional<Report> Guardian::next_report() {
     Report report;
-    const auto size = ::recv(channel_.get(), &report, sizeof report, MSG_DONTWAIT);
+    const auto receive = [&] { return ::recv(channel_.get(), &report, sizeof report, MSG_DONTWAIT); };
+    auto size = receive();
+    // If the guardian has exited with an unread order, this error comes before its last reports.
+    if (size < 0 && errno == ECONNRESET) size = receive();
     if (size == sizeof report) return report;
     if (size == 0 || (size < 0 && errno != EAGAIN && errno != EINTR)) dead_ = true;
     return std::nullopt;

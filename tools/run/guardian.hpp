@@ -8,6 +8,7 @@
 
 #include <sys/types.h>
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -52,6 +53,8 @@ struct Report {
         in_doubt,  // It may have the signal for its stop already, so that is held back.
         out_of_reach,  // Its process `value` cannot be killed, as it is another user's.
         unwired,  // The kernel cannot be made to kill all its process groups.
+        no_tripwire,  // The kernel cannot be made to kill any of them. `value` is errno.
+        failed,  // The guardian cannot go on, for the reason in `error`. It kills everything, and exits.
         // After these three, nothing of the command is left, and `value` is its wait status.
         ended,  // It has ended. Other processes of it may have been killed.
         overdue,  // Something of it was killed, because the time for its stop was over.
@@ -61,6 +64,7 @@ struct Report {
     std::int64_t value{};
     protocol::Time time{};  // When it happened. The reader may have been stopped since.
     bool had_left_others{};  // For `ended`: the command had left processes behind, which were killed.
+    std::array<char, 200> error{};  // Ends with a NUL.
 };
 
 inline constexpr int most_descriptors = 2048;  // That `run` opens, with as many shards as there may be.

@@ -70,8 +70,8 @@ void GuardianProcess::run() {
             look_at_children();
             wire_new_groups();
         }
-    } catch (const std::exception&) {
-        // The guardian cannot work without these resources. It only ends everything, and `run` notices that it is gone.
+    } catch (const std::exception& error) {
+        report(Report::Kind::failed, 0, error.what());
     }
     kill_everything();
     cgroup_.reset();
@@ -192,6 +192,7 @@ void GuardianProcess::go(Start start) {
     if (notify_socket_) notify_socket_->begin_anew();
     life_.has_token = true;
     life_.tripwire = Tripwire{program_.tripwire, start.token, command_->pid()};
+    if (life_.tripwire.error() != 0) report(Report::Kind::no_tripwire, life_.tripwire.error());
     if (life_.tripwire.fd() >= 0) life_.group_wires = GroupWires{command_->pid(), program_.commands, client::now()};
     life_.silence = Silence{program_.silence, client::now()};
     keep_the_deadline();
@@ -327,8 +328,9 @@ void GuardianProcess::kill_everything() {
     kill_children(reaped, [this](pid_t pid) { report(Report::Kind::out_of_reach, pid); });
 }
 
-void GuardianProcess::report(Report::Kind kind, std::int64_t value) const {
-    const Report report{.kind = kind, .value = value, .time = client::now(), .had_left_others = had_left_others_};
+void GuardianProcess::report(Report::Kind kind, std::int64_t value, std::string_view error) const {
+    Report report{.kind = kind, .value = value, .time = client::now(), .had_left_others = had_left_others_};
+    error.copy(report.error.data(), report.error.size() - 1);
     (void)::send(channel_.get(), &report, sizeof report, MSG_NOSIGNAL | MSG_DONTWAIT);
 }
 

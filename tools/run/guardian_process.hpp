@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <string_view>
 
 #include "node/os/descriptor.hpp"
 #include "protocol/base/time.hpp"
@@ -63,7 +64,7 @@ private:
     void keep_the_deadline();
     void kill_everything();
     void end_the_command(Report::Kind how);
-    void report(Report::Kind kind, std::int64_t value) const;
+    void report(Report::Kind kind, std::int64_t value, std::string_view error = {}) const;
 
     node::Descriptor channel_;
     const SharedTime& deadline_;

@@ -51,6 +51,7 @@ struct Outcome {
         refused,  // The daemon refused the session; `text` says why.
         no_room,  // The daemon cannot take all shards of the set.
         broken,  // The guardian process has ended or is late.
+        failed,  // `run` or its guardian process lacks something, such as a process or a descriptor.
         skipped,  // The command of this slot was started by another call.
         checked,  // The wait for the first pass of the check is over. Only another attempt can lead.
     };

@@ -22,6 +22,7 @@
 namespace bellwether::run {
 
 inline constexpr int exit_stuck = 121;
+inline constexpr int exit_own_failure = 125;
 inline constexpr int exit_cannot_execute = 126;
 inline constexpr int exit_not_found = 127;
 

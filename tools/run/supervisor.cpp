@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "client/clock.hpp"
+#include "tools/run/zeromq_start.hpp"
 
 namespace bellwether::run {
 
@@ -27,6 +28,11 @@ int weight_of(const Outcome& outcome) {
     return 1;
 }
 
+void start_threads_of(zmq::context_t& context) {
+    const ZeroMqStart start;
+    const zmq::socket_t first{context, zmq::socket_type::pair};
+}
+
 }  // namespace
 
 Supervisor::Supervisor(std::vector<Work> all, std::optional<node::HealthCheck> check, Unit& unit,
@@ -34,6 +40,7 @@ Supervisor::Supervisor(std::vector<Work> all, std::optional<node::HealthCheck> c
     : check_settings_{std::move(check)}, is_quiet_{all.front().plan.is_quiet}, unit_{unit}, around_{signals} {
     if (check_settings_) start_check();
     for (Work& work : all) runners_.emplace_back(around_, std::move(work));
+    start_threads_of(around_.context);
 }
 
 Outcome Supervisor::run() {

@@ -5,6 +5,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <csignal>
 #include <string>
 #include <utility>
@@ -15,13 +16,25 @@
 
 namespace bellwether::run {
 
-// A group that has ended leaves the file aimed at nothing, and not at the group before.
-void aim(const node::Descriptor& file, pid_t group) {
-    if (::fcntl(file.get(), F_SETOWN, -group) != 0) (void)::fcntl(file.get(), F_SETOWN, 0);
+namespace {
+
+// If control.sock is missing, too, the sockets were removed.
+bool is_of_old_daemon(const Tripwire::Address& address) {
+    return !address.is_offered() && errno == ENOENT &&
+           ::access((address.run_dir / protocol::control_socket).c_str(), F_OK) == 0;
 }
 
-void arm(const node::Descriptor& file) {
-    if (::fcntl(file.get(), F_SETSIG, SIGKILL) == 0) (void)::fcntl(file.get(), F_SETFL, O_NONBLOCK | O_ASYNC);
+}  // namespace
+
+// A group that has ended leaves the file aimed at nothing, and not at the group before.
+bool aim(const node::Descriptor& file, pid_t group) {
+    if (::fcntl(file.get(), F_SETOWN, -group) == 0) return true;
+    const bool has_ended = errno == ESRCH;
+    return ::fcntl(file.get(), F_SETOWN, 0) == 0 && has_ended;
+}
+
+bool arm(const node::Descriptor& file) {
+    return ::fcntl(file.get(), F_SETSIG, SIGKILL) == 0 && ::fcntl(file.get(), F_SETFL, O_NONBLOCK | O_ASYNC) == 0;
 }
 
 void disarm(const node::Descriptor& file) { (void)::fcntl(file.get(), F_SETFL, O_NONBLOCK); }
@@ -29,14 +42,17 @@ void disarm(const node::Descriptor& file) { (void)::fcntl(file.get(), F_SETFL, O
 bool Tripwire::Address::is_offered() const { return ::access((run_dir / protocol::kill_socket).c_str(), F_OK) == 0; }
 
 Tripwire::Tripwire(const Address& address, std::uint64_t token, pid_t group) {
+    if (address.run_dir.empty() || is_of_old_daemon(address)) return;
     const node::UnixAddress daemon{(address.run_dir / protocol::kill_socket).native()};
-    node::Descriptor socket{::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
-    if (::connect(socket.get(), daemon.get(), daemon.size()) != 0) return;
     const std::string line = address.election.str() + ' ' + std::to_string(token) + '\n';
-    if (!node::send_with_descriptor(socket.get(), line, socket.get())) return;
+    node::Descriptor socket{::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
+    if (!socket || ::connect(socket.get(), daemon.get(), daemon.size()) != 0 ||
+        !node::send_with_descriptor(socket.get(), line, socket.get())) {
+        error_ = errno;
+        return;
+    }
     // If a sandbox forbids this, the guardian still sees the wire trip.
-    aim(socket, group);
-    arm(socket);
+    if (!aim(socket, group) || !arm(socket)) error_ = errno;
     socket_ = std::move(socket);
 }
 

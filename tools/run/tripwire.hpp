@@ -16,9 +16,10 @@
 
 namespace bellwether::run {
 
-// An event of a file that is aimed and armed, such as the end of its other side, kills the group.
-void aim(const node::Descriptor& file, pid_t group);
-void arm(const node::Descriptor& file);
+// An event of a file that is aimed and armed, such as the end of its other side, kills the group. The first two return
+// false, with errno, if the kernel refuses.
+[[nodiscard]] bool aim(const node::Descriptor& file, pid_t group);
+[[nodiscard]] bool arm(const node::Descriptor& file);
 void disarm(const node::Descriptor& file);
 
 class Tripwire {
@@ -34,6 +35,8 @@ public:
     // Never waits. If the daemon offers no wire, this one does nothing.
     Tripwire(const Address& address, std::uint64_t token, pid_t group);
 
+    // The errno that keeps the wire from killing the group. 0 if the wire works, or if the daemon is too old for one.
+    [[nodiscard]] int error() const { return error_; }
     // Readable when it has tripped; -1 if there is none.
     [[nodiscard]] int fd() const { return socket_.get(); }
     // Also if that was before the wire was armed, so that the kernel has killed nothing.
@@ -43,6 +46,7 @@ public:
 
 private:
     node::Descriptor socket_;
+    int error_ = 0;
 };
 
 }  // namespace bellwether::run

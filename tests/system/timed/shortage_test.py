@@ -1,5 +1,7 @@
 """A host lacks descriptors or threads for a moment. The daemon gets over that, and `run` says what it cannot do."""
 
+import os
+import random
 import resource
 import shutil
 import socket
@@ -59,6 +61,44 @@ class ADaemonWithoutAFreeDescriptor(harness.SteadyCase):
         until(have_returned, "the sockets are there", pause=0)
         self.host.until_answers()
         self.assert_all_works()
+
+
+class Run(harness.SteadyCase):
+    def setUp(self):
+        (self.host,) = self.mesh("a")
+
+    def with_processes(self, limit):
+        """The start of a call by a user who has no other process."""
+        harness.need_root("to run as another user")
+        harness.need("setpriv", "prlimit")
+        if not (program := self.host.home / "bellwether").exists():
+            shutil.copy(harness.BIN / "bellwether", program)
+        return ["env", "ASAN_OPTIONS=detect_leaks=0",  # That check needs a thread.
+                "setpriv", f"--reuid={random.randrange(40_000, 60_000)}", f"--regid={os.getgid()}", "--clear-groups",
+                "prlimit", f"--nproc={limit}:100", program, "run"]
+
+    def test_at_each_limit_of_processes_it_exits_with_125_until_the_command_runs(self):
+        for name, *options in (["plain"], ["lock", "--lock"], ["job", "--once-per", "1d"]):
+            with self.subTest(name):
+                said = ""
+                for limit in range(1, 20):
+                    result = self.host.run(*self.with_processes(limit), "--election", name, *options, "--", "echo",
+                                           "at work", status=None)
+                    if result.status != 125:
+                        break
+                    said += result.text
+                self.assertEqual((result.status, "at work" in result.text), (0, True), result.text)
+                self.assertIn("run cannot start its threads", said)
+                self.assertIn("the command cannot start: fork: Resource temporarily unavailable", said)
+
+    def test_it_warns_if_the_command_starts_without_its_tripwire(self):
+        with socket.socket(socket.AF_UNIX) as deaf:
+            deaf.bind(str(self.host.run_dir / "deaf"))
+            (self.host.run_dir / "deaf").rename(self.host.run_dir / "kill.sock")
+        for name, *options in (["plain"], ["job", "--once-per", "1d"]):
+            said = self.host.cli("run", "--election", name, *options, "--", "echo", "at work").text
+            self.assertIn("at work", said)
+            self.assertRegex(said, "warning: .*kill.sock.*Connection refused")
 
 
 if __name__ == "__main__":

@@ -35,6 +35,7 @@
 #include "tools/run/say.hpp"
 #include "tools/run/signals.hpp"
 #include "tools/run/supervisor.hpp"
+#include "tools/run/zeromq_start.hpp"
 
 namespace bellwether::cli {
 
@@ -62,6 +63,11 @@ protocol::Time end_of_silence(const RunOptions& options) {
     return options.lock ? client::now() + silent_wait_for_lock : protocol::never;
 }
 
+auto ask_for_status(const std::filesystem::path& run_dir, const std::optional<protocol::ElectionName>& only) {
+    const run::ZeroMqStart start;
+    return read_status(run_dir, 1s, only);
+}
+
 int status_of(const Outcome& outcome) {
     switch (outcome.kind) {
         case Outcome::Kind::ended: return run::as_a_shell_says(outcome.wait_status);
@@ -69,6 +75,7 @@ int status_of(const Outcome& outcome) {
         case Outcome::Kind::skipped: return exit_done;
         case Outcome::Kind::checked:
         case Outcome::Kind::not_led: return exit_run_not_led;
+        case Outcome::Kind::failed:
         case Outcome::Kind::no_room:
         case Outcome::Kind::refused: return exit_run_bad_call;
         case Outcome::Kind::lost:
@@ -162,7 +169,7 @@ Outcome lead_and_run(const RunOptions& options, const run::Plan& plan, run::Unit
                    options.election.str());
     Outcome outcome = supervisor.run();
     // No shard has waited until its last words were read. The answer to a later question shows that they were.
-    (void)read_status(plan.run_dir, 1s, options.election);
+    (void)ask_for_status(plan.run_dir, options.election);
     return outcome;
 }
 
@@ -254,6 +261,7 @@ void report_obstacle(const RunOptions& options, const std::string& obstacle) {
     try {
         protocol::session::Once once = *options.session.once;
         once.obstacle = obstacle;
+        const run::ZeroMqStart start;
         zmq::context_t context;
         client::Session call{context,
                              daemon_to_join(options),
@@ -285,7 +293,7 @@ Outcome run_when_there_is_a_daemon(RunOptions options, run::Unit& unit) {
     if (const auto* outcome = std::get_if<Outcome>(&found)) return *outcome;
     const auto& run_dir = std::get<std::filesystem::path>(found);
     // Only the whole status names a worker that leads.
-    const auto answer = read_status(run_dir, 1s, may_yield(options) ? std::nullopt : std::optional{options.election});
+    const auto answer = ask_for_status(run_dir, may_yield(options) ? std::nullopt : std::optional{options.election});
     if (const auto* reply = std::get_if<StatusReply>(&answer)) {
         try {
             fit_to_daemon(options, reply->status);
@@ -298,7 +306,10 @@ Outcome run_when_there_is_a_daemon(RunOptions options, run::Unit& unit) {
     }
     run::Plan plan = plan_of(options, run_dir, lead_before);
     if (options.lock) {
-        plan.why_waiting = [run_dir, lock = options.election] { return why_lock_waits(run_dir, lock); };
+        plan.why_waiting = [run_dir, lock = options.election] {
+            const run::ZeroMqStart start;
+            return why_lock_waits(run_dir, lock);
+        };
         plan.explains_wait_at = silent_until;
     }
     return lead_and_run(options, plan, unit, signals);
