@@ -286,6 +286,10 @@ void Node::recover() {
                               .copied = host_.copied ? &*host_.copied : nullptr};
     if (new_state_write_ == 0 && !coming_list_ && recovery.may_end_new(host_.liveness, mesh)) {
         host_.floor = std::max(host_.floor, recovery.floor_for_end(host_.liveness));
+        // The only voter knows its earlier terms from its history alone, which a later start may lack.
+        if (host_.membership.lists == single_list({host_.self.node}).lists) {
+            for (const auto& [name, token] : host_.last_tokens) host_.floor = std::max(host_.floor, term_of(token));
+        }
         host_.decide(
             {.rule = Rule::new_state_over, .term = host_.floor, .have = host_.liveness.acks(host_.now).size()});
         for (auto& [name, election] : elections_) {

@@ -128,6 +128,16 @@ class History(_OfOneVoter):
                 self.a.start(env=AT_ONCE)
             self.assert_token_rises()
 
+    def test_the_only_voter_needs_it_for_one_start_only(self):
+        for lost in self.stored("state.sqlite3"), self.files:
+            if self.a.daemon:
+                self.a.kill()
+            for file in lost:
+                file.unlink()
+            self.a.start()
+            self.a.until_ready()
+        self.assert_token_rises()
+
     def test_a_node_that_adopts_voters_needs_it_or_the_steps_of_the_manual(self):
         daemon = self.start_traced(self.a, self.files, ["--adopt-voters"], "-e", "inject=pread64:error=EIO:when=2+")
         self.a.until_exit(1)
