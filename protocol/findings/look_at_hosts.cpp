@@ -59,9 +59,11 @@ std::string about_host(const std::string& host, std::string_view pattern) {
 std::string remedy_for_only_state() {
     return std::string{
                "if its state directory was only moved within one file system, move it back, but never start on a copy. "
-               "Otherwise the node loses the tokens, the records of jobs and the pauses, because no other voter has "
-               "them. Stop the work and the daemon, delete the state directory with any copy in it, and start once "
-               "with `--tokens-above` and the highest token that a resource has seen: see "} +
+               "Otherwise the node loses the tokens, because no other voter has them. Stop the work and the daemon. If "
+               "only files named state.sqlite3* were deleted or replaced, delete all files of that name and keep the "
+               "others. If not, delete the state directory with any copy in it, which also loses the records of jobs "
+               "and the pauses. Then start once with `--tokens-above` and the highest token that a resource has "
+               "seen: see "} +
            manual::lost_disks;
 }
 

@@ -101,6 +101,20 @@ class AllInUse(harness.TestCase):
         until(lambda: a.stream("/lead/mailer") and a.election("mailer"), "a session has found room", pause=1)
         self.assertTrue(a.election("mailer")["required"])
 
+    def test_a_table_that_found_no_room_gets_it_before_a_restart_as_the_manual_says(self):
+        mesh, spare = self.fill("a")
+        a = mesh["a"]
+
+        def is_listed_after_reload():
+            a.reload(mesh.file() + MAILER)
+            return '"mailer"' in a.cli("status", "--json", status=None).out
+
+        self.assertFalse(is_listed_after_reload())
+        spare.close()
+        until(is_listed_after_reload, "the table has found room", pause=1)
+        a.restart()
+        self.assertTrue(a.election("mailer")["required"])
+
 
 if __name__ == "__main__":
     harness.main()

@@ -178,6 +178,21 @@ class ReplacedStates(harness.TestCase):
         a.wipe()
         a.start(option, stage.stakes.token)
 
+    @fault("state_deleted", "a copy has taken its place", "only files named state.sqlite3.* keep the others",
+           "HostAtRisk", nodes="a", work="", lease=2)
+    def test_the_only_voter_keeps_its_records_and_pauses_if_only_its_votes_were_replaced(stage, a):
+        votes = a.state_dir / "state.sqlite3"
+        shutil.copy(votes, a.home / "copy").replace(votes)
+        stage.stakes.lay(a)
+        option = quoted((yield), "--tokens-above")
+        stage.stakes.wait_with(a, "bellwether pause long")
+        a.stop()
+        for file in a.state_dir.glob("state.sqlite3*"):
+            file.unlink()
+        a.start(option, stage.stakes.token)
+        a.until_ready()
+        a.cli("resume", "long")
+
 
 if __name__ == "__main__":
     harness.main()
