@@ -29,6 +29,7 @@ std::string advice_on_watchdog_pid(const Program& program) {
 
 std::string advice_on_leftovers(const Plan& plan, bool has_lost_tasks) {
     if (plan.campaign.is_lock) {
+        if (!has_lost_tasks) return "no grace applies after a kill of the command, or at the end of the lease";
         return "let the command wait for its tasks, or raise --grace. Start a server or an agent outside the lock, as "
                "with systemctl";
     }
