@@ -64,6 +64,7 @@ TEST(LookingAtHosts, WarnsOfTheThirdCrashAndOfLimitsThatAreNear) {
 TEST(LookingAtHosts, WarnsBeforeAVoterTurnsTheJobsOfWorkersAway) {
     Status status = seen_mesh();
     status.workers.limit = 256;
+    for (PeerStatus& peer : status.peers) peer.serves_workers = true;
     status.job_records = status.job_records_of_workers = 13'499;
     EXPECT_EQ(codes_found(status), "");
     status.job_records = status.job_records_of_workers = 13'500;

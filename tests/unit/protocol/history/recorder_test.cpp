@@ -401,8 +401,8 @@ TEST(ARecorder, KeepsTheLastLeadersOfSoManyElectionsOnly) {
         recorder.see(Time{1h}, Announce{{.election = name(i), .leader_id = {1}, .token = {1001}}});
         recorder.see(Time{1h}, Decision{.election = name(i), .rule = Rule::forgotten});
     }
-    EXPECT_EQ(previous_at_next(0), NodeId{1});
-    EXPECT_EQ(previous_at_next(last), nobody);
+    EXPECT_EQ(previous_at_next(0), nobody);
+    EXPECT_EQ(previous_at_next(last), NodeId{1});
 }
 
 TEST(HistoryOfFive, NamesACandidateWhoseDiskWasTooSlow) {
