@@ -163,7 +163,7 @@ class WhatIsNoFault(harness.TestCase):
         while drain.poll() is None:
             found = a.findings() + b.findings()
             assert all(each["severity"] != "critical" for each in found), found
-        assert " c 0" in b.cli("status").text
+        assert " c has 0" in b.cli("status").text
         c.cli("undrain")
         stage.why(b, "c took over from [ab] .*: the shards are spread .* c gets its share", "orders")
         yield
