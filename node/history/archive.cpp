@@ -34,6 +34,9 @@ constexpr protocol::Duration settled_after = 10s;
 constexpr protocol::Duration shards_gathered_for = 1s;
 constexpr std::size_t most_unsettled = 500;
 constexpr std::size_t accounts_to_show = 600;
+// To tell this many accounts costs as much as an election, so such a history is shown at most ten times a second.
+constexpr std::size_t many_accounts = 100;
+constexpr protocol::Duration shown_every = 100ms;
 constexpr std::size_t max_clients = 256;
 
 // Nothing better can come to be known.
@@ -293,10 +296,11 @@ void Archive::answer_clients(Time now) {
 }
 
 // The log says more about a change if its cause has become known.
-void Archive::show() {
+void Archive::show(Time at) {
     is_out_of_date_ = false;
     Accounts accounts;
     use([&](AccountFile& file) { accounts = file.newest(accounts_to_show); });
+    if (accounts.size() >= many_accounts) show_from_ = at + shown_every;
     std::vector<Change> changes = protocol::tell(setup_, accounts);
     show_losses(changes);
     if (changes.size() > RecentChanges::most) changes.resize(RecentChanges::most);
@@ -342,7 +346,8 @@ Time Archive::keep_deadlines(Time now) {
         give_up_at_ = protocol::never;
         answer_clients(now);
     }
-    if (is_out_of_date_) (void)try_alone("showing the last changes", [this] { show(); });
+    if (is_out_of_date_ && (show_from_ <= now || unsettled_ > most_unsettled))
+        (void)try_alone("showing the last changes", [&] { show(now); });
     if (have_shards_moved_ || !unlogged_causes_.empty()) gather_at_ = std::min(gather_at_, now + shards_gathered_for);
     if (gather_at_ <= now) {
         gather_at_ = protocol::never;
@@ -355,7 +360,7 @@ Time Archive::keep_deadlines(Time now) {
         unsettled_ = 0;
         tidy_at_ = protocol::never;
     }
-    return std::min({ask_at_, give_up_at_, gather_at_, tidy_at_});
+    return std::min({ask_at_, give_up_at_, gather_at_, tidy_at_, is_out_of_date_ ? show_from_ : protocol::never});
 }
 
 }  // namespace bellwether::node

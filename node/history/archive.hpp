@@ -86,7 +86,7 @@ private:
     [[nodiscard]] std::vector<protocol::Change> all_changes(protocol::Time now);
     [[nodiscard]] std::vector<protocol::Change> one_change(protocol::Time now, const protocol::ElectionName& election,
                                                            protocol::Term term);
-    void show();
+    void show(protocol::Time at);
     void show_losses(const std::vector<protocol::Change>& changes);
     void log_waiting();
     void show_shard_events();
@@ -111,6 +111,7 @@ private:
     std::vector<protocol::Change> unlogged_;  // Of shards.
     std::vector<protocol::Change> unlogged_causes_;  // The same, if more is known now.
     std::size_t unsettled_ = 0;  // Accounts written since the last tidy().
+    protocol::Time show_from_ = protocol::long_ago;
     protocol::Time ask_at_ = protocol::never;
     protocol::Time give_up_at_ = protocol::never;
     protocol::Time gather_at_ = protocol::never;  // The events of shards.

@@ -86,6 +86,21 @@ TEST_F(AnArchive, ShowsAllShardsOfAFailoverAsOneEventASecondLater) {
     EXPECT_EQ(events->front().label, "256 shards of orders");
 }
 
+TEST_F(AnArchive, ShowsALongHistoryAtMostTenTimesASecond) {
+    std::vector<Account> accounts(100, account(Cause::ended));
+    for (std::size_t lock = 0; lock < accounts.size(); ++lock)
+        accounts[lock].election = *protocol::ElectionName::parse("lock" + std::to_string(lock));
+    alpha.archive.add(accounts);
+    (void)alpha.archive.keep_deadlines(now);
+    Account next = account(Cause::drain);
+    next.unix_ms = 1;
+    alpha.archive.add({next});
+    EXPECT_EQ(alpha.archive.keep_deadlines(now + 1ms), now + 100ms);
+    EXPECT_EQ(alpha.shown.newest().at(0).cause, Cause::ended);
+    (void)alpha.archive.keep_deadlines(now + 100ms);
+    EXPECT_EQ(alpha.shown.newest().at(0).cause, Cause::drain);
+}
+
 TEST_F(AnArchive, IsCompletedByWhatTheOthersKnow) {
     alpha.archive.add({account(Cause::silent)});
     bravo.archive.add({account(Cause::ended)});
