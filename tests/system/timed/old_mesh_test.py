@@ -83,7 +83,7 @@ class UsedNames(harness.TestCase):
             until(lambda: crashes(node) == set(tokens), f"{node} knows all crashes")
             for token in tokens:
                 self.assertIn("was killed or crashed", node.cli("why", token // 1000, "--election", "shop").out)
-            self.assertEqual(node.cli("history", "--election", "shop").out.count("crashed"), len(tokens))
+            self.assertEqual(node.cli("history", "--election", "shop").out.count("crashed\n"), len(tokens))
 
         fresh = (f"last-{number}" for number in range(10_000))
         until(lambda: use_names(c, [next(fresh)]) and all(len(node.status()["elections"]) < 150 for node in mesh),
