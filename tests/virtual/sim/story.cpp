@@ -227,7 +227,7 @@ void StoryReader::names(StoryLine& line) {
     for (std::int64_t number = 0; number < count; ++number) {
         process.election = ElectionName::parse("name" + std::to_string(number)).value_or(ElectionName{});
         plan_.processes.push_back(process);
-        process.starts_after += 25ms;
+        process.starts_after += 100ms;
     }
 }
 
