@@ -46,6 +46,7 @@ final class Connection implements AutoCloseable {
             channel = node instanceof UnixDomainSocketAddress
                     ? SocketChannel.open(StandardProtocolFamily.UNIX) : SocketChannel.open();
             SelectionKey key = channel.configureBlocking(false).register(selector, SelectionKey.OP_CONNECT);
+            selector.selectNow(); // The first selection loads a library of the JDK, which needs a descriptor.
             if (!channel.connect(node)) select(SILENCE);
             if (!channel.finishConnect()) throw new IOException("it is silent");
             int length = body.getBytes(StandardCharsets.UTF_8).length;
