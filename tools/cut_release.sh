@@ -36,7 +36,8 @@ set_version() {
     local old=${current//./\\.} before='bellwether VERSION |^version = "|"version": "|<version>|bellwether[a-z-]*:|newTag: '
     git grep -lzE "($before)$old" -- CMakeLists.txt client docs packaging |
         xargs -0 sed -i -E "s/($before)$old/\\1$version/g"
-    sed -i -E "s/^([a-z] .*  )$old(  |\$)/\\1$version\\2/" docs/operations.md # The output of `status`.
+    # In the output of `status`, the column is as wide as its heading, VERSION.
+    sed -i -E "/^[a-z] .*  $old(  |\$)/ { s/$old */$(printf '%-7s' "$version")  /; s/ +\$//; }" docs/operations.md
 }
 
 prepare() {

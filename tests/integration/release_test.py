@@ -56,6 +56,8 @@ class Command(harness.TestCase):
             text = (self.clone / name).read_text()
             self.assertEqual(set(re.findall(r"(?:version|bellwether).*?(\d+\.\d+\.\d+)", text)), {NEXT}, name)
         self.assertEqual(self.sh("git diff --name-only HEAD~ docs/versions.md client/go"), "")
+        self.assertIn(f"VERSION  LEADS\na     up      30        {NEXT:9}default\nb     up      20        {NEXT}\n",
+                      (self.clone / "docs/operations.md").read_text())
 
     def test_mistakes_are_refused_before_anything_changes(self):
         self.sh("tools/cut_release.sh v1", status=2)
