@@ -27,6 +27,7 @@ class Restarts(Hosts):
             self.check_upgrade_while_activating(host)
             self.check_upgrade_beside_job(host)
             self.check_upgrade_beside_lock(host)
+        self.check_server_restarted_under_lock(b)
         self.check_upgrade_beside_job_of_worker(a)
         self.check_voter_alone(c, others=(a, b))
 
@@ -61,6 +62,15 @@ class Restarts(Hosts):
             self.assertEqual(show(host, "MainPID"), before)
             self.finish_job_during(host, restart)
             self.assertNotEqual(show(host, "MainPID"), before)
+
+    def check_server_restarted_under_lock(self, host):
+        """As "As a lock" in docs/run.md advises. Under pg_ctl, the server would end with the lock."""
+        for order in "restart", "reload":
+            said = host.sh(f"bellwether run --election database --lock -- systemctl {order} postgresql@15-main 2>&1")
+            self.assertEqual(said, "")
+            host.until("pg_isready")
+        self.assertNotIn("grace_too_short", host.sh("bellwether status --json"))
+        host.sh("systemctl stop postgresql@15-main")
 
     def check_upgrade_beside_job_of_worker(self, host):
         """The run makes up for an earlier slot. The voter of the same host runs no job, and so it restarts."""
