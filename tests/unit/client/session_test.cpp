@@ -261,7 +261,10 @@ TEST_F(SessionInRealTime, ARefusalThatWaitingDoesNotCureEndsIt) {
 TEST_F(SessionInRealTime, TriesAgainAfterARefusalThatWaitingCures) {
     node_->turn_away("limit");
     session_ = new_session();
-    EXPECT_EQ(await<Waiting>()->text, "turned away");
+    auto waiting = await<Waiting>();
+    while (waiting && waiting->text == "the daemon does not answer") waiting = await<Waiting>();  // On a busy host.
+    ASSERT_TRUE(waiting);
+    EXPECT_EQ(waiting->text, "turned away");
     node_->turn_away("");
     EXPECT_TRUE(await<Joined>());
 }

@@ -60,7 +60,7 @@ protected:
     ControlReply outcome(Reload& reload) {
         EXPECT_TRUE(reload.ask(Asking{.caller = 7, .request = 8}));
         pollfd bell{.fd = reload.event_fd(), .events = POLLIN, .revents = 0};
-        EXPECT_EQ(::poll(&bell, 1, 100'000), 1);  // Under ThreadSanitizer, 10,000 errors take long.
+        EXPECT_EQ(::poll(&bell, 1, 900'000), 1);  // Under ThreadSanitizer, 10,000 errors may take minutes.
         std::optional<ControlReply> reply;
         reload.take({.apply =
                          [&](const NewSettings& settings) {
