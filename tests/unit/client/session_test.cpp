@@ -83,7 +83,11 @@ protected:
 
 TEST_F(SessionInRealTime, TakesTheLongestTimeoutForAWaitWithoutEnd) {
     session_ = new_session();
-    EXPECT_TRUE(session_->next(std::chrono::milliseconds::max()));
+    for (bool has_joined = false; !has_joined;) {  // On a busy host, the session first says that it waits.
+        const auto event = session_->next(std::chrono::milliseconds::max());
+        ASSERT_TRUE(event);
+        has_joined = std::holds_alternative<Joined>(*event);
+    }
     EXPECT_TRUE(node_->await<session::Campaign>(std::chrono::milliseconds::max()));
 }
 
