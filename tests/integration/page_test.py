@@ -322,7 +322,7 @@ class Shards(_Page):
         self.assertEqual(self.text("[data-key=leaders] > summary"), "192 more elections")
         self.assertEqual(self.browser.run("document.querySelectorAll('.sets').length"), 0, "web-1 is no shard")
         self.assertLessEqual(self.browser.run("document.documentElement.scrollWidth"), 360)
-        # Chance decides whether the start of "default" is among the last 100 changes, and so has a section of its own.
+        # The last section appears only if the start of "default" is by chance among the last 100 changes.
         height = "document.querySelector('.close')?.offsetTop ?? document.documentElement.scrollHeight"
         self.assertLess(self.browser.run(height), 2000)
 
