@@ -14,16 +14,17 @@ STILL_RUNS = ("job_missed", "the run of backups .* was missed: .*still runs on a
               "JobOverdue")
 
 
-def make_up_for_the_job(node, commands):
+def make_up_for_the_job(node, commands, is_done=lambda call: call.status == 0):
     """It exits with 124 while cron's own call runs the job."""
     line = quoted(commands, "bellwether run").replace("COMMAND", "./backup")
-    until(lambda: node.run("sh", "-c", line, status=None).status == 0, f"`{line}` succeeds")
+    until(lambda: is_done(node.run("sh", "-c", line, status=None)), f"`{line}` succeeds")
 
 
 def end_the_run_that_hangs(stage, node, commands):
     stage.install("backup")
     os.kill(int((stage.mesh.folder / "hangs.pid").read_text()), signal.SIGTERM)
-    make_up_for_the_job(node, commands)
+    # A slot is missed when the first host gives up. The call of another host may still wait, and then it runs the slot.
+    make_up_for_the_job(node, commands, lambda call: call.status == 0 or "has succeeded on" in call.text)
 
 
 class FailedRuns(harness.TestCase):
