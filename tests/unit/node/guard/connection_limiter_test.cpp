@@ -167,7 +167,6 @@ protected:
         limit_descriptors();
         limiter.guard(listener, {{1 << 20}, 3}, "a test");
         listener.bind(endpoint.str());
-        limiter.start();
     }
 
     const Endpoint endpoint{"127.0.0.1", tests::free_port()};
@@ -190,6 +189,7 @@ std::set<std::string> open_sockets() {
 
 // libzmq names a connection that is gone by its descriptor, in what it has still to tell of it.
 TEST_F(AGuardedListenerInRealTime, HoldsAgainstNobodyWhatWasSaidByWhoIsGone) {
+    limiter.start();
     const std::set<std::string> before = open_sockets();
     RawPeer bad = RawPeer::at_port(endpoint.port);
     ASSERT_TRUE(bad.shake_hands("DEALER"));
@@ -222,6 +222,7 @@ TEST_F(AGuardedListenerInRealTime, HasAllItsPlacesAgainAfterItHasMoved) {
     };
     const std::set<std::string> before = open_sockets();
     for (int i = 0; i < 3; ++i) ASSERT_TRUE(is_served_at(endpoint));
+    limiter.start();  // This call takes note of the three. A thread might do so only after they are closed.
     listener.unbind(endpoint.str());
     ASSERT_TRUE(eventually([&] {
         (void)listener.get(zmq::sockopt::events);  // Lets libzmq go on with closing.
@@ -234,6 +235,7 @@ TEST_F(AGuardedListenerInRealTime, HasAllItsPlacesAgainAfterItHasMoved) {
 }
 
 TEST_F(AGuardedListenerInRealTime, MakesRoomForNewOnesByThoseOfWhomNothingWasHeard) {
+    limiter.start();
     const auto hears = [&](zmq::socket_t& from) {
         (void)from.send(zmq::str_buffer("hello"), zmq::send_flags::dontwait);
         zmq::message_t part;
