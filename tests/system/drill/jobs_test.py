@@ -14,17 +14,23 @@ STILL_RUNS = ("job_missed", "the run of backups .* was missed: .*still runs on a
               "JobOverdue")
 
 
-def make_up_for_the_job(node, commands, is_done=lambda call: call.status == 0):
+def make_up_for_the_job(node, commands):
     """It exits with 124 while cron's own call runs the job."""
     line = quoted(commands, "bellwether run").replace("COMMAND", "./backup")
-    until(lambda: is_done(node.run("sh", "-c", line, status=None)), f"`{line}` succeeds")
+    until(lambda: node.run("sh", "-c", line, status=None).status == 0, f"`{line}` succeeds")
 
 
 def end_the_run_that_hangs(stage, node, commands):
+    def missed_slot():
+        return max(job["missed_slot"] for job in node.status()["jobs"])
+
+    # A slot is missed when the first host gives up. A call that still waits on another host would run that slot before
+    # the remedy does. All those calls have given up when the next slot is missed.
+    reported = missed_slot()
+    until(lambda: missed_slot() > reported, "the next slot is missed")
     stage.install("backup")
     os.kill(int((stage.mesh.folder / "hangs.pid").read_text()), signal.SIGTERM)
-    # A slot is missed when the first host gives up. The call of another host may still wait, and then it runs the slot.
-    make_up_for_the_job(node, commands, lambda call: call.status == 0 or "has succeeded on" in call.text)
+    make_up_for_the_job(node, commands)
 
 
 class FailedRuns(harness.TestCase):
