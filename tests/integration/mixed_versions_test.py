@@ -124,6 +124,10 @@ class MixedWithe3a4b995(MixedWithb5445a6e):
     RELEASE = "e3a4b995"
 
 
+class MixedWith14eacee8(MixedWithb5445a6e):
+    RELEASE = "14eacee8"
+
+
 class StateOf70c10ed(_State):
     RELEASE = "70c10ed"
 
@@ -225,6 +229,10 @@ class StateOfe3a4b995(StateOfd66b8d2):
     RELEASE = "e3a4b995"
 
 
+class StateOf14eacee8(StateOfd66b8d2):
+    RELEASE = "14eacee8"
+
+
 class WorkersWithb5445a6e(harness.TestCase):
     RELEASE = "b5445a6e"
 
@@ -272,6 +280,10 @@ class WorkersWith6aab6649(WorkersWithb5445a6e):
 
 class WorkersWithe3a4b995(WorkersWithb5445a6e):
     RELEASE = "e3a4b995"
+
+
+class WorkersWith14eacee8(WorkersWithb5445a6e):
+    RELEASE = "14eacee8"
 
 
 class LocksWith6aab6649(harness.SteadyCase):
