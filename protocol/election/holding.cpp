@@ -257,6 +257,11 @@ void Holding::kill_held(Holder& holder) {
 
 // --- Leading through a session ---
 
+void Holding::note_win(std::uint16_t shards) {
+    host_.shard_counts.note_vote(context_.election, shards, host_.now + host_.params().lease);
+    if (const Session* first = sessions_.front()) service_.note(*first);
+}
+
 // A token names one holder and one time of holding. A session that is granted the leadership again, because a hand-over
 // has failed, gets a new token: its answer for the old one may be on its way, and must not take the new one back.
 Holding::Grant Holding::grant(Time lease_until) {

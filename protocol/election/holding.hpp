@@ -35,6 +35,8 @@ public:
 
     // The rest is for a leader.
 
+    void note_win(std::uint16_t shards);  // The count of shards with which the node has campaigned; 0: no shard.
+
     // Gives the first session a token as soon as no other process here may act.
     enum class Grant : std::uint8_t { none, given, no_token_left };
     [[nodiscard]] Grant grant(Time lease_until);

@@ -32,6 +32,25 @@ void Election::on_session(const SessionEvent& event) {
     holding().hear(event);
 }
 
+// Two cases in which the heartbeats do not show a better host. Neither arises in an election among the nodes
+// themselves.
+bool Election::awaits_better_host() const {
+    // Workers do not hear each other, so each waits until the voters name it (21.8).
+    if (host_.is_worker()) return !is_advised();
+    // Processes that start on all hosts at once arrive in any order, and the first one shall not win by that (7.16).
+    const Session* first = takes_sessions() ? sessions_.front() : nullptr;
+    if (first == nullptr || host_.now >= first->patient_until) return false;
+    return std::ranges::any_of(host_.possible_leaders(), [&](NodeId voter) {
+        if (voter == host_.self.node || !host_.is_linked(voter) || host_.is_silent(voter)) return false;
+        const Heartbeat& last = host_.liveness.find(voter)->last;
+        const OtherNode* node = others_.find(voter);
+        const bool has_process =
+            node != nullptr && (node->view.eligible == Eligible::yes || node->view.remarks.hindered != Hindered::no);
+        return configured_priority(voter) > rank().priority && !has_process && !last.unfit && !last.draining &&
+               !last.leaving;
+    });
+}
+
 // No hand-over interrupts a scheduled job (19.7). So a host begins none if it is drained or unfit, or if a host of
 // higher priority has a call, too.
 bool Election::has_work() const {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "protocol/election/election.hpp"
+#include "protocol/election/holding.hpp"
 #include "protocol/election/passed_on_lease.hpp"
 #include "protocol/election/self_test.hpp"
 
@@ -73,25 +74,6 @@ void Election::campaign_in_turn() {
     const Reason reason = leader_view_.has_led_last(host_) ? Reason::renewed : Reason::elected;
     if (host_.is_worker()) return campaign_as_advised(reason);
     campaign(/*as_heir=*/false, reason, {});
-}
-
-// Two cases in which the heartbeats do not show a better host. Neither arises in an election among the nodes
-// themselves.
-bool Election::awaits_better_host() const {
-    // Workers do not hear each other, so each waits until the voters name it (21.8).
-    if (host_.is_worker()) return !is_advised();
-    // Processes that start on all hosts at once arrive in any order, and the first one shall not win by that (7.16).
-    const Session* first = takes_sessions() ? sessions_.front() : nullptr;
-    if (first == nullptr || host_.now >= first->patient_until) return false;
-    return std::ranges::any_of(host_.possible_leaders(), [&](NodeId voter) {
-        if (voter == host_.self.node || !host_.is_linked(voter) || host_.is_silent(voter)) return false;
-        const Heartbeat& last = host_.liveness.find(voter)->last;
-        const OtherNode* node = others_.find(voter);
-        const bool has_process =
-            node != nullptr && (node->view.eligible == Eligible::yes || node->view.remarks.hindered != Hindered::no);
-        return configured_priority(voter) > rank().priority && !has_process && !last.unfit && !last.draining &&
-               !last.leaving;
-    });
 }
 
 // The bully rule (7.4): a node waits one campaign timeout for each better-ranked node, so that the best one campaigns
@@ -223,7 +205,7 @@ void Election::win(Candidate& candidate) {
             .need = host_.quorum.needed()});
     ++wins_;
     host_.doubt = Doubt::none;
-    host_.shard_counts.note_vote(name_, candidate.shards, host_.now + host_.params().lease);
+    holding().note_win(candidate.shards);
     backoff_.reset_timeout(host_.params());
     heir_wait_until_ = long_ago;
     if (candidate.hold > Duration{}) {
@@ -231,13 +213,12 @@ void Election::win(Candidate& candidate) {
     }
     Leader leader{.term = candidate.term, .lease = candidate.lease, .won_at = host_.now, .reason = candidate.reason};
     leader_view_.note_claim(leader.token());
-    if (const Session* first = sessions_.front()) service_.note(*first);
-    if (departure_) {
-        end_departure(host_.self.node, host_.is_worker() ? host_.setup.own().name : "",
-                      host_.is_worker() ? host_.self.incarnation : Incarnation{});
+    role_ = std::move(leader);
+    if (departure_) {  // This node has let go for an heir, and leads again itself.
+        const KnownLeader own = known_leader();
+        end_departure(own.node, own.worker, own.life);
     }
     forget_kill();
-    role_ = std::move(leader);
 }
 
 // A candidate gives way to a leader or to a better-ranked candidate, and does not count that as a failure (7.7). A
