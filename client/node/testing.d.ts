@@ -3,7 +3,8 @@ import { Announcement } from './index';
 /**
  * A fake node to test programs that lead or follow. It has no mesh, does what the test tells it to do, and works on
  * macOS and Windows, too. It knows one election, whatever the program calls it, and speaks to the process that asked
- * last to lead. Each call of once() has a slot of its own. Times are in milliseconds.
+ * last to lead. Each call of once() has a slot of its own. Times are in milliseconds. Like a daemon, it refuses a bad
+ * name, a bad period, and a fraction in the metadata.
  */
 export class FakeNode {
   /** `patience` is how long the test waits for the program: 5 s by default. */

@@ -8,6 +8,7 @@ const os = require('node:os');
 const path = require('node:path');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { IS_LINUX, PORT_FILE, monotonicNs, uptimeNs } = require('./lib/platform');
+const { refusalOf } = require('./lib/refusals');
 
 const LEASE = 60000;
 
@@ -36,6 +37,7 @@ class FakeNode {
     this.news = new Map(); // For each shard, and for `undefined`, the election.
     this.grants = new Map();
     this.lastToken = 1000;
+    this.refused = ''; // For a test that waits in vain, while its program has swallowed the error.
     this.announce({ leader: null, reason: 'unknown' });
   }
 
@@ -138,7 +140,7 @@ class FakeNode {
 
   async until(condition, complaint) {
     for (const end = monotonicNs() + 1e6 * this.patience; !condition(); await sleep(2)) {
-      if (monotonicNs() > end) throw new Error(`${complaint} within ${this.patience} ms`);
+      if (monotonicNs() > end) throw new Error(`${complaint} within ${this.patience} ms${this.refused}`);
     }
     return condition();
   }
@@ -167,6 +169,7 @@ class FakeNode {
     request.setEncoding('utf8').on('data', (chunk) => { body += chunk; }).on('end', () => {
       const url = new URL(request.url, 'http://localhost');
       const query = Object.fromEntries(url.searchParams);
+      if (!('secret' in query) && this.refuses(request, query, body, response)) return;
       const stream = {
         path: url.pathname, shards: Number(query.shards), metadata: JSON.parse(body || '{}'),
         write: (text) => response.writableEnded || response.write(text), end: () => response.end(),
@@ -193,6 +196,15 @@ class FakeNode {
         response.writeHead(404).end(lineOf({ error: 'no process leads here with this token', code: 'no_session' }));
       }
     });
+  }
+
+  refuses(request, query, body, response) {
+    const name = request.url.replace(/^\/[^/?]*\/?|\?.*/g, ''); // The class URL would drop a name such as "..".
+    const { status, code, error } = refusalOf(name, query, body) || {};
+    if (!error) return false;
+    this.refused = `; the node has refused a request: ${error}`;
+    response.writeHead(status).end(lineOf({ error, code }));
+    return true;
   }
 
   // Takes `started` and `stopped`. Without a token, a process gives up all its shards.

@@ -35,6 +35,7 @@ type T interface {
 
 // A Node knows one election, whatever the program calls it, and speaks to the process that asked last to lead. Each
 // call of Once has a slot of its own. Call its methods from the goroutine of the test, which they may fail.
+// Like a daemon, it refuses a bad name, a bad period, and a fraction in the metadata.
 type Node struct {
 	RunDir string
 
@@ -52,6 +53,7 @@ type Node struct {
 	news       map[int]bellwether.Announcement // For each shard, and for noShard.
 	grants     map[uint64]*grant
 	lastToken  uint64
+	refused    string // For a test that waits in vain, while its program has swallowed the error.
 }
 
 type grant struct {
@@ -207,7 +209,10 @@ func (n *Node) await(complaint string, condition func() bool) {
 	n.t.Helper()
 	for end := time.Now().Add(n.Patience); !condition(); time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(end) {
-			n.t.Fatalf("bellwethertest: %s within %v", complaint, n.Patience)
+			n.mutex.Lock()
+			refused := n.refused
+			n.mutex.Unlock()
+			n.t.Fatalf("bellwethertest: %s within %v%s", complaint, n.Patience, refused)
 		}
 	}
 }

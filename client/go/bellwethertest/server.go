@@ -104,7 +104,7 @@ func (n *Node) answer(writer http.ResponseWriter, request *http.Request) {
 	s := &stream{writer: writer, path: request.URL.Path, ended: make(chan struct{})}
 	body, _ := io.ReadAll(request.Body)
 	json.Unmarshal(body, &s.metadata)
-	signOfLife := n.begin(s, request)
+	signOfLife := n.begin(s, request, refusalOf(s.path, request.URL.Query(), body))
 	for signOfLife != "" {
 		select {
 		case <-time.After(time.Second):
@@ -123,11 +123,15 @@ func (n *Node) answer(writer http.ResponseWriter, request *http.Request) {
 }
 
 // begin answers a request. If the answer stays open, it returns what to write into it each second.
-func (n *Node) begin(s *stream, request *http.Request) (signOfLife string) {
+func (n *Node) begin(s *stream, request *http.Request, refused *refusal) (signOfLife string) {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	switch query := request.URL.Query(); {
 	case request.Context().Value(http.ServerContextKey) != n.server: // It was accepted just before Vanish.
+	case refused != nil:
+		n.refused = "; the node has refused a request: " + refused.text
+		s.writer.WriteHeader(refused.status)
+		s.say(fields{"error": refused.text, "code": refused.code})
 	case strings.HasPrefix(s.path, "/events/"):
 		n.watchers = append(n.watchers, s)
 		n.tell(s)

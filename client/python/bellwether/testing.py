@@ -22,9 +22,10 @@ from collections.abc import Callable, Mapping
 from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from typing import Any
-from urllib.parse import parse_qsl, urlsplit
+from urllib.parse import parse_qsl, unquote, urlsplit
 
 from bellwether import _platform
+from bellwether._refusals import refusal_of
 
 PATIENCE = 5.0  # Seconds that a test waits for the program.
 LEASE = 60.0
@@ -35,6 +36,7 @@ class FakeNode:
 
     It speaks to the process that asked last to lead. Deadlines are in seconds from now. Each call of once() has a slot
     of its own, which begins with the call. For lead_shards(), name the `shard`. It works on macOS and Windows, too.
+    Like a daemon, it refuses a bad name, a bad period, and a fraction in the metadata.
     """
 
     _offers: Mapping[str, object] = {}  # Without `reports`, a clean stop has no status, which tests may rely on.
@@ -56,6 +58,7 @@ class FakeNode:
         self._started: set[int] = set()
         self._stopped: dict[int, int | None] = {}  # For each token, the status of its job.
         self._stuck: set[int] = set()
+        self._refused = ""  # For a test that waits in vain, while its program has swallowed the error.
         self._server: _Server | None = None
         self.announce(None, reason="unknown")
         self.appear()
@@ -162,7 +165,7 @@ class FakeNode:
 
     def _await(self, condition: Callable[[], bool], complaint: str) -> None:
         if not self._changed.wait_for(condition, PATIENCE):
-            raise TimeoutError(f"{complaint} within {PATIENCE:.0f} s")
+            raise TimeoutError(f"{complaint} within {PATIENCE:.0f} s{self._refused}")
 
     def _say(self, event: str, **fields: object) -> None:
         with self._changed:
@@ -183,6 +186,14 @@ class FakeNode:
         return f"event: leader\ndata: {json.dumps(self._news[self._shard_of(watcher)])}\n\n"
 
     # What a program asks.
+
+    def _refuses(self, request: _Request, query: Mapping[str, str], metadata: str) -> bool:
+        name = unquote(urlsplit(request.path).path[1:].partition("/")[2])
+        refusal = refusal_of(name, query, metadata)
+        if refusal:
+            self._refused = f"; the node has refused a request: {refusal.text}"
+            request.reply(_line(error=refusal.text, code=refusal.code), refusal.status)
+        return refusal is not None
 
     def _lead(self, request: _Request, query: Mapping[str, str], metadata: Mapping[str, Any]) -> None:
         more = {"slot": int(query.get("time", time.time()))} if "once_per" in query else {}
@@ -265,6 +276,8 @@ class _Request(BaseHTTPRequestHandler):
     shards = 0
 
     def do_GET(self) -> None:
+        if self.server.node._refuses(self, {}, ""):
+            return
         if self.path.startswith("/events/"):
             self.server.node._follow(self)
         else:
@@ -275,7 +288,8 @@ class _Request(BaseHTTPRequestHandler):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         query = dict(parse_qsl(url.query, keep_blank_values=True))
         if "token" not in query and "secret" not in query:
-            self.server.node._lead(self, query, json.loads(body or b"{}"))
+            if not self.server.node._refuses(self, query, body.decode()):
+                self.server.node._lead(self, query, json.loads(body or b"{}"))
         elif url.path.endswith("/started"):
             self.server.node._start(self, query)
         elif url.path.endswith("/stopped"):

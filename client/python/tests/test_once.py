@@ -41,7 +41,7 @@ class OnceTest(unittest.IsolatedAsyncioTestCase):
             self.assertEqual(self.node.status(job.token), status)
 
     def test_the_duration_is_a_text_or_seconds_or_a_timedelta(self):
-        for per, sent in (("5m", "5m"), (90, "90"), (0.5, "0.5"), (timedelta(days=7), "604800")):
+        for per, sent in (("5m", "5m"), (90, "90"), (30.0, "30"), (timedelta(days=7), "604800")):
             with mock.patch.object(self.node, "_lead", wraps=self.node._lead) as asked:
                 with self.once(self.node.skip, per) as job:
                     self.assertIsNone(job)

@@ -15,7 +15,7 @@ final class Exchange {
     final Map<String, String> query = new HashMap<>();
     String method;
     String path;
-    Map<String, Object> metadata = Map.of();
+    String body;
     private final SocketChannel channel;
     private final ByteBuffer unread = ByteBuffer.allocate(4096).flip();
 
@@ -36,9 +36,13 @@ final class Exchange {
             String[] pair = header.split(": *", 2);
             if (pair[0].equalsIgnoreCase("Content-Length")) length = Integer.parseInt(pair[1]);
         }
-        byte[] body = new byte[length];
-        for (int i = 0; i < length; i++) body[i] = next();
-        if (length > 0) metadata = Json.read(new String(body, StandardCharsets.UTF_8));
+        byte[] bytes = new byte[length];
+        for (int i = 0; i < length; i++) bytes[i] = next();
+        body = new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    Map<String, Object> metadata() {
+        return body.isEmpty() ? Map.of() : Json.read(body);
     }
 
     /** Throws when one side has hung up. */

@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
  * A fake node to test programs that lead or follow. It has no mesh, does what the test tells it to do, and works on
  * macOS and Windows, too. It knows one election, whatever the program calls it, and speaks to the process that asked
  * last to lead. Each call of {@code once} has a slot of its own. Any thread may call it. A method that waits in vain
- * throws an AssertionError.
+ * throws an AssertionError. Like a daemon, it refuses a bad name, a bad period, and a fraction in the metadata.
  */
 public final class FakeNode implements AutoCloseable {
     private static final int NO_SHARD = -1;
@@ -41,6 +41,7 @@ public final class FakeNode implements AutoCloseable {
     private Duration lease;
     private Duration patience = Duration.ofSeconds(5);
     private Server server;
+    private String refused = ""; // For a test that waits in vain, while its program has swallowed the error.
 
     /** Starts a node. */
     public FakeNode() {
@@ -103,7 +104,7 @@ public final class FakeNode implements AutoCloseable {
         }
         grants.put(++lastToken, grant);
         sayLease("granted", lastToken);
-        publish(shard, "fake", lastToken, "elected", grant.holder.metadata);
+        publish(shard, "fake", lastToken, "elected", grant.holder.metadata());
         return lastToken;
     }
 
@@ -254,7 +255,7 @@ public final class FakeNode implements AutoCloseable {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
             long left = patience.toNanos() - (System.nanoTime() - start);
-            if (left <= 0) throw new AssertionError(complaint + " within " + patience.toMillis() + " ms");
+            if (left <= 0) throw new AssertionError(complaint + " within " + patience.toMillis() + " ms" + refused);
             try {
                 TimeUnit.NANOSECONDS.timedWait(this, left);
             } catch (InterruptedException e) {
@@ -328,6 +329,13 @@ public final class FakeNode implements AutoCloseable {
         notifyAll();
         if (request.query.containsKey("secret")) {
             hear(request);
+            return false;
+        }
+        Refusal refusal = Refusal.of(request).orElse(null);
+        if (refusal != null) {
+            refused = "; the node has refused a request: " + refusal.text();
+            request.begin(refusal.status());
+            request.say(Map.of("error", refusal.text(), "code", refusal.code()));
             return false;
         }
         request.begin(200);
