@@ -23,6 +23,9 @@ type Announcement struct {
 
 // Leader asks once which node leads.
 func (e Election) Leader(ctx context.Context) (news Announcement, err error) {
+	if e.Name == "" { // The daemon would answer with the list of all elections.
+		return news, &RefusedError{"bad_request", "the name of an election has 1 to 64 of [a-zA-Z0-9_-]"}
+	}
 	socket, err := find(e.RunDir)
 	if err != nil {
 		return news, err

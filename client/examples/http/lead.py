@@ -5,6 +5,8 @@ import time
 from http.client import HTTPConnection, HTTPResponse
 from socket import AF_UNIX, socket
 
+CLOCK_BOOTTIME = 7  # Some builds of Python lack time.CLOCK_BOOTTIME.
+
 
 def post(path: str) -> HTTPResponse:
     node = HTTPConnection("localhost")
@@ -25,6 +27,6 @@ for line in post("/lead/jobs"):
         token = 0  # First stop, then say so.
         post(f"/lead/jobs/stopped?token={news['token']}&secret={secret}")
     if news.get("token") == token:
-        if news["clock_ns"] <= time.clock_gettime_ns(time.CLOCK_BOOTTIME) < news["valid_until_ns"]:
+        if news["clock_ns"] <= time.clock_gettime_ns(CLOCK_BOOTTIME) < news["valid_until_ns"]:
             print("a short step with token", token, flush=True)
 sys.exit(f"The session is over. The node said last: {line.decode()}")

@@ -47,7 +47,7 @@ async function nodesBelow(folders, denied, depth = DEEPEST) {
       const below = entries.filter((entry) => entry.isDirectory()).map((entry) => path.join(folder, entry.name));
       return nodesBelow(below, denied, depth - 1);
     } catch (error) {
-      if (error.code === 'EACCES') denied.push(folder);
+      if (error.code === 'EACCES' || error.code === 'ERR_ACCESS_DENIED') denied.push(folder);
       return [];
     }
   }));
@@ -70,10 +70,19 @@ function findFake(runDir) {
     'in a container beside bellwetherd, or test it with the FakeNode of bellwether-client/testing.js');
 }
 
+// Under `node --permission`, a retry cannot help.
+function requirePermission(scope, flag, file) {
+  const isKnown = process.allowedNodeEnvironmentFlags.has(flag); // Only newer versions guard sockets.
+  if (!process.permission || !isKnown || process.permission.has(scope, file)) return;
+  throw new BellwetherError('forbidden', 'the permissions of Node.js keep this program from the daemon: start node ' +
+    `with ${flag}${file ? `=${file}` : ''}`);
+}
+
 // Returns the address of the one node that fits, as options of http.request().
 async function find(runDir) {
   const given = runDir || process.env.BELLWETHER_RUN_DIR;
   if (!IS_LINUX) return findFake(given);
+  requirePermission('net', '--allow-net');
   const bases = given ? [given] : await defaultBases();
   const denied = [];
   let nodes = await nodesBelow(bases, denied);
@@ -83,6 +92,7 @@ async function find(runDir) {
   if (nodes.length) {
     throw new BellwetherError('bad_request', `several nodes are on this host: ${nodes.join(', ')}; choose one ${HOW}`);
   }
+  if (bases.every((base) => denied.includes(base))) requirePermission('fs.read', '--allow-fs-read', bases.at(-1));
   throw new Error(denied.length
     ? `this user may not open ${denied[0]}: run the program as the user of the daemon or as a member of its group`
     : `no daemon has run at or below ${bases.join(' or ')}: start bellwetherd, or name its run directory ${HOW}`);

@@ -35,7 +35,7 @@ function readUptime() {
 // The exact clock stands still while the host sleeps. The uptime goes on, but is coarse.
 const monotonicNs = () => Number(process.hrtime.bigint());
 const uptimeNs = () => (IS_LINUX ? (readUptime() || os.uptime()) * 1e9 : monotonicNs());
-const UPTIME_STEP = fs.existsSync('/proc/uptime') ? 1e7 : 1e9; // Without that file, Node.js counts whole seconds.
+const UPTIME_STEP = uptimeFile === undefined ? 1e9 : 1e7; // Without that file, Node.js may count whole seconds.
 
 // The error for a line that was sent later than now.
 function clockError() {

@@ -8,6 +8,7 @@ const { find } = require('./find');
 const { SILENCE, ask, askForLine, pathOf, pauser } = require('./http');
 const { check } = require('./options');
 const { monotonicNs } = require('./platform');
+const { NAME_RULE } = require('./refusals');
 
 const ASK_EVERY = 20; // Milliseconds.
 
@@ -23,6 +24,7 @@ async function askForLeader(election, { runDir, signal }) {
 
 async function leader(election, options = {}) {
   check('leader', election, options);
+  if (election === '') throw new BellwetherError('bad_request', NAME_RULE); // The daemon would list all elections.
   return askForLeader(election, options);
 }
 

@@ -12,6 +12,7 @@ from urllib.parse import quote
 
 from bellwether._http import Answer
 from bellwether._node import Error, Folder, find
+from bellwether._refusals import NAME_RULE
 
 SILENCE = 3.0  # Seconds. The daemon says something every second.
 RETRY_AFTER = 0.2
@@ -39,6 +40,8 @@ def _announcement(said: Mapping[str, Any]) -> Announcement:
 
 def leader(election: str, *, run_dir: Folder = None) -> Announcement:
     """Asks once. `leader` is None if there is no leader or none is known."""
+    if not election:  # The daemon would answer with the list of all elections.
+        raise Error(NAME_RULE)
     try:
         with Answer(find(run_dir), "GET", "/elections/" + quote(election, safe=""), timeout=SILENCE) as answer:
             return _announcement(answer.message(SILENCE))

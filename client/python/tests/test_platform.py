@@ -3,6 +3,7 @@ import sys
 import time
 import unittest
 from pathlib import Path
+from unittest import mock
 
 from bellwether import _platform
 from tests import PATIENCE
@@ -35,6 +36,13 @@ class PlatformTest(unittest.TestCase):
     def test_the_clock_goes_on_while_the_host_sleeps(self):
         before = time.clock_gettime_ns(time.CLOCK_BOOTTIME)
         self.assertTrue(before <= _platform.now_ns() <= time.clock_gettime_ns(time.CLOCK_BOOTTIME))
+
+    @unittest.skipUnless(_platform.IS_LINUX, "only Linux has this clock")
+    def test_a_python_that_does_not_name_the_clock_reads_it(self):
+        before = _platform.now_ns()
+        with mock.patch.dict(vars(time)):
+            del time.CLOCK_BOOTTIME
+            self.assertLessEqual(before, _platform.now_ns())
 
     def test_without_linux_the_fake_works_and_leading_names_linux(self):
         done = subprocess.run([sys.executable, "-B", "-c", PROGRAM], cwd=Path(__file__).resolve().parents[1],

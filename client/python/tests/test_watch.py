@@ -16,6 +16,10 @@ class WatchTest(unittest.TestCase):
         self.assertEqual((known.leader, known.token, known.is_leader), ("bravo", 7, False))
         self.assertEqual(known.metadata["api"], "http://bravo")
 
+    def test_an_empty_name_is_an_error(self):
+        with self.assertRaisesRegex(bellwether.Error, "1 to 64"):
+            bellwether.leader("", run_dir=self.node.run_dir)
+
     def test_without_a_daemon_the_question_is_an_error(self):
         self.node.vanish()
         with self.assertRaisesRegex(bellwether.Error, "start bellwetherd"):
