@@ -43,8 +43,13 @@ set_version() {
 prepare() {
     [[ $version != "$current" && $(printf '%s\n' "$version" "$current" | sort -V | tail -n 1) == "$version" ]] ||
         fail "name a version above $current"
-    [[ $(sed -n '/^## Unreleased$/,/^## /p' CHANGELOG.md) == *$'\n### Upgrade steps\n'* ]] ||
-        fail 'CHANGELOG.md needs a section "## Unreleased" with "### Upgrade steps"'
+    [[ $(sed -n '/^## Unreleased$/,/^## /p' CHANGELOG.md) == *$'\n- '* ]] ||
+        fail 'CHANGELOG.md needs a section "## Unreleased" that lists what users notice'
+    local heading
+    for heading in "From $current or older" "Back to $current" "What $current lacks"; do
+        grep -qxF "### $heading" docs/older-versions.md ||
+            fail "docs/older-versions.md needs a section \"### $heading\""
+    done
     set_version
     sed -i "s/^## Unreleased\$/## $version ($(date -u +%F))/" CHANGELOG.md
     git commit --quiet --all --message "release: version $version"

@@ -1,4 +1,4 @@
-"""A program that uses the public names of a release still compiles, but for the breaks that the changelog lists."""
+"""A program that uses the public names of a release still compiles, but for the breaks that the manual lists."""
 
 import re
 
@@ -70,7 +70,8 @@ class Headers(harness.TestCase):
         assert_names_compile(self, set(RELEASES) - {WITH_OTHER_PATHS})
 
     def test_the_page_names_each_break(self):
-        table = "".join(re.findall(r"(?s)\| what no longer compiles \|.*?\n\n", (ROOT / "CHANGELOG.md").read_text()))
+        page = (ROOT / "docs/older-versions.md").read_text()
+        table, = re.findall(r"(?s)\| what no longer compiles \|.*?\n\n", page)
         for name in re.findall(r"[A-Z][\w:]+", " ".join(LISTED.values())):
             self.assertIn(name, table)
 

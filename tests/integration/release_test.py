@@ -30,7 +30,9 @@ class Command(harness.TestCase):
         run("cp", "-r", "--parents", ".gitignore", "CMakeLists.txt", "client", "docs", "packaging",
             "tools/cut_release.sh", self.clone, cwd=ROOT)
         run("install", "-D", "/dev/stdin", self.clone / ".ci/run", input=STAND_IN)
-        (self.clone / "CHANGELOG.md").write_text(f"## Unreleased\n\n### Upgrade steps\n\n## {VERSION}\n")
+        (self.clone / "CHANGELOG.md").write_text(f"## Unreleased\n\n- A feature.\n\n## {VERSION}\n\n- An old one.\n")
+        (self.clone / "docs/older-versions.md").write_text(
+            f"### From {VERSION} or older\n\n### Back to {VERSION}\n\n### What {VERSION} lacks\n")
         self.sh("git init -q; git config user.name A; git config user.email a@example.org; git add .; git commit -qm a")
 
     def sh(self, script, status=0, **variables):
@@ -55,7 +57,7 @@ class Command(harness.TestCase):
         for name in "CMakeLists.txt", "docs/containers.md", *manifests[1].split():
             text = (self.clone / name).read_text()
             self.assertEqual(set(re.findall(r"(?:version|bellwether).*?(\d+\.\d+\.\d+)", text)), {NEXT}, name)
-        self.assertEqual(self.sh("git diff --name-only HEAD~ docs/versions.md client/go"), "")
+        self.assertEqual(self.sh("git diff --name-only HEAD~ docs/*versions.md client/go"), "")
         self.assertIn(f"VERSION  LEADS\na     up      30        {NEXT:9}default\nb     up      20        {NEXT}\n",
                       (self.clone / "docs/operations.md").read_text())
 
@@ -63,8 +65,10 @@ class Command(harness.TestCase):
         self.sh("tools/cut_release.sh v1", status=2)
         for version in "0.0.1", VERSION:
             self.assertIn(f"above {VERSION}", self.sh(f"tools/cut_release.sh {version}", status=1))
-        self.assertIn("git status", self.sh(f"sed -i /Upgrade/d CHANGELOG.md; {COMMAND}", status=1))
-        self.assertIn("Upgrade steps", self.sh(f"git commit -qam b; {COMMAND}", status=1))
+        self.assertIn("git status", self.sh(f"sed -i /Back/d docs/older-versions.md; {COMMAND}", status=1))
+        self.assertIn(f"Back to {VERSION}", self.sh(f"git commit -qam b; {COMMAND}", status=1))
+        self.assertIn("what users notice",
+                      self.sh(f"sed -i /feature/d CHANGELOG.md; git commit -qam b; {COMMAND}", status=1))
         self.assertEqual(self.sh("git status --porcelain; git log -1 --format=%s"), "b")
 
 

@@ -52,7 +52,7 @@ class Nodes(boxes.TestCase):
 
     def check_upgrade_from_fixed_replicas(self):
         self.sh("kubectl apply -f /share/old.yaml; kubectl scale deployment/consumer --replicas 3")
-        self.sh(boxes.printed("../CHANGELOG.md", "set-last-applied") + APPLY + AWAIT_CONSUMERS)
+        self.sh(boxes.printed("older-versions.md", "set-last-applied") + APPLY + AWAIT_CONSUMERS)
         self.assertEqual(self.replicas(), 3)
 
     def check_bad_release_after_scaling(self):
