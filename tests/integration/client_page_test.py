@@ -1,35 +1,74 @@
-"""Builds and runs the loop with which docs/client.md follows the leader."""
+"""Builds the C++ of docs/client.md as it is printed, against the installed headers, and runs it."""
 
 import harness
 from harness import BIN, ROOT, manual, until
 from harness.waiting import holds
 
-PROGRAM = """#include <iostream>
-#include "client/watch.hpp"
-using namespace bellwether;
-using namespace std::chrono_literals;
-int main(int, char** argv) {
-    std::cout << std::unitbuf;
-    zmq::context_t context;
-    const char* run_dir = argv[1];
-    const protocol::ElectionName election;
-    %s
-}"""
+# What the page leaves to the reader.
+FOLLOWER = """#include <filesystem>
+#include <bellwether/protocol/types.hpp>
+void follow(const std::filesystem::path&, const bellwether::protocol::ElectionName&);
+int main(int, char** argv) { follow(argv[1], {}); }"""
+SERVICE = """#include <filesystem>
+#include <iostream>
+#include <thread>
+#include <bellwether/client/guard.hpp>
+void lead(const std::filesystem::path&);
+void store(const bellwether::client::Guard&, const std::string&);
+void write_to_database(std::uint64_t token, const std::string& record) { std::cout << record << token << std::endl; }
+void start_work(bellwether::client::Guard guard) { store(guard, "written with "); }
+void stop_work() { std::cout << "stopped" << std::endl; }
+void start_my_service(const std::filesystem::path& run_dir) { std::thread{lead, run_dir}.detach(); }"""
+LEADER = """#include <filesystem>
+void lead(const std::filesystem::path&);
+int main(int, char** argv) { lead(argv[1]); }"""
+LEADING = "Becoming the leader", "Acting as the leader"
 
 
-class Following(harness.TestCase):
-    def test_the_loop_outlasts_a_daemon_that_is_away_for_longer_than_its_timeout(self) -> None:
-        harness.need("g++")
-        libraries = [BIN.parent / f"libbellwether_{name}.a" for name in ("client", "protocol")]
-        if not all(library.exists() for library in libraries):
+class Page(harness.TestCase):
+    def setUp(self):
+        harness.need("g++", "cmake")
+        self.libraries = [BIN.parent / f"libbellwether_{name}.a" for name in ("client", "protocol")]
+        if not all(library.exists() for library in self.libraries):
             self.skipTest("the libraries of the client are not in the folder above the programs")
-        loop, = manual.blocks("docs/client.md", "cpp", "Following the leader")
-        folder = self.folder()
-        (folder / "follow.cpp").write_text(PROGRAM % loop)
-        harness.run("g++", "-std=c++20", "-I", ROOT, "follow.cpp", *libraries, "-lzmq", cwd=folder, timeout=180)
+        self.work = self.folder()
+        harness.run("cmake", f"-DFROM={ROOT}", f"-DTO={self.work}/include", "-P", ROOT / "client/cmake/headers.cmake")
 
+    def compiled(self, name, source):
+        (self.work / f"{name}.cpp").write_text(source)
+        harness.run("g++", "-std=c++20", "-Wall", "-Werror", "-Iinclude", "-c", f"{name}.cpp", cwd=self.work,
+                    timeout=180)
+        return f"{name}.o"
+
+    def printed(self, section):
+        block, = manual.blocks("docs/client.md", "cpp", section)
+        return self.compiled(section.split()[0], block)
+
+    def linked(self, *parts):
+        harness.run("g++", *parts, *self.libraries, "-lzmq", cwd=self.work, timeout=180)
+        return self.work / "a.out"
+
+    def test_the_service_passes_the_printed_test_and_hands_over_in_a_real_mesh(self):
+        self.assertEqual(len(manual.blocks("docs/client.md", "cpp")), 4, "each block needs a test")
+        service = [*map(self.printed, LEADING), self.compiled("service", SERVICE)]
+        test = self.linked(*service, self.printed("Testing your program"), "-lgtest_main", "-lgtest")
+        said = harness.run(test, env={"TEST_TMPDIR": f"{self.folder()}/"}).out
+        self.assertRegex(said, r"(?s)stopped\n.*PASSED +\] 1 test")
+
+        program = self.linked(*service, self.compiled("leader", LEADER))
+        a, b = self.mesh("a b", lease=2)
+        first = a.spawn(program, a.run_dir)
+        first.until_says("written with ")
+        self.assertIn(f"written with {a.cli('leader', 'backups', '--format', '{token}').out}", first.output())
+        second = b.spawn(program, b.run_dir)
+        until(lambda: a.cli("stepdown", "backups", status=None).status == 0, "b can take over")
+        second.until_says("written with ")
+        self.assertIn("stopped", first.output())
+
+    def test_the_loop_outlasts_a_daemon_that_is_away_for_longer_than_its_timeout(self) -> None:
+        program = self.linked(self.printed("Following the leader"), self.compiled("follower", FOLLOWER))
         a, = self.mesh("a", lease=2)
-        follower = a.spawn(folder / "a.out", a.run_dir)
+        follower = a.spawn(program, a.run_dir)
         follower.until_says("a\n")
         a.kill()
         until(lambda: follower.output().endswith("no known leader\n"), "the loop misses the daemon")
