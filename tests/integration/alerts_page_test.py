@@ -60,7 +60,7 @@ class Alerts(harness.TestCase):
         box = self.host()
         page = (ROOT / PAGE).read_text()
         _, load, trial = manual.blocks(PAGE, "sh")
-        restart, = re.findall(r"`(sudo systemctl restart .*?)`", (ROOT / "docs/operations.md").read_text())
+        restart, = re.findall(r"`(sudo systemctl restart .*?)`", (ROOT / "docs/maintenance.md").read_text())
         port, = manual.blocks(PAGE, "toml")
         box.sh(f"cat >>/etc/bellwether/mesh.toml <<'END'\n{port}END\n{restart}")
         box.until("bellwether status --ready")
@@ -75,7 +75,7 @@ class Alerts(harness.TestCase):
         box.sh(f"cp /etc/bellwether/mesh.toml before.toml\n{trial}")
         subject = re.search(r"`(\[FIRING.*?)`", page)[1]
         box.until(f"grep -F 'Subject: {subject}' /tmp/mail")
-        self.assertRegex(box.sh(alerts), "BellwetherNoLeader.*No node of demo leads the election trial")
+        self.assertRegex(box.sh(alerts), "BellwetherNoLeader.*No node of demo leads the election drill")
         box.sh("cp before.toml /etc/bellwether/mesh.toml; bellwether reload")
         box.until("grep -F 'Subject: [RESOLVED] BellwetherNoLeader demo' /tmp/mail")
 

@@ -1,4 +1,4 @@
-"""Each way to lead meets each end of a run: the tables of docs/ends.md. The folder ends/ has their parts.
+"""Each way to lead meets each end of a run: the tables of docs/internals/failures.md. ends/ has their parts.
 
 The cells of a class run side by side. BELLWETHER_CELLS chooses some by a regular expression, such as `Go_kill`.
 BELLWETHER_ROUND, from 0 to 7, gives each way and end another kind, host and timing.
@@ -33,7 +33,7 @@ class Table(harness.TestCase):
                          set(itertools.product(*values)))
 
     def test_the_manual_shows_it(self):
-        paragraphs = (harness.ROOT / "docs/ends.md").read_text().split("\n\n")
+        paragraphs = (harness.ROOT / "docs/internals/failures.md").read_text().split("\n\n")
         self.assertIn(table.as_markdown(), paragraphs)
         self.assertIn(healthy.as_markdown(), paragraphs)
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs the commands of docs/jobs.md and schedules.md, and the SQL of docs/fencing.md, as the pages print them."""
+"""Runs the commands of docs/jobs.md, schedules.md and locks.md, and the SQL of fencing.md, as they are printed."""
 
 import itertools
 import re
@@ -13,7 +13,7 @@ from harness import BIN, ROOT, manual, run, until
 from integration.cron import Cron, calls
 from integration.postgres import Postgres
 
-PAGES = "docs/jobs.md", "docs/schedules.md"
+PAGES = "docs/jobs.md", "docs/schedules.md", "docs/locks.md"
 TEXT = "".join((ROOT / page).read_text() for page in PAGES)
 
 

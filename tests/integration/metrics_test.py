@@ -43,8 +43,8 @@ class Metrics(harness.TestCase):
         said = set(re.findall(r"^# TYPE (\w+)", text + of_worker, re.MULTILINE))
         watched = set(re.findall(r"bellwether_\w+", ALERTS.read_text()))
         self.assertLessEqual({re.sub("_(sum|count)$", "", name) for name in watched}, said)
-        explained = set(re.findall(r"`(bellwether_\w+)", (ROOT / "docs/http.md").read_text()))
-        self.assertEqual(said, explained, "docs/http.md lists them")
+        explained = set(re.findall(r"`(bellwether_\w+)", (ROOT / "docs/alerts.md").read_text()))
+        self.assertEqual(said, explained, "docs/alerts.md lists them")
 
     def test_an_alert_fires_on_what_nodes_say_that_may_not_lead(self):
         a, b, c = self.mesh("a b c", '[elections.idle]\ncandidate = "session"', lease=3)

@@ -86,7 +86,15 @@ RELEASED_LINKS = """
     install.md#the-packages-for-your-programs jobs.md#run-it-again jobs.md#slots packages.md#after-an-error
     packages.md#installing packages.md#scheduled-jobs packages.md#shards packages.md#the-grace
     packages.md#work-that-is-stuck recipes.md#sharing-the-load run.md#the-grace versions.md#040 versions.md#upgrading
-    workers.md#work-that-fails
+    workers.md#work-that-fails ends.md#what-counts-as-a-failure announcements.md#topics ../CHANGELOG.md#what-040-lacks
+"""
+
+# A message names a section by the start of its heading, or by a former heading that the section quotes.
+SECTION = re.compile(r'"([\w ]+)" in (docs/\w+\.md)')
+RELEASED_SECTIONS = """
+    "Maintenance of a host" in docs/operations.md, "Stopping all hosts" in docs/operations.md,
+    "Begin anew after a trial" in docs/troubleshooting.md, "The timing" in docs/changes.md,
+    "Other names" in docs/changes.md, "Ids" in docs/changes.md, "Modes" in docs/security.md
 """
 
 
@@ -101,8 +109,8 @@ def links() -> Iterator[str]:
     for path in files(".hpp", ".cpp", ".sh", ".py", ".toml", ".yml", folders=(*FOLDERS, "configs", "packaging")):
         for link in re.findall(r"\bdocs/[\w/-]+\.md(?:#[\w-]+)?", read(path)):
             yield from (f"{path}: {link} does not exist" for _ in dead_links("README.md", f"]({link})"))
-    for heading, page in re.findall(r'"([\w ]+)" in (docs/\w+\.md)', read("protocol/base/advice.hpp")):
-        if f"# {heading}\n" not in read(page):
+    for heading, page in SECTION.findall(read("protocol/base/advice.hpp") + RELEASED_SECTIONS):
+        if not re.search(rf'# {heading}[:\n]|section "{heading}"', read(page)):
             yield f"messages name the section {heading}, which {page} lacks"
 
 

@@ -11,7 +11,7 @@ RESTART_JOBS = boxes.printed("versions.md", "--ready")
 
 
 def printed(words):
-    return boxes.printed("install.md platforms.md", words)
+    return boxes.printed("install.md platforms.md maintenance.md", words)
 
 
 def daemon_pid(host):

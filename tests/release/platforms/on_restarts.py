@@ -64,7 +64,7 @@ class Restarts(Hosts):
             self.assertNotEqual(show(host, "MainPID"), before)
 
     def check_server_restarted_under_lock(self, host):
-        """As "As a lock" in docs/run.md advises. Under pg_ctl, the server would end with the lock."""
+        """As docs/locks.md advises. Under pg_ctl, the server would end with the lock."""
         for order in "restart", "reload":
             said = host.sh(f"bellwether run --election database --lock -- systemctl {order} postgresql@15-main 2>&1")
             self.assertEqual(said, "")
