@@ -10,7 +10,7 @@ from pathlib import Path
 import harness
 from harness import ROOT, manual, run, until
 from integration.clients import java
-from integration.clients.fake import order
+from integration.clients.fake import Node, order
 from integration.clients.packages import DRIVERS, OFFLINE
 
 # Around the loop of the README.
@@ -25,6 +25,23 @@ public class Server {
             Thread.sleep(Long.MAX_VALUE);
         };
         %s
+    }
+}"""
+
+# Its work waits for a socket in a virtual thread, as the driver of a database does. It compiles with Java 17.
+READER = """import java.net.*; import java.util.concurrent.*;
+public class Reader {
+    public static void main(String[] args) throws Exception {
+        var threads = (Executor) Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
+        var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        bellwether.Election.named("jobs").executor(threads).lead(lead -> {
+            try (var socket = new Socket(server.getInetAddress(), server.getLocalPort())) {
+                System.out.println("reads");
+                socket.getInputStream().read();
+            } catch (SocketException error) {
+                throw args[0].equals("broken") ? new SocketException("Connection reset") : error;
+            }
+        }).await();
     }
 }"""
 
@@ -201,14 +218,37 @@ class Troubles(_Java):
         self.assertRegex(server.output(), "the call has ended.*OutOfMemoryError")
         self.assertRegex(server.output(), "ended with .*OutOfMemoryError")
 
-    def test_exit_in_a_virtual_thread_ends_the_jvm_also_after_sigterm(self):
+    def jvm_with_virtual_threads(self):
         homes = [Path(os.environ.get("JAVA_HOME", "/usr/lib/jvm")), *Path("/usr/lib/jvm").glob("*")]
         recent = [home for home in homes if (home / "release").exists()
                   and int(re.search(r'JAVA_VERSION="(\d+)', (home / "release").read_text())[1]) >= 21]
         if not recent:
             self.skipTest("virtual threads need Java 21: name it in JAVA_HOME")
+        return [recent[0] / "bin/java", *java.QUICK]
+
+    def test_a_virtual_thread_whose_read_is_interrupted_has_not_failed_unlike_one_whose_socket_breaks(self):
+        jvm = self.jvm_with_virtual_threads()
+        source = self.folder() / "Reader.java"
+        source.write_text(READER)
+        java.javac("-cp", self.classes, "-d", self.classes, source)
+        for end, has_failed in ("interrupted", False), ("broken", True):
+            node = self.enterContext(Node())
+            reader = harness.Process([*jvm, "-cp", self.classes, "Reader", end], self.folder() / "reader.log",
+                                     env={"BELLWETHER_RUN_DIR": str(node.run_dir)})
+            self.addCleanup(reader.close)
+            token = node.grant()
+            reader.until_says("reads")
+            node.revoke()
+            if has_failed:
+                reader.until_says("has failed\njava.net.SocketException: Connection reset")
+            else:
+                node.await_stopped(token)
+                until(lambda: len(node.sessions) == 2, "it waits to lead again")
+                self.assertEqual(reader.output(), "reads\n")
+
+    def test_exit_in_a_virtual_thread_ends_the_jvm_also_after_sigterm(self):
+        jvm = self.jvm_with_virtual_threads()
         a, = self.mesh("a")
-        jvm = [recent[0] / "bin/java", *java.QUICK]
         exiting = [self.start(a, "Troubles", kind, "exit", jvm=jvm) for kind in ("lead", "shards", "once")]
         stopped = self.start(a, "Troubles", "lead", "later", jvm=jvm)
         stopped.until_says("leads")

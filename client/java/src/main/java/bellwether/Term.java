@@ -2,6 +2,7 @@ package bellwether;
 
 import java.io.InterruptedIOException;
 import java.lang.System.Logger.Level;
+import java.net.SocketException;
 import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
 import java.time.Instant;
@@ -201,11 +202,17 @@ final class Term implements Leadership {
         Throwable cause = error;
         for (int depth = 0; cause != null && depth < 16; depth++, cause = cause.getCause()) {
             if (cause instanceof InterruptedException || cause instanceof ClosedByInterruptException
-                    || cause instanceof CancellationException || cause.getClass() == InterruptedIOException.class) {
+                    || cause instanceof CancellationException || cause.getClass() == InterruptedIOException.class
+                    || isInterruptOfVirtualThread(cause)) {
                 return true;
             }
         }
         return false;
+    }
+
+    // An interrupt closes the socket for which a virtual thread waits. Only the message tells that from a broken one.
+    private static boolean isInterruptOfVirtualThread(Throwable error) {
+        return error instanceof SocketException && "Closed by interrupt".equals(error.getMessage());
     }
 
     /** A planned end. For so many nanoseconds, a service may finish its step, and a job all its steps. */
