@@ -51,7 +51,7 @@ type Election struct {
 	// limit.
 	StuckAfter time.Duration
 
-	// Log is told why a call waits for the daemon. The default is the standard logger.
+	// Log is told why a call waits, if something is wrong. The default is the standard logger.
 	Log *log.Logger
 
 	// ExitWhenStuck ends the process after StuckAfter, before the leadership is given up. Its status is 121, and no

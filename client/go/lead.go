@@ -6,6 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"time"
+
+	"bellwether/internal/platform"
 )
 
 // ErrTimeout means that the wait for the leadership took longer than Election.Timeout.
@@ -64,7 +67,10 @@ func (e Election) campaign(ctx context.Context, query url.Values) (s *session, g
 	if err != nil {
 		return nil, event{}, err
 	}
-	waiting := ctx
+	if ctx.Err() != nil {
+		return nil, event{}, ctx.Err()
+	}
+	waiting, since := ctx, platform.Now()
 	if e.Timeout != 0 {
 		var cancel context.CancelFunc
 		waiting, cancel = context.WithTimeout(ctx, e.Timeout)
@@ -75,40 +81,41 @@ func (e Election) campaign(ctx context.Context, query url.Values) (s *session, g
 		if err != nil {
 			return err
 		}
-		s, grant, err = e.takePart(waiting, socket, query, metadata)
+		s, grant, err = e.takePart(waiting, socket, query, metadata, since)
 		if errors.Is(err, errNoJobs) && query.Has("wait_ms") { // 0.2.0 has jobs, but not this parameter.
 			query.Del("wait_ms")
-			s, grant, err = e.takePart(waiting, socket, query, metadata)
+			s, grant, err = e.takePart(waiting, socket, query, metadata, since)
 		}
 		return err
 	})
 	if err != nil && ctx.Err() != nil {
 		err = ctx.Err()
 	} else if err != nil && !errors.As(err, new(*RefusedError)) {
-		err = fmt.Errorf("%w (%v): %v", ErrTimeout, e.Timeout, err)
+		why := err.Error()
+		if why != "" {
+			why = ": " + why
+		}
+		err = fmt.Errorf("%w (%v)%s", ErrTimeout, e.Timeout, why)
 	}
 	return s, grant, err
 }
 
-// takePart opens one session, and waits until it leads. Otherwise it gives back what it was granted.
-func (e Election) takePart(ctx context.Context, socket string, query url.Values, body []byte) (*session, event, error) {
-	s := e.open(socket, query, body)
+// takePart opens one session, and waits until it leads. Otherwise it gives back what it may have been granted. If ctx
+// ends, the error has the cause of the wait, or no text.
+func (e Election) takePart(
+	ctx context.Context, socket string, query url.Values, body []byte, waitsSince time.Duration,
+) (*session, event, error) {
+	s := e.open(socket, query, body, waitsSince)
 	grant, err := s.awaitGrant(ctx)
 	if err == nil {
 		return s, grant, nil
 	}
 	defer s.close()
-	if isStopped(ctx) && s.takesReports.Load() {
-		s.withdraw()
-		return nil, event{}, err
-	}
-	outcome := url.Values{}
-	if s.slot != 0 {
-		outcome.Set("unused", "1")
-	}
-	isFree := s.token == 0 || !s.isLost && s.report("stopped", s.token, outcome)
-	if !isFree && s.slot != 0 {
+	<-s.joining.Done()
+	if isFree := s.decline(isStopped(ctx) && s.takesReports.Load()); !isFree && s.slot != 0 {
 		err = &RefusedError{"interrupted", notBegun + ": " + err.Error()}
+	} else if errors.Is(err, ctx.Err()) {
+		err = errors.New(s.cause.text())
 	}
 	return nil, event{}, err
 }

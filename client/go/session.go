@@ -15,8 +15,10 @@ import (
 	"bellwether/internal/platform"
 )
 
-// The report of a job's end waits so long at most for a free descriptor.
-const longestShortage = 5 * time.Second
+const (
+	longestShortage = 5 * time.Second // The report of a job's end waits so long at most for a free descriptor.
+	longestJoin     = time.Second     // A call that gives up waits so long at most for the secret of its last report.
+)
 
 // A daemon up to 0.4.0 does not send "final" with "lost". These of its reasons are final.
 var final = map[string]bool{
@@ -36,7 +38,7 @@ var (
 type event struct {
 	Event, Secret, Reason, Code, Text string
 	Nominal                           bool // From a fake node: no test is to wait for the deadline.
-	Reports                           bool
+	Reports, Unused                   bool
 	Final                             *bool
 	Token                             uint64
 	Slot                              int64
@@ -88,7 +90,11 @@ type session struct {
 	close        context.CancelFunc
 	events       chan event
 	err          error // Why events was closed.
+	cause        cause
+	joining      context.Context // It ends when the secret is known, or is not worth waiting for.
+	endJoining   context.CancelFunc
 	secret       atomic.Value
+	offersUnused atomic.Bool
 	takesReports atomic.Bool // This process has promised them, and the daemon offers them.
 	slot         int64
 	token        uint64 // The newest: the daemon grants another one if the work is slow to stop.
@@ -96,13 +102,16 @@ type session struct {
 	isStuck      bool // The work was, and follow has told the daemon.
 }
 
-func (e Election) open(socket string, query url.Values, metadata []byte) *session {
+func (e Election) open(socket string, query url.Values, metadata []byte, waitsSince time.Duration) *session {
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &session{socket: socket, path: e.path("/lead/"), close: cancel, events: make(chan event)}
 	s.secret.Store("")
 	wishes, wantsSlot, wantsShards := query.Encode(), query.Has("once_per"), query.Has("shards")
+	s.cause = cause{isJob: wantsSlot, waitsSince: waitsSince, logf: e.logf}
+	s.joining, s.endJoining = context.WithTimeout(ctx, longestJoin)
 	go func() {
 		defer close(s.events)
+		defer s.endJoining()
 		body, err := e.join(ctx, socket, wishes, metadata)
 		switch isTooOld := errors.As(err, new(unknownParameter)); {
 		case isTooOld && wantsSlot:
@@ -149,12 +158,15 @@ func (s *session) read(ctx context.Context, lines *json.Decoder, wantsSlot bool)
 		if err := lines.Decode(&heard); err != nil {
 			return fmt.Errorf("the session has ended: %w", err)
 		}
-		switch now := platform.Now(); {
+		now := platform.Now()
+		s.cause.hear(heard, now)
+		switch {
 		case heard.Event == "joined" && wantsSlot && heard.Slot == 0:
 			return errNoJobs
 		case heard.Event == "joined":
 			s.secret.Store(heard.Secret)
 			s.takesReports.Store(heard.Reports && !wantsSlot)
+			s.offersUnused.Store(heard.Unused)
 		case heard.ValidUntil == 0:
 		case now < heard.SentAt:
 			return &RefusedError{"clock", "the clock of the daemon is ahead of that of this process: " +
@@ -166,6 +178,7 @@ func (s *session) read(ctx context.Context, lines *json.Decoder, wantsSlot bool)
 		case now-lateSince > heard.ValidUntil-heard.SentAt: // Lines that have waited for a pause are read faster.
 			return errLate
 		}
+		s.endJoining()
 		select {
 		case s.events <- heard:
 		case <-ctx.Done():
@@ -174,13 +187,12 @@ func (s *session) read(ctx context.Context, lines *json.Decoder, wantsSlot bool)
 	}
 }
 
-// awaitGrant returns the first deadline that leaves time to work. If ctx ends, the error says what it waited for.
+// awaitGrant returns the first deadline that leaves time to work, unless ctx has ended.
 func (s *session) awaitGrant(ctx context.Context) (event, error) {
-	obstacle := "the daemon does not answer"
 	for {
 		select {
 		case <-ctx.Done():
-			return event{}, errors.New(obstacle)
+			return event{}, ctx.Err()
 		case heard, isOpen := <-s.events:
 			if !isOpen {
 				return event{}, s.err
@@ -189,14 +201,10 @@ func (s *session) awaitGrant(ctx context.Context) (event, error) {
 				s.slot = heard.Slot
 			}
 			switch heard.Event {
-			case "joined":
-				obstacle = "another process leads, or this host reaches no majority"
-			case "pending":
-				obstacle = heard.Text
 			case "granted", "extended":
 				s.token = heard.Token
 				if platform.Now() < heard.stopAt() {
-					return heard, nil
+					return heard, ctx.Err()
 				}
 			case "revoke":
 				return event{}, errors.New("the leadership was revoked before the work could begin")
@@ -287,13 +295,46 @@ func (s *session) reportEnd(outcome url.Values) {
 }
 
 // withdraw is the clean stop of a process in which no work runs. It gives up all tokens.
-func (s *session) withdraw() { s.post("/stopped", url.Values{}) }
+func (s *session) withdraw() (isAccepted bool) {
+	return s.secret.Load() != "" && s.tell("stopped", url.Values{}, false)
+}
+
+// decline says that no work has begun with any token of this stream, and that none will. It reports whether the token
+// is free, if one was read. The caller has waited for the end of joining.
+func (s *session) decline(isCleanStop bool) (isFree bool) {
+	go func() { // The cause may still be under way.
+		for range s.events {
+		}
+	}()
+	outcome := url.Values{}
+	switch {
+	case s.isLost:
+	case s.offersUnused.Load():
+		if isCleanStop {
+			outcome = cleanStop()
+		}
+		outcome.Set("unused", "1")
+		isFree = s.tell("stopped", outcome, s.slot != 0 && s.token != 0)
+	case isCleanStop: // A daemon up to 0.10.0 takes each "stopped" without a token for that.
+		isFree = s.withdraw()
+	case s.token != 0:
+		if s.slot != 0 {
+			outcome.Set("unused", "1")
+		}
+		isFree = s.report("stopped", s.token, outcome)
+	}
+	return isFree || s.token == 0
+}
 
 // report tells the daemon of a token. Unless the daemon accepts a "stopped", it waits until the last deadline has
-// passed. But the result of a job would be lost for good, so that is repeated while the process lacks a descriptor.
+// passed.
 func (s *session) report(what string, token uint64, query url.Values) (isAccepted bool) {
 	query.Set("token", fmt.Sprint(token))
-	endsJob := what == "stopped" && s.slot != 0
+	return s.tell(what, query, what == "stopped" && s.slot != 0)
+}
+
+// tell repeats the end of a job while the process lacks a descriptor, because its result would be lost for good.
+func (s *session) tell(what string, query url.Values, endsJob bool) (isAccepted bool) {
 	giveUpAt := platform.Now() + longestShortage
 	for {
 		err := s.post("/"+what, query)

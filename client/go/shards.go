@@ -3,6 +3,8 @@ package bellwether
 import (
 	"context"
 	"fmt"
+
+	"bellwether/internal/platform"
 )
 
 // LeadShards calls work in a goroutine each time that this process gets one of the shards, also after a restart of the
@@ -20,13 +22,13 @@ func (e Election) LeadShards(ctx context.Context, shards int, work Work) error {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	s := newShare(ctx, e, shards, work)
+	s, since := newShare(ctx, e, shards, work), platform.Now()
 	err = e.retry(ctx, func() error {
 		socket, err := find(e.RunDir)
 		if err != nil {
 			return err
 		}
-		return s.serve(e.open(socket, query, metadata))
+		return s.serve(e.open(socket, query, metadata, since))
 	})
 	if ctx.Err() != nil {
 		err = ctx.Err()

@@ -23,6 +23,7 @@ type share struct {
 	unsent       []report
 	hasStream    bool
 	takesReports bool // The daemon of this stream has offered that.
+	hasWorked    bool
 	isLeaving    bool
 }
 
@@ -93,13 +94,19 @@ func (s *share) serve(stream *session) (err error) {
 		s.outlastDeadlines()
 		return err
 	}
+	<-stream.joining.Done()
+	if !s.hasWorked {
+		s.unsent = nil // One report declines all tokens.
+	}
 	defer time.AfterFunc(silence, stopReporting).Stop()
 	for _, each := range s.unsent {
 		reports <- each
 	}
 	close(reports)
 	<-sent
-	if stream.secret.Load() != "" && !s.any((*term).counts) {
+	if !s.hasWorked {
+		stream.decline(true)
+	} else if !s.any((*term).counts) {
 		stream.withdraw()
 	}
 	s.hasStream = false
@@ -240,7 +247,7 @@ func (s *share) begin(at *seat, grant event) {
 	lead := newLeadership(s.ctx, grant, 0)
 	lead.Shard, lead.Shards = at.shard, s.shards
 	t := &term{lead: lead, shown: grant, expiry: time.AfterFunc(lead.TimeLeft(), func() { lead.end("expired") })}
-	at.term = t
+	at.term, s.hasWorked = t, true
 	if s.election.StuckAfter != 0 {
 		lead.onFirstSign = func() { s.send(func() { s.reportOfRun("started", t, nil) }) }
 	}

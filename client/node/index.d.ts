@@ -29,7 +29,7 @@ export interface Options {
   runDir?: string;
   /** Ends the call. Work that runs is aborted and waited for. */
   signal?: AbortSignal;
-  /** Is told why a call waits for the daemon. The default is console.warn. */
+  /** Is told why a call waits, if something is wrong. The default is console.warn. */
   log?: (text: string) => void;
 }
 

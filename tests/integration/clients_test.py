@@ -79,7 +79,8 @@ class Python(packages.Python, Pace, Exceptions, Conformance, harness.TestCase):
         return [each for each in self.readme("python") if "FakeNode" not in each]
 
     def services(self):
-        return [[self.home / "from-archive/.venv/bin/python", "-uc", text] for text in self.samples()[:2]]
+        return [[self.home / "from-archive/.venv/bin/python", "-uc", text] for text in self.samples()
+                if "bellwether.lead(" in text]
 
     def test_its_own_tests_pass_on_python_3_9(self):
         harness.need(str(OLDEST / "python3"))
@@ -153,6 +154,9 @@ class Go(packages.Go, Pace, Cancellation, harness.TestCase):
             harness.until(lambda step=step: step.search(consumer.output(), so_far), f"shard {shard} works on")
             self.assertEqual(len(set(step.findall(consumer.output()))), 1, "it has never stopped")
 
+    def test_its_own_tests_pass(self):
+        shell(f"{oldest('go')} test -vet=off .", ROOT / "client/go")
+
     def test_a_panic_is_reported_and_keeps_the_token(self):
         node, process = self.offering(program=self.program(self.project("panic", self.from_archive), GO_PANIC))
         token = node.grant(600)
@@ -204,7 +208,8 @@ class NodeJs(packages.NodeJs, Pace, Exceptions, Cancellation, harness.TestCase):
     def test_its_own_tests_pass_on_node_18(self):
         harness.need(str(OLDEST / "node"))
         self.assertIn("v18.", run(oldest("node"), "--version").text)
-        run(oldest("node"), ROOT / "client/node/test/testing.test.js")
+        for tests in (ROOT / "client/node/test").glob("*.test.js"):
+            run(oldest("node"), tests)
 
     def test_notices_a_suspend_if_the_uptime_is_that_of_a_container(self):
         node, slept = self.enterContext(Node()), self.folder() / "slept"
@@ -272,6 +277,11 @@ class Java(packages.Java, Pace, Exceptions, Cancellation, harness.TestCase):
         run(*self.program(project, JAVA_TEST % self.readme("java")[-1]))
         driver = self.start(self.enterContext(Node()), "lead", "jobs", program=elsewhere(self.driver))
         self.assert_ends(driver, 1, "needs Linux, and this is FreeBSD")
+
+    def test_a_cause_is_logged_after_a_minute(self):
+        folder = self.folder()
+        java.javac("-cp", self.jar, "-d", folder, DRIVERS / "CauseTest.java")
+        run(*java.JAVA, "-cp", f"{self.jar}:{folder}", "bellwether.CauseTest")
 
     def test_release_on_error_covers_no_interrupt_no_error_and_no_exit(self):
         program = self.program(self.project("ends", ""), JAVA_ENDS)

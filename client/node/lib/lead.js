@@ -10,11 +10,11 @@ const { Session, requestOf } = require('./session');
 
 // Opens one session after the other, and returns the first that leads; or null after `options.signal`.
 async function campaign(election, options, wishes) {
-  const { metadata, priority, runDir, signal, timeout = Infinity } = options;
+  const { priority, runDir, signal, timeout = Infinity } = options;
   if (!(timeout > 0)) throw new RangeError('timeout must be a positive number of milliseconds');
   const query = new URLSearchParams({ ...wishes, ...wishesOf(options) });
   if (priority !== undefined) query.set('priority', priority);
-  const request = requestOf(election, query, metadata);
+  const request = requestOf(election, query, options);
 
   const waiting = new AbortController();
   const pause = pauser(election, options, waiting.signal);
@@ -38,7 +38,7 @@ async function campaign(election, options, wishes) {
     forget();
   }
   if (signal && signal.aborted) return null;
-  throw new BellwetherError('timeout', `this process did not lead within ${timeout} ms: ${obstacle}`);
+  throw new BellwetherError('timeout', `this process did not lead within ${timeout} ms${obstacle && `: ${obstacle}`}`);
 }
 
 // Work that had to stop has not failed.

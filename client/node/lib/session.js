@@ -1,11 +1,12 @@
 // One session with the daemon, which serves one leadership: the requests of docs/http.md, "Lead".
 'use strict';
 
-const { setTimeout: sleep } = require('node:timers/promises');
+const { setImmediate: nextTurn, setTimeout: sleep } = require('node:timers/promises');
+const { Cause } = require('./cause');
 const { BellwetherError } = require('./error');
-const { RETRY_AFTER, ask, askForLine, later, onAbort, pathOf } = require('./http');
+const { RETRY_AFTER, ask, askForLine, later, onAbort, pathOf, warn } = require('./http');
 const { Lease, spanOf, timeLeftOf, uptimeDeadlineOf } = require('./lease');
-const { STUCK, isStopped } = require('./outcome');
+const { CLEAN_STOP, STUCK, isStopped } = require('./outcome');
 const { clockError, monotonicNs } = require('./platform');
 
 // A daemon up to 0.4.0 does not send `final` with `lost`. These of its reasons are final.
@@ -17,14 +18,18 @@ const NO_GRACE = 'this daemon is too old for a grace: upgrade bellwetherd';
 const LATE = 'each deadline has passed when it arrives, so this process gives up the lead: its clock is ahead of the ' +
   'daemon\'s (run both on one kernel and in one time namespace), or this host is too slow for the lease';
 const LONGEST_SHORTAGE_NS = 5e9; // The report of a job's end waits so long at most for a free descriptor.
+const LONGEST_JOIN = 1000; // A call that gives up waits so many ms at most for the secret that its last report needs.
 
 const lacksDescriptor = ({ cause = {} }) => cause.code === 'EMFILE' || cause.code === 'ENFILE';
 const refusalOf = ({ reason, code = reason, text, final = FINAL.has(reason) }) =>
   (final ? new BellwetherError(code, text) : new Error(text));
 const tooOld = (text) => Object.assign(new BellwetherError('bad_request', text), { isOfOldDaemon: true });
 
-const requestOf = (election, query, metadata) =>
-  ({ election, path: pathOf('/lead/', election), query, body: JSON.stringify(metadata) });
+// One request serves all sessions of one wait.
+const requestOf = (election, query, options) => ({
+  election, path: pathOf('/lead/', election), query, body: JSON.stringify(options.metadata), since: monotonicNs(),
+  complain: (text) => warn(election, options, text),
+});
 
 // A daemon up to 0.4.0 takes no grace, and waits for the handover_timeout of its file.
 async function checkGrace(address, election, grace, signal) {
@@ -60,7 +65,7 @@ async function* linesOf(address, request, signal) {
 
 class Session {
   constructor(address, request) {
-    const { election, path, query } = request;
+    const { election, path, query, since, complain } = request;
     Object.assign(this, { address, election, path, query });
     this.wantsSlot = query.has('once_per');
     this.wantsShards = query.has('shards');
@@ -68,9 +73,13 @@ class Session {
     this.lines = linesOf(address, request, this.closing.signal);
     this.joined = {};
     this.token = 0; // The newest: the daemon grants another one if the work is slow to stop.
-    this.obstacle = 'the daemon does not answer';
+    this.cause = new Cause(this.wantsSlot, since, complain);
     this.isLost = false;
     this.lateSince = Infinity;
+    this.answer = new Promise((resolve) => { // It resolves when the secret is known, or is not worth waiting for.
+      const timer = setTimeout(resolve, LONGEST_JOIN);
+      this.noteAnswer = () => resolve(clearTimeout(timer));
+    });
   }
 
   // Whether this process has promised that, and the daemon offers it.
@@ -83,15 +92,19 @@ class Session {
   }
 
   close() {
+    this.noteAnswer();
     this.closing.abort();
   }
 
   async nextEvent() {
     const { value } = await this.lines.next().catch((error) => {
+      this.noteAnswer();
       const isTooOld = error.isOfOldDaemon && (this.wantsSlot || this.wantsShards);
       throw isTooOld ? tooOld(this.wantsSlot ? NO_JOBS : NO_SHARDS) : error;
     });
+    this.noteAnswer();
     const heard = JSON.parse(value);
+    this.cause.hear(heard, monotonicNs());
     if (heard.event === 'joined') this.joined = heard;
     if (heard.slot) this.slot = heard.slot; // Also with a grant, if the daemon has chosen it.
     if (heard.event === 'granted') this.token = heard.token;
@@ -117,41 +130,35 @@ class Session {
 
   // Waits for a deadline that leaves time to work. After `signal`, the error says what it waited for.
   async awaitGrant(signal, signalOfProgram) {
-    let interrupt = () => {};
-    const forget = onAbort(signal, () => interrupt(signal.reason)); // The stream must stay open for the last report.
+    let forget;
     try {
-      while (!this.lease) {
-        signal.throwIfAborted();
-        this.hearAsCandidate(await new Promise((resolve, reject) => {
-          interrupt = reject;
-          this.nextEvent().then(resolve, reject);
-        }));
-      }
+      const grant = await new Promise((resolve, reject) => {
+        forget = onAbort(signal, () => this.answer.then(reject)); // The stream must stay open for the last report.
+        this.readUntilGrant().then(resolve, reject);
+      });
+      await nextTurn(); // The handler of a signal that came together with the grant runs first.
+      signal.throwIfAborted();
+      this.lease = new Lease(grant);
     } catch (error) {
-      if (this.reportsEnd && isStopped(signalOfProgram)) await this.withdraw();
-      const isFree = !this.token || (!this.isLost && await this.report('stopped', this.wantsSlot ? { unused: 1 } : {}));
+      const isFree = await this.decline(this.reportsEnd && isStopped(signalOfProgram));
       this.close();
       if (this.wantsSlot && !isFree) {
-        throw new BellwetherError('interrupted', `this process has claimed the slot, but could not begin: ${error}`);
+        const why = signal.aborted ? 'the call has ended' : error;
+        throw new BellwetherError('interrupted', `this process has claimed the slot, but could not begin: ${why}`);
       }
-      throw signal.aborted ? new Error(this.obstacle) : error;
+      throw signal.aborted && !(error instanceof BellwetherError) ? new Error(this.cause.text) : error;
     } finally {
       forget();
     }
   }
 
-  hearAsCandidate(heard) {
-    if (heard.event === 'joined') {
-      if (this.wantsSlot && !heard.slot) throw tooOld(NO_JOBS);
-      this.obstacle = 'another process leads, or this host reaches no majority';
-    } else if (heard.event === 'pending') {
-      this.obstacle = heard.text;
-    } else if (heard.event === 'granted' || heard.event === 'extended') {
-      if (timeLeftOf(heard) > 0) this.lease = new Lease(heard);
-    } else if (heard.event === 'revoke') {
-      throw new Error('the leadership was revoked before the work could begin');
-    } else if (heard.event === 'lost') {
-      throw refusalOf(heard);
+  async readUntilGrant() {
+    for (;;) {
+      const heard = await this.nextEvent();
+      if (heard.event === 'joined' && this.wantsSlot && !heard.slot) throw tooOld(NO_JOBS);
+      if (heard.event === 'revoke') throw new Error('the leadership was revoked before the work could begin');
+      if (heard.event === 'lost') throw refusalOf(heard);
+      if (['granted', 'extended'].includes(heard.event) && timeLeftOf(heard) > 0) return heard;
     }
   }
 
@@ -191,8 +198,21 @@ class Session {
 
   // The clean stop of a process in which no work runs. It gives up all tokens.
   async withdraw() {
-    this.token = 0;
-    if (this.joined.secret) await this.post('/stopped').catch(() => {});
+    await this.answer;
+    return Boolean(this.joined.secret) && this.tell('stopped');
+  }
+
+  // Says that no work has begun with any token of this stream, and that none will. Returns whether the token is free,
+  // if one was read.
+  async decline(isCleanStop) {
+    await this.answer;
+    return (!this.isLost && await this.sayUnused(isCleanStop)) || !this.token;
+  }
+
+  sayUnused(isCleanStop) {
+    if (this.joined.unused) return this.tell('stopped', { unused: 1, ...(isCleanStop && CLEAN_STOP) });
+    if (isCleanStop) return this.withdraw(); // A daemon up to 0.10.0 takes each `stopped` without a token for that.
+    return Boolean(this.token) && this.report('stopped', this.wantsSlot ? { unused: 1 } : {});
   }
 
   // Repeats the request until the daemon answers, or the session ends.
@@ -209,14 +229,18 @@ class Session {
   }
 
   // Returns whether the daemon has accepted the report. Without a `stopped`, the daemon waits until the last deadline
-  // has passed. But the result of a job would be lost for good, so that is repeated while the process lacks a
-  // descriptor.
-  async report(what, more = {}) {
-    const endsJob = what === 'stopped' && this.wantsSlot;
+  // has passed.
+  report(what, more = {}) {
+    return this.tell(what, { token: this.token, ...more });
+  }
+
+  // The result of a job would be lost for good, so that is repeated while the process lacks a descriptor.
+  async tell(what, fields) {
+    const endsJob = what === 'stopped' && this.wantsSlot && this.token;
     const giveUpAt = monotonicNs() + LONGEST_SHORTAGE_NS;
     for (;;) {
       try {
-        await this.post(`/${what}`, { token: this.token, ...more });
+        await this.post(`/${what}`, fields);
         return true;
       } catch (error) {
         if (!endsJob || !lacksDescriptor(error) || monotonicNs() >= giveUpAt) return false;

@@ -3,7 +3,7 @@
 
 const { BellwetherError } = require('./error');
 const { find } = require('./find');
-const { onAbort, pauser, warn } = require('./http');
+const { onAbort, pauser } = require('./http');
 const { check, promisesOf, wishesOf } = require('./options');
 const { Session, requestOf } = require('./session');
 const { Share } = require('./share');
@@ -13,11 +13,11 @@ async function leadShards(election, shards, work, options = {}) {
     throw new TypeError('write leadShards(election, shards, work, options), with a number and a function');
   }
   check('leadShards', election, options);
-  const { metadata, runDir, signal = new AbortController().signal } = options;
+  const { runDir, signal = new AbortController().signal } = options;
   const query = new URLSearchParams({ shards, ...wishesOf(options), ...promisesOf(options) });
-  const request = requestOf(election, query, metadata);
+  const request = requestOf(election, query, options);
   const pause = pauser(election, options, signal);
-  const share = new Share(election, shards, work, options, (text) => warn(election, options, text));
+  const share = new Share(election, shards, work, options, request.complain);
   const forget = onAbort(signal, () => share.leave());
   try {
     while (!signal.aborted) {

@@ -21,20 +21,22 @@ class Share {
     // stop, and have an older token. It `lingers` if it runs on and has lost its shard.
     this.seats = new Map();
     this.session = undefined;
+    this.hasWorked = false;
     this.isLeaving = false;
     this.onChange = () => {};
   }
 
   // Returns after leave(), or throws why the stream has ended. In both cases no work may act any more.
   async serve(session) {
-    if (this.isLeaving) return;
+    if (this.isLeaving) return session.close();
     Object.assign(this, { session, reports: Promise.resolve() });
     try {
       await Promise.race([this.read(session), this.until(() => this.isLeaving && !this.any(holdsUpParting))]);
       const giveUp = setTimeout(() => session.close(), SILENCE);
       await this.reports;
       clearTimeout(giveUp);
-      if (!this.any(counts)) await session.withdraw();
+      if (!this.hasWorked) await session.decline(true);
+      else if (!this.any(counts)) await session.withdraw();
     } finally {
       session.close();
       await this.outlastDeadlines();
@@ -127,6 +129,7 @@ class Share {
   async run(seat, lease) {
     const { shard } = seat;
     const term = seat.term = { lease };
+    this.hasWorked = true;
     if (this.session.reportsStart) lease.onFirstSign = () => this.reportOfRun('started', shard, lease);
     lease.watch(`${this.election}-${shard}`, this.options, (why) => {
       term.outcome = STUCK;
@@ -186,6 +189,7 @@ class Share {
   // One at a time, as a drain revokes all shards at once. The daemon extends a token until it has heard.
   report(suffix, fields) {
     const { session } = this;
+    if (this.isLeaving && !this.hasWorked) return; // serve() declines all tokens at once.
     if (session) this.reports = this.reports.then(() => session.deliver(suffix, fields));
   }
 }

@@ -4,32 +4,38 @@ from __future__ import annotations
 
 import asyncio
 import atexit
-import concurrent.futures
 import contextlib
 import functools
 import os
 import socket
 import sys
 import threading
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from datetime import timedelta
 from types import TracebackType
-from typing import Any
+from typing import Any, NamedTuple, Union
 
 from bellwether import _platform, _threads
 from bellwether._leadership import Leadership, log
-from bellwether._node import Error, Folder, Timeout, find
+from bellwether._node import Error, Folder, Stopped, Timeout, find
 from bellwether._outcome import CLEAN_STOP, STUCK, UNASKED, Outcome, is_orderly, outcome_of
 from bellwether._pace import Pace, limit, pace_of
 from bellwether._reports import Reports
-from bellwether._session import LONGEST_PARTING, RETRY_AFTER, Request, Session, pause_after, refusal, request
+from bellwether._session import (LONGEST_JOIN, LONGEST_PARTING, RETRY_AFTER, Request, Session, pause_after, refusal,
+                                 request)
+
+Stop = Union[threading.Event, asyncio.Event, None]
+
+LONGEST_OFFER = 5.0  # Seconds for which a grant waits for an event loop that is blocked.
 
 
 def lead(election: str, *, metadata: Mapping[str, object] | None = None, priority: int | None = None,
          forks: bool = False, run_dir: Folder = None, timeout: float | None = None,
          stuck_after: float | None = None, exit_when_stuck: bool = False,
-         grace: float | timedelta | None = None, release_on_error: bool = False) -> Lead:
+         grace: float | timedelta | None = None, release_on_error: bool = False, stop: Stop = None) -> Lead:
     """Leads while the `with` block runs. Entering it waits until this process leads, or raises Timeout.
+
+    If the event `stop` is set before or during that wait, entering raises Stopped. It does not end a block that runs.
 
     All hosts see `metadata` meanwhile. `priority` can only lower that of the node. Set `forks` if child processes do
     the work: if this process dies, the next one then waits until the last deadline has passed.
@@ -43,7 +49,20 @@ def lead(election: str, *, metadata: Mapping[str, object] | None = None, priorit
     """
     pace = pace_of(stuck_after, exit_when_stuck, grace, release_on_error, forks)
     asked = request(election, metadata, priority=priority, forks=int(forks), grace_ms=pace.grace_ms, **pace.promises)
-    return Lead(asked, run_dir, timeout, pace)
+    return Lead(asked, run_dir, timeout, pace, stop)
+
+
+class Offer(NamedTuple):
+    """A grant that the program has not taken up yet. Nothing may act with it, so it can go back as unused."""
+
+    token: int
+    is_nominal: bool
+    valid_until: float
+    extension_due: float
+
+
+class _Blocked(ConnectionError):
+    """The program has not taken up its grant."""
 
 
 class Lead(Leadership):
@@ -55,20 +74,24 @@ class Lead(Leadership):
     the last deadline has passed or this process ends, unless `release_on_error` is set.
     """
 
-    _NOT_BEGUN: Mapping[str, int] = {}  # What `stopped` says if the block was not entered.
-
-    def __init__(self, asked: Request, run_dir: Folder, timeout: float | None = None, pace: Pace = Pace()) -> None:
+    def __init__(self, asked: Request, run_dir: Folder, timeout: float | None = None, pace: Pace = Pace(),
+                 stop: Stop = None) -> None:
         super().__init__(asked.election, pace)
+        if stop is not None and not callable(getattr(stop, "is_set", None)):
+            raise TypeError(f"stop must be a threading.Event, or with `async with` an asyncio.Event, not {stop!r}")
         self._request = asked
         self._run_dir = run_dir
         self._timeout = limit("timeout", timeout)
+        self._stop = stop
         self._session: Session | None = None
-        self._obstacle = ""  # Why this process does not lead yet.
+        self._offer: Offer | None = None  # Guarded by `_changed`, like `_has_begun`.
+        self._failure: BaseException | None = None  # Why the wait has ended without a grant.
+        self._wake: Callable[[], object] = lambda: None  # Makes the program look at these two.
+        self._has_looked = threading.Event()
+        self._is_clean_stop = False
         self._is_parting = False
         self._has_left = threading.Event()
         self._has_hung_up = threading.Event()
-        self._leads: concurrent.futures.Future[None] = concurrent.futures.Future()
-        self._leads.set_running_or_notify_cancel()  # So that a cancelled task does not cancel it.
 
     def __bool__(self) -> bool:
         """Always true, so that `with maybe_lead or nullcontext():` works."""
@@ -77,12 +100,18 @@ class Lead(Leadership):
         return True
 
     def __enter__(self) -> Lead:
-        self._start()
+        if isinstance(self._stop, asyncio.Event):
+            raise TypeError("an asyncio.Event needs `async with`: give a plain `with` a threading.Event as stop")
+        news = threading.Event()
+        self._start(news.set)
         try:
-            _threads.wait(lambda seconds: concurrent.futures.wait([self._leads], seconds).done)
-            self._leads.result()
+            while not self._take_up():
+                _threads.wait(news.wait, None if self._stop is None else _threads.LOOK_EVERY)
+                news.clear()
+            self._prepare()
         except BaseException as error:
-            self._stop_waiting(error)
+            if self._stop_waiting(error):
+                self._decline()
             raise
         return self
 
@@ -95,12 +124,17 @@ class Lead(Leadership):
             self._leave(not self._may_go_on_after(error), **outcome)
 
     async def __aenter__(self) -> Lead:
-        self._start()
+        loop, news = asyncio.get_running_loop(), asyncio.Event()
+        self._start(functools.partial(loop.call_soon_threadsafe, news.set))
         try:
-            with _threads.waking_loop():
-                await asyncio.wrap_future(self._leads)
+            with _threads.waking_loop(news.set):
+                while not self._take_up():
+                    await news.wait()
+                    news.clear()
+            await self._prepare_aside()
         except BaseException as error:
-            await _threads.clean_up(functools.partial(self._stop_waiting, error))
+            if self._stop_waiting(error):
+                await _threads.clean_up(self._decline)
             raise
         return self
 
@@ -113,10 +147,11 @@ class Lead(Leadership):
         with _threads.waking_loop():
             return await super().ended()
 
-    def _start(self) -> None:
+    def _start(self, wake: Callable[[], object]) -> None:
         if self._pid:
             raise Error("this leadership is over: call bellwether.lead() or once() for each `with`")
-        self._pid = os.getpid()
+        self._check_stop()
+        self._pid, self._wake = os.getpid(), wake
         _connected.add(self)
         try:
             _threads.start(self._run)
@@ -124,13 +159,45 @@ class Lead(Leadership):
             _connected.discard(self)
             raise
 
-    def _stop_waiting(self, error: BaseException) -> None:
-        session = self._session
-        if session and session.reports_end and outcome_of(error) is CLEAN_STOP and self._close():
-            session.withdraw()
-            session.stream.hang_up()
-        else:
-            self._leave(True, **self._NOT_BEGUN)
+    def _check_stop(self) -> None:
+        if self._stop is not None and self._stop.is_set():
+            raise Stopped("this process was told to stop before it led")
+
+    def _take_up(self) -> bool:
+        """Returns whether the block may begin now. Raises why it never will."""
+        self._has_looked.set()
+        with self._changed:
+            self._check_stop()
+            if self._failure:
+                raise self._failure
+            if self.reason or not (offer := self._offer) or _platform.now() >= offer.valid_until:
+                return False
+            self._asked_at = _platform.now()
+            self._start_watchdog()
+            self.token, self._is_nominal, self._has_begun = offer.token, offer.is_nominal, True
+            self._extend(offer.valid_until, offer.extension_due)
+            self._changed.notify_all()
+            return True
+
+    def _prepare(self) -> None:
+        """The last step before the block."""
+
+    async def _prepare_aside(self) -> None:
+        """The same for `async with`."""
+
+    def _stop_waiting(self, error: BaseException) -> bool:
+        """After this, the block cannot begin. Returns whether _decline() must follow."""
+        self._is_clean_stop = _is_told_to_stop(error)
+        return self._close()
+
+    def _decline(self) -> None:
+        if not self._session:  # The thread that reads may be about to join. Then it declines by itself.
+            self._has_hung_up.wait(LONGEST_JOIN)
+        if session := self._session:
+            try:
+                session.decline(self._is_clean_stop and session.reports_end)
+            finally:
+                session.stream.hang_up()
 
     def _close(self) -> bool:
         """Returns False in a child made by fork(). Its parent may still work in the block."""
@@ -175,14 +242,28 @@ class Lead(Leadership):
             self._part_at_exit()
         elif self.reason:  # The daemon has been told, or has asked for the end.
             return
-        elif not self.token:  # Another thread waits to lead.
-            self._is_frozen = True  # Before the second look, so that no grant can let the work begin after it.
-            if not self.token:
-                self._stop_waiting(uncaught or SystemExit())
-                with contextlib.suppress(concurrent.futures.InvalidStateError):
-                    self._leads.set_exception(SystemExit())  # That ends the thread, which a later handler may join.
+        elif self._stop_other_thread(uncaught or SystemExit()):
+            self._decline()
+            self._end_wait(SystemExit())  # That ends the thread, which a later handler may join.
         elif session := self._session:  # Another thread still works.
             session.report_end(outcome_of(uncaught) if uncaught else UNASKED)
+
+    def _stop_other_thread(self, error: BaseException) -> bool:
+        with self._changed:
+            return not self._has_begun and self._stop_waiting(error)
+
+    def _end_wait(self, failure: BaseException) -> bool:
+        """Makes entering raise that. Returns False if the block has begun."""
+        with self._changed:
+            if self._has_begun:
+                return False
+            self._failure = self._failure or failure
+        self._tell_program()
+        return True
+
+    def _tell_program(self) -> None:
+        with contextlib.suppress(RuntimeError):  # Its event loop is closed.
+            self._wake()
 
     def _part_at_exit(self) -> None:
         if _threads.are_alone() and not self._request.wishes["forks"]:
@@ -194,83 +275,120 @@ class Lead(Leadership):
 
     def _run(self) -> None:
         try:
-            self._campaign(_platform.now() + self._timeout)
+            self._campaign(_platform.now())
         except Exception as error:
-            if self._leads.done():
+            if not self._end_wait(error):
                 log.error("the session has failed: %s", error)
-            else:
-                self._leads.set_exception(error)
         self._has_hung_up.set()
         _connected.discard(self)
         while left := self.seconds_left():  # The deadline stays valid, even if the daemon has died.
             self._has_left.wait(min(left, RETRY_AFTER))  # In steps, as a wait does not count the sleep of the host.
         self._end("expired")
 
-    def _campaign(self, give_up_at: float) -> None:
+    def _campaign(self, since: float) -> None:
         """Opens one session after the other, until one has led."""
         said = ""
-        while not self._obstacle or _platform.now() < give_up_at:
-            pause = RETRY_AFTER
+        while True:
             try:
-                self._take_part(give_up_at)
-            except socket.timeout:
-                continue
+                return self._take_part(since)
             except OSError as error:
-                self._obstacle, pause = str(error), pause_after(error)
-            if self._leads.done() or self._has_left.is_set():
+                obstacle = error
+            if self._has_begun or self.reason:
                 return
-            if self._obstacle != said:
-                said = self._obstacle
-                log.warning("waiting to lead: %s", said)
-            if self._has_left.wait(min(pause, give_up_at - _platform.now())):
-                return
-        raise Timeout(f"this process did not lead within {self._timeout:g} s: {self._obstacle}")
+            if not isinstance(obstacle, socket.timeout):
+                if str(obstacle) != said:
+                    said = str(obstacle)
+                    log.warning("waiting to lead: %s", said)
+                if isinstance(obstacle, _Blocked):
+                    self._await_program()
+                if self._has_left.wait(min(pause_after(obstacle), since + self._timeout - _platform.now())):
+                    return
+            if _platform.now() >= since + self._timeout:
+                raise Timeout(f"this process did not lead within {self._timeout:g} s: {obstacle}".removesuffix(": "))
 
-    def _take_part(self, give_up_at: float) -> None:
-        session = Session(find(self._run_dir), self._request, timeout=give_up_at - _platform.now())
+    def _await_program(self) -> None:
+        """A process whose event loop is still blocked would only delay the other hosts again."""
+        self._has_looked.clear()
+        self._tell_program()
+        while not self._has_looked.wait(RETRY_AFTER) and not self._has_left.is_set():
+            pass
+
+    def _take_part(self, since: float) -> None:
+        give_up_at = since + self._timeout
+        session = Session(find(self._run_dir), self._request, give_up_at - _platform.now(), since)
         with session.stream, contextlib.ExitStack() as at_end:
             self._session = session
             try:
-                if self._has_left.is_set():
-                    return  # _leave() may not have seen the session. Otherwise it hangs up, after its last word.
                 try:
-                    self._await_grant(session, give_up_at)
+                    offer = self._await_grant(session, give_up_at)
                     if session.reports_start:
                         reports = at_end.enter_context(contextlib.closing(Reports(session)))
                         self._on_first_sign = lambda: reports.add("/started", token=self.token)
-                    self._asked_at = _platform.now()
-                    self._start_watchdog()
-                except Exception as error:  # Also if there is no thread for the reports or the watchdog.
+                    self._make_offer(session, offer)
+                except Exception as error:  # Also if there is no thread for the reports.
                     self._give_back(session, error)
                     raise
-                self._has_begun = True
-                self._leads.set_result(None)
                 self._hold(session)
             finally:
                 self._session = None
 
-    def _await_grant(self, session: Session, give_up_at: float) -> None:
-        self._obstacle = "another process leads, or this host reaches no majority"
-        while (now := _platform.now()) >= self._valid_until:
-            if session.token and now >= give_up_at:
-                raise socket.timeout  # Late deadlines may keep coming.
-            self._hear_as_candidate(session, session.next_event(give_up_at - now))
+    def _await_grant(self, session: Session, give_up_at: float) -> Offer:
+        is_silent = False
+        while True:
+            self._check_wait()
+            if (is_silent or session.token) and _platform.now() >= give_up_at:  # Late deadlines may keep coming.
+                raise socket.timeout(session.cause.text)
+            try:
+                offer = self._hear_as_candidate(session, session.next_event(give_up_at - _platform.now()))
+            except socket.timeout:
+                is_silent = True
+                continue
+            if offer and _platform.now() < offer.valid_until:
+                return offer
+
+    def _make_offer(self, session: Session, offer: Offer) -> None:
+        """Returns when the program has taken up the grant. Keeps the session alive meanwhile."""
+        blocked_at = _platform.now() + LONGEST_OFFER
+        with self._changed:
+            try:
+                while True:
+                    self._offer = offer
+                    self._tell_program()
+                    read_in = min(max((offer.valid_until - _platform.now()) / 4, 0.01), 0.5)
+                    self._changed.wait_for(lambda: self._has_begun or self.reason, read_in)
+                    if self._has_begun:
+                        return
+                    self._check_wait()
+                    with contextlib.suppress(socket.timeout):
+                        while True:
+                            offer = self._hear_as_candidate(session, session.next_event(0)) or offer
+                    if _platform.now() >= blocked_at:
+                        self._miss_program(session)
+            finally:
+                self._offer = None
+
+    def _miss_program(self, session: Session) -> None:
+        raise _Blocked(f"this process has not taken up its grant within {LONGEST_OFFER:g} s, and gives it back: its "
+                       "event loop may be blocked")
+
+    def _check_wait(self) -> None:
+        self._check_stop()
+        if self.reason:
+            raise ConnectionError("the call has ended")
 
     def _give_back(self, session: Session, cause: Exception) -> bool:
-        """The work has not begun, so the next process need not wait. Returns whether the daemon has accepted that."""
-        self.token, self._valid_until = 0, 0.0
-        return not session.is_lost and session.report("stopped", **self._NOT_BEGUN)
+        """The work has not begun, so the next process need not wait. Returns whether the token is free."""
+        return session.decline((self._is_clean_stop or _is_told_to_stop(cause)) and session.reports_end)
 
-    def _hear_as_candidate(self, session: Session, heard: dict[str, Any]) -> None:
+    def _hear_as_candidate(self, session: Session, heard: dict[str, Any]) -> Offer | None:
         event = heard["event"]
         if event in ("granted", "extended"):
-            self.token = heard["token"]
-            self._is_nominal = heard.get("nominal", False)
-            self._extend(*session.deadlines(heard))
-        elif event == "revoke":
+            return Offer(heard["token"], heard.get("nominal", False), *session.deadlines(heard))
+        if event == "revoke":
             raise ConnectionError("the leadership was revoked before the work could begin")
-        elif event == "lost":
+        if event == "lost":
             raise refusal(heard)
+        return None
 
     def _hold(self, session: Session) -> None:
         """Goes on reading after the end of the leadership, so that the node waits for the work to stop."""
@@ -301,6 +419,10 @@ class Lead(Leadership):
         elif event == "lost":
             self._valid_until = 0
             self._end(heard["reason"])
+
+
+def _is_told_to_stop(error: BaseException) -> bool:
+    return isinstance(error, Stopped) or outcome_of(error) is CLEAN_STOP
 
 
 @functools.cache

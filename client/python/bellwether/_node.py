@@ -28,7 +28,11 @@ class Error(Exception):
 
 
 class Timeout(Error, TimeoutError):
-    """The wait for the leadership took longer than `timeout`. The text says why."""
+    """The wait for the leadership took longer than `timeout`. The text has the cause, if something is wrong."""
+
+
+class Stopped(Error):
+    """The event `stop` was set before this process led."""
 
 
 def find(run_dir: Folder) -> Path:

@@ -9,13 +9,15 @@ from datetime import date, datetime, timedelta
 from types import TracebackType
 from typing import Any, SupportsFloat
 
+from bellwether import _threads
 from bellwether._http import UnknownParameter
-from bellwether._lead import Lead
+from bellwether._lead import Lead, Offer, Stop
 from bellwether._node import Error, Folder
 from bellwether._pace import pace_of
 from bellwether._session import Session, request
 
 TOO_OLD = "this daemon is too old for this call of a job: upgrade bellwetherd"
+NOT_BEGUN = "this process has claimed the slot, but could not begin"
 EARLY = 0.25  # Seconds. A timer that fires so much too early still means the next slot.
 LONGEST_WAIT = 3600  # What the daemon is told of a longer timeout. It needs to know only of short ones.
 
@@ -24,7 +26,7 @@ def once(election: str, *, per: str | float | timedelta, at: date | float | None
          metadata: Mapping[str, object] | None = None, priority: int | None = None, forks: bool = False,
          run_dir: Folder = None, timeout: float | None = 60, stuck_after: float | None = None,
          exit_when_stuck: bool = False, grace: float | timedelta | None = None, make_up: bool = False,
-         again: bool = False) -> Once:
+         again: bool = False, stop: Stop = None) -> Once:
     """Of all calls in one slot of time, on all hosts, at most one gets a Job. The others get None.
 
         with bellwether.once("report", per="1d") as job:
@@ -60,7 +62,7 @@ def once(election: str, *, per: str | float | timedelta, at: date | float | None
                     wait_ms=int(1000 * min(LONGEST_WAIT, timeout or math.inf)), priority=priority, forks=int(forks),
                     grace_ms=pace.grace_ms, make_up=1 if make_up else None, again=1 if again else None,
                     time_form=time_form)
-    return Once(Job(asked, run_dir, timeout, pace))
+    return Once(Job(asked, run_dir, timeout, pace, stop))
 
 
 def _form_of(at: object) -> str:
@@ -82,7 +84,6 @@ class Job(Lead):
     """The leadership for the job of one slot. The mesh records an exception in the block as a failure."""
 
     slot = 0  # When the slot began, in seconds since 1970.
-    _NOT_BEGUN = {"unused": 1}
     _has_said_started = False
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None,
@@ -97,42 +98,49 @@ class Job(Lead):
         else:  # A job that was cancelled has neither succeeded nor failed.
             self._leave(has_stopped=issubclass(kind, (Exception, SystemExit)), status=1)
 
-    def _take_part(self, give_up_at: float) -> None:
+    def _prepare(self) -> None:
+        if session := self._session:
+            self._say_started(session)
+        if not (self.seconds_left() or self.may_act()):  # The report may have outlasted the deadline.
+            raise Interrupted(f"{NOT_BEGUN}: {self.reason}")
+
+    async def _prepare_aside(self) -> None:
+        await _threads.clean_up(self._prepare)
+
+    def _miss_program(self, session: Session) -> None:
+        """The job keeps its grant until the event loop runs. The calls on the other hosts need not wait for that."""
+        self._say_started(session)
+
+    def _say_started(self, session: Session) -> None:
+        """After this the slot cannot be given back, so `stop` comes too late."""
+        if not self._has_said_started and not self._has_left.is_set():
+            self._has_said_started, self._stop = True, None
+            session.report("started")
+
+    def _take_part(self, since: float) -> None:
         try:
-            super()._take_part(give_up_at)
+            super()._take_part(since)
         except UnknownParameter:
             if self._request.wishes.pop("wait_ms", None) is None:  # 0.2.0 has jobs, but not this parameter.
                 raise Error(TOO_OLD) from None
-            self._take_part(give_up_at)
-
-    def _await_grant(self, session: Session, give_up_at: float) -> None:
-        super()._await_grant(session, give_up_at)
-        if not self._has_left.is_set():
-            self._has_said_started = True
-            session.report("started")
-            super()._await_grant(session, give_up_at)  # The report may have outlasted the deadline.
+            self._take_part(since)
 
     def _give_back(self, session: Session, cause: Exception) -> bool:
         is_free = super()._give_back(session, cause)
-        if session.token and isinstance(cause, OSError) and (self._has_said_started or not is_free):
-            raise Interrupted(f"this process has claimed the slot, but could not begin: {cause}") from cause
+        if isinstance(cause, OSError) and (self._has_said_started or not is_free):
+            raise Interrupted(f"{NOT_BEGUN}: {cause}") from cause
         return is_free
 
-    def _hear_as_candidate(self, session: Session, heard: dict[str, Any]) -> None:
+    def _hear_as_candidate(self, session: Session, heard: dict[str, Any]) -> Offer | None:
         event = heard["event"]
-        if event == "joined":
-            if "slot" not in heard:
-                raise Error(TOO_OLD)
-            self.slot = heard["slot"]
-        elif event == "pending":
-            self._obstacle = heard["text"]
-        elif event == "lost" and heard["reason"] == "done":
+        if event == "joined" and "slot" not in heard:
+            raise Error(TOO_OLD)
+        if event == "lost" and heard["reason"] == "done":
             raise _Taken
-        elif event == "lost" and heard["reason"] == "interrupted":
-            raise Interrupted(f"this process has claimed the slot, but could not begin: {heard['text']}")
-        else:
-            self.slot = heard.get("slot", self.slot)  # With a grant, if the daemon has chosen it.
-            super()._hear_as_candidate(session, heard)
+        if event == "lost" and heard["reason"] == "interrupted":
+            raise Interrupted(f"{NOT_BEGUN}: {heard['text']}")
+        self.slot = heard.get("slot", self.slot)  # When it has joined, and with a grant if the daemon has chosen it.
+        return super()._hear_as_candidate(session, heard)
 
 
 class Once:

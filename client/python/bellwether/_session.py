@@ -6,6 +6,8 @@ import contextlib
 import errno
 import json
 import math
+import socket
+import threading
 import time
 from collections.abc import Mapping
 from pathlib import Path
@@ -13,11 +15,13 @@ from typing import Any, NamedTuple, cast
 from urllib.parse import quote, urlencode
 
 from bellwether import _platform
+from bellwether._cause import Cause
 from bellwether._http import Answer, UnknownParameter
 from bellwether._node import Error
-from bellwether._outcome import Outcome
+from bellwether._outcome import CLEAN_STOP, Outcome
 
 REPORT_TIMEOUT = 2.0  # Seconds.
+LONGEST_JOIN = 1.0  # A call that gives up waits so long at most for its secret, without which it can say nothing.
 RETRY_AFTER = 0.2
 RETRY_LATER = 5.0
 LONGEST_PARTING = 5.0  # A program that ends waits so long at most for a deadline, in order to say `stopped`.
@@ -87,24 +91,39 @@ def _check_grace(node: Path, election: str, grace_ms: int) -> None:
 
 
 class Session:
-    def __init__(self, node: Path, asked: Request, timeout: float) -> None:
-        self.stream = _open(node, asked, timeout)
+    """One thread reads its lines. Any thread may report."""
+
+    def __init__(self, node: Path, asked: Request, timeout: float, waits_since: float) -> None:
+        """Waits for the first line, so that each session knows its secret."""
         self.token = 0  # The newest: the daemon grants another one if the work is slow to stop.
         self.is_lost = False
-        self.reports_end = self.reports_start = False  # This process has promised that, and the daemon offers it.
-        self._wishes = asked.wishes
+        self._is_job = "once_per" in asked.wishes
+        self.cause = Cause(asked.election, self._is_job, waits_since)
         self._node = node
         self._path = asked.path
-        self._secret = ""
         self._late_since = math.inf
+        self._declining = threading.Lock()
+        self._is_free: bool | None = None  # The result of decline().
+        answer_by = _platform.now() + max(timeout, LONGEST_JOIN)
+        self.stream = _open(node, asked, answer_by - _platform.now())
+        with contextlib.ExitStack() as on_error:
+            on_error.enter_context(self.stream)
+            try:
+                first = self.stream.message(answer_by - _platform.now())
+            except socket.timeout:
+                raise ConnectionError("the daemon does not answer") from None
+            on_error.pop_all()
+        self._unheard = [first]
+        self._secret = first.get("secret", "")
+        self._offers_unused = bool(first.get("unused"))
+        # This process has promised these two, and the daemon offers them.
+        self.reports_end = bool(first.get("reports")) and "reports_end" in asked.wishes
+        self.reports_start = self.reports_end and "reports_start" in asked.wishes
 
     def next_event(self, timeout: float) -> dict[str, Any]:
-        heard = self.stream.message(timeout)
-        if heard["event"] == "joined":
-            self._secret = heard.get("secret", "")
-            if heard.get("reports"):
-                self.reports_end, self.reports_start = "reports_end" in self._wishes, "reports_start" in self._wishes
-        elif heard["event"] == "granted":
+        heard = self._unheard.pop() if self._unheard else self.stream.message(timeout)
+        self.cause.hear(heard)
+        if heard["event"] == "granted":
             self.token = heard["token"]
         elif heard["event"] == "lost":
             self.is_lost = True
@@ -133,29 +152,47 @@ class Session:
     def report(self, what: str, **more: object) -> bool:
         """Says `started`, `ended` or `stopped` of the newest token, and returns whether the daemon has accepted it.
 
-        If it has not, it waits until the last deadline has passed. But the result of a job would be lost for good, so
-        that report is repeated while this process lacks a descriptor.
+        If it has not, it waits until the last deadline has passed.
         """
-        ends_job = what == "stopped" and "once_per" in self._wishes
-        give_up_at = _platform.now() + LONGEST_SHORTAGE
-        while True:
-            try:
-                return bool(self.token) and self.post(f"/{what}", token=self.token, **more)
-            except OSError as error:
-                if not ends_job or error.errno not in (errno.EMFILE, errno.ENFILE) or _platform.now() >= give_up_at:
-                    return False
-            time.sleep(RETRY_AFTER)
+        return bool(self.token) and self._tell(what, token=self.token, **more)
 
     def report_end(self, outcome: Outcome) -> None:
         """Says how the run has ended, and keeps the token."""
         if self.reports_end and outcome:
             self.report("ended", **outcome)
 
-    def withdraw(self) -> None:
+    def withdraw(self) -> bool:
         """A clean stop of a process in which no work runs. It gives up all tokens."""
-        with contextlib.suppress(OSError):
-            if self._secret:
-                self.post("/stopped")
+        return bool(self._secret) and self._tell("stopped")
+
+    def decline(self, is_clean_stop: bool) -> bool:
+        """Says that no work has begun with any token of this stream, and that none will.
+
+        Returns whether the token is free, if one was read. A second call waits for the first, and sends nothing.
+        """
+        with self._declining:
+            if self._is_free is None:
+                self._is_free = not self.is_lost and self._say_unused(is_clean_stop) or not self.token
+            return self._is_free
+
+    def _say_unused(self, is_clean_stop: bool) -> bool:
+        if self._offers_unused:
+            return self._tell("stopped", unused=1, **(CLEAN_STOP if is_clean_stop else {}))
+        if is_clean_stop:  # A daemon up to 0.10.0 takes each `stopped` without a token for that.
+            return self.withdraw()
+        return self.report("stopped", **({"unused": 1} if self._is_job else {}))
+
+    def _tell(self, what: str, **fields: object) -> bool:
+        """The result of a job would be lost for good, so that is repeated while this process lacks a descriptor."""
+        ends_job = what == "stopped" and self._is_job and self.token
+        give_up_at = _platform.now() + LONGEST_SHORTAGE
+        while True:
+            try:
+                return self.post(f"/{what}", **fields)
+            except OSError as error:
+                if not ends_job or error.errno not in (errno.EMFILE, errno.ENFILE) or _platform.now() >= give_up_at:
+                    return False
+            time.sleep(RETRY_AFTER)
 
     def post(self, suffix: str, **fields: object) -> bool:
         target = f"{self._path}{suffix}?" + urlencode({**fields, "secret": self._secret})

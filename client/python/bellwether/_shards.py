@@ -10,13 +10,13 @@ import threading
 from collections.abc import Awaitable, Callable, Mapping
 from datetime import timedelta
 
-from bellwether import _threads
+from bellwether import _platform, _threads
 from bellwether._http import UnknownParameter
 from bellwether._leadership import log
 from bellwether._node import Error, Folder, find
 from bellwether._outcome import is_from_signal
 from bellwether._pace import Pace, pace_of
-from bellwether._session import Session, pause_after, request
+from bellwether._session import LONGEST_JOIN, Session, pause_after, request
 from bellwether._share import Shard, Share
 
 TOO_OLD = "this daemon is too old for shards: upgrade bellwetherd to 0.3.0 or later"
@@ -112,12 +112,19 @@ class _Candidacy:
         self._run_dir = run_dir
         self._share = Share(election, shards, forks, pace, begin)
         self._has_left = threading.Event()
+        self._has_ended = threading.Event()
 
     def run(self) -> None:
+        try:
+            self._campaign(_platform.now())
+        finally:
+            self._has_ended.set()
+
+    def _campaign(self, since: float) -> None:
         said = ""
         while not self._has_left.is_set():
             try:
-                session = Session(find(self._run_dir), self._request, timeout=math.inf)
+                session = Session(find(self._run_dir), self._request, math.inf, since)
                 with session.stream:
                     self._share.serve(session)
             except OSError as error:
@@ -137,7 +144,8 @@ class _Candidacy:
 
     def leave(self) -> None:
         self.ask_to_stop()
-        self._share.leave()
+        if not self._share.leave():  # It may be about to join, and then tells the daemon by itself.
+            self._has_ended.wait(LONGEST_JOIN)
 
     def finish(self, lead: Shard, error: BaseException | None) -> None:
         if error is not None and not isinstance(error, asyncio.CancelledError):

@@ -45,16 +45,19 @@ class Share:
         self._lingering: dict[int, Shard] = {}  # The function runs on, and has lost its shard.
         self._declined: set[int] = set()  # The daemon was told that their functions linger.
         self._check_at = math.inf  # Nothing is due before.
+        self._has_worked = False
         self._is_leaving = False
         self._has_failed = False  # It leaves without a clean stop, after which the daemon would forget its failures.
 
     def serve(self, session: Session) -> None:
         """Raises why the stream has ended, when no function may act any more."""
         with self._changed:
-            if self._is_leaving:
-                return
-            reports = Reports(session)
-            self._stream = session, reports
+            if not (is_too_late := self._is_leaving):
+                reports = Reports(session)
+                self._stream = session, reports
+        if is_too_late:
+            session.decline(not self._has_failed)
+            return
         try:
             self._read(session)
         finally:
@@ -78,8 +81,8 @@ class Share:
                     lead._outcome = FAILED
                 lead._ask_to_stop("left")
 
-    def leave(self) -> None:
-        """Waits for the work after ask_to_stop(), and ends the stream."""
+    def leave(self) -> bool:
+        """Waits for the work after ask_to_stop(), and ends the stream. Returns whether there was one."""
         with self._changed:
             while not self._changed.wait_for(self.is_idle, RETRY_AFTER):
                 pass
@@ -90,10 +93,13 @@ class Share:
             session, reports = stream
             try:
                 reports.close(after_all=True)
-                if has_stopped and not self._has_failed:
+                if not self._has_worked:
+                    session.decline(not self._has_failed)
+                elif has_stopped and not self._has_failed:
                     session.withdraw()
             finally:
                 session.stream.hang_up()
+        return bool(stream)
 
     def finish(self, lead: Shard, error: BaseException | None) -> None:
         """The function has ended. After an exception or with forks, parts of the work may go on until the deadline."""
@@ -195,7 +201,7 @@ class Share:
                 if shard not in self._working and lead.seconds_left():
                     lead._has_begun, lead._asked_at = True, _platform.now()
                     self._check_at = min(self._check_at, lead._give_up_at())
-                    self._working[shard] = lead
+                    self._working[shard], self._has_worked = lead, True
                     self._await_first_sign(lead)
                     self._begin(lead)
 
@@ -244,7 +250,7 @@ class Share:
             self._report(f"-{lead.shard}/ended", token=lead.token, **outcome)
 
     def _report(self, suffix: str, **fields: object) -> None:
-        if self._stream:
+        if self._stream and (self._has_worked or not self._is_leaving):  # Otherwise leave() declines all tokens.
             self._stream[1].add(suffix, **fields)
 
 

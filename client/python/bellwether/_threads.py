@@ -70,13 +70,14 @@ def wait(until: Callable[[float | None], object], timeout: float | None = None) 
 
 
 @contextlib.contextmanager
-def waking_loop() -> Iterator[None]:
+def waking_loop(look: Callable[[], object] = lambda: None) -> Iterator[None]:
     """A signal wakes the event loop by itself only if its handler was set with add_signal_handler()."""
     loop = asyncio.get_running_loop()
     timer: asyncio.TimerHandle
 
     def wake() -> None:
         nonlocal timer
+        look()
         timer = loop.call_later(LOOK_EVERY, wake)
 
     timer = loop.call_later(LOOK_EVERY, wake)

@@ -138,7 +138,7 @@ class LeadTest(unittest.TestCase):
         self.assertEqual((self.node.was_stuck(token), self.node.status(token)), (True, 1))
 
     def test_gives_up_after_the_timeout(self):
-        with self.assertRaisesRegex(bellwether.Timeout, "within 0.05 s: ."):
+        with self.assertRaisesRegex(bellwether.Timeout, "within 0.05 s($|: .*does not answer|: no daemon answers)"):
             self.enter(bellwether.lead("jobs", run_dir=self.node.run_dir, timeout=0.05))
         self.assertTrue(eventually(lambda: not self.node._candidates))
 

@@ -142,6 +142,13 @@ class Conformance(Once, Reports, Shards, Shortage, Stuck):
         self.assertNotIn("job_", str(a.findings()))
         until(lambda: re.search("CRITICAL.*jobs", a.cli("status", "--check", status=None).out), "the check fails")
 
+    def test_sigterm_ends_a_standby_of_the_readme_with_a_clean_stop(self):
+        for program in self.services():
+            node, service = self.offering(program=program)
+            holds(lambda: not node.stops, "it waits", 1)
+            self.assertEqual(service.stop(), self.after_sigterm, service.output())
+            self.assertEqual(node.stops, [{"secret": node._secret}])
+
     def test_work_goes_on_after_a_pause_that_is_longer_than_the_lease(self):
         mesh = self.mesh("a", '[local]\nsession_timeout = "60s"', lease=3)
         job = mesh.job()

@@ -22,10 +22,11 @@ class Node(testing.FakeNode):
 
     lease = staticmethod(testing._lease)
 
-    def __init__(self, offers_reports=False):
+    def __init__(self, offers_reports=False, offers_unused=False):
         self.sessions, self.stops, self.notes = [], [], []
         self.ends = {}  # For each token, the failure or else the status of `ended`.
-        self._offers = {"reports": True} if offers_reports else {}
+        self._offers = {name: True for name, is_offered in (("reports", offers_reports), ("unused", offers_unused))
+                        if is_offered}
         super().__init__()
 
     def _lead(self, request, query, metadata):

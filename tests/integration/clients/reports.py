@@ -3,6 +3,8 @@
 The drivers pass $RELEASE_ON_ERROR.
 """
 
+import time
+
 from harness import holds, until
 
 from .fake import Node, order
@@ -43,6 +45,39 @@ class Reports:
         holds(lambda: not node.stops, "it waits", 1)
         driver.stop()
         self.assertEqual(node.stops, [{"secret": node._secret}])
+
+    def test_a_call_that_gives_up_says_that_it_has_begun_nothing_if_the_daemon_offers_that(self):
+        for words, variables, status in ((("lead", "jobs"), {"TIMEOUT": "1"}, {}), (("once", 60), {"TIMEOUT": "1"}, {}),
+                                         (("lead", "jobs"), {}, {"status": "143"}),
+                                         (("shards", 12), {}, {"status": "143"})):
+            node = self.enterContext(Node(offers_reports=True, offers_unused=True))
+            driver = self.start(node, *words, **variables)
+            if variables:
+                self.assert_ends(driver, 1, r"(?m)did not lead .*(1 ?s\)?|1000 ms)$")  # It guesses no cause.
+            else:
+                until(lambda: node.sessions, "it wants to lead")
+                holds(lambda: not node.stops, "it waits", 1)
+                driver.stop()
+            self.assertEqual((node.stops, node.notes), ([{"secret": node._secret, "unused": "1", **status}], []))
+
+    def test_a_call_that_gives_up_before_it_has_joined_waits_for_its_secret(self):
+        def reports(words, is_cancelled):
+            node = self.enterContext(Node(offers_reports=True, offers_unused=True))
+            lead, drivers = node._lead, []
+
+            def join_late(*request):
+                if is_cancelled:
+                    until(lambda: drivers)[0].terminate()
+                time.sleep(0.4)
+                lead(*request)
+
+            node._lead = join_late
+            drivers.append(self.start(node, *words, **({} if is_cancelled else {"TIMEOUT": "0.2"})))
+            drivers[0].wait()
+            return [stop.get("unused") for stop in node.stops] == ["1"]
+
+        for call in (("lead", "jobs"), False), (("once", 60), False), (("lead", "jobs"), True), (("shards", 2), True):
+            until(lambda: reports(*call), f"{call} reports")  # It waits a second, which a busy host may exceed.
 
 
 class Exceptions:

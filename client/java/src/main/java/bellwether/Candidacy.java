@@ -1,6 +1,7 @@
 package bellwether;
 
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.util.Collection;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -13,6 +14,7 @@ abstract class Candidacy extends Routine {
     private static final long LONGEST_WAIT = 200_000_000; // A wait does not count the sleep of the host.
 
     Session session;
+    Cause cause;
 
     /** Why the session is over or did not begin: an IOException, or a BellwetherException if no retry can help. */
     Exception breach;
@@ -33,9 +35,9 @@ abstract class Candidacy extends Routine {
         }
     }
 
-    /** Whether it promises to report the start and the end of each run. */
-    boolean promisesReports() {
-        return true;
+    /** A job always reports its start and its end, so only the other calls promise that. */
+    boolean isJob() {
+        return false;
     }
 
     /** Whether this session has promised that, and the daemon offers it. */
@@ -68,10 +70,11 @@ abstract class Candidacy extends Routine {
         hangUp();
     }
 
-    final void open(String query) {
+    final void open(String query, long waitsSince) {
         breach = null;
+        cause = new Cause(isJob(), waitsSince, text -> log(Level.WARNING, text, null));
         hasSaidGrace = grace.nanos() > 0 && !omitsGrace;
-        hasPromised = promisesReports() && !omitsPromises;
+        hasPromised = !isJob() && !omitsPromises;
         omitsGrace = false;
         omitsPromises = false;
         try {
@@ -98,6 +101,16 @@ abstract class Candidacy extends Routine {
             breach = e;
         }
         return omitsGrace;
+    }
+
+    /** Without its secret, a call that gives up could not free a token that is granted in that moment. */
+    final void awaitSecret() {
+        until(now -> session == null || breach != null || !session.isJoining(now));
+    }
+
+    /** The fields of a `stopped` without a token, which say that no work has begun with any token of the stream. */
+    static String unused(boolean isCleanStop) {
+        return isCleanStop ? "&unused=1&status=143" : "&unused=1";
     }
 
     final void hangUp() {
@@ -130,7 +143,10 @@ abstract class Candidacy extends Routine {
     /** Waits so long for a line, and then hears all that have arrived. */
     final void read(long wait) {
         try {
-            for (Line line = session.next(wait); line != null; line = session.next(0)) hear(line);
+            for (Line line = session.next(wait); line != null; line = session.next(0)) {
+                cause.hear(line, System.nanoTime());
+                hear(line);
+            }
         } catch (IOException | BellwetherException e) {
             breach = e;
         }

@@ -96,8 +96,8 @@ final class Job extends Single {
     }
 
     @Override
-    boolean promisesReports() {
-        return false;
+    boolean isJob() {
+        return true;
     }
 
     @Override

@@ -9,18 +9,24 @@ final class Session implements AutoCloseable {
     // A daemon up to 0.4.0 does not send `final` with `lost`. These of its reasons are final.
     private static final Set<String> FINAL = Set.of("node_stands", "observer", "forbidden", "exists", "bad_request",
             "clock", "done", "overlap", "other_command");
+    /** A call that gives up waits so many nanoseconds at most for the secret that its last report needs. */
+    private static final long LONGEST_JOIN = 1_000_000_000;
 
     final Connection stream;
     private final SocketAddress node;
     private final String path;
     private volatile String secret = "";
+    private final long askedAt;
+    private boolean hasJoined;
     private boolean offersReports;
+    private boolean offersUnused;
     private Long lateSince;
 
     Session(Options options, String query) throws IOException {
         node = Finder.find(options.runDir);
         path = options.path("/lead/");
         stream = new Connection(node, "POST", path + "?" + options.query() + query, options.metadata);
+        askedAt = System.nanoTime();
     }
 
     /** Null after so many nanoseconds, or if the stream is woken. */
@@ -31,12 +37,23 @@ final class Session implements AutoCloseable {
         if (line.text("event").equals("joined")) {
             secret = line.text("secret");
             offersReports = line.is("reports");
+            offersUnused = line.is("unused");
+            hasJoined = true;
         }
         return line;
     }
 
     boolean offersReports() {
         return offersReports;
+    }
+
+    boolean offersUnused() {
+        return offersUnused;
+    }
+
+    /** Whether the secret is not known yet, and is still worth waiting for. */
+    boolean isJoining(Moment now) {
+        return !hasJoined && now.monotonic() - askedAt < LONGEST_JOIN;
     }
 
     /** The deadline of a line `granted` or `extended`. Throws if deadlines are of no use to this process. */

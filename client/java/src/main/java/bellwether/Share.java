@@ -27,6 +27,7 @@ final class Share extends Candidacy {
     private final Set<Term> terms = ConcurrentHashMap.newKeySet();
     private Reports reports; // Null without a stream.
     private boolean hasSaidLeaving;
+    private boolean hasWorked;
 
     Share(Options options, int shards, AsyncWork work) {
         super(options, Grace.NONE);
@@ -42,9 +43,10 @@ final class Share extends Candidacy {
 
     @Override
     void run() {
+        long start = System.nanoTime();
         try {
             while (!isLeaving) {
-                open("&shards=" + seats.length);
+                open("&shards=" + seats.length, start);
                 if (session != null) serve();
                 if (asksForLess()) continue;
                 if (hasBreach("unknown_parameter")) {
@@ -82,11 +84,15 @@ final class Share extends Candidacy {
     // Returns when the stream or the call has ended, and no work may act any more.
     private void serve() {
         reports = new Reports(session, this);
-        until(now -> breach != null || hasSaidLeaving && Arrays.stream(seats).noneMatch(at -> holdsUpParting(at, now)));
+        until(now -> breach != null || isLeaving && !hasWorked
+                || hasSaidLeaving && Arrays.stream(seats).noneMatch(at -> holdsUpParting(at, now)));
+        awaitSecret();
         step(Moment.now()); // Work may have ended after the last step.
         reports.close(breach == null ? Connection.SILENCE : 0);
         reports = null;
-        if (breach == null && isCleanStop() && Arrays.stream(seats).noneMatch(Seat::counts)) {
+        if (breach == null && !hasWorked && session.offersUnused()) {
+            session.report("/stopped", unused(isCleanStop()));
+        } else if (breach == null && isCleanStop() && Arrays.stream(seats).noneMatch(Seat::counts)) {
             session.report("/stopped", "");
         }
         hangUp();
@@ -108,6 +114,7 @@ final class Share extends Candidacy {
 
     @Override
     void step(Moment now) {
+        if (isLeaving && !hasWorked) return; // serve() declines all tokens at once.
         if (isLeaving && !hasSaidLeaving) {
             hasSaidLeaving = true;
             if (reports != null && isCleanStop()) reports.add("/leaving", "");
@@ -193,6 +200,7 @@ final class Share extends Candidacy {
         } else if (!at.isRevoked && !isLeaving && deadline.timeLeft(Moment.now()) > 0) {
             at.term = new Term(this, at.grant, deadline);
             terms.add(at.term);
+            hasWorked = true;
             at.term.start(work, options.executor);
         }
     }

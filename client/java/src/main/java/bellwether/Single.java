@@ -16,7 +16,6 @@ abstract class Single extends Candidacy {
     private boolean isNominal;
     private boolean isLost;
     private Deadline deadline;
-    private String obstacle;
 
     Single(Options options, Grace byDefault) {
         super(options, byDefault);
@@ -52,8 +51,7 @@ abstract class Single extends Candidacy {
             token = 0;
             isLost = false;
             deadline = null;
-            obstacle = "the daemon does not answer";
-            open(query());
+            open(query(), start);
             boolean leads = awaitTime(start, timeout);
             if (leads) prepare(); // That may outlast the deadline.
             if (leads && awaitTime(start, Options.FOR_EVER)) {
@@ -61,21 +59,30 @@ abstract class Single extends Candidacy {
                 term.start(work, executor);
                 return true;
             }
-            if (isLeaving && !isUnasked && takesReports() && session.report("/stopped", "")) token = 0; // A clean stop.
-            boolean mayHold = token != 0 && (isLost || !report("/stopped", slot == 0 ? "" : "&unused=1"));
+            awaitSecret();
+            boolean mayHold = !decline() && token != 0;
             hangUp();
             if (token == 0 && asksForLess()) continue;
             noteFutileSession(mayHold);
-            if (breach != null) {
-                obstacle = breach.getMessage();
-                pause(timeout - (System.nanoTime() - start));
-            }
+            String obstacle = breach == null ? cause.text() : breach.getMessage();
+            if (breach != null) pause(timeout - (System.nanoTime() - start));
             if (!isLeaving && System.nanoTime() - start >= timeout) {
                 throw new BellwetherException("timeout",
-                        "this process did not lead within " + Options.text(timeout) + ": " + obstacle);
+                        "this process did not lead within " + Options.text(timeout)
+                                + (obstacle.isEmpty() ? "" : ": " + obstacle));
             }
         }
         return false;
+    }
+
+    // Says that no work has begun with any token of this stream, and that none will. Returns whether that was accepted.
+    private boolean decline() {
+        if (session == null || isLost) return false;
+        boolean isCleanStop = isLeaving && !isUnasked && takesReports();
+        if (session.offersUnused()) return tell("/stopped", unused(isCleanStop));
+        // A daemon up to 0.10.0 takes each `stopped` without a token for a clean stop.
+        if (isCleanStop) return session.report("/stopped", "");
+        return token != 0 && report("/stopped", slot == 0 ? "" : "&unused=1");
     }
 
     // Waits for a deadline that leaves time to work.
@@ -106,16 +113,18 @@ abstract class Single extends Candidacy {
         term.drop(Term.LEFT);
     }
 
-    /**
-     * Returns whether the daemon has accepted the report. The result of a job would be lost for good, so that is
-     * repeated while the process lacks a descriptor.
-     */
+    /** Returns whether the daemon has accepted the report of the newest token. */
     final boolean report(String what, String fields) {
-        boolean endsJob = what.equals("/stopped") && slot != 0;
+        return tell(what, "&token=" + token + fields + (term == null ? "" : term.overrun(token)));
+    }
+
+    // The result of a job would be lost for good, so that is repeated while the process lacks a descriptor.
+    private boolean tell(String what, String fields) {
+        boolean endsJob = what.equals("/stopped") && slot != 0 && token != 0;
         long start = System.nanoTime();
         while (true) {
             try {
-                return session.post(what, "&token=" + token + fields + (term == null ? "" : term.overrun(token)));
+                return session.post(what, fields);
             } catch (Connection.NoDescriptor e) {
                 long failedAt = System.nanoTime();
                 if (!endsJob || failedAt - start >= LONGEST_SHORTAGE) return false;
@@ -136,11 +145,7 @@ abstract class Single extends Candidacy {
     @Override
     void hear(Line line) throws IOException {
         switch (line.text("event")) {
-            case "joined" -> {
-                slot = line.number("slot");
-                obstacle = "another process leads, or this host reaches no majority";
-            }
-            case "pending" -> obstacle = line.text("text");
+            case "joined" -> slot = line.number("slot");
             case "granted" -> {
                 token = line.number("token");
                 if (line.fields().containsKey("slot")) slot = line.number("slot"); // The daemon has chosen it.

@@ -1,0 +1,36 @@
+package bellwether;
+
+import java.util.function.Consumer;
+
+/** Why a process does not lead yet. It follows the lines of one stream, which has one every second. */
+final class Cause {
+    private static final long QUIET = 60_000_000_000L; // Nanoseconds. Most causes pass sooner, as at a mesh's start.
+
+    private final boolean isJob;
+    private final long waitsSince;
+    private final Consumer<String> log;
+    private String text = "the daemon does not answer";
+    private String logged = "";
+
+    Cause(boolean isJob, long waitsSince, Consumer<String> log) {
+        this.isJob = isJob;
+        this.waitsSince = waitsSince;
+        this.log = log;
+    }
+
+    /** Empty if the daemon names nothing that is wrong. */
+    String text() {
+        return text;
+    }
+
+    void hear(Line line, long now) {
+        String event = line.text("event");
+        boolean namesCause = isJob || !line.text("reason").equals("not_leading");
+        if (event.equals("pending")) text = namesCause ? line.text("text") : "";
+        if (event.equals("joined") || event.equals("granted")) text = "";
+        // A job is silent until it gives up, because cron mails each line.
+        if (event.equals("lost") || text.equals(logged) || isJob || now - waitsSince < QUIET) return;
+        logged = text;
+        log.accept(text.isEmpty() ? "the cause of the wait has ended" : "waiting to lead: " + text);
+    }
+}
