@@ -1,9 +1,11 @@
 """Runs the programs in client/examples/http/ on a real mesh."""
 
 import re
+import signal
 
 import harness
 from harness import PYTHON, ROOT, Act, until
+from harness.process import living_processes
 
 EXAMPLES = ROOT / "client/examples/http"
 
@@ -56,6 +58,17 @@ class Leading(harness.TestCase):
     def test_shell(self):
         harness.need("curl", "jq")
         self.play(EXAMPLES / "lead.sh")
+
+    def test_the_shell_example_ends_with_all_its_processes(self):
+        harness.need("curl", "jq")
+        a, = self.mesh("a")
+        a.stream("/lead/jobs").until("granted")
+        for by in signal.SIGTERM, signal.SIGHUP, signal.SIGKILL:
+            standby = a.spawn(EXAMPLES / "lead.sh", a.run_dir / "http.sock")
+            until(lambda: a.election("jobs")["sessions"] == 2, "it waits")
+            self.assertEqual(standby.stop(by), -by)
+            until(lambda: all(each.session != standby.pid for each in living_processes()), "all have ended")
+            until(lambda: a.election("jobs")["sessions"] == 1, "its session has ended")
 
     def test_python(self):
         self.play(PYTHON, EXAMPLES / "lead.py")

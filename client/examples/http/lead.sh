@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
 # Does a short step of the leader's work again and again while this host leads: lead.sh HTTP_SOCK
 set -euo pipefail
+shopt -s lastpipe # The loop below runs in this shell, and so ends with it.
+trap 'kill $(jobs -p) 2>/dev/null || true' EXIT # Ends curl, and with it the session.
 post() { # The URL is no argument of curl, because ps would show the secret in it.
-    curl --fail --silent --show-error --no-buffer --unix-socket "$socket" --request POST \
+    exec curl --fail --silent --show-error --no-buffer --unix-socket "$socket" --request POST \
         --config - <<<"url = http://localhost$1"
 }
 
@@ -17,7 +19,7 @@ post '/lead/jobs?forks=1' | # The node sees the end of curl, not that of this lo
             mine=$token
         elif [[ $event == revoke ]]; then
             mine=0 # First stop, then say so.
-            post "/lead/jobs/stopped?token=$token&secret=$secret" >/dev/null
+            (post "/lead/jobs/stopped?token=$token&secret=$secret") >/dev/null
         elif [[ $event == lost ]]; then
             echo "$text" >&2
         fi
