@@ -152,8 +152,9 @@ class Nginx(_Balancer):
     NEEDS = ["nginx", "jq"]
 
     def follow_with_script(self, node):
-        sites = "upstream leader { include leader.conf; } server { listen 8000; location / { %s; } }"
-        (node.home / "leader.conf").write_text("server 127.0.0.1 down;\n")
+        """nginx starts first, with the upstream that the script prints."""
+        upstream = re.search("# In nginx: (.*)", (EXAMPLES / "follow/nginx_upstream.sh").read_text())[1]
+        sites = upstream.replace("/etc/nginx/", "") + " server { listen 8000; location / { %s; } }"
         start_nginx(node, self.adapted(sites % "proxy_pass http://leader", node))
         return node.spawn("bellwether", "watch", "--exec", f"'{EXAMPLES}/follow/nginx_upstream.sh' leader.conf",
                           env={"NGINX": " ".join(nginx_on(node))})

@@ -3,14 +3,17 @@
 import os
 import shutil
 import signal
+import tempfile
 import time
 from contextlib import contextmanager, nullcontext
 from pathlib import Path
 
 import harness
 from harness import PYTHON, ROOT, manual, plain, until
+from harness.places import environment
 from integration import faults
 from integration.clients import java
+from integration.load_balancers_test import NGINX
 from integration.postgres import PROGRAMS, Postgres
 
 EXAMPLES = ROOT / "client/examples"
@@ -283,6 +286,28 @@ while signal.SIGTERM not in signal.sigpending() or os.path.exists("hold"):
 note("stop")
 """
 
+# Answers one request, once the file exists that its argument names.
+SLOW_BACKEND = """
+import os, socket, sys, time
+server = socket.create_server(("127.0.0.1", 8081))
+print("listens")
+with server.accept()[0] as caller:
+    caller.recv(4096)
+    print("asked")
+    while not os.path.exists(sys.argv[1]):
+        time.sleep(0.05)
+    caller.sendall(b"HTTP/1.0 200 OK\\r\\n\\r\\nwhole")
+"""
+
+# Prints the IPv4 address of the name "web".
+ASK_DNS = """
+import socket, sys
+with socket.socket(type=socket.SOCK_DGRAM) as server:
+    server.settimeout(1)
+    server.sendto(bytes.fromhex("0001 0100 0001 0000 0000 0000 03776562 00 0001 0001"), (sys.argv[1], 5353))
+    print(socket.inet_ntoa(server.recv(512)[-4:]))
+"""
+
 
 class TwoPrograms(_Recipe):
     """The callers come through eth1, so they still reach a host that is cut off from the mesh."""
@@ -345,6 +370,138 @@ class TwoPrograms(_Recipe):
         (a.home / "hold").unlink()
         self.runs[a].wait()
         self.assertEqual(self.job.lines()[-1].word, "stop")
+
+    def test_a_refused_address_starts_no_service_and_one_that_ignores_sigterm_does_not_outlive_its_address(self):
+        a, = self.start_all("a")
+        self.until_served()
+        line = "run", "--election", "other", "--", EXAMPLES / "follow/with_address.sh", "192.0.2.1/24", "eth1", "echo"
+        refused = a.cli(*line, "started", status=2)
+        self.assertIn("is an address of this host", refused.err)
+        self.assertEqual(refused.out, "")
+
+        (a.home / "hold").touch()
+        first = self.job.working()
+        a.unplug("eth1")
+        until(lambda: not Path(f"/proc/{first.pid}").exists(), "the service is killed")
+
+    def test_each_stop_signal_reaches_the_service_or_keeps_it_from_starting(self):
+        a, = self.boot("a")
+        tools = self.folder()  # Its `ip` waits while the file "hold" exists.
+        (tools / "ip").write_text(f'#!/bin/sh\nwhile [ -e hold ]; do touch held; sleep 0.05; done\n'
+                                  f'exec {shutil.which("ip", path=environment()["PATH"])} "$@"')
+        (tools / "ip").chmod(0o755)
+        for name in "TERM", "INT", "QUIT", "HUP", "USR1", "WINCH":
+            service = (f"import signal; signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIG{name}]); print('waits'); "
+                       f"print('got', signal.sigwait([signal.SIG{name}]).name)")
+            line = ("bellwether", "run", "--election", "web", "--grace", "10m", "--stop-signal", name, "--",
+                    EXAMPLES / "follow/with_address.sh", f"{self.ADDRESS}/24", "eth1", PYTHON, "-uISc", service)
+            run = a.spawn(*line)
+            run.until_says("waits")
+            run.stop()
+            self.assertIn(f"got SIG{name}", run.output())
+            self.assertFalse(self.has_address(a))
+            if name in ("TERM", "INT", "QUIT"):
+                (a.home / "hold").touch()
+                run = a.spawn(*line, env={"PATH": f"{tools}:{environment()['PATH']}"})
+                until((a.home / "held").exists, "the script waits for the address")
+                run.terminate()
+                harness.holds(lambda: "waits" not in run.output(), "the service does not start", 0.5)
+                (a.home / "hold").unlink()
+                run.wait()
+                (a.home / "held").unlink()
+                self.assertFalse(self.has_address(a))
+
+
+class RealServers(_Recipe):
+    """The line of the recipe with nginx and dnsmasq. Each listens on the floating address alone."""
+
+    SECTION, ADDRESS = TwoPrograms.SECTION, TwoPrograms.ADDRESS
+    GRACE = 600
+    AS_NOBODY = "setpriv --reuid=nobody --regid=nogroup --init-groups "
+    has_address = TwoPrograms.has_address
+
+    def setUp(self):
+        harness.need("arping", "curl", "setpriv", "nginx", "dnsmasq")
+        self.files = Path(self.enterContext(tempfile.TemporaryDirectory(dir="/tmp")))
+        self.files.chmod(0o777)
+
+    def start_all(self, server, options):
+        a, b = self.boot("a b")
+        self.caller = self.hosts["caller"]
+        for node in a, b:
+            self.spawn_line(node, {"/usr/local/bin/web --foreground": server, "--restart": f"--restart {options}",
+                                   "/usr/local/bin": plain(EXAMPLES) / "follow", "eth0": "eth1"})
+            self.hosts.until_leads(a, "web")
+        until(lambda: len(a.election("web")["candidates"]) == 2, "b could take over")
+        return a, b
+
+    def reload_and_hand_over(self, server, stop_signal, configure, ask, while_it_stops=nullcontext):
+        """`configure` writes a file with which the server answers `ask` with that word."""
+        configure("first")
+        a, b = self.start_all(server, f"--grace {self.GRACE}s --stop-signal {stop_signal}")
+        until(lambda: ask() == "first", "the server answers")
+        token = a.election("web")["token"]
+        configure("second")
+        self.runs[a].send_signal(signal.SIGHUP)
+        until(lambda: ask() == "second", "the server has reloaded")
+        harness.holds(lambda: self.has_address(a) and a.election("web")["token"] == token, "it keeps its token", 1.5)
+        with while_it_stops(a):
+            order = a.spawn("bellwether", "transfer", "b", "--election", "web")
+        self.assertEqual(order.wait(), 0)  # The patience of the harness is far below the grace.
+        self.assertFalse(self.has_address(a))
+        until(lambda: self.has_address(b) and ask() == "second", "b serves")
+        self.assertNotRegex(self.runs[a].output(), "kill|failed")
+        return self.runs[a].output()
+
+    def nginx(self, prefix):
+        url, release = f"http://{self.ADDRESS}:8080", self.files / "release"
+
+        def configure(word):
+            site = (f"server {{ listen {self.ADDRESS}:8080; location / {{ return 200 {word}; }} "
+                    "location /slow { proxy_pass http://127.0.0.1:8081; } }")
+            (self.files / "nginx.conf").write_text("error_log stderr notice;" + NGINX % site)
+
+        @contextmanager
+        def with_a_download(a):
+            backend = a.spawn(PYTHON, "-uc", SLOW_BACKEND, release)
+            backend.until_says("listens")
+            download = self.caller.spawn("curl", "--silent", f"{url}/slow")
+            backend.until_says("asked")
+            yield
+            self.runs[a].until_says("signal 3 (SIGQUIT) received")
+            harness.holds(lambda: self.has_address(a), "the address stays for the download", 4)
+            release.touch()
+            download.until_says("whole")
+
+        self.reload_and_hand_over(f"{prefix}nginx -p {self.files} -c nginx.conf -e stderr", "QUIT", configure,
+                                  lambda: self.caller.run("curl", "--silent", "--max-time", 1, url, status=None).text,
+                                  with_a_download)
+
+    def dnsmasq(self, prefix):
+        """Started as root, it drops root by itself."""
+        addresses = {"first": "192.0.2.101", "second": "192.0.2.102"}
+
+        def ask():
+            answer = self.caller.run(PYTHON, "-ISc", ASK_DNS, self.ADDRESS, status=None).out.strip()
+            return next((word for word, address in addresses.items() if address == answer), None)
+
+        said = self.reload_and_hand_over(
+            f"{prefix}dnsmasq --keep-in-foreground --conf-file=/dev/null --pid-file= --log-facility=- --no-resolv "
+            f"--no-hosts --addn-hosts={self.files}/hosts --bind-interfaces --listen-address={self.ADDRESS} --port=5353",
+            "TERM", lambda word: (self.files / "hosts").write_text(f"{addresses[word]} web\n"), ask)
+        self.assertIn("exiting on receipt of SIGTERM", said)
+
+    def test_nginx(self):
+        self.nginx("")
+
+    def test_nginx_as_another_user(self):
+        self.nginx(self.AS_NOBODY)
+
+    def test_dnsmasq(self):
+        self.dnsmasq("")
+
+    def test_dnsmasq_as_another_user(self):
+        self.dnsmasq(self.AS_NOBODY)
 
 
 if __name__ == "__main__":

@@ -32,7 +32,7 @@ if is_own_address; then refuse "${address%/*} is an address of this host: choose
 
 release() { ip address delete "$address" dev "$interface" 2>/dev/null || true; }
 trap release EXIT
-trap 'exit 0' TERM INT
+trap 'trap "" TERM INT; exit 0' TERM INT # A second signal must not break off the release.
 
 # After a freeze, this host may have lost the lead while it did not notice.
 while bellwether is-leader --election "$BELLWETHER_ELECTION" --quiet; do

@@ -2,7 +2,8 @@
 # Points nginx at the leader. Run it on the host of the load balancer, which may be an observer of the mesh:
 #   bellwether watch --exec 'nginx_upstream.sh /etc/nginx/leader.conf'
 # Each node publishes the address of its service in its configuration, as metadata = { service = "10.0.0.1:8080" }.
-# In nginx: upstream leader { include /etc/nginx/leader.conf; }
+# In nginx: upstream leader { server 127.0.0.1 down; include /etc/nginx/leader[.]conf; }
+# With that first server and the brackets, nginx also starts before this script has written the file.
 # If nginx refuses the new address, the last good file stays. NGINX names another command for nginx.
 set -euo pipefail
 
@@ -23,7 +24,7 @@ install_file() { echo "$1" >"$file.new" && mv "$file.new" "$file"; }
 last_good="server 127.0.0.1 down;"
 [[ ! -s $file ]] || last_good=$(<"$file")
 trap 'install_file "$last_good"' EXIT
-install_file "server $service;"
+install_file "server $service max_fails=0;" # Or nginx would shun the leader for 10 s after one failed request.
 if ! $nginx -t -q; then
     echo "nginx refuses its configuration with $service, the address of $BELLWETHER_LEADER: $file stays as it was" >&2
     exit 1
