@@ -90,44 +90,52 @@ Examples:
 std::string refuse_empty(const std::string& text) { return text.empty() ? "must not be empty" : ""; }
 
 void add_options(CLI::App& app, Options& options) {
-    app.add_option("--config,CONFIG", options.config, "the file that describes the mesh, or the file of its workers")
-        ->envname("BELLWETHERD_CONFIG");
-    app.add_flag("--dev", options.dev, "run one node on loopback, without CONFIG, to develop and test programs");
+    app.add_option("--config,CONFIG", options.config,
+                   "The file of the mesh, or that of its workers; only --dev needs none")
+        ->envname("BELLWETHERD_CONFIG")
+        ->type_name("FILE");
+    app.add_flag("--dev", options.dev, "Run one node on loopback, without CONFIG, to develop and test programs");
     app.add_option("--node", options.node,
-                   "the node to run; default: the only one, or the one with the name of this host. For a worker: "
-                   "its name; default: that of this host")
+                   "The node to run; without this, the only one, or the one with the name of this host. For a worker: "
+                   "its name; without this, that of this host")
         ->envname("BELLWETHERD_NODE")
         ->check(refuse_empty)
         ->type_name("NAME");
-    app.add_option("--state-dir", options.bases.state, "base of the durable state; /<cluster>/<node> is appended")
+    app.add_option("--state-dir", options.bases.state,
+                   "Base of the durable state, to which /CLUSTER/NODE is appended; for root, /var/lib/bellwether "
+                   "unless this is given")
         ->envname("BELLWETHERD_STATE_DIR")
         ->check(refuse_empty)
         ->type_name("DIR");
-    app.add_option("--run-dir", options.bases.run, "base of the local sockets; /<cluster>/<node> is appended")
+    app.add_option("--run-dir", options.bases.run,
+                   "Base of the local sockets, to which /CLUSTER/NODE is appended; for root, /run/bellwether unless "
+                   "this is given")
         ->envname("BELLWETHERD_RUN_DIR")
         ->check(refuse_empty)
         ->type_name("DIR");
-    app.add_option("--log-level", options.log_level, "error, warn, info (the default) or debug")
+    app.add_option("--log-level", options.log_level, "One of error, warn, info and debug")
+        ->capture_default_str()
         ->envname("BELLWETHERD_LOG_LEVEL")
         ->type_name("LEVEL");
-    app.add_option("--log-format", options.log_format, "text (the default) or json, one object a line")
+    app.add_option("--log-format", options.log_format, "Either text, or json for one object a line")
+        ->capture_default_str()
         ->envname("BELLWETHERD_LOG_FORMAT")
         ->type_name("FORMAT");
-    app.add_flag("--auto-reload", options.auto_reload, "reload when CONFIG or the secret key of this node changes")
+    app.add_flag("--auto-reload", options.auto_reload, "Reload when CONFIG or the secret key of this node changes")
         ->envname("BELLWETHERD_AUTO_RELOAD");
     app.add_flag("--adopt-voters", options.orders.adopt_voters,
-                 "only if a majority of the voters is lost for good, or to renumber a stopped mesh: take the voters "
+                 "Only if a majority of the voters is lost for good, or to renumber a stopped mesh: take the voters "
                  "and ids of CONFIG. If a node "
                  "runs with the old ones, there may be two leaders")
         ->envname("BELLWETHERD_ADOPT_VOTERS");
     app.add_option("--tokens-above", options.orders.tokens_above.value,
-                   "issue only tokens above this one, the highest that a resource has seen; give it to all nodes")
+                   "Issue only tokens above this one, the highest that a resource has seen; give it to all nodes")
         ->envname("BELLWETHERD_TOKENS_ABOVE")
         ->check(
             CLI::Range(std::uint64_t{0}, protocol::token_of({protocol::max_term.value - 1}, 0).value).description(""))
         ->type_name("TOKEN");
-    app.set_version_flag("--version", version_text(), "print the versions of program, library, wire and state");
-    app.footer(example);
+    app.set_version_flag("--version", version_text(), "Print the versions of program, library, wire and state");
+    app.footer(std::string{where_the_manual_is} + '\n' + example);
 }
 
 // CLI11 ignores invalid values of environment variables since version 2.4, so this checks them.
@@ -298,7 +306,7 @@ ExitStatus run_dev(Options options) {
 
 int main(int argc, char** argv) {
     open_standard_descriptors();
-    CLI::App app{"One node of a mesh that elects a leader.", "bellwetherd"};
+    CLI::App app{"Run one node or worker of a mesh for leader election", "bellwetherd"};
     app.formatter(std::make_shared<HelpFormatter>());
     Options options;
     add_options(app, options);

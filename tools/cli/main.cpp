@@ -123,7 +123,8 @@ int main(int argc, char** argv) {
     app.formatter(std::make_shared<bellwether::node::HelpFormatter>());
     app.set_version_flag("--version", versions());
     app.require_subcommand(1);
-    app.footer("Run bellwether SUBCOMMAND --help for details and an example.");
+    app.footer(std::string{"Run bellwether SUBCOMMAND --help for details and an example.\n"} +
+               bellwether::node::where_the_manual_is);
     int exit_status = 0;
     const std::span arguments{argv, argv + argc};
     add_subcommands(app, take_command(argc, argv), arguments, exit_status);

@@ -64,8 +64,9 @@ void add_set_options(CLI::App& app, chaos::SetRules& rules, CLI::Option& json) {
         rules.name = *name;
     };
     const auto take_wait = [&rules](const std::string& text) { rules.max_wait = duration_of("--max-wait", text); };
-    auto* set =
-        app.add_option_function<std::string>("--set", take_name, "Judge and draw this set of shards as a whole");
+    auto* set = app.add_option_function<std::string>(
+        "--set", take_name,
+        "Judge and draw this set of shards as a whole. Give --shards and --max-wait with it, and no --json");
     auto* shards = app.add_option("--shards", rules.shards, "How many shards the set has");
     auto* wait = app.add_option_function<std::string>("--max-wait", take_wait, "How long a shard may have no owner");
     set->type_name("NAME")->needs(shards, wait)->excludes(&json);

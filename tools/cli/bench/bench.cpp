@@ -194,12 +194,14 @@ int run_bench(const BenchOptions& options) {
 
 void add_bench_options(CLI::App& bench, BenchOptions& options) {
     Plan& plan = options.plan;
-    CLI::Option* config = bench.add_option("--config,CONFIG", plan.config,
-                                           "Measure the mesh of this file, whose addresses are all on loopback");
+    CLI::Option* config =
+        bench.add_option("--config,CONFIG", plan.config,
+                         "Measure the mesh of this file, whose addresses are all on loopback, in place of the one that "
+                         "--lease, --heartbeat, --nodes, --observers and --elections describe");
     const auto describes = [&](CLI::Option* option) { option->excludes(config); };
-    describes(add_duration(bench, "--lease", options.lease, "Lease of the mesh (default 300ms)"));
+    describes(add_duration(bench, "--lease", options.lease, "Lease of the mesh (default: 300ms)"));
     describes(add_duration(bench, "--heartbeat", options.heartbeat,
-                           "Its heartbeat (default 50ms, or a fifth of a shorter lease)"));
+                           "Its heartbeat (default: 50ms, or a fifth of a shorter lease)"));
     describes(
         bench.add_option("--nodes", plan.voters, "Number of voters")->check(CLI::Range(3, 99))->capture_default_str());
     describes(bench.add_option("--observers", plan.observers, "Number of observers")
@@ -211,7 +213,7 @@ void add_bench_options(CLI::App& bench, BenchOptions& options) {
     bench.add_option("--rounds", plan.rounds, "Take the leader away so many times in each way")
         ->check(CLI::Range(1, 10'000))
         ->capture_default_str();
-    add_duration(bench, "--for", plan.span, "Length of idle, of steady, and of each trial for the smallest lease");
+    add_duration(bench, "--for", plan.span, "Length of idle, of steady, and of each try for the smallest lease");
     CLI::Option* only =
         bench.add_option("--only", options.only, "Measure only some of crash,stop,session,transfer,idle,steady,lease")
             ->delimiter(',')

@@ -100,7 +100,7 @@ void add_history(CLI::App& app, int& exit_status) {
     history
         ->add_option_function<std::string>(
             "--since", [options](const std::string& text) { options->since = parse_since(text); },
-            "List all changes of this time, such as 12h or 7d (default: the last 20)")
+            "List all changes of the last 12h, 7d or the like (default: the last 20 changes; with --json, all)")
         ->type_name("DURATION");
     add_election_options(*history, *options);
     add_url_option(*history);
@@ -110,7 +110,8 @@ void add_history(CLI::App& app, int& exit_status) {
     history->add_flag("--json", options->json, "Print each change as one JSON object and line, the oldest first");
     history->footer(
         "`bellwether why TERM` explains one of them. Shards that one cause has moved are one line, with the longest "
-        "gap,\nand so is work that fails again and again. A line of a scheduled job is one run, with its result.\n"
+        "gap, and so is work that fails again and again. A line of a scheduled job is one run, with its result.\n"
+        "Exit status: 0 if the list was printed, 1 if this host is a worker, 4 if no daemon answered.\n"
         "Example:\n"
         "  bellwether history --since 1d");
     history->callback([options, history, &exit_status] {

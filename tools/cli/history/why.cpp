@@ -211,7 +211,8 @@ void add_why(CLI::App& app, int& exit_status) {
     why->footer(
         "What happened to a host that is gone is known when its daemon runs again.\n"
         "With the name of a set of shards, it explains the last move in that set, and the last fault.\n"
-        "Exit status: 1 if there is no such change, 4 if no daemon runs or this user may not ask it.\n"
+        "Exit status: 1 if there is no such change or this host is a worker, 4 if no daemon answered or this user may "
+        "not ask it.\n"
         "Examples:\n"
         "  bellwether why\n"
         "  bellwether why backups 17");

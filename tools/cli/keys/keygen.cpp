@@ -141,10 +141,11 @@ void add_steps(CLI::App& keygen, CLI::Option& mesh, CLI::Option& mode, CLI::Opti
 }
 
 void add_options(CLI::App& keygen, KeygenOptions& options) {
-    CLI::Option* out = keygen.add_option("--out", options.out,
-                                         "Create one key pair: write the secret to this file and print the public key");
+    CLI::Option* out = keygen.add_option(
+        "--out", options.out,
+        "In place of CONFIG: create one key pair, write the secret to this file, and print the public key");
     CLI::Option* mesh =
-        keygen.add_option("--mesh,--config,mesh", options.mesh,
+        keygen.add_option("--mesh,--config,CONFIG", options.mesh,
                           "Create the key pairs that this configuration lacks, and write the public keys into it");
     out->type_name("FILE")->excludes(mesh);
     mesh->type_name("CONFIG");

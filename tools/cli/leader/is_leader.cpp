@@ -66,9 +66,10 @@ void add_is_leader(CLI::App& app, int& exit_status) {
     ask->add_flag("--json", options->json, "Print one JSON object with election, node, leads, token and why");
     ask->add_flag("--quiet", options->quiet, "Do not print on stderr why this host does not lead");
     ask->footer(
+        "The answer holds only for the moment. If a command must stop when leadership ends, start it with bellwether "
+        "run.\n"
         "Exit status: 0 this host leads, 1 it does not, 3 the daemon does not answer, 4 no daemon runs or this user "
-        "may not ask it. The answer holds only for the moment. If a command must stop when leadership ends, start it "
-        "with bellwether run.\n"
+        "may not ask it.\n"
         "Example:\n"
         "  bellwether is-leader --for 30s --quiet && /usr/local/bin/report");
     ask->callback([options, &exit_status] { exit_status = run_is_leader(*options); });

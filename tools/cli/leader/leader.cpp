@@ -129,13 +129,16 @@ void add_leader(CLI::App& app, int& exit_status) {
                  "Wait up to this long for a leader, and for a daemon that does not run yet");
     CLI::Option* json = leader->add_flag("--json", options->json, "Print the whole announcement as one JSON object");
     leader
-        ->add_option("--format", options->format,
-                     "Print this text, with {leader}, {token}, {metadata.KEY} and other fields filled in")
+        ->add_option(
+            "--format", options->format,
+            "In place of --json: print this text, with {leader}, {token}, {metadata.KEY} and other fields filled in")
         ->type_name("TEXT")
         ->excludes(json);
     leader->footer(
         "--format accepts every field of an announcement (--json shows them), and values in tables as "
-        "{metadata.http.url}. The exit status is also 3 if the leader's metadata has no such KEY.\n"
+        "{metadata.http.url}.\n"
+        "Exit status: 0 if a leader is known; 3 if none is, if its metadata has no such KEY, or if the daemon does not "
+        "answer; 4 if no daemon runs or this user may not ask it.\n"
         "Examples:\n"
         "  bellwether leader --wait 10s\n"
         "  curl $(bellwether leader --format '{metadata.api}')/health");

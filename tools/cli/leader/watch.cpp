@@ -221,12 +221,14 @@ void add_watch(CLI::App& app, int& exit_status) {
         "BELLWETHER_IS_LEADER (true if this host leads, or false), BELLWETHER_TOKEN, BELLWETHER_REASON, "
         "BELLWETHER_ELECTION, BELLWETHER_METADATA (JSON), BELLWETHER_NODE, BELLWETHER_CLUSTER and BELLWETHER_RUN_DIR. "
         "It never runs twice at a time: after a slow one, only the newest state is told. One that fails is reported "
-        "and not repeated. To do the leader's work, use bellwether run. Waits for a daemon that does not run yet, and "
-        "finds it again after a restart. Stops with an error if this user may not ask the daemon.\n"
-        "If several nodes of one mesh run on this host, it watches any that runs; --exec and --leader-topic then need "
+        "and not repeated. To do the leader's work, use bellwether run.\n"
+        "Waits for a daemon that does not run yet, and "
+        "finds it again after a restart. If several nodes of one mesh run on this host, it watches any that runs; "
+        "--exec and --leader-topic then need "
         "--node.\n"
+        "Exit status: 0 after --count, 130 after Ctrl-C, 4 if this user may not ask the daemon.\n"
         "Examples:\n"
-        "  bellwether watch --run-dir /run/bellwether/demo/alpha\n"
+        "  bellwether watch --all\n"
         "  bellwether watch --exec 'logger \"${BELLWETHER_LEADER:-no node} leads $BELLWETHER_ELECTION\"'");
     watch->callback([options, &exit_status] { exit_status = run_watch(*options); });
 }

@@ -42,7 +42,7 @@ void add_election_option(CLI::App& app, protocol::ElectionName& election) {
     const auto take = [&election](const std::string& text) { election = parse_election("--election", text); };
     app.add_option_function<std::string>("--election", take, "Name of the election")
         ->type_name("NAME")
-        ->default_str("default");
+        ->default_str("\"default\"");
 }
 
 void add_election_options(CLI::App& app, ElectionOptions& options) {

@@ -58,7 +58,7 @@ void add_session_options(CLI::App& app, SessionOptions& options) {
     const auto take_period = [&options](const std::string& text) { options.once = client::once_per(period_in(text)); };
     app.add_option_function<std::string>("--once-per", take_period,
                                          "For cron on several hosts: start the command at most once in each slot of "
-                                         "this length in the whole mesh, such as 5m, 1h or 1d; sets --wait to 1m")
+                                         "this length in the whole mesh, such as 5m, 1h or 1d")
         ->type_name("DURATION");
     app.add_option_function<std::uint16_t>(
            "--priority", [&options](std::uint16_t value) { options.priority = protocol::Priority{value}; },

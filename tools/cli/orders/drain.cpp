@@ -86,17 +86,22 @@ void add_drain(CLI::App& app, int& exit_status) {
     // Without --for, the daemon chooses the longest time that it accepts.
     CLI::Option* hold = add_hold(*drain, options->hold,
                                  "End the drain automatically after this time, or when the daemon restarts (default "
-                                 "and maximum " +
+                                 "and maximum: " +
                                      node::to_text(protocol::max_hold) + ")");
     drain
         ->add_flag("--keep", options->keep,
-                   "Do not end the drain before undrain, also if the daemon or the host restarts")
+                   "In place of --for: end the drain only at undrain, also if the daemon or the host restarts. A "
+                   "worker refuses this")
         ->excludes(hold);
-    add_order_options(*drain, *options);
+    add_handover_options(*drain, *options);
     drain->footer(
         "Warns if the mesh has no majority without this host, and exits with 0 all the same.\n"
-        "Example:\n"
+        "Examples:\n"
+        "  # Reboot a voter:\n"
         "  bellwether forecast && bellwether drain --keep && reboot\n"
+        "  # After the reboot, let it lead again:\n"
+        "  until bellwether status --ready; do sleep 1; done; bellwether undrain\n"
+        "  # On a voter, take the work from a worker:\n"
         "  bellwether drain web-3 --for 1h");
     drain->callback([options, &exit_status] { exit_status = run_drain(*options); });
 }

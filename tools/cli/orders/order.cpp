@@ -25,11 +25,19 @@ namespace bellwether::cli {
 
 void add_order_options(CLI::App& app, OrderOptions& options) {
     add_daemon_options(app, options.daemon);
-    add_duration(app, "--timeout", options.timeout,
-                 "Wait up to this long for the outcome. Unless this is given, a lease and the time that work may take "
-                 "to stop are added, and a scheduled job or a lock is waited for to its end")
+    add_duration(app, "--timeout", options.timeout, "Wait up to this long for the answer")
         ->each([&options](const std::string& /*text*/) { options.has_timeout = true; });
     app.add_flag("--json", options.json, "Print the reply as one JSON object");
+}
+
+void add_handover_options(CLI::App& app, OrderOptions& options) {
+    add_order_options(app, options);
+    CLI::Option* timeout = app.get_option("--timeout");
+    timeout->description(
+        "Wait no longer than this, and exit with 1 (default: as long as the work may take to stop, "
+        "and a lease, and " +
+        timeout->get_default_str() + "; no limit while a scheduled job runs or a command holds a lock)");
+    timeout->default_str("");
 }
 
 namespace {

@@ -29,6 +29,8 @@ struct OrderOptions : ElectionOptions {
 
 // Adds the options that choose a daemon, --timeout and --json.
 void add_order_options(CLI::App& app, OrderOptions& options);
+// The same for an order that moves work, and so waits for that work to stop.
+void add_handover_options(CLI::App& app, OrderOptions& options);
 
 // Returns exit status 0 if it was done, 1 if it was refused or not answered in time, and 4 if no daemon was reached.
 [[nodiscard]] int give_order(const std::string& type, const OrderOptions& options);

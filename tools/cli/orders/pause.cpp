@@ -171,12 +171,13 @@ void add_pause(CLI::App& app, int& exit_status) {
         ->check(objection_to_reason);
     pause->add_flag("--force", options->force, "Also take a name that the mesh does not know yet");
     add_duration(*pause, "--timeout", options->timeout,
-                 "Wait no longer for the work to stop, and exit with 1. The pause stays. Default: no limit");
+                 "Wait no longer for the work to stop, and exit with 1. The pause stays (default: no limit)");
     pause->footer(
-        "Exits with 0 when the work has stopped and no host starts it. A scheduled job that has begun may finish, and "
-        "so may the holder of a lock.\n"
-        "Exits with 1 as unconfirmed if a host has lost its lease meanwhile, or has given the work up as stuck.\n"
-        "Example:\n"
+        "A scheduled job that has begun may finish, and so may the holder of a lock.\n"
+        "Exit status: 0 when the work has stopped and no host starts it; 1 after a refusal or --timeout, or as "
+        "unconfirmed if a host has lost its lease meanwhile or has given the work up as stuck; 4 if no daemon "
+        "answered.\n"
+        "Examples:\n"
         "  bellwether pause indexer --reason 'schema migration'\n"
         "  bellwether pause backups reports --for 3d");
     pause->callback([options, &exit_status] { exit_status = run_pause(*options); });

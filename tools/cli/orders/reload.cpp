@@ -18,7 +18,7 @@ void add_reload(CLI::App& app, int& exit_status) {
         "the file has an error, nothing is applied. Run it on each host. If you have raised the priority of a host, "
         "begin there.\n"
         "Example:\n"
-        "  bellwether check mesh.toml && bellwether reload");
+        "  bellwether check /etc/bellwether/mesh.toml && bellwether reload");
     reload->callback([options, &exit_status] { exit_status = give_order("reload", *options); });
 }
 

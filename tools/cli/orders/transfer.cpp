@@ -25,25 +25,27 @@ std::string objection_to_targets(const std::vector<std::string>& names) {
 void add_transfer(CLI::App& app, int& exit_status) {
     auto options = std::make_shared<OrderOptions>();
     options->any_node = true;
-    CLI::App* transfer = app.add_subcommand(
-        "transfer", "Make the node or worker TARGET the leader; the daemon of any node accepts this");
+    CLI::App* transfer =
+        app.add_subcommand("transfer", "Move the leadership of one election to the node or worker TARGET");
     CLI::Option* target = transfer->add_option("--to,target", options->target, "Node or worker that should lead");
     target->required()->type_name("NAME")->check(
         [target](const std::string& /*name*/) { return objection_to_targets(target->results()); });
     add_hold(
         *transfer, options->hold,
         "Keep nodes of a higher priority from taking over for this long, also from the next leader if TARGET fails "
-        "(default " +
+        "(default: " +
             node::to_text(protocol::default_hold) + ")");
     add_election_option(*transfer, options->election);
     add_election_argument(*transfer, options->election);
-    add_order_options(*transfer, *options);
+    add_handover_options(*transfer, *options);
     transfer->footer(
-        "If TARGET leads already, it goes on leading: that freezes the mesh for the time given, and a failure still "
-        "moves the leadership. If TARGET or the leader is a worker, run this on a voter. A shard is not spread to "
-        "another worker during that time.\n"
+        "Name the election of your service. Without a name, this moves only the election \"default\", and each service "
+        "stays where it is. `bellwether drain` moves all work of a host.\n"
+        "Run this on any node, but on a voter if TARGET or the leader is a worker. If TARGET leads already, it keeps "
+        "the leadership for the time of --for, unless it fails. A shard is not spread to another worker during that "
+        "time.\n"
         "Example:\n"
-        "  bellwether transfer bravo --for 1h");
+        "  bellwether transfer bravo --election billing --for 1h");
     transfer->callback([options, transfer, &exit_status] {
         exit_status =
             names_election(*transfer) ? give_order("transfer", *options) : give_bare_order("transfer", *options);

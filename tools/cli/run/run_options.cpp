@@ -20,7 +20,7 @@ std::string objection_to_comment(const std::string& word) {
 
 void add_stop_options(CLI::App& run, RunOptions& options) {
     add_duration(run, "--grace", options.grace,
-                 "Allow all processes of the command this long to end after a stop (default 5s, or half of a "
+                 "Allow all processes of the command this long to end after a stop (default: 5s, or half of a "
                  "handover_timeout of 6s or less). Up to 1h, unless the file sets handover_timeout");
     const auto take_signal = [&options](const std::string& name) {
         options.stop_signal = run::signal_named(name);
@@ -37,7 +37,7 @@ void add_stop_options(CLI::App& run, RunOptions& options) {
                  "Stop the command as failed if it gives no sign of life for this long: WATCHDOG=1 as for systemd, or "
                  "`bellwether alive` (default: WatchdogSec= of the unit; 0: never)");
     add_duration(run, "--start-within", options.start_within,
-                 "With --stuck-after: the time until the first sign of life (default 90s, or a longer --stuck-after)");
+                 "With --stuck-after: the time until the first sign of life (default: 90s, or a longer --stuck-after)");
     run.add_flag("--watchdog-pid", options.watchdog_pid,
                  "With --stuck-after: set WATCHDOG_PID to the pid of the command, for a library that reports only "
                  "then. A program below a shell then reports only if the shell starts it with exec");
@@ -111,11 +111,13 @@ void add_run_options(CLI::App& run, RunOptions& options) {
     add_election_options(run, options);
     run.get_option("--election")
         ->default_str("")
-        ->description("Name of this service, job or lock, the same on all hosts");
+        ->description(
+            "Name of this service, job or lock, the same on all hosts (required, unless the file has candidate = "
+            "\"session\" for the election \"default\")");
     add_stop_options(run, options);
     add_duration(run, "--wait", options.wait,
                  "Give up if this host does not lead within this time; also waits for a daemon that is starting. 0s "
-                 "tries once");
+                 "tries once (default: no limit, but 1m with --once-per)");
     add_session_options(run, options.session);
     run.add_option("--shards", options.shards,
                    "Split the work into this many elections, NAME-0 and so on, and run the command once for each that "
@@ -141,23 +143,26 @@ void add_run_options(CLI::App& run, RunOptions& options) {
         ->check([](const std::string& text) { return text.empty() ? "must not be empty" : std::string{}; })
         ->type_name("CMD");
     add_duration(run, "--check-interval", options.check_interval,
-                 "Time from one check to the next (default 2s, or a longer timeout)");
+                 "Time from one check to the next (default: 2s, or a longer timeout)");
     add_duration(run, "--check-timeout", options.check_timeout,
-                 "End a check that takes longer (default 1s, or a shorter interval)");
-    run.add_option("COMMAND", options.misplaced, "Command and its arguments, after --")->check(objection_to_comment);
+                 "End a check that takes longer (default: 1s, or a shorter interval)");
+    run.add_option("COMMAND", options.misplaced, "Command and its arguments, after --")
+        ->check(objection_to_comment)
+        ->option_text("--election NAME -- COMMAND...");
     run.footer(
         "The command finds BELLWETHER_TOKEN, BELLWETHER_ELECTION, BELLWETHER_NODE and BELLWETHER_RUN_DIR in its "
-        "environment. If leadership cannot be extended, the command and everything that it started are killed before "
+        "environment. With --once-per, BELLWETHER_SLOT is the beginning of the slot, in seconds since 1970. With "
+        "--shards, BELLWETHER_SHARD is the number of the shard, from 0, and BELLWETHER_SHARDS their count.\n"
+        "If leadership cannot be extended, the command and everything that it started are killed before "
         "the lease expires. Signals to run, and the sockets of a systemd unit, are passed on to the command.\n"
         "Exit status: that of the command, or 128+n if signal n ended it; 121 the command was stuck, 122 no daemon, "
-        "123 leadership lost, 124 "
-        "this host did not lead within --wait, 125 wrong arguments or a failure of run itself, 126 the command cannot "
+        "123 leadership lost, handed over or paused, 124 this host did not lead within --wait, 125 wrong arguments, a "
+        "refusal of the daemon or a failure of run itself, 126 the command cannot "
         "be executed, 127 there is no such command. After Ctrl-C or SIGTERM, run ends by that signal as well, so a "
         "loop in a shell script ends, too.\n"
-        "With --once-per: 0 also if another call has started the command of this slot, 124 if none is known to have, "
-        "with --again if a run is under way, and with --slot if that slot is refused. "
-        "BELLWETHER_SLOT is the beginning of the slot, in seconds since 1970.\n"
-        "With --shards: BELLWETHER_SHARD is the number of the shard, from 0, and BELLWETHER_SHARDS their count.\n"
+        "With --once-per: 0 also if another call has started the command of this slot, or if the job is paused; 124 if "
+        "none is known to have, "
+        "with --again if a run is under way, and with --slot if that slot is refused.\n"
         "Examples:\n"
         "  bellwether run --election scheduler --restart -- /usr/local/bin/scheduler --foreground\n"
         "  bellwether run --election orders --shards 12 --restart -- consumer\n"

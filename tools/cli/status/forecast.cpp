@@ -104,14 +104,16 @@ void add_forecast(CLI::App& app, int& exit_status) {
     auto options = std::make_shared<ForecastOptions>();
     CLI::App* forecast = app.add_subcommand("forecast", "Show which node would lead if a host failed now");
     add_election_options(*forecast, *options);
+    forecast->get_option("--election")
+        ->default_str("")
+        ->description("Only this election or set of shards (default: all)");
     add_url_option(*forecast);
     add_election_argument(*forecast, options->election);
     add_duration(*forecast, "--timeout", options->timeout, "Wait up to this long for the answer");
     forecast->add_flag("--json", options->json, "Print one JSON object");
     forecast->footer(
-        "Looks at all elections, or only at the election or set of shards that --election names.\n"
         "Exit status: 0 if any one voter may fail, 1 if the next failure may end a leadership or an election has no "
-        "leader now, 4 if no daemon answered.\n"
+        "leader now, 3 if this host is a worker or does not know the election, 4 if no daemon answered.\n"
         "Example:\n"
         "  bellwether forecast || echo 'do not restart a host now'");
     forecast->callback([options, forecast, &exit_status] {

@@ -294,10 +294,14 @@ void add_status(CLI::App& app, int& exit_status) {
     auto options = std::make_shared<StatusOptions>();
     CLI::App* status = app.add_subcommand("status", "Show the mesh: what is wrong, the nodes and the elections");
     add_election_options(*status, *options);
+    status->get_option("--election")
+        ->description(
+            "The election or set of shards whose leaders decide the exit status; the output still shows the whole "
+            "mesh");
     add_url_option(*status);
     add_duration(*status, "--timeout", options->timeout, "Wait up to this long for the answer");
     status->add_flag("--verbose", options->verbose, "Also show which nodes hear each other, times and counters");
-    status->add_flag("--all", options->all, "The same, with counters that are zero");
+    status->add_flag("--all", options->all, "The same as --verbose, with counters that are zero");
     CLI::Option* json =
         status->add_flag("--json", options->json, "Print the status as JSON, one object and one line per node");
     status->add_flag("--check", options->check, "Print one line for a monitoring system, and exit as its plugins do")
@@ -314,8 +318,8 @@ void add_status(CLI::App& app, int& exit_status) {
     };
     status
         ->add_option_function<std::string>("--ready-for", take_work,
-                                           "The same, and whether this service or set has lasted on this host, or will "
-                                           "not be tried here")
+                                           "The same as --ready, and whether this service or set has proved to work on "
+                                           "this host, or will not be tried here")
         ->type_name("NAME")
         ->excludes(json, "--check", "--ready");
     add_duration(*status, "--wait", options->wait,
@@ -325,9 +329,11 @@ void add_status(CLI::App& app, int& exit_status) {
     add_election_argument(*status, options->election)->excludes("--check", "--ready", "--ready-for", "--wait");
     status->footer(
         "Asks the node of this host, or all nodes of one mesh that run here, below --run-dir or as --config names "
-        "them. --check, --ready and --ready-for ignore BELLWETHER_URL.\n"
+        "them. Give only one of --json, --check, --ready, --ready-for and --wait. --check, --ready and --ready-for "
+        "ignore BELLWETHER_URL.\n"
         "A set of shards is one line. --election with its name lists each shard, and all need a leader for status 0.\n"
-        "Exit status: 0 if a leader is known, 3 if none is known or the nodes name different ones or this worker "
+        "Exit status: 0 if the leader of that election is known, 3 if none is known or the nodes name different ones "
+        "or this worker "
         "reaches no majority, 4 if no daemon "
         "answered or this user may not ask it.\n"
         "With --check: 0 if all is well, 1 if the mesh is degraded or a voter cannot vote yet, 2 if a finding is "
@@ -338,8 +344,9 @@ void add_status(CLI::App& app, int& exit_status) {
         "With --wait: 0 as soon as nothing is missing, whatever happened before; 1 if something still is, 4 if no "
         "daemon answered.\n"
         "Examples:\n"
-        "  bellwether status --run-dir /run/bellwether/demo/alpha\n"
-        "  bellwether status --config configs/five-nodes.toml");
+        "  bellwether status\n"
+        "  bellwether status --wait 2m\n"
+        "  bellwether status --url http://alpha:7180");
     status->callback([options, status, &exit_status] {
         options->has_election = names_election(*status);
         exit_status = run_status(*status, *options);
