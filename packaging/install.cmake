@@ -13,14 +13,12 @@ install(TARGETS bellwetherd bellwether RUNTIME COMPONENT programs)
 install(FILES packaging/completion.bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions
         RENAME bellwether COMPONENT programs)
 
-find_program(HELP2MAN help2man)
-mark_as_advanced(HELP2MAN)
-if(HELP2MAN)
+if(EXISTS /usr/bin/python3 AND NOT CMAKE_CROSSCOMPILING)
     add_custom_command(
         OUTPUT man/man8/bellwetherd.8.gz
         COMMAND ${PROJECT_SOURCE_DIR}/packaging/man_pages.sh ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} ${PROJECT_VERSION} man
         DEPENDS bellwether bellwetherd bellwether-observe packaging/man_pages.sh packaging/config_page.py
-                configs/reference.toml
+                packaging/help_page.py configs/reference.toml docs/programs.md
         VERBATIM)
     add_custom_target(man_pages ALL DEPENDS man/man8/bellwetherd.8.gz)
     install(DIRECTORY ${PROJECT_BINARY_DIR}/man/ TYPE MAN COMPONENT programs OPTIONAL)

@@ -60,15 +60,14 @@ ci_packages=(
     nftables                                                   # Drops packets.
     strace                                                     # Lets reads fail.
     libarchive-tools                                           # Has the tar of macOS.
-    busybox-static debootstrap groff-base help2man lintian     # Test the archive and the packages.
+    busybox-static debootstrap groff-base lintian              # Test the archive and the packages.
     systemd                                                    # Checks the unit files; it need not run.
 )
 program_packages=(celery gunicorn python3-redis redis-server ruby-sidekiq) # For the lines of docs/run.md.
-package_packages=(dpkg-dev file help2man) # For the dependencies of a package, the types of files, and the man pages.
+package_packages=(dpkg-dev file) # For the dependencies of a package, and the types of files.
 release_packages=(
     dpkg-dev                                               # Unpack and build Debian's sources.
     default-jdk-headless python3-setuptools python3-wheel  # Build the jar and the wheel.
-    help2man
 )
 declare -A cross_compilers=([amd64]=g++-x86-64-linux-gnu [arm64]=g++-aarch64-linux-gnu)
 

@@ -55,7 +55,7 @@ def dead_links(folder):
 class Archive(harness.TestCase):
     @classmethod
     def setUpClass(cls):
-        harness.need("help2man", "javac", f"{platform.machine()}-linux-gnu-strip")
+        harness.need("javac", f"{platform.machine()}-linux-gnu-strip")
         work = Path(tempfile.mkdtemp()).resolve()
         for folder in "programs/bin", "licences":
             (work / folder).mkdir(parents=True)
@@ -124,6 +124,7 @@ class Archive(harness.TestCase):
             self.assertIn("--help", source, page)
             program, *words = command.split()
             summary = " ".join(run(self.files / program, *words, "--help").out.partition("Usage:")[0].split())
+            summary = summary.replace("`", "")
             self.assertIn(f".SH NAME\n{command.replace(' ', '-')} - {summary}\n", source)
         source = gzip.decompress((self.files / "man/man5/mesh.toml.5.gz").read_bytes()).decode()
         shown = run("groff", "-man", "-ww", "-Tascii", "-P-cbou", "-rLL=200n", input=source)
