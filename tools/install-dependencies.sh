@@ -55,6 +55,7 @@ ci_packages=(
     clang-14 clang-22                                          # The oldest one that must work, and a new one.
     chromium                                                   # Shows the page.
     haproxy iputils-arping nginx-light pgbouncer postgresql    # Run the recipes.
+    dnsmasq-base                                               # Reloads beside its floating address.
     faketime                                                   # Sets the clock of cron.
     python3-psycopg                                            # For the relay between two databases.
     nftables                                                   # Drops packets.
